@@ -4,8 +4,8 @@
 use std::io;
 use std::path::Path;
 
-/// `decode` removes this mark. Some editors put it at the start of a file. If somebody joins such files with `cat`, it
-/// also appears at the start of later lines.
+/// Some editors put this mark at the start of a file. If somebody joins such files with `cat`, it also appears at the
+/// start of later lines. `decode` removes it in both places.
 const BYTE_ORDER_MARK: char = '\u{feff}';
 
 /// The reason why a file is not valid text, with the number of the line, counted from 1.
@@ -48,7 +48,7 @@ pub(crate) fn read(path: &Path) -> io::Result<String> {
         return Ok(text);
     }
     // Old editors end lines with `\r` alone. Only this function converts such line ends. `decode` keeps them, because
-    // it also gets the output of programs, where `\r` returns to the start of the line.
+    // it also decodes the output of programs, where `\r` moves the cursor to the start of the line.
     Ok(text.replace('\r', "\n"))
 }
 

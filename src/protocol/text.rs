@@ -42,7 +42,7 @@ pub fn parse_topic(text: &str) -> Result<String, Refusal> {
     parse_line(text, "topic", "topic")
 }
 
-/// Checks the reason for a decision about a person, which may be as long as a topic.
+/// Checks the reason that a moderator gives, for example for removing a user. It has the same limits as a topic.
 pub fn parse_reason(text: &str) -> Result<String, Refusal> {
     parse_line(text, "why", "reason")
 }
@@ -89,8 +89,8 @@ pub fn parse_emoji(text: &str) -> Result<String, Refusal> {
     Ok(text.to_owned())
 }
 
-/// Returns the message that `/me waves` sends: `*waves*`, which clients show in italics. Uses underscores instead if a
-/// star could look like a wildcard, as in `/*`.
+/// Returns the message that `/me waves` sends: `*waves*`, which clients show in italics. Uses underscores instead if
+/// the text contains a star, or if an added star could look like a wildcard, as in `/*`.
 pub fn act(text: &str) -> String {
     let wild = text.contains('*') || text.starts_with(['/', '.']) || text.ends_with(['/', '$']);
     let mark = if wild { '_' } else { '*' };
@@ -125,14 +125,14 @@ pub fn without_sequences(text: &str) -> Cow<'_, str> {
     Cow::Owned(kept)
 }
 
-/// Returns the length in bytes of the terminal escape sequence (ECMA-48) with which the text begins: a control
-/// sequence, a string up to its terminator, or the code of a key. `None` if the text begins with none, or if the
-/// sequence does not end on this line.
+/// Returns the length in bytes of the terminal escape sequence (ECMA-48) at the start of the text. This may be a
+/// control sequence (`ESC [`), a control string with its terminator, or a key code (`ESC O`). Returns `None` if the
+/// text does not start with a sequence, or if the sequence does not end on this line.
 pub(super) fn escape_length(text: &str) -> Option<usize> {
     let mut chars = text.char_indices().peekable();
     let mut kind = match chars.next()?.1 {
         '\u{1b}' => chars.next()?.1,
-        // A C1 control character such as U+009B is short for ESC and the character 64 below it, here `[`.
+        // A C1 control character is short for ESC plus the character whose code is 0x40 lower: U+009B means `ESC [`.
         c1 => char::from_u32(u32::from(c1) - 0x40)?,
     };
     let string = matches!(kind, ']' | 'P' | 'X' | '^' | '_');

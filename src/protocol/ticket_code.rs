@@ -6,14 +6,14 @@ use serde::{Serialize, Serializer};
 
 use super::error::{ErrorCode, Refusal};
 
-/// The characters of a ticket. 0, 1, I and O are missing, because people confuse them.
+/// The characters of a ticket. 0, 1, I and O are left out, because people confuse them.
 pub const TICKET_CHARS: &[u8; 32] = b"23456789ABCDEFGHJKLMNPQRSTUVWXYZ";
 
 /// Number of characters in a code that signs in another device.
 const SHORT_CODE_CHARS: usize = 8;
 
-/// The secret text of a ticket, which is a code for signing in or an invitation. It has 8 characters if a person may
-/// have to type it, else more. `Debug` hides the secret, so that no log contains it.
+/// The secret text of a ticket, which is a code for signing in or an invitation. Codes that a person may have to type
+/// have 8 characters; the others are longer. `Debug` hides the secret, so that no log contains it.
 #[derive(Clone, PartialEq, Eq)]
 pub struct TicketCode(String);
 
@@ -37,8 +37,8 @@ impl TicketCode {
         }
     }
 
-    /// If somebody has typed a code in place of a name, returns the code. The text must be written exactly as the
-    /// clients show codes. If the code became the user's name, everybody could see it and use it.
+    /// Detects a sign-in code that somebody has typed in place of a user name. As a name, the code would be public, and
+    /// anybody could use it. Recognizes only the exact form in which clients show codes.
     pub fn typed_as_name(text: &str) -> Option<TicketCode> {
         let text = text.trim();
         let is_shown_so = text.len() == SHORT_CODE_CHARS

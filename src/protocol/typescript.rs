@@ -28,7 +28,7 @@ impl TypeVisitor for Declarations<'_> {
         // Built-in types such as numbers and lists have no output path, and need no declaration.
         if T::output_path().is_some() {
             let docs = T::docs().unwrap_or_default();
-            // A `history` request for the newest messages has no range, so the type of this case is an empty object.
+            // On the wire, a `history` request for the newest messages has no range fields, so its type is `{}`.
             let decl = T::decl(self.config).replace(r#""newest""#, "{}");
             let text = format!("{docs}export {decl}\n");
             self.by_name.insert(T::ident(self.config), text);

@@ -16,7 +16,7 @@ use tokio_rustls::client::TlsStream;
 
 use super::key::{CERTIFICATE_NAME, fingerprint, former_fingerprint};
 
-/// Maximum bytes of the greeting. Today's has about 500.
+/// Maximum bytes of the greeting. The current greeting has about 500 bytes.
 const GREETING_BYTES_MAX: usize = 4096;
 
 static CONFIG: LazyLock<Arc<ClientConfig>> = LazyLock::new(|| {

@@ -29,7 +29,7 @@ pub struct ClusterKey {
     pub fingerprint: String,
 }
 
-/// The key could not be created, which does not happen with this library and these inputs.
+/// A library has failed to create the key. This is not expected, because the inputs are always valid.
 #[derive(Debug, thiserror::Error)]
 pub enum KeyError {
     #[error("the key of the client port is not accepted: {0}")]
@@ -135,8 +135,8 @@ mod tests {
         assert_eq!(former_fingerprint(&chain), Some(known));
         let fingerprint = cluster_fingerprint(&secret(b'b')).unwrap();
         assert_eq!(cluster_fingerprint(&new).unwrap(), fingerprint);
-        // An attacker who has the former certificate, but not its private key, appends this certificate to one for
-        // another key.
+        // An attacker has the cluster's former certificate, but not its private key. The attacker builds a chain from a
+        // certificate for another key and the former certificate.
         let forged = [
             certify(&secret(b'x')).unwrap().1[0].clone(),
             chain[1].clone(),

@@ -58,9 +58,9 @@ pub(super) fn perform(state: &mut State, action: Action) -> Vec<Effect> {
     Vec::new()
 }
 
-/// Handles the key Up: moves the cursor one line up. In the first line, starts an edit of the user's last message if
-/// the composer is empty, else recalls the previous line of the input history. But if the user has changed a message in
-/// an edit, Up does not leave this edit.
+/// Handles the Up key, which normally moves the cursor one line up. In an empty composer, it starts editing the user's
+/// last message. Otherwise, on the first line, it recalls the previous line of the input history, unless that would
+/// discard changes to a message that is being edited.
 fn line_up(state: &mut State) {
     let last_is_stored = !sending::has_pending(state);
     let last_own = sending::last_own(state).ok().filter(|_| last_is_stored);
@@ -113,8 +113,8 @@ fn newest_or_end(state: &mut State) -> Vec<Effect> {
     Vec::new()
 }
 
-/// Handles Ctrl+C by the first of these steps that applies: cancels an edit, clears the text (undo restores it),
-/// cancels a reply, or quits if the user presses Ctrl+C twice.
+/// Handles Ctrl+C. Does only the first of these that applies: cancel an edit, clear the text (undo restores it), cancel
+/// a reply, or quit on the second press.
 fn interrupt(state: &mut State) -> Vec<Effect> {
     let composer = state.composer_mut();
     match composer.purpose {

@@ -1,7 +1,7 @@
 //! Keeps borders aligned although terminals measure some texts differently. Vowel signs of Hindi, Tamil or Bengali take
-//! a cell on most terminals and none on others, and no library knows what this terminal does. If a row has such text,
-//! this backend therefore writes the whole row again on every change, and moves the cursor to the exact position before
-//! it draws a border.
+//! a cell on most terminals and none on others, and no library can tell which kind the user's terminal is. If a row has
+//! such text, this backend therefore writes the whole row again on every change, and moves the cursor to the exact
+//! position before it draws a border.
 
 use std::collections::BTreeMap;
 use std::io::{self, Write};
@@ -20,8 +20,8 @@ pub struct AmbiguousRows(BTreeMap<u16, Vec<Cell>>);
 
 impl AmbiguousRows {
     /// Makes ratatui redraw every cell of a changed row if the row has, or had, text whose width terminals measure
-    /// differently. Ratatui would otherwise write only the changed cells, which may not stand where the terminal has
-    /// drawn the old ones.
+    /// differently. Ratatui would otherwise write only the changed cells, at positions that may differ from where the
+    /// terminal has drawn the old text.
     pub fn force_redraw(&mut self, buffer: &mut Buffer) {
         let width = usize::from(buffer.area.width).max(1);
         let before = std::mem::take(&mut self.0);
@@ -171,8 +171,8 @@ mod tests {
     #[test]
     fn rows_with_letters_of_ambiguous_width_keep_the_frame_aligned() {
         let tamil = "\u{b95}\u{bbe} x   │ab";
-        // A changed row that has, or had, Tamil text is written twice, although once would do: the first screen marks
-        // its cells `AlwaysUpdate`, the next one does not, and ratatui counts the missing mark as another change.
+        // A changed row that has, or had, Tamil text is written twice, although once would do. The first draw sets
+        // `AlwaysUpdate` on its cells and the next draw does not, and ratatui treats that difference as another change.
         let rows = [
             tamil,
             tamil,

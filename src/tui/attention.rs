@@ -27,7 +27,7 @@ const DAY_MINUTES: u16 = 24 * 60;
 /// The hours of each day, in local time, without bell and notifications.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Quiet {
-    /// Both are minutes since midnight. The quiet hours end when the minute `until` begins.
+    /// `from` and `until` are minutes since midnight; `until` is exclusive.
     from: u16,
     until: u16,
 }
@@ -75,7 +75,7 @@ pub struct HeldBack {
     /// The room of the message that the notification shows.
     room: String,
     notice: Notice,
-    /// The number of earlier messages that had to wait too. The notification shows only this number, not their texts.
+    /// The number of earlier waiting notifications that this one has replaced. Its title shows "(and N more)" for them.
     earlier_count: u32,
 }
 

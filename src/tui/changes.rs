@@ -127,7 +127,7 @@ fn remove(state: &mut State, nonce: &Nonce) -> Option<(String, Change)> {
 }
 
 impl Change {
-    /// Returns the name of the change for error messages.
+    /// Returns the name of this kind of change, for error messages.
     fn name(&self) -> &'static str {
         match self {
             Change::Edit { .. } => "the edit",

@@ -139,8 +139,8 @@ fn connected(state: &mut State, session: Session, key: Option<String>) -> Vec<Ef
         state.overlay = Overlay::None;
     }
     state.pinged_at = None;
-    // Requests for pages of history were lost with the old connection. So let the client request the pages of direct
-    // conversations again. For rooms, this happens after the client has joined them again.
+    // Pending history requests were lost with the old connection. Clear them for direct conversations, so that the
+    // client can repeat them. Those of rooms are cleared when the client has rejoined the room.
     let direct = state.rooms.iter_mut().filter(|room| room.is_direct());
     direct.for_each(incoming::clear_page_requests);
     // If the user was a guest and has just signed in with a code, `former` has a request that asks the node for the
@@ -187,7 +187,8 @@ fn name_refused(state: &mut State, name: &UserName, error: ErrorFrame) -> Vec<Ef
         true => private_rooms::forget_all(state),
         false => Vec::new(),
     };
-    // The user may have started the program with a link because the former sign-in does not count any more.
+    // The node has refused the saved sign-in. If the user has started the program with a sign-in code or link, try that
+    // instead.
     if let Some(ticket) = state.code_at_start.take() {
         return password_prompt::use_code(state, ticket.as_str(), name.clone());
     }

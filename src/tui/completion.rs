@@ -66,8 +66,8 @@ fn start(state: &State) -> Option<Completion> {
     })
 }
 
-/// Returns the candidates for the word `begun`, and the part of this word that a candidate replaces. `rest` is the text
-/// before the word. `at_start` tells whether the composer's text begins with the word.
+/// Returns the candidates for a partly typed word (`begun`), and the part of that word that a candidate replaces.
+/// `rest` is the text before the word. `at_start` is true if the word is the first in the composer.
 fn find_candidates<'a>(
     state: &State,
     begun: &'a str,

@@ -39,14 +39,14 @@ pub enum Purpose {
 pub struct Composer {
     area: TextArea<'static>,
     pub purpose: Purpose,
-    /// The user's unsent text, while the composer shows a message to edit or a line of the input history instead.
+    /// The user's unsent text, set aside while the composer shows a message to edit or a line of the input history.
     /// [`reset`](Composer::reset) restores it.
     stashed: Option<StashedText>,
     /// The text of the message to edit, or of the line from the input history, before the user changed it.
     original: String,
-    /// The composer replaces text in two steps: it deletes the old text, then inserts the new one. This list has the
-    /// composer's whole text after the first step of each replacement. If an undo arrives at such a text, it undoes the
-    /// first step too, so that a replacement counts as one change. `undone_midpoints` does the same for redo.
+    /// Lets undo treat a replacement as one change, although it has two steps: delete, then insert. The list holds the
+    /// composer's whole text between the two steps of each replacement. If an undo results in one of these texts, the
+    /// composer undoes one more step. `undone_midpoints` does the same for redo.
     replacement_midpoints: Vec<String>,
     undone_midpoints: Vec<String>,
     row_count: RefCell<RowCountCache>,
@@ -90,8 +90,8 @@ impl Composer {
     }
 
     /// Removes the text and the undo history, so that undo does not restore a sent message. Then restores the unsent
-    /// text that an edit or a line of the input history had replaced, if any. The key for "yank" still inserts the text
-    /// that was cut last.
+    /// text that an edit or a line of the input history had replaced, if any. Keeps the yank buffer, which holds the
+    /// text that was cut last.
     pub fn reset(&mut self) {
         let kept = self.stashed.take();
         let killed = self.area.yank_text();
@@ -119,7 +119,7 @@ impl Composer {
         self.stash_and_show(Purpose::New, line);
     }
 
-    /// Shows an earlier text, and sets the user's current text aside until the composer is reset.
+    /// Shows `text` in the composer, and sets the user's current text aside until the composer is reset.
     fn stash_and_show(&mut self, purpose: Purpose, text: &str) {
         if matches!(self.purpose, Purpose::Edit(_)) {
             self.leave();
@@ -153,8 +153,8 @@ impl Composer {
         self.purpose == Purpose::New && !self.original.is_empty() && self.is_unchanged()
     }
 
-    /// Returns whether the user's unsent text is set aside, and the composer shows no other text of the user: it is
-    /// empty, or it shows an unchanged line of the input history.
+    /// Returns whether the stashed text is the user's only unsent text. The composer itself is then empty, or shows an
+    /// unchanged line of the input history.
     pub fn has_only_stashed_text(&self) -> bool {
         self.stashed.is_some() && (self.is_empty() || self.is_recalled())
     }

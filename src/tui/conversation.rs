@@ -23,7 +23,7 @@ pub struct OtherUser {
     pub name: Option<String>,
 }
 
-/// Returns the author of a message, unless the author is this user.
+/// Returns the author of a message, or `None` if the signed-in user wrote it.
 pub fn author(state: &State, message: &Message) -> Option<OtherUser> {
     (!state.is_me(&message.uid)).then(|| OtherUser {
         uid: message.uid.clone(),
@@ -31,7 +31,7 @@ pub fn author(state: &State, message: &Message) -> Option<OtherUser> {
     })
 }
 
-/// Returns the author of the newest message that is not by this user.
+/// Returns the author of the newest message that the signed-in user did not write.
 pub fn any_author(state: &State, messages: &[Message]) -> Option<OtherUser> {
     let mut newest_first = messages.iter().rev();
     newest_first.find_map(|message| author(state, message))
@@ -54,9 +54,9 @@ pub fn resolve(state: &mut State, label: &str, other: Option<&OtherUser>) -> Opt
     apply_identity(state, at, label, other)
 }
 
-/// Updates the label and the other user of the conversation at index `at` from a response, and returns its index. The
-/// index changes if the conversation was open twice, under two labels, because this function then merges the two.
-/// Returns `None` if the response is about another user.
+/// Sets the label and the other user of the conversation at index `at` to those in a node's response. Returns the
+/// conversation's index, which changes if the conversation was open under two labels and is now merged. Returns `None`
+/// if the response names a different user than the one whom the conversation is with.
 pub fn apply_identity(
     state: &mut State,
     at: usize,
@@ -108,9 +108,9 @@ pub fn open(state: &mut State, label: &str, other: Option<&OtherUser>) -> usize 
     at
 }
 
-/// Warns the user that `name` now belongs to another person than before. The caller has found an earlier conversation
-/// with the person who had this name. Shows the warning only if the user has just opened a conversation by this name,
-/// and the new person has not written in it yet.
+/// Warns that `name` has passed to a different person. Call this after finding an earlier conversation with the name's
+/// previous owner. The warning appears only if the user has just opened a conversation by typing this name, and the new
+/// owner has not written in it yet.
 pub fn warn_if_name_reused(state: &mut State, name: &str) {
     let Some(at) = find_by_label(state, &format!("@{name}")) else {
         return;
@@ -178,7 +178,7 @@ pub fn room_of_update(state: &mut State, update: &MessageUpdate) -> Option<usize
     resolve(state, &update.room, other.as_ref())
 }
 
-/// Gives the conversation with a renamed user the user's new name.
+/// Updates a conversation after its other user has changed their name.
 pub fn user_renamed(state: &mut State, uid: &Uid, to: &str) {
     if let Some(at) = find_by_uid(state, uid) {
         state.rooms[at].last_seen_name = Some(to.to_owned());
@@ -186,8 +186,8 @@ pub fn user_renamed(state: &mut State, uid: &Uid, to: &str) {
     }
 }
 
-/// Shows the conversation whose index `opened` returns. If `opened` has created the conversation, also remembers the
-/// room that was shown before, because the client returns there if the node does not know the other user.
+/// Calls `opened` to find or create a conversation, and shows that conversation. For a new conversation, remembers the
+/// previously shown room, to which the client returns if the node reports that the other user does not exist.
 pub fn show(state: &mut State, opened: impl FnOnce(&mut State) -> usize) -> Vec<Effect> {
     let (count, from) = (
         state.rooms.len(),
@@ -299,7 +299,7 @@ fn rename(state: &mut State, at: usize, label: &str) {
 fn merge(state: &mut State, from: usize, into: usize) -> usize {
     let name = state.rooms[into].name.clone();
     let old = state.rooms[from].name.clone();
-    // Drop the requests for pages of `from`: the pages would not fit the messages that `into` has loaded.
+    // Drop the pending history requests of `from`: their pages would not join up with the messages loaded in `into`.
     state
         .requests
         .retain(|_, asked| asked.room_mut().is_none_or(|room| *room != old));

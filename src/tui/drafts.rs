@@ -14,7 +14,7 @@ const DRAFTS_MAX: usize = 200;
 /// Unsent text from a room's composer (the text field), as the client saves it in a file.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Draft {
-    /// Identifies the draft in the file, because another client of this user may save one for the same room.
+    /// Identifies the draft in the file, where another running client may save a second draft for the same room.
     pub nonce: Nonce,
     pub room: String,
     /// The other user of the conversation, if known. Only a conversation with that user gets the draft back.
@@ -75,8 +75,8 @@ pub fn restore(state: &mut State, at: usize) {
     for draft in &here {
         room.composer.restore(draft.written.clone());
     }
-    // If the composer now holds exactly the saved draft, keep the draft's id. If another client removes the draft from
-    // the file, this client then recognizes the draft by its id, and does not save it again.
+    // If the composer now holds exactly the saved draft, keep the draft's nonce. If another client later removes the
+    // draft from the file, this client recognizes it by the nonce and does not write it back.
     room.draft = here
         .into_iter()
         .next_back()

@@ -72,8 +72,7 @@ pub fn find(typed: &str, most: usize) -> Vec<(&'static str, &'static str)> {
     best.map(|(_, emoji, name)| (emoji, name)).collect()
 }
 
-/// The search lists emoji with a low rank first. This is the rank of an emoji whose description matches the typed text,
-/// but whose names do not.
+/// The rank of an emoji that matches the typed text only by its description, not by a name. Lower ranks come first.
 const DESCRIPTION_RANK: u32 = 4;
 
 /// Returns how well a name matches (lower is better), or `None` if it does not match.

@@ -60,8 +60,8 @@ impl Speaks {
         let knows_777 = is_vte || ["rxvt", "foot"].iter().any(|name| term.starts_with(name));
         let multiplexers =
             detect_multiplexers(&variable("TMUX"), &variable("STY"), &term, ancestors);
-        // Behind a multiplexer, any terminal is possible, even one that supports both OSC 9 and OSC 777 and would show
-        // the notification twice. So send only one of the two.
+        // A multiplexer hides which terminal is in use. It may be one that supports both OSC 9 and OSC 777 and would
+        // show the notification twice, so send only one of the two.
         let one_does = !multiplexers.is_empty();
         Speaks {
             osc_9: knows_9 || !knows_777,
@@ -115,10 +115,10 @@ impl Speaks {
         self.has_clipboard
     }
 
-    /// Returns the sequence that copies a text to the clipboard (OSC 52). For `tmux` it is sent in two forms, because
-    /// the settings of `tmux` decide which one works: the plain form needs `set-clipboard on`, and the wrapped form,
-    /// which `tmux` passes on to the terminal, needs `allow-passthrough on`. If `tmux` already has the text, the plain
-    /// form is left out.
+    /// Returns the sequence that copies a text to the clipboard (OSC 52). Inside `tmux`, returns it in two forms,
+    /// because either may be disabled: the plain form needs `set-clipboard on`, and the wrapped form needs
+    /// `allow-passthrough on`. `is_in_tmux` means that the text is already in a `tmux` buffer; the plain form is then
+    /// left out.
     pub fn clipboard(&self, text: &str, is_in_tmux: bool) -> String {
         let sequence = format!("\x1b]52;c;{}\x1b\\", BASE64_STANDARD.encode(text));
         let mut told = String::new();
@@ -130,8 +130,8 @@ impl Speaks {
         told + &wrap_for(&sequence, &self.multiplexers)
     }
 
-    /// Loads the text into the surrounding `tmux`. Whatever its settings are, `tmux` then copies the text to the
-    /// terminal's clipboard. Returns false if there is no `tmux` or if it is too old.
+    /// Loads the text into a buffer of the `tmux` in which this program runs. Whatever its settings are, `tmux` then
+    /// copies the text to the terminal's clipboard. Returns false if there is no `tmux` or if it is too old.
     pub fn load_into_tmux(&self, text: &str) -> bool {
         if !self.multiplexers.contains(&Multiplexer::Tmux) {
             return false;

@@ -39,7 +39,7 @@ pub enum Event {
 pub enum Effect {
     /// Send a command to the task that handles the connection to the node.
     Net(Command),
-    /// Save this user's messages and changes that no node has acknowledged, in place of those saved before.
+    /// Overwrite the saved outbox: the user's messages and changes that no node has acknowledged.
     SaveOutbox(Vec<OutboxEntry>),
     /// Save the user's rooms for the next start.
     SaveRooms(Vec<RoomRef>),
@@ -57,7 +57,8 @@ pub enum Effect {
     SaveMuted(Vec<RoomRef>),
     /// Save the ignored users for the next start.
     SaveIgnored(Vec<UserName>),
-    /// Save the guest account that the user had before signing in as this user, so that the user can return to it.
+    /// Save the guest account that the user left when signing in to the current account, so that the user can return to
+    /// it.
     SaveFormerUser(Option<FormerUser>),
     /// Copy this text to the terminal's clipboard. The text is already sanitized.
     Copy(String),
@@ -77,7 +78,7 @@ pub struct Notice {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct OutboxEntry {
     /// The author. Nodes recognize a message that they already have by its author and its nonce (a unique id). If the
-    /// client sent the message as another user, nodes would store it a second time.
+    /// client resent the message while signed in as another user, nodes would store it a second time.
     pub uid: Option<Uid>,
     /// The room or conversation as the protocol names it, such as `ops` or `@bob`.
     pub room: String,

@@ -63,9 +63,8 @@ pub fn locate(room: &mut Room, me: Option<&Me>, count: u32) {
     }
 }
 
-/// Finds the first unread message from the number of unread messages alone: counts back from the position `before`, or
-/// from the newest message. If too few messages are loaded, `unread_before_window` keeps the number that is still
-/// missing.
+/// Finds the first unread message from the number of unread messages alone: counts back from the newest message, or
+/// from `before` if it is given. If too few messages are loaded, the rest of the count stays in `unread_before_window`.
 fn count_back(room: &mut Room, me: Option<&Me>, before: Option<&ItemPosition>) {
     let posts = room.timeline.iter().rev();
     let posts = posts.filter_map(|(place, item)| match item {
@@ -86,7 +85,7 @@ fn count_back(room: &mut Room, me: Option<&Me>, before: Option<&ItemPosition>) {
     }
 }
 
-/// Returns the position of the first unread message that is loaded. Own and deleted messages do not count.
+/// Returns the position of the first unread message that is loaded. Skips the user's own messages and deleted ones.
 pub fn first(room: &Room, me: Option<&Me>) -> Option<ItemPosition> {
     let unread = room.timeline.iter().find(|(_, item)| match item {
         Item::Post(post) => {
@@ -103,7 +102,8 @@ fn may_begin_before(room: &Room, me: Option<&Me>, first: &ItemPosition) -> bool 
     room.timeline.older != HistoryEdge::End && oldest_countable(room, me).as_ref() == Some(first)
 }
 
-/// Returns the position of the oldest loaded message that can count as unread. Own and deleted messages cannot.
+/// Returns the position of the oldest loaded message that can count as unread. Skips the user's own messages and
+/// deleted ones.
 pub fn oldest_countable(room: &Room, me: Option<&Me>) -> Option<ItemPosition> {
     let mut items = room.timeline.iter();
     let found = items.find(|(_, item)| can_be_unread(item, me));
@@ -120,9 +120,8 @@ fn can_be_unread(item: &Item, me: Option<&Me>) -> bool {
     }
 }
 
-/// Finds the first unread message again after older messages have loaded. The caller calls [`oldest_countable`] before
-/// the loading, and passes the result as `oldest`. Returns true if the function has scrolled to the first unread
-/// message.
+/// Finds the first unread message again after older messages have loaded. `oldest` is what [`oldest_countable`]
+/// returned before they were loaded. Returns true if the function has scrolled to the first unread message.
 pub fn older_loaded(state: &mut State, at: usize, oldest: Option<ItemPosition>) -> bool {
     let me = state.me.clone();
     let room = &mut state.rooms[at];

@@ -11,11 +11,10 @@ const DURATION_US: i64 = 5_000_000;
 /// A flash (a short text on the bottom line) has at most this many rows, even on a large screen.
 const ROWS_MAX: usize = 4;
 
-/// For each row of the short text at the bottom, the screen must have at least this many rows, so that a small screen
-/// keeps space for messages.
+/// A flash may take one row for every this many rows of the screen, so that a small screen keeps space for messages.
 const SCREEN_ROWS_PER_ROW: u16 = 3;
 
-/// The width, in cells, of the sign at the beginning of the bottom line that shows the state of the connection.
+/// The width in cells of the connection indicator at the start of the bottom line.
 pub const SIGN_CELLS: usize = 3;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -32,8 +31,8 @@ enum Lifetime {
     UntilKey,
     /// The text shows news that no key has caused. It stays for its time, whatever the user types.
     Timed,
-    /// The text shows an error in what the user has written in the composer. A key that does not edit the composer
-    /// removes it at once. A key that edits the composer removes it only if its time has passed.
+    /// The text shows an error in what the user has written in the composer. It has no timer: the next key removes it.
+    /// But keys that edit the composer leave it in place until its time has passed.
     WhileEditing,
 }
 
@@ -68,8 +67,7 @@ impl State {
     }
 }
 
-/// When its time has passed, removes the flash (a short text on the bottom line), unless it shows an error in the
-/// composer's text.
+/// Removes the flash (a short text on the bottom line) when it has expired. An error about the composer's text stays.
 pub fn tick(state: &mut State) {
     let now = state.now;
     state
@@ -94,8 +92,8 @@ pub fn is_timed(state: &State) -> bool {
     flash.is_some_and(|flash| flash.lifetime != Lifetime::WhileEditing)
 }
 
-/// Returns the rows of the short text to the user (the flash), or else of the reason why the connection has closed for
-/// good. Returns `None` if there is no such text, or if it fits on the bottom line.
+/// Wraps the text of the bottom line into rows. The text is the flash or, without one, the reason why the connection
+/// has closed for good. Returns `None` if there is no text, or if it fits on one row.
 pub fn rows(state: &State) -> Option<Vec<String>> {
     let text = match (&state.flash, &state.connection) {
         (Some(flash), _) => flash.text.clone(),

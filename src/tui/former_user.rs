@@ -1,6 +1,6 @@
-//! A guest (a user without a password) who becomes another user. With a sign-in code, for example from another device,
-//! the guest signs in as that other user. If both are the same person, the other user gets the guest's direct
-//! conversations, and can sign in as the guest again for 30 days.
+//! Switching from a guest account (one without a password) to another account with a sign-in code, for example from
+//! another device. If both accounts belong to the same person, the other account gets the guest's direct conversations,
+//! and the person can switch back to the guest account for 30 days.
 
 use std::io;
 use std::path::Path;
@@ -25,27 +25,25 @@ const KEPT_US: i64 = 30 * 24 * 3600 * 1_000_000;
 /// guest then keeps the conversations.
 const APART: &str = " apart";
 
-/// The guest that the user was before signing in as another user, with the token that signs in as the guest again.
+/// The guest account that the user has left for another account, with the token for switching back.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FormerUser {
     name: UserName,
     token: SessionToken,
-    /// When the user stopped being this guest, and signed in as another user. 30 days later, nodes no longer accept the
-    /// token, so the user cannot become the guest again.
+    /// When the user left this guest account. 30 days later, nodes no longer accept the token.
     left_at: Ts,
 }
 
 /// The progress of a change from a guest to another user, or back to the guest.
 #[derive(Clone, Debug, Default)]
 pub struct FormerUsers {
-    /// The token with which the present user can sign in again. If this user is a guest and becomes another user, the
-    /// client keeps the token in `leaving`.
+    /// The session token of the current account. When a guest switches to another account, it is copied to `leaving`.
     token: Option<SessionToken>,
-    /// The guest who is signing in as another user with a code at the moment.
+    /// The guest account that the user is leaving, while a sign-in with a code is in progress.
     leaving: Option<FormerUser>,
-    /// The guest as whom the user can sign in again.
+    /// The guest account to which the user can switch back.
     saved: Option<FormerUser>,
-    /// The guest as whom the user is signing in again.
+    /// The name of the guest account, while a switch back to it is in progress.
     returning: Option<UserName>,
     /// Whether the connection was lost before the node confirmed that the user keeps the guest's direct conversations.
     /// If so, the client repeats the request.
@@ -53,7 +51,7 @@ pub struct FormerUsers {
 }
 
 impl FormerUsers {
-    /// Loads the guest as whom the user can sign in again, if an earlier run of the program has saved one.
+    /// Loads the guest account to which the user can switch back, if an earlier run of the program has saved one.
     pub fn load(path: &Path) -> FormerUsers {
         let text = text_file::read(path).unwrap_or_default();
         FormerUsers {
@@ -63,7 +61,7 @@ impl FormerUsers {
     }
 }
 
-/// Saves the guest as whom the user can sign in again, for the next start. Removes the file if there is no such guest.
+/// Saves the guest account to which the user can switch back, or removes the file if `guest` is `None`.
 ///
 /// # Errors
 /// If the file cannot be written.
@@ -84,8 +82,8 @@ pub fn split_arguments(arguments: &str) -> (&str, bool) {
     }
 }
 
-/// Called before a code signs in another user. If the present user is a guest and the same person as the other user,
-/// remembers the guest, so that the guest's direct conversations can move to the other user.
+/// Call this before signing in to another account with a code. If the current account is a guest and both belong to the
+/// same person, remembers the guest, so that its direct conversations can move to the other account.
 pub fn leave(state: &mut State, is_same_person: bool) {
     state.former.leaving = None;
     if let (Some(me), Some(token)) = (&state.me, &state.former.token)
@@ -119,7 +117,8 @@ pub fn explain(state: &State, ticket: &TicketInfo) -> Option<String> {
 }
 
 /// Handles a new session. If a guest has just signed in as another user with a code, tells the node that both are the
-/// same person. The caller must not change `state.me` before this call, because it shows who was signed in until now.
+/// same person. Call this before updating `state.me`, because the function compares the new session with the previous
+/// user.
 pub fn session_opened(state: &mut State, session: &Session) -> Vec<Effect> {
     let is_other = state.me.as_ref().is_some_and(|me| me.uid != session.uid);
     state.former.token = Some(SessionToken(session.token.clone()));

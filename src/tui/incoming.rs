@@ -51,8 +51,8 @@ pub(super) fn room_entered(state: &mut State, frame: RoomFrame) -> Vec<Effect> {
         responses::show_replaced_password(state);
     } else {
         room.received.merge(&frame.since);
-        // After an error, the client requests no more history on the same connection. This is a new connection, so
-        // allow requests again.
+        // A history request that has failed blocks further ones on the same connection. This is a new connection, so
+        // allow them again.
         clear_page_requests(room);
         add_missed(state, at, frame.messages, &frame.updates);
     }
@@ -90,8 +90,8 @@ fn add_missed(state: &mut State, at: usize, messages: Vec<Message>, updates: &[M
     for message in messages {
         let (origin, seq) = (message.origin.clone(), message.seq);
         add_message(state, at, message, true);
-        // A missed message may be an old one that has changed since, with its old sequence number (`seq`). Then this
-        // call does nothing, because `mark_received` ignores numbers below the highest one so far.
+        // The node also sends old messages that have changed, with their original `seq`. That is harmless here, because
+        // `mark_received` ignores numbers below the highest one so far.
         state.rooms[at].mark_received(&origin, seq);
     }
     for update in updates {
@@ -105,12 +105,12 @@ pub(super) fn new_message(state: &mut State, message: Message) -> Vec<Effect> {
     let closed = state.closed_conversations.get(&message.room);
     let is_new = closed.is_none_or(|newest| message.ts > *newest);
     let other = conversation::author(state, &message);
-    // A message from another user opens a closed conversation even if the message is older than the closing, because it
-    // may have been delayed. This user's own messages open it only if they are newer than the closing: the node sends
-    // messages back to their author, perhaps only after the user has closed the conversation.
+    // If the user has closed the conversation, any message from the other person reopens it, even an older one, which
+    // may have been delayed. The user's own messages reopen it only if they are newer than the closing, because the
+    // node echoes sent messages, and an echo may arrive after the closing.
     let opens = direct && (is_new || other.is_some()) && !state.ignored.contains(&message.from);
     let at = match other {
-        // This user has written the message. If it arrives before its acknowledgement, the client may not know what the
+        // This is the user's own message. If it arrives before its acknowledgement, the client may not know what the
         // node calls the conversation. So find the conversation by the nonce, the id that the client gave the message.
         None => conversation::room_awaiting(state, &message.nonce)
             .and_then(|at| conversation::apply_identity(state, at, &message.room, None)),
@@ -123,7 +123,7 @@ pub(super) fn new_message(state: &mut State, message: Message) -> Vec<Effect> {
         return Vec::new();
     };
     let (origin, seq) = (message.origin.clone(), message.seq);
-    // Clone the message only if it is meant for this user, because no other message causes a notification.
+    // Clone only direct messages and mentions, because no other message causes a notification.
     let meant = direct || mentions_me(state, &message);
     let copy = meant.then(|| message.clone());
     let rings = add_message(state, at, message, false);
@@ -186,8 +186,8 @@ fn add_message(state: &mut State, at: usize, message: Message, missed: bool) -> 
     }
     let is_direct = room.is_direct();
     if named && (missed || !reading) {
-        // The user may be reading the room, but a missed message may stand above the visible rows. So its mention
-        // counts as unseen.
+        // A missed message may be above the visible rows, so its mention is unseen even if the user is reading the
+        // room.
         unseen_mentions::add(state, at, &id);
     }
     named || is_direct
@@ -232,8 +232,8 @@ pub(super) fn history_page(state: &mut State, page: History) -> Vec<Effect> {
 }
 
 /// Returns the room that a page belongs to. If the client requested the page, this is the room of the request, even if
-/// the node spells its name differently. Missed messages come without a request. If they are from a user who has taken
-/// over the name of an open conversation, they open a new conversation.
+/// the node spells its name differently. A page of missed messages has no request. If its sender has taken over the
+/// name of somebody with whom a conversation is open, the page opens a separate conversation.
 fn room_of_page(
     state: &mut State,
     asked: Option<&PendingRequest>,

@@ -54,9 +54,8 @@ fn request_page(state: &mut State, at: usize, id: &MessageId) -> Option<Effect> 
     Some(state.send_request(about, frame))
 }
 
-/// Applies the page of history that ends with the message. `mark` is a number that stands for the moment of the
-/// request. With it, the timeline also applies the messages and changes that have arrived since then, because the page
-/// may lack them.
+/// Applies the page of history that ends with the message. The page may lack messages and changes that have arrived
+/// since the request, so the timeline applies those again. `mark` tells the timeline when the request was sent.
 pub fn apply_page(
     state: &mut State,
     at: usize,
@@ -93,7 +92,7 @@ pub fn apply_page(
 /// Scrolls to the message, with some rows above it for context.
 fn scroll_into_view(state: &mut State, at: usize, id: &MessageId, place: ItemPosition) {
     state.rooms[at].timeline.reveal(id);
-    // If another message is selected, select this one instead.
+    // If a message is selected, move the selection to the target of the jump.
     if state.selection.is_some() {
         selection::choose(state, MessageTarget::Post(id.clone()));
     }

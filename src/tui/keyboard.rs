@@ -59,7 +59,7 @@ impl Keyboard {
         }
         let (gone, stopped) = (keyboard.closed.clone(), Arc::clone(&keyboard.stopped));
         let pass_on = move || {
-            // With or without an error, no more input can arrive now, so ignore the error.
+            // Ignore an error: however the forwarding ends, no more input can arrive.
             let _ = forward_input(reads, to, &stopped);
             gone.cancel();
         };

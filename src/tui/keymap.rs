@@ -62,8 +62,8 @@ impl Default for Keymap {
 }
 
 impl Keymap {
-    /// Applies these changes to the default bindings. If a change gives a key to another action, the key's earlier
-    /// action in the same part of the program loses the key.
+    /// Applies these changes to the default bindings. A key that a change binds is removed from its default action in
+    /// the same part of the program.
     ///
     /// # Errors
     /// If the changes bind one key to two actions, or one action twice.

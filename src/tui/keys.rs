@@ -30,7 +30,7 @@ pub enum Action {
     FirstUnread,
     /// Searches messages for words.
     Search,
-    /// Selects a message, on which the next keys act.
+    /// Selects a message, so that the following keys act on that message.
     Select,
     PreviousRoom,
     NextRoom,

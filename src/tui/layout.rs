@@ -41,8 +41,8 @@ pub struct Regions {
 }
 
 /// Divides a screen of `size` columns and rows. `composer_rows` is the height that the text needs, and `status_rows`
-/// the height of the bottom part. With `aside`, a line above the composer shows the message that the text replies to or
-/// edits.
+/// the height of the bottom part. If `aside` is true, a line above the composer shows the message that the text replies
+/// to or edits.
 pub fn regions(size: (u16, u16), composer_rows: usize, aside: bool, status_rows: u16) -> Regions {
     let screen = Rect::new(0, 0, size.0, size.1);
     let composer_max = COMPOSER_ROWS_MAX.min((screen.height / 3).max(1));
@@ -144,9 +144,9 @@ pub fn switcher(size: (u16, u16)) -> PickerParts {
     framed(Rect::new((columns - width) / 2, y, width, height))
 }
 
-/// Returns the parts of the reaction picker for `found` entries. `message` has the first and last row of the message.
-/// The picker stands above the message, or else below it. If it fits in neither place, it covers the message and stands
-/// at the top or bottom of the area, whichever is farther from the message.
+/// Lays out the reaction picker. `found` is its number of entries, and `message` the first and last row of the message
+/// to react to. The picker goes above the message, or else below it. If it fits in neither place, it overlaps the
+/// message, at the top or bottom edge of the area, whichever is farther from the message.
 pub fn reaction_picker(within: Rect, found: usize, message: (u16, u16)) -> PickerParts {
     let rows = u16::try_from(found.max(1)).unwrap_or(u16::MAX);
     let wanted = rows.saturating_add(3).min(REACTIONS_ROWS_MAX);

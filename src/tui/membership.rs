@@ -86,8 +86,8 @@ pub fn check_closable(state: &State, at: usize) -> Result<(), String> {
 pub fn open_conversation(state: &mut State, name: &UserName) -> Vec<Effect> {
     let user = state.user_called(name).cloned();
     let open = state.rooms.len();
-    // If the client knows the other user, use that user's own spelling of the name. So every spelling leads to the same
-    // conversation.
+    // If the other user is listed in one of the open rooms, use the name as spelled there, so that `bob` and `Bob` lead
+    // to the same conversation.
     let effects = conversation::show(state, |state| match user {
         Some(user) => conversation::open_with(state, &user),
         None => {
@@ -104,8 +104,8 @@ pub fn open_conversation(state: &mut State, name: &UserName) -> Vec<Effect> {
     effects
 }
 
-/// Removes the room from the list. If the screen showed this room, it now shows the room `back`, or else a neighbour in
-/// the list.
+/// Removes the room from the list. If the screen showed this room, it switches to the room named in `back`, or else to
+/// a neighbour in the list.
 pub fn close(state: &mut State, at: usize, back: Option<&str>) -> (Room, Vec<Effect>) {
     let mut effects: Vec<Effect> = read_marker::before_closing(state, at).into_iter().collect();
     let room = state.rooms.remove(at);

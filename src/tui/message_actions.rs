@@ -196,7 +196,7 @@ fn edit(state: &mut State) -> Outcome {
         return Ok(effects);
     }
     let id = own_message(state)?;
-    // Load the text first: leaving the selection may drop the loaded messages, and this message is one of them.
+    // Load the text into the composer before ending the selection, which may unload this message from the timeline.
     sending::edit_in_composer(state, id);
     Ok(leave(state))
 }
@@ -209,8 +209,8 @@ pub fn delete(state: &mut State) -> Outcome {
     Ok(effects)
 }
 
-/// Returns the selected message if the user can perhaps delete it. The node decides about messages of other users:
-/// administrators may delete them in rooms that anybody can join, and managers in private rooms.
+/// Returns the selected message if the user may try to delete it. For messages of other users, the node makes the final
+/// check: administrators may delete them in public rooms, and managers in private rooms.
 fn deletable_message(state: &State) -> Result<MessageId, String> {
     match state.may_moderate() {
         true => Ok(stored_message(state)?.message.id.clone()),

@@ -13,8 +13,8 @@ use super::{
 /// The rows that one step of the wheel scrolls.
 const WHEEL_ROWS: isize = 3;
 
-/// A click within this many microseconds after the window gains the focus selects no message, because it was only meant
-/// for the focus.
+/// A click within this many microseconds after the window gains the focus selects no message, because the user only
+/// clicked to focus the window.
 const FOCUS_CLICK_US: i64 = 300_000;
 
 pub(super) fn handle_mouse(state: &mut State, mouse: &MouseEvent) -> Vec<Effect> {

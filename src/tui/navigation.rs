@@ -45,7 +45,7 @@ pub fn show_room(state: &mut State, at: usize) -> Vec<Effect> {
     effects
 }
 
-/// Shows the room `by` places further in the list, which wraps around.
+/// Moves this many places through the room list, wrapping around, and shows that room.
 pub fn show_adjacent(state: &mut State, by: isize) -> Vec<Effect> {
     let count = isize::try_from(state.rooms.len()).unwrap_or(0);
     if count == 0 {
@@ -138,9 +138,8 @@ pub fn to_newest(state: &mut State) -> Vec<Effect> {
     prefetch(state)
 }
 
-/// If the user has gone to the newest message and it is not loaded, drops the loaded messages, so that the newest page
-/// can replace them. The caller checks for a connection, because offline the loaded messages are all that the user can
-/// read.
+/// Drops the loaded messages if the user has jumped to the end of the room and the newest message is not loaded. The
+/// newest page then replaces them. Call this only while connected: offline, the user would have nothing left to read.
 fn drop_window(state: &mut State) {
     let Some(room) = state.room_mut() else { return };
     let reaches_it = room.timeline.newer == HistoryEdge::End;
@@ -231,9 +230,9 @@ pub fn rows_at_top(state: &State) -> Option<usize> {
     timeline_view(state)?.rows_at_top()
 }
 
-/// Keeps the text in place after older messages have loaded. `before` is the number of rows that the topmost item had
-/// before the loading. The item may have lost its date line, because the message above it may be from the same day. In
-/// that case, this function scrolls by the difference.
+/// Keeps the visible text from shifting after older messages have loaded. The top item loses its date heading if the
+/// newly loaded message above it is from the same day, so this function scrolls by the lost rows. `before` is the
+/// item's height in rows before the loading.
 pub fn keep_top_row(state: &mut State, before: Option<usize>) {
     let after = rows_at_top(state);
     let gone = match (before, after) {

@@ -1,5 +1,5 @@
 //! The outbox: this user's messages and changes that no node has acknowledged, in the order of writing. The client
-//! sends them, and saves them in a file. If it cannot send some of them in this run, it sends these after the next
+//! sends them, and saves them in a file. Entries that are still unsent when the program ends are sent after the next
 //! start.
 
 use super::conversation::{self, OtherUser};
@@ -122,8 +122,7 @@ pub fn resend(state: &mut State, wanted: impl Fn(&OutboxEntry) -> bool) -> Vec<E
     for own in &mut state.outbox {
         if own.failed.is_some() && Some(&own.room) == room.as_ref() && wanted(own) {
             own.failed = None;
-            // If the client has not signed in since its start, it does not know the user's id yet, and keeps the saved
-            // one.
+            // Before the first sign-in of this run, `uid` is `None`, so keep the id that was saved with the entry.
             own.uid = uid.clone().or(own.uid.take());
             effects.extend(own.send_effect());
         }
@@ -188,9 +187,9 @@ pub fn open_rooms(state: &mut State) -> Vec<Effect> {
 
 /// Sends all entries in the order of writing. The client calls this when the first session starts.
 ///
-/// An entry may have been written under another user id. The client drops such an entry if it is a change. If it is a
-/// message, the client marks it as failed, and the user decides whether to send it: a node that already has the message
-/// would store it again, because it takes a message with another author for a new one.
+/// An entry may have been written while another user was signed in. Such a change is dropped. Such a message is marked
+/// as failed, and the user decides whether to send it. It could become a duplicate, because nodes recognize a repeated
+/// message only if it has the same author.
 pub fn send_all(state: &mut State) -> Vec<Effect> {
     let mut effects = open_rooms(state);
     let uid = state.me.as_ref().map(|me| me.uid.clone());

@@ -35,8 +35,8 @@ pub struct PasswordPrompt {
 /// The purpose of the typed password.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Purpose {
-    /// To sign in as the member (a user with a password) who has this name. `free` is a similar name that nobody has,
-    /// for a user who is not this member.
+    /// To sign in as the member (a user with a password) who has this name. `free` is a similar, unused name to suggest
+    /// in case the user is not that member.
     SignIn { name: UserName, free: UserName },
     /// To protect the name of a new user, who joins with an invitation code (`ticket`).
     Ticket { ticket: TicketCode, name: UserName },
@@ -172,8 +172,8 @@ pub fn use_code(state: &mut State, code: &str, name: UserName) -> Vec<Effect> {
     }
 }
 
-/// Uses a one-time code that the user has given to the program at its start. A user who is signed in on this device
-/// confirms it first, as with `/code CODE`.
+/// Uses a one-time code that was passed to the program at startup. If this device is already signed in, the user must
+/// confirm first, as with `/code CODE`.
 pub fn use_code_at_start(state: &mut State, ticket: TicketCode, name: UserName) -> Vec<Effect> {
     if state.is_new_device {
         return use_code(state, ticket.as_str(), name);
@@ -182,7 +182,7 @@ pub fn use_code_at_start(state: &mut State, ticket: TicketCode, name: UserName) 
     Vec::new()
 }
 
-/// Asks the node what the one-time code is for that the user has given to the program at its start.
+/// If a one-time code was passed to the program at startup, asks the node what the code is for.
 pub fn look_up_code_at_start(state: &mut State) -> Vec<Effect> {
     let Some(ticket) = state.code_at_start.take() else {
         return Vec::new();
@@ -218,7 +218,7 @@ pub fn ask_for_new(state: &mut State) -> Result<(), String> {
     Ok(())
 }
 
-/// Handles a key in the prompt. `is_taken` tells whether the key accepts an entry in lists, as Enter does. Here, such a
+/// Handles a key in the prompt. `is_taken` is true for a key that is bound to `ListAction::Take`, such as Enter; that
 /// key submits the password.
 pub fn press(
     state: &mut State,

@@ -31,8 +31,8 @@ pub fn created(state: &mut State, room: &str) -> Vec<Effect> {
     effects
 }
 
-/// Opens a room to which somebody has added the user, but keeps showing the current room. With `is_manager`, the user
-/// was in the room already and has become one of its managers, so this only tells the user.
+/// Opens a room to which somebody has added the user, but keeps showing the current room. If `is_manager` is true, the
+/// user was already in the room and has been made a manager; the function then only shows a notice.
 pub fn invited(state: &mut State, room: &str, by: &str, is_manager: bool) -> Vec<Effect> {
     let Ok(reference) = RoomRef::parse(room) else {
         return Vec::new();
@@ -50,8 +50,8 @@ pub fn invited(state: &mut State, room: &str, by: &str, is_manager: bool) -> Vec
     effects
 }
 
-/// Opens a room that the user has joined on another device, but keeps showing the current room. A direct conversation
-/// comes from a guest account that the user had on another device.
+/// Opens a room that the user has joined on another device, but keeps showing the current room. `room` may also be a
+/// direct conversation that the user has taken over from a guest account on another device.
 pub fn joined_elsewhere(state: &mut State, room: &str) -> Vec<Effect> {
     if let Some(name) = room.strip_prefix('@') {
         if !state.ignored.contains(name) {
@@ -95,9 +95,9 @@ pub fn forget_all(state: &mut State) -> Vec<Effect> {
     effects.collect()
 }
 
-/// Closes a room that the user may not see any more, and drops everything that was loaded of it. If a room that anybody
-/// could join has become private and the user is one of its members, `now` is the room's new name. The client then
-/// opens the room under that name and keeps the user's draft.
+/// Closes a room that the user may not see any more, and drops everything that was loaded of it. If a public room has
+/// become private and the user is one of its members, `now` is the room's new name. The client then opens the room
+/// under that name and keeps the user's draft.
 pub fn expelled(state: &mut State, room: &str, now: Option<&str>) -> Vec<Effect> {
     let Some(at) = state.index_of(room) else {
         return Vec::new();

@@ -119,12 +119,13 @@ pub fn parts(state: &State) -> PickerParts {
 }
 
 impl ReactionPicker {
-    /// Returns whether digits choose entries. Once the user has begun to type a name, digits are part of the name.
+    /// Returns whether a digit key picks the entry with that number. Once the user has begun to type a name, digits are
+    /// part of the name.
     pub fn are_numbered(&self) -> bool {
         self.list.input.is_empty()
     }
 
-    /// Returns the index of the entry that this digit chooses, if digits choose entries.
+    /// Returns the index of the entry that this digit key picks. Returns `None` once the user has begun to type a name.
     fn numbered(&self, digit: char) -> Option<usize> {
         let at = digit.to_digit(10)?.checked_sub(1)? as usize;
         (self.are_numbered() && at < self.list.items.len()).then_some(at)
@@ -220,7 +221,7 @@ fn accept(state: &mut State) -> Vec<Effect> {
     };
     let (id, emoji) = (over.id.clone(), offer.emoji.clone());
     state.overlay = Overlay::None;
-    // React first: leaving the selection may drop the loaded messages, and this message is one of them.
+    // React before ending the selection, which may unload this message from the timeline.
     let done = sending::react(state, id, emoji);
     let mut effects = selection::leave(state);
     match done {

@@ -74,8 +74,8 @@ fn move_marker(state: &mut State) -> Option<Effect> {
     send_marker(state, at)
 }
 
-/// Sends the read markers of conversations again if the node may not have them: because the connection was lost before
-/// the response, or because the client is now connected to `another` node.
+/// Resends the read markers of direct conversations that the node may lack: those that were not confirmed before the
+/// connection was lost, or all of them if the client has switched nodes (`another` is true).
 pub fn resend_markers(state: &mut State, another: bool) -> Vec<Effect> {
     let untold = |room: &Room| room.marker_unconfirmed || (another && !room.read.is_empty());
     let rooms = state.rooms.iter().enumerate();

@@ -13,16 +13,16 @@ use crate::protocol::limits::HISTORY_MAX;
 use crate::protocol::server::{History, MessageUpdate};
 use crate::protocol::{ClientFrame, HistoryRange, Ts};
 
-/// Makes the client request the loaded messages of all rooms again. They may come from another node, which may have
-/// known other edits and reactions.
+/// Makes the client request the loaded messages of all rooms again. They came from the previous node, whose edits and
+/// reactions may differ from those of the current node.
 pub fn mark_stale(state: &mut State) {
     for room in &mut state.rooms {
         room.refresh = Refresh::Due(None);
     }
 }
 
-/// In the shown room, requests the next page of messages that the client already has, because they may have changed.
-/// The pages go from the newest messages to the oldest.
+/// Requests one more page of the shown room's loaded messages again, because they may have changed. The pages go from
+/// the newest messages to the oldest.
 pub fn request_page(state: &mut State) -> Vec<Effect> {
     let online = state.is_online();
     let Some(room) = state.room_mut() else {

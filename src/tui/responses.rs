@@ -27,10 +27,10 @@ use crate::protocol::{RoomRef, Ts, account_text};
 /// Maximum number of room names to remember for completion with Tab.
 const KNOWN_ROOMS_MAX: usize = 500;
 
-/// Maximum number of rooms that the client opens on a device that is new to the user.
+/// Maximum number of rooms that the client opens when the user first signs in on a device.
 const RESTORED_ROOMS: usize = 20;
 
-/// Maximum number of direct conversations that the client opens on a device that is new to the user. It opens the
+/// Maximum number of direct conversations that the client opens when the user first signs in on a device. It opens the
 /// latest ones.
 const RECENT_CONVERSATIONS: usize = 10;
 
@@ -51,9 +51,8 @@ pub fn history_page(
     let (now, me) = (state.now, state.me.clone());
     let room = &mut state.rooms[at];
     let oldest = first_unread::oldest_countable(room, me.as_ref());
-    // The client also requests pages in the background, to look for unread messages in a room that is not shown. Find
-    // out whether this is such a page: if so, the client must count its unread messages, and has no scroll position to
-    // keep.
+    // The client also requests pages in the background, to look for unread messages in a room that is not shown. For
+    // such a page (`looks_back`), the client counts the unread messages, and has no scroll position to keep.
     let shows_nothing = room.timeline.iter().next().is_none();
     let looks_back =
         about == RoomRequest::Older && at != state.active && room.unread == 0 && shows_nothing;
@@ -119,7 +118,7 @@ pub fn room_list(
     let public = list.iter().filter(|info| !info.room.starts_with('@'));
     let names = public.take(KNOWN_ROOMS_MAX).map(|info| info.room.clone());
     state.known_rooms = names.collect();
-    // On a device that is new to this user, the client opens the rooms that the user has read on other devices.
+    // At the user's first sign-in on this device, the client opens the rooms that the user has read on other devices.
     let is_new_device =
         asked == Some(PendingRequest::Rooms) && std::mem::take(&mut state.is_new_device);
     let opens_own_rooms =
@@ -400,8 +399,8 @@ fn room_request_failed(
             room.timeline.older = if is_final(error.code) {
                 HistoryEdge::End
             } else {
-                // `Requested` stops further requests until the next connection. If the client tried again at once, the
-                // same error could come again and again.
+                // Leave the state at `Requested`, which blocks further requests until the next connection. An immediate
+                // retry could fail with the same error in an endless loop.
                 HistoryEdge::Requested
             };
             room.timeline.add_note(now, error.message, true);
@@ -471,8 +470,8 @@ pub fn request_lost(state: &mut State, asked: PendingRequest) {
         PendingRequest::FormerUser => former_user::connection_lost(state),
         PendingRequest::Search { serial } => search::lost(state, serial),
         PendingRequest::Stats => monitor::connection_lost(state),
-        // The client sends the next ping, and requests the list of rooms, when it is connected again. The switcher
-        // works without the node's list.
+        // Nothing to do: after reconnecting, the client pings and requests the room list anyway, and the switcher also
+        // works without that list.
         PendingRequest::Rooms | PendingRequest::Switcher | PendingRequest::Ping { .. } => {}
     }
 }

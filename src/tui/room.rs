@@ -37,8 +37,8 @@ pub struct Room {
     pub people: People,
     /// The members of a private room, as soon as the client knows them.
     pub members: Option<Vec<MemberInfo>>,
-    /// New members whom the timeline has named as such, and who have not been online in the room yet. When they come
-    /// online, the timeline does not name them again.
+    /// Members for whom the timeline has shown "is a member now", and who have not been online in the room since. When
+    /// they come online, the timeline shows no join notice for them.
     pub announced_members: BTreeSet<Uid>,
     pub timeline: Timeline,
     pub refresh: Refresh,
@@ -54,16 +54,16 @@ pub struct Room {
     pub passed_mentions: u32,
     /// Whether the user has muted the room: then only mentions count as unread.
     pub muted: bool,
-    /// The time of the newest message that the node's last count of unread messages includes. If an older message
-    /// reaches this client only later, the client does not count it again.
+    /// The node's last unread count covers the messages up to this time. If one of them reaches this client late, the
+    /// client does not count it a second time.
     pub counted_to: Ts,
     /// The first unread message at the time when the user opened the room. The timeline shows a line with the word
     /// "new" above it.
     pub first_unread: Option<ItemPosition>,
     /// The number of unread messages that are older than the loaded ones. The client knows only their number.
     pub unread_before_window: u32,
-    /// Where the read marker (how far the user has read) stood when the client looked for `first_unread`. It shows
-    /// which messages were unread then, although the marker itself has moved on since.
+    /// A copy of the read marker (how far the user has read) from the moment when the client looked for `first_unread`.
+    /// It still tells which messages were unread at that moment, after `read` has advanced.
     pub read_before: VersionVector,
     /// The message to which the user has jumped, for example from a search result. The timeline marks it with a sign.
     pub jumped_to: Option<MessageId>,
@@ -80,8 +80,8 @@ pub struct Room {
     pub composer: Composer,
     /// The composer's content as it was last saved.
     pub draft: Option<Draft>,
-    /// The room from which the user opened this conversation. The client returns there if the node does not know the
-    /// other user.
+    /// The room from which the user opened this conversation. The client returns there if the node reports that the
+    /// other user does not exist.
     pub opened_from: Option<String>,
     /// When this client last told the others that the user is typing, so that it does not repeat this at every key.
     pub typing_sent: Option<Ts>,
@@ -97,9 +97,8 @@ pub enum Membership {
     Refused,
 }
 
-/// Whether the client has to request the loaded messages again, because they came from a node that the client has left
-/// since. That node may have known other reactions and edits. The nodes' version vectors do not show such a difference,
-/// so the client must load the messages again to see it.
+/// Whether the client has to request the loaded messages again because it has switched nodes. The previous node may
+/// have had different reactions and edits, and the nodes' version vectors do not reveal such a difference.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Refresh {
     #[default]
@@ -128,8 +127,8 @@ pub enum ScrollPosition {
     /// The newest message is at the bottom. When a message arrives, the others move up.
     #[default]
     Newest,
-    /// The row with the index `row` of the item `top` (a message or a note) stays at the top of the view, even if
-    /// messages arrive or load.
+    /// The view is pinned, even if messages arrive or load. `top` is the first visible item (a message or a note), and
+    /// `row` is the index of that item's first visible row.
     At { top: ItemPosition, row: usize },
 }
 
@@ -262,7 +261,7 @@ pub fn room_title(name: &str) -> String {
     }
 }
 
-/// Returns the title of a conversation whose name now belongs to another user.
+/// Returns the title of a conversation with somebody whose name another user has since taken.
 pub fn former_title(name: &str) -> String {
     format!("@{name} (former)")
 }

@@ -46,7 +46,7 @@ pub fn replace(state: &mut State, room: &str, members: Vec<MemberInfo>) {
     }
 }
 
-/// If a text for the shown room mentions people who cannot read this room, returns a text that says so.
+/// Returns a warning if `text` mentions people who are not members of the shown room and so cannot read it.
 pub fn describe_missing_readers(state: &State, text: &str) -> Option<String> {
     let members = state.room()?.members.as_ref()?;
     // For larger rooms, nodes do not announce new members, so the list may be out of date.

@@ -100,13 +100,13 @@ struct Runtime {
     zone: LocalZone,
     state: State,
     unsent: SavedItems<OutboxEntry>,
-    /// Whether the file of unsent messages still has messages that a node has stored since. If so, the client rewrites
-    /// the file at the next clock tick.
+    /// Whether the file of unsent messages still lists messages that a node has acknowledged in the meantime. If so,
+    /// the client rewrites the file at the next clock tick.
     outbox_file_is_stale: bool,
     /// The room that the client has saved as the one to show at the next start.
     saved_active_room: Option<String>,
-    /// The first error that occurred while a file was saved. At its end, the program clears this field and saves
-    /// everything again, so that it reports only an error that still occurs then.
+    /// The first error from saving a file. On exit, the program clears this field and saves everything again, so it
+    /// reports an error only if that last save fails.
     save_error: Option<String>,
     drafts: SavedItems<Draft>,
     mentions: SavedItems<Mention>,

@@ -152,8 +152,9 @@ pub fn grapheme_width(grapheme: &str) -> usize {
     usize::from(grapheme.cell_width()) + grapheme.chars().filter(|c| is_spacing(*c)).count()
 }
 
-/// Returns whether the character is a vowel sign beside its letter. Most terminals give it a cell of its own (as
-/// wcwidth does), but Unicode's tables give it none, because it never stands alone.
+/// Returns whether the character is a vowel sign that is drawn next to its base letter, not above or below it. Most
+/// terminals give it a cell of its own (as wcwidth does), but Unicode's tables give it none, because it never stands
+/// alone.
 #[rustfmt::skip]
 fn is_spacing(c: char) -> bool {
     matches!(c,
@@ -262,8 +263,8 @@ fn push_grapheme(shown: &mut String, grapheme: &str) {
     }
 }
 
-/// Returns the plain letter for a flag letter. (Two flag letters form the flag of a country.) Terminals count a flag as
-/// one, two or four cells, but agree on plain letters.
+/// Converts a regional indicator symbol, two of which form a country's flag, to its ASCII letter. Terminals count a
+/// flag as one, two or four cells, but agree on plain letters.
 fn flag_letter(c: char) -> Option<char> {
     let at = u32::from(c).checked_sub(0x1f1e6).filter(|at| *at < 26)?;
     char::from_u32(u32::from('A') + at)

@@ -16,7 +16,7 @@ use serde::de::DeserializeOwned;
 
 use crate::private_file::{self, OnDisk};
 
-/// Maximum number of lines of a file. Only another program can have written more.
+/// Maximum number of lines of a file. A longer file cannot have been written by this client.
 pub const LINES_MAX: usize = 10_000;
 
 /// Maximum number of bytes of a file: more than `LINES_MAX` lines of the longest texts need.
@@ -84,8 +84,8 @@ impl<T: SavedItem> SavedItems<T> {
         (kept, items, word)
     }
 
-    /// Replaces the items that this client has saved in the file. Skips an item that was in the file at the start if
-    /// another client has removed it since.
+    /// Replaces this client's items in the file. Does not write back an item that was loaded at the start and that
+    /// another client has removed from the file since.
     ///
     /// # Errors
     /// If the folder cannot be created, or the file cannot be read or written.

@@ -8,13 +8,13 @@ use super::viewport::Row;
 use crate::protocol::Nonce;
 
 impl TimelineView<'_> {
-    /// Returns the message of each visible row from the top, or None for a row without one.
+    /// Returns, for each visible row from the top down, the message that the row belongs to, or `None`.
     pub fn visible_targets(&self, height: usize) -> Vec<Option<MessageTarget>> {
         let rows = self.visible_rows(height).into_iter();
         rows.map(|row| row.target).collect()
     }
 
-    /// Returns the messages from the top that are fully visible or fill the whole view.
+    /// Returns the messages that are fully visible or fill the whole view, from the top down.
     pub fn fully_visible(&self, height: usize) -> Vec<MessageTarget> {
         let rows = self.visible_targets(height);
         let messages = rows.chunk_by(|one, next| one == next);
@@ -104,7 +104,8 @@ impl TimelineView<'_> {
         }
     }
 
-    /// Returns the scroll position with this message at the bottom and `above` rows before it.
+    /// Returns the scroll position with this message at the bottom of the view. `above` is the number of rows to show
+    /// above the message.
     fn position_ending_at(&self, place: &ItemPosition, above: usize) -> ScrollPosition {
         let (mut wanted, mut topmost) = (above, place);
         let mut row = 0;

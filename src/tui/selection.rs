@@ -20,8 +20,8 @@ pub use self::targets::{MessageTarget, SelectedMessage};
 use self::targets::{find_selected, is_above};
 pub(super) use self::targets::{is_selectable, targets_above, targets_below};
 
-/// While only messages and clock ticks arrive, the client checks at most once in this many microseconds whether the
-/// selected message is visible, so that many messages do not cause as many checks.
+/// The shortest time, in microseconds, between two checks that the selected message is still visible. It limits only
+/// the checks after incoming messages and clock ticks, so that a flood of messages stays cheap.
 const CHECK_INTERVAL_US: i64 = 200_000;
 
 const LEAVE: Action = Action::Message(MessageAction::Leave);
@@ -33,8 +33,8 @@ pub struct Selection {
     checked_at: Ts,
     /// Whether the user has pressed the delete key once. Pressed again, it deletes the message.
     pub confirms_delete: bool,
-    /// The scroll position that the selection has set, so that the view does not follow new messages. If the view is
-    /// still there when the selection ends, it follows new messages again.
+    /// The position at which the view was pinned for the selection, so that new messages do not scroll it. If the view
+    /// is still at this position when the selection ends, it follows new messages again.
     held_position: Option<ScrollPosition>,
 }
 
@@ -49,7 +49,7 @@ pub fn begin(state: &mut State) {
     choose(state, target);
 }
 
-/// Selects the clicked message; a click outside all messages leaves the selection.
+/// Selects the clicked message; a click outside all messages ends the selection.
 pub fn click(state: &mut State, row: usize) -> Vec<Effect> {
     let clicked = rows(state).into_iter().nth(row).flatten();
     match clicked.filter(|target| is_selectable(state, target)) {
@@ -89,9 +89,9 @@ pub fn leave(state: &mut State) -> Vec<Effect> {
     Vec::new()
 }
 
-/// Keeps the selected message visible and the view in place. The client calls this after each event. If the event is
-/// `frequent`, such as a clock tick or a message, this does nothing while the scroll position is fixed and the last
-/// check was only a moment ago.
+/// Keeps the selected message visible and the view in place. The client calls this after each event. `frequent` is true
+/// for events such as clock ticks and incoming messages. For these, the check is skipped if the view is pinned and the
+/// last check was less than `CHECK_INTERVAL_US` ago.
 pub fn keep_visible(state: &mut State, frequent: bool) {
     let Some(mut selection) = state.selection.take() else {
         return;
@@ -148,7 +148,7 @@ pub fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
         Some(Action::Message(MessageAction::Delete)) if sure => {
             run_or_flash(state, message_actions::delete)
         }
-        // Any other key only cancels the deletion.
+        // While a deletion waits for confirmation, any other key only cancels it.
         _ if sure => Vec::new(),
         Some(Action::Message(message_action)) => run_or_flash(state, |state| {
             message_actions::perform(state, message_action)

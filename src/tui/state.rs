@@ -66,8 +66,8 @@ pub struct State {
     pub size: (u16, u16),
     /// Whether the terminal's window has the focus.
     pub focused: bool,
-    /// When the window gained the focus. A click right after that selects no message, because it was only meant for the
-    /// focus.
+    /// When the window gained the focus. A click right after that selects no message, because the user only clicked to
+    /// focus the window.
     pub focused_at: Option<Ts>,
     /// Whether the machine or the program was suspended, and the user has done nothing since. The user may be away, so
     /// messages that arrive then count as unread even in the shown room.
@@ -82,7 +82,7 @@ pub struct State {
     pub rooms: Vec<Room>,
     /// The index of the shown room.
     pub active: usize,
-    /// The room that was shown before the current one. A key shows it again.
+    /// The room that was shown before the current one. `Action::LastRoom` switches back to it.
     pub previous_room: Option<String>,
     /// The composer (the text field) that the client shows while no room is open. In it, the user can only run
     /// commands.
@@ -122,15 +122,15 @@ pub struct State {
     /// The command line that has just failed and is still in the composer. If the next key is a slash, a new command
     /// replaces it. Any other key resets this field.
     pub refused_command: Option<String>,
-    /// The private room that the user wants to leave for good, or the person whose messages the user wants to delete.
-    /// The client does so if the next key is Enter again.
+    /// The target of a command that waits for confirmation by a second Enter: the private room to leave for good, or
+    /// the person whose messages to delete.
     pub to_confirm: Option<String>,
     /// The people to add to the private room that the user is creating.
     pub people_to_add: Vec<UserRef>,
     /// The user's rights in the chat.
     pub rank: Rank,
-    /// Names of people with whom the user has conversations, if these names now belong to other people. `/msg` does not
-    /// send a text to such a name before the user has confirmed it.
+    /// Names under which the user has had a conversation, and which now belong to somebody else. `/msg` asks for
+    /// confirmation before it sends a text to such a name.
     pub reused_names: Vec<String>,
     /// Whether the connection to the node is safe from eavesdroppers. Only then does the client send passwords.
     pub is_secure: bool,
@@ -145,12 +145,12 @@ pub struct State {
     pub opens_own_rooms: bool,
     /// The one-time code, from another device or from an invitation, with which the user wants to sign in.
     pub ticket: Option<TicketCode>,
-    /// The one-time code that the user has given to the program at its start. Once the client is signed in, it asks a
-    /// node what the code is for.
+    /// The one-time code that was passed to the program at startup. Once the client is signed in, it asks a node what
+    /// the code is for.
     pub code_at_start: Option<TicketCode>,
     /// The one-time code that the client has asked a node to check. If the code is valid, it moves to `ticket`.
     pub looked_up: Option<TicketCode>,
-    /// The guest (a user without a password) that the user was before signing in with a code, if any.
+    /// The guest account (one without a password) that the user has left by signing in with a code, if any.
     pub former: FormerUsers,
     /// The last user name that a node has refused. If the user then types an invitation code instead of another name,
     /// the client uses this name with the code.
@@ -180,9 +180,9 @@ pub struct State {
     pub pinged_at: Option<Ts>,
     /// Mentions of this user that the user has not seen yet, the oldest first.
     pub mentions: Vec<Mention>,
-    /// For each direct conversation that the user has closed, the time of its newest message. A message of this user
-    /// opens the conversation again only if it is newer, because nodes also send older ones back to their author. Any
-    /// message of the other user opens it.
+    /// For each direct conversation that the user has closed, the time of its newest message. The user's own messages
+    /// reopen the conversation only if they are newer, because a node may still echo older ones. Any message from the
+    /// other person reopens it.
     pub closed_conversations: HashMap<String, Ts>,
     /// Read markers (how far the user has read) of conversations that the user has closed while offline. The client
     /// sends them when it is connected again.
@@ -238,8 +238,8 @@ pub enum Overlay {
     /// The help, scrolled down to this row.
     Help { row: usize },
     /// The notice that the user may no longer see the shown room. The client drops what the user types while the notice
-    /// is open, so that the text does not go to another room. After typing (`typed`), the first Enter does not close
-    /// the notice, only the next one does.
+    /// is open, so that the text does not go to another room. Enter closes the notice. If the user has typed something
+    /// (`typed`), it takes a second Enter.
     LostRoom { text: String, typed: bool },
     /// The link with a new sign-in code or invitation.
     Link(Box<NewLink>),
@@ -384,8 +384,8 @@ impl State {
         self.rooms.get_mut(at)
     }
 
-    /// Returns the index of the room with this name. The name `@=` with a user id behind it finds the direct
-    /// conversation with that user.
+    /// Returns the index of the room with this name. A name of the form `@=UID` finds the direct conversation with the
+    /// user who has that id.
     pub fn index_of(&self, name: &str) -> Option<usize> {
         let called = |room: &Room| room.name == name;
         self.rooms.iter().position(called).or_else(|| {
@@ -425,8 +425,8 @@ impl State {
         self.me.as_ref().is_some_and(|me| me.uid == *uid)
     }
 
-    /// Returns whether the user can change the message. Messages that the user wrote as a guest, before signing in as
-    /// this user, appear as the user's own too. But a node lets only the guest change them.
+    /// Returns whether the user can change the message. Messages from the user's earlier guest account are shown as the
+    /// user's own, but nodes let only that guest account change them.
     pub fn can_edit(&self, message: &Message) -> bool {
         self.is_me(&message.id.uid())
     }
@@ -465,8 +465,9 @@ impl State {
         Effect::SaveRooms(rooms.filter_map(Room::to_room_ref).collect())
     }
 
-    /// Returns whether the user can perhaps delete others' messages in the shown room: administrators can in open rooms,
-    /// and managers in private ones. The client's list of managers may be out of date, so it lets all members try.
+    /// Returns whether the user may try to delete others' messages in the shown room. Nodes allow this to
+    /// administrators in public rooms, and to managers in private ones. The client's list of managers may be out of
+    /// date, so in a private room it lets every member try.
     pub fn may_moderate(&self) -> bool {
         let room = self.room();
         let is_private = room.is_some_and(|room| room.name.starts_with(PRIVATE_PREFIX));

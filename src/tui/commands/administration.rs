@@ -9,9 +9,9 @@ use crate::tui::event::Effect;
 use crate::tui::former_user;
 use crate::tui::state::{PendingRequest, State, by_name};
 
-/// Handles `/code`. Without a code, requests a new one, with which the user can sign in on another device. With a code,
-/// first asks the node what the code is for, because signing in with it ends the present session. The user repeats the
-/// command to sign in.
+/// Handles `/code` and `/code CODE`. `/code` requests a new code, with which the user can sign in on another device.
+/// `/code CODE` at first only asks the node what the code is for, because signing in ends the current session.
+/// Repeating the command signs in.
 pub(super) fn code(state: &mut State, arguments: &str) -> Outcome {
     if arguments.is_empty() {
         return ask(state, AccountRequest::Ticket(NewTicket::Device));
@@ -32,8 +32,8 @@ pub(super) fn code(state: &mut State, arguments: &str) -> Outcome {
             password: None,
         })]);
     }
-    // Using a code ends the present session, so the user must not do this with a wrong code. `state.ticket` gets the
-    // code only after the node has confirmed it.
+    // Using a code ends the current session, so have the node check the code first. `state.ticket` is set only after
+    // the node has confirmed that the code is valid.
     state.looked_up = Some(ticket.clone());
     ask(state, AccountRequest::TicketLookup { ticket })
 }
@@ -144,8 +144,8 @@ pub(super) fn people(state: &mut State, _: &str) -> Outcome {
     ask(state, AccountRequest::People)
 }
 
-/// Requests the log of decisions about people and the chat, such as new ranks and removals. In a private room, requests
-/// only the decisions of the room's managers.
+/// Requests the audit log of administrative actions, such as new ranks and removals. In a private room, requests only
+/// the actions of the room's managers.
 pub(super) fn audit(state: &mut State, _: &str) -> Outcome {
     let (before, limit) = (None, None);
     let room = state.room().and_then(|room| room.to_room_ref());

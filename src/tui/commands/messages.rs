@@ -96,8 +96,8 @@ pub(super) fn react(state: &mut State, arguments: &str) -> Outcome {
     let message = sending::newest_first(state)?
         .find(|message| !message.deleted && !changes::is_being_deleted(state, &message.id))
         .ok_or("there is no message here")?;
-    // Other programs may react with any text, not only with emoji. If the message has such a reaction, the user can add
-    // the same one.
+    // Other clients may react with any text, not only with emoji. Accept such a text if the message already has it as a
+    // reaction.
     let is_there = message.reactions.contains_key(arguments);
     let there = is_there.then(|| arguments.to_owned());
     match there.or_else(|| emoji::parse(arguments)) {

@@ -10,8 +10,8 @@ use crate::tui::state::{ConnectionState, RoomRequest, State, by_name, same_name}
 use crate::tui::timeline::HistoryEdge;
 use crate::tui::{selection, unread};
 
-/// Shows what is known about a user. The node knows when the user last wrote; this client knows in which of its rooms
-/// the user is.
+/// Shows what is known about a user. The time of that user's last message comes from the node; the shared rooms come
+/// from this client's lists of people.
 pub(super) fn whois(state: &mut State, arguments: &str) -> Outcome {
     let Some(name) = parse_name(arguments)? else {
         return reject("who? /whois NAME");
@@ -125,7 +125,7 @@ pub(super) fn ignore(state: &mut State, arguments: &str) -> Outcome {
     let mut emptied = Vec::new();
     for room in &mut state.rooms {
         if !room.timeline.ignore(&state.ignored) {
-            // The timeline has dropped messages of a user who is not ignored any more, so load its pages again.
+            // The timeline dropped a user's messages while that user was ignored. Reload it to get them back.
             room.timeline.reset(HistoryEdge::More, HistoryEdge::End);
             room.to_newest();
             emptied.push(room.name.clone());
@@ -138,8 +138,8 @@ pub(super) fn ignore(state: &mut State, arguments: &str) -> Outcome {
         .iter()
         .for_each(|room| state.drop_page_requests(room));
     let mut effects = selection::leave(state);
-    // The client does not open conversations with ignored users. When the user is no longer ignored, request the room
-    // list: the response opens their conversation if it has unread messages.
+    // The client does not open conversations with ignored users. So when somebody is no longer ignored, request the
+    // room list: its response opens the conversation with that person if it has unread messages.
     state.needs_room_list |= !ignored;
     state.show_flash(if ignored {
         format!("messages of {name} are hidden; /ignore {name} shows them again")

@@ -20,8 +20,8 @@ pub(super) fn create(state: &mut State, arguments: &str) -> Outcome {
     let room = RoomRef::parse(&format!("&{name}")).map_err(|refusal| refusal.message)?;
     let people = people.split_whitespace();
     let people = people.map(|name| Ok(parse_user(state, name)?.0));
-    // The client adds these people only after the node has created the room. If the user is already in another room
-    // with this name, the node creates none, and these people must not get into the other room.
+    // The client adds these people only after the node has created the room. If the user already belongs to a room with
+    // this name, creating fails, and these people must not be added to that existing room.
     state.people_to_add = people.collect::<Result<_, String>>()?;
     ask(state, AccountRequest::Create { room })
 }
@@ -78,8 +78,8 @@ fn set_members(state: &mut State, room: &RoomRef, names: &str, on: bool, manager
     Ok(effects)
 }
 
-/// Handles `/private`: makes a room private that anybody could join. Only the user and the named people stay in it.
-/// Without names, the command changes nothing, and only lists who is in the room now.
+/// Handles `/private`: turns a public room into a private one. Only the user and the named people stay in it. Without
+/// names, the command changes nothing, and only lists who is in the room now.
 pub(super) fn private(state: &mut State, arguments: &str) -> Outcome {
     let room = state.room().and_then(|room| room.to_room_ref());
     let Some(room @ RoomRef::Room(_)) = room else {

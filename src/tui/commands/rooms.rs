@@ -170,7 +170,7 @@ pub(super) fn find_open_room(state: &State, arguments: &str) -> Result<usize, St
     found.ok_or_else(|| format!("you are not in {name}"))
 }
 
-/// Returns the name of the shown room, and the reference by which requests to the node name it.
+/// Returns the name of the shown room, and the `RoomRef` that identifies it in requests to the node.
 fn shown_room(state: &State) -> Option<(String, RoomRef)> {
     let room = state.room()?;
     Some((room.name.clone(), room.to_room_ref()?))

@@ -1,4 +1,4 @@
-//! Commands about this user, the display and the notifications.
+//! Commands about the user's own account, the display and the notifications.
 
 use super::rooms::find_open_room;
 use super::{Outcome, if_online, private_rooms, reject};
@@ -70,8 +70,8 @@ pub(super) fn quiet(state: &mut State, arguments: &str) -> Outcome {
 pub(super) fn mute(state: &mut State, arguments: &str) -> Outcome {
     let mut words = arguments.split_whitespace().skip(1);
     if words.next().is_some_and(|word| word.parse::<u32>().is_ok()) {
-        // On the browser page and in other chat programs, `/mute NAME MINUTES` forbids a person to write. This command
-        // does the same if it has a number of minutes.
+        // On the browser page and in other chat programs, `/mute NAME MINUTES` forbids a person to write. Do the same
+        // here if a number follows the name.
         return private_rooms::silence(state, arguments);
     }
     let at = find_open_room(state, arguments)?;

@@ -136,7 +136,7 @@ impl Composer {
         self.area.delete_line_by_head();
     }
 
-    /// Inserts the text that was cut last, as the key for "yank" does in shells.
+    /// Inserts the text that was cut last, as Ctrl+Y does in shells.
     pub fn yank(&mut self) {
         self.area.paste();
     }
@@ -167,8 +167,8 @@ impl Composer {
         self.area.set_yank_text(killed);
     }
 
-    /// Moves the cursor to a character of a line, or to the start of the grapheme that contains it. The library's own
-    /// movements count cells, and get stuck before characters without width.
+    /// Moves the cursor to a character of a line, or to the start of the grapheme that contains it. The cursor
+    /// movements of `ratatui-textarea` count screen cells, and get stuck before zero-width characters.
     pub(super) fn go_to(&mut self, row: usize, col: usize) {
         let col = grapheme_boundary(&self.area.lines()[row], col);
         let place = |at: usize| u16::try_from(at).unwrap_or(u16::MAX);

@@ -36,8 +36,8 @@ pub struct ComposerSnapshot {
 }
 
 impl Composer {
-    /// Returns the user's unsent text, or `None` if there is none. An unchanged message in an edit does not count, and
-    /// an unchanged line of the input history does not either.
+    /// Returns the user's unsent text, or `None` if there is none. Leaves out a message loaded for editing, or a
+    /// recalled line of the input history, if the user has not changed it.
     pub fn snapshot(&self) -> Option<ComposerSnapshot> {
         let is_edit = matches!(self.purpose, Purpose::Edit(_));
         let changes_nothing = self.is_recalled() || (is_edit && self.is_unchanged());

@@ -153,7 +153,7 @@ fn drafts_from_several_clients_are_joined_and_an_edit_comes_first() {
     );
     restored.leave();
     assert_eq!(restored.text(), "before\nother\nplain");
-    // A snapshot contains no unchanged edit, only the draft that the edit has replaced in the composer.
+    // If the user has not changed the message being edited, the snapshot contains only the draft that was set aside.
     restored.edit(id("alice"), "helo");
     let mut again = Composer::default();
     again.restore(restored.snapshot().unwrap());

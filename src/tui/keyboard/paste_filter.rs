@@ -1,9 +1,10 @@
 //! Ends pastes whose end marker got lost. A terminal marks where a paste begins and ends (bracketed paste). If the end
-//! marker does not arrive, because of a bad line or a detached `screen`, everything typed later would be part of the
-//! paste.
+//! marker does not arrive, because of a bad connection or a detached GNU screen session, everything typed later would
+//! be part of the paste.
 //!
-//! So the filter ends a paste that receives no more input. If the rest of the paste arrives after all, the filter marks
-//! the rest as a paste too. Otherwise each line break in the rest would act as the Enter key, and could send a message.
+//! So the filter ends a paste after a timeout without input. If the rest of the paste arrives after all, the filter
+//! marks the rest as a paste too. Otherwise each line break in the rest would act as the Enter key, and could send a
+//! message.
 
 use std::time::{Duration, Instant};
 
@@ -106,8 +107,8 @@ impl PasteFilter {
         rest
     }
 
-    /// Finds out from the input where pastes begin and end. Each input during a paste postpones the paste's timeout,
-    /// unless `goes_on` is false, as it is for a single key.
+    /// Scans the input for the start and end markers of pastes. During a paste, also restarts the timeout if `goes_on`
+    /// is true. The caller passes false for a single typed key.
     fn track_markers(&mut self, bytes: &[u8], now: Instant, goes_on: bool) {
         let until = now + PASTE_TIMEOUT;
         for byte in bytes {
@@ -168,7 +169,7 @@ fn is_terminal_report(bytes: &[u8]) -> bool {
 mod tests {
     use super::*;
 
-    /// Filters these inputs, each with the milliseconds since the previous one, and returns the output.
+    /// Runs the filter over pairs of (milliseconds since the previous input, input), and returns the output.
     fn filter_text(said: &[(u64, &str)]) -> String {
         let said: Vec<(u64, &[u8])> = said.iter().map(|(n, text)| (*n, text.as_bytes())).collect();
         filter_bytes(&said)
@@ -209,7 +210,7 @@ mod tests {
         let mut said = vec![(0, "\x1b[200~pasted")];
         said.extend(typed);
         said.extend([(3_000, "y"), (200, "z")]);
-        // Keys are part of the paste until it ends.
+        // Keys typed before the timeout become part of the paste; `y` and `z` come after it.
         assert_eq!(filter_text(&said), "‹pasted\x03\x11x›yz");
     }
 

@@ -71,8 +71,8 @@ fn parse_lines(lines: &[&str], depth: usize) -> Vec<Block> {
     // The length of an opening fence for which the parser found no closing fence. Longer fences have none either, so
     // the parser does not search again.
     let mut unclosed = usize::MAX;
-    // The parser has found that the lines before this index are quote markers without text. So it does not look for a
-    // quote or a list there again.
+    // The end of the last run of lines that have only quote markers. The parser does not look for a quote or a list in
+    // these lines again.
     let mut bare = 0;
     let mut at = 0;
     while at < lines.len() {
@@ -167,8 +167,8 @@ impl Fence<'_> {
     }
 }
 
-/// Parses code from a fence to the next one that is at least as long. The closing fence may also stand at the end of
-/// the last line of code.
+/// Parses a code block, up to the next fence with at least as many backticks as the opening fence. The closing fence
+/// may also stand at the end of the last line of code.
 fn parse_code(lines: &[&str], at: usize, fence: &Fence<'_>) -> Option<(Block, usize)> {
     let is_language = fence.is_language();
     let mut code: Vec<Cow<'_, str>> = Vec::new();
@@ -286,8 +286,8 @@ fn parse_list(lines: &[&str], at: usize, depth: usize) -> Option<(Block, usize)>
             let text = line.trim_start_matches([' ', '\t']);
             let spaces = indent_width(&line[..line.len() - text.len()]);
             let is_blank = text.chars().next().is_none_or(char::is_whitespace);
-            // A whole list may be indented by 2 or 3 spaces. Then a line with a list marker at this indent begins the
-            // next item, not a nested list.
+            // A whole list may be indented by 2 or 3 spaces. In such a list, a marker at this indent or deeper begins
+            // the next item, not a nested list.
             let sibling =
                 bullet.indent >= 2 && spaces >= bullet.indent && ListMarker::parse(line).is_some();
             if spaces < 2 || is_blank || sibling {
@@ -304,7 +304,7 @@ fn parse_list(lines: &[&str], at: usize, depth: usize) -> Option<(Block, usize)>
     Some((Block::List(items), end))
 }
 
-/// Removes up to `most` spaces of indent. If a tab is wider than that, the rest of its width stays as spaces.
+/// Removes up to `most` columns of indent. If the limit falls inside a tab, the tab's remaining columns become spaces.
 fn strip_indent(line: &str, most: usize) -> Cow<'_, str> {
     let mut spaces = 0;
     let taken = line.bytes().take_while(|b| {

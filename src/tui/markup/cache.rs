@@ -8,12 +8,11 @@ use std::sync::Arc;
 use super::display_blocks::{TextBlock, parse_parts, plain_text};
 use super::is_plain;
 
-/// The cache consists of two maps: one for recently used texts, one for older ones. This is the maximum number of texts
-/// in each map: more than any screen shows.
+/// Maximum number of texts in each of the cache's two maps (recently used texts, and older ones). No screen shows that
+/// many.
 const TEXTS_MAX: usize = 200;
 
-/// The cache consists of two maps: one for recently used texts, one for older ones. This is the maximum number of bytes
-/// of all texts in each map.
+/// Maximum total bytes of the texts in each of the cache's two maps (recently used texts, and older ones).
 const BYTES_MAX: usize = 256 * 1024;
 
 /// The cache of parsed texts. The views fill it while they draw, and they have only a shared reference to the state, so
@@ -25,7 +24,7 @@ pub struct MarkupCache(RefCell<Generations>);
 struct Generations {
     young: HashMap<String, Arc<Vec<TextBlock>>>,
     /// Texts that were in use earlier. If a view requests one of them again, the text moves to `young`. Once `young` is
-    /// full, it replaces this map, which removes the texts that no view has requested in the meantime.
+    /// full, it becomes the new `old`, and the texts that are still in this map are dropped.
     old: HashMap<String, Arc<Vec<TextBlock>>>,
     bytes: usize,
 }

@@ -199,7 +199,7 @@ fn flatten(inlines: Vec<Inline>, look: TextStyle, pieces: &mut Vec<StyledText>) 
 }
 
 /// Appends a link's label. If the address differs from the label, also appends the address, because a terminal cannot
-/// show it when the mouse is over the link.
+/// show it on hover as a browser does.
 fn link_pieces(link: Link, look: TextStyle, pieces: &mut Vec<StyledText>) {
     let from = pieces.len();
     let what = TextKind::Link;
@@ -228,8 +228,8 @@ fn link_pieces(link: Link, look: TextStyle, pieces: &mut Vec<StyledText>) {
     }
 }
 
-/// Returns whether the address begins with exactly this host after `https://` or the like. Otherwise the client shows
-/// the host too, because readers could be misled about where the link leads.
+/// Returns whether the address begins with exactly this host after `https://` or the like. If it does not, the caller
+/// shows the host separately, because readers could be misled about where the link leads.
 fn shows_host(address: &str, host: &str) -> bool {
     let lower = address.to_lowercase();
     let from = lower

@@ -88,7 +88,8 @@ pub fn highlight(language: &str, code: &str) -> Tokens {
                 Some(highlighter) => highlighter,
                 None => from_extension(extension, 1)?,
             };
-            // If `tokenize` panics, the highlighter may be damaged. So it is not in the cache during the call.
+            // The highlighter is taken out of the cache for this call, so that a panic cannot leave a damaged one
+            // there.
             let (highlighter, tokens) = tokenize(highlighter, &lines);
             kept.insert(extension, highlighter);
             Some(tokens)
@@ -110,7 +111,7 @@ fn tokenize(mut highlighter: Highlighter, lines: &[String]) -> (Highlighter, Tok
                 TokOpt::None(text) => (TokenKind::Plain, text),
             })
             .collect();
-        // A line that lost characters in the highlighter is shown without colours.
+        // If the tokens do not add up to the original line, show the line without colours.
         let whole: String = tokens.iter().map(|(_, text)| text.as_str()).collect();
         if whole == *line {
             tokens

@@ -103,9 +103,9 @@ pub fn parse_inline(text: &str) -> Vec<Inline> {
 #[derive(Clone, Copy)]
 struct OpenDelimiter {
     delimiter: Delimiter,
-    /// The index in the parser's output, where the delimiter stands as text until it is closed.
+    /// The delimiter's index in the parser's output, which holds it as plain text until it is closed.
     output_index: usize,
-    /// The index in the parsed text, where the part behind the delimiter begins.
+    /// The index in the input of the first character after the delimiter.
     text_start: usize,
 }
 
@@ -124,8 +124,8 @@ struct InlineParser<'a> {
     at: usize,
     out: Vec<Inline>,
     open: Vec<OpenDelimiter>,
-    /// Delimiters that could have opened markup, but were escaped with a backslash. If the matching closing delimiter
-    /// is escaped too, its backslash also disappears from the text.
+    /// Opening delimiters that were escaped with a backslash. The parser remembers them so that it also removes the
+    /// backslash of an escaped closing delimiter, as in `\*text\*`.
     escaped: Vec<char>,
     backticks: Option<BacktickRuns>,
     brackets: Option<HashMap<usize, usize>>,
@@ -186,8 +186,8 @@ impl<'a> InlineParser<'a> {
 
     fn push_char(&mut self, c: char) {
         let last = self.out.len().wrapping_sub(1);
-        // An open delimiter, such as `**`, stays a separate piece of the output. If it is closed later, the bold text
-        // replaces this piece.
+        // Do not append to the output piece of an open delimiter such as `**`: if the delimiter is closed later, the
+        // formatted text replaces that whole piece.
         let apart = self.open.iter().any(|open| open.output_index == last);
         match self.out.last_mut() {
             Some(Inline::Text(text)) if !apart => text.push(c),
@@ -446,7 +446,8 @@ impl<'a> InlineParser<'a> {
     }
 }
 
-/// The positions of the runs of backticks by length, so that the parser finds the end of code without a search.
+/// The positions of all runs of backticks, grouped by length, so that the parser finds the end of a code span without
+/// scanning the text.
 struct BacktickRuns(HashMap<usize, Vec<usize>>);
 
 impl BacktickRuns {
@@ -462,7 +463,7 @@ impl BacktickRuns {
                 at += 1;
             }
         }
-        // Reverses the positions, so that `next` can remove those before `from` at the end of the list.
+        // Store the positions in descending order, so that `next` can pop those that the parser has passed.
         places.values_mut().for_each(|places| places.reverse());
         BacktickRuns(places)
     }

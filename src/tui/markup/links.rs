@@ -64,8 +64,8 @@ pub fn parse_bare_link(text: &[char], at: usize, within_underscores: bool) -> Op
     })
 }
 
-/// Returns whether a link ends before the character `c`: at a space, a quote, or the punctuation of a writing system
-/// that puts no space behind a link. An apostrophe stays within a word: `Duff's_device`.
+/// Returns whether a link ends before the character `c`: at a space, a quotation mark, or non-Latin punctuation such as
+/// `。`, which may follow a link without a space. An apostrophe stays within a word: `Duff's_device`.
 fn ends_link(c: char, next: Option<char>) -> bool {
     match c {
         '\'' | '’' => !next.is_some_and(|c| c.is_alphanumeric() || "_%(".contains(c)),
@@ -78,9 +78,9 @@ fn ends_link(c: char, next: Option<char>) -> bool {
     }
 }
 
-/// Removes the words that follow a link without a space, as in Japanese or Thai. Such a word begins where a letter of
-/// such a writing system follows the top-level domain, as in `example.comを`. It also begins where a Hiragana letter
-/// follows a Latin one, because there the Hiragana letter is a Japanese particle.
+/// Cuts off text that follows a link without a space, as is usual in Japanese or Thai. The link ends where a letter of
+/// such a script follows the top-level domain, as in `example.comを`. It also ends where Hiragana follows a Latin
+/// letter, because that Hiragana is a Japanese particle.
 fn trim_unspaced_words(link: &[char]) -> &[char] {
     let is_latin = |at: usize| link[at].is_ascii_alphanumeric();
     let from = link.iter().position(|c| *c == '/').map_or(0, |at| at + 2);

@@ -45,7 +45,7 @@ pub fn mentions_in(text: &str, name: &str) -> Vec<Range<usize>> {
     found
 }
 
-/// If the text begins with `name`, ignoring case, returns the length of this beginning in bytes.
+/// If the text begins with `name`, ignoring case, returns the length in bytes of the matching part of the text.
 fn name_end(text: &str, name: &str) -> Option<usize> {
     let mut rest = text.chars();
     for wanted in name.chars() {
@@ -131,8 +131,8 @@ pub fn is_unspaced(c: char) -> bool {
             .any(|script| is_in_script(c, *script))
 }
 
-/// Returns whether both letters belong to the same script without spaces between words, so that one word may contain
-/// both.
+/// Returns whether both letters belong to the same script, and that script is written without spaces. Two such letters
+/// may be part of one word.
 fn is_one_script(one: char, other: char) -> bool {
     let both = |script: &Script| is_in_script(one, *script) && is_in_script(other, *script);
     is_combining_mark(other) || UNSPACED_SCRIPTS.iter().any(both)
@@ -140,8 +140,7 @@ fn is_one_script(one: char, other: char) -> bool {
 
 fn is_in_script(c: char, script: Script) -> bool {
     let scripts = c.script_extension();
-    // Characters such as digits belong to all scripts, and do not count as letters of `script`. They are recognized by
-    // belonging to Latin too.
+    // Characters such as digits belong to every script. Exclude them by requiring that the character is not also Latin.
     scripts.contains_script(script) && !scripts.contains_script(Script::Latin)
 }
 

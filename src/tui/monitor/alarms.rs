@@ -32,8 +32,8 @@ pub const CPU_WARNING: f64 = 90.0;
 /// causes no alarm.
 const LINKED_WITHIN_S: u64 = 10;
 
-/// The warning begins this many seconds before the https certificate of a web bridge (a web server of the chat)
-/// expires: two weeks.
+/// A warning appears if the https certificate of a web bridge (a web server of the chat) expires within this many
+/// seconds: two weeks.
 pub const CERTIFICATE_WARNING_S: i64 = 14 * 86_400;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -116,8 +116,8 @@ fn reported_alarms(cluster: &Cluster, node: &MonitoredNode, add: &mut impl FnMut
     }
 }
 
-/// Adds an alarm for each node to which this node never had a link. This node does not report the missing link itself,
-/// because it does not know the other node.
+/// Adds an alarm for each other node to which `node` has never had a link. `node` cannot report this itself, because it
+/// has never heard of the other node.
 fn missing_links(cluster: &Cluster, node: &MonitoredNode, add: &mut impl FnMut(Level, String)) {
     let settled = |node: &&MonitoredNode| {
         let figures = node.figures.as_ref();

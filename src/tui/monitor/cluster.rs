@@ -25,8 +25,8 @@ const ROOMS_MAX: usize = 200;
 /// ones. The charts could not show the gap.
 const HISTORY_GAP_US: i64 = 90_000_000;
 
-/// For this many seconds after its start, the node that sends the statistics may not know all other nodes. Until then,
-/// a node that is missing in the statistics does not count as gone.
+/// For this many seconds after its start, the reporting node may not have discovered all other nodes. During that time,
+/// the monitor does not treat a node that is missing from the statistics as gone.
 const NEWLY_STARTED_S: u64 = 10;
 
 /// A node that has been down for this many microseconds disappears from the monitor. The other nodes forget it after
@@ -131,8 +131,8 @@ impl Cluster {
         }
     }
 
-    /// Updates one node. `down` has the names of the nodes that were down before and of those that are down now,
-    /// because missing links to these nodes do not count as new alarms.
+    /// Updates one node. `down` holds the names of the nodes that were down at the previous update, and of those that
+    /// are down now. Alarms about missing links to these nodes are not recorded as events.
     fn update_node(
         &mut self,
         now: Ts,

@@ -115,7 +115,7 @@ pub struct Sort {
 }
 
 impl Sort {
-    /// Sorts by the next column, or by the first one after the last.
+    /// Sorts by the next column, wrapping around after the last one.
     pub fn next_column(&mut self, columns: usize) {
         self.column = (self.column + 1) % columns.max(1);
         self.reversed = false;

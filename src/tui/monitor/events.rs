@@ -11,13 +11,13 @@ use crate::protocol::stats::{NodeFigures, NodeInfo, PeerFigures};
 /// Maximum number of events that are kept.
 pub const EVENTS_MAX: usize = 500;
 
-/// To find new alarms, the monitor compares at most this many characters of an alarm, and at most `ALARMS_MAX` alarms
-/// of a node.
+/// When the monitor looks for new alarms, it compares only this many characters of each alarm, and only `ALARMS_MAX`
+/// alarms per node.
 const ALARM_CHARS_MAX: usize = 300;
 const ALARMS_MAX: usize = 32;
 
-/// Nodes that were down count as up to date again when no node lacks more than this number of another node's messages
-/// and changes. The limit is not zero, because on a busy cluster some are always on their way.
+/// A node that was down has caught up once no node lags behind another by more than this many messages and changes. The
+/// limit is not zero, because on a busy cluster some are always in transit.
 const CAUGHT_UP_LAG_MAX: u64 = 64;
 
 /// An entry in the monitoring pane's list of events.
@@ -53,7 +53,8 @@ pub enum ClusterEventKind {
     },
     Alarm(String),
     AlarmCleared(String),
-    /// The client now gets the statistics of all nodes from the event's node, instead of from the node `from`.
+    /// The client now gets the cluster's statistics from the node that this event is about. `from` is the previous
+    /// source.
     SourceChanged {
         from: String,
     },
@@ -187,7 +188,7 @@ pub(super) fn relevant_alarms(alarms: &[String], down: &BTreeSet<String>) -> Vec
     told.map(short).collect()
 }
 
-/// Maps each alarm's text without numbers to the whole alarm, so that an alarm stays the same when only its numbers
+/// Indexes the alarms by their text with the numbers removed, so that an alarm does not look new when only its numbers
 /// change. Names and addresses keep their digits.
 fn alarms_by_key(alarms: &[String]) -> BTreeMap<String, String> {
     let is_number =
@@ -205,8 +206,8 @@ pub fn is_missing_link_alarm(alarm: &str, name: &str) -> bool {
     rest.is_some_and(|rest| rest.starts_with(" ("))
 }
 
-/// Once no node lacks more than `CAUGHT_UP_LAG_MAX` messages and changes of another node, records that the nodes that
-/// were down are up to date again.
+/// Records a `CaughtUp` event for each node that has returned, once no node lags behind another by more than
+/// `CAUGHT_UP_LAG_MAX` messages and changes.
 pub(super) fn record_caught_up(cluster: &mut Cluster, now: Ts) {
     let lacks = |peer: &PeerFigures| {
         let is_there = cluster.nodes_up().any(|node| node.name == peer.name);

@@ -81,7 +81,7 @@ impl List {
         }
     }
 
-    /// Returns the list that comes `by` places later, wrapping around.
+    /// Returns the list that is this many steps further in the Tab order, wrapping around.
     pub fn step(self, by: usize) -> List {
         let at = List::ALL.iter().position(|list| *list == self);
         List::ALL[(at.unwrap_or(0) + by) % List::ALL.len()]
@@ -356,6 +356,6 @@ pub fn move_by(state: &mut State, by: isize) {
     };
     let last = detail::last_row(state, about);
     let row = &mut state.monitor.detail_row;
-    // The details may have become shorter since the last key.
+    // Clamp the row before moving too, because the details may have become shorter since the last key.
     *row = (*row).min(last).saturating_add_signed(by).min(last);
 }

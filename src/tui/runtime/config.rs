@@ -39,7 +39,7 @@ impl KeptFiles {
         self.beside_drafts("mentions")
     }
 
-    /// Returns the path of the file with the guest that the user was before signing in with a code.
+    /// Returns the path of the file that remembers the guest account which the user left by signing in with a code.
     pub fn former_user(&self) -> PathBuf {
         self.beside_drafts("former")
     }
@@ -63,8 +63,8 @@ pub struct Config {
     pub name: UserName,
     /// The token of an earlier session, to continue as the same user.
     pub token: Option<String>,
-    /// Administrator tokens of the nodes whose data folder this program can read. With its token, the user is an
-    /// administrator at that node. Each key is a node's address and name, as in `127.0.0.1:9001 n1`, or its name alone.
+    /// Administrator tokens of the nodes whose data folder this program can read. Each token makes the user an
+    /// administrator at its node. Each key is a node's address and name, as in `127.0.0.1:9001 n1`, or its name alone.
     pub admin: BTreeMap<String, String>,
     /// The rooms and conversations to open at the start.
     pub rooms: Vec<RoomRef>,

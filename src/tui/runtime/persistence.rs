@@ -40,8 +40,8 @@ impl Runtime {
         }
     }
 
-    /// Saves the drafts and the unseen mentions. The screen does not change until this function returns. While the user
-    /// types, `on_disk` is therefore `Later`, so that the function does not wait for the disk.
+    /// Saves the drafts and the unseen mentions. This call blocks the screen, so while the user types, callers pass
+    /// `OnDisk::Later` to avoid waiting for the disk.
     pub(super) fn save_drafts(&mut self, on_disk: OnDisk) {
         let drafts = drafts::collect(&mut self.state);
         let kept = self.drafts.save_shared(drafts, on_disk);

@@ -114,7 +114,7 @@ fn selectable_target(item: &Item) -> Option<MessageTarget> {
     }
 }
 
-/// Returns whether message `one` stands above message `other`.
+/// Returns whether the first message is above the second in the timeline.
 pub(super) fn is_above(room: &Room, one: &MessageTarget, other: Option<&MessageTarget>) -> bool {
     let place = |target: &MessageTarget| match target {
         MessageTarget::Post(id) => room.timeline.position(id),

@@ -49,8 +49,8 @@ impl Me {
     }
 
     fn is_mentioned_in_text(&self, text: &str) -> bool {
-        // Check the whole text first. Most texts mention nobody, so the client need not parse their Markdown to find
-        // code and links.
+        // Search the raw text first. Most texts have no match, which saves parsing their Markdown to exclude code and
+        // links.
         !self.mentions_in(text).is_empty()
             && prose(&sanitize_text(text, true))
                 .iter()

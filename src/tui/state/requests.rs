@@ -36,8 +36,8 @@ pub enum PendingRequest {
     Password,
     /// Makes a request about accounts or people, such as an invitation. The shown room displays the answer.
     Account,
-    /// Gives this user another name. If the name belongs to a member (a user with a password), this user may want to
-    /// sign in as that member.
+    /// Changes the user's name. If the name belongs to a member (a user with a password), the client offers to sign in
+    /// as that member.
     Nick(UserName),
     /// After a guest has signed in as another user, asks the node to give that user the guest's direct conversations.
     FormerUser,
@@ -54,12 +54,12 @@ pub enum RoomRequest {
     Newer,
     /// Requests the newest page, because no messages are loaded.
     Newest,
-    /// Requests the loaded messages again after the client has moved to another node, which may know other edits and
-    /// reactions.
+    /// Requests the loaded messages again after the client has moved to another node, which may have different edits
+    /// and reactions.
     Refresh,
     /// Requests the page of history that ends with message `id`, because the user jumps to this message. Messages that
-    /// arrive after the request may be missing in the page. `mark` counts the live messages up to the request, so that
-    /// the client finds the later ones and adds them.
+    /// arrive after the request may be missing in the page. `mark` is the count of live messages at the time of the
+    /// request, so the client can tell which ones came later and add them.
     Around { id: MessageId, mark: u64 },
     /// Adds somebody to the room that the user has just created.
     AddMember,
@@ -161,15 +161,15 @@ impl State {
         self.requests.values().any(|asked| *asked == read)
     }
 
-    /// Drops the requests about a closed room. If the user opened the room again, the pages from these requests would
-    /// not fit the messages that are loaded then.
+    /// Drops the requests about a closed room. Otherwise, if the user reopened the room, a late page would not join up
+    /// with the newly loaded messages.
     pub fn drop_room_requests(&mut self, closed: &str) {
         self.requests.retain(|_, asked| match asked {
             PendingRequest::InRoom { room, about } => {
                 let of_it = !matches!(
                     about,
-                    // Keep these requests: the user waits for some of the results, and the others matter even after the
-                    // room has closed.
+                    // Keep these requests: the user still waits for `Whois` and `Rooms`, and `Read` and `Leaving`
+                    // matter even after the room has closed.
                     RoomRequest::Whois(_)
                         | RoomRequest::Rooms
                         | RoomRequest::Read
@@ -181,7 +181,8 @@ impl State {
         });
     }
 
-    /// Drops the requests for pages next to the loaded messages of a room, because the caller discards those messages.
+    /// Drops a room's pending requests for older or newer pages. Call this when discarding the room's loaded messages,
+    /// because those pages would continue them.
     pub fn drop_page_requests(&mut self, of: &str) {
         self.requests.retain(|_, asked| match asked {
             PendingRequest::InRoom { room, about } => {

@@ -6,7 +6,8 @@ use super::push_sample;
 use crate::protocol::Ts;
 use crate::protocol::stats::NodeFigures;
 
-/// The length of "the last minute" in microseconds. It is half a second longer, because statistics may arrive late.
+/// The length of "the last minute" in microseconds. It includes an extra half second, because statistics may arrive
+/// late.
 const MINUTE_US: i64 = 60_500_000;
 
 /// The shortest time between two updates, in microseconds, over which CPU use can be measured.
