@@ -41,8 +41,8 @@ pub struct TokenUser {
     /// The time at which the user claimed the name. If two users have the same name, the earlier claim wins.
     pub claimed_at: Ts,
     pub issued_at: Ts,
-    /// When the device signed in, and when the password that was valid then had been set. From these times, a node sees
-    /// whether the device was signed out later. A renewed token has the same times.
+    /// Two timestamps: when the device signed in, and when the password that it used had been set. A node needs them to
+    /// tell whether the device has been signed out since. Renewing a token keeps both.
     pub sign_in: DeviceSignIn,
 }
 

@@ -9,8 +9,8 @@ use super::store::Reader;
 use crate::protocol::soft::SoftRow;
 use crate::protocol::{RoomKey, RoomName};
 
-/// The node removes a room after it was unused for `Tuning::unused_room`. Within that time, the
-/// node checks this many times which rooms are unused.
+/// How many times the node looks for unused rooms in each period of `Tuning::unused_room`. It removes a room that has
+/// been unused for a whole period.
 const CHECKS: u32 = 12;
 
 /// The rooms that have no events and no users. Each has the time at which the node first found it in this state.
@@ -18,8 +18,8 @@ const CHECKS: u32 = 12;
 struct UnusedRooms(HashMap<RoomName, Instant>);
 
 impl UnusedRooms {
-    /// Replaces the list by `empty`: the rooms that are unused and have no users at `now`. Returns
-    /// the rooms that have been in the list for at least `kept`.
+    /// Replaces the tracked rooms with those in `empty`, which currently have no events and no users. Returns the rooms
+    /// that have been tracked for at least the duration `kept`.
     fn update(&mut self, empty: Vec<RoomName>, kept: Duration, now: Instant) -> Vec<RoomName> {
         let since = |room: RoomName| {
             let since = self.0.get(&room).copied().unwrap_or(now);

@@ -31,7 +31,7 @@ pub fn lines(answer: &AccountAnswer, time: impl Fn(Ts) -> String) -> Vec<String>
             "this chat is closed now, and you may stay: choose a password, so that you can come in on another device"
                 .to_owned(),
         ],
-        // A direct conversation that a former guest account of the user has brought along.
+        // The user has inherited this direct conversation from an earlier guest account. It needs no notice.
         AccountAnswer::Joined { room } if room.starts_with('@') => Vec::new(),
         AccountAnswer::Joined { room } => {
             vec![format!("you have joined {room} on another device")]
@@ -139,8 +139,7 @@ fn audit_lines(entries: &[AuditEntry], more: bool, time: &impl Fn(Ts) -> String)
     lines
 }
 
-/// Lists the people in a room that everybody may enter or, after the room was made private, those who can still read
-/// it.
+/// Lists the people who are in an open room or, if the room has been made private, the people who can still read it.
 fn room_access_lines(
     room: &str,
     access: Access,
@@ -254,7 +253,7 @@ fn ticket_lines(ticket: &TicketInfo, time: impl Fn(Ts) -> String) -> Vec<String>
     lines
 }
 
-/// Returns what a ticket (a code for signing in, or an invitation) does, for a person who is about to use it.
+/// Describes the effect of a ticket (a sign-in code or an invitation) to the person who is about to use it.
 fn looked_up_ticket_lines(ticket: &TicketInfo, until: &str) -> Vec<String> {
     let user = ticket.user.as_deref().unwrap_or("somebody");
     let does = match ticket.r#for.as_str() {
@@ -282,8 +281,8 @@ fn person_lines(people: &[PersonInfo], time: impl Fn(Ts) -> String) -> Vec<Strin
     people.iter().map(line).collect()
 }
 
-/// Returns the address to which other tools post messages in the name of an app (a script with its own name). `url` is
-/// this address if the node knows it. Without `url`, the result has a placeholder for the address of the chat's page.
+/// Returns the webhook URL through which other tools post messages as an app (a script with its own name). Returns
+/// `url` if the node has provided it, and otherwise a URL with a placeholder for the chat's web address.
 pub fn hook_address(token: &str, url: Option<&str>) -> String {
     url.map_or_else(
         || format!("ADDRESS-OF-THE-PAGE/hook/{token}"),

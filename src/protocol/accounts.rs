@@ -20,7 +20,7 @@ pub use super::ticket_code::{TICKET_CHARS, TicketCode};
 pub enum AccountRequest {
     /// Gives the user a new password. The first password makes a guest a member, whose name is reserved. Signs out the
     /// user's other devices. `old` is required if the user already has a password. A user who has lost the password may
-    /// leave `old` out on a device that has been signed in for a day; the other devices then stay signed in.
+    /// leave `old` out on a device that has been signed in for at least a day; the other devices then stay signed in.
     Password {
         #[cfg_attr(test, ts(type = "string"))]
         new: Password,
@@ -28,7 +28,7 @@ pub enum AccountRequest {
         #[cfg_attr(test, ts(optional, as = "Option<String>"))]
         old: Option<Password>,
     },
-    /// Restores the user's former password, after another device has replaced it because it was lost.
+    /// Undoes a reset of a lost password that was made on another device, and restores the former password.
     #[serde(rename = "password")]
     UndoPassword {
         /// Always true. The field distinguishes this request from the one that sets a password.
@@ -44,7 +44,7 @@ pub enum AccountRequest {
     /// Creates a ticket: a code for signing in, or an invitation.
     Ticket(NewTicket),
     /// Lists the user's tickets (codes for signing in, and invitations) that are still valid. Administrators also get
-    /// all invitations and all codes for new passwords.
+    /// all invitations and all password-reset codes.
     Tickets {
         /// The id of a ticket to revoke. The answer lists the remaining tickets.
         #[serde(skip_serializing_if = "Option::is_none")]
@@ -67,14 +67,14 @@ pub enum AccountRequest {
         #[cfg_attr(test, ts(optional, as = "Option<bool>"))]
         others: bool,
     },
-    /// Says that the same person used the chat before, as the guest to whom this token belongs. The user may then read
-    /// the guest's direct conversations, and people who write to the guest are told the user's name.
+    /// Links the user to a guest account that the same person used earlier. `token` is that guest's session token. The
+    /// user may then read the guest's direct conversations, and people who write to the guest are told the user's name.
     FormerUser {
         #[cfg_attr(test, ts(type = "string"))]
         token: SessionToken,
     },
-    /// Makes a token for a program. It replaces an earlier token of the program. The program may send to the rooms, and
-    /// read them if `read` is set.
+    /// Creates a token for an app (a bot or script), and replaces the app's earlier token. The app may send to `rooms`,
+    /// and may also read them if `read` is set.
     App {
         #[serde(serialize_with = "serialize_name")]
         name: UserName,
@@ -90,7 +90,7 @@ pub enum AccountRequest {
     People,
     /// Gives a member another rank.
     Rank { user: UserRef, rank: Rank },
-    /// Keeps somebody out of the chat, or lets them in again.
+    /// Bans a user from the chat, or lifts the ban.
     Remove {
         user: UserRef,
         /// `false` lets the user in again.
@@ -114,7 +114,7 @@ pub enum AccountRequest {
         #[cfg_attr(test, ts(type = "string"))]
         room: RoomRef,
     },
-    /// Adds somebody to a private room, takes somebody away, or makes a member a manager.
+    /// Adds a user to a private room, removes a user from it, or makes a member a manager.
     Member {
         #[cfg_attr(test, ts(type = "string"))]
         room: RoomRef,
@@ -125,8 +125,7 @@ pub enum AccountRequest {
         #[cfg_attr(test, ts(optional, as = "Option<bool>"))]
         manager: bool,
     },
-    /// Makes a room private that everybody could enter. Without `close`, the request only asks who would stay in the
-    /// room.
+    /// Makes an open room private. If `close` is false, the request only asks who would stay in the room.
     #[serde(rename = "access")]
     CloseRoom {
         #[cfg_attr(test, ts(type = "string"))]
@@ -138,8 +137,8 @@ pub enum AccountRequest {
         #[cfg_attr(test, ts(optional, as = "Option<Vec<UserRef>>"))]
         keep: Vec<UserRef>,
     },
-    /// Forbids the user to write for this many minutes: in `room`, or without `room` in the whole chat. 0 minutes end
-    /// an earlier ban.
+    /// Forbids `user` to write for `minutes` minutes. The mute applies to `room` or, if that is `None`, to the whole
+    /// chat. A value of 0 minutes lifts an earlier mute.
     Mute {
         user: UserRef,
         minutes: u32,
@@ -151,7 +150,7 @@ pub enum AccountRequest {
         why: String,
     },
     /// Removes a node that will not return from the list of known nodes, so that upgrades and removals of users do not
-    /// wait for it any more. Only somebody at a node's machine can request this.
+    /// wait for it any more. This request requires shell access to a node's machine.
     Forget { node: String },
     /// Lists the decisions about people, such as new ranks and removals, the newest first.
     Audit {
@@ -261,7 +260,7 @@ impl Serialize for UserRef {
     }
 }
 
-/// The token of an app (a script with its own name) begins with this. No session's token does.
+/// The prefix of every token of an app (a script with its own name). Session tokens never begin with it.
 pub const APP_TOKEN_PREFIX: &str = "app-";
 
 /// An answer to a request about people, or a notice about the user's account or rooms.
@@ -315,7 +314,7 @@ pub enum AccountAnswer {
         #[serde(skip_serializing_if = "Option::is_none", default)]
         now: Option<String>,
     },
-    /// Tells a user who has just written to a guest that the guest now uses the chat as another user.
+    /// Tells the sender of a direct message that its recipient, a guest, has moved to another account.
     Successor {
         /// The conversation with the guest.
         room: String,
@@ -341,14 +340,14 @@ pub enum AccountAnswer {
         #[serde(skip_serializing_if = "Option::is_none", default)]
         undo_until: Option<Ts>,
     },
-    /// A program and its new token. No later answer contains the token.
+    /// An app (a bot or script) and its new token. No later answer contains the token.
     App {
         #[serde(skip_serializing_if = "Option::is_none", default)]
         re: Option<Re>,
         name: String,
         token: String,
-        /// The address to which other tools, such as Alertmanager, can post messages in the name of this program.
-        /// Absent if the node does not know the public address of the page.
+        /// The webhook URL through which other tools, such as Alertmanager, can post messages as this app. Absent if
+        /// the node does not know the public URL of the chat's web page.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         url: Option<String>,
     },
@@ -366,8 +365,8 @@ pub enum AccountAnswer {
         removed: bool,
         /// Whether the chat is open, so that the user can come back under another name.
         open: bool,
-        /// The user's programs that can still send messages. The removal has revoked only the tokens of programs that
-        /// could also read rooms.
+        /// The user's apps (bots or scripts) that can still send messages. The removal revokes only the tokens of apps
+        /// that can also read rooms.
         #[serde(skip_serializing_if = "Vec::is_empty", default)]
         #[cfg_attr(test, ts(optional, as = "Option<Vec<String>>"))]
         apps: Vec<String>,
@@ -410,7 +409,7 @@ pub struct TicketInfo {
     pub id: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub ticket: Option<String>,
-    /// The link that opens the page with the ticket. Absent if the nodes do not know the page's address.
+    /// A link to the chat's web page that contains the ticket. Absent if the nodes do not know the page's public URL.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub url: Option<String>,
     /// The user whom the ticket signs in, or who has sent the invitation.
@@ -451,11 +450,12 @@ pub struct PersonInfo {
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     #[cfg_attr(test, ts(optional, as = "Option<bool>"))]
     pub removed: bool,
-    /// Whether the user is a program with a token.
+    /// Whether the user is an app: a bot or script that signs in with a token.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     #[cfg_attr(test, ts(optional, as = "Option<bool>"))]
     pub app: bool,
-    /// Whether the user is a script that signs in with a name alone. A closed chat would require a token.
+    /// Whether the user is a script that signs in with a name alone. If the chat were closed, the script would need an
+    /// app token.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     #[cfg_attr(test, ts(optional, as = "Option<bool>"))]
     pub script: bool,
@@ -481,13 +481,13 @@ pub struct UnconfirmedNode {
 #[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
 pub struct AuditEntry {
     pub ts: Ts,
-    /// The name of the user who decided; `null` for somebody at a node's machine.
+    /// The name of the user who decided; `null` if the decision was made from a shell on a node's machine.
     pub by: Option<String>,
     /// The decision, in the words of the request: `rank administrator`, `remove`, `access closed`.
     pub did: String,
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub user: Option<String>,
-    /// The node on which the user decided, by the name of its log: the node's name, `-`, and random letters and digits.
+    /// The node on which the decision was made, given as its origin id: the node's name, `-`, and a random suffix.
     pub node: String,
     #[serde(skip_serializing_if = "String::is_empty", default)]
     #[cfg_attr(test, ts(optional, as = "Option<String>"))]

@@ -10,7 +10,7 @@ pub fn sentence(entry: &AuditEntry) -> String {
     let known = change(&entry.did, user).or_else(|| room_change(&entry.did, user, by));
     let mut text = match known {
         Some(known) => format!("{by} {known}"),
-        // A node with a newer version has made the entry, and this version does not know the decision.
+        // The entry comes from a newer node, and has a kind of decision that this version does not recognize.
         None => format!("{by}: {}, {user}", entry.did),
     };
     if !entry.why.is_empty() {

@@ -49,7 +49,8 @@ pub enum Claim {
         #[serde(skip_serializing_if = "Option::is_none")]
         password: Option<String>,
     },
-    /// The user of an earlier session, which gave the client this token. A `name` replaces the user's earlier name.
+    /// Signs in with a token from an earlier session, as that session's user. A `name` replaces the user's earlier
+    /// name.
     Token {
         token: String,
         #[serde(
@@ -111,7 +112,7 @@ pub enum ClientFrame {
         #[serde(skip_serializing_if = "std::ops::Not::not")]
         #[cfg_attr(test, ts(optional, as = "Option<bool>"))]
         brief: bool,
-        /// The client and the machine, for the user's list of devices.
+        /// A description such as `Firefox on Linux`, for the user's list of devices.
         #[serde(skip_serializing_if = "Option::is_none")]
         device: Option<String>,
     },
@@ -131,7 +132,7 @@ pub enum ClientFrame {
     RemoveRoom {
         room: RoomRef,
     },
-    /// Sends `text` to `room`. If a client repeats the frame with the same `nonce`, it is still one message.
+    /// Sends `text` to `room`. If a client repeats the frame with the same `nonce`, the message is stored only once.
     Send {
         room: RoomRef,
         text: Text,
@@ -210,8 +211,8 @@ pub enum ClientFrame {
         on: bool,
     },
     Ping,
-    /// Requests statistics of `node`: a node's name, or `*` for all nodes. With `every`, the node sends them again
-    /// after each period of that many milliseconds; 0 ends this.
+    /// Requests statistics of `node`: a node's name, or `*` for all nodes. If `every` is set, the node repeats the
+    /// answer at that interval, in milliseconds. An interval of 0 stops the repetition.
     Stats {
         #[serde(skip_serializing_if = "Option::is_none")]
         every: Option<u64>,

@@ -19,8 +19,8 @@ impl Secret {
     /// `None` if it is shorter than 32 bytes.
     pub fn new(bytes: &[u8]) -> Option<Secret> {
         let trimmed = bytes.trim_ascii();
-        // A random secret may begin or end with a byte that looks like white space. If the secret is too short without
-        // this byte, it keeps the byte.
+        // A random secret may begin or end with a byte that looks like white space. So a binary secret is left
+        // untrimmed if trimming would make it too short.
         let is_short = trimmed.len() < SECRET_BYTES_MIN;
         let secret = if is_short && !is_text(bytes) {
             bytes
@@ -93,8 +93,8 @@ impl Secret {
     }
 }
 
-/// Returns whether the bytes may be typed text. 32 random bytes nearly always contain control characters or invalid
-/// UTF-8.
+/// Returns whether the bytes look like text that a person has typed. 32 random bytes nearly always contain control
+/// characters or invalid UTF-8.
 fn is_text(bytes: &[u8]) -> bool {
     let is_typed = |c: char| !c.is_control() || c.is_ascii_whitespace();
     std::str::from_utf8(bytes).is_ok_and(|text| text.chars().all(is_typed))
@@ -116,8 +116,8 @@ mod tests {
         (random[0], random[31]) = (b'\t', b'\n');
         let secret = Secret::new(&random).unwrap();
         assert_eq!(*secret.bytes, random);
-        // A longer secret is trimmed even if it is random, because existing clusters derived their keys from the
-        // trimmed bytes.
+        // A secret that stays long enough is trimmed even if it is binary, because existing clusters derived their keys
+        // from the trimmed bytes.
         let longer = [&b"\n"[..], &[0xd2; 40]].concat();
         assert_eq!(*Secret::new(&longer).unwrap().bytes, [0xd2; 40]);
         assert!(Secret::new(format!("{}\n", "x".repeat(31)).as_bytes()).is_none());

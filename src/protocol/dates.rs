@@ -13,11 +13,11 @@ use super::ids::Ts;
 const FILTERS: [(&str, bool); 2] = [("before:", true), ("after:", false)];
 
 /// The smallest time in microseconds that a query can contain (12 January 1970). A node reads a smaller number as a
-/// day: `20261101`.
+/// date, such as `20261101`.
 const SEARCH_TS_MIN: i64 = 1_000_000_000_000;
 
-/// The greatest time in microseconds that a query contains, because it is the greatest integer that every JSON reader
-/// holds exactly.
+/// The greatest time in microseconds that a query can contain: the greatest integer that every JSON parser represents
+/// exactly.
 const SEARCH_TS_MAX: i64 = (1 << 53) - 1;
 
 /// Converts the dates after `before:` and `after:` in a query to microseconds, and returns the new query. `zone` is the
@@ -39,8 +39,8 @@ pub fn in_microseconds(query: &str, zone: &TimeZone, now: Ts) -> String {
                 told.push_str(name);
                 let value = FilterValue::read(&piece[name.len()..]);
                 match parse_time(&value.text, zone, now) {
-                    // `after:` excludes the time that it names. One microsecond less includes the first moment of the
-                    // day.
+                    // The node treats the bound of `after:` as exclusive. Subtracting one microsecond includes the time
+                    // that the user typed, such as the midnight at which a day begins.
                     Some(at) => {
                         let bound = at.0 - i64::from(!is_before);
                         let bound = bound.clamp(SEARCH_TS_MIN, SEARCH_TS_MAX);
@@ -59,8 +59,8 @@ pub fn in_microseconds(query: &str, zone: &TimeZone, now: Ts) -> String {
     }
 }
 
-/// Returns the filter with which this part of the query begins, as the user typed it, and whether it is `before:` (and
-/// not `after:`).
+/// If `piece` begins with `before:` or `after:`, returns that prefix as the user typed it, and a flag that is true for
+/// `before:`.
 fn filter(piece: &str) -> Option<(&str, bool)> {
     FILTERS.iter().find_map(|(name, is_before)| {
         let typed = piece.get(..name.len())?;

@@ -140,8 +140,8 @@ pub fn decode_value(value: &RawValue) -> Result<Request, Rejected> {
     decode(value.get())
 }
 
-/// Returns the answer to a rejected line that came before `user_join`, the request with which a user signs in. If the
-/// frame requires a user, the answer asks for `user_join` instead of reporting what is wrong with the frame.
+/// Chooses the error for an invalid line from a client that has not signed in with `user_join` yet. If the frame's type
+/// requires a signed-in user, the error asks for `user_join` instead of reporting what is wrong with the frame.
 pub fn before_user_join(line: &str, refusal: Refusal) -> Refusal {
     if matches!(refusal.code, ErrorCode::BadJson | ErrorCode::UnknownType) {
         return refusal;

@@ -14,16 +14,15 @@ use super::names::{RoomName, UserName};
 /// One decision about a person or the chat, such as a new rank. It never changes after it was made.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Fact {
-    /// The name of the event log of the node that made this decision. The name identifies the node. The decision itself
-    /// is not in that log.
+    /// Identifies the node that made this decision, by the id of its event log. The decision itself is stored outside
+    /// that log.
     pub origin: Origin,
     /// The number of this decision among all decisions of that node, counted from 1 without gaps. The node numbers its
     /// events separately.
     pub seq: Seq,
     /// The time of the decision. It is always later than the times of all decisions that the node already had (`knew`).
     pub ts: Ts,
-    /// The decisions that the node already had when it made this one: for each node's log, the number of the last
-    /// decision.
+    /// The decisions that the node already had when it made this one: for each origin, the `seq` of the last decision.
     #[serde(default, skip_serializing_if = "VersionVector::is_empty")]
     pub knew: VersionVector,
     pub by: Author,
@@ -76,15 +75,15 @@ pub enum Change {
     Password {
         uid: Uid,
         hash: PasswordHash,
-        /// If the user had lost the former password, and chose this one on a device that was still signed in, this is
-        /// the time at which that device signed in. The time identifies the device. The user's other devices stay
-        /// signed in.
+        /// Set if the user reset a lost password on a device that was still signed in. The value is that device's
+        /// sign-in time, which identifies the device. The user's other devices stay signed in. The time identifies the
+        /// device. The user's other devices stay signed in.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         replaces_lost_on: Option<Ts>,
     },
-    /// The user undoes the replacement of a lost password. The passwords that were chosen on the device that signed in
-    /// at the time `device` are void, and the former password is valid again. That device is signed out, and so are
-    /// those that signed in with a void password.
+    /// The user undoes the reset of a lost password. `device` identifies the device that made the reset, by its sign-in
+    /// time. The passwords chosen on that device become void, and the former password is valid again. That device is
+    /// signed out, as is every device that signed in with a void password.
     PasswordUndone { uid: Uid, device: Ts },
     /// The user has this name from now on. The name is reserved for as long as the user has a password.
     Name { uid: Uid, name: UserName },
@@ -107,11 +106,11 @@ pub enum Change {
     },
     /// The ticket (a code for signing in, or an invitation) cannot be used any more.
     TicketRevoked { id: TicketId },
-    /// The user has used the ticket (a code or an invitation) to sign in on a device. The decision that contains this
-    /// change has the time of the sign-in.
+    /// The user has used the ticket (a code or an invitation) to sign in on a device. The `ts` of the enclosing
+    /// [`Fact`] is the time of the sign-in.
     TicketUsed { id: TicketId, uid: Uid },
-    /// The user is an app: a program that belongs to the user who made this decision. The app signs in with the token
-    /// that has this id. If `token` is `None`, the app cannot sign in.
+    /// The user is an app: a program that belongs to the user who made this decision. `token` is the id of the token
+    /// with which the app signs in. If it is `None`, the app cannot sign in.
     App {
         uid: Uid,
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -124,8 +123,8 @@ pub enum Change {
     },
     /// One of the user's devices is signed out: the one that signed in at the time `signed_in_at`.
     DeviceSignedOut { uid: Uid, signed_in_at: Ts },
-    /// All devices that the user had at the time of this decision are signed out, except the one that signed in at
-    /// `kept`.
+    /// All devices that the user had at the time of this decision are signed out, except the device whose sign-in time
+    /// equals `kept`.
     OtherDevicesSignedOut { uid: Uid, kept: Ts },
     /// The user has this role in a private room from now on.
     RoomRole {
@@ -155,8 +154,8 @@ pub enum Change {
         uid: Uid,
         #[serde(default, skip_serializing_if = "Option::is_none")]
         successor: Option<Uid>,
-        /// The guest's name, which stays reserved for 90 days. `None` if somebody else already had the name when the
-        /// guest became another user, or if `successor` is `None`.
+        /// The guest's name, which stays reserved for 90 days. `None` if somebody else had already taken the name at
+        /// the time of this change, or if `successor` is `None`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         name: Option<UserName>,
     },
@@ -266,8 +265,8 @@ impl Fact {
         !is_same && !self.knew(other) && !other.knew(self)
     }
 
-    /// Returns the position by which all nodes sort decisions. A decision comes after all those that its node already
-    /// had when it made this one.
+    /// Returns the key by which all nodes sort decisions. A decision sorts after every decision that its node had at
+    /// the time of making it.
     pub fn position(&self) -> (Ts, &Origin, Seq) {
         (self.ts, &self.origin, self.seq)
     }

@@ -1,8 +1,8 @@
 //! Checks the protocol against the recorded lines in `tests/golden/`: parsing a line and writing it back must give the
 //! same fields (for a server's line, the same bytes), and every frame type must have a line.
 //!
-//! If you add a frame type, name it in this file and add a line for it: until then, this file does not compile and the
-//! tests fail. If you have to change an existing line, you have changed the protocol.
+//! If you add a frame type, list its variant in this file and add a recorded line for it. Until then, this file does
+//! not compile and the tests fail. If you have to change an existing line, you have changed the protocol.
 
 use std::collections::BTreeSet;
 

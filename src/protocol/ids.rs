@@ -19,9 +19,9 @@ use super::limits::{NONCE_BYTES_MAX, SINCE_ORIGINS_MAX};
 pub struct Ts(pub i64);
 
 impl Ts {
-    /// Returns whether this time is less than `span_us` microseconds before `now`. If this time is after `now`, the
-    /// clock has been set back. The result is then false, so that no caller waits until the clock reaches this time
-    /// again.
+    /// Returns whether this time is less than `span_us` microseconds before `now`. A time after `now` means that the
+    /// clock has been set back, and gives false. Otherwise a caller that waits for the span to pass would also have to
+    /// wait for the clock to catch up.
     pub fn is_within(self, span_us: i64, now: Ts) -> bool {
         (0..span_us).contains(&(now.0.saturating_sub(self.0)))
     }
@@ -149,8 +149,8 @@ impl MessageId {
     }
 }
 
-/// Tells which events a node or a client has: for each log, the number of its last event there. No earlier event of
-/// that log is missing.
+/// Tells which events a node or a client has. It maps each log (`Origin`) to a `Seq`: the holder has all events of that
+/// log up to this number, without gaps.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(type = "Record<string, number>"))]
@@ -207,7 +207,7 @@ impl VersionVector {
     }
 
     /// Checks a version vector from a client. Refuses more than [`SINCE_ORIGINS_MAX`] logs and numbers of 2^53 or more,
-    /// because no cluster has those.
+    /// because no real cluster reaches these limits.
     pub fn check(self) -> Result<VersionVector, Refusal> {
         self.check_up_to(SINCE_ORIGINS_MAX)
     }

@@ -73,9 +73,9 @@ pub const SESSION_ROOMS_MAX: usize = 200;
 /// Greatest number of users that a `room` frame lists. If a room has more, the answer to `who` lists them all.
 pub const ROOM_USERS_LISTED: usize = 100;
 
-/// To keep events in order, a node gives each new event a later time than all events that it has, even if their times
-/// are ahead of its clock by up to this many microseconds. It ignores times further ahead, which probably come from a
-/// wrong clock.
+/// How many microseconds an event's timestamp may be ahead of a node's clock and still affect the node's timestamps. To
+/// keep events in order, a node stamps each new event later than all events that it has. In doing so it ignores
+/// timestamps beyond this limit, which probably come from a wrong clock.
 pub const CLOCK_AHEAD_MAX_US: i64 = 10_000_000;
 
 /// A node marks a message as late if the message arrives more than this many microseconds after its time `ts`, and the

@@ -15,7 +15,7 @@ pub enum Line {
     Skipped(Refusal),
 }
 
-/// Collects bytes and returns lines. Between lines it uses no memory, except for a telnet client that has
+/// Collects bytes and returns lines. Between lines it holds no heap memory, except for a telnet client that has
 /// negotiated options.
 #[derive(Debug)]
 pub struct LineBuffer {
@@ -59,7 +59,7 @@ impl LineBuffer {
                 continue;
             };
             let after_cr = std::mem::replace(&mut self.after_cr, byte == b'\r');
-            // Telnet clients that send each key at once send CR NUL for the Enter key.
+            // Telnet clients in character-at-a-time mode send CR NUL for the Enter key.
             let ends = match byte {
                 b'\n' => true,
                 b'\0' => after_cr,
@@ -119,9 +119,9 @@ impl LineBuffer {
             Ok(text) => Some(Line::Text(text)),
             Err(_) => {
                 let message = match self.telnet.is_binary() {
-                    // This telnet client took a byte of a letter for a command key, so the line is damaged. The
-                    // `telnet` module has asked the client for 8-bit data, so the line will arrive complete if the user
-                    // types it again.
+                    // The telnet client mistook a byte of a UTF-8 character for one of its command keys, which damaged
+                    // the line. The `telnet` module has since asked the client for 8-bit data, so the line will arrive
+                    // intact if the user types it again.
                     true => {
                         "your telnet took a letter for a key, and the line was skipped: type it again"
                     }
@@ -146,8 +146,8 @@ pub fn is_http_request(line: &str) -> bool {
         && words.next().is_none()
 }
 
-/// Returns whether a frame names this room. A text that contains the same characters does not match, because its
-/// quotation marks are escaped.
+/// Returns whether the encoded frame contains the JSON field `"room":"<room>"`. The same characters inside a message's
+/// text do not match, because JSON escapes the quotation marks there.
 pub fn names_room(frame: &[u8], room: &str) -> bool {
     let name = serde_json::Value::from(room);
     let field = format!("\"room\":{name}");
@@ -240,7 +240,7 @@ mod tests {
 
     #[test]
     fn binary_telnet_lines_may_end_with_a_carriage_return_alone() {
-        // Debian's telnet takes the last byte of `“` for a command key. That line is lost, and the next ones arrive
+        // Debian's telnet mistakes the last byte of `“` for a command key. That line is lost, and the next ones arrive
         // complete.
         let read = lines(
             30,

@@ -108,8 +108,8 @@ pub fn messages(text: &str) -> Vec<Text> {
     }
     let lines: Vec<&str> = text.split('\n').collect();
     let mut parts = MessageSplitter::default();
-    // The number of backticks at the beginning of a code block that has no end. Later blocks with as many backticks or
-    // more have no end either, so the loop does not search for their ends.
+    // The length in backticks of the shortest opening fence so far that is never closed. A later fence of at least this
+    // length cannot be closed either, so the loop skips the search for its end.
     let mut unclosed = usize::MAX;
     let mut at = 0;
     while at < lines.len() {
@@ -129,7 +129,7 @@ pub fn messages(text: &str) -> Vec<Text> {
 
 /// The line that begins a code block, parsed by the same rules as in the clients.
 struct Fence<'a> {
-    /// The `>` marks of the quotes around the block.
+    /// The leading `>` marks, if the code block is inside a block quote.
     quotes: &'a str,
     indent: &'a str,
     ticks: usize,
@@ -226,7 +226,7 @@ impl MessageSplitter {
         let [first, code @ .., last] = block else {
             return;
         };
-        // If the fences are so long that they leave little room for code, this adds the lines as ordinary text.
+        // If the fences would leave little room for code in a message, the block is added as ordinary lines.
         if frame + first.chars().count() > TEXT_CHARS_MAX / 2 {
             return block.iter().for_each(|line| self.push_line(line));
         }

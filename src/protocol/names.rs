@@ -1,5 +1,6 @@
 //! Names of users and rooms. A name is checked only once, when it is parsed. Two names count as the same if they look
-//! the same to a reader. A private room has a random name in the log; its members see a *label*, such as `&leads`.
+//! the same to a reader. A private room has a random name in the event log; its members see a *label*, such as
+//! `&leads`.
 
 mod letters;
 mod stored_encoding;
@@ -111,7 +112,7 @@ impl UserName {
         // The key has no joiners (invisible characters that change how letters join), because a reader easily confuses
         // two words that differ only in these.
         let key: String = key.filter(|c| !matches!(*c, JOINER | NON_JOINER)).collect();
-        // Many names are their own keys. Sharing the text saves memory.
+        // The key often equals the name. Sharing one allocation then saves memory.
         if *self.0 == *key {
             return NameKey(Arc::clone(&self.0));
         }
@@ -172,14 +173,14 @@ impl RoomName {
         RoomName(format!("{PRIVATE_PREFIX}{id}").into())
     }
 
-    /// Returns whether this is a private room's random name in the log. A room that became private later keeps its old
-    /// name there, so this returns false for it.
+    /// Returns whether this is a private room's random name in the log. Returns false for a room that was created open
+    /// and made private later, because the log keeps that room's old name.
     pub(crate) fn is_of_private_room(&self) -> bool {
         self.0.starts_with(PRIVATE_PREFIX)
     }
 
-    /// Returns the name by which a node and a web bridge identify a private room: its random name in the log, and the
-    /// label that the browsers see, such as `&k7q2m4zt5a3c&leads`.
+    /// Returns the name by which a node and a web bridge identify a private room, such as `&k7q2m4zt5a3c&leads`. It
+    /// joins the room's random name in the log with the label that the browsers show.
     pub(crate) fn with_label(&self, label: &RoomName) -> RoomName {
         RoomName(format!("{self}{PRIVATE_PREFIX}{label}").into())
     }
@@ -319,7 +320,8 @@ impl RoomKey {
         Ok(RoomKey::direct(&Uid::parse(low)?, &Uid::parse(high)?))
     }
 
-    /// Returns the other participant of a direct conversation of `uid`, or `uid` itself for notes to oneself.
+    /// If `uid` takes part in this direct conversation, returns the other participant. In a user's conversation with
+    /// themselves, that is `uid` again.
     pub fn other_side(&self, uid: &Uid) -> Option<&Uid> {
         match self {
             RoomKey::Direct(low, high) if low == uid => Some(high),
@@ -390,8 +392,8 @@ fn name_error(name: &str, typed: &str, chars_max: usize) -> Option<String> {
     }
 }
 
-/// Describes an invalid character of a name, so that the user can identify it: by its shape, if it has one, and by its
-/// number.
+/// Describes an invalid character of a name, so that the user can identify it. Shows the character itself if it is
+/// visible, and its code point.
 fn describe_char(c: char) -> String {
     let number = u32::from(c);
     match c {

@@ -14,8 +14,8 @@ pub const PASSWORD_CHARS_MIN: usize = 10;
 /// The greatest length of a password, in bytes.
 const PASSWORD_BYTES_MAX: usize = 256;
 
-/// Common passwords, without the digits at their end: `football` matches `football2026`, and the empty text matches a
-/// password of digits alone.
+/// Common passwords, without the digits at their end: `football` matches `football2026`, and the entry `""` matches a
+/// password that has only digits.
 const COMMON: [&str; 24] = [
     "",
     "abcdefghij",
@@ -48,7 +48,8 @@ const COMMON: [&str; 24] = [
 pub struct Password(String);
 
 impl Password {
-    /// Normalizes a password: the same characters count as equal, however a system encodes them (RFC 8265, section 4).
+    /// Normalizes a password, so that different Unicode representations of the same characters compare equal (RFC 8265,
+    /// section 4).
     ///
     /// # Errors
     /// `bad_password`, if it is too long.

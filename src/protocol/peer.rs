@@ -51,14 +51,14 @@ pub enum PeerFrame {
     /// The peer-port addresses of the nodes to which the sender is connected, so that the receiver can connect to them
     /// too.
     Known { addresses: Vec<String> },
-    /// The sender shuts down cleanly, so the others must not report it as missing afterwards.
+    /// The sender is shutting down cleanly, so other nodes must not report it as missing afterwards.
     Leaving {},
     /// Tells which events the sender has stored. Each side sends this when a connection opens, and then every few
     /// seconds. If the sender lacks events, the receiver may push them, or the sender pulls them.
     Vector {
         held: VersionVector,
-        /// The logs of the nodes to which the sender is connected. The sender gets new events of these logs from those
-        /// nodes, so the receiver does not forward them.
+        /// The origins (log ids) of the nodes to which the sender is connected. The sender gets their new events
+        /// directly from those nodes, so the receiver does not forward these events.
         linked: Vec<Origin>,
     },
     /// New events, which the sender pushes as soon as it has them. The events of each log come in order and without
@@ -67,10 +67,10 @@ pub enum PeerFrame {
         #[serde(with = "shared_events")]
         events: Vec<Arc<Event>>,
     },
-    /// Confirms pushed events: the sender has all events up to `held` on disk. Logs that `held` does not name are
-    /// unchanged.
+    /// Acknowledges pushed events: the sender has all events that `held` covers on disk. For a log that is missing from
+    /// `held`, the previous acknowledgement still applies.
     Stored { held: VersionVector },
-    /// Requests the events after number `after` of the log `origin`, at most `limit` of them.
+    /// Requests up to `limit` events of the log `origin`, beginning with number `after + 1`.
     Pull {
         origin: Origin,
         after: Seq,
@@ -100,8 +100,8 @@ pub enum PeerFrame {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         public_url: Option<String>,
     },
-    /// Requests the facts (decisions about accounts and ranks) that the sender lacks. `held` names the facts that it
-    /// has.
+    /// Requests the facts (decisions about accounts and ranks) that the sender lacks. `held` is the version vector of
+    /// the facts that the sender already has.
     FactsAsk { held: VersionVector },
     /// Answers `FactsAsk` with facts (decisions about accounts and ranks). They are in an order in which the receiver
     /// can add them one by one.
@@ -134,8 +134,8 @@ pub enum PeerFrame {
     StatsAnswer { id: u64, figures: Box<NodeFigures> },
     /// Measures the round trip. `sent` is the sender's own clock in microseconds, and the answer repeats it.
     Ping { sent: u64 },
-    /// Answers `Ping`. `time` is the answering node's own time. A node usually corrects its time to the median of all
-    /// nodes, but not here, so that the nodes can compare their clocks.
+    /// Answers `Ping`. `time` is the answering node's raw wall clock, without the usual correction to the median of all
+    /// nodes, so that the nodes can compare their clocks.
     Pong { sent: u64, time: Ts },
 }
 
@@ -166,7 +166,7 @@ const FRAME_TYPES: &[&str] = &[
     "pong",
 ];
 
-/// One hash over the events of the log `origin` after number `after`, up to and including `up_to`.
+/// One hash over the events of the log `origin` with `after < seq <= up_to`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Piece {
     pub origin: Origin,
@@ -194,8 +194,8 @@ pub struct Hello {
     /// The dialing node numbers its connections. If it dials the same node twice, only the connection with the higher
     /// number stays.
     pub dial: u64,
-    /// The node's own time. A node usually corrects its time to the median of all nodes, but not here, so that the
-    /// nodes can compare their clocks.
+    /// The node's raw wall clock, without the usual correction to the median of all nodes, so that the nodes can
+    /// compare their clocks.
     pub time: Ts,
     /// The node's program and version; empty from nodes up to commit f7203ad.
     #[serde(default)]

@@ -9,8 +9,8 @@ use serde::{Deserialize, Serialize};
 use super::ids::{Ts, Uid};
 use super::names::{RoomName, UserName};
 
-/// The part of a user's state that others see. If two nodes know different states of a user, the later name and the
-/// later away state win, so that all nodes end with the same state.
+/// The part of a user's state that others see. If two nodes disagree about a user, the more recently set name wins, as
+/// does the more recently set away state, so that all nodes end with the same state.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Face {
     pub uid: Uid,
@@ -25,7 +25,7 @@ pub struct Face {
 }
 
 impl Face {
-    /// Returns a user who is not away, with `name` since `named_at`.
+    /// Creates the state of a user who is not away, and who claimed `name` at the time `named_at`.
     pub fn new(uid: Uid, name: UserName, named_at: Ts) -> Face {
         Face {
             uid,
@@ -149,7 +149,8 @@ impl LeaveReason {
 }
 
 /// A user's name and last time online, which every node remembers after the user's last session. Nodes exchange these
-/// records as soft state. If two nodes have different records of a user, the later name and the later time win.
+/// records as soft state. If two nodes have different records of a user, the more recently claimed name and the later
+/// `last_seen` win.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UserRecord {
     pub uid: Uid,

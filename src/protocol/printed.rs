@@ -36,7 +36,8 @@ pub fn printed(text: &str) -> Cow<'_, str> {
 /// One line of the screen, to which the program's output is applied character by character.
 #[derive(Default)]
 struct ScreenRow {
-    /// The content of each column. The columns after the first one of a wide letter or a tab are empty.
+    /// The content of each column. A wide character or a tab is stored in its first column; the other columns that it
+    /// covers hold empty strings.
     columns: Vec<String>,
     cursor: usize,
 }
@@ -107,7 +108,7 @@ impl ScreenRow {
         self.write(c, width);
     }
 
-    /// Writes a tab at the end of the line. Over existing text a tab only moves the cursor.
+    /// Handles a tab: appends it if the cursor is past the end of the text, and otherwise only moves the cursor.
     fn tab(&mut self) {
         let width = TAB_COLUMNS - self.cursor % TAB_COLUMNS;
         if self.cursor < self.columns.len() {
@@ -129,8 +130,8 @@ impl ScreenRow {
         self.cursor = end;
     }
 
-    /// If a wide letter or a tab covers this column and earlier ones, replaces the letter or tab by spaces, because a
-    /// part of it is about to be overwritten.
+    /// If `column` is in the middle of a wide character or a tab, replaces that character with spaces, because a part
+    /// of it is about to be overwritten.
     fn split_wide_char(&mut self, column: usize) {
         if !self.columns.get(column).is_some_and(String::is_empty) {
             return;
@@ -184,7 +185,7 @@ mod tests {
             ),
             "red\tand link"
         );
-        // A sequence without an end does not hide the text after it.
+        // An unterminated escape sequence does not hide the text after it.
         assert_eq!(printed("a\u{1b}]0;the rest"), "a]0;the rest");
     }
 

@@ -28,14 +28,14 @@ impl PublicUrl {
         self.0.origin().ascii_serialization()
     }
 
-    /// Returns the link that opens the page with this ticket, a code for signing in or an invitation. The ticket stands
-    /// behind `#`, so the browser sends it to no server.
+    /// Returns the link that opens the page with this ticket, a code for signing in or an invitation. The ticket is in
+    /// the URL's fragment, so the browser sends it to no server.
     pub fn link_to(&self, ticket: &TicketCode) -> String {
         format!("{self}#code={}", ticket.as_str())
     }
 
-    /// Returns the address to which other tools can post messages in the name of an app. An app is a script with its
-    /// own name and token.
+    /// Returns the webhook URL through which other tools can post messages as an app. An app is a script with its own
+    /// name and token.
     pub fn hook(&self, token: &str) -> String {
         format!("{self}hook/{token}")
     }

@@ -1,5 +1,5 @@
-//! The frames that a server sends. The node that writes them, the clients that read them and (through types that
-//! `ts-rs` generates) the browser share these types.
+//! The frames that a server sends. The node and the Rust clients share these types, and `ts-rs` generates the browser's
+//! TypeScript types from them.
 
 use std::collections::BTreeMap;
 
@@ -50,11 +50,12 @@ pub enum ServerFrame {
     MessageUpdate(MessageUpdate),
     /// A page of messages; answers `history`.
     History(History),
-    /// The client missed more events than the server sends again. The client should request `history` from `since` on.
+    /// The client has missed too many events for the server to replay. The client should fetch them with a `history`
+    /// request that passes this frame's `since`.
     Gap(Gap),
     /// A user starts or stops typing.
     Typing(Typing),
-    /// The user has read further in another session.
+    /// Another session of the same user has advanced the user's read marker.
     Read(ReadMoved),
     /// Answers `search`.
     Results(Results),
@@ -82,7 +83,7 @@ pub struct Connect {
     /// The node's wall clock.
     pub time: Ts,
     pub limits: Limits,
-    /// Whether nobody can read this connection on the way, so that a client may send passwords over it.
+    /// Whether this connection is safe from eavesdropping, so that a client may send passwords over it.
     #[serde(skip_serializing_if = "is_false", default)]
     #[cfg_attr(test, ts(optional, as = "Option<bool>"))]
     pub secure: bool,
@@ -90,8 +91,8 @@ pub struct Connect {
     #[serde(skip_serializing_if = "Access::is_open", default)]
     #[cfg_attr(test, ts(optional, as = "Option<Access>"))]
     pub access: Access,
-    /// Set if the connection is in plain text and the client may answer with a TLS handshake: the SHA-256 of the public
-    /// key that the node will show, in 64 lower-case hexadecimal digits. On TCP only.
+    /// Present if the client may upgrade this plain-text connection by starting a TLS handshake. The value is the
+    /// SHA-256 of the node's TLS public key, in 64 lower-case hexadecimal digits. On TCP only.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub tls: Option<String>,
     /// Tells a person who sees this line in `telnet` what to type. On TCP only.
@@ -168,8 +169,8 @@ pub struct Room {
     pub users: Vec<UserInfo>,
     /// The messages in order, oldest first.
     pub messages: Vec<Message>,
-    /// Edits and deletions that have reached this node before the messages that they change. The client applies them to
-    /// messages that it has from another node, and ignores the others.
+    /// Edits and deletions that have reached this node before the messages that they change. The client applies an
+    /// update if it already got the message from another node, and ignores the update otherwise.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[cfg_attr(test, ts(optional, as = "Option<Vec<MessageUpdate>>"))]
     pub updates: Vec<MessageUpdate>,
@@ -267,7 +268,7 @@ pub struct UserListUpdate {
 pub struct MemberInfo {
     pub name: String,
     pub uid: Uid,
-    /// Whether the member may add others and take them away.
+    /// Whether the member may add and remove other members.
     #[serde(skip_serializing_if = "is_false", default)]
     #[cfg_attr(test, ts(optional, as = "Option<bool>"))]
     pub manager: bool,
@@ -313,8 +314,8 @@ pub struct RoomInfo {
     pub last: Ts,
     /// Messages that this user has not read yet, counted up to 1,000.
     pub unread: u32,
-    /// Whether this user has joined or read the room on any device, and has not left it since. On a new device, a client
-    /// opens these rooms too, because the user may miss them there.
+    /// Whether this user has joined or read the room on any device, and has not left it since. On a new device, a
+    /// client opens these rooms too, because the user probably expects to find them there.
     #[serde(skip_serializing_if = "is_false", default)]
     #[cfg_attr(test, ts(optional, as = "Option<bool>"))]
     pub visited: bool,
@@ -323,8 +324,8 @@ pub struct RoomInfo {
     #[serde(skip_serializing_if = "is_false", default)]
     #[cfg_attr(test, ts(optional, as = "Option<bool>"))]
     pub own: bool,
-    /// The other user's most recent name. Present only if this is a direct conversation and `room` contains the user's
-    /// id instead of a name.
+    /// For a direct conversation whose `room` contains the other user's id instead of a name: that user's most recent
+    /// name. Absent otherwise.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub user: Option<String>,
 }
@@ -425,8 +426,8 @@ pub struct History {
     pub with: Option<OtherSide>,
     /// The messages in order, oldest first.
     pub messages: Vec<Message>,
-    /// Edits and deletions that have reached this node before the messages that they change. The client applies them to
-    /// messages that it has from another node, and ignores the others.
+    /// Edits and deletions that have reached this node before the messages that they change. The client applies an
+    /// update if it already got the message from another node, and ignores the update otherwise.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[cfg_attr(test, ts(optional, as = "Option<Vec<MessageUpdate>>"))]
     pub updates: Vec<MessageUpdate>,

@@ -19,13 +19,13 @@ use super::presence::UserRecord;
 /// characters.
 pub static REMOVALS_READER: LazyLock<Uid> = LazyLock::new(|| constant(Uid::parse("nobody")));
 
-/// A log name that no node uses. A read marker with this name does not say what somebody has read, but counts how often
-/// the room was removed and created again.
+/// A dummy origin (log id) that no node uses. A read marker with this origin is not a reading position: its `seq`
+/// counts how often the room was removed and created again.
 pub static REMOVALS: LazyLock<Origin> = LazyLock::new(|| constant(Origin::parse("removals")));
 
-/// A log name that no node uses. A read marker with this name does not say what the user has read. Its number tells
-/// whether the room is one of the user's own rooms ([`SoftRow::own_room`]). Older nodes take it for an ordinary read
-/// marker, so they store it and pass it on.
+/// A dummy origin (log id) that no node uses. A read marker with this origin is not a reading position: its `seq` tells
+/// whether the user's devices open the room automatically ([`SoftRow::own_room`]). Older nodes take it for an ordinary
+/// read marker, so they store it and pass it on.
 pub static OWN_ROOMS: LazyLock<Origin> = LazyLock::new(|| constant(Origin::parse("own-rooms")));
 
 /// A row of soft state: a room, a user, a read marker or a device. All nodes store and exchange these rows, beside the
@@ -50,8 +50,8 @@ pub enum SoftRow {
     Device(DeviceRecord),
 }
 
-/// When a device signs in on another node, this node tells the user's other devices, unless it learns of the sign-in
-/// more than this many microseconds later.
+/// For how many microseconds a sign-in counts as new. If this node learns of a sign-in on another node within this
+/// time, it notifies the user's other devices.
 const NEW_FOR_US: i64 = 600 * 1_000_000;
 
 /// A device on which a member has signed in. If two nodes have different records of a device, the one with the later
@@ -64,9 +64,9 @@ pub struct DeviceRecord {
     pub last_seen: Ts,
     /// The address from which the device was last connected.
     pub address: String,
-    /// The client and the machine, as the client describes them.
+    /// The client's description of the device, such as `Firefox on Linux`.
     pub name: String,
-    /// Whether the device has ever used a connection that others could read. They may then know its token.
+    /// Whether the device has ever used a connection that was open to eavesdropping. If so, its token may have leaked.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub exposed: bool,
 }
@@ -108,8 +108,9 @@ impl SoftRow {
         }
     }
 
-    /// Returns the row that says whether the room is one of the user's own rooms, which all the user's devices open.
-    /// `count` becomes odd when the user joins the room for the first time, and even when the user leaves it.
+    /// Returns the row that says whether the room is one of the user's "own rooms": the joined rooms that every device
+    /// of the user opens automatically. `count` becomes odd when the user joins the room for the first time, and even
+    /// when the user leaves it.
     pub fn own_room(uid: Uid, room: RoomName, count: Seq) -> SoftRow {
         SoftRow::Read {
             uid,

@@ -51,7 +51,7 @@ pub struct NodeFigures {
     /// Open sessions, including those of browsers, which reach the node through a web bridge (`chat-web`).
     pub sessions: u32,
     pub connections: u32,
-    /// Rooms with users who are online, on any node.
+    /// Number of rooms that have at least one online user on any node.
     pub rooms: u32,
     pub messages_per_s: f64,
     pub deliveries_per_s: f64,
@@ -72,7 +72,7 @@ pub struct NodeFigures {
     pub peers: Vec<PeerFigures>,
     /// Connections and frames of other nodes that the node has rejected since the start.
     pub links_refused: u64,
-    /// Always 0 now. Only nodes up to commit f7203ad count rejected datagrams here.
+    /// Always 0 in this version. Only nodes up to commit f7203ad count rejected datagrams here.
     pub datagrams_refused: u64,
     /// Problems that a person should look at, in words.
     pub alarms: Vec<String>,
@@ -82,13 +82,13 @@ pub struct NodeFigures {
     pub messages: u64,
     /// Lines passed to sessions since the start: a message to 50 sessions counts as 50.
     pub deliveries: u64,
-    /// Messages since the start that reached this node late, after newer messages of the same room.
+    /// Counts, since the start, the messages that reached this node late, after newer messages of the same room.
     pub late: u64,
-    /// Events of other nodes since the start that this node missed when they were written, and fetched later.
+    /// Counts, since the start, the events of other nodes that this node did not receive live and fetched later.
     pub merged: u64,
     /// Requests answered with an error since the start.
     pub refused: u64,
-    /// Requests beyond the rate limit since the start, plus connections beyond the limit for one address.
+    /// Counts, since the start, the requests over the rate limit plus the connections over the limit per IP address.
     pub throttled: u64,
     /// Requests and writes since the start that failed because of a bug or a disk error.
     pub faults: u64,
@@ -150,7 +150,8 @@ pub struct PeerFigures {
     pub lag_events: u64,
     /// The other node's wall clock minus ours, in microseconds.
     pub clock_offset_us: i64,
-    /// The same as `up` now. Only nodes up to commit f7203ad report here whether the other node's datagrams arrive.
+    /// Equal to `up` in this version. Only nodes up to commit f7203ad report here whether the other node's datagrams
+    /// arrive.
     #[serde(default)]
     pub heard: bool,
     /// The other node's program and version.

@@ -1,10 +1,11 @@
 //! Handles telnet commands among a client's bytes (RFC 854), and negotiates options (RFC 1143).
 //!
-//! The module refuses all options but two. It counts requests for timing marks, which the caller answers. And it asks
-//! for 8-bit data (RFC 856) if a telnet client takes letters for its command keys: Debian's telnet checks only seven
-//! bits of each byte, so that `“` makes it send a break in the middle of the text.
+//! The module refuses all options except timing marks and 8-bit data (RFC 856). It counts requests for timing marks,
+//! which the caller answers. It asks for 8-bit data if a telnet client mistakes non-ASCII characters for its command
+//! keys. For example, Debian's telnet checks only seven bits of each byte, so typing `“` makes it send a break in the
+//! middle of the text.
 
-/// The control characters that the line gets in place of telnet's commands "erase character" and "erase line".
+/// The parser translates telnet's commands "erase character" and "erase line" into these control characters.
 pub(super) const ERASE_CHARACTER: u8 = 0x08;
 pub(super) const ERASE_LINE: u8 = 0x15;
 

@@ -16,9 +16,10 @@ use crate::protocol::{Origin, Seq};
 const RANDOM_CHARS: usize = 8;
 const BASE32: &[u8; 32] = b"abcdefghijklmnopqrstuvwxyz234567";
 
-/// Returns the store's origin (the name under which it numbers its events) from the log, or creates a new one if the
-/// log may have lost events or facts. It may have lost some if the `identity` of its file has changed, if the log ends
-/// before `mark` (the last event and the last fact that peers may have received), or if no mark is recorded.
+/// Returns the store's origin, the name under which it numbers its events. Creates a new origin if the log may have
+/// lost events or facts, which is possible in three cases: the file's `identity` differs from the stored one, the
+/// high-water `mark` is missing, or the log ends before the mark. The mark records the last event and fact that peers
+/// may have received.
 pub(super) fn load_or_create(
     conn: &Connection,
     names: &Interner,
@@ -116,8 +117,7 @@ fn set_meta(conn: &Connection, key: &str, value: &str) -> Result<(), StoreError>
     Ok(())
 }
 
-/// Origins (names of logs) that are computed from a seed instead of random numbers, so that a simulation can be
-/// repeated.
+/// Lets a simulation derive the random characters of new origins from a seed, so that a run can be repeated.
 #[cfg(test)]
 pub(in crate::node) mod chosen {
     use std::cell::Cell;
@@ -126,7 +126,7 @@ pub(in crate::node) mod chosen {
         static NEXT: Cell<Option<u64>> = const { Cell::new(None) };
     }
 
-    /// Makes this thread compute its new origins (names of logs) from `seed`, so that a simulation can be repeated.
+    /// Makes this thread derive the random characters of new origins from `seed`.
     pub(in crate::node) fn set_seed(seed: u64) {
         NEXT.set(Some(seed));
     }

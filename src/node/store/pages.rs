@@ -1,4 +1,4 @@
-//! Pages of messages by time, from one room or from several together.
+//! Reads the message history in pages, ordered by time. A page can cover one room or several.
 
 use super::current_message::{self, MESSAGE_COLUMNS, MESSAGE_JOINS, message_bytes};
 use super::error::StoreError;
@@ -138,13 +138,13 @@ impl Reader {
 
 /// Merges the pages of several rooms, which were all read from the same time in the same direction.
 fn merge(pages: Vec<Page>, direction: Direction, limit: usize) -> Page {
-    // A number that is greater for messages that are farther from the beginning of the pages.
+    // A sort key that grows in the reading direction.
     let distance = |message: &Message| match direction {
         Direction::Before(_) => -message.ts.0,
         Direction::After(_) => message.ts.0,
     };
-    // If `more` is true, the room has further messages after the end of its page. The merged page must not go beyond
-    // any of these ends, because those messages would be missing in it.
+    // A page with `more` ends before its room's messages do. The merged page must stop at the nearest end of such a
+    // page, or it would skip messages of that room.
     let ends = pages.iter().filter(|page| page.more);
     let ends = ends.filter_map(|page| page.messages.iter().map(distance).max());
     let end = ends.min().unwrap_or(i64::MAX);

@@ -88,9 +88,8 @@ impl Reader {
         self.interner.rid(&self.conn, room)
     }
 
-    /// Converts a version vector to a map. The vector contains the names of the origins, and the map contains this
-    /// database's numbers for them. An origin is the name under which one store numbers its events. Origins that are
-    /// not in the database are omitted.
+    /// Converts a version vector, whose keys are origin names, to a map whose keys are this database's numeric origin
+    /// ids (`Oid`). Omits origins that are not in the database.
     pub(super) fn seq_limits(&self, vector: &VersionVector) -> Result<SeqLimits, StoreError> {
         let mut bound = SeqLimits::with_capacity(vector.len());
         for (origin, seq) in vector.iter() {
@@ -138,15 +137,15 @@ impl Reader {
         self.rooms_and(|_| false)
     }
 
-    /// Returns all existing rooms, and also the removed rooms in which users still are. The rooms are sorted by name,
-    /// and direct conversations are not among them. `used` returns whether users are in a room.
+    /// Returns all existing rooms, plus the removed rooms for which `used` returns true because users are still in
+    /// them. The result is sorted by name and excludes direct conversations.
     pub fn rooms_and(
         &self,
         used: impl Fn(&RoomKey) -> bool,
     ) -> Result<Vec<RoomSummary>, StoreError> {
         let removed = self.removed_rooms()?;
-        // The keys of direct conversations begin with "@", and those of rooms do not. With two ranges, SQLite
-        // finds the rooms without reading the conversations.
+        // The keys of direct conversations begin with "@", and those of rooms do not. The query reads the key ranges
+        // before and after "@" ("A" is the next character), so SQLite skips the conversations.
         let mut select = self.conn.prepare_cached(
             "SELECT rid FROM rooms WHERE key < '@' UNION ALL SELECT rid FROM rooms WHERE key >= 'A'",
         )?;
@@ -253,8 +252,8 @@ impl Reader {
         }
     }
 
-    /// Returns the events of the log `origin` after number `seq`, in order: at most `limit` events and at most `bytes`
-    /// bytes on the wire. The result always contains the first event, whatever its size.
+    /// Returns the events of `origin` that follow `seq`, in order: at most `limit` events and at most `bytes` bytes on
+    /// the wire. The result always contains the first event, whatever its size.
     pub fn events_after(
         &self,
         origin: &Origin,
@@ -285,9 +284,8 @@ impl Reader {
         Ok(found)
     }
 
-    /// Returns a hash of the events of the log `origin` after number `after` and up to number `up_to`. The hash is the
-    /// same on every node that holds the same events. If events are missing or unreadable, returns a text that differs
-    /// from every hash.
+    /// Returns a hash of the events of `origin` with `after < seq <= up_to`. The hash is the same on every node that
+    /// holds the same events. If events are missing or unreadable, returns a text that differs from every hash.
     pub fn hash(&self, origin: &Origin, after: Seq, up_to: Seq) -> Result<String, StoreError> {
         let count = usize::try_from(up_to.saturating_sub(after)).unwrap_or(usize::MAX);
         let events = match self.events_after(origin, after, count, usize::MAX) {
@@ -310,9 +308,9 @@ impl Reader {
     /// version vector `up_to` do not count. If several nodes accepted the same message, the message counts once for
     /// each node, so the number may be slightly too high after a network partition.
     ///
-    /// In a direct conversation, deleted messages and the user's own messages do not count (`by` is the user). In a
-    /// room, these messages count too, because then SQLite can count in an index without reading the messages. This
-    /// must be fast, because each new connection asks for the numbers of many rooms.
+    /// In a direct conversation, the count excludes deleted messages and the messages of the user, whose id is passed
+    /// as `by`. In a room, it includes both, so that SQLite only has to scan an index. Counting must be fast, because
+    /// each new connection asks for the unread counts of many rooms.
     pub fn unread(
         &self,
         room: &RoomKey,
@@ -344,8 +342,8 @@ impl Reader {
         }
     }
 
-    /// Counts the events of the room that a client has missed, and stops at `max`. The client already has the events
-    /// that `since` covers, and the events after `up_to` do not count.
+    /// Counts the room's events that a client has missed: those that the version vector `up_to` covers and the client's
+    /// version vector `since` does not. Stops counting at `max`.
     pub fn missed(
         &self,
         room: &RoomKey,

@@ -49,8 +49,8 @@ impl Merge<'_> {
         }
     }
 
-    /// Changes a message's row in the table `changed`, and returns the result of `how`. The function `how` gets the
-    /// row, and whether the update at `place` is later than all edits of the message so far.
+    /// Lets the callback `how` modify the message's row in the table `changed`, and returns the callback's result. Its
+    /// second argument is true if the update at `place` is later than all edits of the message so far.
     fn change_message(
         &self,
         id: &MessageId,
@@ -152,8 +152,8 @@ impl Merge<'_> {
         Ok(true)
     }
 
-    /// Calculates the state of a message or of a room's topic again from all its updates. `target` is the message's id,
-    /// or `/` and the room.
+    /// Recomputes the state of a message or of a room's topic from all its updates. `target` is the message's id or,
+    /// for a topic, `/` followed by the room's name.
     pub(super) fn rebuild(&self, target: &str) -> Result<(), StoreError> {
         match target.strip_prefix('/') {
             Some(room) => {

@@ -1,7 +1,7 @@
 //! Removed rooms, and rooms that nobody has used.
 //!
-//! Each removal of a room adds 1 to the room's removal count, and each new creation also adds 1. So the count is odd
-//! while the room is removed. Nodes exchange the count outside the log, as the read marker of a user who does not exist
+//! A room's removal count rises by 1 when the room is removed, and by 1 when it is created again. So the count is odd
+//! while the room is removed. The count is not in the event log: nodes replicate it as the read marker of a dummy user
 //! ([`REMOVALS_READER`]), and the greatest count wins. A room with a message always exists: if somebody wrote in the
 //! room on the other side of a network partition, the message restores the room.
 

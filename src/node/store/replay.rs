@@ -12,8 +12,8 @@ use super::registers;
 use crate::protocol::limits::PAGE_BYTES;
 use crate::protocol::{Event, RoomKey, VersionVector};
 
-/// Greatest number of events that one call reads, so that it does not take long. Events of which users see nothing
-/// count too.
+/// Greatest number of events that one call reads, so that it does not take long. Events that the call skips because
+/// they have no visible effect count too.
 const EVENTS_SCANNED_MAX: usize = 4 * 1024;
 
 /// A part of the missed events.
@@ -25,8 +25,8 @@ pub struct Replay {
     pub more: bool,
 }
 
-/// A missed event, and what users see of it now, after all later edits and deletions. Events of which users see nothing
-/// are left out.
+/// A missed event with its visible effect, after all later edits and deletions. The replay skips events that have no
+/// visible effect.
 #[derive(Clone, Debug)]
 pub struct Replayed {
     pub event: Arc<Event>,

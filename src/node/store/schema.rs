@@ -16,9 +16,9 @@ pub(super) const SCHEMA_VERSION: i64 = 2;
 /// "chat".
 const APPLICATION_ID: i64 = 0x6368_6174;
 
-/// The version of a log that also has the table of facts: decisions about accounts, ranks and removed users (see the
-/// module `fact_rows`). The store creates this table when it stores the first fact. All other tables are the same as in
-/// [`SCHEMA_VERSION`].
+/// The schema version of a log that has the additional table of facts. Facts are decisions about accounts, ranks and
+/// removed users (see the module `fact_rows`). The store creates this table when it stores the first fact. All other
+/// tables are the same as in [`SCHEMA_VERSION`].
 pub(super) const FACTS_VERSION: i64 = 3;
 
 /// Earlier versions of SQLite can corrupt a write-ahead log.
@@ -27,8 +27,8 @@ const SQLITE_VERSION_MIN: i32 = 3_051_003;
 /// How long a connection waits until another connection releases a lock. Normally, all locks are released much sooner.
 const BUSY_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// How long the writer waits for a lock. The writer waits for readers only when it wants to overwrite the write-ahead
-/// log from its beginning. The writer can also do that later, so this time is short.
+/// How long the writer waits for a lock. The writer waits for readers only to restart the write-ahead log from its
+/// beginning. The restart can be retried later, so the timeout is short.
 const WRITER_BUSY_TIMEOUT: Duration = Duration::from_millis(250);
 
 /// KiB of pages that a connection caches: 32 MiB for the writer, 4 MiB for each reader.
@@ -44,9 +44,9 @@ const STATEMENT_CACHE_SIZE: usize = 128;
 ///   instead of names.
 /// - `directs`: the direct conversations of each user.
 /// - `events`: every event. `target` is the id of the message that the event changes or replies to. For a topic,
-///   `target` is `/` and the room.
+///   `target` is `/` followed by the room's name.
 /// - `timeline`: the position (`ts`, `oid`, `seq`) of each message in a room, in order of time. `late` marks messages
-///   that arrived more than 5 s after their time, when the room already had newer messages.
+///   that arrived more than 5 s after their timestamp, when the room already had newer messages.
 /// - `identity`: the position of each message, by the author's id and the nonce, which is the id that the author's
 ///   client gave to the message. The newest messages may be missing: those whose `seq` is greater than
 ///   `origins.identified` (see the module `message_id_index`).
@@ -205,8 +205,8 @@ fn check_or_create(conn: &Connection, path: &Path) -> Result<(), StoreError> {
             reason: "it is another program's database".to_owned(),
         });
     }
-    // Sets the journal mode before it creates the tables. Otherwise a crash in between could leave tables in a file
-    // without a write-ahead log.
+    // The journal mode must be set before the tables are created. Otherwise a crash in between could leave tables in a
+    // file without a write-ahead log.
     conn.pragma_update(None, "journal_mode", "WAL")?;
     if tables == 0 {
         conn.execute_batch(&format!(

@@ -19,13 +19,14 @@ use super::schema;
 use crate::protocol::fact::Fact;
 use crate::protocol::{Event, Origin, Ts, VersionVector};
 
-/// The disk of a simulated machine, and its folder in memory, which a reboot clears. The folder is for high-water
-/// marks: each records the last event of a store that other nodes may have received.
+/// The storage of a simulated machine. `dir` is its disk. `marks_dir` stands for an in-memory folder, which a reboot
+/// clears. That folder holds the high-water marks, each of which records a store's last event that other nodes may have
+/// received.
 pub(in crate::node) struct SimulatedDisk {
     dir: TempDir,
     marks_dir: TempDir,
-    /// The number of the log's file on the disk. It changes when a new file replaces the log. If this number or
-    /// `boot_id` has changed, the store knows at its start that the log may lack events.
+    /// The simulated inode of the log's file, which changes when a new file replaces the log. A store that starts with
+    /// a different `inode` or `boot_id` assumes that the log may have lost events.
     inode: u32,
     boot_id: u32,
 }
@@ -68,8 +69,8 @@ impl SimulatedDisk {
         let identity = format!("{}:{}", self.inode, self.boot_id);
         let mark = HighWaterMark::open(self.marks_dir.path(), &path);
         let mut log = Log::open(conn, node, &identity, mark, clock).unwrap();
-        // The store keeps the positions of new messages in memory, and writes them to a table later. Here it does so
-        // after only a few events, so that the simulation also kills processes during these writes.
+        // The store caches the positions of new messages and flushes them to a table later. A low threshold makes
+        // flushes frequent, so that the simulation also kills processes in the middle of one.
         log.message_positions.set_flush_at(6);
         log.flush_if_due();
         let reader = Reader::new(schema::open_reader(&path).unwrap());
@@ -160,8 +161,8 @@ impl SimulatedStore {
         (report, stored.collect())
     }
 
-    /// Stores facts, which are decisions about people. `is_own` says that this node has made the fact. The store may
-    /// refuse such a fact, for example because another one already has its number. The result is then false.
+    /// Stores facts (decisions about accounts, ranks and removed users). `is_own` is true for a fact that this node has
+    /// made. Returns false if the store refuses such a fact, for example because its `seq` is already taken.
     pub(in crate::node) fn store_facts(&mut self, facts: &[Arc<Fact>], is_own: bool) -> bool {
         self.log.store_facts(facts, is_own).unwrap()
     }
@@ -179,7 +180,7 @@ impl SimulatedStore {
         self.log.roll_back();
     }
 
-    /// Simulates a full or broken disk: the transaction is rolled back when it should be committed.
+    /// Simulates a full or broken disk: rolls the open transaction back instead of committing it.
     pub(in crate::node) fn fail_commit(&mut self) {
         self.log
             .message_positions

@@ -3,8 +3,9 @@
 //!
 //! A row can be merged with other nodes' versions of it in any order and any number of times, with the same result.
 //! Each change of a row gives it the next number `rev` of this store, so that a peer can request all changes since its
-//! last request. A store that was restored from a backup uses some numbers again. It then also gets a new *origin*, the
-//! name under which it numbers its events. So when a store has a new origin, peers request all its rows again, from 0.
+//! last request. A store that was restored from a backup reuses some `rev` numbers, but it also gets a new *origin*,
+//! the name under which it numbers its events. So a peer that sees a new origin requests all rows of that store again,
+//! from `rev` 0.
 
 use rusqlite::{Connection, OptionalExtension};
 
@@ -176,9 +177,9 @@ impl Reader {
         Ok(self.read_marker_and_own(uid, room)?.0)
     }
 
-    /// Returns how far the user has read in the room, and a counter that is odd while the room is one of the user's own
-    /// rooms. These rooms open on all devices of the user. The counter rises when the user joins the room and when the
-    /// user leaves it ([`SoftRow::own_room`]).
+    /// Returns the user's read marker in the room, and a counter that rises when the user joins or leaves the room.
+    /// While the counter is odd, the room is one of the user's "own rooms", which every device of the user opens
+    /// automatically ([`SoftRow::own_room`]).
     pub fn read_marker_and_own(
         &self,
         uid: &Uid,

@@ -54,9 +54,8 @@ impl Counters {
         }
     }
 
-    /// Counts a committed transaction. `received` has the time at which the store received each of the transaction's
-    /// requests, `written` is the transaction's number of events, and `events` is the number of events in the log after
-    /// the commit.
+    /// Counts a committed transaction. `received` holds the arrival time of each of its requests. `written` is the
+    /// number of events that it wrote, and `events` is the log's new total.
     pub(super) fn record_commit(&self, received: &[Instant], written: u64, events: u64) {
         let now = Instant::now();
         let mut state = lock(&self.state);

@@ -24,8 +24,8 @@ use crate::node::lock::lock;
 const COPY_AT_PAGES: i64 = 1024;
 
 /// When the write-ahead log has this many pages (12 MiB), the writer restarts it: the writer copies the remaining pages
-/// into the database file, and then overwrites the write-ahead log from its beginning. The pages that arrive before the
-/// writer checks the length again still fit into the preallocated file of 16 MiB.
+/// into the database file, and then overwrites the write-ahead log from its beginning. The limit leaves room in the
+/// preallocated 16 MiB file for the pages that are written between two checks of the length.
 const RESTART_AT_PAGES: i64 = 3 * 1024;
 
 /// The writer cannot restart the write-ahead log (overwrite it from its beginning) while another thread copies it into
@@ -42,15 +42,15 @@ const RESTART_PAUSE: Duration = Duration::from_secs(1);
 const PAUSE_PAGES_MAX: i64 = 3 * 1024;
 
 /// Size of the write-ahead log's file in bytes. The store extends the file to this size when it opens, because commits
-/// are faster if the disk space is already allocated. SQLite truncates the file to this size after it has grown.
+/// are faster if the disk space is already allocated. If the file grows larger, SQLite later truncates it to this size.
 pub(super) const WAL_BYTES_KEPT: u32 = 16 * 1024 * 1024;
 
 /// Number of bytes to allocate for the index of the write-ahead log (SQLite's `-shm` file) before it is used, so that a
 /// write to it never fails on a full disk. An index of this size suffices for a write-ahead log of half a GiB.
 const INDEX_BYTES: u64 = 1024 * 1024;
 
-/// SQLite extends the `-shm` file in steps of this size, and writes one byte in each step. The file system then
-/// allocates the whole step only if its blocks are at least as large.
+/// SQLite extends the `-shm` file in pages of this size, but writes only one byte to each page. On a file system with
+/// smaller blocks, the rest of the page stays unallocated.
 const INDEX_PAGE_BYTES: u64 = 4096;
 
 /// After this many events, the writer checks whether the write-ahead log has become too long.
@@ -68,7 +68,7 @@ fn preallocate_wal(log: &Path) {
         .and_then(|file| {
             let length = file.metadata()?.len();
             fill_with_zeros(&file, length, u64::from(WAL_BYTES_KEPT)).inspect_err(|_| {
-                // This tries to restore the old length. If it fails, the zeros do no harm.
+                // Tries to restore the old length. A failure can be ignored, because the extra zeros do no harm.
                 let _ = file.set_len(length);
             })
         });
@@ -133,8 +133,8 @@ pub(super) struct Checkpointer {
     pause: Option<RestartPause>,
 }
 
-/// The writer sometimes restarts the write-ahead log: it overwrites the log from its beginning. After a failed attempt,
-/// it does not try again until this time, or until the write-ahead log has `at_pages` pages.
+/// A back-off after the writer has failed to restart the write-ahead log (overwrite it from its beginning). It ends at
+/// the time `until`, or earlier if the write-ahead log reaches `at_pages` pages.
 struct RestartPause {
     until: Instant,
     at_pages: i64,
@@ -171,9 +171,8 @@ impl Checkpointer {
         })
     }
 
-    /// Checks the length of the write-ahead log after some hundred events or some dozen transactions, and starts a
-    /// checkpoint if the write-ahead log is too long. The writer calls this after each transaction, with its own
-    /// connection.
+    /// Starts a checkpoint if the write-ahead log is too long. Checks the length only every `CHECK_EVERY_EVENTS` events
+    /// or `CHECK_EVERY_COMMITS` transactions. The writer calls this after each transaction, with its own connection.
     pub(super) fn after_commit(&mut self, conn: &Connection, events: u64) {
         self.events += events;
         self.commits += 1;

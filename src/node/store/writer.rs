@@ -182,8 +182,8 @@ impl Writer {
     }
 
     /// Passes this node's new events to the peers before the commit, so that the peers' disks write at the same time as
-    /// the local disk. If the commit fails, the peers still have these events, so this node must never give their
-    /// positions to other events.
+    /// the local disk. If the commit fails, the peers still have these events, so this node must never reuse their
+    /// `(origin, seq)` for other events.
     fn replicate_early(&mut self, events: &[Committed]) {
         let Some(early) = self
             .shared
@@ -201,9 +201,8 @@ impl Writer {
         }
     }
 
-    /// Updates the state that other threads read, such as `held` (the number of the last stored event of each log), and
-    /// then passes the events to the publishing task. In this order, `held` already covers an event when users receive
-    /// it.
+    /// Updates the state that other threads read, and then passes the events to the publishing task. This order ensures
+    /// that the store's version vector (`held`) already covers an event when users receive it.
     fn send_commits(&mut self, committed: Vec<Committed>, received: &[Instant]) {
         let written = committed.len() as u64;
         {
@@ -281,8 +280,8 @@ impl Writer {
 
 impl Batch {
     /// Runs one request within the transaction, unless the transaction has already failed. The requester gets the
-    /// answer after the commit. If `work` returns an outer error, the whole transaction fails. If it returns an inner
-    /// error, only this request fails.
+    /// answer after the commit. If `work` returns `Err(_)`, the whole transaction fails. If it returns `Ok(Err(_))`,
+    /// only this request fails.
     fn run<T: Send + 'static>(
         &mut self,
         reply: ReplySender<T>,

@@ -44,7 +44,7 @@ const COMMANDS: &[(&str, &str)] = &[
     ("/quit", "go"),
 ];
 
-/// The greeting for a person without a name.
+/// The greeting for a person who has not chosen a name yet.
 const GREETING: [&str; 2] = [
     "This is chat. Type the name you want to be known by, and press Enter: you are then in the lobby,",
     "and what you type is said there. /help lists the commands, /quit goes.",
@@ -188,7 +188,7 @@ fn create(mode: &mut TextMode, name: &str, out: &mut Vec<u8>) {
     }
 }
 
-/// Lets somebody into the current private room, or takes somebody out.
+/// Adds the user `name` to the current private room, or removes the user if `on` is false.
 fn set_member(mode: &mut TextMode, name: &str, on: bool, out: &mut Vec<u8>) {
     let Some(room @ RoomRef::Private(_)) = mode.current_room() else {
         return write_notice(out, "go to a private room first: /create &ROOM makes one");
@@ -242,7 +242,8 @@ fn remove(mode: &mut TextMode, name: &str, out: &mut Vec<u8>) {
     }
 }
 
-/// Switches from the room `left` to the lobby, or to any other room that the person is in.
+/// Chooses a new current room after the person has left one: the lobby if the person is in it, otherwise any other
+/// joined room.
 pub(super) fn switch_room(mode: &mut TextMode, left: &str, out: &mut Vec<u8>) {
     let others = || mode.rooms.keys().filter(|room| *room != left);
     let next = others()

@@ -1,6 +1,6 @@
 //! Applies the editing keys in typed lines. Some telnet clients send each key as it is pressed, so the lines contain
 //! keys such as backspace. A terminal usually applies these keys itself and sends the corrected line. But if its
-//! backspace key sends another code than the terminal's settings say, the line contains that code.
+//! backspace key does not send the erase character that `stty` has set, the key's byte stays in the line.
 
 use std::borrow::Cow;
 
@@ -8,17 +8,16 @@ use unicode_segmentation::UnicodeSegmentation;
 
 use crate::protocol::text::without_sequences;
 
-/// The two codes that a terminal may send for the backspace key.
+/// The two control characters that a terminal may send for the backspace key.
 const BACKSPACE: [char; 2] = ['\u{8}', '\u{7f}'];
 
 /// Ctrl+C and Ctrl+U delete the whole line. Ctrl+W deletes the last word.
 const KILL_LINE: [char; 2] = ['\u{3}', '\u{15}'];
 const KILL_WORD: char = '\u{17}';
 
-/// Returns the line as the person saw it when pressing Enter: with the corrections applied, and
-/// without the codes of arrow keys and the like. Bold text from `man`, which contains each letter
-/// twice with a backspace between, becomes normal text. If a progress display overwrites its own
-/// line repeatedly, only its last state remains.
+/// Returns the line as the person saw it when pressing Enter: with the corrections applied, and without the escape
+/// sequences of arrow keys and the like. Bold text from `man`, which contains each letter twice with a backspace
+/// between, becomes normal text. If a progress display overwrites its own line repeatedly, only its last state remains.
 pub(super) fn apply_edits(line: &str) -> Cow<'_, str> {
     if !line.contains(char::is_control) {
         return Cow::Borrowed(line);

@@ -10,7 +10,7 @@
 //! - handles all requests from [`TextMode::next_request`] before it takes the next line;
 //! - takes no line while [`TextMode::is_waiting`], because the response to the last request decides whether the next
 //!   line is a name or a text, and to which room a text goes;
-//! - passes the text from [`TextMode::next_held`], if there is one, and then each line to [`TextMode::typed`];
+//! - passes each line to [`TextMode::typed`], but first any text that [`TextMode::next_held`] returns;
 //! - passes each frame for the client to [`TextMode::frame`] or, if it is already encoded, to [`TextMode::frame_line`].
 //!
 //! So `printf 'bob\n/join ops\nhello\n' | nc` says hello in `ops`, and only after joining it.
@@ -55,7 +55,7 @@ pub struct TextMode {
     zone: TimeZone,
     /// The current time. The connection sets it before it passes a line.
     now: Ts,
-    /// The state of a person who has no name yet, such as the name that was typed last.
+    /// The progress of choosing a name, until the person is signed in.
     name_claim: NameClaim,
     /// The user as whom the person is signed in; `None` before the session is open.
     user: Option<CurrentUser>,
@@ -73,7 +73,8 @@ pub struct TextMode {
     recent: RecentMessages,
     /// Where `/history more` continues: in this room, with the messages before this time.
     older_than: Option<(String, Ts)>,
-    /// The day of the latest line on the screen. Before a message of another day, the screen shows the date.
+    /// The date of the latest line on the screen. If the next message has a different date, text mode prints that date
+    /// first.
     last_day: Option<Date>,
     /// The user who was last renamed, with the new name. If the person shares several rooms with that user, each room
     /// reports the new name, but the screen shows it only once.
@@ -109,8 +110,8 @@ enum AwaitedRequest {
 }
 
 impl TextMode {
-    /// Creates a text mode. `zone` is the time zone of the times on the screen. `now` is the current time. The screen
-    /// shows the date before a message only if the day has changed.
+    /// Creates a text mode. `zone` is the time zone of the times on the screen. `now` is the current time: its date
+    /// counts as already shown, so today's messages need no date line.
     pub fn new(zone: TimeZone, now: Ts) -> TextMode {
         TextMode {
             last_day: line_parts::date(now, &zone),
@@ -140,15 +141,15 @@ impl TextMode {
         self.now = now;
     }
 
-    /// Returns the text that the person typed before having a name. Call it only if [`TextMode::is_waiting`] returns
-    /// false, and pass the text to [`TextMode::typed`] before any other line.
+    /// Takes the chat message that was held back because the person typed it before a name was accepted. Call it only
+    /// if [`TextMode::is_waiting`] returns false, and pass the text to [`TextMode::typed`] before any other line.
     pub fn next_held(&mut self) -> Option<String> {
         self.name_claim.take_held_text()
     }
 
-    /// Returns the current pause, if a name was refused. A script sends its text right after the name, so text mode
-    /// waits for a further line during the pause. Only if no line arrives, text mode reports the refusal. A line that
-    /// arrives is handled, and may start another pause.
+    /// If a name was just refused, returns how long the connection should wait for another line. A script sends its
+    /// message right after its name, so text mode reports the refusal only if no line arrives during this pause. A line
+    /// that does arrive is handled, and may start another pause.
     pub fn pause(&self) -> Option<Pause> {
         self.name_claim.pause()
     }
@@ -172,7 +173,7 @@ impl TextMode {
         self.awaited.is_some() || (self.user.is_none() && self.name_claim.has_held_text())
     }
 
-    /// Returns whether the person has typed a text before having a name, and text mode has not sent it yet.
+    /// Returns whether text mode still holds back a chat message that the person typed before a name was accepted.
     pub fn has_held(&self) -> bool {
         self.name_claim.has_held_text()
     }

@@ -17,12 +17,12 @@ use crate::protocol::{Claim, ClientFrame};
 /// script needs less time between two lines, and a person does not notice the delay.
 const REFUSAL_DELAY: Duration = Duration::from_millis(250);
 
-/// While a text waits for a taken name, text mode tries to get the name again after this time. Usually an earlier run
-/// of the same script has the name, and will disconnect soon.
+/// Time between attempts to claim a name that is taken, while text mode holds back a message to send under that name.
+/// Usually an earlier run of the same script has the name, and will disconnect soon.
 const RETRY_INTERVAL: Duration = Duration::from_millis(100);
 
-/// Text mode tries this many times to get the name that the user wants. If somebody else still has it, text mode sends the
-/// user's text under a similar name.
+/// Number of attempts to claim the wanted name. If the name is still taken after the last attempt, text mode sends the
+/// held message under a similar name.
 const TRIES_MAX: u32 = 10;
 
 /// Maximum characters that a notice quotes from a line.
@@ -37,8 +37,8 @@ pub(super) struct NameClaim {
     /// A text that arrived after the line with the name. It waits until the user has a name.
     held: Option<String>,
     tries: u32,
-    /// Text mode pauses after it has refused a name, and waits for further input. This is the number of pauses so far.
-    /// When it has changed, the connection knows that a new pause has begun.
+    /// Counts the pauses in which text mode has waited for more input after a refused name. The connection detects a
+    /// new pause by a change of this number.
     pauses: u32,
 }
 
@@ -60,7 +60,7 @@ pub struct Pause {
 }
 
 impl NameClaim {
-    /// Returns whether a typed text waits until the person has a name.
+    /// Returns whether a chat message is held back until the person's name is accepted.
     pub(super) fn has_held_text(&self) -> bool {
         self.held.is_some()
     }
@@ -79,7 +79,7 @@ impl NameClaim {
         Some(Pause { number, length })
     }
 
-    /// Returns the name that the person typed, if the session got another name.
+    /// Returns the name that the person asked for, if it differs from `borne`, the name that the session got.
     pub(super) fn denied_name(&self, borne: &str) -> Option<&UserName> {
         self.wanted.as_ref().filter(|name| name.as_str() != borne)
     }
@@ -122,8 +122,8 @@ pub(super) fn handle_line(mode: &mut TextMode, line: &str, out: &mut Vec<u8>) {
     }
 }
 
-/// Signs in with a code from another device, or with an invitation. `arguments` has the code and, after the code of an
-/// invitation, the name of the new user.
+/// Signs in with a sign-in code from another device, or with an invitation. `arguments` is `<code>` or, for an
+/// invitation, `<code> <new user's name>`.
 pub(super) fn sign_in(mode: &mut TextMode, arguments: &str, out: &mut Vec<u8>) {
     let (code, name) = arguments
         .split_once(char::is_whitespace)
@@ -158,8 +158,8 @@ pub(super) fn handle_taken(mode: &mut TextMode, free: &str) {
     }
 }
 
-/// Handles the refusal of a name or a code, unless the reason is that somebody else has the name.
-/// `why` is the reason.
+/// Handles every refusal of a name or a sign-in code except "name taken", which [`handle_taken`] handles. `why` is the
+/// reason to show.
 pub(super) fn handle_failure(mode: &mut TextMode, why: &str, out: &mut Vec<u8>) {
     mode.name_claim
         .refuse(NameRefusal::Invalid(Some(why.to_owned())));
@@ -169,7 +169,8 @@ pub(super) fn handle_failure(mode: &mut TextMode, why: &str, out: &mut Vec<u8>) 
 }
 
 /// Ends the pause that follows a refused name, because no line has arrived during the pause, or because the client can
-/// send nothing more. If a text waits, claims a name for it. Otherwise tells the person why the name was refused.
+/// send nothing more. If a message is held back, claims a name again in order to send it. Otherwise tells the person
+/// why the name was refused.
 pub(super) fn end_pause(mode: &mut TextMode, out: &mut Vec<u8>) {
     match mode.name_claim.refused.take() {
         Some(NameRefusal::Taken(free)) if mode.name_claim.has_held_text() => {

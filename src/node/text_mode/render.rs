@@ -109,12 +109,11 @@ fn room_entered(mode: &mut TextMode, room: &Room, out: &mut Vec<u8>) {
     message_block(mode, &room.room, &room.messages, room.more, out);
 }
 
-/// Removes a room that the person may not see any more. If this was the current room, the person has to choose another
-/// one, because the next lines may still be meant for the lost room.
+/// Removes a room that the person may not see any more. If it was the current room, text mode does not switch to
+/// another one by itself, because the next typed lines may still be meant for the lost room.
 ///
-/// If the room was open to everybody and has become private, and the person is one of its members, `now` is its new
-/// name. Then this function joins the room again and returns true, unless text mode still waits for the response to
-/// another request.
+/// The argument `now` is the room's new name if the room has become private and the person is a member. If it was the
+/// current room and no response is awaited, this function joins the room under that name and returns true.
 fn lose_room(mode: &mut TextMode, room: &str, now: Option<&str>, out: &mut Vec<u8>) -> bool {
     mode.rooms.remove(room);
     if !mode.is_current(room) {
@@ -201,7 +200,8 @@ fn renamed(mode: &mut TextMode, renamed: &Renamed, out: &mut Vec<u8>) {
         Some(user) if user.uid == renamed.uid => {
             user.name.clone_from(&renamed.to);
             let (from, to) = (&renamed.from, &renamed.to);
-            // If two people have taken the same name on two nodes, the later one gets a number, such as `alice-2`.
+            // If two people have taken the same name on two nodes, the later one is renamed with a numeric suffix, such
+            // as `alice-2`.
             let has_new_number = to
                 .strip_prefix(&**from)
                 .is_some_and(|end| end.starts_with('-'));
@@ -231,7 +231,7 @@ fn rooms(mode: &mut TextMode, rooms: &[RoomInfo], out: &mut Vec<u8>) {
             0 => String::new(),
             total => format!("{total} here"),
         };
-        // The messages of a joined room have been on the screen, so they are not unread.
+        // A joined room shows no unread count, because its messages have already been printed.
         let unread = match room.unread {
             unread if unread > 0 && !room.joined => format!("{unread} unread"),
             _ => String::new(),
@@ -267,8 +267,8 @@ fn topic_changed(mode: &mut TextMode, topic: &TopicChanged, out: &mut Vec<u8>) {
 
 fn new_message(mode: &mut TextMode, message: &Message, out: &mut Vec<u8>) {
     let text = message.text.as_deref().unwrap_or_default();
-    // The server may send a message again: in a response, or because the message has moved in the room's history. Shows
-    // it only once.
+    // The server may send a message again: in a response, or because the message's position in the room's history has
+    // changed. The screen shows it only once.
     if mode.recent.insert(&message.id, &message.from, text) {
         self::message(mode, message, out);
     }

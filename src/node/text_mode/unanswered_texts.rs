@@ -16,15 +16,15 @@ pub(super) struct UnansweredTexts(VecDeque<String>);
 
 impl UnansweredTexts {
     pub(super) fn push(&mut self, text: &str) {
-        // The queue should never become longer, because the connection takes no further line while `IN_FLIGHT_MAX`
-        // responses are missing.
+        // This limit is only a safeguard: the connection already stops reading lines while `IN_FLIGHT_MAX` responses
+        // are outstanding.
         if self.0.len() > IN_FLIGHT_MAX {
             self.0.pop_front();
         }
         self.0.push_back(line_parts::excerpt(text, EXCERPT_CHARS));
     }
 
-    /// Removes the text that has its response, and returns its excerpt.
+    /// Removes the oldest text, whose response has just arrived, and returns its excerpt.
     pub(super) fn pop_answered(&mut self) -> Option<String> {
         self.0.pop_front()
     }

@@ -20,16 +20,16 @@ use serde::{Deserialize, Serialize};
 
 use crate::protocol::cluster_secret::Secret;
 
-/// A web bridge appends this to its name if it wanted TLS on this connection, but saw no offer of TLS from the node.
-/// The MAC covers the name, so nobody can remove the mark on the way. If the node did offer TLS, it then knows that
-/// somebody has removed the offer.
+/// A web bridge appends this to its name if it wanted TLS on this connection, but saw no offer of TLS from the node. If
+/// the node did offer TLS, the suffix reveals that an attacker has stripped the offer. The attacker cannot strip the
+/// suffix too, because the MAC covers the name.
 pub const TLS_MARK: &str = "+tls";
 
-/// A web bridge appends this to its name if it understands the word `closed`, with which the answer to a ping says that
-/// the chat is closed to strangers. Other bridges never get this word.
+/// A web bridge appends this to its name if it understands the flag `closed` in the answer to a ping. The flag means
+/// that the chat is closed to strangers. The node never sends it to other bridges.
 pub const ACCESS_MARK: &str = "+access";
 
-/// A web bridge appends this to its name if it knows private rooms, whose names begin with `&`. The users of other
+/// A web bridge appends this to its name if it supports private rooms, whose names begin with `&`. The users of other
 /// bridges cannot enter private rooms.
 pub const ROOMS_MARK: &str = "+rooms";
 
@@ -81,8 +81,8 @@ pub struct Ready {
     /// expires. An older node would close the link after this line.
     #[serde(default)]
     pub certificate: bool,
-    /// Whether the node accepts the word `secure` in the line that opens a session. The word says that nobody can read
-    /// the browser's connection on the way. An older node would close the link after this word.
+    /// Whether the node accepts the word `secure` in the line that opens a session. The word means that the browser's
+    /// connection is safe from eavesdropping. An older node would close the link after this word.
     #[serde(default)]
     pub secure: bool,
     /// Whether the node accepts the line with which the web bridge reports the public address of its page. An older

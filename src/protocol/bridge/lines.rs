@@ -6,13 +6,13 @@
 //! - for `p` and `f`, the number of a request, which the answer repeats,
 //! - for `t` and `u`, always 1.
 //!
-//! If a web bridge loses its node, it moves its sessions to another one. With `j` and `d` it tells the new node which
-//! events these sessions already have.
+//! If a web bridge loses its node, it moves its sessions to another one. With the lines `j` and `d`, it tells the new
+//! node which events these sessions already have.
 //!
 //! ```text
 //! bridge → node
 //!   o7 192.0.2.1                 session 7 opens, for a browser at that address
-//!   o7 192.0.2.1 secure          the same, and nobody can read the browser's connection on the way
+//!   o7 192.0.2.1 secure          the same, and the browser's connection is safe from eavesdropping
 //!   s7 {frame}                   session 7 sends this frame
 //!   j7,8 lobby {vector}          moved sessions 7 and 8 are in the room and have its events up to the vector
 //!   d7 {vector}                  moved session 7 has its direct conversations up to the vector
@@ -66,8 +66,8 @@ pub enum ToNode<'a> {
     Open {
         id: SessionId,
         address: IpAddr,
-        /// Whether nobody can read the browser's connection on the way. The line then contains the word `secure`, which
-        /// only nodes with [`Ready::secure`](super::Ready::secure) accept.
+        /// Whether the browser's connection is safe from eavesdropping. If so, the line contains the word `secure`,
+        /// which only nodes with [`Ready::secure`](super::Ready::secure) accept.
         secure: bool,
     },
     Frame {
@@ -97,8 +97,8 @@ pub enum ToNode<'a> {
         number: u32,
         expires: i64,
     },
-    /// The address at which people open the web bridge's page. The node ignores an address that it cannot parse,
-    /// because a later version may allow others.
+    /// The public URL of the web bridge's page. The node ignores a URL that it cannot parse, because a later version
+    /// may allow more forms of URL.
     PublicUrl {
         number: u32,
         url: &'a str,
@@ -146,7 +146,7 @@ pub enum ToBridge<'a> {
     Pong {
         number: u32,
         /// Whether the chat is closed to strangers. Only bridges with [`ACCESS_MARK`](super::handshake::ACCESS_MARK)
-        /// know the word `closed`.
+        /// understand the word `closed` in this line.
         closed: bool,
     },
     Figures {

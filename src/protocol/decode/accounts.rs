@@ -1,4 +1,4 @@
-//! Parses the requests about people.
+//! Parses account requests: passwords, invitations, ranks, removals and the like.
 
 use super::{RawFrame, optional, required, time};
 use crate::protocol::accounts::{
@@ -10,7 +10,7 @@ use crate::protocol::names::{RoomName, RoomRef, UserName};
 use crate::protocol::password::Password;
 use crate::protocol::text::parse_reason;
 
-/// Parses a frame of the type `kind`; returns `None` if it is no request about people.
+/// Parses a frame of the type `kind`; returns `None` if it is not an [`AccountRequest`].
 pub(super) fn account_request(
     kind: &str,
     flat: &RawFrame<'_>,
@@ -118,8 +118,7 @@ fn why(flat: &RawFrame<'_>) -> Result<String, Refusal> {
     parse_reason(&optional::<String>("why", flat.why)?.unwrap_or_default())
 }
 
-/// Parses the field `keep`: the people who stay signed in when the chat is closed, or in a room when it becomes
-/// private.
+/// Parses the field `keep`: the people who keep their access when the chat is closed or a room becomes private.
 fn kept(flat: &RawFrame<'_>) -> Result<Vec<UserRef>, Refusal> {
     let kept = optional::<Vec<String>>("keep", flat.keep)?.unwrap_or_default();
     kept.iter().map(|user| UserRef::parse(user)).collect()

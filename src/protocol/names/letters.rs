@@ -29,13 +29,13 @@ const STACKED_MAX: usize = 5;
 /// Greatest number of accents above one letter. A nasal vowel with a tone has two.
 const ACCENTS_MAX: usize = 2;
 
-/// Unicode sorts marks into numbered combining classes. These are the classes of the sign that removes a letter's
-/// vowel, and of accents above a letter.
+/// Two of Unicode's canonical combining classes: that of the virama, the sign that removes a letter's vowel, and that
+/// of accents above a letter.
 const VIRAMA: u8 = 9;
 const ABOVE: u8 = 230;
 
-/// Returns whether a name in a text, such as a mention, continues with this character. The rules for valid names are
-/// stricter.
+/// Returns whether the character can be part of a name when scanning a text, for example to find the end of a mention.
+/// The rules for valid names are stricter.
 pub fn is_name_char(c: char) -> bool {
     matches!(c, '_' | '-' | '.') || is_letter(c)
 }
@@ -133,7 +133,8 @@ fn accepts_mark(letter_and_marks: &[char], mark: char) -> bool {
         && marks.iter().filter(of_class).count() < most_of_class
 }
 
-/// Returns whether the mark and the letter belong to the same script. Korean has no marks.
+/// Returns whether the mark and the letter belong to the same script. Korean has no marks, so a Korean letter always
+/// gives false.
 pub(super) fn is_mark_of(letter: char, mark: char) -> bool {
     let european = [Script::Latin, Script::Greek, Script::Cyrillic];
     match mark {

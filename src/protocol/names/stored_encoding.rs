@@ -1,12 +1,12 @@
 //! The encoding of names in the log and between nodes.
 //!
-//! Version 0.1.0 cannot read all names that this version allows. A frame or a row of the log is invalid for it if a
-//! name contains a joiner (an invisible character between letters), or a mark that Unicode does not count among the
-//! letters, such as most tone marks.
+//! Version 0.1.0 cannot read all names that this version allows. It rejects a frame or a row of the log if a name
+//! contains a joiner (an invisible character between letters), or a mark that Unicode does not count among the letters,
+//! such as most tone marks.
 //!
-//! Old nodes must keep working beside newer ones, and with their data. So this module writes each of these characters
-//! as a Korean syllable that no word has at that position. Old nodes show the syllable, and newer nodes restore the
-//! original name.
+//! Old nodes must keep working beside newer ones, and must be able to read the data that newer ones write. So this
+//! module replaces each of these characters with a Korean syllable that would never occur at that position in a real
+//! word. Old nodes show the syllable, and newer nodes restore the original name.
 
 use std::borrow::Cow;
 
@@ -43,7 +43,7 @@ pub(super) fn encode(name: &str) -> Cow<'_, str> {
     Cow::Owned(name.chars().map(stored).collect())
 }
 
-/// Returns the name that has this stored form; `None` if both are the same.
+/// Decodes a name from its stored form. Returns `None` if decoding changes nothing.
 pub(super) fn decode(stored: &str) -> Option<String> {
     let mark_of = |c: char| match c {
         NON_JOINER_STORED => Some(NON_JOINER),
@@ -62,8 +62,8 @@ pub(super) fn decode(stored: &str) -> Option<String> {
     let mut letter = None;
     for c in stored.chars() {
         let reads = |mark: &char| match *mark {
-            // Korean syllables stand for joiners. After a Korean letter or a digit no joiner is valid, so a syllable
-            // there belongs to the name.
+            // This syllable may encode a joiner. But a joiner is never valid after a Korean letter or a digit, so there
+            // the syllable is a real letter of the name.
             JOINER | NON_JOINER => letter.is_some_and(|letter: char| {
                 !matches!(letter.script(), Script::Hangul | Script::Common)
             }),

@@ -21,10 +21,10 @@ use crate::node::store::reader::Reader;
 use crate::protocol::limits::{HISTORY_MAX, PAGE_BYTES};
 use crate::protocol::server::Message;
 
-/// A search for a prefix such as `dep*` first looks up the words that begin with the prefix. If there are at most this
-/// many words, the search asks SQLite for the words, and SQLite returns the newest messages at once. Otherwise the
-/// search asks SQLite for the prefix, and SQLite first collects the messages of all the words. This is still fast
-/// enough, because each of so many words occurs in few messages.
+/// A search for a prefix such as `dep*` first looks up the words that begin with the prefix. Up to this many words, the
+/// search joins them with `OR`, and SQLite returns the newest matches at once. With more words, it uses a prefix query,
+/// for which SQLite first collects the messages of all the words. That is still fast enough, because each word of such
+/// a large set occurs in few messages.
 const PREFIX_WORDS_MAX: usize = 64;
 
 /// Returns the newest messages in `scope` that match the query, up to `limit`. The limits of a history page
@@ -156,7 +156,8 @@ fn any_of(phrases: impl Iterator<Item = String>) -> String {
     format!("({})", phrases.collect::<Vec<_>>().join(" OR "))
 }
 
-/// Returns the message at this position, unless it now has another position or is deleted.
+/// Returns the message at this position of the log. Returns `None` if the message is deleted, or if an earlier copy
+/// that another node accepted has replaced it.
 fn current_message(log: &Reader, place: (Oid, i64)) -> Result<Option<(Rid, Message)>, StoreError> {
     let mut select = log.conn().prepare_cached(&format!(
         "SELECT {MESSAGE_COLUMNS} FROM events e

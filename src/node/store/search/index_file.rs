@@ -19,7 +19,7 @@ use crate::protocol::RoomKey;
 
 /// The name of the index's file in the data folder.
 pub(super) const INDEX_FILE: &str = "search.sqlite3";
-/// Only the account that runs the node may read the file, because it holds the words of private conversations.
+/// Only the OS user who runs the node may read the file, because it holds the words of private conversations.
 const FILE_MODE: u32 = 0o600;
 
 /// Increase this number if you change the tables or the way in which texts are split into words. The node then rebuilds
@@ -150,9 +150,9 @@ fn try_open(path: &Path, log: &Reader) -> Result<Connection, IndexError> {
     Ok(conn)
 }
 
-/// If the file does not exist, creates an empty one that only the account that runs the node may read. This must not
-/// open an existing file: when a process closes any descriptor of a file, it loses all its locks on that file,
-/// including those of SQLite.
+/// If the file does not exist, creates an empty one that only the node's OS user may read. This function must not open
+/// an existing file: when a process closes any descriptor of a file, it loses all its locks on that file, including
+/// those of SQLite.
 fn create_if_missing(path: &Path) -> io::Result<()> {
     let created = OpenOptions::new()
         .write(true)
@@ -201,7 +201,7 @@ pub(super) fn progress(conn: &Connection) -> Result<BTreeMap<Oid, i64>, IndexErr
 }
 
 /// Returns whether the index was made from this log, with the same numbers for rooms and for origins. An origin is the
-/// name under which one store numbers its events. These events never change, so it is enough to compare the last
+/// name under which one store numbers its events. Logged events never change, so it is enough to compare the last
 /// indexed event of each origin.
 fn matches_log(conn: &Connection, log: &Reader) -> Result<bool, IndexError> {
     let mut select = conn.prepare("SELECT oid, name, seq, ts, uid, nonce FROM progress")?;

@@ -22,16 +22,16 @@ use crate::protocol::{MessageId, Origin, RoomKey, Seq, UserName, VersionVector};
 /// that waits for the indexer is hardly delayed.
 const BATCH_EVENTS_MAX: usize = 1024;
 
-/// The table `terms` lists words for searches by prefix. The indexer remembers the words that it has written there, so
-/// that it does not write them again. When it remembers more than this number of words, it forgets them all.
+/// The table `terms` lists words for searches by prefix. The indexer caches the words that it has written there, so
+/// that it does not write them again. It clears the cache when the cache exceeds this many words.
 const TERMS_REMEMBERED_MAX: usize = 64 * 1024;
 
 /// The table `terms`, which lists words for searches by prefix, has only words with at least this many characters.
 /// Searches for shorter prefixes use SQLite's own prefix index.
 pub(super) const TERM_CHARS_MIN: usize = QUERY_PREFIX_CHARS_MIN + 2;
 
-/// The search index, open for writing. `progress` has the number of the last indexed event of each log. `terms` has
-/// words that the index already lists, so that the indexer does not write them again.
+/// The search index, open for writing. `progress` holds the last indexed `seq` of each origin. `terms` caches words
+/// that are already in the table `terms`, so that the indexer does not write them again.
 pub(super) struct Index {
     conn: Connection,
     progress: BTreeMap<Oid, i64>,
@@ -52,15 +52,15 @@ struct Doc {
 #[derive(Default)]
 struct Batch {
     events: usize,
-    /// The messages to write; `None` deletes a message from the index. The key is the message's time, the log that
-    /// contains it, and its number there.
+    /// The messages to write; `None` deletes a message from the index. The key is the message's position in the log:
+    /// `(ts, oid, seq)`.
     docs: BTreeMap<(i64, Oid, i64), Option<Doc>>,
     rooms: BTreeMap<Rid, String>,
     origins: Vec<OriginProgress>,
 }
 
-/// The last event that the index covers of one log. The index stores this event. If the log does not contain the event
-/// at the next start, the index was made from another log, and the node rebuilds the index.
+/// The last indexed event of one origin, as the index records it. If the log lacks this event at the next start, the
+/// index was built from a different log, and the node rebuilds it.
 struct OriginProgress {
     oid: Oid,
     origin: Origin,
@@ -81,8 +81,7 @@ impl Index {
         })
     }
 
-    /// Returns for each log the number of the last event that the index covers. The store of each node writes its own
-    /// log.
+    /// Returns the version vector of the indexed events.
     pub(super) fn version_vector(&self, log: &Reader) -> Result<VersionVector, StoreError> {
         let places = self.progress.iter();
         places
@@ -174,8 +173,7 @@ fn read_origin(log: &Reader, oid: Oid, after: i64, batch: &mut Batch) -> Result<
 }
 
 /// Returns what the index should store for the message at this position of the log. Returns `None` if the message is
-/// deleted. Also returns `None` if two nodes have accepted the message, and the other node's copy is the one that
-/// counts.
+/// deleted. Also returns `None` for a duplicate: two nodes accepted the same message, and the other copy won.
 fn read_doc(log: &Reader, place: StoredPosition) -> Result<Option<Doc>, StoreError> {
     let found: Option<(Rid, String, Option<bool>, String)> = log
         .conn()

@@ -59,8 +59,8 @@ const SEARCHES_MAX: usize = 2;
 /// to leave the processor to other work.
 const BUSY_EVENTS_PER_S: f64 = 500.0;
 
-/// After some work, the indexing thread pauses. The pause is this many times as long as the work. So the thread uses
-/// half a processor, and a tenth of a processor while the node is busy.
+/// After each batch, the indexing thread pauses this many times as long as the batch took. So the thread uses at most
+/// half a CPU core, or a tenth of a core while the node is busy.
 const REST_FACTOR: u32 = 1;
 const BUSY_REST_FACTOR: u32 = 9;
 
@@ -114,7 +114,7 @@ struct SearchState {
 #[derive(Debug, Default)]
 struct Signals {
     stop: bool,
-    /// A search waits until the index covers the newest events.
+    /// A search is waiting for the newest events to be indexed.
     wanted: bool,
     /// A search found the index damaged.
     damaged: bool,
@@ -339,8 +339,8 @@ impl SearchState {
             });
         found.map_err(|fault| match fault {
             IndexError::Log(error) => error,
-            // This does not request a rebuild, because the indexing thread may be replacing the file right now. If the
-            // problem stays, that thread finds it too.
+            // These errors do not trigger a rebuild, because the indexing thread may be replacing the file right now.
+            // If the problem persists, that thread runs into it too.
             IndexError::Unavailable(why) | IndexError::Unexpected(why) => StoreError::NoSearch(why),
             IndexError::Damaged(why) => {
                 if lock(&self.idle).generation == generation {

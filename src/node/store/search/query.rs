@@ -8,8 +8,8 @@ use crate::protocol::limits::{QUERY_CHARS_MAX, QUERY_PREFIX_CHARS_MIN, QUERY_TER
 use crate::protocol::names::RoomRef;
 use crate::protocol::{NameKey, Refusal, Ts, UserName};
 
-/// A search for messages that contain all `terms` (words and phrases), are by one of the authors in `from`, and are in
-/// one of `rooms`. If `from` or `rooms` is empty, any author or any room matches.
+/// A parsed search. A message matches if it contains all `terms` (words and phrases), its author is in the list `from`,
+/// and its room is in the list `rooms`. An empty list allows any author or any room.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Query {
     pub(super) terms: Vec<Term>,
@@ -31,8 +31,8 @@ impl Query {
     }
 }
 
-/// Words that must stand next to each other in a message. If `prefix` is true, the last of them may be only the
-/// beginning of a word in the message.
+/// Words that must stand next to each other in a message. If `prefix` is true, the last word also matches longer words
+/// that begin with it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Term {
     pub(super) words: Vec<String>,
@@ -193,7 +193,7 @@ fn parse_term(piece: &QueryPart) -> Result<Option<Term>, Refusal> {
     };
     let is_word = last.chars().next().is_some_and(char::is_alphanumeric);
     let prefix = !piece.quoted && piece.text.ends_with('*') && is_word;
-    // In a script without spaces every character is a word of its own, so a prefix has no meaning there.
+    // In writing systems without spaces, such as Chinese, each character is indexed as a word, so `*` has no effect.
     let alone = last.chars().all(is_unspaced);
     if prefix && !alone && last.chars().count() < QUERY_PREFIX_CHARS_MIN {
         let wrong = format!(
@@ -208,7 +208,7 @@ fn parse_term(piece: &QueryPart) -> Result<Option<Term>, Refusal> {
 }
 
 /// Parses the value of `before:` or `after:`: a day, a time, or a number of microseconds. Returns `None` for any other
-/// text. Messages with exactly the returned time do not match.
+/// text. The returned limit is exclusive.
 fn parse_time(text: &str, before: bool) -> Option<Ts> {
     if let Ok(number) = text.parse::<i64>()
         && number >= TS_MIN
@@ -223,7 +223,7 @@ fn parse_time(text: &str, before: bool) -> Option<Ts> {
             at.to_zoned(TimeZone::UTC).ok()?.timestamp()
         }
     };
-    // The results of `after:` include the first microsecond of the given day, so the limit is one microsecond earlier.
+    // `after:` includes the given time (for a day, its midnight), so the exclusive limit is one microsecond earlier.
     Some(Ts(at.as_microsecond() - i64::from(!before)))
 }
 

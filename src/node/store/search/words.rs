@@ -16,8 +16,8 @@ const WORD_CHARS_MAX: usize = 64;
 /// tags. They begin with this character, which no word of a text contains.
 const TAG_PREFIX: char = '\u{e000}';
 
-/// Returns the words of a text in order: letters and digits without case and accents, every single character
-/// in scripts that write no spaces, and every emoji.
+/// Splits a text into words, in order. A word is a run of letters and digits with case and accents folded away, a
+/// single character of a writing system without spaces (such as Chinese), or an emoji.
 pub(super) fn words(text: &str) -> Vec<String> {
     let mut words = Vec::new();
     let mut word = String::new();
@@ -49,8 +49,8 @@ pub(super) fn words(text: &str) -> Vec<String> {
 /// special forms such as ligatures.
 fn fold(text: &str) -> impl Iterator<Item = char> {
     let lower = text.nfkd().flat_map(char::to_lowercase);
-    // This range has the accents of Latin, Greek and Cyrillic letters. Other scripts keep their marks, because two of
-    // their words may differ only in a mark.
+    // This range has the accents of Latin, Greek and Cyrillic letters. The combining marks of other writing systems are
+    // kept, because there a mark can be the only difference between two words.
     let bare = lower.filter(|c| !matches!(c, '\u{300}'..='\u{36f}') && !is_ignored(*c));
     bare.nfc().flat_map(|c| {
         let (one, other) = match c {

@@ -1,5 +1,5 @@
-//! Tests how the store writes the messages of its own node's users: each only once, in order and durably, and visible
-//! to others only after the commit.
+//! Tests that the store writes each message of a local user once, in order and durably, and that the message becomes
+//! visible only after the commit.
 
 use super::*;
 
@@ -114,8 +114,8 @@ async fn a_message_gets_a_later_timestamp_than_those_its_writer_has_seen() {
 #[tokio::test]
 async fn a_full_queue_says_so_at_once_and_a_reserved_slot_waits() {
     let node = TestStore::start("n1");
-    // Nobody reads the committed events in this test yet. So the writer's thread stops when too many of them wait. Then
-    // its queue of requests fills, and the store refuses the next message as `Busy`.
+    // The test does not drain the channel of commits yet, so the writer's thread blocks once that channel is full. Its
+    // request queue then fills up, and the store refuses the next message as `Busy`.
     let mut tickets = Vec::new();
     let mut busy = false;
     for n in 0..QUEUE_MAX * 12 {

@@ -64,8 +64,8 @@ async fn the_callback_for_ingested_events_runs_after_their_commit() {
     let (tell, told) = tokio::sync::oneshot::channel();
     let held = two.store.clone();
     let handed = two.store.ingest_and_tell(one.log(), move |report| {
-        // The store calls this function only after the commit. So `held()`, which tells what is stored, must include
-        // the events.
+        // The store calls this function only after the commit. So the store's version vector, `held()`, must already
+        // cover the events.
         let _ = tell.send((report, held.held()));
     });
     handed.unwrap();
@@ -124,8 +124,8 @@ async fn a_message_accepted_by_two_nodes_appears_once_at_the_earlier_position() 
 #[tokio::test]
 async fn messages_with_the_same_time_are_ordered_by_origin_name() {
     let mut node = TestStore::start("n1");
-    // The events of node n3 arrive first, so the database gives n3 a smaller number than n2. The order of messages with
-    // the same time must follow the nodes' names, not these numbers.
+    // The events of node n3 arrive first, so n3 gets a smaller database id than n2. Messages with the same timestamp
+    // must be sorted by the nodes' names, not by these ids.
     let shown = node
         .ingest(vec![
             event(3, 1, 100, BOB, "n", message_body("once")),
@@ -149,8 +149,8 @@ async fn edits_and_reactions_wait_for_their_message_to_arrive() {
         ])
         .await;
     // The message itself has not reached this node. Clients get the edit, because they may have the message from
-    // another node. They do not get the reaction: clients receive all reactions to a message together, and this node
-    // may not have them all.
+    // another node. They do not get the reaction, because an update always lists all reactions to a message, and this
+    // node's list may be incomplete.
     let [Outcome::Early(update), Outcome::Hidden] = shown.as_slice() else {
         panic!("{shown:?}")
     };
@@ -452,8 +452,8 @@ pub(super) fn interleaved(
         if next.iter().zip(logs).all(|(next, log)| *next == log.len()) {
             break;
         }
-        // `picks` chooses the next log. After the last pick, the picks begin again, shifted by one log, so that every
-        // log gets its turn.
+        // Each element of `picks` selects the log that supplies the next event. The loop cycles through `picks`, and
+        // shifts the selection by one log in each round, so that every log is eventually used up.
         let (round, at) = (turn / picks.len(), turn % picks.len());
         let at = (picks[at].index(logs.len()) + round) % logs.len();
         if next[at] < logs[at].len() {

@@ -5,8 +5,8 @@ use super::*;
 use crate::node::store::data_folder::LOG_FILE;
 use crate::node::store::simulated::{SimulatedDisk, SimulatedStore};
 
-/// Starts a store that writes the positions of messages to the table `identity` as soon as a few of them are in memory,
-/// one or two at a time.
+/// Starts a store that flushes cached message positions to the table `identity` as soon as it has a few. It writes one
+/// or two positions at a time.
 fn start(disk: &SimulatedDisk) -> SimulatedStore {
     disk.start("n1", Arc::new(ManualClock::at(START)))
 }
@@ -28,7 +28,8 @@ fn store_message(running: &mut SimulatedStore, n: usize) -> WriteReceipt {
     placed
 }
 
-/// Checks that every message is found at its position in the log, both by the store when it writes and by a reader.
+/// Checks that both the writer and a reader find every message at its position in the log. The writer must recognize a
+/// resent message as a duplicate.
 fn assert_positions(running: &mut SimulatedStore, places: &[WriteReceipt], reader: &Reader) {
     running.begin();
     for (n, placed) in places.iter().enumerate() {
@@ -125,7 +126,8 @@ fn positions_are_written_to_the_table_again_after_a_failed_commit() {
 
 #[test]
 fn a_message_stored_twice_keeps_its_earliest_position() {
-    // Another node has accepted the same messages. Its copy of each message arrives after `distance` further messages.
+    // Another node has accepted the same messages. Its copy of message `n` arrives after this node has stored message
+    // `n + distance`.
     for distance in [1, 3, 6, 9, 20] {
         let disk = SimulatedDisk::new();
         let mut running = start(&disk);
@@ -135,7 +137,7 @@ fn a_message_stored_twice_keeps_its_earliest_position() {
         for n in 0..60 {
             stands.push(store_message(&mut running, n).place);
             if let Some(other) = n.checked_sub(distance) {
-                // For half of the messages, the copy has an earlier time than the message here.
+                // For half of the messages, the other node's copy has an earlier timestamp than the local one.
                 let earlier = other % 4 < 2;
                 let event = peers.event(other, stands[other].ts, earlier);
                 running.begin();

@@ -94,8 +94,8 @@ async fn no_sql_statement_scans_a_whole_table() {
             .unwrap();
         looked_at += 1;
         for step in &plan {
-            // A scan of the table `origins` is allowed, because it is short. It has one row for each log, and a node
-            // begins a new log only rarely, for example after a backup was restored.
+            // A scan of the table `origins` is allowed, because it is short. It has one row for each origin, and a node
+            // begins a new origin only rarely, for example after a backup was restored.
             let whole =
                 step.starts_with("SCAN") && !ALLOWED_SCANS.iter().any(|ok| step.contains(ok));
             assert!(
@@ -107,8 +107,8 @@ async fn no_sql_statement_scans_a_whole_table() {
     assert!(looked_at > 30, "only {looked_at} statements were found");
 }
 
-/// By default SQLite may plan a statement again when it gets new values, which costs more than running most of
-/// the statements.
+/// By default SQLite may plan a statement again when new values are bound to it. For most statements, planning takes
+/// longer than running.
 #[tokio::test]
 async fn each_sql_statement_is_planned_only_once_for_all_values() {
     let node = store_with_long_room().await;

@@ -410,7 +410,7 @@ async fn fill_two_rooms(node: &mut TestStore, count: usize) -> [RoomKey; 2] {
     let rooms = ["cccc4444", ALICE].map(|one| RoomKey::direct(&uid(one), &uid(BOB)));
     for n in 0..count {
         let mut event = new_event(BOB, &format!("b{n}"), message_body(&n.to_string()));
-        // The second room gets two of three messages.
+        // The second conversation gets two thirds of the messages.
         event.room = rooms[usize::from(n % 3 > 0)].clone();
         node.submit(event).await.unwrap();
     }

@@ -1,5 +1,5 @@
-//! Tests that a client ends with the same state as the store, whether the client follows a room live, in pages, or
-//! first in pages and then live.
+//! Tests that a client ends with the same state as the store, whether the client receives a room's events live, fetches
+//! them in pages, or fetches pages first and then receives the rest live.
 
 use std::collections::{BTreeMap, HashSet};
 
@@ -126,13 +126,13 @@ proptest! {
         runtime.block_on(async {
             let mut node = TestStore::start("n9");
             let (mut live, mut pages, mut joined) = (MessagesById::new(), MessagesById::new(), MessagesById::new());
-            // This client reads one part of the events in pages now, and the rest at the end.
+            // The client `pages` fetches the first part of the events now, and the rest at the end of the test.
             let mut since = VersionVector::new();
             node.store.ingest(all[..cuts[0]].to_vec()).await.unwrap();
             apply_committed(&mut live, &node.committed());
             node.follow(&mut pages, &mut since, limit, &node.store.held());
-            // The store has new events a moment before clients get them. This client joins when clients have only the
-            // events up to `shown`.
+            // A node stores events a moment before it publishes them to clients. The client `joined` joins in that
+            // moment: only the events up to `shown` are published, but the store already has later ones.
             node.store.ingest(all[cuts[0]..cuts[1]].to_vec()).await.unwrap();
             apply_committed(&mut live, &node.committed());
             let shown = node.store.held();
