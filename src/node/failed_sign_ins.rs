@@ -43,7 +43,8 @@ impl Tries {
 
 impl FailedSignIns {
     /// Counts a try to sign in. Call this before the password is checked, and [`FailedSignIns::clear`] if the password
-    /// was right. If tries were counted only after the check, many tries at the same moment would not have to wait.
+    /// was right. If tries were counted only after the check, an attacker could avoid the wait by sending many tries in
+    /// parallel.
     ///
     /// # Errors
     /// `rate_limited`, if nobody may try a password for this name yet.

@@ -1,5 +1,5 @@
-//! Limits how many guests from one address can become members (users with a password) in a day. The limit is necessary
-//! because every node keeps each member, and the member's reserved name, forever.
+//! Limits how many guests from one IP address can become members (users with a password) in a day. The limit is
+//! necessary because every node keeps each member, and the member's reserved name, forever.
 
 use std::collections::HashMap;
 use std::net::IpAddr;
@@ -13,11 +13,11 @@ const PER_DAY_MAX: u32 = 500;
 
 const DAY_US: i64 = 24 * 3600 * 1_000_000;
 
-/// The number of guests from each address who have chosen their first password since the counts last began at zero.
+/// For each IP address, the number of guests who have chosen their first password since the last daily reset.
 #[derive(Debug, Default)]
 pub struct FirstPasswords {
     by_address: HashMap<IpAddr, u32>,
-    /// When the counts last began at zero. They do so once a day.
+    /// The time of the last daily reset of the counts.
     since: Ts,
 }
 

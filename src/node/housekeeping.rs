@@ -1,6 +1,6 @@
-//! Periodic work: tells clients which users have come or left, gives other names to users whose name somebody else had
-//! first, updates last-seen times and statistics, removes channels (the ring buffers of rooms and users) without
-//! readers, and adjusts the node's clock to the clocks of other nodes.
+//! Periodic work: sends presence updates to clients, renames users who have lost a name conflict, updates last-seen
+//! times and statistics, removes unused channels (the ring buffers of rooms and users), and adjusts the node's clock to
+//! the clocks of other nodes.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -10,7 +10,7 @@ use tokio::time::MissedTickBehavior;
 use super::presence::Notice;
 use super::shared::Shared;
 
-/// The interval of the periodic work. Large rooms learn at every second tick which users have come or left.
+/// The interval of the periodic work. Large rooms get a presence update at every second tick.
 const TICK: Duration = Duration::from_millis(500);
 
 /// Ticks between two updates of the message rates (1 second).
@@ -25,7 +25,7 @@ const TICKS_LAST_SEEN: u64 = 10;
 /// Ticks between two updates of the devices' last-seen times (2 minutes).
 const TICKS_DEVICES: u64 = 240;
 
-/// Ticks between two times that the node drops users from its memory who have long been absent (1 hour).
+/// Ticks between two sweeps that drop long-absent users from memory (1 hour).
 const TICKS_FORGET: u64 = 7_200;
 
 /// Does the periodic work until the node stops.
@@ -63,8 +63,8 @@ pub async fn run(shared: Arc<Shared>) {
     }
 }
 
-/// Tells clients which users have come or left, and renames users whose name somebody else had first. With `seen`, also
-/// updates the last-seen time of online users.
+/// Sends presence updates to clients, and renames users who have lost a name conflict. If `seen` is true, also updates
+/// the last-seen time of online users.
 fn update_people(shared: &Arc<Shared>, seen: bool) {
     let (now, steady) = (shared.now(), shared.steady());
     let records = shared.change_people(|people| {

@@ -1,5 +1,5 @@
 //! Faults that the simulation of a cluster (`src/node/cluster/simulation/`) injects on purpose, to check that it
-//! detects them. Only tests can inject a fault. In the programs, the compiler removes all code for these faults.
+//! detects them. Only tests can inject a fault. In all other builds, the compiler removes all code for these faults.
 
 /// A fault that tests can inject. Each one breaks a rule of the store or of the replication between nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -18,11 +18,11 @@ pub enum InjectedFault {
     DeletesAreNotFinal,
     /// Does not advance the clock when another node's event has a later timestamp.
     ClockIgnoresPeers,
-    /// Ignores the field `after` of a client's request. Without this fault, the new event gets a later time than
-    /// `after`.
+    /// Ignores the timestamp `after` in a client's request. Without this fault, the new event gets a later timestamp
+    /// than `after`.
     IgnoresAfter,
-    /// Continues to number events under the same name after the log's file was copied or restored from a backup. So two
-    /// different events can get the same number.
+    /// Keeps the log's origin (its name) after the log's file was copied or restored from a backup. So two different
+    /// events can get the same origin and sequence number.
     KeepsItsOrigin,
     /// Stores an event although an earlier one of the same log is missing.
     StoresAcrossGaps,
@@ -32,13 +32,13 @@ pub enum InjectedFault {
     NeverPulls,
     /// After a restart, does not recognize the newest messages when they arrive again, and so stores them twice.
     ForgetsNewIdentities,
-    /// If another node accepted an earlier copy of a message, the message moves to an earlier place in the room's
-    /// history when this copy arrives. With this fault, clients do not learn of the move.
+    /// Does not tell clients when a message moves in a room's history. A message moves when an earlier copy of it
+    /// arrives from another node.
     HidesMoves,
     /// If two nodes that were cut off from each other have decided about the same person, applies the decision with the
     /// later time, not the stricter one.
     LaterDecisionWins,
-    /// Applies what a demoted administrator decides on a node that does not know of the demotion yet.
+    /// Applies the decisions that a demoted administrator makes on a node that has not yet learned of the demotion.
     KeepsLostRanks,
     /// Applies another node's decisions about people without storing them on the disk.
     TakesUnstoredFacts,

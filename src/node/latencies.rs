@@ -9,7 +9,7 @@ use crate::protocol::stats::Quantiles;
 
 const WINDOW: Duration = Duration::from_secs(60);
 
-/// The longest latency that the histograms can record, in microseconds. Longer ones count as this one.
+/// The longest latency that the histograms can record, in microseconds. Longer latencies are clamped to this value.
 const LATENCY_MAX_US: u64 = 60_000_000;
 
 #[derive(Debug)]
@@ -42,7 +42,7 @@ impl Latencies {
     }
 
     pub fn quantiles(&mut self) -> Quantiles {
-        // Drops old samples. Otherwise they would stay until a new sample comes.
+        // Drops expired samples here too, because otherwise only recording a new sample would drop them.
         self.rotate(Instant::now());
         let mut both = self.current.clone().or_else(|| self.previous.clone());
         if let (Some(both), Some(_), Some(before)) = (&mut both, &self.current, &self.previous) {

@@ -33,14 +33,14 @@ pub struct Metrics {
     pub merged: Counter,
     /// Requests answered by an `error` frame.
     pub refusals: Counter,
-    /// Requests that came too fast, and connections beyond the limit of their address.
+    /// Requests refused by a rate limit, and connections refused because their IP address has too many.
     pub throttled: Counter,
     /// Requests and writes that failed because of a bug or the disk.
     pub faults: Counter,
     /// Subscriptions (each one is a connection that reads one room) that have fallen behind, and
     /// now read the missed events from the log.
     pub slow_readers: Gauge,
-    /// Number of times that a slow reader missed lines in a room's ring buffer, and had to read the
+    /// Number of times that a slow reader fell behind a room's ring buffer, and had to read the missed lines from the
     /// log.
     pub replays: Counter,
     /// Number of times that a client had missed too many events, and got a `gap` frame instead of

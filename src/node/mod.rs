@@ -91,8 +91,8 @@ use self::replicator_trait::Alone;
 pub use self::shared::{Shared, Tuning};
 pub use self::start::StartError;
 
-/// How long a stopping node waits for its connections to end. A connection ends at once if its
-/// client reads the last lines.
+/// How long a stopping node waits for its connections to end. Only a connection whose client does not read its last
+/// lines takes that long.
 const STOP_CONNECTIONS: Duration = Duration::from_secs(5);
 
 /// How long a stopping node waits for its other tasks after its connections have ended.
@@ -111,9 +111,8 @@ pub struct Node {
 }
 
 impl Node {
-    /// Opens the data folder and serves clients. If the configuration names a peer port, the mesh,
-    /// which is the built-in engine, links the node with others. Call this function within a tokio
-    /// runtime.
+    /// Opens the data folder and serves clients. If the configuration has a peer port, also starts the mesh, the
+    /// built-in engine that replicates to other nodes. Call this function within a tokio runtime.
     ///
     /// # Errors
     /// A [`StartError`], whose text is one line for the person who starts the node. After this error, no task of the
@@ -133,11 +132,10 @@ impl Node {
         }
     }
 
-    /// Starts a node that `engine` links with others; [`replicator`] describes the contract. The
-    /// settings `peer` and `join` are only for the built-in mesh; another engine has its own
-    /// settings. The node starts in this order: it takes its port, calls [`Engine::claim`], opens
-    /// the data folder, calls [`Engine::start`], waits for [`Replicator::first_contact`] (half a
-    /// second at most), and serves clients.
+    /// Starts a node that uses `engine` to replicate to other nodes; [`replicator`] describes the contract. The
+    /// settings `peer` and `join` are only for the built-in mesh; another engine has its own settings. The node starts
+    /// in this order: it binds its port, calls [`Engine::claim`], opens the data folder, calls [`Engine::start`], waits
+    /// for [`Replicator::first_contact`] (half a second at most), and serves clients.
     ///
     /// # Errors
     /// Returns a [`StartError`], whose text is one line for the person who starts the node. If the engine fails,

@@ -4,9 +4,8 @@
 //! An engine must use no other function of the node; the built-in mesh does not either.
 //! [`engine`](super::engine) describes the duties of an engine.
 //!
-//! The functions identify another node by the [`Origin`] (the name of its log) that it had when the
-//! engine first reached it, because two nodes may have the same node name. All nodes must use the
-//! same origin for a node.
+//! Two nodes may have the same node name. So the functions identify another node by its [`Origin`] (the name of its
+//! log) at the time when the engine first reached it. All nodes must use the same origin for a node.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -97,9 +96,9 @@ impl NodeHandle {
         self.shared.config.copies
     }
 
-    /// Returns the node's clock. The engine must regularly report how far the [`NodeClock::own`] of each reachable node
-    /// is ahead of this one's ([`NodeClock::record_offset`]), and then apply the correction ([`NodeClock::keep`]).
-    /// Otherwise, if this machine's clock is wrong, messages get wrong dates.
+    /// Returns the node's clock. The engine must regularly measure how far each reachable node's uncorrected time
+    /// ([`NodeClock::own`]) is ahead of this node's, pass the offsets to [`NodeClock::record_offset`], and then call
+    /// [`NodeClock::keep`]. Otherwise, if this machine's clock is wrong, messages get wrong dates.
     pub fn clock(&self) -> &Arc<NodeClock> {
         &self.shared.clock
     }
@@ -115,8 +114,7 @@ impl NodeHandle {
         self.shared.metrics.merged.inc_by(events);
     }
 
-    /// Returns the node's statistics. The engine sends them to a node whose administrator requests
-    /// them.
+    /// Returns the node's statistics. The engine sends them to another node when an administrator requests them there.
     pub fn figures(&self) -> NodeFigures {
         own_figures(&self.shared)
     }
@@ -199,9 +197,9 @@ impl NodeHandle {
         super::replicator_trait::Together
     }
 
-    /// Makes the node pass its own events to `early` while its disk still writes them, so that other nodes can write
-    /// them at the same time. Call this at most once, and only for an engine (the code that links the nodes) that sends
-    /// events so early.
+    /// Registers the callback `early`, which gets each event that this node creates while the local disk is still
+    /// writing it. Other nodes can then write the event in parallel. Call this at most once, and only if the engine
+    /// sends events before their commit.
     pub fn hand_out_early(&self, early: impl BeforeCommit) {
         self.shared.store.set_before_commit(early);
     }
@@ -212,8 +210,8 @@ impl NodeHandle {
     }
 
     /// Makes the node start a new log. Call it when another node has events of this node's own log that this node
-    /// lacks, for example because the disk was restored from a backup. Otherwise new events would get positions that
-    /// others already have.
+    /// lacks, for example because the disk was restored from a backup. Otherwise new events would reuse the sequence
+    /// numbers of the lost ones.
     ///
     /// # Errors
     /// `Unavailable`, `Closed`.
@@ -237,11 +235,10 @@ impl NodeHandle {
         self.shared.people().presence.our_snapshot()
     }
 
-    /// Records that the node `other` is alive. `place`, if it sent one, is the number of its latest
-    /// batch of presence changes. Returns whether this node has missed a batch; the engine must
-    /// then request all users of `other` and pass them to [`NodeHandle::everybody_there`]. If the
-    /// engine reports nothing from a node for ten seconds, neither here nor by another presence
-    /// function, the node's users count as gone.
+    /// Records that the node `other` is alive. `place` is the number of that node's latest batch of presence changes,
+    /// if it sent the number. Returns whether this node has missed a batch; the engine must then request all users of
+    /// `other` and pass them to [`NodeHandle::everybody_there`]. If the engine calls no presence function for a node
+    /// for ten seconds, that node's users go offline.
     pub fn heard(&self, other: &Origin, place: Option<PresencePlace>) -> bool {
         let now = self.shared.steady();
         let mut people = self.shared.people();
@@ -275,8 +272,8 @@ impl NodeHandle {
         })
     }
 
-    /// Records that `other` cannot be reached any more, or has stopped. Its users count as gone
-    /// after ten seconds, unless the node responds again before, or they sign in on another node.
+    /// Records that `other` cannot be reached any more, or has stopped. Its users go offline after ten seconds, unless
+    /// the node responds again in that time, or they sign in on another node.
     pub fn lost(&self, other: &Origin) {
         let now = self.shared.steady();
         self.shared.people().presence.lost(other.as_str(), now);
@@ -292,16 +289,16 @@ impl NodeHandle {
 /// Functions about soft rows: rooms, users and read markers. Nodes can merge these rows in any
 /// order and repeatedly.
 impl NodeHandle {
-    /// Returns how many changes of soft rows (rooms, users, read markers) this node has counted. The engine sends the
-    /// count to the other nodes, and they request the rows that have changed since the count that they know. If this
-    /// node has started a new log, for example after its disk was restored, the count may be lower than before. The
-    /// other nodes must then request all rows.
+    /// Returns the revision of this node's soft rows (rooms, users, read markers), which grows with each change. The
+    /// engine sends it to the other nodes, which request the rows changed since the last revision that they saw. If
+    /// this node has started a new log, for example after its disk was restored, the revision may be lower than before.
+    /// The other nodes must then request all rows.
     pub fn soft_rev(&self) -> u64 {
         *self.shared.store.soft_rev().borrow()
     }
 
-    /// Returns the soft rows (rooms, users, read markers) that have changed after revision `rev`, at most `limit`. The
-    /// node counts every change as a revision, those from other nodes too.
+    /// Returns the soft rows (rooms, users, read markers) that have changed after revision `rev`, at most `limit`.
+    /// Changes that came from other nodes also increase the revision.
     ///
     /// # Errors
     /// `Unavailable`, `Damaged`, `Closed`: the store cannot be read.
@@ -374,8 +371,8 @@ impl NodeHandle {
         self.shared.accounts.missing_from(held, limit)
     }
 
-    /// Stores another node's facts (decisions about people). Returns whether any of them was new. Each fact names the
-    /// earlier facts that its node had. If one of these is missing here, this function skips the fact.
+    /// Stores another node's facts (decisions about people). Returns whether any of them was new. Skips a fact that
+    /// depends on an earlier fact which this node lacks.
     ///
     /// # Errors
     /// `Unavailable`, `Closed`. In both cases none of the facts is stored, and the engine must request them again.

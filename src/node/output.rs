@@ -52,8 +52,8 @@ impl Output {
         &mut self.bytes
     }
 
-    /// Drops the lines that wait for the socket, because the client must not get them any more. Keeps the line of which
-    /// the client has got a part, and all bytes that are encrypted already. `encrypted` is the number of these bytes
+    /// Drops the unsent lines, because the client may no longer receive them. Keeps a line that is already partly
+    /// written or encrypted. `encrypted` is the number of unsent bytes that are already encrypted
     /// ([`ClientSocket::encrypted`]).
     pub fn drop_whole_lines(&mut self, encrypted: usize) {
         self.bytes.truncate(self.first_whole_line(encrypted));
@@ -85,8 +85,8 @@ impl Output {
 
     /// Returns the start of the first line of which nothing is written or encrypted yet.
     fn first_whole_line(&self, encrypted: usize) -> usize {
-        // If the client has vanished, this buffer was emptied, but `encrypted` still counts bytes that were in it. So
-        // the sum can be greater than the length of the buffer, and `min` limits it.
+        // After a disconnect, the buffer is empty, but `encrypted` still counts bytes that were in it. So `min` clamps
+        // the sum to the buffer's length.
         let begun = (self.written + encrypted).min(self.bytes.len());
         let is_cut = begun > 0 && self.bytes[begun - 1] != b'\n';
         let rest = self.bytes[begun..].iter().position(|b| *b == b'\n');
@@ -128,7 +128,7 @@ impl Output {
     }
 
     /// Moves the remaining bytes to the front once half is written, so that the buffer does not grow. Keeps the last
-    /// written byte: if it is not a line ending, the client has got only a part of a line.
+    /// written byte, from which `first_whole_line` can tell whether a line is only partly written.
     fn compact(&mut self) {
         if self.written * 2 > self.bytes.len() {
             self.bytes.drain(..self.written - 1);

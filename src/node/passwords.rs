@@ -1,6 +1,5 @@
-//! Hashes and checks passwords with argon2id. One check takes about 30 ms and 19 MiB of memory. So only one or
-//! two checks run at a time, on threads for blocking work, and each client address can have only eight requests at a
-//! time.
+//! Hashes and checks passwords with argon2id. One check takes about 30 ms and 19 MiB of memory. So only one or two
+//! checks run at a time, on threads for blocking work, and each client address can have at most eight pending requests.
 
 use std::collections::HashMap;
 use std::net::IpAddr;
@@ -66,8 +65,7 @@ impl Passwords {
     }
 
     /// Returns the index of the first hash that matches the password. If `hashes` is empty, this function hashes the
-    /// password anyway. It then takes as long as for an existing user, so that nobody can measure whether a user
-    /// exists.
+    /// password anyway. So the response time does not reveal whether a user exists.
     ///
     /// # Errors
     /// `rate_limited`, if too many requests of this address wait; `internal`, if the hashing fails.
@@ -95,8 +93,8 @@ impl Passwords {
         let slot = Arc::clone(&self.slots).acquire_owned().await;
         let slot = slot.map_err(|_| failed())?;
         let working = tokio::task::spawn_blocking(move || {
-            // The hashing continues even if the client disconnects. So the request counts towards the limits until it
-            // is done.
+            // The hashing continues even if the client disconnects. So this closure owns the guards, and the request
+            // counts towards the limits until the hashing is done.
             let _counted = (waiting, slot);
             work()
         });

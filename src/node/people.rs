@@ -19,8 +19,8 @@ pub struct People {
 pub struct RoomView {
     /// The room's name for this user.
     pub label: String,
-    /// The guest accounts that this user had earlier, each with the user's current id. Messages from these accounts
-    /// appear as the user's own.
+    /// Pairs of a former guest account of this user and the user's current id. Messages from these accounts appear as
+    /// the user's own.
     former: Vec<(Uid, Uid)>,
 }
 
@@ -111,8 +111,8 @@ impl People {
     pub fn direct_view(&self, room: &RoomKey, uid: &Uid) -> RoomView {
         let partner = self.partner(room, uid);
         let former = self.names.former_users_of(uid, &self.presence).into_iter();
-        // The user may have written to one of their own earlier guest accounts. The messages of that guest account must
-        // not appear as the user's own in this conversation, because it still shows two people.
+        // The partner in this conversation may be one of the user's own former guest accounts. Its messages then keep
+        // their author, so that the conversation still shows two people.
         let former = former.filter(|former| partner != Some(*former));
         RoomView {
             label: self.direct_label(room, uid),
@@ -120,8 +120,9 @@ impl People {
         }
     }
 
-    /// Returns the conversations in the log whose messages `uid` sees in `room`, beginning with `room` itself. The
-    /// direct conversation with Bob also shows what Bob and the earlier guest accounts of `uid` wrote to each other.
+    /// Returns the conversations in the log whose messages `uid` sees in `room`, beginning with `room` itself. For
+    /// example, a direct conversation with Bob also includes Bob's conversations with the former guest accounts of
+    /// `uid`.
     pub fn stored_rooms(&self, room: &RoomKey, uid: &Uid) -> Vec<RoomKey> {
         let mut rooms = vec![room.clone()];
         if let Some(partner) = room.other_side(uid).filter(|partner| *partner != uid) {
@@ -135,8 +136,8 @@ impl People {
         rooms
     }
 
-    /// Returns the users who may read this direct conversation although they are not in it: one of its two users is a
-    /// guest account that they used earlier.
+    /// Returns the current accounts of any former guests in this direct conversation. These accounts may read the
+    /// conversation although they are not one of its two users.
     pub fn successors_in(&self, room: &RoomKey) -> Vec<Uid> {
         let RoomKey::Direct(one, other) = room else {
             return Vec::new();
@@ -169,8 +170,8 @@ impl People {
         Some(name.to_string())
     }
 
-    /// Returns a frame with the users in the room, for clients that have missed who joined and
-    /// left. For a large room it contains only their number. `label` is the room's name as these clients see it.
+    /// Returns a frame with the users in the room, for clients that have missed join and leave notices. For a large
+    /// room it contains only their number. `label` is the room's name as these clients see it.
     pub fn present(&self, room: &RoomName, label: String) -> ServerFrame {
         let users = self.presence.users(room, ROOM_USERS_LISTED + 1);
         ServerFrame::UserListUpdate(UserListUpdate {

@@ -11,12 +11,13 @@ use super::shared::Shared;
 use super::store::{Commits, Committed, Outcome};
 use crate::protocol::{RoomKey, RoomName, VersionVector};
 
-/// The task publishes several commits as one batch, but adds no further commit to a batch that has this many events.
-/// The limit is half of a ring buffer, so that readers who keep up do not miss lines in it.
+/// The task combines commits into one batch until the batch has this many events. The limit is half of a ring buffer,
+/// so that one batch does not overwrite lines that a fast reader has not read yet.
 const BATCH_EVENTS_MAX: usize = RING_LINES_MAX / 2;
 
-/// The events of a batch that go to one channel, which is the ring buffer of a room or a user. They must be pushed in
-/// one call, because that call marks the whole batch as published. Readers could miss events that were pushed later.
+/// The events of a batch that go to one channel, which is the ring buffer of a room or a user. They must be pushed in a
+/// single call: the first push marks the whole batch as published in the channel, so readers could miss the events of a
+/// second push.
 struct ChannelBatch<'a> {
     key: ChannelKey,
     /// Each event, with its room's name as the channel's readers see it.
@@ -45,8 +46,9 @@ fn publish(shared: &Shared, batch: &[Committed]) {
         .iter()
         .map(|c| (c.event.origin.clone(), c.event.seq))
         .collect();
-    // A private room has a ring buffer for each name (label) that its members see. If the accounts change while the
-    // events are being grouped, this function groups them again: somebody with a new label could otherwise miss some.
+    // A private room has a ring buffer for each name (label) that its members see. So if the accounts change while the
+    // events are being grouped by buffer, the loop groups them again. Otherwise a member with a new label could miss
+    // events.
     while !publish_grouped(shared, batch, &stored) {}
 }
 
@@ -75,8 +77,8 @@ fn publish_grouped(shared: &Shared, batch: &[Committed], stored: &VersionVector)
 /// The channels (ring buffers) that carry the events of a room, each with the room's name as its readers see it.
 type RoomChannels = Vec<(ChannelKey, Arc<RoomView>)>;
 
-/// Groups the events by the channels that carry them. It also looks up the rooms' names, which takes a lock.
-/// [`publish`] must not wait for that lock later, while it holds the lock of the hub, which owns the channels.
+/// Groups the events by the channels that carry them. Also looks up the rooms' names in advance, because the lookup
+/// takes a lock, and [`publish`] must not wait for that lock while it holds the hub's lock.
 fn group_by_channel<'a>(shared: &Shared, batch: &'a [Committed]) -> Vec<ChannelBatch<'a>> {
     let mut channels: HashMap<&RoomKey, RoomChannels> = HashMap::new();
     let mut index: HashMap<ChannelKey, usize> = HashMap::new();
@@ -157,8 +159,8 @@ fn count_events(shared: &Shared, batch: &[Committed]) {
         });
     metrics.messages.inc_by(all);
     metrics.late.inc_by(late);
-    // Messages older than a minute are not counted: the node has missed them earlier, and fetched them now. Private
-    // rooms are not counted, because administrators see the list of busy rooms.
+    // The list of busy rooms leaves out messages older than a minute, which the node has fetched late from a peer. It
+    // also leaves out private rooms, because administrators can see the list.
     let recent = messages.filter_map(|(room, _, ts)| match room {
         RoomKey::Room(name) if now.0 - ts.0 < RECENT_US => Some(name),
         RoomKey::Room(_) | RoomKey::Direct(..) => None,

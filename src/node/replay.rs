@@ -2,10 +2,10 @@
 //! room, and one for each user. If a buffer has dropped lines that a connection has not read yet, this module gets them
 //! from the log.
 //!
-//! It reads one page at a time, and only when the connection can take it. So a slow connection holds one page in memory
-//! at most. The events of a room come sorted by time, each one once, and show messages in their current state. After
-//! the last page, the connection continues in the ring buffer. If the buffer has dropped the next lines by then,
-//! another replay reads the log from that point on.
+//! It reads one page of events at a time, and only when the connection can send more. So a slow connection holds one
+//! page in memory at most. The events of a room come sorted by time, each one once, and show messages in their current
+//! state. After the last page, the connection continues in the ring buffer. If the buffer has dropped the next lines by
+//! then, another replay reads the log from that point on.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::pin::Pin;
@@ -30,7 +30,7 @@ const RETRY_PAUSE: Duration = Duration::from_secs(1);
 /// Maximum events that are read from the log at a time.
 const PAGE_EVENTS: usize = 200;
 
-/// Reads the events of one room (or of one user's direct conversations) that a slow connection has missed from the log,
+/// Reads from the log the events that a slow connection has missed in one room (or in one user's direct conversations),
 /// until the connection can read the ring buffer again.
 pub struct LogReplay {
     slot: SubscriptionId,
@@ -97,8 +97,8 @@ impl LogReplay {
         self.slot
     }
 
-    /// Returns the next page of missed lines. After the last page, this future never ends, so that the connection waits
-    /// only for its other work. Cancel-safe.
+    /// Returns the next page of missed lines. After the last page, the future stays pending forever, so the connection
+    /// can keep it in a `select!`. Cancel-safe.
     pub async fn next(&mut self) -> ReplayPage {
         if let ReplayState::Idle(_) = self.state
             && let ReplayState::Idle(task) = std::mem::replace(&mut self.state, ReplayState::Done)
@@ -159,8 +159,8 @@ impl ReplayTask {
         Ok(page)
     }
 
-    /// Sets `target`, the position in the ring buffer at which the reader will continue, and `rooms`, the rooms of
-    /// which the reader must get the events before this position from the log.
+    /// Sets `target` to the current end of the ring buffer, where the reader will continue. Sets `rooms` to the rooms
+    /// whose earlier events must be read from the log.
     async fn prepare(&mut self) -> Result<Cursor, StoreError> {
         let to = self.shared.hub.now(&self.channel);
         let rooms = match &self.channel.key {

@@ -18,7 +18,7 @@ use crate::protocol::{RoomKey, Uid, UserName, VersionVector};
 /// has the event.
 pub const COPIES_WAIT_MAX: Duration = Duration::from_millis(250);
 
-/// A result that takes a while. The caller may drop it before it is ready.
+/// A boxed future. The caller may drop it before it completes.
 pub type Later<T> = Pin<Box<dyn Future<Output = T> + Send>>;
 
 /// A user who is typing, or has stopped.
@@ -30,8 +30,8 @@ pub struct Typist {
     pub on: bool,
 }
 
-/// A guard without effect. It still exists because older engines (the code that links nodes) hold it while they write
-/// responses.
+/// A guard that does nothing. It exists only for compatibility with older replication engines, which hold it while they
+/// write responses.
 #[deprecated(note = "answers are written as they come; holding it does nothing")]
 #[derive(Debug)]
 pub struct Together;
@@ -40,8 +40,8 @@ pub struct Together;
 ///
 /// Many tasks call these functions at the same time, some of them while they hold locks of the node. So functions that
 /// do not return a [`Later`] must not block. They put their data into a bounded queue, and drop data that does not fit;
-/// each description says how the other nodes recover the dropped data. Some descriptions also name functions of the
-/// `NodeHandle` that an implementation must not call.
+/// each function's documentation says how the other nodes recover the dropped data, and which functions of the
+/// `NodeHandle` an implementation must not call, if any.
 ///
 /// The node holds its replicator, so a replicator that holds a `NodeHandle` keeps the node's memory forever, unless it
 /// releases the handle in [`Replicator::stop`]. It is better if only the replicator's tasks hold a handle.
@@ -50,17 +50,15 @@ pub trait Replicator: Any + Send + Sync {
     /// the commits. Each event comes once, after the node has sent it to its own clients. The calls
     /// never overlap, and a call that blocks holds up the node.
     ///
-    /// The replicator may drop events that do not fit: `NodeHandle::events_after` reads them from
-    /// the store later. The events of other nodes are included, because some node may be able to
-    /// get them only from this one. Events that were committed before the node started are not
-    /// included.
+    /// The replicator may drop events that do not fit into its queue: `NodeHandle::events_after` reads them from the
+    /// store later. The events of other nodes are included, because some node may be able to get them only from this
+    /// one. Events that were committed before the node started are not included.
     fn committed(&self, events: &[Committed]);
 
-    /// Returns how many nodes, this one included, have the event at `placed` on their disks. The
-    /// result is ready when enough nodes have it (`NodeHandle::copies_wanted`), when no more can be
-    /// expected (at once for a node that is alone), and after [`COPIES_WAIT_MAX`] in any case. A
-    /// node counts only after its store has reported the commit (`Ok` of `NodeHandle::ingest`), not
-    /// when the event was sent to it.
+    /// Returns how many nodes, this one included, have the event at `placed` on their disks. The future completes as
+    /// soon as enough nodes have the event (`NodeHandle::copies_wanted`) or no more copies can be expected, and after
+    /// [`COPIES_WAIT_MAX`] at the latest. For a node without peers it completes at once. A node counts only after its
+    /// store has reported the commit (`Ok` of `NodeHandle::ingest`), not when the event was sent to it.
     ///
     /// The event is already on this node's disk; [`Replicator::committed`] may get it before or
     /// after this call. If `placed.repeated` is set, the client has sent an old event again:
@@ -68,9 +66,9 @@ pub trait Replicator: Any + Send + Sync {
     /// call this function if it wants only one copy.
     fn copies(&self, placed: &WriteReceipt) -> Later<u32>;
 
-    /// Receives the next numbered batch of this node's presence changes. The node calls this while
-    /// it holds the lock on its users, so the batches come in order, and the replicator must not
-    /// call functions of the `NodeHandle` about users.
+    /// Receives the next numbered batch of this node's presence changes. The node calls this while it holds the lock on
+    /// its list of users. So the batches come in order, and this function must not call the `NodeHandle`'s functions
+    /// about users, which take the same lock.
     ///
     /// The replicator may drop a batch. The other nodes notice the loss by the number of the next batch, or by the
     /// number that `NodeHandle::place` returns. A stopping node no longer calls this function, so that nobody sees
@@ -82,15 +80,15 @@ pub trait Replicator: Any + Send + Sync {
     fn typing(&self, typing: Typist);
 
     /// Reports that soft rows (rooms, users, read markers) have changed on this node, so that the engine can tell the
-    /// other nodes at once. The replicator may drop the report, because the engine also sends them the number of
-    /// changes (`NodeHandle::soft_rev`) regularly. The node also calls this function when `NodeHandle::public_url` has
-    /// changed. The node holds no lock during the call.
+    /// other nodes at once. The replicator may drop the report, because the engine also sends the rows' revision
+    /// (`NodeHandle::soft_rev`) to the other nodes regularly. The node also calls this function when
+    /// `NodeHandle::public_url` has changed. The node holds no lock during the call.
     fn soft_changed(&self) {}
 
     /// Returns the other known nodes, in any order. `up` must be true only if data from this node reaches the other one
-    /// now. If a client already has events that this node lacks, its requests wait a moment for these events, but only
-    /// while some node is `up`. A node that has shut down properly is no longer in the list. A lost node stays in the
-    /// list for about an hour, with `up` false.
+    /// now. The node relies on `up` when a client has events that the node lacks: it waits briefly for these events
+    /// only if some other node is `up`. A node that has shut down properly is no longer in the list. A lost node stays
+    /// in the list for about an hour, with `up` false.
     fn nodes(&self) -> Vec<NodeInfo>;
 
     /// Returns the state of the links to other nodes, for an administrator. The names, and whether a node is `up`, must
@@ -114,8 +112,8 @@ pub trait Replicator: Any + Send + Sync {
             .collect()
     }
 
-    /// Returns the names of the nodes of the last 30 days that cannot store facts (accounts, ranks), because their
-    /// version is too old. While there is such a node, nobody can create accounts or change ranks.
+    /// Returns the names of the nodes that were seen in the last 30 days and whose version is too old to store facts
+    /// (accounts, ranks). While there is such a node, nobody can create accounts or change ranks.
     fn nodes_without_facts(&self) -> Vec<String> {
         Vec::new()
     }
@@ -132,15 +130,14 @@ pub trait Replicator: Any + Send + Sync {
         false
     }
 
-    /// Returns the nodes of the last 30 days that have not confirmed that they have the facts (decisions about people)
-    /// in `held`, the result of `NodeHandle::facts_held`.
+    /// Returns the nodes that were seen in the last 30 days and have not yet acknowledged all facts (decisions about
+    /// people) in `held`. The caller gets `held` from `NodeHandle::facts_held`.
     fn nodes_missing_facts(&self, _held: &VersionVector) -> Vec<UnconfirmedNode> {
         Vec::new()
     }
 
-    /// Returns the addresses (`NodeHandle::public_url`) of the web pages that the web bridges (servers for browsers) of
-    /// the other linked nodes offer. Without these addresses, this node can offer links to such a page only while it
-    /// has a bridge itself.
+    /// Returns the URLs of the chat's web page that the other linked nodes have announced (`NodeHandle::public_url`).
+    /// They let this node offer links to the page even if no web bridge is connected to this node.
     fn public_urls(&self) -> Vec<PublicUrl> {
         Vec::new()
     }

@@ -2,8 +2,8 @@
 //! this module first.
 //!
 //! An open room has the same name for everybody. A private room has a label for each member, the name under which this
-//! member sees it; for anybody else, the room does not exist. The two users of a direct conversation see each other's
-//! names.
+//! member sees it; for anybody else, the room does not exist. A direct conversation appears to each of its two users
+//! under the other user's name.
 
 use super::facts::Membership;
 use super::people::{People, RoomView};
@@ -25,7 +25,7 @@ impl Shared {
             .look(|accounts| accounts.rooms.is_private(room))
     }
 
-    /// Returns the room that the user means by `room`.
+    /// Resolves `room`, the name in a user's request, to the key under which the log stores the room.
     ///
     /// # Errors
     /// `no_such_user`, if the other user of a direct conversation is unknown. `no_such_room`, if the user is not a
@@ -67,8 +67,8 @@ impl Shared {
     /// Returns the name under which a client of the user can request the room; `None` if the user may not see the room.
     pub fn room_ref(&self, room: &RoomName, uid: &Uid) -> Option<RoomRef> {
         Some(match self.visible_channel(room, uid)? {
-            // A room that was private from the start is requested by its label, the name that this member sees. A room
-            // that has become private can still be requested by its old name.
+            // Clients request a room that was created as private by its label, the name that this member sees. A room
+            // that was open before it became private keeps its old name in requests.
             ChannelKey::Private { label, .. } if room.is_of_private_room() => {
                 RoomRef::Private(label)
             }
@@ -127,8 +127,8 @@ impl Shared {
         }
     }
 
-    /// Returns the room's name as the user sees it. Use this if you already hold the lock on the users, because
-    /// [`Shared::room_label`] would wait for that lock forever.
+    /// Returns the room's name as the user sees it. Use this if you already hold the lock on [`People`], because
+    /// [`Shared::room_label`] would deadlock.
     pub fn room_label_with(&self, people: &People, room: &RoomKey, uid: &Uid) -> String {
         match room {
             RoomKey::Room(name) => self.channel_of(name, uid).room_label().unwrap_or_default(),
@@ -180,15 +180,14 @@ impl Shared {
         }
     }
 
-    /// Returns all channels (ring buffers) that carry the lines of the room, each with the room as its readers see it.
-    /// If a user of a direct conversation is a guest account that its owner no longer uses, the lines also go to the
-    /// owner's current account.
+    /// Returns all channels (ring buffers) that carry the lines of the room, each with its readers' view of the room.
+    /// If one side of a direct conversation is a guest who now uses another account, the lines also go to that account.
     pub fn channels_of(&self, room: &RoomKey) -> Vec<(ChannelKey, RoomView)> {
         let (one, other) = match room {
             RoomKey::Room(name) => return self.room_channels(name),
             RoomKey::Direct(one, other) => (one, other),
         };
-        // Keeps the users locked until the list is complete. Otherwise somebody could sign in with a former guest
+        // Holds the lock on `People` until the list is complete. Otherwise somebody could sign in with a former guest
         // account meanwhile, and change who may read the conversation.
         let people = self.people();
         let mut users = vec![one.clone()];

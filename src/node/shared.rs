@@ -57,11 +57,11 @@ const CATCH_UP_POLL: Duration = Duration::from_millis(5);
 /// Limits that cannot be configured; tests shorten them.
 #[derive(Clone, Copy, Debug)]
 pub struct Tuning {
-    /// Time from the connection until the client must have sent its first request, `user_join`.
+    /// How long a client may take after connecting to send its first request, `user_join`.
     pub hello: Duration,
     /// How long a person at `telnet` may take to type a name.
     pub text_hello: Duration,
-    /// Maximum connections from one address; loopback has no limit unless `loopback_limited`.
+    /// Maximum connections from one IP address. Applies to loopback addresses only if `loopback_limited` is set.
     pub connections_per_address: usize,
     pub loopback_limited: bool,
     /// A connection ends after this time without any sign of life from the client's machine.
@@ -105,8 +105,8 @@ pub struct Shared {
     /// The key with which the node serves TLS on its client port.
     pub tls: ClusterKey,
     pub metrics: Metrics,
-    /// Limits how often the node warns of an address that claims to be a web bridge without knowing the cluster's
-    /// secret.
+    /// Limits how often the node logs a warning about an IP address that claims to be a web bridge but lacks the
+    /// cluster's secret.
     pub bridge_warnings: Warnings,
     pub started: Instant,
     /// The node's clock, which the store uses too.
@@ -138,7 +138,7 @@ pub struct Shared {
     /// For each open session of a member (a user with a password), the member's device. The node regularly updates the
     /// last-seen times of these devices.
     open_devices: Mutex<HashMap<SessionId, DeviceRecord>>,
-    /// A reference to this same value, for the small tasks that its functions start.
+    /// A weak reference to `self`, from which `&self` methods get an `Arc` for the tasks that they spawn.
     weak_self: Weak<Shared>,
     replicator: OnceLock<Arc<dyn Replicator>>,
 }
@@ -204,13 +204,13 @@ impl Shared {
         })
     }
 
-    /// Returns the corrected time, which is almost the same on all nodes. Use it for dates that
+    /// Returns the wall-clock time, adjusted so that it is almost the same on all nodes. Use it for timestamps that
     /// nodes compare.
     pub fn now(&self) -> Ts {
         self.clock.now()
     }
 
-    /// Returns a time that is never set back. Use it for durations on this node.
+    /// Returns a monotonic time. Use it for durations on this node.
     pub fn steady(&self) -> Ts {
         self.clock.steady()
     }
@@ -248,10 +248,10 @@ impl Shared {
             .map_or(&Alone, |replicator| &**replicator)
     }
 
-    /// Call this for a client that may have been connected to another node. `since` is the version vector of the events
-    /// that the client has. If this node lacks some of them, and another node can send them, this function waits a
-    /// moment for these events. Without the wait, this node could leave out the edit of a message, because it does not
-    /// have the message yet. The client would regard the edit as received, and no node would send it again.
+    /// Waits briefly until this node has all events in `since`, the version vector of a client that may come from
+    /// another node. Does not wait if no peer is reachable. Without the wait, the response could skip an edit whose
+    /// message has not reached this node yet. The client would count the edit as received, and no node would send it
+    /// again.
     pub async fn reach(&self, since: &VersionVector) {
         let reached = || self.store.held().includes(since);
         let in_vain = |(at, vain): &(Instant, VersionVector)| {
@@ -268,8 +268,8 @@ impl Shared {
                 tokio::time::sleep(CATCH_UP_POLL).await;
             }
         };
-        // The client may have received events that were lost with a broken disk. Waiting for those
-        // would never end, so the node answers without them. Later requests do not wait again.
+        // The client may have received events that were lost with a broken disk. Waiting for those would never end, so
+        // the node answers without them. For a while, later requests do not wait for them either.
         if tokio::time::timeout(CATCH_UP_MAX, wait).await.is_err() {
             *lock(&self.catch_up_failed) = Some((Instant::now(), since.clone()));
         }
@@ -483,8 +483,8 @@ impl Shared {
         }
     }
 
-    /// Stores soft rows (rooms, users, read markers), and returns those that changed something.
-    /// Only logs errors, because nothing depends on the rows being stored at once.
+    /// Stores soft rows (rooms, users, read markers), and returns those that changed something. Logs an error instead
+    /// of returning it, because nothing depends on the rows being stored at once.
     pub async fn remember_rows(&self, rows: Vec<SoftRow>) -> Vec<SoftRow> {
         self.store_rows(rows).await.unwrap_or_else(|error| {
             self.metrics.faults.inc();
@@ -505,7 +505,7 @@ impl Shared {
         Ok(news)
     }
 
-    /// Tells the user's sessions here that the user has joined a room, except the session that has joined it.
+    /// Tells the user's sessions on this node that the user has joined a room. Skips `except`, the session that joined.
     pub fn show_joined(&self, uid: &Uid, room: &RoomName, except: Option<SessionId>) {
         let channel = self.visible_channel(room, uid);
         if let Some(room) = channel.and_then(|channel| channel.room_label()) {
@@ -513,8 +513,7 @@ impl Shared {
         }
     }
 
-    /// Notifies the user's sessions here that a read marker has moved, except the session that
-    /// moved it.
+    /// Tells the user's sessions on this node that a read marker has moved. Skips the session that moved it.
     pub fn show_read(
         &self,
         uid: &Uid,
@@ -538,8 +537,8 @@ async fn notify_partners(shared: Arc<Shared>, uid: Uid, frame: ServerFrame) {
         .iter()
         .flat_map(|room| shared.channels_of(&room.room))
         .map(|(key, _)| key);
-    // A set, because one user can read several conversations with `uid`: users also read the conversations of their own
-    // earlier guest accounts.
+    // The set removes duplicates: one user can read several conversations with `uid`, because users also read the
+    // conversations of their former guest accounts.
     let readers: HashSet<ChannelKey> = channels.collect();
     let own = ChannelKey::Personal(uid);
     for key in readers.iter().filter(|key| **key != own) {

@@ -1,5 +1,5 @@
-//! Slows down the guessing of codes and passwords. After a wrong one, further tries from the same address have to wait
-//! for a moment, also over other connections.
+//! Slows down the guessing of codes and passwords. After a wrong guess, further tries from the same IP address must
+//! wait for a moment, even on other connections.
 
 use std::collections::HashMap;
 use std::net::{IpAddr, Ipv4Addr};
@@ -8,15 +8,15 @@ use std::time::Duration;
 use crate::listen::counted_address;
 use crate::protocol::{ErrorCode, Refusal, Ts};
 
-/// The time after a wrong code or password in which no further one is checked, in microseconds. It is short, because
-/// many people may share the address of a proxy.
+/// How long further tries from an address must wait after a wrong code or password, in microseconds. The pause is
+/// short, because many people may share the address of a proxy.
 const PAUSE_US: i64 = 1_000_000;
 
-/// Maximum tries from one address that wait during a pause. They are all checked when it ends, so this is also the
-/// number of tries in a second.
+/// Maximum tries from one address that wait during a pause. They are all checked when it ends, so a guesser gets about
+/// this many tries per second.
 ///
-/// That makes 5.5 million tries a day. The shortest codes have 8 characters, each one out of 32, so there are
-/// 32^8 = 10^12 of them. Even if ten codes are valid at any time, a guesser needs 50 years on average to find one.
+/// That makes 5.5 million tries a day. The shortest codes have 8 characters from an alphabet of 32, so there are 32^8 =
+/// 10^12 of them. Even if ten codes are valid at any time, a guesser needs 50 years on average to find one.
 const WAITING_MAX: u32 = 64;
 
 /// Maximum addresses that have their own pause. Beyond this number, all further addresses share one pause.

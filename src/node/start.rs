@@ -1,4 +1,4 @@
-//! Starts a node: takes the port, opens the data folder, loads the users, and starts the node's tasks.
+//! Starts a node: binds the port, opens the data folder, loads the users, and starts the node's tasks.
 
 use std::io;
 use std::net::SocketAddr;

@@ -11,9 +11,8 @@ use crate::protocol::RoomName;
 use crate::protocol::limits::SINCE_ORIGINS_MAX;
 use crate::protocol::stats::{NodeFigures, NodeInfo, Quantiles, RoomFigures, Stats};
 
-/// The node raises an alarm if its store has more logs than this. A client that requests missed events names the last
-/// one of each log, and can name only twice as many logs. Each node writes one log, and begins another one if the old
-/// one was copied or restored from a backup.
+/// The node raises an alarm if its store has more logs than this, which is half of what a client's version vector
+/// (`since`) may list. Each node writes one log, and begins a new one if its data was copied or restored from a backup.
 const ORIGINS_ALARM: usize = SINCE_ORIGINS_MAX / 2;
 
 /// Maximum rooms in the list of the busiest ones.
@@ -75,8 +74,8 @@ async fn figures(shared: &Shared, node: Option<&str>) -> Vec<NodeFigures> {
 pub fn own_figures(shared: &Shared) -> NodeFigures {
     let metrics = &shared.metrics;
     let store = shared.store.figures();
-    // Locks the users only in the following block, because the replicator, which is called later, may use the same
-    // lock.
+    // The lock on `People` must be released at the end of the block below, because the later calls to the replicator
+    // may take it too.
     let busy = metrics.busy_rooms.top(TOP_ROOMS);
     let (rooms, top_rooms) = {
         let people = shared.people();

@@ -1,8 +1,8 @@
 //! Calculates the result of a set of facts, for example each user's current rank. The result depends only on the set,
 //! not on the order in which the facts arrived, so all nodes with the same facts agree.
 //!
-//! Each fact names the earlier facts that its node had. The comments here say that the fact *knew* them. Two facts are
-//! *concurrent* if neither knew the other.
+//! Each fact lists the facts that its node already had when it created this fact. The comments here say that the fact
+//! *knew* them. Two facts are *concurrent* if neither knew the other.
 //!
 //! 1. Some facts are *void*: they do not count. An administrator's decision is void if the administrator had lost the
 //!    rank or was removed, but the node did not know this yet. What people did with tickets (such as invitations) from
@@ -51,18 +51,19 @@ pub struct Decisions {
     pub current: BTreeMap<Register, Decision>,
     /// Facts that do not count, for example because their author had no right to decide; the oldest first.
     pub void: Vec<Arc<Fact>>,
-    /// Changes that all count, because they do not replace each other: used or revoked tickets, undone passwords, and
-    /// signed-out devices. All passwords and names are here too, because an earlier password has signed out devices,
-    /// and an earlier name can still be reserved. All roles in private rooms are here too, because the first one says
-    /// since when a member is in the room.
+    /// Changes that accumulate instead of replacing each other: used or revoked tickets, undone passwords, and
+    /// signed-out devices. The list also keeps three kinds of changes that later ones do replace. An earlier password
+    /// still signs out devices, an earlier name can still be reserved, and a member's first role in a private room
+    /// shows when the member joined.
     pub additions: Vec<Decision>,
-    /// Cases in which several nodes had accepted different new passwords of one user, and a later password has replaced
-    /// them all. The nodes still need them, to sign out the devices that used a password which never counted.
+    /// Past conflicts between passwords that different nodes accepted for one user. A later password has ended each
+    /// conflict, but devices that signed in with a losing password must still be signed out.
     pub settled_passwords: Vec<SettledPasswords>,
 }
 
-/// Nodes that were cut off from each other had accepted several new passwords for a user. Only the password `counted`
-/// was valid on all nodes, until a later one replaced them all. Devices that used one of the others are signed out.
+/// A past conflict: during a network partition, several nodes accepted different new passwords for one user. The
+/// password in `counted` won, and the fact in `replaced_by` later replaced them all. Devices that signed in with a
+/// losing password are signed out.
 #[derive(Clone, Debug)]
 pub struct SettledPasswords {
     pub uid: Uid,
@@ -138,7 +139,7 @@ pub fn decide(facts: &[Arc<Fact>]) -> Decisions {
 fn void_decisions_without_rank(facts: &[Arc<Fact>], counts: &mut [bool]) -> RankHistory {
     let mut history = RankHistory::new();
     // Only somebody with a higher rank can take a rank away. So the facts are judged in the order of their authors'
-    // ranks, beginning with `None`, which stands for people at a node's machine.
+    // ranks, beginning with `None`, which stands for an operator on a node's machine.
     for authority in [None, Some(Rank::Owner), Some(Rank::Administrator)] {
         let judged = facts.iter().enumerate();
         let judged = judged.filter(|(_, fact)| authority_of(fact) == authority && !is_own(fact));
@@ -148,9 +149,9 @@ fn void_decisions_without_rank(facts: &[Arc<Fact>], counts: &mut [bool]) -> Rank
                 counts[*at]
             })
             .collect();
-        // An administrator may remove a member whom another node has just made an administrator. What the new
-        // administrator has decided there is then void too. But if two administrators remove each other, both removals
-        // count.
+        // Authors of equal rank can conflict too: administrator A removes the member B, while another node makes B an
+        // administrator. B's decisions on that other node are then void. But if two administrators remove each other,
+        // both removals count.
         let mut equals = RankHistory::new();
         for (_, fact) in &accepted {
             record_ranks(fact, &mut equals);
@@ -176,7 +177,7 @@ fn record_ranks(fact: &Arc<Fact>, history: &mut RankHistory) {
 
 /// Makes a fact void, so that it does not count, if its author used a ticket (a code or an invitation) that is itself
 /// void. For example, a former administrator may have created an invitation on a node that did not know of the lost
-/// rank. Whoever used that invitation does not become a member.
+/// rank. A person who used that invitation does not become a member.
 fn void_results_of_void_tickets(facts: &[Arc<Fact>], counts: &mut [bool]) {
     let mut void = HashSet::new();
     for (fact, counts) in facts.iter().zip(counts) {
@@ -192,10 +193,9 @@ fn void_results_of_void_tickets(facts: &[Arc<Fact>], counts: &mut [bool]) {
     }
 }
 
-/// After the chat was closed, a node that is cut off still lets strangers in, and they can become members there by
-/// choosing a password. This function makes these passwords void. It checks every closing of the chat, and not only the
-/// last one, because a closing makes only those passwords void that were still unknown to the node on which the chat
-/// was closed.
+/// Voids the passwords with which strangers became members on a cut-off node after the chat was closed. Checks every
+/// fact that closed the chat, not only the last one: a later closing may already know such a password, and would then
+/// leave it valid.
 fn void_uninvited_members(facts: &[Arc<Fact>], counts: &mut [bool]) {
     for at in 0..facts.len() {
         let closing = &facts[at];
@@ -223,8 +223,8 @@ fn is_opened_again(facts: &[Arc<Fact>], counts: &[bool], closing: &Fact) -> bool
     counted.any(|(fact, _)| fact.changes.iter().any(opens) && fact.knew(closing))
 }
 
-/// Makes new passwords void that users chose on nodes which did not know yet that the chat was closed (the fact
-/// `closing`). The passwords of earlier members, invited people, and the guests in `kept` stay valid.
+/// Voids the passwords that users chose on nodes which had not yet received `closing`, the fact that closed the chat.
+/// The passwords of earlier members, invited people, and the guests in `kept` stay valid.
 fn void_members_apart_from(facts: &[Arc<Fact>], counts: &mut [bool], closing: &Fact, kept: &[Uid]) {
     let mut members: HashSet<&Uid> = kept.iter().collect();
     for (fact, counts) in facts.iter().zip(&*counts) {
@@ -252,8 +252,8 @@ fn password_of(fact: &Fact) -> Option<&Uid> {
     })
 }
 
-/// Returns the users and devices of undone passwords. The user had chosen such a password on the device in place of a
-/// lost one, and another device has undone this. A device is identified by the time at which it signed in.
+/// Returns each user and device that replaced a lost password, if another device has since undone the replacement. A
+/// device is identified by the time at which it signed in.
 fn undone_passwords(facts: &[Arc<Fact>], counts: &[bool]) -> HashSet<(Uid, Ts)> {
     let counted = facts.iter().zip(counts).filter(|(_, counts)| **counts);
     let changes = counted.flat_map(|(fact, _)| &fact.changes);
@@ -282,8 +282,8 @@ fn is_own(fact: &Fact) -> bool {
     matches!(fact.by, Author::Self_ { .. })
 }
 
-/// Returns the rank that gave the fact's author the right to decide. Returns `None` for somebody at a node's machine,
-/// who may do everything, and for users who decide about themselves.
+/// Returns the rank that gave the fact's author the right to decide. Returns `None` for an operator on a node's
+/// machine, who may do everything, and for users who decide about themselves.
 fn authority_of(fact: &Fact) -> Option<Rank> {
     match &fact.by {
         Author::Rank { rank, .. } => Some(*rank),
@@ -291,8 +291,8 @@ fn authority_of(fact: &Fact) -> Option<Rank> {
     }
 }
 
-/// Returns whether the fact's author had the necessary rank. This is false if another node took the rank away before it
-/// knew of this fact. If the author gets the rank back later, the fact still does not count.
+/// Returns whether the fact's author had the necessary rank. Returns `false` if another node, which had not yet
+/// received this fact, took the rank away. If the author gets the rank back later, the fact still does not count.
 fn had_rank(fact: &Fact, history: &RankHistory) -> bool {
     let Author::Rank { uid, rank } = &fact.by else {
         return true;
@@ -311,8 +311,8 @@ fn had_rank(fact: &Fact, history: &RankHistory) -> bool {
     had && !was_removed && losses_elsewhere(fact, history).next().is_none()
 }
 
-/// Returns the decisions by which other nodes took away the rank of the fact's author at the same time, when neither
-/// side knew yet what the other had decided.
+/// Returns the decisions that took away the rank of the fact's author and are concurrent with the fact: neither node
+/// had yet received the other's decision.
 fn losses_elsewhere<'a>(
     fact: &'a Fact,
     history: &'a RankHistory,
@@ -336,7 +336,7 @@ fn losses_elsewhere<'a>(
     })
 }
 
-/// Returns whether the change takes the rank `rank` away from its user, by a lower rank or by removing the user.
+/// Returns whether the change demotes its user to a rank below `rank`, or removes the user from the chat.
 fn takes_away(change: &Change, rank: Rank) -> bool {
     match change {
         Change::Rank { rank: new, .. } => *new < rank,
@@ -345,9 +345,8 @@ fn takes_away(change: &Change, rank: Rank) -> bool {
     }
 }
 
-/// Returns the change that counts, from several changes of one value, such as a user's rank. A later change replaces
-/// the earlier ones that its node knew. If several changes remain, the strictest one wins, and of equally strict ones
-/// the first by `(ts, origin)`.
+/// Picks the winner among several changes of one value, such as a user's rank. A change replaces all changes that its
+/// node had already received. Of the remaining changes the strictest wins, and the smaller `(ts, origin)` breaks a tie.
 pub(super) fn winner(decisions: Vec<&Decision>) -> Option<&Decision> {
     let is_latest = |decision: &&Decision| {
         !decisions

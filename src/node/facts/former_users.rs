@@ -1,8 +1,8 @@
 //! Former users: guests who have become another user, because the same person now signs in as that other user, the
 //! *successor*. The successor can read the guest's direct conversations.
 //!
-//! A stranger who has copied a guest's token could make the guest become the stranger's own user. So this change has no
-//! effect while anybody is signed in as the guest, and never has one once the guest has a password.
+//! A stranger who has copied a guest's token could name the stranger's account as the successor. So a successor is
+//! ignored while anybody is signed in as the guest, and for good once the guest has a password.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +16,8 @@ const NAME_RESERVED_US: i64 = super::accounts::FORMER_NAME_US;
 #[derive(Debug, Default, PartialEq)]
 pub struct FormerUsers {
     users: BTreeMap<Uid, FormerUser>,
-    /// For each user, the guests who have directly become this user, without becoming a third user in between.
+    /// For each user, the guests who have this user as their direct successor. In a chain A → B → C, only B is listed
+    /// for C.
     by_successor: BTreeMap<Uid, Vec<Uid>>,
 }
 
@@ -57,8 +58,8 @@ impl FormerUsers {
         former
     }
 
-    /// Records that the guest `uid` has become another user, unless that user has already become `uid`. Nodes that were
-    /// cut off from each other can accept both changes, and then only the earlier one counts.
+    /// Records the successor of the guest `uid`, unless this would create a cycle. During a network partition, one node
+    /// can accept "A becomes B" and another "B becomes A". Only the earlier change counts.
     fn add(&mut self, uid: &Uid, user: FormerUser) {
         let nobody = |_: &Uid| false;
         let last = self.successor(&user.successor, nobody);
@@ -70,8 +71,8 @@ impl FormerUsers {
         self.users.insert(uid.clone(), user);
     }
 
-    /// Returns the user whom the guest `uid` has become, because the same person now signs in as that user. Returns
-    /// `None` if the guest has become nobody else, or if somebody is signed in as the guest now.
+    /// Returns the user that the guest `uid` has become, which is the account that the same person uses now. Returns
+    /// `None` if the guest has no successor, or is online.
     pub fn successor<'a>(&'a self, uid: &Uid, is_online: impl Fn(&Uid) -> bool) -> Option<&'a Uid> {
         let next = |uid: &Uid| {
             let user = self.users.get(uid).filter(|_| !is_online(uid));
@@ -80,8 +81,8 @@ impl FormerUsers {
         std::iter::successors(next(uid), |uid| next(uid)).last()
     }
 
-    /// Returns the guests who have become the user `uid`, directly or through other guests. Leaves out guests as whom
-    /// somebody is signed in now.
+    /// Returns the guests who have become the user `uid`, directly or through other guests. Leaves out guests who are
+    /// online.
     pub fn former(&self, uid: &Uid, is_online: impl Fn(&Uid) -> bool) -> Vec<&Uid> {
         let direct = |uid: &Uid| self.by_successor.get(uid).into_iter().flatten();
         let mut found: Vec<&Uid> = Vec::new();

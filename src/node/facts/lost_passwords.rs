@@ -1,7 +1,7 @@
 //! The rules for lost passwords. On a device that has been signed in for a day, a user can choose a new password
 //! without the current one. But somebody who has found the device can do this too. So the user's other devices stay
-//! signed in, and can undo the new password for seven days. If one does, the former password is valid again, and the
-//! device that had replaced it is signed out.
+//! signed in, and can undo the new password for seven days. Undoing restores the former password, and signs out the
+//! device on which the new one was chosen.
 
 use std::collections::HashMap;
 
@@ -32,8 +32,8 @@ pub(super) struct LostPasswords {
 pub struct Replacement {
     /// The device on which the user chose the password, identified by the time at which it signed in.
     pub device: Ts,
-    /// When the user first replaced the lost password on this device. This time stays the same if the user chooses
-    /// further passwords there, because only devices that signed in with an older password can undo the replacement.
+    /// When the user first replaced the lost password on this device. Only devices that signed in with a password older
+    /// than this time can undo the replacement, so further replacements on this device do not change the time.
     since: Ts,
     /// Until this time, the user's other devices can undo the new password.
     pub until: Ts,
@@ -61,8 +61,8 @@ pub enum NotReplaced {
 }
 
 impl LostPasswords {
-    /// Returns whether this device was signed out when another device undid a new password. This happens to the device
-    /// that had chosen the password, and to those that had signed in with it.
+    /// Returns whether this device is signed out because another device undid a new password. Undoing signs out the
+    /// device that chose the password, and all devices that signed in with the password.
     pub(super) fn have_signed_out(&self, sign_in: DeviceSignIn) -> bool {
         let mut undone = self.undone.iter();
         undone.any(|undone| sign_in.at == undone.device || sign_in.password_at == undone.set_at)

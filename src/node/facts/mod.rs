@@ -2,7 +2,8 @@
 //! password or a removal. This module holds the facts of all nodes, and calculates the accounts from them. It does no
 //! I/O: the store writes the facts to the disk, and the mesh exchanges them with other nodes.
 //!
-//! Each fact names the earlier facts that its node had. The comments here say that the fact *knew* them.
+//! Each fact lists the facts that its node already had when it created this fact. The comments here say that the fact
+//! *knew* them.
 
 mod accounts;
 mod decide;
@@ -62,8 +63,8 @@ impl Facts {
         &self.held
     }
 
-    /// Creates the next fact (a decision about people) of the node whose log is called `origin`. The fact has no effect
-    /// until the caller passes it to [`Facts::add`].
+    /// Creates the next fact (a decision about people) in the log `origin`. The fact has no effect until the caller
+    /// passes it to [`Facts::add`].
     pub fn draft(
         &self,
         origin: &Origin,
@@ -85,8 +86,7 @@ impl Facts {
     }
 
     /// Returns the facts (decisions about people) that [`Facts::add`] would add, in order. Leaves out facts that this
-    /// node already has. Each fact names the earlier facts on which it builds. If one of those is missing here, the
-    /// fact is left out too.
+    /// node already has, and facts that depend on an earlier fact which this node lacks.
     pub fn select_new(&self, facts: impl IntoIterator<Item = Arc<Fact>>) -> Vec<Arc<Fact>> {
         let mut facts: Vec<Arc<Fact>> = facts.into_iter().collect();
         facts.sort_by(|one, other| one.position().cmp(&other.position()));
@@ -101,9 +101,8 @@ impl Facts {
         facts.into_iter().filter(is_next).collect()
     }
 
-    /// Adds facts (decisions about people) of this or other nodes, in any order, and returns the new ones. Each fact
-    /// names the earlier facts on which it builds. If one of those is missing here, the fact is skipped, and a peer
-    /// will send both later.
+    /// Adds facts (decisions about people) of this or other nodes, in any order, and returns the new ones. Skips a fact
+    /// that depends on an earlier fact which this node lacks; a peer will send both later.
     pub fn add(&mut self, facts: impl IntoIterator<Item = Arc<Fact>>) -> Vec<Arc<Fact>> {
         let new = self.select_new(facts);
         if !new.is_empty() {
@@ -119,7 +118,7 @@ impl Facts {
     }
 
     /// Returns the facts (decisions about people) that another node lacks, in an order in which that node can add them.
-    /// `held` says which facts it has.
+    /// `held` is that node's version vector.
     pub fn missing_from(&self, held: &VersionVector) -> impl Iterator<Item = &Arc<Fact>> {
         let is_missing = |fact: &&Arc<Fact>| !held.covers(&fact.origin, fact.seq);
         self.all.iter().filter(is_missing)

@@ -21,8 +21,8 @@ pub struct PrivateRooms {
 #[derive(Debug, Default, PartialEq)]
 pub struct PrivateRoom {
     members: BTreeMap<Uid, Membership>,
-    /// The label (the visible name) that the room's creator chose. New members get it too, unless they already know
-    /// another room by it.
+    /// The label (the visible name) that the room's creator chose. New members get it too, unless they already have
+    /// another room with this label.
     name: Option<RoomName>,
 }
 
@@ -126,7 +126,7 @@ impl PrivateRooms {
     }
 
     /// Returns the label (the visible name) of a private room for a new member: `wanted`, or `wanted-2` and so on if
-    /// this user knows another room by that label.
+    /// this user already has another room with that label.
     pub fn free_label(&self, wanted: &RoomName, uid: &Uid) -> RoomName {
         let known = self.labels.get(uid);
         let is_free = |label: &RoomName| known.is_none_or(|known| !known.contains_key(label));
@@ -154,16 +154,16 @@ impl PrivateRoom {
         self.name.as_ref()
     }
 
-    /// Returns the names under which the members see the room. Usually there is only one. But a member who already knew
-    /// another room by this name sees the room under a numbered name, such as `plans-2`.
+    /// Returns the names under which the members see the room. Usually there is only one. But a member who already had
+    /// another room with this name sees this room under a numbered name, such as `plans-2`.
     pub fn labels(&self) -> BTreeSet<&RoomName> {
         self.members.values().map(|member| &member.label).collect()
     }
 }
 
-/// Returns for each user the labels of the private rooms (the names under which this user sees them), with the rooms.
-/// If two nodes that were cut off from each other gave one label to two rooms of a user, neither room keeps it, so that
-/// no message goes to the wrong one.
+/// Returns each user's private rooms by label (the name under which that user sees the room). During a network
+/// partition, two nodes can give the same label to two rooms of one user. Both rooms then get new labels, so that no
+/// message goes to the wrong room.
 fn assign_labels(decisions: &Decisions) -> HashMap<Uid, BTreeMap<RoomName, RoomName>> {
     let mut wanted: HashMap<&Uid, BTreeMap<&RoomName, Vec<&RoomName>>> = HashMap::new();
     for decision in &decisions.additions {

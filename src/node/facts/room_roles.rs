@@ -9,8 +9,8 @@ use super::decide::{Decision, RankHistory, decisions, winner};
 use crate::protocol::fact::{Author, Change, Fact, RoomRole};
 use crate::protocol::{RoomName, Uid};
 
-/// Maximum changes of one person's role in a room that a node takes into account; it ignores older ones. Otherwise
-/// somebody could slow the node down by changing a role again and again.
+/// A node considers only this many of the newest changes of one person's role in a room. Otherwise somebody could slow
+/// the node down by changing a role again and again.
 const ROLE_CHANGES_MAX: usize = 16;
 
 /// Makes facts (decisions about people) void if their author had no right to change the private room, usually because
@@ -72,8 +72,9 @@ fn may_change_room(
     removals: &RankHistory,
     apps: &HashSet<&Uid>,
 ) -> bool {
-    // Only decisions that users make in their own name need the checks below. All others come from administrators, who
-    // may make open rooms private, or from people at a node's machine, who may do everything.
+    // Only facts that users create without using a rank (`Author::Self_`) need the checks below. All other facts come
+    // from administrators, who may make open rooms private, or from an operator on a node's machine, who may do
+    // everything.
     let Author::Self_ { uid: author } = &fact.by else {
         return true;
     };
@@ -94,16 +95,16 @@ fn may_change_room(
         .get(room)
         .filter(|roles| roles.iter().any(|role| is_known(&role)));
     let Some(roles) = known_roles else {
-        // Nobody has a role in this room yet, so the author may create the room by taking a role. But an open room
-        // becomes private only if an administrator decides so.
+        // Nobody has a role in this room yet, so the author may create the room by becoming its first member. The name
+        // must be that of a private room, because only an administrator may make an open room private.
         return own_role > Some(RoomRole::None) && room.is_of_private_room();
     };
     if own_role == Some(RoomRole::None) {
         return true;
     }
-    // The author may be a manager whom an administrator has removed from the chat, while the author's node did not know
-    // that yet. Then the author's decisions do not count. Only decisions that took somebody out of the room still
-    // count, so that this person does not get back into it.
+    // An administrator may have removed the author from the chat before the author's node learned of it. The author's
+    // changes are then void, with one exception: taking somebody out of the room still counts, so that this person does
+    // not get back in.
     let takes_out = matches!(
         change,
         Change::RoomRole {
@@ -150,8 +151,8 @@ fn is_removed(decisions: Vec<&Decision>) -> bool {
 }
 
 /// Returns the managers of a room. `roles` are the changes of roles in the room, the oldest changes of each user first.
-/// If no manager is left, the member who has been in the room for the longest time becomes the manager. Users for whom
-/// `is_away` returns true do not count.
+/// If no manager is left, the member who has been in the room for the longest time becomes the manager. A user for whom
+/// `is_away` returns true cannot be a manager.
 pub(super) fn managers<'a>(
     roles: impl IntoIterator<Item = &'a Decision>,
     is_away: impl Fn(&Uid) -> bool,

@@ -13,8 +13,8 @@ use crate::protocol::{Ts, Uid};
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct DeviceSignIn {
     pub at: Ts,
-    /// When the user's password was set, as far as the node knew at the sign-in; 0 for a guest. The time `at` does not
-    /// show which password the device used: a node that was cut off accepts an old password even after the user has
+    /// Identifies the password that the device signed in with, by the time at which that password was set; 0 for a
+    /// guest. The field `at` is not enough, because a cut-off node still accepts an old password after the user has
     /// replaced it on another node.
     pub password_at: Ts,
 }
@@ -34,7 +34,7 @@ pub enum SignedOut {
     ByUser,
     /// Another device has undone a new password, and this device had chosen that password or signed in with it.
     PasswordUndone,
-    /// The device is an app (a program with its own token), and this token was revoked or replaced.
+    /// The device is an app (a bot or an integration), and its token was revoked or replaced.
     AppRevoked,
 }
 
@@ -72,9 +72,9 @@ impl Accounts {
     pub(super) fn find_sign_outs(&mut self, decisions: &Decisions) {
         for fact in &decisions.void {
             for change in &fact.changes {
-                // A void fact does not count, for example because its author had no right to decide. The devices that
-                // signed in with a password from such a fact are signed out, but only if the user has another password.
-                // Otherwise, the user is a guest again, and the devices stay signed in.
+                // The fact that set this password is void, for example because its author had no right to decide. If
+                // the user also has a valid password, the devices that signed in with the void one are signed out. If
+                // not, the user is a guest again, and the devices stay signed in.
                 if let Change::Password { uid, .. } = change
                     && decisions
                         .current
@@ -186,8 +186,8 @@ impl Accounts {
     }
 }
 
-/// Returns whether the password that `fact` sets was never valid on all nodes, because another password counted
-/// instead. That other password is still the current one, or a later password has replaced both.
+/// Returns whether the password that `fact` sets lost against a password that another node accepted concurrently. The
+/// winner may still be the current password, or a later password may have replaced both.
 fn is_rejected(uid: &Uid, fact: &Arc<Fact>, decisions: &Decisions) -> bool {
     let counted_instead =
         |counted: &Decision| !Arc::ptr_eq(&counted.fact, fact) && !counted.fact.knew(fact);

@@ -19,7 +19,7 @@ const HOUR_US: i64 = 3600 * 1_000_000;
 struct Node {
     facts: Facts,
     origin: Origin,
-    /// The error of the node's clock in microseconds.
+    /// The offset of the node's clock from the true time, in microseconds.
     clock_error: i64,
 }
 
@@ -351,8 +351,8 @@ fn a_fact_waits_for_those_that_its_author_knew() {
     assert_eq!(cluster.nodes[2].facts.held(), cluster.nodes[1].facts.held());
 }
 
-/// A random step of a test. Facts are stored decisions about people. In a step, nodes exchange facts, a user changes
-/// another user's rank or removes them, or a node loses its newest facts.
+/// A step of a randomized test: nodes exchange their facts, a user changes another user's rank or removes that user, or
+/// a node loses its newest facts.
 #[derive(Clone, Debug)]
 enum Step {
     Send(usize, usize),
@@ -490,7 +490,7 @@ fn a_new_password_and_signing_out_end_the_codes_that_somebody_else_may_have_made
     let device = |id: &str| ticket(id, TicketPurpose::Device { uid: uid("bob") });
     cluster.own(0, "bob", device("before"));
     // Node 1 makes this ticket (a one-time code for signing in) without knowing the new password that Bob sets on node
-    // 0 below. The password must make the ticket invalid all the same.
+    // 0 below. The new password must still invalidate the ticket.
     cluster.own(1, "bob", device("meanwhile"));
     assert!(is_valid(cluster.accounts(0), "before"));
     cluster.own(0, "bob", account("bob"));
@@ -546,8 +546,8 @@ fn a_stranger_does_not_become_a_member_where_the_closing_is_not_known_yet() {
         cluster.own(1, name, account(name));
     }
     // Mallory chose a password on node 1, which did not know yet that the chat was closed. So this password does not
-    // count. In the second round, the owner closes the chat again, and the owner's node already knows of the password.
-    // It must still not count.
+    // count. In the second round, the owner closes the chat again on a node that has received the password. The
+    // password must still not count.
     for again in [false, true] {
         if again {
             cluster.by(0, "owner", closed(&["kim", "carol"]));

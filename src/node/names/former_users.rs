@@ -12,7 +12,7 @@ impl Names {
             .successor(uid, |uid| presence.is_here(uid))
     }
 
-    /// Returns the guests who now use the account `uid`. Leaves out a guest while anybody is signed in as this guest.
+    /// Returns the guests who now use the account `uid`. Leaves out guest accounts that are online.
     pub fn former_users_of(&self, uid: &Uid, presence: &Presence) -> Vec<&Uid> {
         self.former_users.former(uid, |uid| presence.is_here(uid))
     }

@@ -6,9 +6,9 @@
 //! This module decides who gets a name and who must take another one. It owns the records of all known users
 //! ([`UserRecord`]), which the nodes store and exchange. It must never read a clock; the callers pass the time.
 //!
-//! A brief session, which only sends a message or two, does not reserve its user's name: the user's record says that
-//! the user was last seen long ago. So no node reserves the name, not even after a restart. But the record exists, so
-//! direct messages to the name still reach the user.
+//! A brief session, which only sends a message or two, does not reserve its user's name: the node backdates the
+//! last-seen time in the user's record. So no node reserves the name, not even after a restart. But the record exists,
+//! so direct messages to the name still reach the user.
 //!
 //! The caller must store every record that a function returns, and send it to the other nodes.
 
@@ -33,9 +33,9 @@ use crate::protocol::{ErrorCode, Refusal, Ts, Uid};
 /// restart a machine.
 pub const NAME_KEPT_US: i64 = 10 * 60 * 1_000_000;
 
-/// The record of a user who had only a brief session (for a message or two) says that the user was last seen this many
-/// microseconds ago. That is so long that no node reserves the name, even if the clocks differ or the node runs an
-/// older version, which does not know brief sessions.
+/// After a brief session (for a message or two), the user's last-seen time is backdated by this many microseconds. The
+/// name's reservation has then expired on every node, even on one whose clock differs or whose older version does not
+/// support brief sessions.
 const BRIEF_SEEN_AGE_US: i64 = 2 * NAME_KEPT_US;
 
 /// Microseconds between two updates of an online user's stored last-seen time.
@@ -69,8 +69,8 @@ struct KnownUser {
     key: NameKey,
     /// The last-seen time that is stored on the disk. The one in `record` may be newer.
     last_seen_stored: Ts,
-    /// The address from which the user last came in text mode, which is for people who use `telnet`. When this user has
-    /// left, a new user from the same address may take the name at once.
+    /// The IP address of the user's last connection in text mode (for `telnet`). After this user has left, a new user
+    /// from the same address may take the name at once.
     text_mode_address: Option<IpAddr>,
 }
 
@@ -78,8 +78,8 @@ struct KnownUser {
 #[derive(Clone, Copy)]
 struct Claimant<'a> {
     uid: &'a Uid,
-    /// The address from which the user comes, if the user is in text mode, which is for people who use `telnet`. The
-    /// user may take the name of a text-mode user who has left and came from the same address.
+    /// The user's IP address, if the user is in text mode (for `telnet`). The user may take the name of an offline
+    /// text-mode user with the same address.
     from: Option<IpAddr>,
 }
 
@@ -144,9 +144,9 @@ impl Names {
         self.claim_by(Claimant::from(uid), name, stay, presence, now)
     }
 
-    /// Gives a name to a guest who uses text mode (for example `telnet`) from the address `from`. Such guests have no
-    /// token with which they could come back. So when a guest leaves, the next one from the same address may take the
-    /// name at once.
+    /// Gives a name to a guest who uses text mode (for example `telnet`) from the IP address `from`. Text-mode guests
+    /// have no token with which they could reclaim their name. So when one leaves, the next text-mode guest from the
+    /// same address may take the name at once.
     ///
     /// # Errors
     /// `name_taken`, which suggests a free name.
@@ -213,9 +213,8 @@ impl Names {
         let mut record = self.latest_record(token, presence);
         let last_seen = match stay {
             Stay::Kept => record.last_seen,
-            // The last-seen time in `record` may come from the token of a brief session (for a message or two), which
-            // does not reserve the user's name. So only the time that this node has recorded shows whether the name was
-            // still reserved.
+            // `record` may have its last-seen time from the token. A brief session also gets a token but reserves no
+            // name, so only the last-seen time that this node has recorded shows whether the name is still reserved.
             Stay::Brief => self.last_seen(uid).unwrap_or(record.last_seen),
         };
         let lapsed = now.0 - last_seen.0 > NAME_KEPT_US && !presence.is_here(uid);
@@ -265,8 +264,8 @@ impl Names {
         Ok(())
     }
 
-    /// Checks that the user may still use its name. A brief session (for a message or two) does not reserve its name,
-    /// so somebody else may have taken it since.
+    /// Checks that nobody else has taken the user's name. This can happen during a brief session (for a message or
+    /// two), which does not reserve the name.
     ///
     /// # Errors
     /// `name_taken`, which suggests a free name.
@@ -308,14 +307,13 @@ impl Names {
     }
 
     /// Returns when the user last had an open session. After brief sessions (for a message or two), the returned time
-    /// is too early, so that it does not reserve the name.
+    /// is backdated, so that the name is not reserved.
     pub fn last_seen(&self, uid: &Uid) -> Option<Ts> {
         self.users.get(uid).map(|known| known.record.last_seen)
     }
 
-    /// Returns when the user was last online, for lists that people read. The stored last-seen time of a user who had
-    /// only brief sessions is too early on purpose. For such a user, this returns the time at which the last session
-    /// claimed the name.
+    /// Returns when the user was last online, for display. If the user had only brief sessions, the stored last-seen
+    /// time is backdated, so this returns the time at which the last session claimed the name.
     pub fn last_here(&self, uid: &Uid) -> Option<Ts> {
         let record = &self.users.get(uid)?.record;
         Some(match self.is_script(uid) {
@@ -361,8 +359,9 @@ impl Names {
         Some(known.record.clone())
     }
 
-    /// Updates the last-seen time of all online users. Returns the records that the caller must store: those of users
-    /// with sessions here whose stored time is a minute old, or whose name has changed. Call it every few seconds.
+    /// Updates the last-seen time of all online users. Call it every few seconds. Returns the records that the caller
+    /// must store. A record is due if its user has a session on this node, and if the stored time is a minute old or
+    /// the name has changed.
     pub fn seen(&mut self, presence: &Presence, now: Ts) -> Vec<UserRecord> {
         let mut due = Vec::new();
         for face in presence.faces() {
@@ -393,8 +392,9 @@ impl Names {
         due
     }
 
-    /// Removes users from memory if their tokens have expired since they were last seen. If more than [`RECORDS_MAX`]
-    /// remain, also removes those who were seen longest ago. Returns the removed users. Call it every hour.
+    /// Removes users from memory who have been offline for so long that their tokens have expired. If more than
+    /// [`RECORDS_MAX`] remain, also removes those who were seen longest ago. Returns the removed users. Call it every
+    /// hour.
     pub fn forget(&mut self, presence: &Presence, now: Ts) -> Vec<Uid> {
         self.forget_past(RECORDS_MAX, presence, now)
     }
@@ -440,9 +440,9 @@ impl Names {
         record
     }
 
-    /// Returns the last-seen time to record for a user who has a brief session (for a message or two). Such a session
-    /// must not reserve the name, so the time is too old for that, unless another session of the user has reserved the
-    /// name. Members and apps get the current time, because their names are always reserved.
+    /// Returns the last-seen time to record for a user who has a brief session (for a message or two). The time is
+    /// backdated so that the name is not reserved, but it is never earlier than the time already recorded. Members and
+    /// apps get the current time, because their names are always reserved.
     fn brief_last_seen(&self, uid: &Uid, now: Ts) -> Ts {
         if self.members.contains_key(uid) {
             return now;
@@ -452,8 +452,8 @@ impl Names {
             .map_or(briefly, |seen| seen.max(briefly))
     }
 
-    /// Returns whether `by` cannot have the name: it is reserved for another member, or another user is online under
-    /// this name or was within the last ten minutes.
+    /// Returns whether the name is unavailable to the claimant: it is reserved for another member, or another user is
+    /// online under this name or was within the last ten minutes.
     fn is_taken(&self, key: &NameKey, by: Claimant<'_>, presence: &Presence, now: Ts) -> bool {
         match self.reserved.get(key) {
             Some(member) if member == by.uid => return false,
@@ -573,7 +573,7 @@ fn is_outdated(record: &UserRecord, presence: &Presence) -> bool {
     face.is_some_and(|face| face.named_at > record.claimed_at)
 }
 
-/// Returns whether no token of the user can be valid any more.
+/// Returns whether the user has been offline for so long that all the user's tokens have expired.
 fn is_expired(record: &UserRecord, now: Ts) -> bool {
     now.0 - record.last_seen.0 > TOKEN_VALID_US
 }

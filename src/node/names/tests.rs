@@ -486,7 +486,8 @@ fn the_name_of_a_brief_session_is_not_reserved_on_any_node() {
     // Another user gets the name at once, for example the same script after it has lost its token.
     let second = node.join_brief("bbbb", "cron", 1).unwrap();
     assert_eq!(second.name, first.name);
-    // Other users also get the name at once on a node that knows the first two only from stored or received records.
+    // The name is also free on another node, which loads the first user's record from its store and gets the second
+    // one's from a peer.
     let mut other = NodeFixture::new("n2");
     other.names = Names::new([first.clone()]);
     other.names.merge(&second, Ts(2));

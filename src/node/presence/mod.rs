@@ -7,10 +7,11 @@
 //! returns the changes for the peers.
 //!
 //! Every `now` argument is a time of this node's monotonic clock, and is never compared with a time of another node.
-//! The exception is [`Presence::away`]: nodes compare its time, so it comes from the clock that all nodes keep in step.
+//! The exception is the `now` of [`Presence::away`]: nodes compare these times, so they come from the clock that is
+//! synchronized across the cluster.
 //!
 //! A node that shuts down does not call [`Presence::close`] for its sessions. So its users have [`NODE_SILENT_US_MAX`]
-//! to reconnect to another node before anybody sees them leave.
+//! microseconds to reconnect to another node before anybody sees them leave.
 
 mod local;
 mod notice;
@@ -45,8 +46,9 @@ pub const NODE_SILENT_US_MAX: i64 = 10_000_000;
 /// Maximum number of presence changes in one batch for the peers. A frame with that many has about 100 KiB.
 pub const CHANGES_MAX: usize = 1000;
 
-/// Maximum number of users and rooms in one part of a snapshot, which is the list of all users of a node. Each takes
-/// 200 bytes at most, so a part has up to 2 MiB, half of the limit for a frame between nodes.
+/// Maximum number of entries in one part of a snapshot, the list of all users of a node. Each user is one entry, and so
+/// is each room of that user. An entry takes 200 bytes at most, so a part has up to 2 MiB, half of the limit for a
+/// frame between nodes.
 pub const SNAPSHOT_ENTRIES_MAX: usize = 10_000;
 
 /// Maximum number of presence changes that wait to be sent to the peers. At this limit, the node drops all waiting
@@ -98,7 +100,7 @@ impl Presence {
     // The following functions handle this node's own sessions.
 
     /// Opens a session of `user`. Other users see the session only once it enters a room. So this function returns
-    /// notices only if the user is already online, under another name.
+    /// notices only if it renames a user who is already online.
     pub fn open(&mut self, session: SessionId, user: &UserRecord) -> Vec<Notice> {
         let mut notices = Vec::new();
         let face = Face::new(user.uid.clone(), user.name.clone(), user.claimed_at);
@@ -141,7 +143,8 @@ impl Presence {
         self.leave_with(session, room, LeaveReason::Leave)
     }
 
-    /// Marks the session's user as away or back, in all the user's sessions. The last call wins.
+    /// Sets or clears the away state of the session's user. All the user's sessions share this state, and the last call
+    /// wins.
     pub fn away(&mut self, session: SessionId, on: bool, now: Ts) -> Vec<Notice> {
         let uid = self.local.user_of(session);
         let Some(mut face) = uid.and_then(|uid| self.our_report(uid)).cloned() else {
@@ -261,9 +264,8 @@ impl Presence {
         }
     }
 
-    /// Removes the users of nodes that have been silent for too long, and returns the notices that tell the other users
-    /// so. Also returns the due batches of changes for large rooms, which get no separate notice of each change. Call
-    /// this once a second or more often.
+    /// Removes the users of nodes that have been silent for too long, and returns the notices that they have left. Also
+    /// returns the batched presence notices that are due for large rooms. Call this once a second or more often.
     pub fn tick(&mut self, now: Ts) -> Vec<Notice> {
         let mut notices = Vec::new();
         let silent_us_max = self.silent_us_max;
@@ -335,9 +337,9 @@ impl Presence {
         self.roster.conflicting_names()
     }
 
-    /// Returns whether this node must rename the user if another user has the same name. If the user has sessions on
-    /// several nodes, only the first of these nodes in alphabetical order does it, so that the user does not get two
-    /// new names.
+    /// Returns whether this node is responsible for renaming the user after a name conflict. Of the nodes on which the
+    /// user has sessions, only the first in alphabetical order is responsible, so that the user does not get two new
+    /// names.
     pub fn decides_for(&self, uid: &Uid) -> bool {
         let before_us = |(node, known): (&String, &RemoteNode)| {
             node.as_str() < &*self.node && known.has_user(uid)
@@ -379,8 +381,8 @@ impl Presence {
         notices
     }
 
-    /// If another node has reported a newer name or away state of a user with sessions on this node, takes over this
-    /// newer state and sends it to the peers. So the newer state survives the loss of the node that reported it first.
+    /// Copies a newer name or away state, which another node has reported for a local user, into this node's own
+    /// report, and sends it to the peers. So the newer state survives if the other node is lost.
     fn adopt(&mut self, uid: &Uid, notices: &mut Vec<Notice>) {
         if let Some(latest) = self.roster.face(uid).cloned() {
             notices.append(&mut self.update_face(&latest));

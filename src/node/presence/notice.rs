@@ -11,13 +11,13 @@ use crate::protocol::server::{
 /// of the user in [`Notice::except`].
 #[derive(Clone, Debug, PartialEq)]
 pub enum Notice {
-    /// A user has entered the room with the first of its sessions in the whole cluster.
+    /// A user has entered the room, and had no session in it on any node before.
     Joined {
         room: RoomName,
         user: UserInfo,
         total: u32,
     },
-    /// A user has left the room with the last of its sessions.
+    /// The user's last session has left the room.
     Left {
         room: RoomName,
         uid: Uid,
@@ -40,7 +40,7 @@ pub enum Notice {
         from: UserName,
         to: UserName,
     },
-    /// All changes of the users in a large room since its previous batch. Large rooms get no separate notice of each
+    /// All presence changes in a large room since its previous batch. Large rooms get no separate notice of each
     /// change.
     Batch {
         room: RoomName,
@@ -63,8 +63,7 @@ impl Notice {
         }
     }
 
-    /// Returns the user whose own sessions do not get this notice. These sessions know already that their user joins or
-    /// leaves.
+    /// Returns the user whose own sessions do not get this notice. Users get no notice of their own joining or leaving.
     pub fn except(&self) -> Option<&Uid> {
         match self {
             Notice::Joined { user, .. } => Some(&user.uid),

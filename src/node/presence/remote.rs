@@ -72,8 +72,8 @@ impl RemoteNode {
         self.users.contains_key(uid)
     }
 
-    /// Returns whether this node has missed presence changes of the other node. `said` is the number of the other
-    /// node's last batch of changes, as that node reports it.
+    /// Returns whether this node has missed presence changes of the other node. The argument is the batch number that
+    /// the other node has reported as its latest.
     pub(super) fn is_behind(&mut self, said: PresencePlace) -> bool {
         let behind = self
             .position
@@ -184,9 +184,9 @@ impl RemoteNode {
     }
 
     fn request_snapshot(&mut self) -> Option<Vec<Uid>> {
-        // `None` makes the caller request a list of all users on the other node. While such a request is open, this
-        // function returns an empty list instead. If the request is lost, `is_behind` causes another one when that node
-        // next reports the number of its last batch.
+        // Returning `None` makes the caller request a snapshot of the other node's users. If a request is already
+        // pending, an empty list is returned, so that the caller sends no second request. If the request is lost,
+        // `is_behind` triggers a new one when the other node next reports its batch number.
         if std::mem::replace(&mut self.snapshot_requested, true) {
             Some(Vec::new())
         } else {
@@ -194,8 +194,7 @@ impl RemoteNode {
         }
     }
 
-    /// Adds or updates a user of the other node. `had` are the rooms that the user was in according to that node's
-    /// earlier reports.
+    /// Adds or updates a user of the other node. `had` holds the user's previous rooms on that node.
     fn put_user(
         &mut self,
         roster: &mut Roster,

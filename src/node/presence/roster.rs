@@ -17,7 +17,7 @@ use crate::protocol::{Ts, Uid};
 mod online_user;
 mod room_users;
 
-/// In a room with at most this many users, the others get a notice at once when somebody joins, leaves or goes away.
+/// A room with at most this many users gets a notice at once when somebody joins, leaves or changes the away state.
 /// Larger rooms get such changes in batches.
 pub const ONE_BY_ONE_MAX: usize = ROOM_USERS_LISTED;
 
@@ -88,7 +88,7 @@ impl Roster {
         self.notify_away(&before, notices);
     }
 
-    /// Records that one more node has sessions of the user in the room.
+    /// Records that the user has entered the room on one more node.
     pub(super) fn enter(&mut self, uid: &Uid, room: &RoomName, notices: &mut Vec<Notice>) {
         let Some(user) = self.users.get_mut(uid) else {
             return;
@@ -114,7 +114,7 @@ impl Roster {
         self.rooms_to_batch.insert(room.clone());
     }
 
-    /// Records that one node fewer has sessions of the user in the room.
+    /// Records that the user's last session on some node has left the room.
     pub(super) fn leave(
         &mut self,
         uid: &Uid,
@@ -139,8 +139,7 @@ impl Roster {
             });
         } else {
             match users.pending.get(uid) {
-                // The room got no notice that the user joined, so it gets no notice that the user
-                // left either.
+                // The user's join is still waiting for the next batch, so the join and the leave cancel each other out.
                 Some(PendingChange::Joined) => users.pending.remove(uid),
                 Some(PendingChange::Changed | PendingChange::Left) | None => {
                     users.pending.insert(uid.clone(), PendingChange::Left)

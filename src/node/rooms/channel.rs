@@ -96,7 +96,7 @@ impl Channel {
         self.wake_subscribers();
     }
 
-    /// Passes lines from the ring buffer to `take`, beginning at `cursor`, and moves the cursor behind them. Stops once
+    /// Passes lines from the ring buffer to `take`, beginning at `cursor`, and moves the cursor past them. Stops once
     /// `take` has received `budget` bytes or more.
     pub fn read(&self, cursor: &mut Cursor, budget: usize, take: impl FnMut(&Line)) -> Reach {
         lock(&self.ring).read(cursor, budget, take)
@@ -149,8 +149,8 @@ impl Subscriber {
         }
     }
 
-    /// Makes the next new line notify the connection again. Call it before reading the lines, so
-    /// that the connection misses no line that arrives during the reading.
+    /// Re-arms the notification, so that the next new line wakes the connection again. Call it before reading, so that
+    /// the connection misses no line that arrives while it reads.
     pub fn begin(&self) {
         self.is_notified.store(false, Ordering::Release);
     }

@@ -55,9 +55,9 @@ impl Hub {
         Arc::clone(&lock(&self.published))
     }
 
-    /// Returns the start of a subscription to a channel (the ring buffer of a room or a user). The reader gets
-    /// everything up to `cursor.held` from the log, and everything after it from the ring buffer. Creates the channel
-    /// if it does not exist.
+    /// Returns the channel (the ring buffer of a room or a user) and the cursor at which a new subscription starts. The
+    /// reader gets the events up to `cursor.held` from the log, and all later ones from the ring buffer. Creates the
+    /// channel if it does not exist.
     pub fn enter(&self, key: &ChannelKey) -> Entry {
         let published = lock(&self.published);
         let mut channels = lock(&self.channels);
@@ -97,8 +97,8 @@ impl Hub {
     /// Removes the channels (the ring buffers of rooms and users) without readers. Call it every few seconds.
     pub fn sweep(&self) {
         let mut channels = lock(&self.channels);
-        // A connection that is about to subscribe already has an `Arc` of the channel. No other connection can get one
-        // now, because it would need the lock that is held here.
+        // The `strong_count` check keeps a channel to which a connection is about to subscribe. Nobody can get a new
+        // `Arc` from the map meanwhile, because this function holds its lock.
         channels.retain(|_, channel| channel.readers() > 0 || Arc::strong_count(channel) > 1);
     }
 
@@ -126,9 +126,9 @@ impl Hub {
         }
     }
 
-    /// Publishes committed events: `push` adds their lines to the channels, and then the published version vector
-    /// advances by `stored`. Nobody can subscribe in between. If `push` returns false, it has added nothing, and the
-    /// version vector does not advance. This function returns what `push` has returned.
+    /// Publishes committed events: `push` adds their lines to the channels, and then `stored` is merged into the
+    /// published version vector. Nobody can subscribe in between. If `push` returns false, it has added nothing, and
+    /// the version vector does not advance. This function returns what `push` has returned.
     pub fn publish(
         &self,
         stored: &VersionVector,

@@ -90,8 +90,7 @@ pub struct Ring {
     /// Index of the oldest line in the buffer.
     first: u64,
     bytes: usize,
-    /// The version vector of all events that the node had published when this buffer last got the line of a stored
-    /// event.
+    /// The node's published version vector, as of the last time that a stored event was pushed into this buffer.
     held: Arc<VersionVector>,
 }
 
@@ -130,7 +129,7 @@ impl Ring {
         }
     }
 
-    /// Passes lines to `take`, beginning at `cursor`, and moves the cursor behind them. Stops once `take` has received
+    /// Passes lines to `take`, beginning at `cursor`, and moves the cursor past them. Stops once `take` has received
     /// `budget` bytes or more.
     pub fn read(&self, cursor: &mut Cursor, budget: usize, mut take: impl FnMut(&Line)) -> Reach {
         if cursor.next < self.first {
@@ -148,17 +147,16 @@ impl Ring {
             cursor.next += 1;
             take(line);
         }
-        // If none of the lines shows a stored event, the reader's version vector does not change. It must not be
-        // replaced by the buffer's vector, which may be older: that one is updated only with stored events.
+        // Copies the buffer's version vector only if the reader got a stored event. Otherwise the buffer's vector may
+        // be older than the reader's, because only stored events update it.
         if stored {
             cursor.held = Arc::clone(&self.held);
         }
         Reach::End
     }
 
-    /// Adds the events of the first `taken` lines after `skip` to the cursor's version vector. A reader that stops
-    /// before the end of the buffer needs this, because the buffer's own version vector includes the events of the
-    /// remaining lines.
+    /// Adds the events of the lines `skip..skip + taken` to the cursor's version vector. A reader that stops before the
+    /// end of the buffer cannot copy the buffer's vector, because that vector also covers the unread lines.
     fn advance_held(&self, cursor: &mut Cursor, skip: usize, taken: usize) {
         if taken == 0 {
             return;

@@ -57,7 +57,7 @@ pub struct Subscriptions {
     by_key: HashMap<ChannelKey, SubscriptionId>,
     ready: VecDeque<SubscriptionId>,
     /// Subscriptions whose ring buffers have dropped lines that the connection has not read. These lines must be read
-    /// from the log, but nobody has begun to do so.
+    /// from the log, and that read has not started yet.
     behind: VecDeque<SubscriptionId>,
 }
 
@@ -82,15 +82,15 @@ impl Subscription {
 }
 
 impl Subscriptions {
-    /// Subscribes to a channel at the entry's cursor. An existing subscription continues where it
-    /// was. Lines that arrived since the entry was created are pending at once but wake nobody, so
-    /// the connection must call [`Subscriptions::drain`] after this.
+    /// Subscribes to a channel at the entry's cursor. An existing subscription continues where it was. The connection
+    /// must call [`Subscriptions::drain`] afterwards, because it gets no wake-up for lines that arrived since the entry
+    /// was created.
     pub fn enter(&mut self, entry: Entry) -> SubscriptionId {
         if let Some(slot) = self.slot(&entry.channel.key) {
             return slot;
         }
         if self.all.is_empty() {
-            // Most clients read only two channels: that of their user, and that of one room.
+            // Most clients read only two channels: the user's personal channel and one room.
             self.all.reserve_exact(2);
         }
         let place = self.all.vacant_entry();
@@ -156,8 +156,8 @@ impl Subscriptions {
         };
         if !subscription.is_behind {
             let (cursor, ahead) = (&mut subscription.cursor, subscription.ahead.as_deref());
-            // If the ring buffer has already dropped some of these lines, the next `drain` notices
-            // it.
+            // If the ring buffer has already dropped some of these lines, the next `drain` detects that the
+            // subscription is behind.
             let _ = subscription.channel.read(cursor, usize::MAX, |line| {
                 if !Subscription::has_seen(ahead, line) {
                     take(line);
@@ -225,8 +225,8 @@ impl Subscriptions {
             subscription.is_behind = false;
             let held = &subscription.cursor.held;
             subscription.ahead.take_if(|ahead| held.includes(ahead));
-            // A connection is notified of new lines only once until it reads them. It ignored that notification while
-            // it read the log, so it must check for new lines now.
+            // A channel notifies a connection only once until the connection reads from it. The connection ignored this
+            // notification while it read the log, so it must check for new lines now.
             self.ready.push_back(slot);
         }
     }

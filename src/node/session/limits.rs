@@ -14,8 +14,8 @@ pub const MESSAGE_BURST: NonZeroU32 = NonZeroU32::new(4).expect("not 0");
 /// Maximum requests per second, messages not included.
 pub const REQUESTS_PER_S: NonZeroU32 = NonZeroU32::new(100).expect("not 0");
 
-/// Maximum requests in one burst, messages not included. A client must be able to join 200 rooms at once, which is the
-/// maximum for a session.
+/// Maximum requests in one burst, messages not included. A session can be in up to 200 rooms, and the client must be
+/// able to join them all at once.
 pub const REQUEST_BURST: NonZeroU32 = NonZeroU32::new(400).expect("not 0");
 
 /// After more refused requests than this within [`FLOOD_WINDOW`], the session ends, because each refusal costs the node

@@ -37,8 +37,8 @@ use crate::protocol::presence::LeaveReason;
 use crate::protocol::soft::DeviceRecord;
 use crate::protocol::{ErrorCode, Refusal, RoomName, ServerFrame, Ts, Uid};
 
-/// If a user writes to a guest who now uses another account, the node tells the client so, but only the first time. For
-/// this, a session remembers at most this many guests. For further guests, the node tells the client each time.
+/// The first time a user writes to a guest who now uses another account, the node tells the client about that account.
+/// A session remembers at most this many such guests. For further guests, the node repeats the notice each time.
 const FORMER_USERS_MAX: usize = 100;
 
 /// One session. It exists from before the client signs in with `user_join` until it is closed.
@@ -53,9 +53,9 @@ pub struct Session {
     limits: Option<Box<Limits>>,
     /// Whether a person types the requests, at telnet for example.
     text_mode: bool,
-    /// Whether the session may enter private rooms. Some older bridges do not know them.
+    /// Whether the session may enter private rooms. Older web bridges do not support them.
     knows_private_rooms: bool,
-    /// The client program and its machine, in the client's own words. The list of the user's devices shows this text.
+    /// The client's description of its program and its machine. The list of the user's devices shows this text.
     device_name: Box<str>,
     /// The revision of the accounts (a number that grows with each change of any account) at which
     /// [`Session::check_accounts`] last checked this session.
@@ -87,8 +87,8 @@ pub struct User {
     /// online.
     pub stay: Stay,
     sign_in: Mutex<DeviceSignIn>,
-    /// Set while a request of this session signs out devices. If this device is among them, the session stays open
-    /// until the client has the response.
+    /// Set while this session runs a request that signs out devices. If the request signs out this device too, the
+    /// session stays open until the client has the response.
     is_signing_out: AtomicBool,
     /// This device's entry in the list of the user's devices, as it was when the session opened.
     device: DeviceRecord,
@@ -188,15 +188,14 @@ impl Session {
         matches!(self.state, SessionState::Open { .. })
     }
 
-    /// Returns whether a stopping node wakes this session through a channel, the ring buffer of a room or a user. A
-    /// session that only sends messages reads no channel, so it must watch for the stop itself.
+    /// Returns whether the node's shutdown wakes this session through a channel (the ring buffer of a room or a user).
+    /// A send-only session reads no channel, so it must wait on the stop token itself.
     pub fn hears_of_stop(&self) -> bool {
         self.user().is_some_and(|user| !user.rights.only_sends())
     }
 
-    /// Returns whether a change of the accounts must wake the session's task directly. This is true for apps (scripts
-    /// with their own token) that only send. All other sessions read their user's channel, and the change wakes them
-    /// through it.
+    /// Returns whether the session's task must itself wait for changes of the accounts. This is true for send-only
+    /// apps, such as bots, because they read no channel. All other sessions are woken through their user's channel.
     pub fn waits_for_accounts(&self) -> bool {
         self.user().is_some_and(|user| user.rights.only_sends())
     }
@@ -260,8 +259,8 @@ impl Session {
         Ok(lost)
     }
 
-    /// Checks a response that lets the session enter a room. If somebody took the user out of this room while the
-    /// response was waiting, returns an error instead of the response.
+    /// Checks a queued response that would subscribe the session to a room. Returns an error response instead if the
+    /// user was removed from the room while the response was in the queue.
     pub fn check_entry(&self, answer: Answer) -> Answer {
         let mut entries = answer.effects.iter().filter_map(|effect| match effect {
             Effect::Enter(entry) => Some(&entry.channel.key),
@@ -291,8 +290,8 @@ impl Session {
         }
     }
 
-    /// Opens the session for its user. The caller has already added the user to the online users, except for a script
-    /// that only sends a message (a brief session), and is never shown as online.
+    /// Opens the session for its user. The caller has already added the user to the online users, unless the session is
+    /// brief (a script that only sends a message).
     pub(super) fn open(
         &mut self,
         device: DeviceRecord,
@@ -345,8 +344,8 @@ impl Session {
     /// Removes the session from all rooms. If it was the user's last session here, records when the
     /// user was last seen.
     ///
-    /// A stopping node notifies nobody that its users leave, because most of them reconnect to another node at once.
-    /// The remaining users count as gone when this node has been silent for ten seconds.
+    /// A stopping node sends no leave notices, because most of its users reconnect to another node at once. Users who
+    /// do not reconnect go offline when this node has been silent for ten seconds.
     fn leave_rooms(&self, user: &User, reason: LeaveReason) {
         let shared = &self.shared;
         let now = shared.now();
@@ -378,7 +377,7 @@ impl Drop for Session {
 }
 
 impl User {
-    /// Returns when this device signed in, and when the user had set the password.
+    /// Returns when this device signed in, and when the password that it used was set.
     pub fn sign_in(&self) -> DeviceSignIn {
         *lock(&self.sign_in)
     }
@@ -407,8 +406,8 @@ impl User {
         };
     }
 
-    /// Records that the node tells the client that a guest now uses another account. Returns false if the client knows
-    /// it already.
+    /// Marks the client as informed that `guest` now uses another account. Returns false if the client was informed
+    /// before.
     pub fn learn_successor(&self, guest: &Uid) -> bool {
         let mut known = lock(&self.known_former_users);
         let is_new = !known.contains(guest);

@@ -29,7 +29,7 @@ pub enum Effect {
     Enter(Entry),
     /// Unsubscribes the session from the channel.
     Leave(ChannelKey),
-    /// Sends a `stats` frame again and again at this interval; `None` ends this.
+    /// Starts sending a `stats` frame at this interval; `None` stops the periodic frames.
     Every(Option<StatsEvery>),
     /// Opens the session for a user whom the node had to check first, for example by a password.
     SignIn(Box<SignIn>),
@@ -63,8 +63,8 @@ pub enum Identity {
 pub struct VerifiedUser {
     pub uid: Uid,
     pub name: UserName,
-    /// When the device signed in with a ticket; `None` if it signed in without one. All nodes have this time from the
-    /// record of the ticket's use, and identify the device by it.
+    /// The time of the sign-in if the device used a ticket, otherwise `None`. The time identifies the device, and all
+    /// nodes get it from the stored record of the ticket's use.
     pub signed_in_at: Option<Ts>,
     /// When the user's current password was set. If the user later gets a new password, the device
     /// is signed out.
@@ -174,8 +174,7 @@ impl Handling {
         Handling::Now(Answer::refused(re, refusal))
     }
 
-    /// Returns the session's last response. The node accepts no further request before the session
-    /// is closed.
+    /// Returns the session's last response. The node accepts no further request from the session.
     pub fn last(answer: Answer) -> Handling {
         Handling::Alone(Box::pin(std::future::ready(answer)))
     }
@@ -231,7 +230,7 @@ impl AnswerQueue {
         std::future::poll_fn(|context| self.poll_next(context)).await
     }
 
-    /// Returns the next response if it is ready. Otherwise, wakes the task of `context` later.
+    /// Returns the next response if it is ready. Otherwise, registers the waker of `context`.
     pub fn poll_next(&mut self, context: &mut Context<'_>) -> Poll<Answer> {
         let answer = match self.queue.front_mut() {
             None => return Poll::Pending,

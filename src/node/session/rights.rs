@@ -8,8 +8,8 @@ use crate::protocol::{ClientFrame, ErrorCode, Refusal, RoomName, RoomRef};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Rights {
     Everything,
-    /// Only requests for statistics. In a closed chat, this is all that a client without an account
-    /// may do if it has the node's administrator token.
+    /// Only requests for statistics. A client gets these rights in a closed chat if it has the node's administrator
+    /// token but no account.
     Figures,
     /// The session of an app (a program with its own token), which sends to these rooms.
     App {
@@ -20,8 +20,8 @@ pub enum Rights {
 }
 
 impl Rights {
-    /// Checks that the session may make this request. `find` returns the room that the user means, under the name that
-    /// the log uses. The user may see a private room under another name.
+    /// Checks that the session may make this request. `find` resolves a room name in the request to the room's name in
+    /// the log. The two names can differ for a private room.
     ///
     /// # Errors
     /// `forbidden`.
@@ -73,8 +73,8 @@ fn check_app(
     let is_named = |name: &RoomName| rooms.contains(name);
     match (find(room), room) {
         (Some(name), _) if is_named(&name) => Ok(()),
-        // The app may send to this room, but the user who made the app cannot see the room any more. So this check
-        // passes, and the handler of the request returns an error that says this.
+        // The room is in the app's list, but the user who made the app has lost access to it. This check passes, so
+        // that the request's handler can report the lost access.
         (None, RoomRef::Room(name)) if is_named(name) => Ok(()),
         _ => Err(forbidden(format!(
             "this app may not send to {room}; make it again for that room"

@@ -1,7 +1,7 @@
 //! Copies the event log of a node into one file while the node runs, and creates a log from such a file.
 //!
 //! A backup is a copy of the log's database. One additional table contains the node's name and usually the cluster's
-//! secret. The copy shows the log at one moment, whatever the node writes meanwhile.
+//! secret. The copy is a consistent snapshot, even if the node writes meanwhile.
 
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Read};
@@ -75,11 +75,11 @@ impl BackupError {
     }
 }
 
-/// A function that receives the progress: the copied part of the whole, from 0 to 1.
+/// A function that receives the progress: the fraction copied so far, from 0 to 1.
 pub type Progress<'a> = &'a mut dyn FnMut(f64);
 
-/// Copies the log from the data folder `folder` to the new file `file`, and returns the node's name. Only its owner may
-/// read the file. The file appears under its name only when it is complete and on the disk.
+/// Copies the log from the data folder `folder` to the new file `file`, and returns the node's name. Only the OS user
+/// who owns the file may read it. The file appears under its name only when it is complete and on the disk.
 ///
 /// # Errors
 /// `Exists`, `NoNode`, `NotReadable`, `NotWritable`.
@@ -122,8 +122,8 @@ fn copy_log(
     progress: Progress<'_>,
 ) -> rusqlite::Result<Connection> {
     let mut copy = Connection::open_with_flags(draft, OpenFlags::SQLITE_OPEN_READ_WRITE)?;
-    // With an open transaction, all steps read the same snapshot. Otherwise SQLite would begin again after each write
-    // of the node.
+    // With an open transaction, all steps read the same snapshot. Otherwise SQLite would restart the copy each time the
+    // node writes.
     source.execute_batch("BEGIN")?;
     source.query_row("SELECT count(*) FROM sqlite_schema", [], |_| Ok(()))?;
     let backup = Backup::new(source, &mut copy)?;

@@ -46,8 +46,8 @@ impl<C: Clock> Clock for std::sync::Arc<C> {
     }
 }
 
-/// The clock ignores event times that are more than 10 s in the future, and remembers them until it can use them. To
-/// save memory, it keeps only the latest time within each step of this many microseconds.
+/// The clock sets aside event times that are more than 10 s in the future, and applies them once they are within 10 s.
+/// To save memory, it keeps only the latest such time in each interval of this many microseconds.
 const AHEAD_STEP_US: i64 = 1_000_000;
 
 /// The clock remembers at most this many future event times, one for each second, which is enough for a day. Beyond
@@ -66,8 +66,8 @@ pub struct HybridClock {
 }
 
 impl HybridClock {
-    /// Returns the time of this node's next event. `after` is the time of an event that the new one answers or changes:
-    /// the new time is later, unless `after` is more than 10 s in the future.
+    /// Returns the time of this node's next event. `after` is the time of an event that the new event replies to or
+    /// changes. The result is later than `after`, unless `after` is more than 10 s in the future.
     pub fn next(&mut self, now: Ts, after: Option<Ts>) -> Ts {
         let horizon = now.0.saturating_add(CLOCK_AHEAD_MAX_US);
         self.catch_up(horizon);

@@ -22,8 +22,8 @@ pub struct NewEvent {
     /// reactions and topics), but a message and an update may have the same nonce.
     pub nonce: Nonce,
     pub body: Body,
-    /// The time of the newest event that the client has seen in the room. The new event gets a later time, so that an
-    /// answer always stands after the message that it answers. The store ignores `after` if it is more than 10 s in the
+    /// The time of the newest event that the client has seen in the room. The new event gets a later time, so that a
+    /// reply always sorts after the message that it answers. The store ignores `after` if it is more than 10 s in the
     /// future.
     pub after: Option<Ts>,
 }
@@ -32,8 +32,8 @@ pub struct NewEvent {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WriteReceipt {
     pub place: Place,
-    /// The message that the event created or changed. A topic concerns no message, so its id consists of its own `uid`
-    /// and `nonce`.
+    /// The message that the event created or changed. For a topic event, which has no message, the id consists of the
+    /// event's `uid` and `nonce`.
     pub id: MessageId,
     /// The room of the event. If the client has sent this event before, this is the room of the stored one.
     pub room: RoomKey,
@@ -66,9 +66,9 @@ pub trait BeforeCommit: Send + Sync + 'static {
     fn written(&self, events: Vec<Arc<Event>>);
 }
 
-/// The visible effect of an event. The field `room` of the messages in it has the text of a [`RoomKey`]. For a direct
-/// conversation, this text is not the name that users see. So code that sends such a message to a client must first
-/// replace the text with the name of the other user.
+/// The visible effect of an event. In these messages, the field `room` holds the text form of a [`RoomKey`]. For a
+/// direct conversation, the node must replace this text with the other user's name before it sends the message to a
+/// client.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Outcome {
     /// A message that is new to this node. Edits and other updates that arrived before it are already applied.
@@ -101,8 +101,8 @@ pub enum UpdateKind {
 pub struct Ingested {
     /// For each log to which the events belong, the number (`seq`) of the last event that this node has.
     pub held: VersionVector,
-    /// The names of the logs of which the store has skipped events, because earlier events of the same log are missing
-    /// here. The caller must fetch the missing events from a peer, beginning after the last `seq` in `held`.
+    /// The logs that have a gap on this node: the store skipped their events because earlier ones are missing. The
+    /// caller must fetch the missing events from a peer, beginning after the last `seq` in `held`.
     pub gaps: Vec<Origin>,
     /// Whether the peer has events that this store wrote and has lost, because this node's disk was restored or rolled
     /// back. If so, the caller must call [`Store::begin_new_origin`](super::Store::begin_new_origin), so that no new

@@ -90,10 +90,10 @@ pub(super) fn read_message(
     Ok(message)
 }
 
-/// Returns the change that clients receive for the edit or deletion at `place`, if this node does not have the changed
-/// message. `room` is the text of the room's `RoomKey`. Returns `None` if another update overrides this one. Also
-/// returns `None` for a reaction, because clients receive all reactions to a message together, and this node may not
-/// know them all.
+/// Builds the update that clients receive for the edit or deletion at `place`, when this node lacks the message itself.
+/// `room` is the text form of the room's `RoomKey`. Returns `None` if another update overrides this one. Also returns
+/// `None` for a reaction, because clients receive all reactions to a message together, and this node may not have them
+/// all.
 pub(super) fn orphan_update(
     conn: &Connection,
     names: &Interner,

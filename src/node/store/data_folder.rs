@@ -11,7 +11,7 @@ use super::error::StoreError;
 pub(super) const LOG_FILE: &str = "log.sqlite3";
 /// The file whose lock shows that a process uses the folder.
 const LOCK_FILE: &str = "lock";
-/// Only the account that runs the node may read the folder, because the log holds private conversations.
+/// Only the OS user that runs the node may read the folder, because the log holds private conversations.
 const FOLDER_MODE: u32 = 0o700;
 const FILE_MODE: u32 = 0o600;
 
@@ -85,7 +85,7 @@ pub(super) fn create(dir: &Path) -> Result<(), StoreError> {
 /// `NotWritable`, when the file's metadata cannot be read.
 pub(super) fn file_identity(log: &Path) -> Result<String, StoreError> {
     let metadata = std::fs::metadata(log).map_err(StoreError::not_writable(log))?;
-    // Only Linux has a boot id. Elsewhere, the time of the boot identifies it.
+    // Only Linux has a boot id. Other systems use the boot time instead.
     let boot = std::fs::read_to_string("/proc/sys/kernel/random/boot_id")
         .unwrap_or_else(|_| format!("started {:?}", sysinfo::System::boot_time()));
     Ok(format!(
@@ -104,7 +104,7 @@ mod tests {
     fn a_child_process_with_a_copy_does_not_keep_the_folder_locked() {
         let dir = tempfile::tempdir().unwrap();
         let (lock, _) = open_and_lock(dir.path()).unwrap();
-        // Between fork and exec, a child process has a copy of the lock file's descriptor. `_copy` stands for it.
+        // Between fork and exec, a child process has a copy of the lock file's descriptor. `_copy` simulates that copy.
         let _copy = lock.file.try_clone().unwrap();
         assert!(matches!(
             open_and_lock(dir.path()),

@@ -36,7 +36,7 @@ pub enum StoreError {
     /// This node does not have the message, or the message is in another room or deleted.
     #[error("there is no such message in this room")]
     NoSuchMessage,
-    /// The queue of the store's writer is full, so the event was not stored. To wait for a free place, call
+    /// The queue of the store's writer is full, so the event was not stored. To wait for a free slot in the queue, call
     /// [`Store::reserve`](super::Store::reserve).
     #[error("the node is overloaded; send it again")]
     Busy,

@@ -6,9 +6,8 @@ use super::error::StoreError;
 use super::interner::{Interner, Oid, Rid};
 use crate::protocol::{Body, Event, MessageId, Nonce, RoomKey, Text, Ts, Uid, UserName};
 
-/// An event's position. `oid` is this database's number for the event's origin, the name under which a store numbers
-/// its events. These numbers are not in the order of the names, so compare two positions with
-/// [`StoredPosition::is_before`].
+/// An event's position. `oid` is this database's number for the event's origin (the log of one store). Positions are
+/// ordered by the origin's name and not by `oid`, so compare them with [`StoredPosition::is_before`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct StoredPosition {
     pub(super) ts: i64,
@@ -30,7 +29,7 @@ pub(super) const EVENT_COLUMNS: &str =
     "e.oid, e.seq, e.ts, e.rid, e.uid, e.name, e.nonce, e.kind, e.target, e.text, e.active";
 
 impl StoredPosition {
-    /// Reads three columns from `first` on: `ts`, `oid`, `seq`.
+    /// Reads the columns `ts`, `oid` and `seq`, starting at the column index `first`.
     pub(super) fn read(row: &Row<'_>, first: usize) -> rusqlite::Result<StoredPosition> {
         Ok(StoredPosition {
             ts: row.get(first)?,
@@ -53,8 +52,8 @@ impl StoredPosition {
     }
 }
 
-/// Returns the value of the column `target` for a topic of this room. The value begins with a slash, because the id of
-/// a message never does.
+/// Returns the value of the column `target` for a topic of this room. The value begins with a slash, so that it cannot
+/// collide with a message id.
 pub(super) fn topic_target(room: &RoomKey) -> String {
     format!("/{}", room.stored())
 }

@@ -1,5 +1,5 @@
 //! The table of facts: decisions about accounts, ranks and removed users. The table is in the same file as the log of
-//! events. But facts are not events, because facts contain password hashes, and clients receive events.
+//! events. But facts are not stored as events, because events go to clients and facts contain password hashes.
 //!
 //! The table is created with the first fact. Until then the file has format version 2, which earlier versions of this
 //! program can open too.
@@ -20,10 +20,10 @@ impl Log {
     /// Stores facts. If `is_own` is false, other nodes have made the facts, and the store skips those that it already
     /// has.
     ///
-    /// If `is_own` is true, this node has made the only fact in `facts`. Returns false, and stores nothing, if another
-    /// fact already has the same number, or if the fact belongs to an old origin of this store (the name under which
-    /// the store numbers what it writes). This is not an error, because an error would also roll back other users'
-    /// messages in the same transaction.
+    /// If `is_own` is true, `facts` holds a single fact that this node has made. The function then returns false and
+    /// stores nothing if the fact's number is taken, or if the store has switched to a new origin (log name) since the
+    /// fact was made. It does not return an error for this, because an error would also roll back other users' messages
+    /// in the same transaction.
     pub(super) fn store_facts(
         &mut self,
         facts: &[Arc<Fact>],

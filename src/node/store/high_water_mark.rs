@@ -22,9 +22,9 @@ use crate::protocol::{Origin, Seq};
 /// is in memory, and empty after each boot.
 pub const MARKS: &str = "/dev/shm";
 
-/// A store that opens removes all high-water marks (files that record which events other nodes may have received) that
-/// have not changed for this long. Otherwise the marks of deleted stores would stay until a reboot. If a store's own
-/// mark is gone, the store numbers its new events under a new name after its next start.
+/// When a store opens, it deletes all mark files that have not changed for this long. Otherwise the marks of deleted
+/// stores would stay until a reboot. A store that has lost its mark begins a new origin (a new name for numbering its
+/// events) at its next start.
 const MARK_AGE_MAX: Duration = Duration::from_secs(30 * 24 * 60 * 60);
 
 /// Size in bytes of a file with a high-water mark. The text in it is padded with spaces, so that each write replaces
@@ -99,9 +99,9 @@ impl HighWaterMark {
         match file.write_all_at(format!("{line:<MARK_BYTES$}").as_bytes(), 0) {
             Ok(()) => self.recorded = Some(mark),
             Err(error) => {
-                // The file still names an older event. So after a restart, the store might not notice that it has lost
-                // newer ones. This code therefore removes the file. Without it, the store numbers its events under a
-                // new name (origin), which is always safe.
+                // The write failed, so the file still holds an older mark, and after a restart the store might not
+                // notice that it has lost newer events. Removing the file makes the store begin a new origin at its
+                // next start, which is always safe.
                 tracing::warn!(%error, "the mark of the log cannot be kept any more");
                 let _ = std::fs::remove_file(&self.path);
                 (self.file, self.recorded) = (None, None);

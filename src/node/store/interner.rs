@@ -14,10 +14,11 @@ pub(super) type Oid = i64;
 /// This database's number for a room.
 pub(super) type Rid = i64;
 
-/// Number of rooms that a connection caches. When the cache has this many rooms, the next room clears it.
+/// Maximum rooms in the cache of one database connection. Adding a room to a full cache clears the cache first.
 const CACHED_ROOMS_MAX: usize = 16 * 1024;
 
-/// A connection's cache of the numbers that stand for rooms and origins (the logs of the stores) in this database.
+/// A database connection's cache of the numbers that stand for rooms and origins (the logs of the stores) in this
+/// database.
 #[derive(Debug, Default)]
 pub(super) struct Interner(RefCell<Maps>);
 

@@ -47,9 +47,9 @@ pub(super) struct Log {
     pub(super) last_fact: Seq,
     /// Records how many of this store's own events and facts other nodes may have received.
     high_water_mark: HighWaterMark,
-    /// True while peers may have events that this store has not committed yet. If the commit fails, the next
-    /// transaction begins a new origin (a new name under which the store numbers its events), so that no other event
-    /// gets the positions of those events.
+    /// Set from the moment that uncommitted events go to peers until their commit succeeds. If it is still set when the
+    /// next transaction begins, the store switches to a new origin (log name). Otherwise new events would reuse the
+    /// numbers of events that peers already have.
     is_origin_abandoned: bool,
 }
 
@@ -60,10 +60,10 @@ pub(super) type Appended = (Arc<Event>, Outcome);
 type Submitted = (WriteReceipt, Option<Appended>);
 
 impl Log {
-    /// Opens the log. The store keeps its origin (the name under which it numbers its events) if `identity` (the
-    /// device, inode and boot of the log's file) has not changed, and if the log contains everything up to `mark` (the
-    /// last of this store's own events and facts that other nodes may have received). Otherwise the log may have lost
-    /// events or facts, and the store begins a new origin.
+    /// Opens the log. The store keeps its origin (the name under which it numbers its events) only if the log cannot
+    /// have lost events or facts. That requires two things: `identity` (the file's device, inode and boot id) is
+    /// unchanged, and the log contains everything that `mark` says peers may have received. Otherwise the store begins
+    /// a new origin.
     pub(super) fn open(
         conn: Connection,
         node: &str,
@@ -107,16 +107,17 @@ impl Log {
         Ok(())
     }
 
-    /// Writes some message positions from memory to their table, within the open transaction. Call this before
-    /// `reserve_positions`, because it can fail. After `reserve_positions`, any failure forces the store to begin a new
-    /// origin, which is the name under which it numbers its events.
+    /// Writes a batch of cached message positions to the table `identity`, within the open transaction. This write can
+    /// fail, so call it before `reserve_positions`: any failure after that call forces the store to begin a new origin
+    /// (log name).
     pub(super) fn flush_positions(&self) -> Result<(), StoreError> {
         self.message_positions.flush_some(&self.conn)
     }
 
-    /// If many message positions are only in memory when the store opens, writes them all to their table. Otherwise a
-    /// process that is always killed soon after its start would never write them, and each start would have to read
-    /// more events. If the disk is full, this only prints a warning, because the node can still read the log.
+    /// Called when the store opens: if many message positions are only in memory, writes them all to the table
+    /// `identity`. Otherwise a process that is always killed soon after its start would never write them, and each
+    /// start would rebuild them from more events. If the disk is full, only logs a warning, because the node can still
+    /// read the log.
     pub(super) fn flush_if_due(&mut self) {
         if self.message_positions.needs_flush()
             && let Err(error) = self.flush_all()
@@ -197,8 +198,8 @@ impl Log {
     }
 
     /// Reads the last event of an origin (the log of one store), and passes its time to the clock, so that new events
-    /// get later times. If another node's event has a time of more than 10 s in the future, the clock does not use this
-    /// time yet. In this case, the function also passes the times of earlier events, until the clock can use one.
+    /// get later times. The clock ignores other nodes' times that are more than 10 s in the future, so the function
+    /// goes back through the origin's events until it finds a time that the clock accepts.
     fn load_head(&mut self, oid: Oid) -> Result<(), StoreError> {
         let now = self.clock.now();
         let mut select = self
@@ -423,8 +424,8 @@ impl Log {
     /// old events stay.
     pub(super) fn begin_new_origin(&mut self) -> Result<Origin, StoreError> {
         origin::create(&self.conn, &self.interner, &self.node)?;
-        // Loading the state again also resets the clock. The last event of the old origin may have a time far in the
-        // future, and new events need not be later than that.
+        // Reloading also resets the hybrid clock. That is intended: if the old origin's last event has a time far in
+        // the future, new events need not come after it.
         self.load()?;
         Ok(self.own.1.clone())
     }

@@ -26,7 +26,7 @@ use crate::node::injected_faults::{InjectedFault, is_injected};
 use crate::protocol::limits::LATE_AFTER_US;
 use crate::protocol::{Body, Event, Ts};
 
-/// The writer's connection with its caches, within the open transaction.
+/// The writer's database connection with its caches, within the open transaction.
 #[derive(Clone, Copy)]
 pub(super) struct Merge<'a> {
     pub(super) conn: &'a Connection,
@@ -175,9 +175,8 @@ impl Merge<'_> {
                 &target,
             ))?;
         if let Some((_, target_before)) = &before {
-            // The log already had a copy of this update, with a later position. The update now gets the earlier
-            // position, where another update may override it. So the store computes the state of the changed message or
-            // topic again.
+            // The log already had a later copy of this update. The update now moves to the earlier position, where it
+            // may lose against another update. So the store recomputes the state of the message or topic.
             self.rebuild(target_before)?;
         }
         let counts = self.apply_update(event, place, rid)?;

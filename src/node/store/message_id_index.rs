@@ -3,8 +3,8 @@
 //!
 //! The table `identity` holds the positions of all messages except the newest ones, which are only in memory. After
 //! some thousands of new events, the next commits write the positions from memory to the table in batches, sorted by
-//! `(uid, nonce)`. This is called a flush. If each commit wrote its own positions to the table at once, it would change
-//! one page of the table for each author, and write more than twice as much.
+//! `(uid, nonce)`. This is called a flush. If each commit wrote its positions to the table immediately, it would dirty
+//! one database page per author, and write more than twice as much to disk.
 //!
 //! The column `origins.identified` says up to which `seq` the table has all messages of an origin (the name under which
 //! one store numbers its events). Only the last batch of a flush raises this number. So the cache in memory can always
@@ -36,8 +36,8 @@ const FLUSH_BATCH_MIN: usize = 32;
 /// A flush, which moves positions from memory to the table, takes at most this many commits.
 const FLUSH_BATCHES_MAX: usize = 128;
 
-/// Number of positions that one transaction writes to the table if it does nothing else, as when the store
-/// opens or closes.
+/// Number of positions written by a transaction that only flushes. Such transactions run when the store opens or
+/// closes.
 const IDLE_FLUSH_BATCH: usize = 1024;
 
 /// The room of a message, and the message's position in the log.
@@ -47,7 +47,7 @@ pub(super) struct MessagePosition {
     pub(super) position: StoredPosition,
 }
 
-/// A connection's cache of the newest messages' positions, which the table `identity` lacks.
+/// A database connection's cache of the newest messages' positions, which the table `identity` lacks.
 #[derive(Debug)]
 pub(super) struct MessagePositions {
     state: RefCell<PositionCache>,
@@ -135,9 +135,9 @@ impl MessagePositions {
         state.added += 1;
     }
 
-    /// Writes one batch of message positions from memory to the table `identity`, if many are waiting, or if earlier
-    /// batches have left some of them. This happens within the writer's transaction. If this call or the transaction
-    /// fails, the caller must call [`MessagePositions::load`].
+    /// Writes one batch of message positions from memory to the table `identity`, if a flush is due or in progress.
+    /// This happens within the writer's transaction. If this call or the transaction fails, the caller must call
+    /// [`MessagePositions::load`].
     pub(super) fn flush_some(&self, conn: &Connection) -> Result<(), StoreError> {
         let mut state = self.state.borrow_mut();
         let slice = 2 * std::mem::take(&mut state.added);
@@ -195,8 +195,8 @@ impl MessagePositions {
         Ok(state.recent.get(&message_key(uid, nonce)).copied())
     }
 
-    /// For tests: sets after how many events the store begins to write positions from memory to the table, and lets it
-    /// write as few as possible at a time.
+    /// For tests: sets the number of events at which a flush to the table begins, and makes its batches as small as
+    /// possible.
     #[cfg(test)]
     pub(super) fn set_flush_at(&self, events: usize) {
         self.flush_at.set(events);
@@ -213,8 +213,8 @@ impl MessagePositions {
 }
 
 impl PositionCache {
-    /// Adds to the cache the events that the log has gained since the last call. If the writer has moved positions to
-    /// the table `identity` since then, first clears the cache, because it needs only what the table lacks.
+    /// Adds to the cache the events that the log has gained since the last call. If the writer has flushed positions to
+    /// the table `identity` since then, first clears the cache, which only needs the positions that the table lacks.
     fn catch_up(&mut self, conn: &Connection) -> Result<(), StoreError> {
         let identified: HashMap<Oid, i64> = conn
             .prepare_cached("SELECT oid, identified FROM origins")?
@@ -227,8 +227,8 @@ impl PositionCache {
                 ..PositionCache::default()
             };
         }
-        // The timeline has each message only at its current position. If an event is not in the timeline, the last
-        // column is null, and the cache skips the event.
+        // The table `timeline` lists each message only at its current position. For any other event, `t.rid` is null,
+        // and the cache skips the event.
         let mut select = conn.prepare_cached(
             "SELECT e.uid, e.nonce, e.rid, e.ts, e.oid, e.seq, t.rid FROM events e
              LEFT JOIN timeline t ON t.rid = e.rid AND t.ts = e.ts AND t.oid = e.oid AND t.seq = e.seq

@@ -51,7 +51,7 @@ pub(super) enum VisibleChange {
     OrphanUpdate(MessageUpdate),
 }
 
-/// The missed events of one room in one origin (the log of one store), with `seq` after `from` and up to `to`.
+/// The missed events of one room in one origin (the log of one store): those with `from < seq <= to`.
 struct OriginStream {
     rid: Rid,
     oid: Oid,
@@ -205,8 +205,8 @@ impl<'a> MissedEvents<'a> {
         Ok(here.map_or(VisibleChange::Nothing, VisibleChange::Message))
     }
 
-    /// Returns whether the client already has the event at this position, or gets it now. The client gets the events
-    /// after `up_to` later, as live events.
+    /// Returns whether the client already has the event at this position, or gets it from this read. The client gets
+    /// the events after `up_to` later, as live events.
     fn is_visible(&self, place: StoredPosition) -> Result<bool, StoreError> {
         let origin = self.reader.origin(place.oid)?;
         let seq = place.seq as Seq;

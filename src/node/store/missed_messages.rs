@@ -17,8 +17,8 @@ use crate::protocol::limits::{HISTORY_MAX, PAGE_BYTES};
 use crate::protocol::server::{Message, MessageUpdate};
 use crate::protocol::{RoomKey, Seq, VersionVector};
 
-/// Greatest number of events that one page reads, so that reading a page does not take long. A page can read many
-/// events and return few messages, for example if one message has thousands of reactions.
+/// Maximum events that are scanned for one page, so that a page is built quickly. A scan of many events can yield few
+/// messages, for example if one message has thousands of reactions.
 const EVENTS_SCANNED_MAX: usize = 4 * 1024;
 
 /// A part of the missed messages.
@@ -137,9 +137,9 @@ impl Reader {
             if missed(changed.last_update)? && self.is_in_room(changed.last_update, standing.rid)? {
                 places.push(changed.last_update);
             } else {
-                // The client has not missed the message's last update: it already has the update or will receive it
-                // live, or the update names another room. But the client may have missed earlier updates, so they are
-                // all checked.
+                // The message's last update does not qualify: the client already has it, will receive it live, or the
+                // update names another room. The client may still have missed earlier updates, so all updates are
+                // checked.
                 places.extend(self.updates_of(&format!("{uid}.{nonce}"), standing.rid)?);
             }
         }

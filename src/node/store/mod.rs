@@ -1,12 +1,13 @@
 //! Stores the events of all nodes in an SQLite database, which is called the log. An event is a message, an edit, a
 //! deletion, a reaction or a room's new topic. Each store numbers the events of its own node's users: `seq` is 1, 2, 3
-//! and so on. Because all stores use these numbers, each store also has a unique name, its *origin*.
+//! and so on. Every store counts from 1, so an event is identified by its `seq` and the store's unique name, the
+//! *origin*.
 //!
 //! The store owns the data folder and the only thread that writes to the log. It acknowledges an event and shows it to
 //! users only once the event is on disk. The events of this node and of its peers (the other nodes) come out of one
-//! stream, in the order of their commits. Only peers may get this node's events earlier, so that their disks write at
-//! the same time as the local disk. The store never reads the network. It does not decide who may be in a room, only
-//! who may change a message.
+//! stream, in the order of their commits. Peers, but never users, may get this node's events before the commit, so that
+//! their disks write in parallel with the local disk. The store never reads the network. It does not decide who may be
+//! in a room, only who may change a message.
 //!
 //! # Interface
 //!
@@ -139,9 +140,9 @@ pub struct Slot(mpsc::OwnedPermit<WriteRequest>);
 
 impl Store {
     /// Opens the log (the database of events) in the folder `dir`, and creates both if they do not exist. `node` is the
-    /// node's name. The store's origin (the name under which it numbers its events) begins with it. `marks` is the
-    /// folder for a file that records which of this node's events other nodes may already have received (see the module
-    /// `high_water_mark`). This folder is normally [`MARKS`].
+    /// node's name, which becomes the prefix of the store's origin (the name under which it numbers its events).
+    /// `marks` is the folder for a file that records which of this node's events other nodes may already have received
+    /// (see the module `high_water_mark`). This folder is normally [`MARKS`].
     ///
     /// # Errors
     /// `InUse`, `NotWritable`, `Newer`, `NotALog`, `SqliteTooOld`, `Unavailable`: the text of each error is for the

@@ -42,8 +42,8 @@ fn a_guest_is_a_former_user_until_somebody_signs_in_as_the_guest_or_protects_the
     );
 
     cluster.own(0, "phone", becomes("phone", None));
-    // On node 0, the guest has come back. Node 1 does not know this yet, so it still accepts the guest's old token, and
-    // Mallory uses it to take over the guest's account. But the guest's return must count on both nodes.
+    // On node 0, the guest has signed in again, which clears the guest's successor. Node 1 does not know this yet, so
+    // Mallory can use the guest's old token there to become the successor. Node 0's change must win on both nodes.
     cluster.own(1, "phone", becomes("phone", Some("mallory")));
     cluster.sync_all();
     for node in 0..2 {

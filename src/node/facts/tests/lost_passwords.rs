@@ -1,4 +1,4 @@
-//! Tests of lost passwords: which devices can replace one, and which can undo this.
+//! Tests of lost passwords: which devices can replace a lost password, and which can undo the replacement.
 
 use super::*;
 
@@ -49,8 +49,8 @@ fn an_earlier_device_undoes_that_another_one_has_replaced_a_lost_password() {
             let ended = cluster.check(node, thief);
             assert_eq!(ended, Err(SignedOut::PasswordUndone));
             // The user's list of devices contains only the time at which each device signed in. From this time, a node
-            // guesses the password with which the device signed in. The check must have the same result with this
-            // guess.
+            // guesses the password with which the device signed in. `check_device` must return the same result for the
+            // guess as for the real sign-in.
             let listed = cluster
                 .accounts(node)
                 .probable_sign_in(&uid("bob"), thief.at);
@@ -118,7 +118,8 @@ fn a_lost_password_can_be_replaced_after_a_day_and_this_can_be_undone_for_seven(
     cluster.own(0, "bob", password("another", Some(laptop.at)));
     cluster.own(0, "bob", undone(laptop.at));
     assert_eq!(cluster.bobs_password(0), "the right one");
-    // Somebody who has found the phone cannot undo the user's new password and then choose one.
+    // After an undo, the phone cannot replace the password. Otherwise a thief with the phone could undo the user's new
+    // password and then set another.
     assert_eq!(cluster.check_replaceable(phone), Err(NotReplaced::Undone));
     cluster.own(0, "bob", password("ordinary", None));
     assert!(

@@ -32,7 +32,7 @@ pub(super) fn with_room(nodes: usize) -> Cluster {
 }
 
 impl Cluster {
-    /// Returns the members of a room; managers have a star.
+    /// Returns the members of a room; a manager's name ends with `*`.
     fn members(&self, node: usize, id: &str) -> Vec<String> {
         let rooms = &self.accounts(node).rooms;
         let members = rooms.get(&room(id)).unwrap().members();
@@ -137,8 +137,8 @@ fn nobody_makes_an_open_room_private_by_leaving_it_or_by_claiming_to_manage_it()
 fn a_role_that_changes_a_thousand_times_does_not_make_the_next_decision_slow() {
     let mut cluster = with_room(1);
     let node = &mut cluster.nodes[0];
-    // Prepares all facts (decisions) first, because adding them one by one would calculate the accounts a thousand
-    // times.
+    // Prepares all facts (decisions) first, because adding them one by one would recalculate the accounts after each of
+    // a thousand facts.
     let mut facts = Facts::default();
     facts.add(node.facts.all().to_vec());
     let mut drafted = Vec::new();

@@ -11,13 +11,13 @@ pub(super) struct OnlineUser {
     pub(super) face: Face,
     pub(super) name_key: NameKey,
     pub(super) reports: NodeReports,
-    /// The number of nodes on which the user has sessions in each room.
+    /// For each room, the number of nodes on which the user is in that room.
     pub(super) nodes_by_room: RoomCounts,
 }
 
 /// The reports of the nodes on which a user has sessions. The user's visible state (the name, and whether the user is
-/// away) is merged from these reports. If a node is lost, its report is removed, so that all other nodes end with the
-/// same state.
+/// away) is merged from these reports. If a node is lost, its report is removed, so that the remaining nodes all
+/// compute the same state.
 #[derive(Debug)]
 pub(super) enum NodeReports {
     /// The name of the only node on which the user has sessions. Its report is `OnlineUser::face`.
@@ -37,7 +37,7 @@ impl OnlineUser {
         }
     }
 
-    /// Records the name and the away state that a node has reported of the user. Returns those that result from the
+    /// Records the name and the away state that a node has reported of the user. Returns the state merged from the
     /// reports of all nodes.
     pub(super) fn set_report(&mut self, node: &Arc<str>, face: &Face) -> Face {
         let reports = match &mut self.reports {

@@ -1,4 +1,4 @@
-//! The users of a room, and the changes of these users that the room has not been notified of yet.
+//! The users of a room, and the presence changes that the room has not been notified of yet.
 
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
@@ -69,9 +69,9 @@ impl RoomUsers {
         u32::try_from(self.by_name.len()).unwrap_or(u32::MAX)
     }
 
-    /// Returns whether the room gets a separate notice of each change. A large room gets batches
-    /// instead. When it has shrunk, its waiting changes still go out as a batch before the first
-    /// separate notice, so that no notice is repeated or out of order.
+    /// Returns whether the room gets a separate notice of each change. A large room gets batches instead. A room that
+    /// has shrunk switches to separate notices only after its last batch has gone out, so that no notice is repeated or
+    /// out of order.
     pub(super) fn notifies_singly(&self) -> bool {
         self.by_name.len() <= ONE_BY_ONE_MAX && self.pending.is_empty()
     }

@@ -1,4 +1,5 @@
-//! Lets users join, leave and change at random, and checks that the notices keep a client's list of users correct.
+//! Applies random joins, leaves and other presence changes, and checks that the notices keep a client's list of users
+//! correct.
 
 use std::collections::BTreeMap;
 

@@ -143,7 +143,7 @@ fn a_user_who_moves_to_another_node_is_not_seen_to_leave() {
     let alice = record("aaaa", "alice", 0);
     open_in(&mut n1, 1, &alice, &lobby());
     send_snapshot(&n1, "n1", &mut n2, 0);
-    // n1 is lost, and Alice reconnects to n2 within a second. So nobody must see her leave.
+    // n1 is lost, and Alice reconnects to n2 within a second. So no notice may say that she has left.
     n2.lost("n1", Ts(SECOND));
     assert_eq!(open_in(&mut n2, 1, &alice, &lobby()), []);
     assert_eq!(n2.tick(Ts(15 * SECOND)), []);
@@ -170,7 +170,7 @@ fn a_users_latest_away_state_applies_on_all_nodes() {
         ["lobby: alice away true"]
     );
     assert!(n2.users(&lobby(), 1)[0].away);
-    // Alice is no longer away: she says so on n2. This counts on both nodes, although the clock of n2 is behind.
+    // Alice clears her away state on n2. The change wins on both nodes, although the clock of n2 is behind.
     assert_eq!(
         describe_all(&n2.away(SessionId(1), false, Ts(2))),
         ["lobby: alice away false"]
@@ -179,7 +179,7 @@ fn a_users_latest_away_state_applies_on_all_nodes() {
         send_changes(&mut n2, "n2", &mut n1, 8).0,
         ["lobby: alice away false"]
     );
-    // n1 is lost. The older away state that it had reported does not return.
+    // n1 is lost. Alice must not fall back to the older away state that n1 had reported.
     assert_eq!(n2.tick(Ts(30 * SECOND)), []);
     assert!(!n2.users(&lobby(), 1)[0].away);
 }
