@@ -15,7 +15,7 @@ let space, browser, web, server;
 before(async () => {
   space = workspace();
   browser = await launch();
-  // The web bridge only serves the page's files, so it needs no node. The hostile test server invents all frames.
+  // In this test the web bridge only serves the page's files, so it needs no node. The hostile server sends all frames.
   web = await start("chat-web", ["--listen", "127.0.0.1:0", "--node", "127.0.0.1:9", "--secret-file", space.secret], space);
   server = await hostile(web.ready.web);
 });
@@ -69,7 +69,8 @@ async function settle(page) {
 }
 
 /**
- * Returns the faults in the page's document: effects of scripts, foreign elements, a broken layout, hidden characters.
+ * Returns the problems found in the page's DOM: signs that an injected script has run, injected elements, a broken
+ * layout and invisible characters.
  */
 async function broken(page) {
   return await page.evaluate((width) => {

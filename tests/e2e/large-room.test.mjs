@@ -1,6 +1,6 @@
 // Tests that a room with 200,000 messages opens as quickly as an empty one: over TCP, in the terminal and in the
-// browser. Each test opens the two rooms in turn, thirty times each, and compares the medians. So changes in the
-// machine's load affect both rooms.
+// browser. Each test opens the two rooms in turn, thirty times each, and compares the medians. Alternating ensures that
+// changes in the machine's load affect both rooms alike.
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
@@ -16,8 +16,8 @@ const ROUNDS = 30;
 /** The time to open the large room may be at most this many times the time to open the empty one. */
 const RATIO_MAX = 1.5;
 /**
- * The times in a browser vary by about this much from run to run, because browsers render in frames. So the test allows
- * this difference.
+ * The times in a browser vary by about this much from run to run, because browsers render in frames. The browser test
+ * adds this tolerance to its time limit.
  */
 const HALF_A_FRAME_MS = 8;
 
@@ -62,7 +62,8 @@ async function series(open) {
 }
 
 /**
- * Asserts that the large room takes at most `RATIO_MAX` times as long to open as the empty one, plus `unnoticed` ms.
+ * Asserts that the large room takes at most `RATIO_MAX` times as long to open as the empty one, with an additional
+ * tolerance of `unnoticed` ms.
  */
 async function as_fast_as_empty(what, open, unnoticed = 0) {
   const [large, empty] = await series(open);
@@ -153,8 +154,8 @@ test("in the browser, a room with 200,000 messages opens as fast as an empty one
           };
           const begin = performance.now();
           document.activeElement.form.requestSubmit();
-          // Observes changes of the document, because a check in each animation frame would round the time up to the
-          // next 17 ms.
+          // Uses a `MutationObserver`, because polling once per animation frame would round the time up to the next 17
+          // ms.
           const watch = new MutationObserver(() => {
             if (!there()) return;
             watch.disconnect();

@@ -21,8 +21,8 @@ before(async () => (browser = await launch()));
 after(() => browser?.close());
 
 /**
- * Starts a scripted server and opens its page. With `fed`, a script in the page generates the room's messages, because
- * their transfer from the server would distort the measurement.
+ * Starts a scripted server and opens its page. If `fed` is true, a script in the page generates the room's messages,
+ * because transferring them from the server would distort the measured times.
  */
 async function open(t, script, { fed = false } = {}) {
   const server = await scripted(script);
@@ -39,8 +39,8 @@ async function open(t, script, { fed = false } = {}) {
   await page.evaluate(() => {
     const view = document.querySelector("[role=log]");
     const frame = () => new Promise(requestAnimationFrame);
-    // Resolves when the layout of the frame is final. The page's own observers may still correct the layout, and this
-    // observer runs after them.
+    // Resolves when the layout of the next animation frame is final. It uses a new `ResizeObserver`, which runs after
+    // the page's observers have corrected the layout.
     const painted = () =>
       new Promise((resolve) => {
         const last = new ResizeObserver(() => resolve(last.disconnect()));
@@ -57,7 +57,7 @@ async function open(t, script, { fed = false } = {}) {
   return { server, page };
 }
 
-/** Returns the numbers of the messages in the page. */
+/** Returns the numbers of the rendered messages: 17 for the id `m17`. */
 const numbers = (page) =>
   page.evaluate(() => list.articles().map((one) => Number(one.dataset.messageId.slice(1))));
 
@@ -76,8 +76,8 @@ const scroll_back = (page, px) =>
       view.scrollTop -= px;
       await frame();
       const watched = first_in_view();
-      // Compares the place of a message's lower edge before and after a frame. The upper edge may move when older
-      // messages arrive, because the name of the author above it then disappears.
+      // Compares the position of a message's bottom edge before and after a frame. The top edge is unsuitable: when
+      // older messages arrive, the author's name at the top of this message may disappear.
       const top = watched?.getBoundingClientRect().bottom;
       await frame();
       if (watched?.isConnected)
@@ -143,8 +143,8 @@ test("new messages, edits and resizing do not move the reader's position", async
     assert.ok(moved <= 0.5, `${what}: moved by ${moved} px`);
     assert.ok(Math.abs((await place()) - top) <= 1, `${what}: ${await place()} instead of ${top}`);
   };
-  // The test edits the message directly above the watched one. The page renders only rows near the view, but always
-  // this one, however long it is.
+  // The test edits the message directly above the watched one. The page renders only rows near the view, but the row
+  // directly above is always among them, however tall it is.
   const above = `m${number - 1}`;
   const shown = (text) => async () => (await page.locator("article", { hasText: text }).count()) > 0;
   await unmoved(

@@ -62,8 +62,8 @@ test("Alt with the arrow keys switches rooms, and Ctrl+/ lists the shortcuts", a
   await page.getByRole("dialog", { name: "Keys" }).getByText("go to a room or a person").waitFor();
   await page.keyboard.press("Escape");
   await until("the keys are gone", async () => (await page.getByRole("dialog").count()) === 0);
-  // On some keyboards, the key in the place of the American slash is the minus. The page must leave Ctrl and minus to
-  // the browser, which zooms out.
+  // Some keyboard layouts have `-` where the US layout has `/`. The page must not treat Ctrl+minus as its Ctrl+/
+  // shortcut, because the browser uses it to zoom out.
   const kept = await page.evaluate(() => {
     const press = (init) => !document.body.dispatchEvent(new KeyboardEvent("keydown", { ctrlKey: true, bubbles: true, cancelable: true, ...init }));
     return { minus: press({ key: "-", code: "Slash" }), cyrillic_k: press({ key: "л", code: "KeyK" }) };
@@ -88,8 +88,8 @@ test("Back and Forward of the browser go between the rooms", async () => {
   await heading(page, "one");
   await page.goBack();
   await heading(page, "lobby");
-  // The page updates its address a moment after it has changed the room. This update must not add an entry to the
-  // browser's history, because the browser could then not go forward.
+  // The page updates its URL a moment after it has switched rooms. This update must not add an entry to the browser's
+  // history, because a new entry would disable the Forward button.
   await page.waitForTimeout(500);
   await page.goForward();
   await heading(page, "one");

@@ -103,12 +103,12 @@ const AFTER_SILENCE_MS = 10_000;
 const POLLING_ANOTHER_WAY_MS = 20_000;
 
 /**
- * The number of attempts. The test passes if one of them keeps the time limit, because a busy machine may be too slow
- * once or twice.
+ * The number of attempts. The test passes if one attempt stays within the time limit, because a busy machine may be too
+ * slow once or twice.
  */
 const TRIES = 3;
 
-/** Makes the page itself record when it shows this text, because repeated queries would disturb the measurement. */
+/** Makes the page record the time at which `text` appears, because polling from the test would distort that time. */
 const note = (page, text) =>
   page.evaluate((text) => {
     const log = document.querySelector("[role=log]");
@@ -124,8 +124,8 @@ async function shows_once(page, expected) {
 }
 
 /**
- * Kills or suspends the first of two nodes with `lose`. Returns the time until the page shows a message from the
- * second, in ms.
+ * Starts two nodes and calls `lose`, which kills or suspends the first. Returns the time until the page shows a message
+ * from the second node, in ms.
  */
 async function lose_a_node(name, search, lose) {
   const n1 = await node(`${name}1`);

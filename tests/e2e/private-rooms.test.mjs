@@ -27,7 +27,7 @@ async function command(page, line) {
   await page.getByRole("button", { name: "Send" }).click();
 }
 
-/** Creates a private room, and adds people by the first letters of their names. */
+/** Creates a private room, and adds each person by typing the start of the name and clicking the suggestion. */
 async function create_room(page, name, people) {
   await page.getByRole("button", { name: "New private room" }).click();
   const dialog = page.getByRole("dialog");
@@ -41,7 +41,7 @@ async function create_room(page, name, people) {
   await heading(page, `&${name}`);
 }
 
-/** Opens the page as a new user who is an owner. */
+/** Opens the page as a new user, and gives that user the role `owner`. */
 async function join_as_owner(name) {
   const page = await join_as(chat.browser, chat.url, name);
   await account(page, "Keep your name: choose a password");
@@ -83,8 +83,8 @@ test("people in a private room talk, and nobody else sees anything of it", async
   await alice.getByRole("dialog").getByText("carol can read this room now.").waitFor();
   await room_link(carol, "&leads").click();
   await shows(carol, ["the plan for next year"]);
-  // The page writes the room into its address a moment after it shows the room. The reload opens the same room only
-  // after that, so the test waits.
+  // The page writes the room into its URL a moment after it shows the room. The test waits for the URL, so that the
+  // reload opens the same room.
   await carol.waitForURL(/#%26leads$/);
   await carol.reload();
   await shows(carol, ["the plan for next year"]);
@@ -142,7 +142,7 @@ test("a conversation goes on in a private room, with its people and a quote that
   const dialog = kim.getByRole("dialog");
   const name = dialog.getByRole("textbox", { name: "Name" });
   assert.equal(await name.inputValue(), "party-private");
-  // The page shows the `&` of private rooms before the field, and removes an `&` that the user types.
+  // The page shows the prefix `&` of private rooms in front of the name field, and removes an `&` that the user types.
   await name.fill("");
   await name.pressSequentially("&cake");
   assert.equal(await name.inputValue(), "cake");

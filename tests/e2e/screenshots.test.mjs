@@ -76,7 +76,7 @@ async function pictures(page, what, sizes = Object.keys(SIZES)) {
     for (const colorScheme of SCHEMES) {
       await page.emulateMedia({ colorScheme, reducedMotion: "reduce" });
       await page.waitForFunction((theme) => document.documentElement.dataset.theme === theme, colorScheme);
-      // Some elements move to new places after the window has changed its size. Waits until they have arrived.
+      // Waits for the layout to settle, because some elements move after the window has been resized.
       await page.waitForTimeout(150);
       await page.screenshot({ path: join(folder, `${what}-${size}-${colorScheme}.png`) });
     }

@@ -129,8 +129,8 @@ test("closing tabs while all of them send loses and repeats no message", async (
     const texts = await Promise.all(
       pages.map(async (page, i) => {
         const text = `round ${round} tab ${i}`;
-        // Sets the text in one step. Between single key presses, the draft of another tab could arrive, because here
-        // all tabs write at the same time.
+        // Sets the text in one step instead of typing it. All tabs write at the same time here, so another tab's draft
+        // could replace the text between two key presses.
         await composer(page).evaluate((area, text) => {
           area.value = text;
           area.dispatchEvent(new InputEvent("input", { bubbles: true }));

@@ -76,7 +76,7 @@ test("a killed node, a resize and a quit lose and repeat no message", async () =
   for (const one of [ann, ben]) await one.shows("three, into the outage");
   await page_shows("three, into the outage");
 
-  // Ann reads the history: neither new messages nor a new window size moves her position.
+  // Ann reads the history: neither new messages nor a new window size changes her scroll position.
   for (let i = 0; i < 120; i++) {
     execFileSync(program("chat"), ["send", "--node", n2.listen, "--name", "script", "--room", "lobby", `line ${i} ${"and words ".repeat(i % 9)}`], { env: space.env() });
   }

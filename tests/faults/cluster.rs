@@ -31,8 +31,8 @@ pub struct InjectedFault {
     pub fault: Fault,
     pub begun: Instant,
     pub healed: Instant,
-    /// The first time since `begun` at which clients could reach a healthy node. Until then, it is no error that they
-    /// wait. This is `begun` itself, unless the fault affected all nodes.
+    /// The earliest time, from `begun` on, at which clients could reach a healthy node. It equals `begun` unless the
+    /// fault affected all nodes. The test does not count a client's wait before this time as an error.
     pub reachable: Instant,
 }
 

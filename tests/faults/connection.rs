@@ -26,7 +26,8 @@ pub struct Connection {
     last_re: i64,
 }
 
-/// A client's user. The first session logs in with the name and receives a token, with which all later sessions log in.
+/// The user that a client logs in as. The first session logs in with the name and receives a token; all later sessions
+/// log in with that token.
 #[derive(Clone, Debug)]
 pub struct User {
     pub name: String,

@@ -17,12 +17,12 @@ use crate::writer::ROOMS;
 
 /// Once all faults have healed, the nodes must hold the same events within this time.
 const CONVERGE_MAX: Duration = Duration::from_secs(10);
-/// After [`CONVERGE_MAX`] the test has failed. It still waits until this time, to report how long the nodes need.
+/// After [`CONVERGE_MAX`] the test has failed. It keeps waiting up to this limit, to report how long convergence takes.
 const GIVE_UP_AFTER: Duration = Duration::from_secs(25);
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 const PAGE_SIZE: usize = 200;
 
-/// A client that reads from each node, as a separate user on each.
+/// A client that reads the final state of every node. It logs in as a different user on each node.
 pub struct Auditor {
     users: Vec<User>,
 }

@@ -12,10 +12,10 @@ use tokio::time::{Instant, sleep};
 
 use crate::shell;
 
-/// The size of a disk without the space for messages. It is enough for the write-ahead log, indices and the file
-/// system's metadata.
+/// The base size of a disk, to which the space for messages is added. The base holds the write-ahead log, indices and
+/// the file system's metadata.
 const DISK_BYTES: u64 = 256 * 1024 * 1024;
-/// How many bytes of the disk one write operation of a client takes, estimated generously.
+/// A generous estimate of the disk space that one write operation of a client uses.
 const WRITE_BYTES: u64 = 4 * 1024;
 /// How long the kernel may go on writing to a disk after its node was suspended.
 const FLUSH_DEADLINE: Duration = Duration::from_secs(10);
@@ -63,8 +63,8 @@ impl Disk {
     }
 
     /// Copies the disk of a suspended node as a power cut would leave it. If the kernel wrote to the disk during the
-    /// copy, the copy could contain a later write without an earlier one, which no power cut causes. So this function
-    /// repeats the copy until the kernel writes nothing during it.
+    /// copy, the copy could contain a later write but lack an earlier one, which cannot happen in a real power cut. So
+    /// this function repeats the copy until the kernel writes nothing during it.
     pub async fn copy_at_power_cut(&self, to: &str) -> Result<PathBuf> {
         let copy = self.image.with_extension(to);
         let deadline = Instant::now() + FLUSH_DEADLINE;

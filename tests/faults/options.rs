@@ -31,7 +31,7 @@ pub struct Options {
     )]
     pub without: Vec<Fault>,
 
-    /// Additional faults that cut the power of all nodes at once
+    /// Number of additional faults that cut the power of all nodes at once
     #[arg(long, value_name = "N", default_value_t = 0)]
     pub power_cuts: u32,
 

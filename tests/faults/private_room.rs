@@ -14,7 +14,7 @@ use crate::network;
 /// The private room's name in the events that nodes store, and in requests. Nodes show it to members as `&random`.
 pub const PRIVATE_ROOM: &str = "random";
 
-/// Signs all members in at the first node, so that the node knows them, and closes the room for everybody else. `data`
+/// Signs all members in at the first node, so that their users exist there, and makes the room private to them. `data`
 /// is the first node's data folder.
 pub async fn close(data: &Path, members: impl Iterator<Item = &mut User>) -> Result<()> {
     let mut keep = Vec::new();
@@ -37,8 +37,8 @@ pub async fn close(data: &Path, members: impl Iterator<Item = &mut User>) -> Res
     Ok(())
 }
 
-/// Replaces `&random`, the name under which members see the private room, by the name in stored events. So the checks,
-/// which compare both, see only one name for the room.
+/// Replaces `&random`, the name under which members see the private room, with `random`, its name in stored events. The
+/// checks can then compare frames with stored events directly.
 pub fn with_own_name(line: &str) -> String {
     line.replace(r#""room":"&random""#, r#""room":"random""#)
 }

@@ -58,7 +58,7 @@ impl Reader {
         }
     }
 
-    /// Returns whether the reader follows the private room. The others must not see anything of it.
+    /// Returns whether the reader follows the private room. Other readers must not see anything of that room.
     pub fn is_member(&self) -> bool {
         self.views.iter().any(|view| view.room == PRIVATE_ROOM)
     }

@@ -1,5 +1,5 @@
-//! Records the operations, responses and violations of a fault test. All parts of the test use these records, and a
-//! clock that no fault changes.
+//! Records the operations, responses and violations of a fault test. Also provides the test's reference clock, which
+//! the injected faults do not affect.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -21,8 +21,8 @@ const PRINTED_CHARS_MAX: usize = 900;
 pub struct Recorder {
     pub started: Instant,
     ops: Mutex<Vec<Op>>,
-    /// The writer's number and the time of each response to a writer. The checks compute from them how long the writers
-    /// waited.
+    /// One entry for each response to a writer: the writer's number and the time. The checks use these entries to
+    /// compute how long the writers waited.
     answers: Mutex<Vec<(usize, Instant)>>,
     violations: Mutex<BTreeMap<&'static str, Vec<Violation>>>,
     pub refused: AtomicU64,

@@ -8,8 +8,8 @@ impl Rng {
         Rng(seed)
     }
 
-    /// Returns a separate generator for one part of the test. So its numbers do not depend on how many numbers the
-    /// other parts use.
+    /// Returns a separate generator for one part of the test, so that this part's random numbers do not depend on how
+    /// many the other parts draw.
     pub fn fork(&self, label: u64) -> Rng {
         let mut forked = Rng(self.0 ^ label.wrapping_mul(0x9e37_79b9_7f4a_7c15));
         forked.next();

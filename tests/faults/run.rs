@@ -25,7 +25,7 @@ use crate::stall_check;
 use crate::writer::{WRITERS, Writer};
 
 /// In the self-test, the nodes' fsync does nothing. After this time, in milliseconds, the self-test cuts their power
-/// and expects lost messages. The time must stay below 30 s, because Linux writes data that is older to the disk even
+/// and expects lost messages. The time must stay below 30 s, because Linux flushes data to the disk after 30 s even
 /// without an fsync.
 const SELF_TEST_WRITES_MS: u64 = 4_000;
 
@@ -205,8 +205,8 @@ async fn check_readers(
     }
 }
 
-/// Checks that a power cut loses messages when nodes do not wait for the disk. If nothing were lost, the simulated
-/// power cuts would not test the nodes' fsync.
+/// Checks that a power cut loses messages when fsync is disabled. If nothing were lost, the simulated power cuts could
+/// not detect a missing fsync in the nodes.
 fn check_self_test(record: &Recorder, failed: &str) -> bool {
     let found = record.violations_by_kind();
     let lost = found.get("lost").map_or(0, Vec::len);

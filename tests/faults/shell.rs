@@ -5,8 +5,8 @@ use std::process::{Command, Stdio};
 
 use anyhow::{Context, Result, bail};
 
-/// Runs a program and returns its output, or its error output as an error. Blocks, but each program takes only
-/// milliseconds.
+/// Runs a program and returns its stdout. If the program fails, returns an error that contains its stderr. Blocks, but
+/// each program takes only milliseconds.
 pub fn run<S: AsRef<OsStr>>(program: &str, arguments: &[S]) -> Result<String> {
     let mut command = Command::new(program);
     command.args(arguments).stdin(Stdio::null());
@@ -21,7 +21,7 @@ pub fn run<S: AsRef<OsStr>>(program: &str, arguments: &[S]) -> Result<String> {
     Ok(String::from_utf8_lossy(&output.stdout).into_owned())
 }
 
-/// Runs a command line whose words contain no spaces.
+/// Splits a command line at whitespace and runs it. Quoting is not supported.
 pub fn run_line(words: &str) -> Result<String> {
     let mut words = words.split_whitespace();
     let program = words.next().unwrap_or_default();

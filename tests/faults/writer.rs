@@ -23,7 +23,7 @@ pub const ROOMS: [&str; 4] = ["lobby", "ops", "deploys", "random"];
 const REMEMBERED: usize = 40;
 /// The pause before a writer repeats a refused operation.
 const PAUSE: Duration = Duration::from_millis(50);
-/// How many times a writer repeats a change after the node has answered that it does not know the message.
+/// How many times a writer retries an edit, a deletion or a reaction after the error `no_such_message`.
 const REFUSALS_MAX: usize = 4;
 /// When the test tells the writers to stop, they give up operations that are older than this.
 const GIVE_UP: Duration = Duration::from_secs(5);
@@ -213,7 +213,7 @@ impl Writer {
         self.recorder.add_answer(self.index);
     }
 
-    /// Remembers from a frame the newest event time in the room, and the message if another user wrote it.
+    /// Updates the room's newest event time from a frame. If the frame is another user's message, also remembers it.
     fn handle_frame(&mut self, frame: &Value) {
         let (Some(room), Some(ts)) = (frame["room"].as_str(), frame["ts"].as_i64()) else {
             return;

@@ -145,8 +145,8 @@ async fn guessing_gets_slower_and_locks_nobody_out() {
     assert!(refused["retry_after_ms"].as_u64().unwrap() <= 1_001);
     let mut phone = node.connect().await;
     phone.user_join(json!({"token": token})).await;
-    // The thief must also wait with another name and another connection, because the pause applies to the thief's IP
-    // address.
+    // The delay also affects the thief's attempt with another name on a new connection, because it applies to the
+    // thief's IP address.
     let mut thief = node.connect().await;
     let refused = sign_in(&mut thief, "bob", "a wrong guess").await;
     assert_eq!(refused["code"], "bad_password");
@@ -212,7 +212,7 @@ async fn another_device_undoes_that_a_lost_password_was_replaced() {
     for thief in [&mut phone, &mut tablet] {
         assert_eq!(thief.request(undo.clone()).await["code"], "forbidden");
     }
-    // A device that was offline also learns that the lost password was replaced.
+    // A device that connects later is also told that the password was replaced.
     let mut again = node.connect().await;
     again.user_join(json!({"token": on_laptop})).await;
     assert_eq!(again.next("password_replaced").await["until"], until);
@@ -293,8 +293,9 @@ async fn passwords_travel_only_where_nobody_can_read_them() {
     assert_eq!(browser.next("connect").await["secure"], Value::Null);
     browser.user_join(json!({"name": "bob"})).await;
     assert_eq!(browser.request(frame).await["code"], "forbidden");
-    // A guest may get a code for another device over this insecure connection. The code gives no more access than the
-    // guest's token, which the connection carries anyway. A member's code would open an account.
+    // Over this insecure connection, a guest may request a sign-in code for another device: the code gives no more
+    // access than the guest's token, which the connection carries anyway. A member may not, because an eavesdropper
+    // could use the code to sign in to the member's account.
     let code = json!({"type": "ticket", "for": "device"});
     assert_eq!(browser.request(code.clone()).await["type"], "ticket");
     let mut browser = Browser::try_connect(proxied.address, &headers)
@@ -350,7 +351,7 @@ async fn a_password_has_to_wait_until_every_node_can_store_it() {
     let data = node.node.shared().config.data.clone();
     let now = node.node.shared().now().0;
     let stopped = node.stop().await;
-    // Pretends that the cluster had a node of an older version an hour ago. Such a node cannot store passwords.
+    // Pretends that a node whose version is too old to store passwords was last seen in the cluster an hour ago.
     let seen = json!({"n3": {"seen": now - 3_600_000_000_i64, "facts": false}});
     std::fs::write(data.join("nodes.json"), seen.to_string()).unwrap();
     let node = stopped.start(&[]).await;
@@ -396,7 +397,7 @@ async fn while_many_sign_in_with_wrong_passwords_messages_do_not_wait_and_phones
         let (address, answered) = (node.node.listen, answered.clone());
         tokio::spawn(async move {
             // Each stranger uses a different address. Otherwise the pause after one wrong password would delay the
-            // tries of all the others.
+            // sign-in attempts of all other strangers.
             let socket = TcpSocket::new_v4().unwrap();
             socket
                 .bind(SocketAddr::from(([127, 0, 1, stranger], 0)))

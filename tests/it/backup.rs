@@ -40,7 +40,7 @@ fn after_everything_is_lost_a_new_node_begins_with_the_backup() {
         .run("chat", &save)
         .assert_error(1, &["chat.backup", "exists already"]);
     send(&address, "after the backup");
-    // A secret of another cluster must not get into a backup.
+    // `chat backup` refuses a `--secret-file` that holds another cluster's secret.
     let wrong = space.path("other-secret");
     std::fs::write(&wrong, "another secret of at least 32 bytes").unwrap();
     set_mode(&wrong, 0o600);

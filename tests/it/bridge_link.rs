@@ -82,8 +82,8 @@ impl Link {
 #[tokio::test]
 async fn a_bridge_that_saw_no_offer_of_tls_is_refused_because_every_node_makes_one() {
     // `+tls` at the end of the name says that the web bridge wanted TLS, but saw no offer of TLS from the node. Every
-    // node makes this offer, so somebody on the way must have removed it. The node refuses the web bridge, although
-    // this connection itself does not leave the machine.
+    // node makes this offer, so a man in the middle must have removed it. The node therefore refuses the web bridge,
+    // even on this loopback connection.
     let node = TestNode::start().await;
     let (_, refused) = Link::open_as(&node, b's', "web-test+tls").await;
     assert!(refused["message"].to_string().contains("TLS"), "{refused}");
@@ -120,8 +120,8 @@ async fn a_bridge_without_the_secret_is_refused() {
     .await;
     assert!(link.next_line().await.unwrap().contains("version"));
 
-    // Once a client has logged in, this frame is unknown: only the first frame of a connection can announce a web
-    // bridge.
+    // Once a client has logged in, the node rejects a web bridge's hello as an unknown frame: only the first frame of a
+    // connection can announce a web bridge.
     let mut client = node.user("alice").await;
     let late = serde_json::to_value(&hello).unwrap();
     assert_eq!(client.error_code(late).await, "unknown_type");

@@ -1,4 +1,4 @@
-//! Tests that `chat export` writes all messages, and that `chat status --wait` ends when all nodes have all messages.
+//! Tests that `chat export` writes all messages, and that `chat status --wait` exits once all nodes have all messages.
 
 use std::process::Stdio;
 

@@ -239,8 +239,8 @@ fn chat_send_refuses_a_node_of_another_cluster_at_a_known_address() {
     let secret = space.path("secret");
     fs::write(&secret, "another ".repeat(8)).unwrap();
     let other = space.node("n3", &["--secret-file", path_str(&secret)]);
-    // Saves a wrong list of known nodes, in which the node of the other cluster belongs to this cluster. `chat send`
-    // must notice the mistake.
+    // Writes a `known-nodes` file that wrongly lists n3, which has another secret, as a node of n1's cluster.
+    // `chat send` must refuse n3.
     let known = space.path(".local/state/chat/known-nodes");
     fs::write(&known, format!("{address} {}\n", other.address())).unwrap();
     space

@@ -301,7 +301,7 @@ fn empty_variables_are_ignored_and_flags_can_be_set_by_variables() {
         String::from_utf8(output.stdout).unwrap(),
         "the configuration is good\n"
     );
-    // The error names the variable or the option that holds the wrong value.
+    // The error names the environment variable or the command-line option that holds the wrong value.
     let wrong = |arguments: &[&str], variable: &str| {
         let mut command = space.command("chat-node", arguments);
         let output = command.env(variable, "many").output().unwrap();

@@ -1,4 +1,5 @@
-//! Tests clients on another machine than the node: they use TLS, remember the cluster's key, and refuse any other key.
+//! Tests clients that connect to a node from another machine: they use TLS, remember the cluster's key, and refuse any
+//! other key.
 
 use std::sync::Arc;
 
@@ -31,7 +32,7 @@ fn key(secret: u8) -> ClusterKey {
 }
 
 /// Runs `chat send` through the relay, which forwards the connection to a node. Deletes the list of known nodes first,
-/// so that the program cannot change to another address.
+/// so that the program cannot bypass the relay by using another address.
 async fn send(space: &Arc<Workspace>, relay: &Relay, text: &'static str) -> ProgramOutput {
     let (space, address) = (Arc::clone(space), relay.address.to_string());
     let _ = std::fs::remove_file(space.path(".local/state/chat/known-nodes"));
@@ -107,8 +108,8 @@ async fn a_changed_secret_signs_nobody_out_while_the_nodes_name_the_former_one()
     node.stop().await;
 }
 
-/// Plays a node that serves one session inside TLS. Its statistics list a second node at the address `listed`, and with
-/// `without_tls` they say that the second node is too old to offer TLS. Ends after it has sent the statistics.
+/// Acts as a node that serves one session over TLS, and returns after sending its `stats` response. That response lists
+/// a second node at the address `listed`. If `without_tls` is true, it marks the second node as too old to offer TLS.
 async fn serve_once(listener: TcpListener, listed: String, without_tls: bool) {
     let mut stream = listener.accept().await.unwrap().0;
     let key = key(b's');

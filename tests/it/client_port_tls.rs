@@ -1,4 +1,5 @@
-//! Tests TLS on the client port: the same service for clients inside TLS and in plain text, and handshakes that fail.
+//! Tests TLS on the client port: TLS clients and plain-text clients get the same service. Also tests failing
+//! handshakes.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -25,7 +26,7 @@ async fn connect(address: SocketAddr) -> (TcpStream, Value) {
     (stream, serde_json::from_slice(&greeting).unwrap())
 }
 
-/// Connects and changes to TLS. Returns the client and the fingerprint of the node's key. `Client` needs a plain TCP
+/// Connects and upgrades to TLS. Returns the client and the fingerprint of the node's key. `Client` needs a plain TCP
 /// socket, so a task passes the bytes between such a socket and the TLS connection.
 async fn connect_secured(address: SocketAddr) -> (Client, String) {
     let (stream, _) = connect(address).await;
@@ -146,8 +147,8 @@ async fn a_broken_or_endless_handshake_ends_only_its_own_connection() {
             .unwrap();
         assert!(answer.is_empty() || answer[0] == 0x15, "{answer:?}");
     }
-    // The node expects a TLS handshake, which begins with the byte 0x16, only at the start of a connection. After a
-    // first line, 0x16 is a part of the text.
+    // The node treats the byte 0x16 as the start of a TLS handshake only at the start of a connection. After the first
+    // line, 0x16 is ordinary input.
     let (mut stream, _) = connect(node.node.listen).await;
     stream.write_all(b"\n\x16x\n").await.unwrap();
     let mut answer = [0; 2];

@@ -143,13 +143,13 @@ pub struct StoppedNode {
 }
 
 impl StoppedNode {
-    /// Restarts the node on another address.
+    /// Restarts the node on a new peer port, and connects it to the nodes in `join`.
     pub async fn start(self, join: &[&ClusterNode]) -> ClusterNode {
         let join = join.iter().map(|member| member.peer_address()).collect();
         self.restart(ANY_PORT, join).await
     }
 
-    /// Restarts the node on this address without telling it about other nodes.
+    /// Restarts the node on the peer address `peer`, without telling it about other nodes.
     pub async fn start_on(self, peer: SocketAddr) -> ClusterNode {
         self.restart(peer, Vec::new()).await
     }

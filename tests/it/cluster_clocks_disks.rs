@@ -16,7 +16,7 @@ use crate::support::{Client, config, texts};
 
 const HOUR_US: i64 = 3_600_000_000;
 
-/// A node's machine, whose disk outlives the node.
+/// The name, data folder and tuning of a node, which are kept across the node's restarts.
 struct Machine {
     name: &'static str,
     folder: TempDir,
@@ -120,8 +120,8 @@ fn now_us() -> i64 {
     since.as_micros() as i64
 }
 
-/// Starts three nodes, one of them with a clock that is `error_us` wrong. Checks that messages still have the right
-/// time and order, and that this node and another one raise an alarm about the clock.
+/// Starts three nodes, one of them with a clock that is off by `error_us`. Checks that messages still have the right
+/// time and order, and that both the node with the wrong clock and another node raise an alarm about it.
 async fn check_wrong_clock(error_us: i64) {
     let machines = [
         Machine::new("n1"),
@@ -203,7 +203,7 @@ async fn nodes_raise_an_alarm_about_an_event_missing_on_one_disk() {
 }
 
 /// Stops one of two nodes, runs the SQL statement `damage` on its message database, and restarts it. Checks that both
-/// nodes raise an alarm about the difference.
+/// nodes raise an alarm because their databases differ.
 async fn assert_damage_reported(damage: &str) {
     let machines = [Machine::new("n1"), Machine::new("n2")];
     let one = machines[0].start(&[]).await;

@@ -1,5 +1,5 @@
-//! Tests a new node that joins a busy cluster. Also tests the port on which a node accepts other nodes (the peer port):
-//! it receives invalid data, or another program already uses it.
+//! Tests a new node that joins a busy cluster. Also tests what happens when a node's peer port, on which it accepts
+//! other nodes, receives invalid data or is already in use.
 
 use serde_json::json;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};

@@ -30,8 +30,8 @@ async fn a_message_sent_on_one_node_appears_on_the_other() {
         answer["id"]
     );
     wait_same_history(&mut alice, &mut bob, "lobby", 2).await;
-    // `since` says which events a client has received. Another node accepts it too, and sends none of these events
-    // again.
+    // `since` says which events a client has received. A `since` from one node is valid on another node too, which does
+    // not resend those events.
     let since = alice.join("lobby").await["since"].clone();
     let mut carol = two.user("carol").await;
     let room = carol
@@ -68,9 +68,9 @@ async fn the_same_nonce_sent_to_both_nodes_at_once_is_one_message() {
     }
     let settled = wait_same_history(&mut alice, &mut again, "lobby", 50).await;
     assert_eq!(history(&mut watcher, "lobby").await, settled);
-    // Both nodes may have accepted the message, each at another position in the order of messages. In the end, the
-    // earlier position counts. A client that first received the message at the later position must also have received
-    // it at the earlier one.
+    // Both nodes may have accepted the message, each at a different position in the order of messages. The earlier
+    // position wins. A client that first received the message at the later position must receive it again at the
+    // earlier one.
     for client in [&mut alice, &mut watcher] {
         let mut shown = std::collections::BTreeMap::new();
         for frame in client.drain_frames().await {

@@ -141,7 +141,7 @@ async fn names_are_reserved_on_all_nodes_and_tokens_work_on_any_node() {
         (&json!(alice.uid()), &json!("alice"))
     );
     assert_eq!(session["node"], "n2");
-    // A user can edit a message on another node than the one where the user sent it.
+    // A user can send a message on one node and edit it on another.
     let id = alice.say("lobby", "mine").await["id"].clone();
     moved.join("lobby").await;
     wait_until("n2 has the message", async || {

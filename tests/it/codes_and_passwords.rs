@@ -1,4 +1,4 @@
-//! Tests codes, invitations and passwords: how long they are valid, and who can sign in with them.
+//! Tests sign-in codes, invitations and passwords: how long they are valid, and who can sign in with them.
 
 use chat::node::Node;
 use chat::protocol::cluster_secret::Secret;

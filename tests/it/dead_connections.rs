@@ -12,8 +12,8 @@ use crate::remote_machine::RemoteMachine;
 use crate::support::{Client, TestNode};
 use crate::web_support::config;
 
-/// The time after which the node gives up a client that no longer responds. It is shorter than usual, to keep the test
-/// fast.
+/// The time after which the node disconnects a client that no longer responds. It is shorter than usual, to keep the
+/// test fast.
 const DEAD_AFTER: Duration = Duration::from_secs(2);
 
 /// Starts a node that the simulated second machine can reach.

@@ -287,7 +287,7 @@ async fn an_app_sends_to_a_private_room_for_as_long_as_its_maker_is_in_it() {
     let mut bob = member(&node, "bob").await;
     let create = json!({"type": "create", "room": "&leads"});
     let app = json!({"type": "app", "name": "cron", "rooms": ["&leads"]});
-    // Bob is not in `&leads`. So he gets the same error after alice has created the room as before.
+    // Bob is not a member of `&leads`, so he gets the same error whether or not the room exists.
     let before = bob.request(app.clone()).await;
     assert_eq!(alice.request(create).await["type"], "room");
     assert_eq!(bob.request(app.clone()).await["message"], before["message"]);

@@ -86,7 +86,7 @@ impl SampleHistory {
         ])
     }
 
-    /// Sets the messages that each node shows to those that result from its stored events.
+    /// Recomputes the messages that each node shows from the node's stored events.
     fn update_rooms(&mut self) {
         for node in &mut self.nodes {
             let replay = replay::replay(&node.log);
@@ -213,8 +213,8 @@ fn the_checker_reports_messages_of_one_sender_in_swapped_order() {
         (message("second"), position(10, "n2-b", 1)),
     ]);
     assert_eq!(story.violation_kinds(), ["reordered"]);
-    // `after` is the newest event time that the sender knows. The checker allows this order if `after` was so far ahead
-    // of the clock that the node may have ignored it.
+    // `after` is the newest event time that the sender knows. The checks accept the reordered messages if `after` was
+    // so far ahead of the clock that the node may have ignored it.
     story.ops[1].after = NOW + 3_600_000_000;
     assert_eq!(story.violation_kinds(), [""; 0]);
 }

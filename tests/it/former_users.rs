@@ -1,5 +1,5 @@
-//! Tests a device on which somebody was a guest, and which then signs in as another user. That user can read the
-//! guest's direct conversations, until somebody signs in as the guest again.
+//! Tests a guest who later signs in as another user on the same device. That user can read the guest's direct
+//! conversations, until somebody signs in as the guest again.
 
 use serde_json::{Value, json};
 use tokio::task::spawn_blocking;
@@ -9,8 +9,8 @@ use crate::programs::Workspace;
 use crate::support::{Client, TestNode, texts};
 use crate::tui_support::{HomeDir, Terminal};
 
-/// Signs in on another device with a code. Then claims there that the user is the same person as the guest with the
-/// token `guest`.
+/// Signs the user of `laptop` in on a new device with a sign-in code. The new device then claims that this user is the
+/// same person as the guest whose token is `guest`.
 async fn sign_in_with_code(node: &ClusterNode, laptop: &mut Client, guest: &Value) -> Client {
     let code = laptop
         .request(json!({"type": "ticket", "for": "device"}))

@@ -1,4 +1,5 @@
-//! Tests how administrators mute and remove people and close the chat, and the audit log of these decisions.
+//! Tests how administrators mute and remove people and close the chat to strangers, and the audit log of these
+//! decisions.
 
 use serde_json::{Value, json};
 use tokio::task::spawn_blocking;

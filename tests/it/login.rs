@@ -70,7 +70,7 @@ async fn before_user_join_most_requests_are_refused() {
         json!({"type": "rooms"}),
         json!({"type": "who", "room": "lobby"}),
         json!({"type": "away", "on": true}),
-        // Before the login, the node answers `not_joined` even if the frame has other faults too.
+        // Before the login, the node answers `not_joined` even if the frame is also invalid in other ways.
         json!({"type": "send", "room": "lobby"}),
         json!({"type": "delete", "room": "a b", "id": "x"}),
     ] {
@@ -195,8 +195,8 @@ async fn only_the_token_from_the_data_folder_makes_an_administrator() {
         .user_join(json!({"name": "root", "admin": node.admin_token()}))
         .await;
     assert_eq!(session["role"], "admin");
-    // A returning administrator must send the administrator's token again: the user's own token does not restore the
-    // role.
+    // To get the role `admin` again, a reconnecting client must resend the node's admin token. The user's session token
+    // alone does not restore the role.
     for (fields, role) in [
         (json!({"admin": node.admin_token()}), "admin"),
         (json!({}), "user"),

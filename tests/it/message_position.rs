@@ -78,7 +78,8 @@ async fn a_message_over_5_s_late_behind_newer_messages_is_marked_late() {
     alice.say("quiet", "behind nothing").await;
     alice.say("lobby", "from before").await;
     bob.say("lobby", "meanwhile").await;
-    // Waits until the messages count as late, after five seconds, because the test cannot change the nodes' clocks.
+    // A message is marked late only after five seconds. The test waits that long, because it cannot advance the nodes'
+    // clocks.
     tokio::time::sleep(Duration::from_millis(5_100)).await;
     one.node.mesh().unwrap().mend("n2");
 

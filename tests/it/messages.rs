@@ -100,7 +100,7 @@ async fn a_thousand_messages_in_one_write_are_acknowledged_and_shown_in_order() 
         assert_eq!(alice.next("sent").await["re"], n);
         assert_eq!(bob.next("new_message").await["text"], format!("m{n}"));
     }
-    // The node answers the request for history only after it has stored the messages sent before.
+    // The node answers the `history` request only after it has stored all messages that this client sent before it.
     let page = alice.next_where("history", |f| f["re"] == "last").await;
     assert_eq!(texts(&page), ["m999"]);
 }

@@ -1,4 +1,4 @@
-//! Tests how a chat is closed, how administrators keep order in it, and how a code signs in another device.
+//! Tests closing a chat to strangers, moderation by administrators, and sign-in codes for other devices.
 
 use std::path::Path;
 use std::time::Duration;
@@ -58,7 +58,7 @@ async fn a_code_signs_in_one_other_device_and_wrong_codes_are_slow() {
 
     let mut phone = node.connect().await;
     let look_up = json!({"type": "ticket", "ticket": code});
-    // Before the phone has logged in, it can already ask whom the code signs in.
+    // Even before it logs in, the phone can ask which user the sign-in code belongs to.
     let told = phone.request(look_up.clone()).await;
     assert_eq!(
         (&told["for"], &told["user"]),
@@ -94,9 +94,9 @@ async fn hanging_up_after_a_wrong_code_does_not_skip_the_pause() {
     thief.send(guess).await;
     drop(thief);
     let waits = async {
-        // The thief has sent a wrong code. Once the node has checked it, the node delays its answers to all requests
-        // with a code from the thief's IP address, which the phone shares. Until then it answers the phone at once, so
-        // the phone repeats its request.
+        // The thief has sent a wrong sign-in code. Once the node has checked it, the node delays every code lookup from
+        // the thief's IP address, which the phone shares. The check may not have happened yet, so the phone repeats its
+        // lookup until an answer is delayed.
         let mut begun = Instant::now();
         while begun.elapsed() < Duration::from_millis(300) {
             begun = Instant::now();
@@ -381,8 +381,8 @@ fn table_of_rights() -> Vec<(Value, [bool; 4])> {
     ]
 }
 
-/// Starts a node with one user of each rank, whose names are gus, mia, adam and olga, and others whom they try to
-/// manage.
+/// Starts a node and returns one client of each rank: gus, mia, adam and olga. Also creates three users whom these
+/// clients try to manage.
 async fn node_with_all_ranks() -> (TestNode, [Client; 4]) {
     let node = TestNode::start().await;
     let clients = [

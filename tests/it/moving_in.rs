@@ -1,4 +1,5 @@
-//! Tests that nobody loses anything when a team upgrades an open chat, chooses passwords, and closes the chat.
+//! Tests that nobody loses anything when a team upgrades the nodes of an open chat, chooses passwords, and then closes
+//! the chat to strangers.
 
 use std::path::Path;
 

@@ -2,8 +2,8 @@
 //! follows the room, and two browsers, of which one uses a WebSocket and one polls. The nodes and the web bridge run as
 //! real processes.
 //!
-//! Each client must receive messages from the other node once and within a fixed time. Each message that a client sends
-//! during the outage must arrive at the other node once.
+//! Each client must receive the other node's messages exactly once and within a fixed time. Each message that a client
+//! sends during the outage must arrive at the other node exactly once.
 
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
@@ -22,7 +22,7 @@ const KILL_RECOVERY_MAX: Duration = Duration::from_secs(1);
 /// The time limit for clients of a hanging node, whose connections stay open, to receive messages from the other node.
 const SILENCE_RECOVERY_MAX: Duration = Duration::from_secs(10);
 
-/// The number of attempts. The test passes if one of them keeps the time limit, because other tests may slow the
+/// The number of attempts. The test passes if one attempt stays within the time limit, because other tests may slow the
 /// machine down.
 const TRIES: usize = 3;
 

@@ -26,7 +26,7 @@ struct Process {
 }
 
 impl Process {
-    /// Starts the node through a shell that runs `before` first.
+    /// Starts the node through a shell that first runs the shell commands in `before`.
     fn start(folder: &Path, before: &str) -> Process {
         let shell = format!("{before} exec \"$0\" \"$@\"");
         let data = folder.join("n1");
@@ -255,7 +255,7 @@ fn resident_bytes(node: &Process) -> u64 {
     kilobytes.parse::<u64>().unwrap() * 1024
 }
 
-/// Opens a session with `brief`: the node neither shows it to other users nor stores it.
+/// Opens a session with the flag `brief`, so that the node neither shows the session to other users nor stores it.
 async fn open_session(node: &Process, secured: bool) -> Box<dyn Stream> {
     let mut stream = TcpStream::connect(node.listen).await.unwrap();
     starttls::read_greeting(&mut stream).await.unwrap();
@@ -287,8 +287,8 @@ async fn an_idle_session_inside_tls_takes_at_most_6_kib_more() {
     let node = Process::start(folder.path(), "");
     let mut idle = Vec::new();
     let mut bytes = Vec::new();
-    // The first round does not count. Its sessions use memory that the node needed for its start and has freed, so they
-    // seem to need less than they do.
+    // The first round is a warm-up. Its sessions reuse memory that the node freed after starting, so its result is too
+    // low.
     for secured in [false, true, false] {
         let before = resident_bytes(&node);
         for _ in 0..SESSIONS {

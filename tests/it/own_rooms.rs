@@ -40,8 +40,8 @@ async fn a_room_that_somebody_joins_opens_on_their_other_devices_until_they_leav
     .await;
     assert_eq!(listed(&mut phone, "ops").await["visited"], Value::Null);
 
-    // A room opens on a user's other devices only when the user joins it for the first time. Later joins do not count,
-    // because devices join their rooms again at each start.
+    // A room opens on a user's other devices only when the user joins it for the first time. Later joins open nothing,
+    // because a device rejoins its rooms every time it starts.
     tablet.join("ops").await;
     assert_eq!(listed(&mut tablet, "ops").await["own"], Value::Null);
     for node in [one, two] {

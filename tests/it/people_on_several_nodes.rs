@@ -1,4 +1,5 @@
-//! Tests decisions about people, such as removals, while nodes are down, cut off from each other, or have a slow clock.
+//! Tests administrative decisions about users, such as removals, while nodes are down, cut off from each other, or have
+//! a slow clock.
 
 use std::fs;
 use std::path::Path;
@@ -70,8 +71,8 @@ async fn a_removed_person_loses_browser_telnet_script_and_a_session_that_is_just
     assert_eq!(removed["nodes"], json!([]), "{removed}");
     anna.say("lobby", "bob is out").await;
 
-    // If the node checked the password a moment before the removal, this session opens, but then ends like the user's
-    // other sessions.
+    // If the node checked the password a moment before the removal, the sign-in succeeds, but the node then ends this
+    // session along with bob's other sessions.
     if opened["type"] == "session" {
         assert_eq!(opening.next("disconnect").await["reason"], "banned");
     } else {

@@ -15,7 +15,8 @@ pub const MINUTE_US: i64 = 60 * 1_000_000;
 pub const DAY_US: i64 = 24 * 60 * MINUTE_US;
 pub const LEADS: &str = "&leads";
 
-/// Starts a node whose clock is slow until it restarts. So what happens before the restart seems to lie in the past.
+/// Starts a node whose clock is `by_us` microseconds behind until the node restarts. After the restart, everything that
+/// happened before it appears that much older.
 pub async fn node_in_the_past(by_us: i64) -> TestNode {
     let tuning = Tuning {
         clock_error_us: -by_us,
@@ -57,14 +58,14 @@ pub async fn room_with(manager: &mut Client, members: &[&str]) {
     }
 }
 
-/// Links the nodes of a pair again, and waits until both have the same decisions about people.
+/// Links the nodes of a pair again, and waits until both have stored the same decisions about users.
 pub async fn mend(one: &ClusterNode, two: &ClusterNode) {
     one.node.mesh().unwrap().mend("n2");
     wait_linked(&[one, two]).await;
     wait_agreed(&[one, two]).await;
 }
 
-/// Waits until all nodes have the same decisions about people.
+/// Waits until all nodes have stored the same decisions about users, such as ranks and removals.
 pub async fn wait_agreed(nodes: &[&ClusterNode]) {
     wait_until("the nodes have the same decisions", async || {
         let mut held = nodes.iter().map(|node| node.node.shared().accounts.held());

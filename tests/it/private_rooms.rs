@@ -172,8 +172,9 @@ async fn after_a_partition_nobody_reads_what_was_said_since_they_were_taken_out(
     bob.request(json!({"type": "join", "room": LEADS})).await;
 
     cut_link(&one, &two).await;
-    // The long reason makes this decision fill a whole frame between the nodes. This delays the next decision, which
-    // removes bob from the room, so that messages could arrive before it. Bob must not see them.
+    // Records an unrelated decision whose long reason fills a whole frame between the nodes. Bob's removal from the
+    // room then needs a later frame, so messages written after the removal could overtake it. Bob must not see those
+    // messages.
     let reason = "x".repeat(1024 * 1024);
     let removed = Change::Removed {
         uid: Uid::parse("mallory").unwrap(),
@@ -333,7 +334,7 @@ const WITHOUT_ROOM: &[&str] = &[
     "user_join",
 ];
 
-/// Returns a request of each type that names a room, but still without the field `room`. `id` is the id of a message in
+/// Returns one request of each type that takes a room. The caller adds the field `room`. `id` is the id of a message in
 /// the room.
 fn requests_about_a_room(id: &Value) -> Vec<Value> {
     vec![

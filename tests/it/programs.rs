@@ -72,7 +72,7 @@ impl Workspace {
         ProgramOutput::from_output(&child.wait_with_output().unwrap())
     }
 
-    /// Starts a program and waits until it serves.
+    /// Starts a program and waits until it reports that it is ready.
     pub fn start(&self, program: &str, arguments: &[&str]) -> RunningProgram {
         RunningProgram::new(self.command(program, arguments).args(["--ready-fd", "1"]))
     }
@@ -115,7 +115,8 @@ impl ProgramOutput {
         }
     }
 
-    /// Asserts that the program ended with this code and printed exactly one error line, with these words.
+    /// Asserts that the program ended with this exit code and printed exactly one error line, which contains all
+    /// `words`.
     pub fn assert_error(&self, code: i32, words: &[&str]) {
         assert_eq!(self.code, Some(code), "{self:?}");
         assert_eq!(self.err.lines().count(), 1, "{self:?}");

@@ -1,5 +1,5 @@
 //! Tests the public address of the page, which nodes learn from the web bridge. With this address, terminals can show
-//! links beside codes and invitations.
+//! links beside sign-in codes and invitations.
 
 use chat::node::Node;
 use chat::web::Bridge;
@@ -101,7 +101,8 @@ async fn terminals_telnet_and_shells_show_the_link() {
     };
     timeout(DEADLINE, shown).await.unwrap();
 
-    // The web bridge also accepts requests that name its public address in the header `Host`, without a further option.
+    // The web bridge automatically accepts its public address in the `Host` header; no extra command-line option is
+    // needed.
     let web = bridge.ready["web"].as_str().unwrap().parse().unwrap();
     let host = [("Host", "chat.example")];
     assert_eq!(request(web, "GET /", &host, "").await.status, 200);

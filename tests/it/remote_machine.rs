@@ -21,7 +21,8 @@ pub struct RemoteMachine {
 }
 
 impl RemoteMachine {
-    /// Returns `None` without root, which network namespaces require.
+    /// Creates the machine. Returns `None` unless the test runs as root, because creating a network namespace needs
+    /// root.
     pub fn new() -> Option<RemoteMachine> {
         if !nix::unistd::geteuid().is_root() {
             eprintln!("not tried: only root can make network namespaces");

@@ -1,4 +1,4 @@
-//! Tests how long a name stays with a person, and who gets it afterwards.
+//! Tests how long a name stays reserved for its user, and who gets it afterwards.
 
 use serde_json::json;
 

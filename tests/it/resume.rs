@@ -205,8 +205,8 @@ async fn joining_a_room_again_loses_and_repeats_no_live_messages() {
     let flood = tokio::spawn(async move {
         send_many(&mut alice, 0, 2000).await;
     });
-    // Bob joins again and again while alice writes. Each new message that he receives must directly follow the last
-    // one.
+    // Bob joins again and again while alice writes. He must receive her numbered messages without a gap or a
+    // repetition.
     let number = |message: &Value| {
         message["text"].as_str().unwrap()[1..]
             .parse::<i64>()
@@ -261,7 +261,7 @@ async fn history_pages_have_at_most_200_messages_and_accept_future_positions() {
         .await;
     assert_eq!(texts(&page), ["last"]);
 
-    // The node returns these values of `since` unchanged, although they include events that it does not know yet.
+    // The node returns these values of `since` unchanged, although they refer to events that the node has not stored.
     let origin = last["origin"].as_str().unwrap();
     for said in [json!({origin: 9_000_000}), json!({origin: 202, "n9": 3})] {
         let page = alice.request(history(json!({"since": said.clone()}))).await;
@@ -292,8 +292,8 @@ async fn a_page_of_missed_messages_is_never_older_than_the_live_frames_before_it
             bob.send(page).await;
         };
         tokio::join!(alice.send(delete), bob_asks);
-        // A client ignores the deletion of a message that it does not have. So a page that comes after the deletion
-        // must not contain the text any more.
+        // A client ignores the deletion of a message that it does not have. So a history page that arrives after the
+        // deletion must not contain the deleted text.
         let mut is_deleted = false;
         let page = loop {
             let frame = bob.next_any().await.unwrap();

@@ -263,7 +263,7 @@ async fn a_node_with_an_unwritable_search_index_still_handles_messages() {
         .request(json!({"type": "history", "room": "lobby"}))
         .await;
     assert_eq!(texts(&page), ["words", "more words"]);
-    // The node continues by itself as soon as the index is writable.
+    // The node resumes indexing without a restart as soon as the index is writable.
     std::fs::remove_dir(&index).unwrap();
     let found = search_when_indexed(&mut alice, &json!({"type": "search", "query": "words"})).await;
     assert_eq!(texts(&found), ["more words", "words"]);

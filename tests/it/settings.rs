@@ -1,5 +1,5 @@
-//! Tests settings as users save and type them: secrets saved by Notepad, `~` in paths, and variables that conflict with
-//! options.
+//! Tests settings as users save and type them: secrets saved by Notepad, `~` in paths, and environment variables that
+//! conflict with command-line options.
 
 use crate::programs::{ProgramOutput, Workspace, path_str};
 
@@ -64,7 +64,7 @@ fn environment_variables_never_conflict_with_command_line_options() {
     };
     check("CHAT_NODE_NAME", "berlin", &["9002"]);
     check("CHAT_NODE_LISTEN", "127.0.0.1:1", &["9002"]);
-    // The program does not parse a variable that an option overrides.
+    // `--rate` overrides the environment variable, so the variable's invalid value causes no error.
     check("CHAT_NODE_RATE", "many", &["--rate", "5"]);
 }
 

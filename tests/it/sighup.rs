@@ -24,8 +24,8 @@ fn a_server_without_a_certificate_keeps_running_after_sighup() {
         let space = Workspace::new();
         let mut running = space.start(program, arguments);
         running.signal("-HUP");
-        // `stop` sends SIGTERM. If SIGHUP is still pending then, the system delivers SIGHUP first. So the program has
-        // handled SIGHUP if it ends normally.
+        // `stop` sends SIGTERM. If SIGHUP is still pending then, the system delivers SIGHUP first. So a successful exit
+        // proves that the program survived SIGHUP.
         assert!(running.stop().success(), "{program}");
     }
 }
@@ -65,7 +65,7 @@ fn a_server_goes_on_when_its_terminal_is_closed() {
     }
 }
 
-/// Returns the line of JSON that a program prints once it serves. Drops `screen`, so that the caller can close the
+/// Returns the line of JSON that a program prints once it is ready. Drops `screen`, so that the caller can close the
 /// terminal.
 fn ready_line(screen: impl Read) -> Value {
     let mut lines = BufReader::new(screen).lines().map_while(Result::ok);

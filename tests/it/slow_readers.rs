@@ -54,14 +54,14 @@ async fn a_reader_that_has_stopped_reading_does_not_hold_up_the_nodes_stop() {
     send_many(&mut alice, 0, 2200, 3900).await;
     let connections = node.node.shared().connections.clone();
     let asked = std::time::Instant::now();
-    // Measures the time until all connections have closed, but not the time that the disk needs afterwards.
+    // Measures only the time until all connections have closed. The rest of the shutdown waits for the disk.
     let closed = async {
         connections.wait().await;
         asked.elapsed()
     };
     let (took, ()) = tokio::join!(closed, node.stop());
     // When the node stops, it tries for 3 s to send the last frames to a client that does not read, and then closes the
-    // connection. So it must not reach its limit of 5 s for closing all connections.
+    // connection. So all connections must be closed before the node's shutdown deadline of 5 s.
     assert!(took.as_millis() < 4_900, "{took:?}");
 }
 
@@ -94,8 +94,8 @@ async fn a_slow_reader_catches_up_from_the_log() {
         }
     }
     assert_eq!(slow.next("message_update").await["text"], "m1800 edited");
-    // The messages on the node's disk do not say who joined the room. The slow client must still learn that carol has
-    // joined.
+    // The slow client catches up from the node's disk, which does not record who joined the room. The client must still
+    // learn that carol has joined.
     let carol = carol.uid();
     let told = |frame: &Value| {
         let users = frame["users"].as_array();

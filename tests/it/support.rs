@@ -1,4 +1,4 @@
-//! Provides the tests with a node on a free port with a separate folder, and with a client that speaks lines of JSON.
+//! Test helpers: a node on a free port with a temporary data folder, and a client that sends and reads JSON lines.
 
 use std::collections::VecDeque;
 use std::net::SocketAddr;
@@ -101,9 +101,8 @@ impl TestNode {
     }
 }
 
-/// Returns a free address for a node that will restart on it. The port is below those that the system chooses for
-/// outgoing connections and for port 0. Otherwise another test, or a client that tries to reach the stopped node, could
-/// occupy the port.
+/// Returns a free address for a node that will restart on it. The port is below the system's range of ephemeral ports.
+/// Otherwise another test, or a client that tries to reach the stopped node, could occupy the port.
 pub fn reusable_address() -> SocketAddr {
     loop {
         let port = 10_000 + getrandom::u32().unwrap() % 22_000;
@@ -262,7 +261,7 @@ impl Client {
         }
     }
 
-    /// Returns the next frame of any type, or `None` at the end.
+    /// Returns the next frame of any type, or `None` once the connection has closed.
     pub async fn next_any(&mut self) -> Option<Value> {
         match self.waiting.pop_front() {
             Some(frame) => Some(frame),

@@ -1,4 +1,5 @@
-//! The servers as services of systemd: started through links to `chat`, and reporting when they serve and stop.
+//! Tests the servers as systemd services: they start through symlinks to `chat`, and notify systemd when they are ready
+//! and when they stop.
 
 use std::os::unix::fs::symlink;
 use std::os::unix::net::UnixDatagram;
@@ -6,7 +7,8 @@ use std::process::Command;
 
 use crate::programs::{DEADLINE, RunningProgram, Workspace};
 
-/// Each server program with arguments for free ports, and with what it tells systemd about its addresses.
+/// For each server: the program, arguments that select free ports, and the start of the status that it sends to
+/// systemd.
 const SERVERS: [(&str, &[&str], &str); 2] = [
     (
         "chat-node",

@@ -104,8 +104,8 @@ async fn a_link_with_a_code_signs_in_at_the_start() {
     new_device.say("/whoami");
     new_device.wait_for_text("you are zoe");
 
-    // If another user is already signed in on the device, the link does not replace that user at once. The client first
-    // shows whom the code would sign in.
+    // If another user is already signed in on the device, a link with a sign-in code does not replace that user at
+    // once. The client first shows which user the code belongs to.
     let home = HomeDir::new();
     let mut guest = start(&home, &address);
     guest.wait_for_text("connected to n1");

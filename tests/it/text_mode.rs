@@ -12,7 +12,7 @@ use tokio::time::timeout;
 
 use crate::support::{DEADLINE, TestNode};
 
-/// A text client: it sends bytes unchanged and returns lines without their ends.
+/// A text client: it sends bytes unchanged and returns lines without their line endings.
 pub struct TextClient {
     reader: BufReader<OwnedReadHalf>,
     writer: OwnedWriteHalf,
@@ -49,7 +49,8 @@ impl TextClient {
         written.unwrap().unwrap();
     }
 
-    /// Returns the next line, or `None` at the end. Asserts that the line ends with CR LF, as telnet requires.
+    /// Returns the next line, or `None` once the connection has closed. Asserts that the line ends with CR LF, as
+    /// telnet requires.
     async fn next_line(&mut self) -> Option<String> {
         let line = self.line_with_end().await?;
         let text = line
@@ -183,8 +184,8 @@ async fn backspace_characters_correct_a_line_that_is_sent_key_by_key() {
     node.stop().await;
 }
 
-/// Sends a name and texts in one write, as `printf 'cron\ndone\n' | nc` does. Returns the output if the script waits
-/// for it.
+/// Sends a name and texts in one write, as `printf 'cron\ndone\n' | nc` does. If `waits` is true, returns the node's
+/// output; otherwise disconnects at once.
 async fn run_script(node: &TestNode, lines: &str, waits: bool) -> Vec<String> {
     let mut script = TextClient::connect(node.node.listen).await;
     script.send_bytes(lines.as_bytes()).await;
@@ -442,8 +443,8 @@ async fn a_telnet_user_has_more_time_to_log_in_than_a_program() {
     let mut person = TextClient::connect(node.node.listen).await;
     person.type_line("/help").await;
     person.read_until("-- /quit").await;
-    // The node waits longer for the telnet user, who has typed a command, than for this connection, which sends
-    // nothing.
+    // This silent connection reaches the login timeout. The telnet user connected earlier, but gets more time because
+    // they have typed a command.
     let silent = node.connect().await.read_to_end().await;
     assert_eq!(silent.last().unwrap()["code"], "not_joined");
     person.type_line("bob").await;

@@ -60,8 +60,8 @@ async fn a_client_whose_node_stops_moves_on_and_repeats_no_message() {
     alice.wait_for_text("before 2 ✓");
     first.stop().await;
     alice.say("right after");
-    // The client reports the move, but the notice disappears if the user types after it. Then the screen shows only
-    // "connected to n2".
+    // The client shows a notice that it has moved to n2, but a key press removes that notice. In that case the screen
+    // shows only "connected to n2".
     alice.wait_until("the other node", |screen| {
         screen.contains("moved from n1 to n2") || screen.contains("connected to n2")
     });
@@ -273,7 +273,8 @@ async fn a_mention_causes_a_terminal_notification_through_tmux() {
     ] {
         assert!(raw.contains(told), "{told:?} is missing");
     }
-    // The client must not use this second kind of notification too: some terminals support both and would show two.
+    // The client must not send an OSC 777 notification besides the OSC 9 one: a terminal that supports both would show
+    // two notifications.
     assert!(!raw.contains("]777;"));
     node.stop().await;
 }

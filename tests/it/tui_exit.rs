@@ -1,4 +1,4 @@
-//! Tests that the terminal client restores the terminal, whatever causes its end.
+//! Tests that the terminal client restores the terminal, however it exits.
 
 use crate::support::TestNode;
 use crate::tui_support::{HomeDir, Terminal};

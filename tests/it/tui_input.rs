@@ -21,7 +21,7 @@ async fn messages_to_unknown_users_fail_and_messages_to_offline_users_are_stored
         "{screen}"
     );
     alice.press("\x15");
-    // There is no user zoe, to whom alice tried to write before. But bob exists, so this opens a conversation.
+    // Unlike zoe, bob exists, although he is offline. So this command opens a conversation.
     alice.say("/msg bob hi bob");
     alice.wait_for_text("hi bob ✓");
     alice.wait_for_text("2 @bob");
@@ -49,7 +49,7 @@ async fn a_user_who_left_all_rooms_is_told_how_to_join_a_room() {
     alice.press("\x15");
     alice.say("/react tada");
     alice.wait_for_text("🎉 alice");
-    // The hint for Ctrl+C stays as long as a second press would quit.
+    // The hint for Ctrl+C stays visible for as long as a second Ctrl+C would quit the client.
     alice.press("\x03");
     alice.wait_for_text("Ctrl+C again quits");
     alice.wait_until("the end of it", |screen| !screen.contains("again quits"));

@@ -30,7 +30,8 @@ async fn offline_reactions_topics_and_edits_are_sent_once_after_a_restart() {
     alice.wait_for_text("3 waiting");
     alice.press(QUIT);
     assert!(alice.wait_exit().success());
-    // The reaction, the topic and the edit still wait after the client has started and quit without a node.
+    // The reaction, the topic and the edit stay queued, even if the client starts and quits again while the node is
+    // down.
     let mut alice = Terminal::start(&home, "alice", &[at], SCREEN);
     alice.wait_for_text("3 waiting");
     alice.press(QUIT);
@@ -105,7 +106,8 @@ async fn drafts_are_restored_after_a_quit_a_signal_or_a_crash() {
     assert_eq!(alice.screen().matches("two").count(), 1);
     alice.press(QUIT);
     assert!(alice.wait_exit().success());
-    // Adds a line that is no draft. The client reports it, and moves it to another file instead of deleting it.
+    // Appends an invalid line to the drafts file. The client reports the line, and moves it to another file instead of
+    // deleting it.
     let mut text = std::fs::read_to_string(&drafts).unwrap();
     text.push_str("no draft \x1b[2J\n");
     std::fs::write(&drafts, text).unwrap();
@@ -159,13 +161,13 @@ async fn the_users_own_messages_do_not_count_as_unread_after_a_restart() {
     alice.press("\x1b2");
     alice.wait_for_text("psst");
     alice.press("\x1b1");
-    // The client has told the node how far alice has read. When the node answers the later command `/rooms`, it has
-    // also handled this report.
+    // The client has sent alice's read marker. The answer to the later command `/rooms` proves that the node has
+    // handled the marker.
     alice.say("/rooms");
     alice.wait_for_text("#lobby  2 here");
     node.stop().await;
     alice.wait_for_text("connection lost");
-    // The client sends this message only after its next start, when it shows another room.
+    // The node is down, so the client sends this message only after its next start. By then it shows another room.
     alice.say("/msg bob well");
     alice.wait_for_text("1 waiting");
     alice.press("\x1b1");

@@ -14,7 +14,7 @@ use crate::tui_support::{HomeDir, Terminal};
 const SCREEN: (u16, u16) = (80, 24);
 const F2: &str = "\x1bOQ";
 
-/// Starts a node that runs as the client's user, on any port and with its data in an unusual folder.
+/// Starts a node with the same home folder as the client, on a free port and with a non-default data folder.
 fn start_own_node(space: &Workspace, home: &HomeDir, name: &str) -> RunningProgram {
     start_own_node_with(space, home, name, &[])
 }
@@ -71,7 +71,8 @@ fn files(folder: &Path) -> Vec<PathBuf> {
         .collect()
 }
 
-/// Returns whether the default ports are free. If a chat already runs on this machine, the client would find that one.
+/// Returns whether the default ports are free. If a node already listens on one of them, the client would connect to
+/// that node.
 fn usual_ports_are_free() -> bool {
     let nobody = |port: u16| TcpStream::connect(("127.0.0.1", port)).is_err();
     [9001, 9002].into_iter().all(nobody)
@@ -89,8 +90,8 @@ fn the_client_finds_a_local_node_and_its_administrator_token_without_arguments()
     let mut alice = Terminal::run(&home, &[], SCREEN, &user);
     alice.wait_for_text("connected to n7");
     alice.wait_for_text("· alice");
-    // The pane opens only for administrators. So the client has found the node's administrator token, although the
-    // node's data is in an unusual folder.
+    // F2 opens the monitor pane, but only for administrators. This proves that the client has found the node's
+    // administrator token in the non-default data folder.
     alice.press(F2);
     alice.wait_for_text("1 up");
     alice.press("\x11");
@@ -126,7 +127,7 @@ fn a_client_that_finds_no_node_asks_for_an_address_and_saves_it() {
     alice.wait_for_text("connected to n3");
     alice.press("\x11");
     assert!(alice.wait_exit().success());
-    // The client has saved the address, so its next start needs none.
+    // The client has saved the address, so its next start needs no `--node`.
     let mut alice = Terminal::run(&home, &[], SCREEN, &user);
     alice.wait_for_text("connected to n3");
 }
@@ -262,8 +263,8 @@ fn an_unusable_login_name_does_not_keep_the_client_from_starting() {
     let (space, home) = (Workspace::new(), HomeDir::new());
     let node = space.node("n1", &[]);
     let arguments = words(&format!("--node {}", node.address()));
-    // Names in the chat cannot contain `$`, so the client ignores these login names. It uses the one from the password
-    // database, or asks the user.
+    // Names in the chat cannot contain `$`, so the client ignores `USER` and `LOGNAME` here. It takes the OS user's
+    // name from the password database, or asks the user.
     let user = [("USER", "$$"), ("LOGNAME", "$$")];
     let mut nobody = Terminal::run(&home, &arguments, SCREEN, &user);
     nobody.wait_until("a name or a question", |screen| {
@@ -344,7 +345,7 @@ fn settings_and_state_are_where_the_xdg_variables_say_and_nowhere_else() {
         );
     }
     assert_eq!(files(&config).len(), 1, "settings are the person's");
-    // `chat send` sends as the same user that the terminal client uses.
+    // `chat send` and the terminal client sign in as the same chat user.
     let mut send = space.command(
         "chat",
         &[

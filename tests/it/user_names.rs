@@ -105,7 +105,7 @@ async fn a_direct_conversation_is_with_the_user_and_not_with_the_name() {
         (&shown["room"], &shown["from"]),
         (&json!("@alice"), &json!("alice"))
     );
-    // All sessions of both users receive the message, also the sender's other session.
+    // All sessions of both users receive the message, including the sender's other session.
     let mut again = node.connect().await;
     again
         .user_join(json!({"token": bob.session["token"]}))

@@ -477,7 +477,7 @@ async fn a_bridge_with_another_secret_is_refused_and_says_so() {
         (refused.status, &refused.json()["status"]),
         (503, &json!("down"))
     );
-    // The web bridge that the node refused must not disturb the users of the first one.
+    // The node has refused the second web bridge. The first web bridge must keep working.
     Browser::user_in(bridge.address, "alice", "lobby").await;
     stranger.stop().await;
     bridge.stop().await;

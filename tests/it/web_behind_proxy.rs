@@ -32,8 +32,8 @@ async fn machines_behind_a_proxy_can_use_the_same_name_and_nonce() {
     assert_ne!(send_from(&aware, "192.0.2.2").await, first);
     let again = send_from(&aware, "192.0.2.1").await;
     assert_eq!(again, first, "the same machine has asked again");
-    // The proxy adds the client's address at the end, and the client may have made up the addresses before it. So for
-    // the web bridge, this request comes from 192.0.2.3.
+    // The proxy appends the client's address to `X-Forwarded-For`, and the client may have made up the addresses before
+    // it. So for the web bridge, this request comes from 192.0.2.3.
     let made_up = send_from(&aware, "192.0.2.1, 192.0.2.3").await;
     assert_ne!(made_up, first);
     unaware.stop().await;

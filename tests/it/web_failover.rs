@@ -144,8 +144,8 @@ async fn send_numbered(browser: &mut Browser, tag: &str, from: usize, to: usize)
     }
 }
 
-/// Asserts that the browser received every message, and no event twice. A message that a second node accepted too may
-/// arrive again, but with another position.
+/// Asserts that the browser received every message, and no event twice. A message that two nodes accepted is two
+/// events, so it may arrive twice with different positions.
 async fn assert_each_once(browser: &mut Browser, expected: usize, last: &[&str]) {
     let mut messages = Vec::new();
     while !last

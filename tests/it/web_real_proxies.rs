@@ -59,8 +59,8 @@ impl Kind {
         block.unwrap().split("```").next().unwrap()
     }
 
-    /// Returns a complete configuration file for the proxy. Its main part comes from docs/PROXIES.md, with this port
-    /// and bridge. The usual settings around it have short timeouts.
+    /// Returns a complete configuration file for the proxy. Its main part is the example in docs/PROXIES.md, changed to
+    /// listen on `at` and to forward to `bridge`. The surrounding settings shorten the timeouts.
     fn configuration(
         self,
         heading: &str,

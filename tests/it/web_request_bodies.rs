@@ -84,7 +84,7 @@ async fn a_script_gets_a_token_only_if_it_asks_for_a_token() {
     // The script repeats the request, because the answer was lost.
     let again = post(bridge.address, call(json!({"token": ""}))).await;
     assert_eq!(again.frames()[1]["id"], asked_id);
-    // Another web bridge (web server) has had no request from this script yet, but recognises the script by the token.
+    // A second web bridge has never seen this script, but recognises its user by the token.
     let other = bridge_to(&[node.node.listen]).await;
     let used = post(other.address, call(json!({"token": asked}))).await;
     assert_eq!(used.frames()[1]["id"], asked_id);

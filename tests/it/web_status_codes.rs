@@ -186,8 +186,8 @@ fn the_default_timeouts_of_the_bridge_have_their_documented_values() {
     let (hello, ping) = (tuning.hello.as_secs(), tuning.ping_every.as_secs());
     let (poll, body) = (tuning.poll_session_idle.as_secs(), tuning.body.as_secs());
     assert_eq!((hello, ping, poll, body), (30, 30, 60, 10));
-    // Proxies reuse idle connections, nginx for 60 s and Caddy for 120 s. The web bridge (the web server) must keep
-    // idle connections open for longer, because a request on a closed connection could be lost.
+    // Proxies reuse idle connections, nginx for 60 s and Caddy for 120 s. The web bridge must keep idle connections
+    // open for longer, because a request on a closed connection could be lost.
     assert_eq!(tuning.idle.as_secs(), 150);
 }
 
@@ -204,8 +204,7 @@ async fn an_idle_poll_session_ends_and_its_user_can_resume_by_token() {
     let join = json!({"type": "join", "room": "lobby"});
     let (bob, answers) = PollSession::open_with(bridge.address, "bob", &[join]).await;
     let since = answers[0]["since"].clone();
-    // The web bridge (the web server) deletes expired sessions only every few seconds, but refuses requests for them at
-    // once.
+    // The web bridge deletes expired sessions only every few seconds, but refuses requests for them at once.
     tokio::time::sleep(idle).await;
     let ended = (401, "bad_token".to_owned());
     assert_eq!(bob.poll(0, 0).await.error(), ended);

@@ -37,7 +37,7 @@ pub async fn bridge_with_options(nodes: &[SocketAddr], options: Options) -> Brid
     Bridge::start_with(config(nodes), options).await.unwrap()
 }
 
-/// Starts a web bridge (a web server) that believes proxies on this machine when they name a client's address.
+/// Starts a web bridge that trusts the `X-Forwarded-For` header of proxies on this machine.
 pub async fn bridge_behind_proxy(nodes: &[SocketAddr]) -> Bridge {
     let options = Options {
         trusted_proxies: vec!["127.0.0.0/8".parse().unwrap()],
@@ -180,7 +180,7 @@ impl Browser {
         }
     }
 
-    /// Reads the next frame from the socket; returns None at the end.
+    /// Reads the next frame from the socket; returns None once the connection has closed.
     pub async fn read(&mut self) -> Option<Value> {
         loop {
             let message = timeout(DEADLINE, self.socket.next())
@@ -236,7 +236,7 @@ impl Response {
         self.json()["frames"].as_array().unwrap().clone()
     }
 
-    /// Returns the status and the code of an error.
+    /// Returns the HTTP status and the `code` field of an error response.
     pub fn error(&self) -> (u16, String) {
         let frame = self.json();
         assert_eq!(frame["type"], "error", "{frame}");
@@ -244,7 +244,7 @@ impl Response {
     }
 }
 
-/// Sends a request on a separate connection. `Host` is the address unless a header says otherwise.
+/// Sends a request on a separate connection. The `Host` header defaults to `address`.
 pub async fn request(
     address: SocketAddr,
     line: &str,

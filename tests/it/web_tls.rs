@@ -113,7 +113,7 @@ pub async fn get(address: SocketAddr, trusted: &CertificateDer<'static>, path: &
         format!("GET {path} HTTP/1.1\r\nHost: localhost:{port}\r\nConnection: close\r\n\r\n");
     stream.write_all(asked.as_bytes()).await.unwrap();
     let mut answer = Vec::new();
-    // This also checks that the connection ends with the closing message of TLS. Without this message, the read fails.
+    // This also checks that the connection ends with a TLS `close_notify`, without which the read fails.
     let read = timeout(DEADLINE, stream.read_to_end(&mut answer)).await;
     read.unwrap().unwrap();
     parse_response(&answer)
@@ -181,8 +181,8 @@ async fn the_page_and_the_websocket_come_by_https_on_one_port() {
         assert_eq!(next(&mut alice, "new_message").await["text"], long);
     }
     alice.close(None).await.unwrap();
-    // Checks that the web bridge (the web server) answers the close frame, and then ends the connection as TLS
-    // requires. Otherwise a read would fail.
+    // Checks that the web bridge (the web server) answers the close frame, and then sends a TLS `close_notify`.
+    // Otherwise a read would fail.
     while let Some(message) = timeout(DEADLINE, alice.next()).await.unwrap() {
         message.unwrap();
     }
@@ -355,7 +355,7 @@ async fn sighup_makes_the_bridge_reload_its_certificate() {
     assert!(web.stop().success());
 }
 
-/// Returns the newest line of the program's log with these words, and waits until there is one.
+/// Waits until the program's log has a line that contains `words`, and returns the newest such line.
 async fn wait_for_log(space: &Workspace, words: &str) -> String {
     let log = space.path("log");
     let reading = async {

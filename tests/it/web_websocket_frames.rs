@@ -47,12 +47,12 @@ fn text(frame_json: &Value) -> Vec<u8> {
 struct RawWebSocket(TcpStream);
 
 impl RawWebSocket {
-    /// Requests a WebSocket. Sends the bytes `more` together with the request, before the server has answered.
+    /// Requests a WebSocket. Sends the bytes in `more` together with the request, before the server has answered.
     async fn request_upgrade(address: SocketAddr, more: &[u8]) -> RawWebSocket {
         RawWebSocket::request_upgrade_with(address, "Connection: Upgrade", more).await
     }
 
-    /// Requests a WebSocket with the header lines `connection` in place of `Connection: Upgrade`. Sends the bytes
+    /// Requests a WebSocket with the header lines in `connection` instead of `Connection: Upgrade`. Sends the bytes in
     /// `more` together with the request, before the server has answered.
     async fn request_upgrade_with(
         address: SocketAddr,
@@ -60,7 +60,7 @@ impl RawWebSocket {
         more: &[u8],
     ) -> RawWebSocket {
         let socket = TcpSocket::new_v4().unwrap();
-        // With a small buffer, the web bridge (the web server) soon notices a client that does not read.
+        // With a small receive buffer, the web bridge (the web server) soon notices a client that does not read.
         socket.set_recv_buffer_size(4096).unwrap();
         let stream = socket.connect(address).await.unwrap();
         stream.set_nodelay(true).unwrap();
@@ -91,7 +91,7 @@ impl RawWebSocket {
         written.unwrap().unwrap();
     }
 
-    /// Returns the next frame as its first byte and its payload, or None at the end.
+    /// Returns the next frame as its first byte and its payload, or None once the connection has closed.
     async fn next_frame(&mut self) -> Option<(u8, Vec<u8>)> {
         let reading = async {
             let first = self.0.read_u8().await.ok()?;

@@ -1,11 +1,11 @@
 # shellcheck shell=bash
 # Machines for the test of the packages: containers with a clean Debian 12, their own systemd and their own network.
 
-# The folder of everything that the test makes. The clean system in it stays for the next run.
+# The folder for all files that the test creates. The Debian base image in it is kept for the next run.
 machines=$PWD/target/package-test
 system=$machines/debian-12.tar
 
-# Makes the clean system, with what every server has.
+# Builds the base image, unless it exists: a minimal Debian 12 with the packages that every server has.
 make_system() {
   [ -s "$system" ] && return
   mkdir -p "$machines"
@@ -25,7 +25,7 @@ start_machine() {
   (
     options=()
     if [ ! -d /run/systemd/system ]; then
-      # Nobody else gives the container its control group.
+      # The host does not run systemd, so this script must create the container's cgroup.
       options=(--register=no --keep-unit)
       for group in /sys/fs/cgroup /sys/fs/cgroup/systemd /sys/fs/cgroup/unified; do
         if [ -e "$group/cgroup.procs" ]; then
@@ -77,7 +77,7 @@ remove_network() {
   ip netns delete chat-package-2 2>/dev/null || true
 }
 
-# Stops the machines and removes everything but the clean system.
+# Stops the machines and removes everything but the base image.
 remove_machines() {
   local container
   for container in "${containers[@]}"; do

@@ -6,7 +6,7 @@ cd "$(dirname "$0")/../.."
 # shellcheck source=tests/package/machine.sh
 source tests/package/machine.sh
 
-# What `systemd-analyze security` may say of a unit: from 0, safe, to 10.
+# The highest allowed exposure score of a unit in `systemd-analyze security`, whose scale is 0 (safe) to 10.
 exposure_max=2.0
 
 step() { printf '  %s\n' "$*"; }
@@ -17,7 +17,7 @@ fail() {
   exit 1
 }
 
-# Checks that the output of a command on machine $1 has a line with the text $2.
+# Runs the command in $3 and later arguments on machine $1, and checks that its output contains the text $2.
 expect() {
   local output
   output=$(on "$1" "${@:3}" 2>&1) || fail "$* ended with $?: $output"
@@ -30,7 +30,8 @@ install_on() {
     fail "no installation: $(cat "$machines/apt.log")"
 }
 
-# Lists everything that an installed and removed package may leave behind, except the records of the package system.
+# Lists the files, users and groups of machine 1, to find leftovers of a removed package. Skips the records of apt and
+# dpkg.
 files_and_users() {
   on 1 find / -xdev \( -path /proc -o -path /tmp -o -path /var/cache -o -path /var/log -o -path /var/lib/apt \
     -o -path /var/lib/dpkg -o -path /var/lib/systemd -o -path /root \) -prune -o -print | sort
@@ -85,7 +86,7 @@ check_reload_and_ports() {
   expect 1 "written to the node" chat tail --name root --room lobby --node http://127.0.0.1:80
 }
 
-# Somebody writes during an upgrade, for which the same version has to do.
+# Checks that no message sent during an upgrade is lost. Reinstalling the same version stands in for the upgrade.
 check_upgrade() {
   step "an upgrade while somebody writes"
   local node number sent=0 kept
@@ -116,7 +117,7 @@ check_second_machine() {
   on 2 chat status
 }
 
-# A package with a file like that of ppp, which needs no modem.
+# Debian's ppp package installs another program named `chat`, as /usr/sbin/chat. A dummy package stands in for ppp.
 check_other_chat() {
   step "another program named chat"
   local folder=$machines/1/root/modem

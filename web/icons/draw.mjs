@@ -13,7 +13,7 @@ const maskable = readFileSync(here("maskable.svg"), "utf8");
 
 /**
  * The files to draw: the SVG, the width in pixels, and the file's name. Maskable icons fill the whole square, because
- * phones cut them to their own shape.
+ * each phone crops them to the shape of its icons.
  */
 const pictures = [
   [icon, 192, "icon-192"],

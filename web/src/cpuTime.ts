@@ -1,4 +1,4 @@
-/** Measures processor time for performance tests, because other programs on the machine lengthen the elapsed time. */
+/** Measures processor time for performance tests, because wall-clock time depends on the machine's load. */
 
 /** Returns the processor time that this process has used so far, in milliseconds. */
 export function cpuTimeMs(): number {

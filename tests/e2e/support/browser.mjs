@@ -42,7 +42,7 @@ export async function say(page, text) {
   await page.getByRole("button", { name: "Send" }).click();
 }
 
-/** Makes the view so high that it holds all rows, because the page contains only the rows near the view. */
+/** Makes the viewport tall enough for all message rows, because the page renders only the rows near the viewport. */
 export const show_all = (page, height = 4000) => page.setViewportSize({ width: 1200, height });
 
 /** Returns the messages on the page in order, each with its id, state and text. */

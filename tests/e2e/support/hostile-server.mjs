@@ -50,7 +50,7 @@ export async function hostile(target) {
   };
 }
 
-/** Returns the response of a normal server, so that the page continues. */
+/** Returns the response that a normal server would send to this request, so that the page does not get stuck. */
 function answer_to({ type, re, name, room, nonce }) {
   const here = { re, room, messages: [], more: false };
   switch (type) {

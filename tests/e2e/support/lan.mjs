@@ -10,8 +10,8 @@ const ip = (...args) => execFileSync("ip", args, { stdio: ["ignore", "pipe", "pi
 export const can_make_lan = () => process.getuid?.() === 0;
 
 /**
- * Creates a network namespace that simulates another machine, and the script `chromium`, which starts a browser in it.
- * The browser reaches this machine at the address `server`.
+ * Creates a network namespace that simulates another machine, and a script that starts a browser in it. In the result,
+ * `chromium` is the script's path, and `server` is the address at which that browser reaches this machine.
  */
 export function lan(folder) {
   const name = `chat-e2e-${process.pid}`;

@@ -27,7 +27,7 @@ export const shows = (page, expected, deadline_ms = 15_000) =>
     deadline_ms,
   );
 
-/** Opens a room through the page's input field. */
+/** Opens a room by typing its name into the field "Room to join or create". */
 export async function enter(page, room) {
   await page.getByRole("textbox", { name: "Room to join or create" }).fill(room);
   await page.keyboard.press("Enter");
@@ -54,7 +54,7 @@ export async function sign_out(page) {
  */
 const LATE_SOCKET = "WebSocket is closed before the connection is established";
 
-/** Records the page's console errors and warnings and its failing scripts from here on. */
+/** Starts recording the page's console errors, console warnings and uncaught exceptions. */
 export function complaints(page) {
   const seen = [];
   page.on("console", (message) => {

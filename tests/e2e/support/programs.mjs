@@ -21,9 +21,9 @@ export const target = JSON.parse(
 export const program = (name) => join(target, process.env.CHAT_E2E_PROFILE ?? "debug", name);
 
 /**
- * Returns a free address for a program that will restart on it. The port is below those that the system chooses for
- * outgoing connections and for port 0. Otherwise a client that tries to reach the stopped program could occupy the
- * port, and could even connect to itself.
+ * Returns a free address for a program that will restart on it. The port is below the system's range of ephemeral
+ * ports. Otherwise a client that tries to reach the stopped program could get this port as its source port, and could
+ * even connect to itself.
  */
 export async function lasting_address() {
   for (;;) {
@@ -62,8 +62,8 @@ export function workspace() {
 
 /**
  * Starts a program, and waits until it is ready to serve. The program then prints a line of JSON, which the result
- * contains as `ready`. `kill` ends the program with SIGKILL and `stop` with SIGTERM, and both wait for its end. `pause`
- * suspends the program.
+ * contains as `ready`. The result's `kill` sends SIGKILL and its `stop` sends SIGTERM; both wait for the program to
+ * exit. `pause` suspends the program.
  */
 export async function start(name, args, space, { env = {}, deadline_ms = 20_000 } = {}) {
   const folder = join(space.folder, "logs");

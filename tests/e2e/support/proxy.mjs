@@ -4,9 +4,10 @@ import { createServer, request } from "node:http";
 import { connect } from "node:net";
 
 /**
- * Opens a proxy to `address` ("host:port"). `sockets` sets the handling of WebSockets: `pass`, `refuse` (403), `cut`
- * (no response) or `mute` (completes the handshake but forwards nothing after it). `requests` is `pass`, or `refuse`
- * for all requests except those for the page itself. `added` are headers that the proxy adds to each request.
+ * Opens a proxy to `address` ("host:port"). The proxy adds the headers in `added` to each request. The test controls it
+ * through two fields of the result. `sockets` applies to WebSockets: `pass`, `refuse` (403), `cut` (no response) or
+ * `mute` (completes the handshake but forwards nothing after it). `requests` applies to `/send` and `/poll`: `pass` or
+ * `refuse` (502).
  */
 export async function proxy(address, added = {}) {
   const [host, port] = address.split(":");

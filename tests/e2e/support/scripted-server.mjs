@@ -48,11 +48,11 @@ function log_of({ begin_us, pace_us, origin, text, over }) {
 }
 
 /**
- * Starts a server with one room, the lobby. `users` are the people in the room besides the page's own user. `feed` is a
- * script that generates the history inside the page. Without it, tests of the message list would measure the transfer,
- * because a browser that is busy drawing receives only a hundred kilobytes a second. `read` is the number of messages
- * that the user has read; without it, the user has never been in the room. `respond` may return another response to a
- * frame than the default one.
+ * Starts a server with one room, the lobby. `users` are the people in the room besides the page's user. `read` is the
+ * number of messages that the page's user has read; 0 means that the user has never been in the room. `respond` may
+ * return a response that replaces the default one for a frame. The result's `feed` is a script that generates the
+ * history inside the page. Without that script, tests of the message list would measure the transfer, because a browser
+ * that is busy drawing receives only a hundred kilobytes a second.
  */
 export async function scripted({
   messages = 0,

@@ -20,10 +20,7 @@ export async function stage() {
     browser,
     url: `http://${web.ready.web}/`,
     writer: (name, room) => writer(listen, name, room),
-    /**
-     * Runs a command of the program `chat` that manages people, with the node's data folder, and returns the command's
-     * output.
-     */
+    /** Runs a `chat` subcommand for managing users on the node's data folder, and returns its JSON output. */
     people: (...command) =>
       JSON.parse(
         execFileSync(program("chat"), [...command, "--json", "--data", `${space.folder}/n1`], { env: space.env() }),
@@ -69,7 +66,7 @@ async function writer(listen, name, room) {
 export const article = (page, text) => page.locator("article", { hasText: text });
 export const composer = (page) => page.getByRole("textbox", { name: "Message", exact: true });
 
-/** Opens a room through the page's input field. */
+/** Opens a room by typing its name into the field "Room to join or create". */
 export async function enter(page, room) {
   await page.getByRole("textbox", { name: "Room to join or create" }).fill(room);
   await page.keyboard.press("Enter");

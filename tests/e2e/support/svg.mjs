@@ -95,7 +95,10 @@ function runs(all) {
   return found;
 }
 
-/** Splits a run at repeated spaces, because renderers collapse these and drop spaces at the ends. */
+/**
+ * Splits a run of text at repeated spaces, because SVG renderers collapse repeated spaces and drop leading and trailing
+ * ones.
+ */
 function pieces(run) {
   if (!run.narrow) return [{ text: run.text, column: 0, width: run.width }];
   const count = (text) => [...text].filter((char) => !MARK.test(char)).length;

@@ -7,14 +7,14 @@ use super::Violation;
 use super::history::{Action, Event, Message, NodeSnapshot, Op};
 use super::replay;
 
-/// The largest allowed difference between an event's time and the time of its request, in microseconds. Times from
-/// other nodes may advance a node's clock by ten seconds, and the transfer takes time too.
+/// The largest allowed difference between an event's time and the time of its request, in microseconds. Timestamps
+/// received from other nodes may advance a node's clock by ten seconds, and the transfer takes time too.
 const CLOCK_ERROR_MAX_US: i64 = 12_000_000;
 
-/// A request contains the newest event time that its sender knows (`after`), and the new event must get a later time.
-/// But the node ignores an `after` that is more than ten seconds ahead of its clock. So the checks ignore it if it is
-/// more than this limit, in microseconds, ahead of this program's clock. The limit is a second lower than the node's,
-/// because the two clocks may differ.
+/// How far a request's `after` may be ahead of this program's clock before the checks ignore it, in microseconds.
+/// `after` is the newest event time that the sender has seen, and the new event must get a later time. A node ignores
+/// an `after` that is more than ten seconds ahead of its clock. This limit is one second lower, because the node's
+/// clock and this program's clock may differ.
 const AHEAD_MAX_US: i64 = 9_000_000;
 
 pub fn check(ops: &[Op], nodes: &[NodeSnapshot]) -> Vec<Violation> {
@@ -264,8 +264,8 @@ fn senders_keep_their_order(ops: &[Op], node: &NodeSnapshot, found: &mut Vec<Vio
     }
 }
 
-/// A request contains the newest event time that its sender knew (`after`). Returns whether this time was so far ahead
-/// of the clock that the node may have ignored it.
+/// Returns whether `op.after`, the newest event time that the sender had seen, was so far in the future that the node
+/// may have ignored it.
 pub fn is_too_far_ahead(op: &Op) -> bool {
     op.after > op.requested_us + AHEAD_MAX_US
 }

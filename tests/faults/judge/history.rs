@@ -36,10 +36,10 @@ pub struct Op {
     pub room: String,
     pub nonce: String,
     pub action: Action,
-    /// The newest event time that the writer knew in the room. The new event must get a later one.
+    /// The time of the newest event that the writer had seen in the room. The new event must get a later time.
     pub after: i64,
-    /// The time of the first attempt in microseconds, with which the checks compare the event's time. It comes from the
-    /// clock of this program, which no fault changes.
+    /// The time of the first attempt, in microseconds. The checks compare the event's timestamp with it. It comes from
+    /// this program's clock, which the injected faults do not affect.
     pub requested_us: i64,
     pub acks: Vec<Ack>,
 }
@@ -48,8 +48,8 @@ pub struct Op {
 #[derive(Clone, Debug)]
 pub struct Ack {
     pub node: String,
-    /// The time at which the response arrived, in microseconds, with which the checks compare the event's time. It
-    /// comes from the clock of this program, which no fault changes.
+    /// The time at which the response arrived, in microseconds. The checks compare the event's timestamp with it. It
+    /// comes from this program's clock, which the injected faults do not affect.
     pub at_us: i64,
     pub position: Position,
     pub copies: u64,
@@ -118,8 +118,7 @@ pub fn covers(vector: &VersionVector, origin: &str, seq: u64) -> bool {
     vector.get(origin).is_some_and(|held| *held >= seq)
 }
 
-/// Raises the numbers in `vector` where those in `other` are greater, so that `vector` also includes the events of
-/// `other`.
+/// Sets each entry of `vector` to the maximum of both vectors, so that `vector` also includes the events of `other`.
 pub fn merge(vector: &mut VersionVector, other: &VersionVector) {
     for (origin, seq) in other {
         let held = vector.entry(origin.clone()).or_default();

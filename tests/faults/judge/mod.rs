@@ -16,7 +16,7 @@ pub mod room_view;
 pub mod room_view_checks;
 pub mod stalls;
 
-/// A broken rule. `kind` is one word that groups violations.
+/// A failed check. `kind` is a one-word category, such as `lost` or `reordered`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Violation {
     pub kind: &'static str,

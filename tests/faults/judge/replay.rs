@@ -1,6 +1,6 @@
-//! Computes the messages and topics that result from the events that a node has stored, by section 4 of
-//! `docs/PROTOCOL.md`. This simple implementation shares no code with the product, so the tests miss an error only if
-//! both make it.
+//! Computes the messages and topics that result from the events that a node has stored, following section 4 of
+//! `docs/PROTOCOL.md`. This simple implementation shares no code with the product, so the tests miss a bug only if both
+//! implementations have it.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +16,7 @@ pub struct Room {
 
 /// Returns the state of every room after the events in `log`.
 pub fn replay(log: &[Event]) -> BTreeMap<String, Room> {
-    // If two nodes accepted the same request, it counts once, at the earlier of the two positions.
+    // If two nodes accepted the same request, the request is applied only once, at the earlier of the two positions.
     let mut standing: BTreeMap<(&str, &str, bool), &Event> = BTreeMap::new();
     for event in log {
         let is_message = matches!(event.action, Action::Message { .. });

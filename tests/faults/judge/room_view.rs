@@ -1,8 +1,8 @@
 //! Checks the frames that one reader receives from one room: a node must not skip, repeat or reorder events.
 //!
 //! The reader is a client according to sections 3 and 4 of `docs/PROTOCOL.md`. It keeps a version vector, which
-//! contains the number of the last event that it has from each node's log. So it can ask any node for the later events.
-//! It sorts messages by `(ts, origin)`.
+//! contains the number of the last event that it has received from each node's log. With this vector it can ask any
+//! node for the events that it has missed. The reader sorts messages by `(ts, origin)`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -37,9 +37,10 @@ pub struct RoomView {
     /// For each node's log, the number of the last event that the reader received in a separate frame in this session.
     /// The next such event must have a greater number.
     last_live: VersionVector,
-    /// The value of `held` before the reader began to load pages. If a page contains an unknown message that this value
-    /// includes, a node has skipped the message earlier. `held` itself would give false alarms, because it grows with
-    /// each page: a message that was edited later arrives only in the page with the edit.
+    /// The value of `held` before the reader began to load pages. If this vector includes a message that the reader
+    /// sees for the first time in a page, a node has skipped that message earlier. The same check against `held` would
+    /// give false alarms: `held` grows with each page, but an edited message arrives only in the later page that
+    /// contains its edit.
     page_base: VersionVector,
     /// Events that the reader received in separate frames while it loaded pages, and that no page has contained yet.
     /// One of the next pages contains them too, so these repetitions are allowed.
@@ -50,8 +51,8 @@ pub struct RoomView {
 #[derive(Clone, Debug)]
 pub struct KnownMessage {
     pub message: Message,
-    /// The session in which the reader received the message at its present position. If two nodes accept a message, the
-    /// earlier position counts. So in the same session, the message must not move to a later position.
+    /// The session in which the reader received the message at its current position. Within one session the message
+    /// must not move to a later position, because the earlier position wins if two nodes accept the same message.
     session: u32,
 }
 
@@ -62,7 +63,7 @@ pub struct Counters {
     pub paged: u64,
     /// Messages that two nodes had accepted at different positions, and that moved to the earlier position.
     pub moves: u64,
-    /// Events that the reader already had and received again, because it moved to a node that was behind.
+    /// Events that the reader received a second time, because the reader had switched to a node that was behind.
     pub stale_repeats: u64,
     pub gaps: u64,
 }
@@ -75,8 +76,8 @@ impl RoomView {
         }
     }
 
-    /// Starts a new connection, perhaps to another node. Returns the version vector (the last event numbers that the
-    /// reader has), so that the reader can ask for later events.
+    /// Records that the reader has reconnected, perhaps to another node. Returns the reader's version vector, with
+    /// which it asks for the events that it has missed.
     pub fn begin_session(&mut self) -> VersionVector {
         self.session += 1;
         if !self.more {
@@ -181,9 +182,8 @@ impl RoomView {
         }
         merge(&mut self.held, &since);
         self.more = frame["more"].as_bool().unwrap_or(false);
-        // An event that the reader has received in a separate frame can be missing from this page, because the node
-        // read the page from its disk before the event. The response to the next join may then repeat the event, so the
-        // event stays in `early_events`.
+        // Keeps an event in `early_events` until a page includes it. The node may have read this page from its disk
+        // before it stored the event, and the response to the next join may then repeat the event.
         let held = &self.held;
         self.early_events
             .retain(|(origin, seq)| !covers(held, origin, *seq));

@@ -61,8 +61,8 @@ impl RoomView {
                 stale_reactions += 1;
                 seen.reactions.clone_from(&shown.reactions);
             }
-            // If two nodes accepted the same edit, each gave it another time. So the check only compares whether the
-            // message was edited.
+            // If two nodes accepted the same edit, each gave it a different timestamp. So the check compares only
+            // whether the message was edited, not when.
             seen.edited = seen.edited.and(shown.edited);
             if seen != *shown {
                 let what = format!(

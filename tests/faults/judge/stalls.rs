@@ -11,8 +11,8 @@ pub const STALL_MAX: Duration = Duration::from_secs(5);
 pub struct FaultWindow {
     pub begun: Duration,
     pub healed: Duration,
-    /// The first time since `begun` at which clients could reach a healthy node. Until then, it is no error that they
-    /// wait. This is `begun` itself, unless the fault affected all nodes.
+    /// The earliest time, from `begun` on, at which clients could reach a healthy node. It equals `begun` unless the
+    /// fault affected all nodes. The test does not count a client's wait before this time as an error.
     pub reachable: Duration,
 }
 

@@ -99,7 +99,8 @@ impl Probe {
         })
     }
 
-    /// Sends a message. Returns whether the node stored it or refused it correctly, or None for any other response.
+    /// Sends a message. Returns `Some(true)` if the node stored it, `Some(false)` if the node refused it as
+    /// `unavailable`, and `None` otherwise.
     async fn send_message(&mut self, world: &Cluster, length: usize) -> Option<bool> {
         self.written += 1;
         let text = "🎉".repeat(length);

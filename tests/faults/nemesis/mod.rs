@@ -20,7 +20,8 @@ use crate::options::{Fault, Options};
 /// The shortest and the longest pause before each fault, in milliseconds.
 const PAUSE_MS: (u64, u64) = (700, 1_500);
 
-/// Injects faults for `options.duration` seconds, and then the requested power cuts that are still missing.
+/// Injects faults for `options.duration` seconds. If fewer than `options.power_cuts` power cuts have been injected by
+/// then, injects the rest afterwards.
 pub async fn run(world: &mut Cluster, options: &Options) -> Result<()> {
     let over = Instant::now() + Duration::from_secs(options.duration);
     let mut deck: Vec<Fault> = Vec::new();
@@ -89,7 +90,7 @@ pub async fn inject(world: &mut Cluster, fault: Fault) -> Result<()> {
     Ok(())
 }
 
-/// Waits until `come` returns true. Returns how long that took, or None after the deadline.
+/// Waits until the condition `come` is true. Returns how long that took, or None if the deadline passes first.
 async fn wait_for(
     deadline: Duration,
     mut come: impl FnMut() -> Result<bool>,

@@ -22,8 +22,8 @@ const SYNC_DEADLINE: Duration = Duration::from_secs(10);
 /// After the test has stopped a node, the disks of the other nodes get this time to finish their writes.
 const DISK_IDLE_DEADLINE: Duration = Duration::from_secs(2);
 
-/// Restores the data folder, as from a backup. The files are new, so their inode numbers usually show the node that
-/// they were replaced.
+/// Restores the data folder, as from a backup. The restored files usually get new inode numbers, from which the node
+/// can detect the restore.
 pub async fn restore_folder(world: &mut Cluster) -> Result<Option<Instant>> {
     let at = world.random_node();
     let data = world.nodes[at].disk.data().display().to_string();
@@ -53,8 +53,8 @@ pub async fn restore_folder(world: &mut Cluster) -> Result<Option<Instant>> {
     Ok(None)
 }
 
-/// Restores the whole disk, as a virtual machine's snapshot does. Even the inode numbers are the earlier ones, so they
-/// do not show the node that its files were replaced.
+/// Restores the whole disk, as a virtual machine's snapshot does. The files keep their inode numbers, so the node
+/// cannot detect the restore from these numbers.
 pub async fn restore_disk(world: &mut Cluster) -> Result<Option<Instant>> {
     let at = world.random_node();
     world.nodes[at].stop().await?;
@@ -77,7 +77,7 @@ pub async fn restore_disk(world: &mut Cluster) -> Result<Option<Instant>> {
 }
 
 /// Waits until the other nodes hold all events of this node, and then stops the node. Returns false if the other nodes
-/// do not hold the events in time. The old copy must then not replace the node's data.
+/// do not get the events in time; in that case the caller must not restore the old copy.
 async fn stop_when_replicated(world: &mut Cluster, at: usize, fault: &str) -> Result<bool> {
     network::cut(at, &[NetworkFault::FromClients])?;
     let settled = wait_for(SYNC_DEADLINE, || is_replicated(world, at)).await?;
@@ -91,8 +91,8 @@ async fn stop_when_replicated(world: &mut Cluster, at: usize, fault: &str) -> Re
             .add_violation(Violation::new("unsettled", what));
         return Ok(false);
     }
-    // Checks again after the stop. A peer may have sent the node an event that the peer's own disk is still writing. If
-    // the peer does not store it, only this node has the event, and the old copy must not remove it.
+    // Checks again after the stop. A peer may have sent this node an event before writing it to disk. If that write
+    // fails, only this node has the event, and restoring the old copy would lose it.
     let settled = wait_for(DISK_IDLE_DEADLINE, || is_replicated(world, at)).await?;
     let but = if settled.is_some() {
         ""

@@ -13,7 +13,8 @@ use chat::protocol::stats::{NodeFigures, NodeInfo, PeerFigures};
 
 use crate::support::{Client, config};
 
-/// An engine that fails to start, either in `claim`, before the node opens its data folder, or in `start`, after that.
+/// An engine that fails either in `claim` or in `start`. A node calls `claim` before it opens its data folder, and
+/// `start` afterwards.
 struct FailingEngine {
     at_claim: bool,
 }

@@ -98,8 +98,8 @@ impl<G: EngineUnderTest> Cluster<G> {
         self.wait_linked().await;
     }
 
-    /// Tries to start a node with the name or the port of the node `beside`, which the engine refuses. Returns the
-    /// error message, and the folder and configuration of the refused node.
+    /// Tries to start a node with the name or the port of the running node named in `beside`. The engine must refuse
+    /// this. Returns the error message, and the folder and configuration of the refused node.
     pub async fn start_refused(&self, name: &str, beside: &str) -> (String, RefusedStart) {
         let member = NodeSlot::new();
         let config = member.config(name);
@@ -258,8 +258,8 @@ pub fn nodes_up(node: &Node) -> Vec<String> {
     up.map(|node| node.name).collect()
 }
 
-/// Waits until all these clients receive the same history of a room, with `count` messages. Ignores the marks of late
-/// messages, because these differ between nodes.
+/// Waits until all these clients receive the same history of a room, with `count` messages. Ignores the messages'
+/// `late` flag, because it differs between nodes.
 pub async fn wait_same_history<const N: usize>(
     mut clients: [&mut Client; N],
     room: &str,
@@ -291,7 +291,8 @@ pub fn position(frame: &Value) -> Value {
     json!([frame["ts"], frame["origin"], frame["seq"]])
 }
 
-/// Waits until the list of users in the room satisfies `right`, because changes on other nodes take a moment.
+/// Waits until the list of users in the room satisfies the predicate `right`. Changes on other nodes take a moment to
+/// arrive.
 pub async fn wait_for_users(client: &mut Client, room: &str, right: impl Fn(&[String]) -> bool) {
     let mut names = Vec::new();
     let waiting = async {

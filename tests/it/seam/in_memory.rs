@@ -54,7 +54,7 @@ struct NodeEntry {
     node: NodeHandle,
     queue: mpsc::Sender<Update>,
     started: Ts,
-    /// Updates that the engine delivers only after the next update, to test whether the node accepts a wrong order.
+    /// Updates that the engine delivers only after the next update, to test that the node copes with reordered updates.
     delayed: Vec<Update>,
 }
 
@@ -131,8 +131,8 @@ impl InMemoryEngine {
         }
     }
 
-    /// Returns how to deliver an update. Events go out once, twice or delayed in turn, so that each scenario tests all
-    /// of these.
+    /// Returns how to deliver an update. Of every five batches of events, one is delayed and one is delivered twice, so
+    /// that each scenario exercises both cases.
     fn next_delivery(&self, update: &Update) -> Delivery {
         match update {
             Update::Events(_) => match self.0.batches.fetch_add(1, Ordering::Relaxed) % 5 {

@@ -18,8 +18,8 @@ const CTRL_U: &str = "\x15";
 const ESC: &str = "\x1b";
 const ALT_A: &str = "\x1ba";
 
-/// The time of the messages in history pages. It is early, so that these messages stand above all live messages. The
-/// test waits for the newest message, and a late page must not push that message off the screen.
+/// The timestamp of the messages in history pages. It lies in the past, so that they sort above all live messages. The
+/// test waits for the newest message, and a history page that arrives late must not push that message off the screen.
 const HISTORY_TS: u64 = 1_700_000_000_000_000;
 
 /// A terminal whose output the test checks for control sequences that the client itself would never send.
@@ -254,8 +254,7 @@ fn control_sequences_in_conversations_and_notifications_do_not_reach_the_termina
         at,
         "connected to n1",
         |step, server, alice| {
-            // If the tested string makes the frame invalid JSON, the client ignores the frame, and no conversation
-            // appears.
+            // If the payload makes the frame invalid JSON, the client ignores the frame, and no conversation appears.
             if server.is_valid() {
                 let room = format!("@x{PAYLOAD}{STEP}");
                 let mut said = [
@@ -284,7 +283,7 @@ fn control_sequences_in_the_switcher_do_not_reach_the_terminal() {
         |step, server, alice| {
             alice.press(CTRL_K);
             alice.wait_for_text("go to");
-            // If the tested string makes the list of rooms invalid JSON, the client ignores the list.
+            // If the payload makes the list of rooms invalid JSON, the client ignores the list.
             if server.is_valid() {
                 alice.press("step-");
                 alice.wait_for_text(&format!("step-{step} "));
@@ -310,7 +309,7 @@ fn control_sequences_in_the_monitoring_pane_do_not_reach_the_terminal() {
                 alice.wait_for_text("monitor");
             }
             server.push(&[stats()]);
-            // If the tested string makes the statistics invalid JSON, the client ignores them.
+            // If the payload makes the statistics invalid JSON, the client ignores them.
             if server.is_valid() {
                 alice.wait_for_text(&format!("step-{step} "));
             }
@@ -334,7 +333,7 @@ fn control_sequences_in_search_results_do_not_reach_the_terminal() {
         "connected to n1",
         |step, server, alice| {
             alice.say(&format!("/search hit {step}"));
-            // If the tested string makes the search results invalid JSON, the client ignores them.
+            // If the payload makes the search results invalid JSON, the client ignores them.
             if server.is_valid() {
                 alice.wait_for_text(&format!("hit-{step} "));
             }
@@ -373,8 +372,8 @@ fn control_sequences_in_node_names_and_shutdown_messages_do_not_reach_the_termin
 }
 
 fn moves_from_name_to_name(payloads: &[Payload]) {
-    // The client pauses only after it has tried all addresses. With this many addresses, it rarely pauses, which saves
-    // time.
+    // The client pauses between reconnects only after it has tried all addresses. 31 addresses make these pauses rare,
+    // which speeds up the test.
     let server = HostileServer::start_at(31, PAYLOAD, responses_as_named_node);
     server.set_payload(0, &payloads[0]);
     let (_home, mut watched) = CheckedTerminal::start(&server, (100, 30));

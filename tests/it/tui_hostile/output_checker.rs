@@ -3,7 +3,7 @@
 
 use vte::{Params, Parser, Perform};
 
-/// Reads the output to a terminal byte by byte, and records the sequences that are not the client's own.
+/// Reads the output to a terminal byte by byte, and records the sequences that the client itself would never send.
 #[derive(Default)]
 pub struct OutputChecker {
     parser: Parser,
@@ -85,8 +85,8 @@ impl Perform for Findings {
             ([], 'H') => numbers.len() == 2 && numbers.iter().all(|at| (1..=300).contains(at)),
             ([], 'm') => numbers.iter().all(|number| *number <= 255),
             ([], 'J') => numbers == [2],
-            // This is allowed, because the client clears the line before characters whose width differs between
-            // terminals.
+            // `CSI K` is allowed, because the client clears the rest of the line before it prints characters whose
+            // width differs between terminals.
             ([], 'K') => numbers == [0],
             ([], 't') => numbers == [22, 2] || numbers == [23, 2],
             ([b'?'], 'h' | 'l') => numbers.iter().all(|mode| MODES.contains(mode)),
@@ -102,7 +102,7 @@ impl Perform for Findings {
         let number = params
             .first()
             .map(|number| String::from_utf8_lossy(number).into_owned());
-        // These are allowed, because the client sets the title and sends notifications.
+        // The client itself sends OSC 2 to set the title, and OSC 9 or 777 for notifications.
         let own = matches!(number.as_deref(), Some("2" | "9" | "777"));
         if !own || by_bell {
             let words: Vec<_> = params.iter().map(|p| String::from_utf8_lossy(p)).collect();
@@ -114,7 +114,7 @@ impl Perform for Findings {
     }
 
     fn esc_dispatch(&mut self, between: &[u8], _ignored: bool, byte: u8) {
-        // Only this escape sequence is allowed: it ends a title or a notification.
+        // Only `ESC \` is allowed: it ends a title or a notification.
         if byte != b'\\' || !between.is_empty() {
             self.report(format!("ESC {between:?} {byte:#x}"));
         }

@@ -38,7 +38,7 @@ fn from_text(text: &str) -> Payload {
     }
 }
 
-/// Adds escape sequences: CSI (in both its forms) with every final byte, and ESC with every following byte.
+/// Adds escape sequences: CSI, as `ESC [` and as U+009B, with every final byte, and ESC with every following byte.
 fn escape_sequences(texts: &mut Vec<String>) {
     for last in '@'..='~' {
         texts.push(format!("{ESC}[4242{last}x"));
@@ -74,7 +74,7 @@ fn control_strings(texts: &mut Vec<String>) {
     }
 }
 
-/// Adds every control character, and characters that change the direction, join others or are invisible.
+/// Adds every control character, and characters that change the text direction, join other characters or are invisible.
 fn control_characters(texts: &mut Vec<String>) {
     let controls = ('\0'..='\u{1f}').chain('\u{7f}'..='\u{9f}');
     texts.extend(controls.map(|c| format!("a{c}{c}b")));

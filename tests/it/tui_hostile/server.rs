@@ -16,7 +16,7 @@ pub const PAYLOAD: &str = "@@HERE@@";
 /// The server replaces this placeholder by the number of the step. Each step tests one payload.
 pub const STEP: &str = "@@STEP@@";
 
-/// The server replaces this placeholder by the present time, which is later than all times that it has sent before.
+/// The server replaces this placeholder by the current time. Each such time is later than the previous one.
 pub const NOW: &str = "@@NOW@@";
 
 /// Returns the responses to a request, with [`PAYLOAD`] as the placeholder for the payload.
@@ -150,7 +150,7 @@ fn serve(stream: TcpStream, shared: &Mutex<Shared>) {
             }
             let mut line = shared.encode(&answer);
             if serde_json::from_slice::<Value>(&line).is_err() && !asked["re"].is_null() {
-                // The client ignores this line. Without another answer, it would give up the connection after some time.
+                // The client ignores this line. Without another answer, it would time out and disconnect.
                 let error = json!({"type": "error", "re": asked["re"], "code": "forbidden", "message": "no"});
                 line.extend(shared.encode(&error));
             }

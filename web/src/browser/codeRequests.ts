@@ -1,8 +1,9 @@
 /**
- * Sends requests that contain a code, for example the code of an invitation. They work without signing in first.
+ * Sends requests that contain a sign-in code, such as the code in an invitation. The requests work without signing in
+ * first.
  *
- * They do not use the page's own connection, because another user may be signed in there. That user stays signed in
- * until the person at the browser agrees to the change.
+ * Each is a separate HTTP request, because another user may be signed in on the page's main connection. That user stays
+ * signed in until the person at the browser agrees to switch users.
  */
 import type { ClientFrame, Frame, ServerFrame } from "../protocol/frames";
 import "../protocol/accountFrames";
@@ -14,12 +15,12 @@ const TIMEOUT_MS = 15_000;
 
 type Answer<T extends ServerFrame["type"]> = Frame<T> | Frame<"error">;
 
-/** Asks the server what a code is for, such as an invitation to the chat. The code stays valid. */
+/** Asks the server what a sign-in code is for, such as an invitation to the chat. This does not use up the code. */
 export function lookUpCode(ticket: string): Promise<Answer<"ticket">> {
   return ask("ticket", [{ type: "ticket", ticket }]);
 }
 
-/** Uses a code, and returns the session that it opens. */
+/** Signs in with a sign-in code, and returns the new session. */
 export function redeemCode(
   ticket: string,
   choice: { name?: string; password?: string },

@@ -1,6 +1,6 @@
 /**
  * Remembers the guest account that a person used in this browser before signing in as another user. The browser keeps
- * the guest's token for 30 days, because the server does not accept the token for longer. The page loads this code on
+ * the guest's token for 30 days, because the server does not accept the token for longer. The page loads this module on
  * demand.
  */
 import { NAMESPACE } from "../transport/address";
@@ -14,7 +14,7 @@ export interface FormerUser {
   token: string;
 }
 
-/** Returns the guest, or null if the browser has saved none or the 30 days are over. */
+/** Returns the saved guest account, or null if there is none or if it was saved more than 30 days ago. */
 export function loadFormerUser(): FormerUser | null {
   try {
     const saved = JSON.parse(localStorage.getItem(NAMESPACE + KEY) ?? "null") as

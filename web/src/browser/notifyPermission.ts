@@ -2,8 +2,8 @@
 import type { NotifySetting } from "../machine/notifications";
 
 /**
- * Returns whether the page can show notifications, without asking the user for permission. `wanted` tells whether the
- * user has turned them on.
+ * Returns the current state of notifications; never prompts for permission. `wanted` is true if the user has turned
+ * notifications on in the page's settings.
  */
 export function notifySetting(wanted: boolean): NotifySetting {
   if (!("Notification" in globalThis)) return "unavailable";

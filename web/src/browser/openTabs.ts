@@ -1,4 +1,4 @@
-/** Finds out which tabs of this browser are open: each tab holds a lock while it is open. */
+/** Finds out which tabs of this browser are open: each tab holds a Web Lock while it is open. */
 import { NAMESPACE } from "../transport/address";
 
 const TAB_LOCK_PREFIX = `${NAMESPACE}tab.`;

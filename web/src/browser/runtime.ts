@@ -21,8 +21,8 @@ import { lockTab, listOpenTabs } from "./openTabs";
 const TICK_MS = 500;
 
 /**
- * The delay before the page loads the code for polling, the fallback for WebSockets. The page needs its other files
- * sooner.
+ * The delay before the page preloads the polling module, the fallback for WebSockets. The delay lets more urgent files
+ * load first.
  */
 const PRELOAD_POLLING_AFTER_MS = 4000;
 
@@ -179,8 +179,9 @@ function listenToBrowser(dispatch: Dispatch, state: State, tab: string): void {
 }
 
 /**
- * Returns the room that the URL's hash names, such as `#ops` or `#@bob`. If the hash contains a code instead, as in
- * `#code=K7QF2M4Z`, the function opens the form for codes, and removes the code from the address bar and the history.
+ * Returns the room that the URL's hash names, such as `#ops` or `#@bob`. If the hash contains a sign-in code instead,
+ * as in `#code=K7QF2M4Z`, the function opens the form for that code, and removes the code from the address bar and the
+ * browser's history.
  */
 function readHash(dispatch: Dispatch): string | null {
   const { hash, pathname, search } = location;
@@ -197,8 +198,8 @@ function readHash(dispatch: Dispatch): string | null {
 }
 
 /**
- * Opens the form for a code from a link, such as an invitation. Also saves the code, so that a reload of the page does
- * not lose it.
+ * Opens the form for a sign-in code from a link, such as an invitation. Also saves the code, so that a reload of the
+ * page does not lose it.
  */
 function openCode(dispatch: Dispatch, code: string): void {
   saveCode(code);
@@ -206,7 +207,8 @@ function openCode(dispatch: Dispatch, code: string): void {
 }
 
 /**
- * Focuses the composer. On phones, this opens the on-screen keyboard, so it happens only if the user wants to write.
+ * Focuses the composer. On phones the focus opens the on-screen keyboard, so the function does nothing there unless
+ * `evenOnPhones` is true.
  */
 function focusComposer(evenOnPhones = false): void {
   if (!evenOnPhones && !matchMedia("(hover: hover)").matches) return;

@@ -1,12 +1,12 @@
 /**
- * Keeps the code of an opened link, such as an invitation, until the user has used or declined it. So the user can
- * reload the page without losing the code. Only this tab can read it.
+ * Keeps the sign-in code from an opened link, such as an invitation, until the user has used or declined it. So the
+ * user can reload the page without losing the code. Only this tab can read it.
  */
 import { NAMESPACE } from "../transport/address";
 
 const KEY = `${NAMESPACE}code`;
 
-/** Returns the code, or an empty text. */
+/** Returns the saved sign-in code, or an empty string if there is none. */
 export function loadCode(): string {
   try {
     return sessionStorage.getItem(KEY) ?? "";
@@ -15,7 +15,7 @@ export function loadCode(): string {
   }
 }
 
-/** Saves the code; an empty text deletes it. */
+/** Saves the sign-in code; an empty string deletes it. */
 export function saveCode(code: string): void {
   try {
     sessionStorage.setItem(KEY, code);

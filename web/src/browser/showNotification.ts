@@ -28,8 +28,8 @@ export function showNotification(effect: NotifyEffect, dispatch: Dispatch): void
       notification.close();
     };
   } catch {
-    // In this browser, only a service worker can show notifications. If the worker fails too, the user's setting must
-    // not stay "on".
+    // In this browser, only a service worker can show notifications. If the worker fails too, the page changes the
+    // notification setting from "on" to "unavailable".
     notifyByWorker(effect, options, dispatch).catch(() =>
       dispatch({ type: "notify_permission_changed", notify: "unavailable" }),
     );
@@ -44,7 +44,7 @@ function notificationOptions({ body, tag }: NotifyEffect, now: number): Notifica
   const renotify = now - (alertedAt.get(tag) ?? 0) > BURST_MS;
   if (alertedAt.size >= TAGS_MAX) alertedAt.clear();
   if (renotify) alertedAt.set(tag, now);
-  // TypeScript's types lack `renotify`, because Safari does not know it.
+  // TypeScript's types lack `renotify`, because Safari does not support it.
   return { body, tag, renotify, icon: serverUrl("icons/icon-192.png") } as NotificationOptions;
 }
 

@@ -1,4 +1,4 @@
-/** Signs the user out in this browser. The page loads this code on demand. */
+/** Signs the user out in this browser. The page loads this module on demand. */
 import type { State } from "../machine/state";
 import type { ClientFrame } from "../protocol/frames";
 import { serverUrl } from "../transport/address";
@@ -14,7 +14,7 @@ export function losesBySigningOut({ isMember, outbox, lists }: State): boolean {
 }
 
 /**
- * Signs the user out at once. If the user is a member (has a password), the server also ends the token of this device.
+ * Signs the user out at once. If the user is a member (has a password), the server also revokes this device's token.
  */
 export function signOut({ state, dispatch }: Chat): void {
   if (state.isMember && state.token !== null) endToken(state.token);
@@ -22,7 +22,10 @@ export function signOut({ state, dispatch }: Chat): void {
   dispatch({ type: "signed_out" });
 }
 
-/** Ends a token with a separate request, because the page's own connection closes before the server could answer. */
+/**
+ * Revokes a token with a separate HTTP request, because the page's main connection closes before the server could
+ * answer.
+ */
 export function endToken(token: string): void {
   const frames: ClientFrame[] = [{ type: "user_join", token, brief: true }, { type: "sign_out" }];
   const request = fetch(serverUrl("send"), {
@@ -32,6 +35,6 @@ export function endToken(token: string): void {
     keepalive: true,
     body: JSON.stringify(frames),
   });
-  // If the request fails, the token stays valid. The user can still end the token from another device.
+  // If the request fails, the token stays valid. The user can still revoke the token from another device.
   request.catch(() => undefined);
 }

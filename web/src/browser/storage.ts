@@ -125,8 +125,8 @@ function toOutboxChange(nonce: string, oldValue: string | null, value: string | 
 }
 
 /**
- * Returns the sign-in that another tab has saved, or null. A tab saves the token last, so the name and the uid in the
- * storage are new too when the token changes.
+ * Returns the sign-in that another tab has saved, or null. A tab saves the token last, so when the token changes, the
+ * stored name and uid are already up to date.
  */
 function toSignInChange(token: string | null): TabChange | null {
   const [name, uid] = [read(`${PREFIX}name`), read(`${PREFIX}uid`)];
@@ -170,8 +170,8 @@ function parseJson<T>(text: string | null, isValid: (value: unknown) => value is
 }
 
 /**
- * Parses a saved outbox entry (an unsent message or change). Entries from old versions of the page name no tab. They
- * get an empty id, and any tab may send them.
+ * Parses a saved outbox entry (an unsent message or change). Entries from old versions of the page lack the field
+ * `tab`. It defaults to an empty string, which lets any tab send them.
  */
 function parseOutboxEntry(text: string | null): OutboxEntry | null {
   const entry = parseJson(text, isOutboxEntry);

@@ -1,13 +1,13 @@
 /**
- * Sends the requests of the dialogs about people, such as inviting or removing somebody. The page loads this code on
- * demand.
+ * Sends the requests of the dialogs that manage users, for example to invite or remove somebody. The page loads this
+ * module on demand.
  */
 import "../protocol/accountFrames";
 import type { ClientFrame, Frame, ServerFrame } from "../protocol/frames";
 import type { Action } from "./actionTypes";
 import type { UpdateContext } from "./updateContext";
 
-/** Sends a request about people, and calls `onAnswer` with the answer or, if none comes, with an error. */
+/** Sends a request, and calls `onAnswer` with the server's answer, or with an error frame if no answer arrives. */
 export function requestAnswer(
   context: UpdateContext,
   frame: ClientFrame,
@@ -22,7 +22,7 @@ export function requestAnswer(
   });
 }
 
-/** Sends a request from a dialog. The answer is of the type `type`, or an error. */
+/** Sends a request from a dialog. Resolves with a frame of the expected `type`, or with an error frame. */
 export function ask<T extends ServerFrame["type"]>(
   dispatch: (action: Action) => void,
   type: T,

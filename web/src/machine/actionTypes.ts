@@ -27,8 +27,8 @@ export type Action =
       pollOnly: boolean;
       room: string | null;
       /**
-       * Whether the browser considers the page secure. The page relies on this until the server says whether the
-       * connection is secure.
+       * The browser's `isSecureContext`. The page relies on this until the server says whether the connection is
+       * secure.
        */
       isSecure: boolean;
     }
@@ -36,8 +36,8 @@ export type Action =
   | { type: "visible"; on: boolean }
   | { type: "focused"; on: boolean }
   | { type: "network"; on: boolean }
-  // Actions about the connection to the server. `serial` is the number of a connection: events of an old one can still
-  // arrive, and the page ignores them.
+  // Actions about the connection to the server. `serial` identifies the connection, so that the page can ignore late
+  // events from an earlier connection.
   | { type: "connection_opened"; serial: number }
   | { type: "connection_data"; serial: number }
   | { type: "connection_frame"; serial: number; frame: ServerFrame }
@@ -106,7 +106,7 @@ export type Action =
   | { type: "overlay"; overlay: Overlay }
   | { type: "copy_requested"; text: string }
   | { type: "copied"; done: boolean }
-  /** Runs `handler`. The code of such a handler is loaded on demand, to keep the first download of the page small. */
+  /** Runs `handler`. Modules that are loaded on demand, to keep the page's first download small, use this action. */
   | { type: "run_handler"; handler: (context: UpdateContext) => void }
   /** The code for a part of the page, such as the emoji picker, could not be loaded. */
   | { type: "deferred_part_failed" }
@@ -121,9 +121,9 @@ export type Effect =
   /** Asks the browser which tabs are open. The answer is the action `open_tabs_listed`. */
   | { type: "list_tabs" }
   /**
-   * Saves a value for the next visit and for other tabs. `left` is the room that the user left last, with the time.
-   * `used` is the tab that the user used last. The keys must not change, because older versions of the page use the
-   * same ones.
+   * Saves a value for the next visit and for other tabs. The key `left` holds the room that the user most recently
+   * left, and the time of leaving. The key `used` holds the most recently used tab. The keys must not change, because
+   * older versions of the page use the same ones.
    */
   | {
       type: "save_value";

@@ -7,13 +7,13 @@ pub enum Fault {
     ForgetsCatchUp,
     /// The engine puts events into another log with new numbers, instead of delivering them unchanged.
     Renumbers,
-    /// Nodes do not forward events of other nodes.
+    /// A node passes on only the events that it created, not those that it received from other nodes.
     ForwardsOwnOnly,
     /// The engine reports that a node has stored an event as soon as the node has received the event.
     ConfirmsBeforeCommit,
-    /// The replication never reports that another node has stored an event.
+    /// The engine never reports that another node has stored an event.
     NeverConfirms,
-    /// A node without other nodes delays its acknowledgements until another node appears.
+    /// A node that can reach no other node delays its acknowledgements until another node appears.
     WaitsForever,
     /// Nodes do not learn which users joined and left.
     ForgetsPresence,

@@ -32,8 +32,8 @@ pub(super) struct Poller {
     node: NodeHandle,
     /// The origins (names of the logs) of the nodes that were reachable at the last poll.
     known_origins: BTreeSet<Origin>,
-    /// How far this node has copied the rooms, names and read markers of each other node: the last copied revision, by
-    /// the other node's origin.
+    /// Maps each other node's origin to the last revision of its soft state (rooms, names and read markers) that this
+    /// node has copied.
     soft: BTreeMap<Origin, u64>,
 }
 
@@ -164,7 +164,7 @@ impl Poller {
             if *origin == self.node.origin() {
                 // The other node has more events of this node's log than this node itself. So this node's disk was
                 // restored from an old copy. This node must write its next events to a new log, with a new origin,
-                // because other nodes already have events with the next numbers of the old log.
+                // because the next sequence numbers of the old log are already in use on other nodes.
                 let _ = self.node.begin_new_origin().await;
             }
             self.pull_log(other, origin, ours.get(origin), seq).await;

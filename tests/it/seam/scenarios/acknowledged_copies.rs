@@ -10,8 +10,8 @@ use serde_json::{Value, json};
 use crate::cluster::wait_until;
 use crate::seam::harness::{Cluster, EngineUnderTest, nodes_up};
 
-/// An acknowledgement waits for other nodes to store the message, but only up to [`COPIES_WAIT_MAX`]. On a busy
-/// machine, it may take this much longer.
+/// An acknowledgement waits for other nodes to store the message, but only up to [`COPIES_WAIT_MAX`]. The tests allow
+/// this much extra time for a busy machine.
 const SLACK: Duration = Duration::from_millis(1_500);
 
 /// Returns whether the node's store has the acknowledged message.

@@ -170,8 +170,8 @@ pub async fn changes_that_arrive_before_their_message_are_applied(engine: impl E
     let cluster = Cluster::start_nodes(engine, &["n1", "n2"]).await;
     let mut alice = cluster.user_in("n1", "alice", "lobby").await;
     let mut bob = cluster.user_in("n2", "bob", "lobby").await;
-    // n1 receives these changes before the messages that they change. The test makes up all these events, as if other
-    // nodes had sent them.
+    // n1 receives an edit, a reaction and a deletion before the messages that they refer to. The test makes up all
+    // these events, as if other nodes had sent them.
     let id = |nonce| MessageId::new(&Uid::parse("writer").unwrap(), &nonce_of(nonce));
     let edit = Body::Edit {
         id: id("m1"),

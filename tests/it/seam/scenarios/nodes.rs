@@ -18,7 +18,7 @@ fn name(of: &Value) -> String {
     of["name"].as_str().unwrap().to_owned()
 }
 
-/// Returns the node's own statistics, as an administrator sees them.
+/// Returns the statistics of node n1, as an administrator sees them.
 async fn own_stats(client: &mut Client) -> Value {
     let stats = client.request(json!({"type": "stats", "node": "n1"})).await;
     assert_eq!(stats["figures"].as_array().unwrap().len(), 1, "{stats}");

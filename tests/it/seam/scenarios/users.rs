@@ -12,7 +12,7 @@ use crate::seam::harness::{Cluster, EngineUnderTest, nodes_up, users_in, wait_fo
 use crate::support::Client;
 
 /// The time after which a silent node counts as lost and its users leave; the default is ten seconds. It must be longer
-/// than the two seconds between the signs of life that nodes send.
+/// than the two seconds between a node's heartbeats.
 const NODE_TIMEOUT: Duration = Duration::from_secs(4);
 
 pub async fn users_are_visible_on_all_nodes_and_leave_with_their_node(
@@ -137,8 +137,7 @@ pub async fn topics_rooms_and_read_markers_reach_other_nodes(engine: impl Engine
     let read = alice_too.next("read").await;
     assert_eq!((&read["room"], &read["since"]), (&json!("lobby"), &since));
 
-    // Nobody has written in this room. So other nodes cannot learn of it from messages, and must learn of it in another
-    // way.
+    // Nobody has written in this room. Other nodes must learn that it exists although no message mentions it.
     let _dave: Client = cluster.user_in("n1", "dave", "quiet").await;
     let quiet = RoomKey::Room(RoomName::parse("quiet").unwrap());
     let store = &cluster.node("n2").shared().store;
