@@ -48,7 +48,7 @@ impl BusyRooms {
         }
     }
 
-    /// Starts the next bucket (the counts of ten seconds) when it is due. Call it about once a second.
+    /// Starts the next bucket if the current one is ten seconds old. Call it about once a second.
     pub fn tick(&self, now: Instant) {
         let mut counts = lock(&self.0);
         let began = *counts.bucket_began.get_or_insert(now);

@@ -28,10 +28,10 @@ const SLEW_PPM: i64 = 500;
 /// loss of one of three nodes would leave only two clocks, and nobody could tell which of them is wrong.
 const PEER_OFFSET_KEPT: Duration = Duration::from_secs(24 * 60 * 60);
 
-/// If the last event in the node's event log is dated further in the future than this many microseconds, the node
-/// starts a new log. Otherwise all later events would be dated in the future too, because timestamps in a log always
-/// increase. Up to half of this limit is normal: a client may request that an event is dated after a certain time, at
-/// most `CLOCK_AHEAD_MAX_US` in the future.
+/// The node starts a new event log if the last event of its current log is dated more than this many microseconds in
+/// the future. Timestamps in a log always increase, so all later events in that log would be dated in the future too.
+/// Half of this limit can occur normally, because a client may ask for a timestamp up to `CLOCK_AHEAD_MAX_US` in the
+/// future.
 pub const OWN_LOG_AHEAD_US: i64 = 2 * CLOCK_AHEAD_MAX_US;
 
 /// Difference between the wall clock and the node's time that causes an alarm, in microseconds.
@@ -45,7 +45,7 @@ pub struct Discipline {
     slewed_at: Moment,
     correction: i64,
     /// For each other node: by how many microseconds its clock is ahead of this node's clock, and when this was
-    /// measured. This compares the two clocks without their corrections to the median of all clocks.
+    /// measured. Both clocks are read before their correction to the cluster's median.
     peer_offsets: BTreeMap<String, (i64, Moment)>,
 }
 
@@ -58,14 +58,14 @@ impl Discipline {
         self.slewed_at = now;
     }
 
-    /// Records that another node's clock is `offset_us` microseconds ahead of this node's clock. This compares the two
-    /// clocks without their corrections to the median of all clocks.
+    /// Records that another node's clock is `offset_us` microseconds ahead of this node's clock. Both clocks are read
+    /// before their correction to the cluster's median.
     pub fn record_offset(&mut self, now: Moment, node: &str, offset_us: i64) {
         self.peer_offsets.insert(node.to_owned(), (offset_us, now));
     }
 
-    /// Corrects the time to the median of all clocks. If their number is even, it takes the earlier of the two middle
-    /// ones, because a date in the future does more harm than one in the past.
+    /// Corrects the time to the median of all nodes' clocks. With an even number of clocks, it takes the earlier of the
+    /// two middle ones, because a date in the future does more harm than one in the past.
     pub fn correct(&mut self, now: Moment) {
         self.peer_offsets
             .retain(|_, (_, heard)| now < *heard + PEER_OFFSET_KEPT);
@@ -159,8 +159,8 @@ impl NodeClock {
         Ts(self.steady().0 + self.slew_us.load(Ordering::Relaxed))
     }
 
-    /// Records that another node's clock is `offset_us` microseconds ahead of this node's clock. This compares the two
-    /// clocks without their corrections to the median of all clocks.
+    /// Records that another node's clock is `offset_us` microseconds ahead of this node's clock. Both clocks are read
+    /// before their correction to the cluster's median.
     pub fn record_offset(&self, node: &str, offset_us: i64) {
         lock(&self.discipline).record_offset(self.elapsed(), node, offset_us);
     }
@@ -240,8 +240,8 @@ mod tests {
         assert_eq!(time.slewed_us(), 500);
         time.slew_towards(SECOND * 3, -24 * HOUR_US);
         assert_eq!(time.slewed_us(), 500 - 1000);
-        // In these 97 seconds, the node's time may change by 48,500 µs. The wall clock is only 500 µs away, so the
-        // node's time reaches it.
+        // In the 97 seconds since the last call, the node's time may be adjusted by up to 48,500 µs. The wall clock is
+        // only 500 µs ahead, so the node's time catches up with it.
         time.slew_towards(SECOND * 100, 500);
         assert_eq!(time.slewed_us(), 0);
     }

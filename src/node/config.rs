@@ -5,8 +5,7 @@ use std::path::PathBuf;
 
 use crate::protocol::cluster_secret::Secret;
 
-/// The settings of one node. [`crate::cli`] reads them from options, environment variables and
-/// files.
+/// The settings of one node. [`crate::cli`] reads them from command-line options, environment variables and files.
 #[derive(Clone, Debug)]
 pub struct Config {
     /// The node's name, such as `n1`, of letters, digits and `-`. The node's folder has the same name, and the names of
@@ -20,8 +19,9 @@ pub struct Config {
     pub join: Vec<String>,
     /// This node's data folder; created if it does not exist.
     pub data: PathBuf,
-    /// The folder for a small file that records which of this node's events other nodes may have received. If the node
-    /// has lost some of these events, it starts a new event log. The folder is `/dev/shm`, except in tests.
+    /// The folder for a small file that records which of this node's events other nodes may have received. With this
+    /// file, the node notices if its store has lost some of these events, and then starts a new event log. The folder
+    /// is `/dev/shm`, except in tests.
     pub marks: PathBuf,
     pub secret: Secret,
     /// Number of nodes, this one included, that must have an event on stable storage before it is
@@ -37,8 +37,7 @@ pub struct Config {
 pub struct PeerPort {
     /// The address on which the node listens for other nodes. Port 0 picks a free port.
     pub address: SocketAddr,
-    /// Whether the node may use another port if this one is taken: the next free port below, down
-    /// to 9990. The node then also looks for other nodes on these ports. Set only for a loopback
-    /// address.
+    /// Whether the node may use another port if this one is taken: the next free port below, down to 9990. The node
+    /// then also looks for other nodes on these ports. This is true only if `address` is a loopback address.
     pub search: bool,
 }

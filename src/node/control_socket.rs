@@ -64,8 +64,8 @@ pub async fn run(shared: Arc<Shared>, listener: UnixListener) {
     }
 }
 
-/// Returns whether the client runs as the same user as the node, or as root. The file's mode also keeps other users
-/// out, but [`bind`] can set the mode only after it has created the socket.
+/// Returns whether the client runs as the same OS user as the node, or as root. The socket file's permissions also keep
+/// other OS users out, but there is a brief gap: [`bind`] can set them only after it has created the socket.
 fn is_own_user(stream: &UnixStream) -> bool {
     let own = nix::unistd::geteuid().as_raw();
     stream

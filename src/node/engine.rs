@@ -11,7 +11,7 @@
 //!   has missed from the stores of the others, however long the node was away. Events may arrive
 //!   late, repeatedly and in any order: a store accepts only the next event of each log, and
 //!   reports what is missing. The engine must not change events: if it numbers, dates or signs them
-//!   again, they become other events.
+//!   again, the nodes treat them as different events.
 //! - **Facts** (decisions about people, such as who is in a private room). It delivers them to all nodes. A node's
 //!   facts must arrive before everything that this node sends later (events, users and typing notices). Otherwise,
 //!   somebody who was taken out of a room could still read the later messages in it.
@@ -44,14 +44,13 @@ pub trait Engine: Send {
     /// before it commits anything or serves clients. The function need not wait until it reaches
     /// other nodes; [`Replicator::first_contact`] does that.
     ///
-    /// The engine may pass incoming data to `node` at once. But this function must not wait for [`NodeHandle::ingest`];
-    /// only tasks that it spawns may. The store takes only 64 batches of events until the node serves clients. Further
-    /// calls of `ingest` wait until then. The node does not serve clients before this function has returned, so this
-    /// function and `ingest` could wait for each other forever.
+    /// The engine may pass incoming data to `node` at once. But only spawned tasks may await [`NodeHandle::ingest`];
+    /// awaiting it in this function could deadlock. After 64 batches of events, `ingest` waits until the node serves
+    /// clients, and the node serves clients only after this function has returned.
     ///
     /// # Errors
-    /// The error is one line for the person who starts the node. The engine must then have no
-    /// running task and no copy of `node`, because the data folder is closed afterwards.
+    /// The error is one line for the person who starts the node. After an error, the engine must have no running task
+    /// and no clone of `node`, because the data folder is closed afterwards.
     fn start(
         self,
         node: NodeHandle,

@@ -1,5 +1,5 @@
-//! Sends the node's responses to the sessions on a web bridge, and subscribes these sessions to channels (rooms, or the
-//! lines for one user).
+//! Sends the node's responses to the sessions on a web bridge, and subscribes these sessions to channels. A channel
+//! carries the frames for one room or for one user.
 
 use super::channels::link_position;
 use super::link::BridgeLink;
@@ -14,8 +14,8 @@ use crate::protocol::server::Gap;
 use tokio::time::Instant;
 
 impl BridgeLink {
-    /// Sends a response. If the response lets the session enter a room whose missed lines the link must first read from
-    /// the node's event log, keeps the response until the link has done so.
+    /// Sends a response. If the response enters the session into a room in which the link has fallen behind, the
+    /// response waits until the link has caught up from the node's event log.
     pub(super) fn send_response(&mut self, id: SessionId, answer: Answer) {
         let answer = match self.sessions.get(&id) {
             Some(bridged) => bridged.session.check_entry(answer),
@@ -83,16 +83,16 @@ impl BridgeLink {
         }
     }
 
-    /// Subscribes the link to a channel (the ring buffer of a room or a user). If the link is subscribed already,
-    /// writes the pending lines up to `entry`, the position from which the new session reads. Returns false if some of
-    /// these lines must first be read from the node's event log.
+    /// Subscribes the link to a channel (the ring buffer of a room or a user). If the link is subscribed already, sends
+    /// its pending lines, so that it reaches `entry.cursor`, where the new session starts to read. Returns false if the
+    /// link must first catch up from the node's event log.
     fn subscribe_link(&mut self, entry: &Entry) -> bool {
         let key = &entry.channel.key;
         let Some(slot) = self.subscriptions.slot(key) else {
             let slot = self.subscriptions.enter(Entry {
-                // `ahead` would skip the messages that this session already received on another node. But the other
-                // sessions in the room use the same subscription and need these messages. The browser pages drop
-                // repeated messages.
+                // With `ahead` set, the subscription would skip the messages that this session has received on another
+                // node. But the room's other sessions share the subscription and need these messages. This session's
+                // browser drops the duplicates.
                 ahead: None,
                 ..entry.clone()
             });
@@ -111,8 +111,9 @@ impl BridgeLink {
         !self.subscriptions.is_behind(slot) && level(self)
     }
 
-    /// Subscribes the session to a channel (the ring buffer of a room or a user). If the link has already sent newer
-    /// lines than the session's response contains, sends them again to this session alone.
+    /// Subscribes the session to a channel (the ring buffer of a room or a user). The link may already have sent lines
+    /// that come after `entry.cursor`, where the session starts to read. It sends these lines again, to this session
+    /// alone.
     fn subscribe_session(&mut self, id: SessionId, entry: &Entry) {
         let Some(slot) = self.subscriptions.slot(&entry.channel.key) else {
             return;

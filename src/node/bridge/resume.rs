@@ -1,6 +1,5 @@
-//! Sessions that move here from another node. They already have events of their rooms, perhaps some that this node has
-//! not received yet. So this node sends only the events that the sessions have missed, and reads them from its event
-//! log.
+//! Resumes sessions that move here from another node. Such a session has already received events of its rooms, perhaps
+//! even some that this node lacks. So this node reads only the missed events from its event log, and sends them.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -33,8 +32,8 @@ impl BridgeLink {
             let visible = self.shared.visible_channel(&room, &user.uid);
             let now = visible.and_then(|channel| channel.room_label());
             if now.as_deref() != Some(label) {
-                // Meanwhile somebody has taken the user out of the private room, or the room has become private and has
-                // another name now.
+                // Since the session entered the room on the other node, its user has been removed from the private
+                // room, or the room has become private and has a different name now.
                 let room = label.to_owned();
                 let expelled = ServerFrame::Account(AccountAnswer::Expelled { room, now });
                 self.send_frame(*id, &expelled);
@@ -66,8 +65,8 @@ impl BridgeLink {
                 Some(ahead) if *ahead.held == held => {
                     ahead.members.insert(*id);
                 }
-                // Another session has already continued this room from another point, so the next lines could leave out
-                // messages that this session has missed. Its client must request them.
+                // The link already reads this room for another session, from a position other than `held`. So this
+                // session may miss messages, and the `Gap` frame tells its client to request them.
                 Some(_) | None => {
                     let (room, since) = (label.to_owned(), held.clone());
                     self.send_frame(*id, &ServerFrame::Gap(Gap { room, since }));
@@ -76,7 +75,7 @@ impl BridgeLink {
         }
     }
 
-    /// After the session has signed in, continues what it was reading on another node.
+    /// Once the session has signed in, resumes the rooms and direct conversations that it was reading on another node.
     pub(super) fn resume_waiting(&mut self, id: SessionId) {
         let Some(bridged) = self
             .sessions
@@ -110,8 +109,8 @@ impl BridgeLink {
             return;
         };
         match &mut heard.ahead {
-            // All sessions of a user on one web bridge have received the same lines. Their version vectors differ only
-            // by events that did not concern the user, so the merged vector skips nothing that a session needs.
+            // Merging the version vectors skips nothing that a session needs: all sessions of a user on one web bridge
+            // have received the same lines, so their vectors differ only by events that did not concern the user.
             Some(ahead) => {
                 Arc::make_mut(&mut ahead.held).merge(&held);
                 ahead.members.insert(id);
@@ -125,7 +124,7 @@ impl BridgeLink {
         }
     }
 
-    /// Sends a page of missed lines that the replay at this index in `replays` has read from the node's event log.
+    /// Sends a page of missed lines, which `self.replays[at]` has read from the node's event log.
     pub(super) fn send_page(&mut self, at: usize, page: ReplayPage) {
         let Some(slot) = self.replays.get(at).map(|replay| replay.slot()) else {
             return;
@@ -175,8 +174,7 @@ impl BridgeLink {
         }
     }
 
-    /// Sends the responses that waited until the link had read the missed lines of this channel (a room, or the lines
-    /// for one user) from the node's event log.
+    /// Sends the responses that were held back while the link caught up on this channel from the node's event log.
     fn release_stalled(&mut self, slot: SubscriptionId) {
         let Some(key) = self.channels.get(slot).map(|heard| heard.key.clone()) else {
             return;

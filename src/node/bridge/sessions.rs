@@ -19,8 +19,8 @@ use crate::protocol::presence::LeaveReason;
 use crate::protocol::server::{CloseReason, Disconnect, ErrorFrame};
 use crate::protocol::{ErrorCode, Refusal, RoomName, ServerFrame, Ts, Uid, VersionVector};
 
-/// Maximum frames of one session that wait to be handled. A correct bridge never reaches this limit, because it sends
-/// at most 64 frames without a response.
+/// Maximum frames of one session that wait to be handled. A correct bridge never reaches this limit, because it stops
+/// sending a session's frames while 64 of them are unanswered.
 const QUEUED_FRAMES_MAX: usize = 256;
 
 /// Milliseconds after which an address with too many sessions may open one again.
@@ -29,19 +29,19 @@ const TOO_MANY_RETRY_MS: u64 = 5_000;
 pub(super) struct BridgedSession {
     pub(super) session: Session,
     pub(super) responses: AnswerQueue,
-    /// The address or network under which this session counts towards the limit on connections.
+    /// The client's IP address or network, by which the link counts sessions for the limit on connections per address.
     counted_address: IpAddr,
     wake_handle: WakeHandle,
     /// Frames that have arrived and are not handled yet.
     queued_frames: VecDeque<Box<str>>,
-    /// A response that lets the session enter a room, but has to wait: the link has missed some lines of the room, and
-    /// must first read them from the node's event log.
+    /// A response that enters the session into a room. It waits until the link has read the room's missed lines from
+    /// the node's event log.
     pub(super) stalled_response: Option<Box<Answer>>,
     /// The session's user, once the client has signed in.
     pub(super) uid: Option<Uid>,
-    /// The rooms and conversations that the session was reading on another node. The link continues them after the
-    /// session has signed in here. On a node that has just started, sign-ins wait until the node has the accounts of the
-    /// other nodes.
+    /// The rooms and conversations that the session was reading on another node. The link resumes them after the
+    /// session has signed in here. The sign-in can take a while, because a node that has just started first fetches the
+    /// accounts from the other nodes.
     pub(super) to_resume: Vec<Resumption>,
 }
 
@@ -59,8 +59,8 @@ impl BridgedSession {
         self.queued_frames.clear();
     }
 
-    /// Returns whether a stopping node still has to send responses to this session. The node does not wait for a
-    /// response that first needs lines from the node's event log.
+    /// Returns whether a stopping node still has to send responses to this session. A `stalled_response` makes this
+    /// false, because the node does not delay its shutdown to read missed lines from the event log.
     pub(super) fn has_responses(&self) -> bool {
         !self.responses.is_empty() && self.stalled_response.is_none()
     }
@@ -159,8 +159,8 @@ impl BridgeLink {
         }
     }
 
-    /// Takes a session out of a room to which its user has lost access. The web bridge gets a frame about this, and
-    /// then drops the room's frames that still wait for the browser.
+    /// Takes a session out of a room to which its user has lost access, and tells the web bridge. The bridge then drops
+    /// the room's frames that it has queued for the browser.
     fn leave_lost_room(&mut self, id: SessionId, lost: LostRoom) {
         let user = self
             .sessions
@@ -199,8 +199,8 @@ impl BridgeLink {
         self.process_session(id);
     }
 
-    /// Sends a session's finished responses and handles its queued frames, while the output has
-    /// capacity.
+    /// Sends a session's finished responses and handles its queued frames, as long as the link's output buffer has
+    /// room.
     pub(super) fn process_session(&mut self, id: SessionId) {
         loop {
             let room = self.has_capacity();

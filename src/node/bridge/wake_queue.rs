@@ -26,7 +26,7 @@ struct SessionWaker {
     is_queued: AtomicBool,
 }
 
-/// Belongs to one session, and puts this session into the queue, so that the web bridge's link processes it.
+/// The handle that puts one session into the queue, so that the web bridge's link processes the session.
 pub struct WakeHandle(Arc<SessionWaker>);
 
 impl WakeQueue {
@@ -50,9 +50,8 @@ impl WakeQueue {
 }
 
 impl WakeHandle {
-    /// Returns the session's waker, which puts the session into the queue again. Call this function before processing
-    /// the session. Otherwise the session would still count as queued, and a wake-up during the processing would get
-    /// lost.
+    /// Clears the session's `is_queued` flag and returns its waker. Call this before processing the session: while the
+    /// flag is set, a wake-up does not queue the session, and so would get lost.
     pub fn arm(&self) -> Waker {
         self.0.is_queued.store(false, Ordering::Release);
         Waker::from(Arc::clone(&self.0))

@@ -59,8 +59,8 @@ impl ClientSocket {
         self.tls.is_some()
     }
 
-    /// Performs a TLS handshake. At the call, `received` holds the bytes that the client has already sent. Afterwards
-    /// it holds the decrypted bytes that the client has sent after the handshake.
+    /// Performs a TLS handshake. On entry, `received` holds the bytes that were already read from the socket. On
+    /// return, it holds the decrypted bytes that the client has sent after the handshake.
     ///
     /// # Errors
     /// The handshake fails, or the connection breaks.
@@ -150,7 +150,7 @@ impl ClientSocket {
         if let Some(tls) = &mut self.tls {
             tls.close(&self.tcp);
         }
-        // Ignores an error: the socket is dead then.
+        // Ignores an error, which only means that the connection is already broken.
         let _ = SockRef::from(&self.tcp).shutdown(Shutdown::Write);
     }
 }
@@ -180,14 +180,14 @@ fn receive(
     })
 }
 
-/// Reads from the socket once. If the data does not fill the buffer, the socket is normally empty. The function then
-/// tells tokio to wait for new data, so that no task reads again and finds nothing.
+/// Reads from the socket once. A read that does not fill the buffer has normally emptied the socket. In that case, the
+/// function clears tokio's readiness flag, which saves a second read that would find nothing.
 fn read_some(stream: &TcpStream, buffer: &mut [u8]) -> io::Result<usize> {
     let mut some = None;
     let read = stream.try_io(Interest::READABLE, || {
         let read = (&*SockRef::from(stream)).read(buffer)?;
-        // A short read usually means that the socket is empty. But a read also ends early at urgent data, and more
-        // bytes may follow. Telnet commands, which contain `IAC`, can be urgent data.
+        // A short read usually means that the socket is empty. But a read also stops at TCP urgent data, which telnet
+        // uses for some commands. So after a telnet command (`IAC`), more bytes may be waiting.
         if read > 0 && read < buffer.len() && !buffer[..read].contains(&IAC) {
             some = Some(read);
             return Err(io::ErrorKind::WouldBlock.into());

@@ -32,7 +32,7 @@ pub(super) struct TlsSession {
     /// How many of the caller's bytes are in `encrypted`. [`TlsSession::try_write`] reports them as written when the
     /// socket has accepted all of `encrypted`.
     pub(super) unreported: usize,
-    /// Set after an error. The TLS library must not get any more data then.
+    /// Set after an error. From then on, no more data may be passed to the TLS library.
     has_failed: bool,
 }
 
@@ -112,8 +112,7 @@ impl TlsSession {
         Ok(true)
     }
 
-    /// Tells the client that the node ends the connection, so that the client knows that nobody else has cut off the
-    /// last bytes.
+    /// Sends the TLS alert `close_notify`, so that the client can tell a normal close from a truncated stream.
     pub(super) fn close(&mut self, tcp: &TcpStream) {
         let closed = self.write(RECORD_OVERHEAD + 2, |traffic, to| {
             traffic.queue_close_notify(to)
@@ -130,7 +129,8 @@ impl TlsSession {
         mut encrypt: impl FnMut(&mut Traffic<'_>, &mut [u8]) -> Result<usize, EncryptError>,
     ) -> io::Result<()> {
         let mut outcome = Err(io::ErrorKind::NotConnected.into());
-        // The TLS library must get the incomplete record again at each call.
+        // The TLS library expects the bytes of an incomplete record again in every call, even in a call that only
+        // writes.
         let mut records = std::mem::take(&mut self.incomplete);
         let (used, _) = self.process(&mut records, &mut Vec::new(), |traffic, encrypted| {
             outcome = append(encrypted, size, |to| {
@@ -188,8 +188,8 @@ impl TlsSession {
 
     /// Appends the TLS alert that tells the client why the session has failed, if the library has one.
     fn write_alert(&mut self) -> io::Result<()> {
-        // The TLS library must not get the rejected records again, so this code passes an empty input. The library
-        // accepts that only if it has an alert to send, which `wants_write` says.
+        // The input is empty, because the rejected records must not be passed to the TLS library again. The library
+        // accepts an empty input only if it has an alert to send, so check `wants_write` first.
         if self.connection.wants_write()
             && let Ok(ConnectionState::EncodeTlsData(alert)) =
                 self.connection.process_tls_records(&mut []).state
@@ -213,8 +213,8 @@ fn encode(
     })
 }
 
-/// Appends what `write` writes into a buffer of `size` bytes. If `write` returns that it needs more bytes, calls it
-/// again with a larger buffer.
+/// Lets `write` fill a buffer of `size` bytes, and appends the result to `output`. If `write` reports that the buffer
+/// is too small, calls it again with a larger one.
 fn append(
     output: &mut Vec<u8>,
     mut size: usize,

@@ -19,9 +19,9 @@ impl Connection {
         }
     }
 
-    /// Writes the pending output, and returns the socket for the web bridge's link. Returns `None` if the writing
-    /// fails, or if the client has already sent more than its first line. A real bridge waits for the node's answer
-    /// first.
+    /// Writes the pending output, and returns the socket for the web bridge's link. Returns `None` if writing fails.
+    /// Also returns `None` if the client has sent anything after its first line, because a real bridge would wait for
+    /// the node's answer.
     pub(super) async fn into_bridge(mut self) -> Option<ClientSocket> {
         let is_ready = self.write_remaining().await && !self.input.has_unhandled();
         is_ready.then_some(self.socket)

@@ -15,8 +15,8 @@ pub(super) struct JoinDeadline {
     at: Instant,
     /// Whether the deadline was already extended for text mode, because a person needs more time to type.
     is_text: bool,
-    /// Set while text mode waits after it has refused a name: the number of this pause, and the time at which it ends.
-    /// A script may send its message right after the name, so text mode first waits whether another line arrives.
+    /// The sequence number and end time of the current pause. Text mode pauses before it reports that a name was
+    /// refused, to see whether another line follows: a script sends its message right after the name.
     pause: Option<(u32, Instant)>,
 }
 
@@ -44,8 +44,8 @@ impl Connection {
         while_open.chain(pause.map(|(_, at)| at)).min()
     }
 
-    /// Gives a person in text mode more time to sign in. Also records when the pause after a refused name ends. Text
-    /// mode pauses there, because a script may send its message right after the name.
+    /// Extends the sign-in deadline for a person in text mode. Also updates [`JoinDeadline::pause`], the time for which
+    /// text mode waits for another line after it has refused a name.
     fn update_text_mode_deadlines(&mut self) {
         let (Mode::Text(text), Some(hello)) = (&self.mode, &mut self.join_deadline) else {
             return;

@@ -95,8 +95,8 @@ impl Connection {
         }
     }
 
-    /// Writes the pending lines of a room that the client joins again. These lines are older than
-    /// the response to the `join`, so the client must get them first.
+    /// Writes the pending lines of a room for which the client has sent a second `join`. These lines are older than the
+    /// response to this `join`, so the client must get them first.
     fn drain_channel(&mut self, key: &ChannelKey) {
         let (output, mode, session) = (self.output.buffer(), &mut self.mode, &self.session);
         self.subscriptions.drain_channel(key, |line| {

@@ -55,7 +55,7 @@ impl Input {
         socket.receive_last(&mut self.unhandled)
     }
 
-    /// Returns whether the unhandled bytes are the client's first, and begin a TLS handshake.
+    /// Returns whether the client has begun the connection with a TLS handshake, which is still in the unhandled bytes.
     pub fn begins_tls(&self) -> bool {
         !self.lines.has_begun() && self.unhandled.first() == Some(&TLS_HANDSHAKE)
     }
@@ -66,8 +66,7 @@ impl Input {
         &mut self.unhandled
     }
 
-    /// Returns the answers to the client's telnet option requests, which the node must send, and removes them from this
-    /// buffer.
+    /// Takes the pending answers to the client's telnet option requests. The caller must send them to the client.
     pub fn take_option_answers(&mut self) -> Vec<u8> {
         self.lines.take_option_answers()
     }

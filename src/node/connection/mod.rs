@@ -42,7 +42,7 @@ use crate::protocol::bridge::Hello;
 /// gain nothing, because a socket accepts no more bytes than this in one call.
 pub const OUTPUT_BYTES_HIGH: usize = 64 * 1024;
 
-/// Time that a client has to accept the final lines.
+/// Longest time that a closing connection waits for the client to read the final lines.
 const FINAL_WRITE_MAX: Duration = Duration::from_secs(3);
 
 /// How long the connection discards further input after it has written the final lines. Closing a
@@ -58,8 +58,8 @@ struct Connection {
     session: Session,
     responses: AnswerQueue,
     subscriptions: Subscriptions,
-    /// Reads the lines that the connection has missed in a room. It has missed lines if it was so slow that the room's
-    /// ring buffer, which keeps only the newest lines, has dropped some of them.
+    /// Reads missed lines of a room from the store. A slow connection misses lines because a room's ring buffer keeps
+    /// only the newest ones.
     replay: Option<LogReplay>,
     /// A repeated `stats` request, with the time of its next frame.
     repeated_stats: Option<(StatsEvery, Instant)>,
@@ -83,8 +83,8 @@ enum Mode {
 enum Phase {
     Open,
     /// Reads nothing more from the socket, but still answers requests. If the client has closed its side, the
-    /// connection first handles the lines that it has already received. If the node stops (`stopping`), it drops these
-    /// lines and answers only the earlier requests.
+    /// connection first handles the lines that it has already received. If the node is shutting down (`stopping`), the
+    /// connection drops the unhandled lines, and answers only the requests that are already running.
     Finishing {
         stopping: bool,
     },
@@ -100,8 +100,8 @@ enum Phase {
     Broken,
 }
 
-/// Serves a connection until either side ends it or the node stops. `counted` counts the connection while it exists,
-/// because the number of connections from one address is limited.
+/// Serves a connection until either side ends it or the node stops. `counted` is a guard: until it is dropped, this
+/// connection counts towards the limit on connections per address.
 // This is not an `async fn`, because such a function's future would also reserve memory for the arguments.
 pub fn run(
     shared: Arc<Shared>,

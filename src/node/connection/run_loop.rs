@@ -1,4 +1,4 @@
-//! The connection's event loop: does everything that is possible, then waits for one event.
+//! The connection's event loop: does all work that needs no waiting, then waits for the next event.
 
 use std::future::{self, poll_fn};
 use std::io;
@@ -141,8 +141,8 @@ impl Connection {
     }
 
     async fn wait(&mut self) -> Wakeup {
-        // A stopping node wakes this task through the rooms' channels. The task loses this wake-up if it was reading
-        // lines from the channels at that moment. So it checks here whether the node is stopping.
+        // At shutdown, the node wakes this task through the rooms' channels. That wake-up is lost if the task was just
+        // reading from the channels, so check for the shutdown before waiting.
         if self.shared.is_stopping() && matches!(self.phase, Phase::Open | Phase::ClientGone) {
             return Wakeup::Stop;
         }
@@ -164,8 +164,8 @@ impl Connection {
             page = next_page(&mut self.replay), if room => Wakeup::Page(page),
             _ = poll_fn(|context| stream.poll_write_ready(context)), if !self.output.is_empty() => Wakeup::Writable,
             _ = poll_fn(|context| stream.poll_read_ready(context)), if reads => Wakeup::Readable,
-            // A stopping node wakes all connections that wait for lines from their rooms. Only a connection that does
-            // not wait for such lines needs this branch. In all other connections, this branch would double the work of
+            // At shutdown, the `subscriptions.woken()` branch wakes every connection that waits for room lines. So the
+            // next branch is enabled only for the other connections: polling it everywhere would double the cost of
             // each wait.
             () = self.shared.stop.cancelled(), if (!self.session.hears_of_stop() || !room) && !self.shared.is_stopping() => Wakeup::Stop,
             () = self.session.accounts_changed(), if self.session.waits_for_accounts() => Wakeup::Accounts,
@@ -189,7 +189,7 @@ impl Connection {
         }
     }
 
-    /// Ends the connection if it no longer reads requests and all earlier requests have their responses.
+    /// Ends the connection once it has stopped reading and has answered all requests.
     fn advance_phase(&mut self) {
         let stopping = match self.phase {
             Phase::Finishing { stopping } => stopping,
@@ -210,8 +210,8 @@ impl Connection {
             text.pause_is_over(self.output.buffer());
         }
         if self.phase == Phase::ClientGone {
-            // Nobody reads the responses. But a request that must run alone (`Handling::Alone`) may not have reached
-            // the store yet, so the connection must not end before that request has finished.
+            // The client is gone, so the responses do not matter. But the connection must still wait for a running
+            // `Handling::Alone` request, because that request may not have reached the store yet.
             if self.responses.has_room() && !self.input.receive_last(&mut self.socket) {
                 self.phase = Phase::Broken;
             }

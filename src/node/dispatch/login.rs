@@ -100,7 +100,7 @@ pub(super) fn user_join(
     Handling::Now(open(session, re, identity, admin, stay))
 }
 
-/// Parses the password in a request. Refuses the password if somebody on the network could read it.
+/// Parses the password in a request. Refuses the request if the connection is not secure against eavesdropping.
 fn parse_password(
     session: &Session,
     password: Option<String>,
@@ -112,7 +112,7 @@ fn parse_password(
     Password::parse(&password).map(Some)
 }
 
-/// Opens the session when `checking`, which checks a password or a code, has found the user.
+/// Awaits `checking`, which verifies a password or a ticket, and then opens the session for the verified user.
 fn sign_in_after(
     checking: impl Future<Output = Result<VerifiedUser, Refusal>> + Send + 'static,
     session: &Session,
@@ -140,7 +140,7 @@ fn sign_in_after(
     }))
 }
 
-/// Tells the client what a ticket (a code for signing in, or an invitation) is for, without using the ticket.
+/// Tells the client what a ticket (a code for signing in, or an invitation) is for, without redeeming the ticket.
 pub(super) fn look_up_ticket(session: &Session, re: Option<Re>, ticket: TicketCode) -> Handling {
     let (shared, from) = (Arc::clone(session.shared()), session.address());
     let (wrong_tickets, is_open) = (session.wrong_tickets(), session.is_open());
@@ -248,8 +248,8 @@ fn open(
         Identity::Guest(_) | Identity::Token { .. } => Vec::new(),
     };
     let is_closed = shared.accounts.look(|accounts| accounts.access()) == Access::Closed;
-    // In a closed chat, a client without an account sees the node's statistics if it has the administrator token, and
-    // nothing else.
+    // In a closed chat, a client with the administrator token but no account may see the node's statistics, and nothing
+    // else.
     let figures_only = admin && is_closed && matches!(identity, Identity::Guest(_));
     let stay = if figures_only { Stay::Brief } else { stay };
     let is_refused = is_closed && !figures_only;
@@ -298,7 +298,7 @@ fn open(
 }
 
 /// If the identity is an app's token, returns the app's user. Returns any other identity unchanged. Refuses an app's
-/// token if somebody on the network could read it.
+/// token if the connection is not secure against eavesdropping.
 fn identify_app(session: &Session, identity: Identity) -> Result<Identity, Refusal> {
     let Identity::Token { token, .. } = &identity else {
         return Ok(identity);
@@ -315,7 +315,7 @@ fn identify_app(session: &Session, identity: Identity) -> Result<Identity, Refus
     });
     let rooms = rooms.iter();
     // A web hook (an address that turns HTTP requests into messages) writes to the first room in this list. If the app
-    // has lost its first room, the list stays empty, so that the hook does not write to another room.
+    // has lost access to that room, `map_while` leaves the list empty, so that the hook does not write to another room.
     let rooms = rooms.map_while(|room| session.shared().room_ref(room, &uid));
     let rooms = rooms.collect();
     Ok(Identity::Verified(VerifiedUser {
@@ -405,8 +405,9 @@ fn identify(
                 password_at,
                 ..
             }) => {
-                // A device counts as signed out if it signed in before the user's last sign-out of devices. So the new
-                // device must not get an earlier time, even if this node's clock is behind.
+                // A sign-out of other devices, by request or by a new password, applies to every device with an earlier
+                // sign-in time. So the new device's time must not be before the last sign-out, even if this node's
+                // clock is behind.
                 let earliest = |accounts: &Accounts| accounts.last_sign_out(&uid);
                 let at = signed_in_at.unwrap_or_else(|| now.max(shared.accounts.look(earliest)));
                 let user = TokenUser {

@@ -36,7 +36,7 @@ use crate::protocol::{
     Body, ClientFrame, ErrorCode, Re, Refusal, Request, RoomKey, RoomRef, ServerFrame,
 };
 
-/// The data of a session that the handler of a request needs. A pending response keeps this data.
+/// The data of a session that the handler of a request needs. The future of a pending response owns it.
 #[derive(Clone)]
 struct RequestContext {
     shared: Arc<Shared>,
@@ -235,13 +235,14 @@ impl RequestContext {
         }
     }
 
-    /// Returns the room's name and the authors of its messages, as the user sees them.
+    /// Returns how the room appears to this user: under which name, and which message authors are the user's former
+    /// guest accounts.
     fn view(&self, room: &RoomKey) -> RoomView {
         self.shared.view(room, &self.user.uid)
     }
 
-    /// Returns the rooms under which the nodes store the messages that the user sees in `room`. A direct conversation
-    /// can have several: the user's own, and those of guest accounts that the same person used earlier.
+    /// Returns the storage keys of the messages that the user sees in `room`. A direct conversation can have several
+    /// keys: one for the user's current account, and more for guest accounts that the same person used earlier.
     fn stored_rooms(&self, room: &RoomKey) -> Vec<RoomKey> {
         self.shared.people().stored_rooms(room, &self.user.uid)
     }

@@ -7,9 +7,9 @@ use crate::node::session::Rights;
 use crate::node::store::{Reader, SoftRow};
 use crate::protocol::{FIRST_ROOM, RoomKey, RoomName, Seq, VersionVector};
 
-/// If the user has joined the room for the first time, adds it to the user's own rooms, which all devices of the user
-/// open. Later joins do not count, because devices join their rooms again at each start. `read` is the user's read
-/// marker in the room, and `count` the number in [`SoftRow::own_room`]. Both are empty before the first join.
+/// Adds the room to the user's own rooms, which all devices of the user open, if this is the user's first join. Later
+/// joins do not count, because devices rejoin their rooms at each start. Before the first join, the read marker `read`
+/// is empty, and `count`, the counter of [`SoftRow::own_room`], is 0.
 pub(super) async fn add(
     context: &RequestContext,
     room: &RoomName,
@@ -28,7 +28,7 @@ pub(super) async fn add(
     shared.show_joined(&user.uid, room, Some(user.session));
 }
 
-/// The user has left the room, so this removes it from the user's own rooms, which all devices of the user open.
+/// Removes a room that the user has left from the user's own rooms, which all devices of the user open.
 pub(super) async fn remove(context: &RequestContext, room: &RoomName) {
     if !can_be_own(context, room) {
         return;
@@ -39,8 +39,8 @@ pub(super) async fn remove(context: &RequestContext, room: &RoomName) {
         return;
     };
     let count = match count {
-        // Nodes of older versions did not count joins. The read marker shows that the user did join the room, so this
-        // counts one join and one leaving.
+        // Older versions did not count joins, so the count can be 0 although a read marker shows that the user has
+        // joined. The 2 stands for that join plus this leave.
         0 if !marker.is_empty() => 2,
         joined if joined % 2 == 1 => joined + 1,
         _ => return,

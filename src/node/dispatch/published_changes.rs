@@ -1,8 +1,8 @@
 //! Changes of messages (edits, deletions, reactions) that are published while the node reads a page of these messages.
 //!
-//! The session gets such a change at once, and the page later. The page may still show the message as it was before the
-//! change. A client ignores changes of messages that it does not have yet, so it would then show a deleted text. To
-//! prevent this, the node applies the changes to the page before it sends the page.
+//! The session gets such a change at once, and the page later. The client ignores the change, because it does not have
+//! the message yet. If the page still had the old version of the message, the client would show, for example, a deleted
+//! text. So the node applies the changes to the page before it sends the page.
 
 use std::sync::Arc;
 
@@ -34,14 +34,14 @@ impl PublishedChanges {
         PublishedChanges(ends.collect())
     }
 
-    /// Records the changes that were published in a room since a session subscribed to it. `entry` is this
-    /// subscription.
+    /// Covers the changes that were published in a room since a session subscribed to it with `entry`.
     pub(super) fn after(entry: &Entry) -> PublishedChanges {
         PublishedChanges(vec![(Arc::clone(&entry.channel), entry.cursor.clone())])
     }
 
-    /// Applies the recorded changes to the messages, except those in `held`, which the messages already show. Returns
-    /// false if a channel no longer has all of its changes. Then the page must be read again.
+    /// Applies the recorded changes to `messages`. Skips changes that the version vector `held` covers, because the
+    /// messages already include them. Returns false if a ring buffer has dropped some of the changes; the caller must
+    /// then read the page again.
     #[must_use]
     pub(super) fn apply_to(self, messages: &mut [Message], held: &VersionVector) -> bool {
         let mut updates = Vec::new();

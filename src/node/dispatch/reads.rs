@@ -1,5 +1,5 @@
-//! The requests `history`, `rooms` and `read`. The last one moves the read marker, the position up
-//! to which the user has read a room.
+//! The requests `history`, `rooms` and `read`. `read` moves the read marker, the position up to which the user has read
+//! a room.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -64,8 +64,8 @@ pub(super) fn history(
     }))
 }
 
-/// Reads a page of messages. Messages may change while the store reads them. The page shows these changes too, so it is
-/// current when this function returns.
+/// Reads a page of messages from the store, and applies the edits, deletions and reactions that were published during
+/// the read. So the page is current when this function returns.
 async fn read_current(
     context: &RequestContext,
     room: &RoomKey,
@@ -89,7 +89,7 @@ async fn read_current(
 
 struct RangeRead {
     page: Page,
-    /// Changes that have reached this node before their messages. The client may have these messages from another node.
+    /// Changes to messages that this node has not received yet. The client may have these messages from another node.
     /// This field and `since` are filled only for [`HistoryRange::Since`], with which a client requests what it has
     /// missed.
     updates: Vec<MessageUpdate>,
@@ -138,8 +138,8 @@ pub(super) fn move_read_marker(
         Err(denied) => return context.deny(denied),
     };
     let uid = context.user.uid.clone();
-    // A read marker has one row for each node's log, and all nodes keep these rows forever. So this ignores logs that
-    // do not exist, which a faulty client could have made up.
+    // A read marker has one row for each node's log, and all nodes keep these rows forever. So logs that this node does
+    // not know are ignored, because a faulty client could have made them up.
     let held = context.shared.store.held();
     let rows = since.iter().filter(|(origin, _)| held.get(origin) > 0);
     let rows = rows.map(|(origin, seq)| SoftRow::Read {
@@ -242,8 +242,8 @@ pub(super) fn rooms(context: RequestContext) -> Handling {
 }
 
 /// Returns the direct conversations of a user, with the number of unread messages in each. `identities` are the user,
-/// and the guest accounts that the same person used earlier. The user sees one conversation with Bob, which also
-/// contains what Bob and these guests wrote to each other.
+/// and the guest accounts that the same person used earlier. The conversations of all these accounts with the same
+/// partner appear as one.
 fn directs(
     reader: &Reader,
     identities: &[Uid],

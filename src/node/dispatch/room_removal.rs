@@ -59,7 +59,7 @@ async fn remove_room(context: RequestContext, name: RoomName) -> Answer {
         return context.store_failure(error);
     }
     // `removals` grows by one when the room is removed, and by one when it is created again. So it is odd while the
-    // room is removed, and `| 1` makes it odd. If nodes have different numbers, the highest one counts.
+    // room is removed, and `| 1` makes it odd. If nodes disagree about this counter, the highest value wins.
     let removed = SoftRow::removals(name.clone(), removals | 1);
     if let Err(error) = context.shared.store_rows(vec![removed]).await {
         return context.store_failure(error);

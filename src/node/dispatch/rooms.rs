@@ -56,7 +56,8 @@ fn find_room_to_join(context: &RequestContext, room: &RoomRef) -> Result<RoomNam
                 "a direct conversation cannot be joined: send to it, and read it with history";
             Err(Refusal::new(ErrorCode::BadRoom, message))
         }
-        // Joining an unknown room creates it. But this room exists and has become private, so its old name stays taken.
+        // An unknown room would be created by the join. So this error means that the room exists and was made private.
+        // Its old name stays taken.
         Err(_) if matches!(room, RoomRef::Room(_)) => Err(Refusal::new(
             ErrorCode::Forbidden,
             format!("the name {room} is taken: the room was closed"),
@@ -77,8 +78,8 @@ pub(super) fn check_knows_private_rooms(context: &RequestContext) -> Result<(), 
     }
 }
 
-/// Lets an app (a program with its own token) that may not read enter the room, so that it can send there. The response
-/// contains neither messages nor users.
+/// Lets a send-only app (a program with a token) enter the room, so that it can send there. The response contains
+/// neither messages nor users.
 fn enter_to_send(context: RequestContext, name: &RoomName) -> Handling {
     let channel = context.shared.channel_of(name, &context.user.uid);
     if !context.user.enter(&channel, SESSION_ROOMS_MAX) {
@@ -200,17 +201,17 @@ async fn load_room(
     let held = Arc::clone(&entry.cursor.held);
     let read = move |reader: &Reader| read_room(reader, &key, &uid, since.as_ref(), limit, &held);
     let mut room = shared.store.read(read).await?;
-    // While the store read the page, some of its messages may have changed. If the session was in the room before, it
-    // has already received these changes, so the page must show them too. If the room's ring buffer no longer has the
-    // changes, the session gets them from the store after this response. So the result can be ignored.
+    // Some messages may have changed while the store read the page. A session that was already in the room has received
+    // these changes, so the page must include them too. `apply_to` returns false if the room's ring buffer has dropped
+    // changes. That is harmless, because the session then gets them from the store after this response.
     let _ = PublishedChanges::after(entry).apply_to(&mut room.messages, &entry.cursor.held);
     if !room.known {
         let mut rows = vec![SoftRow::Room { room: name.clone() }];
         if room.removals > 0 {
             rows.push(SoftRow::removals(name.clone(), room.removals + 1));
         }
-        // Several sessions may store the same new room at once. The first of them has created the room: only its rows
-        // change something in the store.
+        // Several sessions may store the same new room at once. Only the first write changes the store, and its session
+        // counts as the room's creator.
         room.created = !shared.remember_rows(rows).await.is_empty();
     }
     Ok(room)
@@ -346,8 +347,8 @@ pub(super) fn who(context: RequestContext, room: RoomRef) -> Handling {
         Ok(direct @ RoomKey::Direct(..)) => return who_direct(context, &direct),
         Err(denied) => return context.deny(denied),
     };
-    // Runs alone: the session's next request waits for this response, so that long lists for a slow
-    // client do not pile up in memory.
+    // With `Handling::Alone`, the session's next request waits for this response, so that long lists for a slow client
+    // do not pile up in memory.
     Handling::Alone(Box::pin(async move {
         let people = context.shared.people();
         let total = people.presence.total(&room);

@@ -78,7 +78,8 @@ pub(super) fn write_event(
     });
     let elsewhere: Vec<NewEvent> = elsewhere.collect();
     if !elsewhere.is_empty() {
-        // The session's next requests must not overtake the event while this node finds the right room.
+        // Finding the room that holds the message can take several tries. `Alone` keeps the session's next requests
+        // from overtaking the event meanwhile.
         return Handling::Alone(Box::pin(store_and_respond(context, event, elsewhere, kind)));
     }
     match context.shared.store.try_reserve() {
@@ -97,7 +98,7 @@ pub(super) fn write_event(
     }
 }
 
-/// Deletes another user's message. `by` is the author to record for the deletion.
+/// Deletes another user's message. `by` names the person who deletes it, for the audit log.
 async fn delete_of_other(
     context: RequestContext,
     by: Author,
@@ -129,14 +130,14 @@ async fn delete_of_other(
     };
     if let Err(mut refusal) = context.shared.decide(by, "", vec![recorded]).await {
         if refusal.code == ErrorCode::RateLimited {
-            // After `rate_limited`, a client would repeat the request again and again, and its later messages would
-            // wait.
+            // Reports `forbidden` instead, because a client retries a `rate_limited` request again and again, which
+            // would hold up its later messages.
             refusal.code = ErrorCode::Forbidden;
         }
         return context.refusal_response(refusal);
     }
-    // All stores accept the deletion of a message only from its author, so the event names the message's author as its
-    // user.
+    // Every node accepts a deletion only from the message's author. So the event carries the author's `uid`, not that
+    // of the person who deletes the message.
     let event = NewEvent {
         room,
         uid: author,
@@ -153,8 +154,8 @@ async fn store(context: &RequestContext, event: NewEvent) -> Result<WriteReceipt
     context.shared.store.reserve().await?.submit(event).await
 }
 
-/// Stores the event. If it changes a message that is not in its room, tries the events in `elsewhere`. They make the
-/// same change in the direct conversations of guest accounts that the same person used earlier.
+/// Stores the event. If the message that it changes is not found in `event.room`, tries the events in `elsewhere`.
+/// These make the same change in the direct conversations of guest accounts that the same person used earlier.
 async fn store_and_respond(
     context: RequestContext,
     event: NewEvent,

@@ -39,13 +39,13 @@ pub struct Account {
     pub password: Option<PasswordHash>,
     /// The name that is reserved for the user; `None` for a guest.
     pub name: Option<UserName>,
-    /// The name that the user chose, if `name` is a different one because another user had already chosen the same name
-    /// on another node.
+    /// The name that the user asked for but did not get, because another user had chosen it earlier on another node.
+    /// `name` then holds a substitute.
     pub chosen_name: Option<UserName>,
     pub rank: Rank,
     pub removed: bool,
-    /// When the current password was set; 0 for a guest. Each sign-in of a device records this time, which shows later
-    /// whether the device used an old password.
+    /// When the current password was set; 0 for a guest. Each device records this time when it signs in, so that the
+    /// node can tell later whether the device signed in with an old password.
     password_set_at: Ts,
     pub(super) lost_passwords: LostPasswords,
     pub(super) sign_outs: SignOuts,
@@ -68,8 +68,8 @@ pub struct App {
 
 impl Account {
     /// Returns when the user's current password or token was set. A device that signs in now records this time as its
-    /// [`DeviceSignIn::password_at`](super::DeviceSignIn::password_at), which shows later whether the device used an
-    /// old password.
+    /// [`DeviceSignIn::password_at`](super::DeviceSignIn::password_at), so that the node can tell later whether the
+    /// device signed in with an old password.
     pub(super) fn password_at(&self) -> Ts {
         self.password_set_at.max(self.sign_outs.before)
     }
@@ -84,12 +84,12 @@ pub struct Ticket {
     pub by: Option<Uid>,
     pub uses_left: u32,
     made: Arc<Fact>,
-    /// Whether a later decision has ended the ticket. For example, a new password ends the user's tickets for other
-    /// devices, and closing the chat ends all invitations.
+    /// Whether a later decision has invalidated the ticket. For example, a new password invalidates the user's tickets
+    /// for signing in other devices, and closing the chat invalidates all invitations.
     is_ended: bool,
 }
 
-/// The tickets (sign-in codes and invitations) that a decision ends.
+/// The tickets (sign-in codes and invitations) that a decision invalidates.
 #[derive(PartialEq, Eq, Hash)]
 enum TicketEnding<'a> {
     /// The user's tickets for other devices, and for a new password.
@@ -109,8 +109,8 @@ pub struct Accounts {
     kept: BTreeSet<Uid>,
     tickets: HashMap<TicketId, Ticket>,
     pub rooms: PrivateRooms,
-    /// For each muted user, the time until which the user may write nothing in a room. If the key has no room, this
-    /// applies to the whole chat.
+    /// For each muted user, the time until which the user may write nothing in a room. A key whose room is `None` mutes
+    /// the user in the whole chat.
     muted: HashMap<(Uid, Option<RoomName>), Ts>,
     former_users: Arc<FormerUsers>,
     /// Decisions (facts) that do not count, for example because their author had lost the necessary rank on another
@@ -177,8 +177,8 @@ impl Accounts {
             accounts.reserve_name(uid, name);
         }
         accounts.find_former_names(decisions);
-        // Finds the managers of each private room. Somebody must be able to add people, so removed users and apps do
-        // not count. If no manager is left, another member becomes the manager.
+        // Removed users and apps do not count as managers of a private room. A room needs a manager who can add people,
+        // so if none is left, another member becomes the manager.
         let is_away = |uid: &Uid| {
             let account = accounts.get(uid);
             account.is_some_and(|account| account.removed || account.app.is_some())
@@ -195,7 +195,7 @@ impl Accounts {
         account.is_none_or(|account| account.password.is_none() && account.app.is_none())
     }
 
-    /// Returns the guests who have become other users, because the same people now sign in as those users.
+    /// Returns the guest accounts whose owners have moved to other accounts.
     pub fn former_users(&self) -> &Arc<FormerUsers> {
         &self.former_users
     }
@@ -231,9 +231,9 @@ impl Accounts {
         }
     }
 
-    /// Counts the uses of each ticket. If a ticket that signs in another device was used more often than allowed, on
-    /// nodes that were cut off from each other, all devices that used it are signed out, because one of them may be a
-    /// stranger's.
+    /// Counts the uses of each ticket. On nodes that are cut off from each other, a ticket for signing in a device can
+    /// be used more often than allowed. In that case, all devices that used it are signed out, because one of them may
+    /// be a stranger's.
     fn count_ticket_uses(&mut self, uses: &[Decision]) {
         let mut by_ticket: HashMap<&TicketId, Vec<(&Uid, Ts)>> = HashMap::new();
         for used in uses {
@@ -257,9 +257,9 @@ impl Accounts {
         }
     }
 
-    /// Some decisions, such as a new password, end the tickets (sign-in codes and invitations) that existed before,
-    /// because strangers may have them. A ticket stays valid if the node that created it already knew of the decision,
-    /// because the ticket is then newer.
+    /// Marks the tickets (sign-in codes and invitations) that a decision has invalidated. For example, a new password
+    /// invalidates the user's earlier tickets, because strangers may have them. A ticket is newer than the decision,
+    /// and stays valid, only if the node that created it already knew of the decision.
     fn end_tickets(&mut self, decisions: &Decisions) {
         let mut endings: HashMap<TicketEnding<'_>, Vec<&Arc<Fact>>> = HashMap::new();
         for decision in decisions.current.values().chain(&decisions.additions) {
@@ -287,9 +287,9 @@ impl Accounts {
         }
     }
 
-    /// Returns whether the user may see the room. An app may see the rooms of the user who made it. But if that user is
-    /// removed from the chat, the app may not see private rooms any more. If somebody at a node's machine made the app,
-    /// it may use its rooms even if they are private, but only if it does not read them.
+    /// Returns whether the user may see the room. An app sees the same rooms as the user who made it, but loses the
+    /// private ones when that user is removed from the chat. An app that the operator made from a shell has access to
+    /// the private rooms in `app.rooms` only if it is send-only.
     pub fn may_see(&self, room: &RoomName, uid: &Uid) -> bool {
         let only_writes = |app: &App| app.maker.is_none() && !app.read && app.rooms.contains(room);
         let by_maker = self.maker_of(uid);
@@ -348,9 +348,9 @@ impl Accounts {
         self.kept.iter().filter(move |_| is_closed)
     }
 
-    /// Returns whether the user is a guest who stays signed in when the chat is closed. If the guest has become another
-    /// user, and that user was removed from the chat, returns false. Otherwise the removed person could come back as
-    /// the guest.
+    /// Returns whether the user is a guest who stays signed in when the chat is closed. Returns false if the guest has
+    /// moved to another account that was removed from the chat. Otherwise the removed person could come back as the
+    /// guest.
     pub(super) fn is_kept(&self, uid: &Uid) -> bool {
         let successor = self.former_users.successor(uid, |_| false);
         self.kept.contains(uid) && !successor.is_some_and(|successor| self.is_removed(successor))
@@ -458,7 +458,7 @@ impl Accounts {
         kept.map(|(uid, former)| (&former.key, uid))
     }
 
-    /// Returns the name that the member with this name had before.
+    /// Looks up the member who is now called `name`, and returns this member's previous name.
     pub fn name_before(&self, name: &NameKey) -> Option<&NameKey> {
         let former = self.former_names.get(self.holder(name)?)?;
         Some(&former.key)

@@ -20,12 +20,11 @@ const PAUSE_MIN: Duration = Duration::from_millis(100);
 /// Longest pause before this node dials an unreachable address again.
 const PAUSE_MAX: Duration = Duration::from_secs(1);
 
-/// Nodes of one machine look for each other on certain ports. If nothing listens on such a port, this is the pause
-/// before the node tries the port again.
+/// Pause before the node dials one of this machine's `SEARCHED_PORTS` again, if nothing was listening there.
 const SEARCH_PAUSE: Duration = Duration::from_secs(1);
 
-/// Nodes of one machine look for each other on certain ports. If a node of another cluster listens on such a port, this
-/// is the pause before the node tries the port again. A node of its own cluster may use the port later.
+/// Pause before the node dials one of this machine's `SEARCHED_PORTS` again, if a node of another cluster was listening
+/// there. It keeps trying, because a node of its own cluster may take over the port.
 const OTHER_CLUSTER_PAUSE: Duration = Duration::from_secs(30);
 
 /// Maximum number of addresses to remember from the lists that peers send.
@@ -38,14 +37,14 @@ const LEARNED_FAILURES_MAX: u32 = 5000;
 /// Interval at which the node checks which addresses it has to dial.
 const DIAL_INTERVAL: Duration = Duration::from_millis(100);
 
-/// The source of an address. If an address has several sources, the last of them in this list counts.
+/// The source of an address. If an address has several sources, the variant that is declared last wins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum AddressSource {
     /// The address was in the list of nodes that a peer sent.
     Learned,
     /// The address is one of the ports of this machine on which nodes look for each other.
     Searched,
-    /// The person who started the node has named the address (`--join`).
+    /// The operator gave the address with `--join`.
     Named,
 }
 
@@ -96,16 +95,16 @@ impl AddressBook {
         self.entries.keys().cloned().collect()
     }
 
-    /// Returns whether the person who started the node has named the address. This person wants a warning if no node
-    /// responds there.
+    /// Returns whether the operator gave the address with `--join`, and so should get a warning if no node responds
+    /// there.
     fn is_named(&self, address: &str) -> bool {
         let entry = self.entries.get(address);
         entry.is_some_and(|entry| entry.source == AddressSource::Named)
     }
 
-    /// When this node looks for others on this machine's ports, it may reach a node of another cluster, which is
-    /// normal. This function records that, and returns whether it is new. For other addresses, it returns `None`,
-    /// because the caller then has to report an error.
+    /// Records that a node of another cluster listens at an address from the search of this machine's ports, which is
+    /// normal. Returns `Some(true)` if this was not known before. Returns `None` for an address from any other source:
+    /// there, the caller must report the other cluster as an error.
     pub(super) fn mark_other_cluster(&mut self, address: &str) -> Option<bool> {
         let entry = self.entries.get_mut(address)?;
         let searched = entry.source == AddressSource::Searched;
@@ -177,7 +176,7 @@ impl AddressBook {
     }
 }
 
-/// Dials all due addresses until the node stops.
+/// Dials each address whenever its next attempt is due, until the node stops.
 pub(super) async fn dial_all(shared: Arc<LinksState>) {
     while !shared.stop.is_cancelled() {
         for address in shared.take_due_addresses() {
@@ -215,7 +214,8 @@ async fn dial(shared: Arc<LinksState>, address: String) {
         }
         return shared.record_attempt(&address, Some(&vain));
     }
-    // Do not report a timeout as a refusal: the node may hang, or the network may drop all packets.
+    // A timeout is not reported as a refusal, because the other node may just hang, or the network may drop all
+    // packets.
     if vain.is_refusal() && !matches!(vain, LinkError::Timeout) {
         shared.report_refused(&address, &vain.with_advice());
     } else if matches!(vain, LinkError::Connect(_))
@@ -304,8 +304,8 @@ mod tests {
             book.entries[searched].next_attempt,
             now + OTHER_CLUSTER_PAUSE
         );
-        // The other cluster's node has stopped, so nothing listens on the port. If such a node starts there again, it
-        // is reported again.
+        // The other cluster's node has stopped, so nothing listens on the port. If a node of another cluster listens
+        // there later, this node logs it anew.
         book.record_attempt(searched, now, Some(&connection_refused()), 1.0);
         assert_eq!(book.entries[searched].next_attempt, now + SEARCH_PAUSE);
         assert_eq!(book.mark_other_cluster(searched), Some(true));

@@ -20,7 +20,7 @@ use crate::protocol::peer::{
     Hello, PEER_PROTOCOL, PEER_PROTOCOL_WITH_FACTS, PeerBuffer, PeerFrame, PeerFrameError,
 };
 
-/// Whether this node has dialed the other one or accepted its connection.
+/// Says whether this node dialed the peer or accepted the peer's connection.
 #[derive(Clone, Debug)]
 pub enum LinkDirection {
     Dialed { address: String },
@@ -118,7 +118,7 @@ pub struct OpenedLink {
 /// Performs TLS and the exchange of `Hello` frames on a new connection, within the time limit `Timing::handshake`.
 ///
 /// # Errors
-/// If the other side is no node of this cluster, or if this node keeps another link to it.
+/// The other side is not a node of this cluster, or this node already has a link to it and prefers that link.
 pub async fn open(
     shared: &LinksState,
     socket: TcpStream,

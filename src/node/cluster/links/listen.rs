@@ -67,8 +67,8 @@ async fn accept_link(
             drop(permit);
             link::run(shared, opened).await;
         }
-        // A node of another cluster on this machine has tried this port while it looked for its own cluster. That node
-        // logs the failed attempt, so this one logs no warning.
+        // A node of another cluster on this machine has tried this port while it looked for its own cluster. The
+        // dialing node logs the failed attempt, so no warning is needed here.
         Err(error) if shared.scans_ports && from.ip().is_loopback() && error.is_other_cluster() => {
             shared.refusals.links.inc();
             tracing::debug!(%from, "a node of another system has called");
@@ -76,8 +76,8 @@ async fn accept_link(
         Err(error) if error.is_refusal() => {
             shared.report_refused(&from.ip().to_string(), &error.with_advice());
         }
-        // Errors that are no refusals are normal, for example a second link to the same node, or one from this node to
-        // itself.
+        // The remaining errors occur in normal operation, for example for a second link to the same node, or when this
+        // node has dialed itself.
         Err(error) => tracing::debug!(%from, %error, "no link"),
     }
 }

@@ -83,8 +83,8 @@ pub struct Me {
     /// The program and its version.
     pub server: &'static str,
     pub started: Ts,
-    /// True if this node has facts (decisions about people, such as a removal). It then refuses links to nodes whose
-    /// version cannot store facts, because removed people could still sign in there.
+    /// True if this node stores any facts (decisions about people, such as a removal). In that case it refuses links to
+    /// older versions that cannot store facts, because removed people could still sign in on such a node.
     pub has_facts: Arc<AtomicBool>,
 }
 
@@ -121,7 +121,7 @@ impl Default for Timing {
     }
 }
 
-/// The links of a node. They end when the token given to `start` is cancelled.
+/// A node's links to other nodes. They end when the cancellation token given to `start` is cancelled.
 #[derive(Clone)]
 pub struct Links {
     shared: Arc<LinksState>,
@@ -209,8 +209,8 @@ impl Links {
         Ok(Links { shared })
     }
 
-    /// Waits until this node has tried to connect to each address that it knew at its start. A starting node serves
-    /// nobody before that, but waits half a second at most.
+    /// Waits until this node has tried to connect to each address that it knew at its start. A starting node waits for
+    /// this, for half a second at most, before it serves clients.
     pub async fn first_round(&self) {
         let mut waiting = self.shared.undialed.subscribe();
         // Waiting fails only when the sender is gone, and `self` holds the sender.
@@ -285,8 +285,8 @@ impl LinksState {
             LinkDirection::Dialed { .. } => self.next_dial.fetch_add(1, Ordering::Relaxed),
             LinkDirection::Accepted => 0,
         };
-        // Release the lock of `origin` in the same statement, because `table` is locked below, and code that holds both
-        // locks must lock `table` first.
+        // Cloning in a separate statement releases the lock of `origin` at once. It must not be held when `table` is
+        // locked below, because the lock order is `table`, then `origin`.
         let origin = lock(&self.origin).clone();
         Hello {
             protocol: if self.has_facts() {

@@ -6,7 +6,8 @@ use std::sync::Mutex;
 use crate::node::lock::lock;
 use crate::protocol::Ts;
 
-/// Number of pings to remember. The quickest of them gives the best estimate of the other side's clock.
+/// Number of pings to remember. The ping with the shortest round trip gives the best estimate of the other side's
+/// clock.
 const PINGS_KEPT: usize = 8;
 
 /// The results of the last pings.

@@ -9,8 +9,8 @@ use crate::node::cluster::replication::LinkId;
 use crate::protocol::Origin;
 use crate::protocol::peer::Incarnation;
 
-/// The node at the other end of a link. If there are two links to the same node, both nodes decide by this data which
-/// of them stays.
+/// Describes a link and the node at its other end. If two nodes have two links to each other, both nodes use this data
+/// to decide which link stays.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LinkInfo {
     pub node: String,
@@ -30,10 +30,10 @@ pub struct LinkTable {
 }
 
 impl LinkTable {
-    /// Adds a new link and ends the existing one to the same node, or returns false if the existing one stays. If the
-    /// node has restarted since the existing link was opened, the new link stays. Otherwise, the link stays that was
-    /// dialed by the node with the smaller incarnation (a random number that a node draws at each start). If the same
-    /// node dialed both links, the later one stays.
+    /// Adds a new link and ends the existing link to the same peer, or returns false if the existing link wins. If the
+    /// peer has restarted since the existing link was opened, the new link wins. Otherwise, the winner is the link
+    /// whose dialer has the smaller incarnation (a random number that a node draws at each start). If the same node
+    /// dialed both links, the later link wins.
     pub fn admit(&mut self, link: LinkId, info: LinkInfo, stop: CancellationToken) -> bool {
         let rank = |f: &LinkInfo| (f.dialler, u64::MAX - f.dial);
         let same_run = |f: &LinkInfo| f.incarnation == info.incarnation;
@@ -57,8 +57,8 @@ impl LinkTable {
         self.links.values().any(|(info, _)| info.origin == *origin)
     }
 
-    /// Returns whether there is a link to the node's process with this incarnation. After a restart, a node has another
-    /// incarnation.
+    /// Returns whether a link exists to the peer with this `origin` and `incarnation`. A restart changes the
+    /// incarnation, so a link to an earlier process of the peer does not count.
     pub fn has_run(&self, origin: &Origin, incarnation: Incarnation) -> bool {
         let is_it = |info: &LinkInfo| info.origin == *origin && info.incarnation == incarnation;
         self.links.values().any(|(info, _)| is_it(info))

@@ -21,7 +21,7 @@ struct AckState {
     waiting: BTreeMap<(Origin, Seq), Vec<oneshot::Sender<u32>>>,
 }
 
-/// The number of nodes that have an event, or a receiver that will get this number.
+/// The number of nodes that have stored a given event, or a receiver that will get this number.
 #[derive(Debug)]
 pub enum AckWait {
     Ready(u32),
@@ -29,8 +29,8 @@ pub enum AckWait {
 }
 
 impl Acks {
-    /// Returns the number of nodes that have an event of this node's log, if the event is already acknowledged.
-    /// Otherwise, returns a receiver that gets the number later.
+    /// Returns how many nodes have stored event `seq` of this node's log `origin`. If the event is not acknowledged
+    /// yet, returns a receiver that gets the number later.
     pub fn wait(&self, origin: &Origin, seq: Seq) -> AckWait {
         let mut state = lock(&self.0);
         match state.acknowledged.get(origin) {

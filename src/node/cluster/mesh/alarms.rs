@@ -9,7 +9,8 @@ use crate::node::cluster::replication::Moment;
 /// Difference between two nodes' clocks that raises an alarm, in microseconds.
 pub(super) const CLOCK_OFFSET_ALARM_US: i64 = 2_000_000;
 
-/// Refused connections per minute that raise an alarm. A node with another secret causes more, a restarting node fewer.
+/// Refused connections per minute that raise an alarm. A node that keeps dialing with a wrong secret exceeds this rate;
+/// a node that only restarts does not.
 pub(super) const REFUSED_ALARM: u64 = 20;
 
 /// Maximum number of duplicate node names to warn about in the program's output.
@@ -96,7 +97,7 @@ impl KnownNodes {
         new.map(|(_, words)| words).collect()
     }
 
-    /// Returns the names that several nodes have, with the addresses of these nodes.
+    /// Returns each node name that more than one node uses, with the addresses of these nodes.
     fn duplicate_names(&self) -> impl Iterator<Item = (&str, BTreeSet<&str>)> {
         let there = self.nodes.values().filter(|known| known.is_linked());
         let there = there.map(|known| {

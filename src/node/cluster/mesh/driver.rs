@@ -34,7 +34,7 @@ mod fact_frames;
 mod log_reads;
 mod new_origin;
 
-/// Interval at which the driver handles timeouts and everything else that is due.
+/// Interval at which the driver checks timeouts and does its periodic work.
 const TICK_INTERVAL: Duration = Duration::from_millis(50);
 
 /// When the node stops, the driver waits until all peers have the node's facts (accounts, ranks), but no longer than
@@ -55,14 +55,14 @@ pub(super) struct Driver {
     pub(super) inputs: InputSender,
     pub(super) nodes: Arc<Mutex<KnownNodes>>,
     acks: Arc<Acks>,
-    /// Requests for the number of nodes that have an event. Each is answered when enough nodes have the event, or at
-    /// the given time at the latest.
+    /// Unanswered requests for how many nodes have stored an event, each with its deadline. A request is answered when
+    /// enough nodes have the event, or at the deadline.
     copies_requests: Vec<(Moment, CopiesRequest)>,
     /// True after the driver has asked the store to start a new event log for this node. The driver makes no second
     /// attempt before `Input::OriginRetryAllowed`.
     pub(super) is_changing_origin: bool,
-    /// True if this node has facts (decisions about people, such as a removal). The links then refuse nodes whose
-    /// version cannot store facts, because removed people could still sign in there.
+    /// True if this node stores any facts (decisions about people, such as a removal). In that case it refuses links to
+    /// older versions that cannot store facts, because removed people could still sign in on such a node.
     pub(super) has_facts: Arc<AtomicBool>,
     /// The revision of this node's facts (accounts, ranks) that the driver has announced to the peers.
     announced_facts: u64,
@@ -85,14 +85,15 @@ pub(super) struct LinkedPeer {
     pub(super) out: LinkOut,
     pub(super) fact_gate: FactGate,
     /// True if this node has told the peer which facts (accounts, ranks) it has. Until then, this node sends the peer
-    /// no events, because facts decide who may see them.
+    /// no events, because facts decide who may see an event.
     knows_our_facts: bool,
 }
 
 impl LinkedPeer {
-    /// Returns whether this node can send the frame now. The peer must first learn which facts (decisions about people)
-    /// this node has. Otherwise the peer could show a message to somebody who was taken out of the room before the
-    /// message was written. If this node skips a frame, the peer later notices the missing data and requests it.
+    /// Returns whether this node may send the frame to the peer now. Some frames must not be sent before the peer has
+    /// learned which facts (decisions about people) this node has. Otherwise the peer could show a message to somebody
+    /// who was removed from the room before the message was written. The peer later notices a skipped frame and
+    /// requests the missing data.
     fn may_get(&self, frame: &PeerFrame) -> bool {
         self.knows_our_facts || !needs_facts(frame)
     }
@@ -229,8 +230,8 @@ impl Driver {
         }
     }
 
-    /// Answers a request for the number of nodes that have an event. If more nodes should have the event soon, keeps
-    /// the request and answers it later.
+    /// Answers how many nodes have stored an event. If more nodes are expected to store it soon, keeps the request and
+    /// answers it later, by `until` at the latest.
     fn answer_copies(&mut self, now: Moment, until: Moment, request: CopiesRequest) {
         let (copies, more) = self.core.copies(&request.origin, request.seq);
         if more && now < until {

@@ -10,8 +10,8 @@ use crate::node::cluster::replication::Moment;
 use crate::protocol::VersionVector;
 use crate::protocol::peer::PeerFrame;
 
-/// Longest time for which a peer's events wait for the peer's facts (decisions about people). Then the events pass,
-/// because people must be able to talk even if a peer cannot send its facts.
+/// Longest time for which a peer's events wait for the peer's facts (decisions about people). After this time the node
+/// handles the events anyway, because people must be able to talk even if a peer cannot send its facts.
 const WAIT_MAX: Duration = Duration::from_secs(5);
 
 /// Holds back the events of one link until this node has the facts (decisions about people) that they need.
@@ -19,11 +19,11 @@ const WAIT_MAX: Duration = Duration::from_secs(5);
 pub struct FactGate {
     /// Set if the peer has facts (decisions about people) that this node lacks.
     missing: Option<MissingFacts>,
-    /// The frames that wait, in their order, each with the facts (decisions about people) that it needs. A frame that
-    /// needs none only waits for its turn.
+    /// The held-back frames in order of arrival, each with the facts (decisions about people) that it needs. A frame
+    /// with `None` waits only for the frames before it.
     waiting: VecDeque<(PeerFrame, Option<MissingFacts>)>,
-    /// True if the peer's facts (decisions about people) did not come in time. Frames wait again only after this node
-    /// has got all facts of the peer.
+    /// True if the peer's facts (decisions about people) did not come in time. The gate then holds back no new frames
+    /// until this node has received all of the peer's facts.
     has_given_up: bool,
 }
 
@@ -43,7 +43,7 @@ impl MissingFacts {
 
 impl FactGate {
     /// Handles a peer's announcement of the facts (decisions about people) that it has. If this node lacks some of
-    /// them, the peer's events wait from now on. `held` names the facts of this node.
+    /// them, the peer's events wait from now on. `held` is the version vector of this node's facts.
     pub fn announce(&mut self, now: Moment, held: &VersionVector, theirs: &VersionVector) {
         if held.includes(theirs) {
             self.missing = None;
@@ -64,7 +64,7 @@ impl FactGate {
         if !self.is_closed() || !needs_facts(&frame) {
             return Some(frame);
         }
-        // When the facts have arrived, it is too late to show that somebody was typing.
+        // A `Typing` frame is dropped, because it would be outdated by the time the facts arrive.
         if !matches!(frame, PeerFrame::Typing { .. }) {
             self.waiting.push_back((frame, self.missing.clone()));
         }
@@ -111,9 +111,9 @@ pub fn needs_facts(frame: &PeerFrame) -> bool {
         | PeerFrame::PresenceAll(_)
         | PeerFrame::Presence(_)
         | PeerFrame::Typing { .. } => true,
-        // A version vector names the events that the peer has. Users do not see it, but it waits for the peer's facts
-        // (decisions about people) too. Otherwise this node would request the events that it lacks, and the `Range`
-        // frames with these events would have to wait.
+        // A `Vector` frame only lists which events the peer has, and users never see it. It still waits for the peer's
+        // facts (decisions about people), because this node answers it by requesting the missing events, and the
+        // `Range` frames with these events would have to wait.
         PeerFrame::Vector { .. } => true,
         PeerFrame::Hello(_)
         | PeerFrame::Known { .. }

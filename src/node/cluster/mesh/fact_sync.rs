@@ -20,7 +20,7 @@ const FACTS_BYTES: usize = 1024 * 1024;
 
 /// Returns whether this node has lost facts (accounts, ranks) that it made, for example because its disk was restored
 /// from a backup. It must then start a new log, so that its next facts do not get the numbers of the lost ones. `own`
-/// is the name of its log, `held` names the facts that it has, and `theirs` those that a peer has.
+/// is the name of its log; `held` and `theirs` are the version vectors of its facts and of a peer's facts.
 pub fn has_lost_facts(own: &Origin, held: &VersionVector, theirs: &VersionVector) -> bool {
     theirs.get(own) > held.get(own)
 }
@@ -49,7 +49,8 @@ pub fn facts_frame(mut missing: Vec<Arc<Fact>>) -> Option<PeerFrame> {
 }
 
 /// After this node has stored facts (accounts, ranks) of a peer, returns the request for the next ones. Returns `None`
-/// if the peer has no `more`, or if none of the stored facts were new: the peer would then send the same ones again.
+/// if the peer has no further facts. Also returns `None` if none of the stored facts were new, because another request
+/// would bring the same facts again.
 pub fn request_next(held: VersionVector, has_stored_new: bool, more: bool) -> Option<PeerFrame> {
     (has_stored_new && more).then_some(PeerFrame::FactsAsk { held })
 }

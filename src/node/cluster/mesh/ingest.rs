@@ -11,8 +11,8 @@ use crate::protocol::Event;
 /// Maximum number of batches of events that wait for the store. The replication core limits their size in bytes.
 pub(super) const BATCHES_MAX: usize = 4096;
 
-/// Waiting batches of events go to the store in one request, until the request has this many events. The store needs
-/// two milliseconds for that many, and users' messages have to wait meanwhile.
+/// Queued batches are merged into one request to the store until it has this many events. Storing that many takes two
+/// milliseconds, during which users' messages have to wait.
 const INGEST_EVENTS_MAX: usize = 256;
 
 /// Stores the batches of events in order until the channel closes.

@@ -67,7 +67,7 @@ pub enum Input {
         frame: PeerFrame,
     },
     /// The store has stored a page of a peer's soft rows (rooms, names, read markers). This node now has the peer's
-    /// rows up to revision `rev`; `rev` is `None` if the store has failed. With `more`, the peer has further rows.
+    /// rows up to revision `rev`; `rev` is `None` if the store has failed. `more` is true if the peer has further rows.
     SoftStored {
         link: LinkId,
         rev: Option<u64>,
@@ -115,7 +115,7 @@ impl InputSender {
         self.queue.try_send(input).is_ok()
     }
 
-    /// Returns true if no other node is linked, so that the caller does not report its commit to the driver. When a
+    /// Returns true if the caller need not report its commit to the driver, because no other node is linked. When a
     /// link opens, the driver asks the store for the commits that it missed.
     pub fn skip_without_peers(&self) -> bool {
         if self.has_peers.load(Ordering::SeqCst) {
@@ -127,8 +127,8 @@ impl InputSender {
         !self.has_peers.load(Ordering::SeqCst)
     }
 
-    /// Returns the number of nodes that have an event, for a write that a client has sent again. Waits until enough
-    /// nodes have the event, for `COPIES_WAIT_MAX` at most.
+    /// Returns how many nodes have stored an event. The node needs this number to answer a client that has sent the
+    /// same write again. Waits until enough nodes have the event, for `COPIES_WAIT_MAX` at most.
     pub fn request_copies(&self, origin: Origin, seq: Seq) -> Later<u32> {
         let inputs = self.clone();
         Box::pin(async move {

@@ -1,4 +1,4 @@
-//! The nodes that this one knows, for the command `stats`. [`alarms`](super::alarms) finds problems that need a
+//! Lists the other nodes of the cluster, for the command `stats`. [`alarms`](super::alarms) finds problems that need a
 //! person's attention.
 //!
 //! A node counts as up while this node has a link to it, because only then can this node send it data directly.
@@ -23,7 +23,7 @@ use crate::protocol::{Origin, Ts, VersionVector};
 /// If this node has had no link to another node for this long, it no longer lists that node.
 const FORGOTTEN_AFTER: Duration = Duration::from_secs(60 * 60);
 
-/// If this node's copies of event logs differ from those of other nodes, it raises at most this many alarms about it.
+/// Maximum number of alarms about event logs whose copies differ between this node and another node.
 const DIVERGED_MAX: usize = 16;
 
 #[derive(Debug, Default)]
@@ -54,12 +54,11 @@ pub(super) struct KnownNode {
     leaving: bool,
     lag_events: u64,
     queued: u32,
-    /// When the last link ended. An hour later, this node forgets the other one.
+    /// The time at which the last link to the peer ended. An hour later, this entry is removed.
     lost_at: Moment,
     /// The facts (accounts, ranks) that the node has, according to its last `Beat` frame; `None` before the first one.
     facts: Option<VersionVector>,
-    /// The address of the web page that the node's bridges (servers for browsers) offer, according to the node's last
-    /// `Beat` frame.
+    /// The URL of the web page that the peer's web bridges serve, according to the peer's last `Beat` frame.
     public_url: Option<PublicUrl>,
 }
 
@@ -73,8 +72,8 @@ impl KnownNodes {
     }
 
     pub fn link_up(&mut self, link: LinkId, hello: &Hello, health: Arc<PingStats>) {
-        // The list names each node by its event log. If the node has started a new log, for example after a reboot,
-        // remove its old entry. Otherwise the list would show the node twice: once as up and once as down.
+        // `nodes` is keyed by the name of each node's event log. If the peer has started a new log, for example after a
+        // reboot, remove its old entry. Otherwise the list would show the peer twice: once as up and once as down.
         self.nodes.retain(|origin, known| {
             known.is_linked() || known.hello.node != hello.node || *origin == hello.origin
         });
@@ -177,7 +176,7 @@ impl KnownNodes {
         }
     }
 
-    /// Records the address of the web page that the web bridges of the node behind this link offer.
+    /// Records the URL of the web page that a peer's web bridges serve. `link` identifies the peer.
     pub fn set_public_url(&mut self, link: LinkId, url: Option<PublicUrl>) {
         let of = |known: &&mut KnownNode| known.links.contains_key(&link);
         if let Some(known) = self.nodes.values_mut().find(of) {
@@ -185,7 +184,7 @@ impl KnownNodes {
         }
     }
 
-    /// Returns the addresses of the web pages that the linked nodes' bridges offer.
+    /// Returns the URLs of the web pages that the linked nodes' web bridges serve.
     pub fn public_urls(&self) -> Vec<PublicUrl> {
         let linked = self.nodes.values().filter(|known| known.is_linked());
         linked
@@ -193,8 +192,8 @@ impl KnownNodes {
             .collect()
     }
 
-    /// Returns whether `held` includes the facts (accounts, ranks) of all linked nodes; `None` if no linked node has
-    /// announced its facts yet.
+    /// Returns whether the version vector `held` covers all facts (accounts, ranks) that the linked nodes have
+    /// announced; `None` if no linked node has announced its facts yet.
     pub fn has_facts_of_peers(&self, held: &VersionVector) -> Option<bool> {
         let linked = self.nodes.values().filter(|known| known.is_linked());
         let mut facts = linked.filter_map(|known| known.facts.as_ref()).peekable();
@@ -255,8 +254,8 @@ impl KnownNodes {
             Some(self.now.saturating_sub(known.lost_at).as_secs())
         };
         let unconfirmed = missing.map(|(name, seen)| {
-            // `down_s` says for how long the node has had no link. If the link ended more than an hour ago, or before
-            // this node started, only the saved time `seen` is left, which can be an hour too early.
+            // `down_s` is the number of seconds since the last link to the peer ended. If that was over an hour ago, or
+            // before this node started, `down_s` is calculated from the saved time `seen`, and can be an hour too high.
             let saved = || u64::try_from((now.0 - seen.0) / 1_000_000).unwrap_or(0);
             let down_s = match is_linked(name) {
                 true => 0,
@@ -287,14 +286,14 @@ impl KnownNodes {
         })
     }
 
-    /// Records that this node has lost events of its own log, because a peer has events that it lacks. This raises an
-    /// alarm.
+    /// Records that this node has lost events of its own log: a peer still has them, but this node does not. This
+    /// raises an alarm.
     pub fn report_log_rollback(&mut self) {
         self.log_rolled_back = true;
     }
 
-    /// Records that this node and another one have different copies of the event log `origin`. Returns whether this is
-    /// new.
+    /// Records that this node and another one have different copies of the event log `origin`. Returns true if this is
+    /// a new report.
     pub fn report_diverged(&mut self, node: &str, origin: &Origin) -> bool {
         self.diverged.len() < DIVERGED_MAX
             && self.diverged.insert((node.to_owned(), origin.clone()))

@@ -37,19 +37,20 @@ const MAGIC: &[u8; 4] = b"CHG\x01";
 const HEADER_BYTES: usize = 4 + 1 + 3 * 8;
 const DATAGRAM_BYTES_MAX: usize = 65_507;
 
-/// Interval at which this node sends datagrams to some of the nodes that run an old version and have sent it datagrams.
+/// Interval between two rounds of gossip. In each round, this node sends datagrams to some of the old-version nodes
+/// from which it has heard.
 const GOSSIP_INTERVAL: Duration = Duration::from_secs(1);
 
-/// Maximum number of addresses for which to remember the incarnation, the random number of a node's process. If there
-/// are more, the node forgets all of them, and learns them again from the next datagrams.
+/// Maximum number of entries in `TransportState::incarnations`. Beyond this limit, the node clears the map, and fills
+/// it again from the next datagrams.
 const ADDRESSES_MAX: usize = 1024;
 
 /// Pause after a failed receive. The node then tries again, because the error may concern only one datagram.
 const RECEIVE_PAUSE: Duration = Duration::from_millis(100);
 
 /// Answers the datagrams that nodes with an old version send to the peer port, until `stop`. Does nothing if the UDP
-/// port is in use. `near` is the address of another node, if one is known. If this node has several addresses, it
-/// announces the one from which it reaches `near`.
+/// port is in use. `near` is the address of another node, if one is known. If this node listens on all interfaces, it
+/// announces the IP address of the interface that leads to `near`.
 pub(super) async fn answer_gossip(
     key: [u8; 32],
     me: Me,

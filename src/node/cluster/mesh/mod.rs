@@ -55,11 +55,11 @@ use seen_nodes::SeenNodes;
 
 pub use saved_peers::FILE_NAME;
 
-/// A starting node needs the clocks of the nodes that it is linked with, to date messages correctly. It checks at this
-/// interval whether it knows these clocks.
+/// Interval at which a starting node checks whether it has measured the clock offsets of all linked nodes. It needs
+/// these offsets to date messages correctly.
 const CLOCK_POLL_INTERVAL: Duration = Duration::from_millis(5);
 
-/// Tells the person who starts a node, in one line, why the node cannot connect with other nodes.
+/// The reason why the node cannot connect with other nodes. Its text is one line, for the operator.
 #[derive(Debug, thiserror::Error)]
 pub enum MeshError {
     #[error(
@@ -104,8 +104,7 @@ pub struct Mesh {
 }
 
 impl MeshEngine {
-    /// Prepares the connections with other nodes, for which this node will listen on `port`. `claim` or `start` opens
-    /// the port later.
+    /// Creates an engine that will listen for other nodes on `port`. The port is bound later, by `claim` or `start`.
     pub fn new(port: PeerPort) -> MeshEngine {
         MeshEngine {
             port,
@@ -275,7 +274,7 @@ impl BeforeCommit for EarlyPush {
     }
 
     fn written(&self, events: Vec<Arc<Event>>) {
-        // If the queue is full, the peers get the events after the commit.
+        // If the driver's queue is full, there is no early push, and the peers get the events after the commit.
         self.0.try_send(Input::Committing(events));
     }
 }
@@ -303,8 +302,8 @@ impl Replicator for Mesh {
     fn copies(&self, placed: &WriteReceipt) -> Later<u32> {
         let (origin, seq) = (placed.place.origin.clone(), placed.place.seq);
         if placed.repeated {
-            // The client has repeated an earlier write. Do not ask `acks`, which knows only the events of this node's
-            // own log: another node may have stored this event.
+            // The client has repeated an earlier write, whose event may be in another node's log. So ask the driver:
+            // `acks` tracks only this node's own log.
             return self.inputs.request_copies(origin, seq);
         }
         if !self.inputs.has_peers.load(Ordering::SeqCst) {
@@ -324,8 +323,8 @@ impl Replicator for Mesh {
     }
 
     fn presence(&self, changes: PresenceChanges) {
-        // If the queue is full, this batch of changes is lost. The peers notice that the batch with this number is
-        // missing, and request the list of all users who are online on this node.
+        // If the driver's queue is full, this batch of changes is lost. Batches are numbered, so the peers notice the
+        // gap, and request the full list of this node's online users.
         self.inputs.try_send(Input::Presence(changes));
     }
 
@@ -377,8 +376,9 @@ impl Replicator for Mesh {
         Some(self.address)
     }
 
-    /// Waits until this node has tried each address that it knew at its start, and knows the clocks of the nodes that
-    /// responded. A starting node does this before it serves anybody, so that it dates messages correctly.
+    /// Waits until this node has tried each address that it knew at its start, and has measured the clock offsets of
+    /// the nodes that responded. A starting node does this before it serves anybody, so that it dates messages
+    /// correctly.
     fn first_contact(&self) -> Later<()> {
         let (links, clock) = (self.links.clone(), Arc::clone(&self.clock));
         Box::pin(async move {

@@ -103,8 +103,8 @@ impl Driver {
         self.apply_effects(now, effects);
     }
 
-    /// Counts, for the statistics, the events that this node had missed and now gets from a peer. Events that have
-    /// arrived another way in the meantime do not count.
+    /// Counts, for the statistics, the events that this node had missed and now gets from a peer. Events that the store
+    /// already has do not count.
     fn count_merged(&self, events: &[Arc<Event>]) {
         let held = self.node.held();
         let missed = events.iter().filter(|e| !held.covers(&e.origin, e.seq));
@@ -119,8 +119,8 @@ impl Driver {
         place: PresencePlace,
         soft: u64,
     ) {
-        // This node may hold back presence changes from this peer until it has the peer's facts (accounts, ranks).
-        // These changes are not lost, so do not request them again.
+        // The `fact_gate` may be holding back presence changes from this peer until the peer's facts (accounts, ranks)
+        // arrive. These changes are not lost, so they need not be requested again.
         let is_waiting = |peer: &LinkedPeer| peer.fact_gate.holds_presence();
         let is_waiting = self.peers.get(&link).is_some_and(is_waiting);
         if self.node.heard(origin, (!is_waiting).then_some(place)) {

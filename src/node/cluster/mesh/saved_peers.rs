@@ -83,7 +83,7 @@ impl SavedPeers {
         if self.peers.contains(&peer) {
             return false;
         }
-        // Remove the node's old address, and the node that had the new address before.
+        // Remove outdated entries: this peer with another address, and another peer with this address.
         self.peers
             .retain(|kept| kept.origin != peer.origin && kept.address != peer.address);
         self.peers.insert(0, peer);

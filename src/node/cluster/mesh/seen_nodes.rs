@@ -17,7 +17,7 @@ const FILE_NAME: &str = "nodes.json";
 /// A node counts as part of the cluster for this many microseconds after its last link.
 const REMEMBERED_US: i64 = 30 * 24 * 3600 * 1_000_000;
 
-/// While a link is open, this node saves at this interval, in microseconds, that the other node is still linked.
+/// Interval at which the saved time `seen` of a linked node is updated, in microseconds.
 const SAVED_EVERY_US: i64 = 3600 * 1_000_000;
 
 /// The nodes that this one had a link to, by name.
@@ -33,9 +33,9 @@ struct SeenNode {
 }
 
 impl SeenNodes {
-    /// Reads the file. Program versions that cannot store facts (accounts, ranks) do not write this file, so it is
-    /// missing after an update from such a version. In this case, the result contains the nodes in `saved_peers`. Their
-    /// versions are unknown, so this function assumes that they cannot store facts either.
+    /// Reads the file. It is missing after an upgrade from a version that cannot store facts (accounts, ranks). In that
+    /// case, the result lists the nodes in `saved_peers`. Their versions are unknown, so they are marked as unable to
+    /// store facts.
     pub fn load(folder: &Path, now: Ts, saved_peers: impl Iterator<Item = String>) -> SeenNodes {
         let path = folder.join(FILE_NAME);
         match read_file(&path) {

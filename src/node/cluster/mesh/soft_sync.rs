@@ -50,7 +50,7 @@ impl SoftProgress {
     }
 
     /// Records that this node has stored the other node's soft rows (rooms, names, read markers) up to revision
-    /// `taken`. If the other node has `more` rows, returns the revision after which to request them.
+    /// `taken`. If `more` says that the other node has further rows, returns the revision after which to request them.
     pub fn rows_stored(
         &mut self,
         now: Moment,
@@ -64,8 +64,8 @@ impl SoftProgress {
         more.then_some(progress.stored_rev)
     }
 
-    /// Forgets the open request for soft rows (rooms, names, read markers), because the link was lost. The node's next
-    /// announcement then causes a new request.
+    /// Forgets the open request for soft rows (rooms, names, read markers), because the link was lost. The peer's next
+    /// `Beat` frame then causes a new request.
     pub fn link_lost(&mut self, node: &Origin) {
         if let Some(progress) = self.nodes.get_mut(node) {
             progress.request_expires = None;
@@ -80,8 +80,8 @@ pub struct BeatTimer {
 }
 
 impl BeatTimer {
-    /// Returns whether to send a `Beat` frame to the peers now. The frame is due sooner if rooms, names or read markers
-    /// have `changed`.
+    /// Returns whether to send a `Beat` frame to the peers now. The frame is due sooner if `changed` is true, which
+    /// means that rooms, names or read markers have changed.
     pub fn take_due(&mut self, now: Moment, changed: bool) -> bool {
         let pause = if changed {
             BEAT_INTERVAL_MIN

@@ -30,8 +30,8 @@ struct PendingAck {
     until: Moment,
 }
 
-/// This node may acknowledge its events in the log `origin` up to `up_to`. `copies` nodes, including this one, have
-/// these events on disk.
+/// Allows this node to acknowledge the events of its log `origin` up to number `up_to`. The field `copies` is the
+/// number of nodes, including this one, that have these events on disk.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Acknowledged {
     pub origin: Origin,
@@ -39,7 +39,7 @@ pub struct Acknowledged {
     pub copies: u32,
 }
 
-/// The number of nodes that have an event, and the links whose nodes should confirm it soon.
+/// The number of nodes that have stored an event, and the links to the peers that are expected to confirm it soon.
 struct CopyStatus {
     confirmed: usize,
     expected: Vec<LinkId>,
@@ -101,8 +101,8 @@ impl CopyTracker {
         acknowledged
     }
 
-    /// Returns how many nodes, including this one, are known to have the event. The boolean is true if these are fewer
-    /// than wanted, and more nodes should have the event soon.
+    /// Returns how many nodes, including this one, are known to have the event. The boolean is true if waiting is
+    /// worthwhile: the count is below `wanted`, and more nodes are expected to confirm the event soon.
     pub fn count(&self, peers: &BTreeMap<LinkId, Peer>, origin: &Origin, seq: Seq) -> (u32, bool) {
         let standing = copy_status(peers, origin, seq);
         let more = standing.confirmed < self.wanted && !standing.expected.is_empty();

@@ -14,9 +14,9 @@ use crate::protocol::{Event, Origin, Seq};
 pub struct Inbox {
     origins: BTreeMap<Origin, OriginLog>,
     handed_bytes: usize,
-    /// The node requests no events from peers before this time, because the store has refused some.
+    /// After the store has refused events, the node requests none from its peers until this time.
     paused_until: Moment,
-    /// How often the store has refused events since it last accepted some.
+    /// The number of times that the store has refused events since its last commit.
     refusals: u32,
 }
 
@@ -27,8 +27,8 @@ struct OriginLog {
     stored: Seq,
     /// The sizes in bytes of the events after `stored` that the store has received but not committed.
     pending_sizes: VecDeque<usize>,
-    /// When the store last received or committed an event of this log. If this was too long ago, the node requests the
-    /// pending events again.
+    /// When the store last received or committed an event of this log. After `HANDED_TIMEOUT` without progress, the
+    /// node requests the uncommitted events from its peers again.
     last_progress: Moment,
 }
 
@@ -92,8 +92,8 @@ impl Inbox {
         }
     }
 
-    /// Drops the pending events of logs in which the store has committed nothing for too long, so that the node
-    /// requests them again.
+    /// Forgets the uncommitted events of each log that has made no progress for `HANDED_TIMEOUT`, so that the node
+    /// requests these events again.
     pub fn tick(&mut self, now: Moment) {
         for log in self.origins.values_mut() {
             if now >= log.last_progress + HANDED_TIMEOUT {

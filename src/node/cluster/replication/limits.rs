@@ -7,7 +7,7 @@ use std::time::Duration;
 use crate::protocol::Seq;
 
 /// The numbers (`seq`) of all events are smaller than this, so that every JSON parser reads them exactly. The node
-/// ignores events and requests with other numbers.
+/// ignores events and requests whose numbers are out of range.
 pub const SEQ_END: Seq = 1 << 53;
 
 /// Longest time that the acknowledgement of a client's write waits for other nodes' disks. The node checks every 50 ms
@@ -44,8 +44,8 @@ pub const BATCH_EVENTS_MAX: usize = 256;
 /// node drops pushed events, and requests them again later.
 pub const HANDED_BYTES_MAX: usize = 16 * 1024 * 1024;
 
-/// If the store has received peers' events of a log, and commits none of them within this time, the node requests these
-/// events from the peers again.
+/// Longest time that the store may go without committing any of the pending events of a log. After that, the node
+/// requests these events from its peers again.
 pub const HANDED_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// After the store has refused events, for example because its disk is full, the node requests no events from peers for
@@ -62,16 +62,16 @@ pub const PULLS_MAX: usize = 8;
 /// Time after which the node sends an unanswered request for events to another peer.
 pub const PULL_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// If a peer has not answered a request for events of a log, the node requests nothing more of this log from the peer
-/// for this long.
+/// After a peer has failed to answer a request for events, the node does not ask this peer for the same log for this
+/// long.
 pub const AVOID_FOR: Duration = Duration::from_secs(10);
 
-/// If a peer has answered a request for events of a log without any events, the node requests nothing more of this log
-/// from the peer for this long.
+/// After a peer has sent an empty answer to a request for events, the node does not ask this peer for the same log for
+/// this long.
 pub const AVOID_EMPTY_FOR: Duration = Duration::from_millis(500);
 
-/// A node requests missing events first from the node that wrote them. If that node is linked but does not offer the
-/// events yet, this is the time after which the requests go to other nodes.
+/// A node prefers to request missing events from the node that wrote them. If the writer is linked but has not
+/// announced these events yet, the node waits this long before it asks other peers.
 pub const FIRST_HAND_GRACE: Duration = Duration::from_secs(3);
 
 /// Interval at which a node sends its peers the hash of the next piece of a log, for comparison with their copies.

@@ -58,19 +58,20 @@ pub struct LinkId(pub u64);
 pub enum Effect {
     /// Send `frame`, or drop it if the link's queue is full.
     Send { to: LinkId, frame: PeerFrame },
-    /// Store these events in this order, and then call `committed`, `gap` or `refused` with the result.
+    /// Store these events in this order, and then report the result through `Replication::committed`, `gap` or
+    /// `refused`.
     Ingest(Vec<Arc<Event>>),
     /// Read from the store up to `limit` events of the log `origin`, starting after number `after`, and pass them to
-    /// `served`. The replication core then sends them to the peer behind the link `to`.
+    /// `Replication::served`. The replication core then sends them to the peer behind the link `to`.
     Read {
         to: LinkId,
         origin: Origin,
         after: Seq,
         limit: usize,
     },
-    /// Hash the events of the log `origin` with the numbers from `after` + 1 to `up_to`, and pass the hash to `hashed`.
-    /// If `of` is a link, the replication core compares the hash with the one that the peer behind this link has sent.
-    /// If `of` is `None`, it sends the hash to all peers.
+    /// Hash the events of the log `origin` with the numbers from `after + 1` to `up_to`, and pass the hash to
+    /// `Replication::hashed`. With `of: Some(link)`, the core compares this hash with the hash from that link's peer.
+    /// With `of: None`, the core sends the hash to all peers.
     Hash {
         origin: Origin,
         after: Seq,
@@ -92,8 +93,8 @@ pub struct Replication {
     /// The name of the log to which this node writes its events.
     origin: Origin,
     held: VersionVector,
-    /// The last event of this node's own log that a peer may have. This node may not have committed the event yet. If a
-    /// peer has a later event of this log, this node has lost events.
+    /// The highest `seq` of this node's own log that a peer can have received. It can be ahead of `held`, because
+    /// events are pushed before their commit. If a peer reports a higher `seq`, this node has lost events.
     handed_out: Seq,
     peers: BTreeMap<LinkId, Peer>,
     recent: RecentEvents,
@@ -140,8 +141,8 @@ impl Replication {
         !self.peers.is_empty()
     }
 
-    /// Returns how many nodes, including this one, are known to have the event. The boolean is true if more nodes
-    /// should have the event soon, so that the caller may wait for them.
+    /// Returns how many nodes, including this one, are known to have the event. The boolean is true if more nodes are
+    /// expected to confirm the event soon, so that waiting is worthwhile.
     pub fn copies(&self, origin: &Origin, seq: Seq) -> (u32, bool) {
         self.copies.count(&self.peers, origin, seq)
     }
@@ -266,8 +267,9 @@ impl Replication {
         let last = events.last().map_or(after, |event| event.seq);
         peer.mark_sent(&origin, last);
         if origin == self.origin {
-            // Record that the peer gets these events of this node's own log, even if `committed` has not reported them
-            // yet. Otherwise, the peer's next version vector would look as if this node had lost them.
+            // Raise `handed_out`, even if `committed` has not been called for these events yet. Otherwise, when the
+            // peer reports them in its next version vector, this node would conclude that it has lost events of its own
+            // log.
             self.handed_out = self.handed_out.max(last);
         }
         let held = self.held.get(&origin).max(last);
@@ -435,8 +437,8 @@ impl Replication {
     }
 }
 
-/// Confirms events that `peer` has pushed: tells the peer the last event that this node has stored in each of the logs
-/// `origins`.
+/// Confirms events that `peer` has pushed. For each log in `origins`, the frame tells the peer the last event that this
+/// node has stored.
 fn confirm_stored(
     link: LinkId,
     peer: &mut Peer,

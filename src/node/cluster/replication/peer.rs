@@ -32,7 +32,7 @@ pub struct Peer {
     /// An event that the peer did not confirm in time. Until the peer confirms it, this node's acknowledgements do not
     /// wait for this peer.
     pub overdue: Option<(Origin, Seq)>,
-    /// When to tell the peer again which events this node has, by a version vector.
+    /// The time at which this node next sends its version vector to the peer.
     pub vector_due: Moment,
     /// The last event of each log that this node has sent to the peer.
     sent: BTreeMap<Origin, Seq>,
@@ -117,8 +117,8 @@ impl Peer {
         *due = (*due).max(seq);
     }
 
-    /// Returns false if the peer has not confirmed an event in time. Returns true again after the peer has confirmed
-    /// this event.
+    /// Returns whether the peer has no `overdue` event: one that it failed to confirm in time, and still has not
+    /// confirmed.
     pub fn is_prompt(&self) -> bool {
         self.overdue.is_none()
     }

@@ -207,8 +207,8 @@ impl Replication {
     }
 }
 
-/// Confirms events that this node has not stored. Only the simulation enables this fault, to test whether its checks
-/// notice the fault.
+/// Deliberately confirms events that this node has not stored. Only the simulation injects this bug, to test that its
+/// checks detect it.
 fn confirm_unstored(link: LinkId, events: &[Arc<Event>]) -> Effect {
     let position = |event: &Arc<Event>| (event.origin.clone(), event.seq);
     let held = events.iter().map(position).collect();

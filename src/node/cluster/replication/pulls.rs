@@ -13,8 +13,8 @@ pub struct Pulls {
     /// Peers that did not answer a request for events of a log, or answered without any events. The node does not ask
     /// the peer for this log again before the given time.
     avoided: BTreeMap<(Origin, LinkId), Moment>,
-    /// For each log with missing events, the time at which this node began to wait for them. First it waits for the
-    /// node that writes the log to offer the events. After `FIRST_HAND_GRACE`, it requests them from other peers.
+    /// For each log with missing events, the time at which this node began to wait for the log's writer to announce
+    /// them. After `FIRST_HAND_GRACE`, this node requests them from other peers.
     waiting_since: BTreeMap<Origin, Moment>,
 }
 
@@ -35,8 +35,8 @@ pub struct Candidate {
 
 impl Pulls {
     /// Returns the peer from which to request the events of the log `origin` that follow number `after`; `None` to
-    /// request nothing now. The node that writes the log is the first choice. If this node has a link to that node, but
-    /// that node does not offer the events yet, this node waits a while before it asks other peers.
+    /// request nothing now. The node that writes the log is the first choice. If the writer is linked but has not
+    /// announced the events yet, other peers are asked only after `FIRST_HAND_GRACE`.
     pub fn choose(
         &mut self,
         now: Moment,

@@ -1,8 +1,9 @@
 //! Keeps the most recent events in memory, so that the node can push them to peers without reading its store.
 //!
-//! Without this memory, a peer that has briefly confirmed too little would get the next events only after it has pulled
-//! them. It notices the gap by the next version vector, up to two seconds later, and until then clients get
-//! acknowledgements for messages that only one node has stored.
+//! This node pauses its pushes to a peer that has too many unconfirmed events. Without this buffer, it could not
+//! continue them, and the peer would have to pull the skipped events. The peer notices the gap only by the next version
+//! vector, up to two seconds later. Until then, clients would get acknowledgements for messages that only one node has
+//! stored.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;

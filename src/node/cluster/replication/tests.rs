@@ -130,7 +130,7 @@ fn a_node_confirms_pushed_events_to_the_peer_once_they_are_stored() {
         held: vector(&[(1, 2)]),
     };
     let confirmed = frames(core.committed(SECOND, &stored));
-    // The node confirms known events again, since the first confirmation may be lost.
+    // The node confirms events that it has already stored again, because the first confirmation may have been lost.
     let again = frames(core.receive(SECOND, link, push([1, 2])));
     assert_eq!((&confirmed, &again), (&vec![told], &confirmed));
 }

@@ -1,7 +1,7 @@
 //! The accounts of a simulated process, and their exchange with the other nodes. The accounts follow from facts:
 //! decisions about people, such as a removal. This module runs the real account store. It also runs the real code of
-//! `cluster::mesh` that decides which facts to request, and which nodes can store facts. It replaces only
-//! `mesh::driver`, the task that runs this code in a node.
+//! `cluster::mesh` that requests facts and tracks which nodes can store them. It replaces only `mesh::driver`, the task
+//! that runs this code in a node.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::future::{Future, ready};
@@ -293,8 +293,8 @@ impl AccountProcess {
         std::mem::take(&mut self.output)
     }
 
-    /// Does what a real node does regularly: it checks whether people may sign in, and tells the peers which facts
-    /// (decisions about people) it has.
+    /// Does what a real node does regularly: it allows sign-ins once it has caught up with its peers' facts (decisions
+    /// about people), and tells the peers which facts it has.
     fn tick(&mut self, uptime: Moment) {
         if !self.store.is_current() && !lacks_facts(&self.peers, &self.store.held(), uptime) {
             self.store.set_current();

@@ -142,8 +142,8 @@ fn all_facts(accounts: &AccountStore) -> Vec<Arc<Fact>> {
     accounts.facts_before(Ts(i64::MAX))
 }
 
-/// Returns the users whom the accounts let in although they were removed. A removal is valid until somebody who knew of
-/// it lets the user in again.
+/// Returns the users who were removed from the chat, but whom `accounts` does not mark as removed. A removal holds
+/// until the user is readmitted on a node that already knew of the removal.
 fn wrongly_let_in(accounts: &AccountStore) -> Vec<Uid> {
     let is_out = |change: &Change| match change {
         Change::Removed { uid, removed } => Some((uid.clone(), *removed)),
@@ -154,8 +154,8 @@ fn wrongly_let_in(accounts: &AccountStore) -> Vec<Uid> {
     out
 }
 
-/// Returns the users who can read a private room although they were taken out of it. The user stays out until a manager
-/// who knew of that decision adds the user again.
+/// Returns the users who can read a private room although they were taken out of it. The removal holds until a manager
+/// adds the user again on a node that already knew of the removal.
 fn wrong_members(accounts: &AccountStore) -> Vec<(RoomName, Uid)> {
     let is_out = |change: &Change| match change {
         Change::RoomRole {
@@ -168,8 +168,8 @@ fn wrong_members(accounts: &AccountStore) -> Vec<(RoomName, Uid)> {
     out
 }
 
-/// Returns the users who must be out of the chat, or out of a private room, according to all valid decisions. `is_out`
-/// returns whom a change is about, and whether it takes this user out.
+/// Returns the users who must be out of the chat, or out of a private room, according to all valid decisions. For each
+/// relevant change, `is_out` returns the affected user, with true for a removal and false for a readmission.
 fn who_is_out<T: PartialEq>(
     accounts: &AccountStore,
     is_out: impl Fn(&Change) -> Option<(T, bool)>,
@@ -193,7 +193,7 @@ fn who_is_out<T: PartialEq>(
 }
 
 /// Checks with a simple rule which facts are void, and returns the errors. The rule: a decision that needs a rank is
-/// void if somebody has taken this rank away from its author, on a node that did not have the decision yet.
+/// void if its author lost this rank concurrently, that is, on a node that had not received the decision yet.
 fn wrongly_counted(facts: &[Arc<Fact>], void: &[Arc<Fact>]) -> Vec<String> {
     let mut wrong = Vec::new();
     for fact in facts {
@@ -229,8 +229,8 @@ fn wrongly_counted(facts: &[Arc<Fact>], void: &[Arc<Fact>]) -> Vec<String> {
     wrong
 }
 
-/// Returns the decisions that took away the rank that the author needed for `fact`. Includes only decisions of nodes
-/// that did not have `fact` yet.
+/// Returns the decisions that took away the rank that the author of `fact` needed for it. Includes only decisions that
+/// were made on a node that had not received `fact` yet.
 fn losses<'a>(fact: &Fact, facts: &'a [Arc<Fact>]) -> Vec<&'a Arc<Fact>> {
     let Author::Rank { uid, rank } = &fact.by else {
         return Vec::new();

@@ -26,7 +26,8 @@ pub enum Fault {
     Flap { directions: Vec<(usize, usize)> },
     /// The disk accepts no writes.
     DiskFull { node: usize },
-    /// The wall clock jumps by `us` microseconds. With `restart`, the process restarts with the wrong time.
+    /// The wall clock jumps by `us` microseconds. If `restart` is true, the process also restarts, and so begins with
+    /// the wrong time.
     ClockJump { node: usize, us: i64, restart: bool },
     /// The node's log on the disk is restored to an earlier state. With `in_place`, the old content is written into the
     /// existing file, so the node cannot notice the fault by the file's inode. Otherwise, a new file replaces it.
@@ -42,7 +43,7 @@ pub struct PlannedFault {
 }
 
 /// Plans faults that start after `from` and end before `to`. Only one node's disk is ever restored to an earlier state,
-/// so that no event gets lost that is on two disks.
+/// so an event that is on two disks is never lost.
 pub fn plan(chance: &mut Rng, nodes: usize, from: Moment, to: Moment) -> Vec<PlannedFault> {
     let count = 2 + chance.below(6);
     let restored = chance.below(nodes as u64) as usize;

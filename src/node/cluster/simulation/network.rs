@@ -61,7 +61,7 @@ impl Network {
         !is_closed((a, b)) && !is_closed((b, a))
     }
 
-    /// Sends `frame` from `from` unless the network loses it.
+    /// Sends `frame` over a link of the node `from`. The network may lose the frame.
     pub fn send(
         &mut self,
         now: Moment,
@@ -104,8 +104,8 @@ impl Network {
         }
     }
 
-    /// Returns everything that arrives up to `now`, in order. `is_up` says which nodes run. The simulation leaves out
-    /// the pings of real nodes, so a running node counts as heard unless the network is cut.
+    /// Returns everything that arrives up to `now`, in order. `is_up` says which nodes run. Pings are not simulated: a
+    /// link stays alive as long as the other node runs and the network is not cut.
     pub fn step(&mut self, now: Moment, chance: &mut Rng, is_up: &[bool]) -> Vec<(usize, Arrival)> {
         for ((at, other), end) in &mut self.ends {
             if is_up[*other] && !self.cut.contains(&(*other, *at)) {

@@ -66,8 +66,8 @@ pub struct Process {
     requests: VecDeque<Request>,
     transaction: Option<Transaction>,
     wants_new_origin: bool,
-    /// Writers who wait until enough nodes have their event. If a writer has sent the event again, the node answers at
-    /// the given time at the latest. For all others, the replication core limits the waiting time.
+    /// Writers who wait until enough nodes have stored their event. The `Moment` is the deadline for the answer, but
+    /// applies only to repeated writes. For a first write, the replication core enforces the deadline.
     pub waiting: Vec<(AttemptId, WriteReceipt, Moment)>,
     next_tick: Moment,
 }
@@ -150,8 +150,8 @@ impl Node {
         }
     }
 
-    /// Installs the new version, which can store facts (accounts, ranks). It does not know yet which versions the
-    /// `others` run, and assumes that these cannot store facts.
+    /// Installs the new version, which can store facts (accounts, ranks). Like a real node after an upgrade, this node
+    /// assumes at first that the nodes named in `others` cannot store facts.
     pub fn upgrade(&mut self, others: &[String]) {
         self.is_old = false;
         for name in others {
@@ -168,8 +168,8 @@ impl Node {
         self.uncorrected_error() + self.discipline.correction_us()
     }
 
-    /// Returns how far this node's uncorrected time is ahead of the true one, in microseconds. Nodes send each other
-    /// this time, before they adjust it to the other nodes' clocks.
+    /// Returns how far this node's uncorrected time is ahead of the true one, in microseconds. The uncorrected time
+    /// lacks the adjustment to the other nodes' clocks, and is the time that nodes send each other.
     pub fn uncorrected_error(&self) -> i64 {
         self.clock_error + self.discipline.slewed_us()
     }
@@ -212,7 +212,8 @@ impl Process {
         self.wants_new_origin = true;
     }
 
-    /// Advances the time: ends a due transaction, begins the next, and tells the replication core the time.
+    /// Advances the time: ends the running transaction if its commit time has come, begins the next one, and tells the
+    /// replication core the time.
     pub fn step(&mut self, now: Moment, chance: &mut Rng, disk_fails: bool) -> Vec<ProcessOutput> {
         let mut said = Vec::new();
         if self

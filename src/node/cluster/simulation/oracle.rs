@@ -28,7 +28,7 @@ pub struct Oracle {
     /// do not count, because they come from a wrong clock.
     seen: Vec<BTreeSet<i64>>,
     acked: Vec<AckedEvent>,
-    /// The message to which each event belongs.
+    /// For each event, the id of the message that it creates or changes.
     written: BTreeMap<(Origin, Seq), MessageId>,
     /// Messages that lost events for good when a disk was restored. Readers may still show them as they were before.
     lost_messages: BTreeSet<MessageId>,
@@ -283,7 +283,7 @@ impl Log {
         standing.into_values().collect()
     }
 
-    /// Checks that the store shows each message as its events require.
+    /// Checks that each message in the store equals the result of applying the message's events.
     fn check_messages(&self, store: &StoreReader) -> Vec<String> {
         let mut standing = self.effective_events();
         standing.sort_by_key(|event| position(event));

@@ -1,5 +1,5 @@
-//! Simulated people who decide about each other: owners, administrators, members and guests. Each decision is one that
-//! the node allows, as far as it knows the ranks.
+//! Simulated owners, administrators, members and guests, who make decisions such as promoting or removing each other. A
+//! node gets only decisions that are allowed by the ranks as this node knows them.
 
 use super::Rng;
 use crate::node::facts::{Account, Accounts, DeviceSignIn};
@@ -49,8 +49,8 @@ pub fn removed(name: &str, removed: bool) -> Change {
     Change::Removed { uid, removed }
 }
 
-/// Returns the first decision in a new chat: somebody at a node's machine appoints two owners and two administrators.
-/// Bob becomes a member. Carol and Kim stay guests. The administrators manage a private room, of which Bob is a member.
+/// Returns the first decision in a new chat: the operator appoints two owners and two administrators. Bob becomes a
+/// member. Carol and Kim stay guests. The administrators manage a private room, of which Bob is a member.
 pub fn first_members() -> Vec<Change> {
     let members = PEOPLE[..5].iter();
     let mut changes: Vec<Change> = members
@@ -68,8 +68,8 @@ pub fn first_members() -> Vec<Change> {
     changes
 }
 
-/// Returns a random decision that a node with these accounts allows. While `is_current` is false, nobody can sign in,
-/// and only somebody at the node's machine can decide.
+/// Returns a random decision that a node with these accounts allows. `is_current` is false while the node still waits
+/// for the accounts of its peers. Nobody can sign in during that time, so only the operator can make decisions.
 pub fn random_decision(
     accounts: &Accounts,
     is_current: bool,

@@ -69,10 +69,10 @@ impl Reader {
         };
     }
 
-    /// Reads all displayed messages again from this node, because the reader may lack reactions. The node to which the
-    /// reader was connected before may have had a reaction, but not the message to which it belongs. That node did not
-    /// send the reaction, but counted it among the events that the reader has (`since`). So this node's pages do not
-    /// contain the reaction either.
+    /// Reads all displayed messages again from this node, because the reader may have missed reactions. The reader's
+    /// previous node may have received a reaction before the message to which it belongs. It could not send the
+    /// reaction, but still included it in the reader's version vector `since`. So this node's pages skip the reaction
+    /// too.
     fn refresh_messages(&mut self, store: &StoreReader) {
         let shown: Vec<MessageId> = self.messages.keys().cloned().collect();
         for message in shown.iter().filter_map(|id| store.message(id).unwrap()) {
@@ -80,7 +80,7 @@ impl Reader {
         }
     }
 
-    /// Takes a message from a page of missed events. It is an error if the reader already has the same message
+    /// Applies a message from a page of missed events. Records a violation if the reader already has the same message
     /// unchanged.
     fn take_missed(
         &mut self,
@@ -111,8 +111,8 @@ impl Reader {
         match &committed.outcome {
             Outcome::Message(message) => {
                 let known = self.messages.get(&message.id);
-                // The reader may already have this event from another node, because this node got it later. That is no
-                // error.
+                // The reader may already have this event from another node, which stored it before this node did. Such
+                // a duplicate is not an error.
                 let held = self.since.covers(&event.origin, event.seq);
                 if !held && known.is_some_and(|known| sort_key(known) == sort_key(message)) {
                     self.violations

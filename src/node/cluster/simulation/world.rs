@@ -61,7 +61,7 @@ pub struct World {
     writers: Vec<Writer>,
     pub readers: Vec<Reader>,
     messages: Vec<(MessageId, RoomKey)>,
-    /// When a simulated person next decides about another one, for example removes somebody from the chat.
+    /// The time of the next simulated decision about a person, such as a removal from the chat.
     next_decision_at: Moment,
     /// When the nodes with an old version, which cannot store accounts, are upgraded.
     upgrades_at: Moment,
@@ -206,8 +206,8 @@ impl World {
         let linked: Vec<usize> = self.network.linked(node).collect();
         let mut others = Vec::new();
         for other in linked {
-            // Nodes measure each other's clocks with a small error, because the two directions of a ping differ in
-            // time.
+            // Nodes measure each other's clocks with a small error, because a ping and its answer take different times
+            // to arrive.
             let asymmetry = self.rng.below(30_000) as i64 - 15_000;
             let other = &self.nodes[other];
             others.push((other.name.clone(), other.uncorrected_error() + asymmetry));

@@ -1,6 +1,6 @@
 //! Simulated users who write. Each one waits for the response to an event before sending the next. If no response
-//! comes, the user sends the event again with the same nonce, to a random node. Each event contains the latest
-//! timestamp among the user's earlier events in the room (`after`), and the node must give the new event a later one.
+//! comes, the user sends the event again with the same nonce, to a random node. The field `after` of each event holds
+//! the latest timestamp of the user's earlier events in the room. The node must give the new event a later timestamp.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

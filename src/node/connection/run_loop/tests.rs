@@ -1,4 +1,5 @@
-//! Tests that a user who loses a room, or the account, does not get the lines that already waited for them.
+//! Tests that a user who loses access to a room or to the account does not get the lines that were already queued for
+//! the connection.
 
 use std::net::SocketAddr;
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! `app`: programs that sign in with a token of their own.
+//! The request `app`: manages apps, which are programs such as bots that sign in with a token.
 
 use std::sync::Arc;
 
@@ -17,8 +17,8 @@ const TOKEN_CHARS: usize = 32;
 /// Maximum rooms to which an app may send.
 const ROOMS_MAX: usize = 50;
 
-/// Makes a token for an app, and the app itself if it does not exist yet. The app's former token becomes invalid. Only
-/// this answer contains the token, because the nodes store just its hash.
+/// Creates a token for an app, and creates the app too if it does not exist yet. The app's previous token becomes
+/// invalid. The response is the only place where the token appears, because the nodes store just its hash.
 pub(super) async fn make(
     shared: &Arc<Shared>,
     actor: &Actor,
@@ -106,7 +106,7 @@ pub(super) async fn revoke(
     Ok(Outcome::Done)
 }
 
-/// Returns the app to which a token belongs; `None` for other tokens.
+/// Returns the app to which a token belongs; `None` if the token does not begin with `APP_TOKEN_PREFIX`.
 ///
 /// # Errors
 /// `bad_token`, if no app has this token any more.
@@ -133,7 +133,7 @@ pub(in crate::node::dispatch) fn app_of_token(
     })
 }
 
-/// Returns the app with this name; `None` if there is none. Refuses a person who may not change the app.
+/// Returns the app with this name; `None` if there is none. Fails if the actor may not change the app.
 fn find_app(shared: &Shared, actor: &Actor, name: &UserName) -> Result<Option<Uid>, Refusal> {
     let app = shared.accounts.look(|accounts| {
         let uid = accounts.holder(&name.key())?;
@@ -155,11 +155,11 @@ fn find_app(shared: &Shared, actor: &Actor, name: &UserName) -> Result<Option<Ui
     Err(forbidden(format!("{name} is an app of {maker}")))
 }
 
-/// Returns the name under which the nodes store the room. The members of a private room see another name.
+/// Returns the room's internal name. For a private room, this differs from the name that its members see.
 ///
 /// # Errors
-/// `no_such_room`, if the room does not exist or the actor may not see it. `forbidden`, for a private room that
-/// somebody at a shell names: the members have different names for it, so only a member can say which room it is.
+/// `no_such_room`, if the room does not exist or the actor may not see it. `forbidden`, if a request from a shell on
+/// the node's machine names a private room: such names are resolved per member, and this request has no user.
 async fn find_room(shared: &Shared, actor: &Actor, room: &RoomRef) -> Result<RoomName, Refusal> {
     let found = match (&actor.user, room) {
         (Some((uid, _)), _) => shared.find_room(room, uid)?,

@@ -87,9 +87,9 @@ fn room_of(change: &Change) -> Option<&RoomName> {
     }
 }
 
-/// Returns whether the chat's administrators see the change in the audit log. They see every change of an app and every
-/// room that was made private. Otherwise, they see neither what people do with their own accounts nor what happens in
-/// private rooms.
+/// Returns whether the chat's administrators see the change in the audit log. They always see changes to apps, and that
+/// a room was made private. Apart from these, changes in private rooms and people's changes to their own accounts are
+/// hidden.
 fn is_about_chat(shared: &Shared, fact: &Fact, change: &Change) -> bool {
     let is_private = || room_of(change).is_some_and(|room| shared.is_private(room));
     match change {

@@ -1,6 +1,6 @@
-//! `former_user`: a signed-in user tells the node that they were a guest before. From then on, the user can also read
-//! the guest's direct conversations, and people who write to the guest are told the user's name. Such a guest is called
-//! a former user.
+//! `former_user`: a signed-in user claims a guest account that they used before. From then on, the user can also read
+//! the guest's direct conversations, and people who write to the guest are told the user's name. A claimed guest
+//! account is called a former user.
 
 use super::{Outcome, forbidden};
 use crate::node::dispatch::RequestContext;
@@ -14,8 +14,8 @@ use crate::protocol::accounts::SessionToken;
 use crate::protocol::fact::{Author, Change};
 use crate::protocol::{Refusal, Uid};
 
-/// Records that the guest with this token and the session's user are the same person, who uses only the user's account
-/// from now on.
+/// Records that the guest account with this token belongs to the session's user, and that the user's account replaces
+/// it.
 ///
 /// # Errors
 /// `bad_token`; `forbidden`, if the token's user is no guest; `unavailable`, if a node is too old.
@@ -38,8 +38,8 @@ pub(super) async fn claim(
         let message = "that user has a password, and remains a user of their own";
         return Err(forbidden(message.to_owned()));
     }
-    // If the node has already recorded that the guest is now this user, the client has repeated the request, because
-    // the answer was lost.
+    // The guest may already be linked to this user, because a client repeats a request whose answer was lost. Nothing
+    // needs to be stored then.
     if successor.as_ref() != Some(user) {
         let change = Change::Successor {
             uid: former.clone(),
@@ -57,8 +57,8 @@ pub(super) async fn claim(
     Ok(Outcome::Done)
 }
 
-/// Returns the guest as whom somebody signs in, if the guest had changed to another account. The caller then makes the
-/// guest a separate user again. A brief session does not count, because a script uses it only to send something.
+/// If `identity` signs in to a guest account that another user has claimed, returns the guest's id. The caller then
+/// makes the guest a separate user again. Returns `None` for `Stay::Brief`, with which a script only sends a message.
 pub(in crate::node::dispatch) fn returning_guest(
     shared: &Shared,
     identity: &Identity,
@@ -74,7 +74,7 @@ pub(in crate::node::dispatch) fn returning_guest(
     returns_as_guest(shared, &uid).map(|_| uid)
 }
 
-/// If this guest had changed to another account, returns the change that makes the guest a separate user again.
+/// If another user has claimed this guest account, returns the change that makes the guest a separate user again.
 pub(super) fn returns_as_guest(shared: &Shared, uid: &Uid) -> Option<Change> {
     let is_former = |accounts: &Accounts| accounts.former_users().contains(uid);
     let change = Change::Successor {
@@ -85,8 +85,8 @@ pub(super) fn returns_as_guest(shared: &Shared, uid: &Uid) -> Option<Change> {
     shared.accounts.look(is_former).then_some(change)
 }
 
-/// If this guest had changed to another account, makes the guest a separate user again, because somebody signs in as
-/// the guest. Call this before the guest's session opens.
+/// If another user has claimed this guest account, makes the guest a separate user again. Call this when somebody signs
+/// in as the guest, before the session opens.
 pub(in crate::node::dispatch) async fn return_to_guest(shared: &Shared, guest: Uid) {
     let Some(change) = returns_as_guest(shared, &guest) else {
         return;

@@ -141,8 +141,8 @@ pub(super) fn handle(
 }
 
 /// Returns whether the answer contains a secret that may only be sent over a secure connection: an app's token, an
-/// invitation, or a ticket for a new password or for a member's account. A guest's ticket does not count, because it
-/// opens no more than the guest's token, which is sent over the same connection anyway.
+/// invitation, or a ticket (a one-time code) that sets a password or signs in a member's device. A ticket for a guest's
+/// device is exempt: it grants no more than the guest's token, which crosses the same connection anyway.
 fn gives_out_secret(request: &AccountRequest, rank: Rank) -> bool {
     match request {
         AccountRequest::App { on, .. } => *on,
@@ -266,8 +266,8 @@ fn find_user(shared: &Shared, user: &UserRef) -> Result<(Uid, UserName), Refusal
     found.ok_or_else(|| Refusal::new(ErrorCode::NoSuchUser, format!("there is no user {user}")))
 }
 
-/// Returns the id and the name of a user, for a decision such as a removal. Refuses a guest who now uses another
-/// account, because the decision must concern the account that the person uses.
+/// Returns the id and the name of the user who is the target of a decision such as a removal. Fails for a guest account
+/// whose owner has moved to another account, because the decision must target the account that is in use.
 ///
 /// # Errors
 /// `no_such_user`. If a guest now uses another account, the message names this account.

@@ -91,8 +91,8 @@ pub(super) async fn set_rank(
         actor.require(Rank::Owner, "appoint administrators")?;
     }
     if current == Rank::Guest && rank == Rank::Owner {
-        // Ranks belong to people with a password, so the guest has to choose one first. The answer contains a ticket (a
-        // code) for this.
+        // Only a user with a password can have a rank. So the answer contains a ticket (a one-time code) with which the
+        // guest first chooses a password.
         let user = UserRef::Uid(uid);
         return tickets::make(shared, actor, NewTicket::Password { user }).await;
     }
@@ -165,8 +165,8 @@ pub(super) async fn set_access(
     let kept = keep.iter().map(|user| Ok(find_user(shared, user)?.0));
     let mut kept = kept.collect::<Result<Vec<Uid>, Refusal>>()?;
     if access == Access::Closed {
-        // `keep` lists guests who stay signed in although the chat is closed. If it was closed before, the guests who
-        // were allowed to stay then keep this right.
+        // `keep` lists guests who stay signed in although the chat is closed. If the chat is closed already, the guests
+        // who were kept earlier stay in the list.
         kept.extend(
             shared
                 .accounts
@@ -197,8 +197,8 @@ fn access_answer(shared: &Shared, nodes: Vec<UnconfirmedNode>) -> Outcome {
     })
 }
 
-/// Waits until all reachable nodes have confirmed the decisions about accounts that this node has, two seconds at most.
-/// Returns the nodes that have not confirmed them, the unreachable ones included.
+/// Waits up to two seconds until all reachable nodes have confirmed that they have this node's decisions about
+/// accounts. Returns the nodes that have not confirmed, including the unreachable ones.
 pub(super) async fn wait_for_confirmations(shared: &Shared) -> Vec<UnconfirmedNode> {
     let held = shared.accounts.held();
     let until = tokio::time::Instant::now() + CONFIRMATION_MAX;

@@ -111,8 +111,8 @@ fn moderator(
     )
 }
 
-/// Checks whether the user `uid` may delete a message that `author` wrote in this room. Returns the author to record
-/// for the deletion, or `None` if the user may not delete it.
+/// Checks whether the user `uid` may delete a message that `author` wrote in this room. Returns the [`Author`] that
+/// names the deleting user in the audit log, or `None` if the user may not delete the message.
 pub(in crate::node::dispatch) fn deleter(
     shared: &Shared,
     uid: &Uid,

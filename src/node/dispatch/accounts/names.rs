@@ -9,7 +9,7 @@ use crate::protocol::accounts::UserRef;
 use crate::protocol::fact::{Author, Change, Rank};
 use crate::protocol::{Refusal, UserName};
 
-/// Gives a user another name. Without `user`, renames the person who sent the request.
+/// Gives a user another name. If `user` is `None`, renames the person who sent the request.
 pub(super) async fn rename(
     shared: &Arc<Shared>,
     actor: &Actor,
@@ -32,8 +32,8 @@ pub(super) async fn rename(
     }
     shared.check_name_free(&uid, &name)?;
     let is_app = |accounts: &Accounts| accounts.get(&uid).is_some_and(|one| one.app.is_some());
-    // Members and apps (programs with a token) have reserved names, which change only by a stored decision. Other users
-    // are renamed at once.
+    // A guest is renamed directly. Members and apps (programs with a token) have reserved names, so renaming them needs
+    // a stored decision.
     if rank == Rank::Guest && !shared.accounts.look(is_app) {
         shared.rename_guest(&uid, name);
         return Ok(Outcome::Done);

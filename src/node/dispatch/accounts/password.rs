@@ -1,4 +1,4 @@
-//! `password`: a user chooses a password. The first one makes a guest a member.
+//! `password`: a user chooses a password. A guest becomes a member by choosing one.
 
 use std::net::IpAddr;
 
@@ -44,7 +44,8 @@ pub(super) fn set(
     }))
 }
 
-/// Undoes a new password that replaced a lost one on another device. The old password is valid again.
+/// Undoes a password reset that another device of the user has made without the old password. The old password becomes
+/// valid again.
 pub(super) async fn undo(context: RequestContext) -> Answer {
     match context.undo_password().await {
         Ok(()) => Answer::frame(context.ok_frame()),
@@ -52,8 +53,8 @@ pub(super) async fn undo(context: RequestContext) -> Answer {
     }
 }
 
-/// If the user has replaced a lost password on another device, returns until when this device can undo that. Returns
-/// `None` if there is nothing to undo, or if this device may not do it.
+/// If another device of the user has reset the password without the old one, returns the deadline by which this device
+/// can undo the reset. Returns `None` if there is nothing to undo, or if this device may not undo it.
 pub(in crate::node::dispatch) fn undo_until(shared: &Shared, user: &User) -> Option<Ts> {
     let (sign_in, now) = (user.sign_in(), shared.now());
     let replacement = shared
@@ -78,10 +79,9 @@ impl RequestContext {
         let name = self.reservable_name()?;
         let has_lost_old = current.is_some() && old.is_none();
         if let Some(current) = &current {
-            // Limits the tries to guess the current password. A request without the old password counts too, because
-            // its answer shows whether `new` is the current password. These tries are counted separately from those to
-            // sign in, so that strangers who try wrong passwords there cannot prevent the user from changing the
-            // password.
+            // Limits the attempts to guess the current password. A request without the old password counts too, because
+            // its answer reveals whether `new` is the current password. Sign-in attempts have a separate counter, so
+            // that a stranger's failed sign-ins cannot block a password change.
             let tries = NameKey::from(format!("={uid}"));
             shared.begin_sign_in(&tries)?;
             // The client repeats a request if its answer was lost. In that case, the new password is already the
@@ -113,8 +113,8 @@ impl RequestContext {
             changes.push(Change::Name { uid, name });
         }
         let by = Author::Self_ { uid: uid.clone() };
-        // The new password signs out all devices, unless the user has lost the old one. This session must stay open. So
-        // the node does not check whether it is signed out until it counts as signed in with the new password.
+        // A password change signs out all devices, except when it replaces a lost password. But this session must stay
+        // open. So its sign-out check is suspended until `set_password_at` has tied the session to the new password.
         self.user.set_signing_out(true);
         let decided = shared.decide(by, "", changes).await;
         if let Ok(fact) = &decided
@@ -180,8 +180,8 @@ impl RequestContext {
         Err(Refusal::new(ErrorCode::BadPassword, message))
     }
 
-    /// Returns whether this device has ever used a connection that others could read. If so, somebody may have read its
-    /// token there, and must not be able to take over the account by choosing a password.
+    /// Returns whether this device has ever used a connection that others could read. If so, an eavesdropper may have
+    /// the device's token, so the token alone must not be enough to set a new password.
     async fn is_device_exposed(&self) -> Result<bool, Refusal> {
         let uid = self.user.uid.clone();
         let devices = self.shared.store.read(move |reader| reader.devices(&uid));

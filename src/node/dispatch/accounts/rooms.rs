@@ -53,8 +53,8 @@ async fn make(context: &RequestContext, label: &RoomName) -> Result<RoomName, Re
     Ok(room)
 }
 
-/// Adds a user to a private room, takes a user away, or makes a member a manager. Only the room's managers may do this,
-/// but every member may leave.
+/// Adds a user to a private room, removes a user from it, or makes a member a manager. Only the room's managers may do
+/// this, but every member may leave.
 pub(super) async fn set_member(
     context: &RequestContext,
     room: &RoomRef,
@@ -115,15 +115,15 @@ pub(super) async fn set_member(
         let by = Author::Self_ { uid: own.clone() };
         shared.decide(by, "", vec![change]).await?;
         if !on {
-            // Waits until the other nodes know that the user is no longer in the room. So when the manager gets the
-            // answer, the user can read nothing more there on any reachable node.
+            // Waits until the other nodes know of the removal. Once the manager has the answer, no reachable node lets
+            // the removed user read the room.
             wait_for_confirmations(shared).await;
         }
     }
     Ok(Outcome::Done)
 }
 
-/// Returns the private room that the user means.
+/// Resolves `room`, as the user `uid` names it, to the internal name of a private room.
 fn private_room(shared: &Shared, room: &RoomRef, uid: &Uid) -> Result<RoomName, Refusal> {
     match shared.find_room(room, uid)? {
         RoomKey::Room(name) if shared.is_private(&name) => Ok(name),
@@ -138,8 +138,8 @@ fn private_room(shared: &Shared, room: &RoomRef, uid: &Uid) -> Result<RoomName, 
     }
 }
 
-/// Makes an open room private for the administrator and the people in `keep`. Without `close`, only returns who is in
-/// the room now.
+/// Makes an open room private, with the administrator and the people in `keep` as its members. If `close` is false,
+/// changes nothing and only returns who is in the room now.
 pub(super) async fn close(
     shared: &Arc<Shared>,
     actor: &Actor,

@@ -19,13 +19,13 @@ use crate::protocol::{ErrorCode, Refusal, RoomRef, Ts, Uid, UserName};
 const MINUTE_US: i64 = 60 * 1_000_000;
 const DAY_US: i64 = 24 * 60 * MINUTE_US;
 
-/// Number of characters of a ticket (a one-time code): first of one that people may have to type, then of one in a link
-/// that people only click.
+/// Length of a ticket (a one-time code) in characters: `TYPED_CHARS` if people may have to type it, `CLICKED_CHARS` if
+/// it appears only in a link.
 const TYPED_CHARS: usize = 8;
 const CLICKED_CHARS: usize = 20;
 
 /// Pause before the answer to a wrong ticket (a code that signs somebody in), so that nobody can try many codes.
-/// [`Shared::wait_for_sign_in`] also delays tries over other connections.
+/// [`Shared::wait_for_sign_in`] also delays further tries from the same address on other connections.
 pub(in crate::node::dispatch) const WRONG_TICKET_PAUSE: Duration = Duration::from_secs(1);
 
 /// Days for which an invitation is valid: the default and the maximum.
@@ -97,8 +97,8 @@ pub(super) async fn make(
     Ok(Outcome::Answer(AccountAnswer::Ticket(info)))
 }
 
-/// Revokes the ticket (a code or an invitation) with the id `revoke`, if the request contains one. Then lists the valid
-/// tickets that the person may revoke.
+/// Lists the valid tickets (codes and invitations) that the actor may revoke. If `revoke` holds a ticket's id, revokes
+/// that ticket first.
 pub(super) async fn list(
     shared: &Arc<Shared>,
     actor: &Actor,
@@ -154,7 +154,7 @@ fn short_id(id: &TicketId) -> &str {
     id.0.get(..SHORT_ID_CHARS).unwrap_or(&id.0)
 }
 
-/// Returns what a ticket (a code or an invitation) is for, without using the ticket.
+/// Returns what a ticket (a code or an invitation) is for, without redeeming the ticket.
 pub fn look_up(shared: &Shared, code: &TicketCode) -> Result<Outcome, Refusal> {
     let (_, ticket) = find(shared, code)?;
     let info = describe(shared, &ticket.purpose, ticket.by.as_ref(), ticket.expires);
@@ -180,7 +180,7 @@ fn describe(shared: &Shared, purpose: &TicketPurpose, by: Option<&Uid>, expires:
     }
 }
 
-/// Uses a ticket (a code or an invitation), and returns the user whom it signs in.
+/// Redeems a ticket (a code or an invitation), and returns the user whom it signs in.
 ///
 /// # Errors
 /// `bad_token`, if the ticket is wrong, has expired or was used; `bad_password`; `name_taken`; `unavailable`.

@@ -1,4 +1,5 @@
-//! Exchanges facts (accounts, ranks) with the peers. The module [`fact_sync`] decides which ones.
+//! Exchanges facts (accounts, ranks) with the peers. The module [`fact_sync`] decides which facts to request and to
+//! send.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -92,8 +93,8 @@ impl Driver {
         held.is_empty() || lock(&self.nodes).peers_have_facts(&held)
     }
 
-    /// Handles the peers' frames that wait for facts (accounts, ranks), if this node now has these facts or has waited
-    /// too long.
+    /// Handles the frames of peers that were held back because this node lacked facts (accounts, ranks). A frame is
+    /// released when these facts have arrived, or after a timeout.
     pub(super) fn release_held_back_frames(&mut self, now: Moment) {
         if !self.peers.values().any(|peer| peer.fact_gate.is_closed()) {
             return;
@@ -109,9 +110,9 @@ impl Driver {
         }
     }
 
-    /// Tells the links whether this node has facts (decisions about people, such as a removal). If it has, this
-    /// function ends the links to nodes whose version cannot store facts, and new ones are refused, because removed
-    /// people could still sign in on those nodes.
+    /// Tells the links whether this node stores any facts (decisions about people, such as a removal). If it does, ends
+    /// the links to older versions that cannot store facts, because removed people could still sign in on such a node.
+    /// New links to these versions are refused too.
     pub(super) fn update_has_facts(&self) {
         let has_facts = !self.node.facts_held().is_empty();
         self.has_facts.store(has_facts, Ordering::Release);

@@ -32,8 +32,8 @@ impl Driver {
         self.links.renew(origin);
     }
 
-    /// Starts a new log if a peer has events of this node's own log that this node has lost, because its data folder
-    /// was restored to an earlier state. In the old log, new events would get the numbers of the lost ones.
+    /// Starts a new log if this node has lost events of its own log that a peer still has. This happens when the data
+    /// folder is restored to an earlier state. In the old log, new events would reuse the numbers of the lost ones.
     pub(super) fn handle_log_rollback(&mut self, held: Seq, peer_holds: Seq) {
         let stored = self.node.held().get(self.core.origin());
         if self.is_changing_origin || stored >= peer_holds {

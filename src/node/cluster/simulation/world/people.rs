@@ -1,4 +1,4 @@
-//! Lets people decide about each other, and upgrades nodes whose version cannot store such decisions (facts).
+//! Simulates decisions about people (facts), such as removals, and upgrades the nodes whose version cannot store them.
 
 use super::World;
 use crate::node::cluster::replication::LinkId;
@@ -9,7 +9,7 @@ use crate::protocol::peer::{Hello, Incarnation, PEER_PROTOCOL};
 use crate::protocol::{Origin, Ts};
 
 impl World {
-    /// Lets a simulated person decide about another one on a random node, for example remove somebody from the chat.
+    /// Makes a simulated decision about a person on a random node, for example a removal from the chat.
     pub(super) fn run_people(&mut self) {
         if self.now < self.next_decision_at {
             return;
@@ -25,9 +25,8 @@ impl World {
             return;
         };
         if let Some(old) = accounts.nodes_without_facts().first() {
-            // While the node knows of an old node, which cannot store decisions about people, nobody can decide. But
-            // somebody at the node's machine may declare that the old node will not return. The node refuses that while
-            // it has a link to the old one.
+            // This node allows no decisions about people while it knows of a peer whose old version cannot store them.
+            // The operator can tell it to forget that peer, but this is refused while the two nodes are linked.
             if self.rng.one_in(4) {
                 accounts.look_at_nodes(|nodes| nodes.forget(old));
             }

@@ -1,5 +1,5 @@
-//! Tests with fixed steps: people decide about each other on nodes that are cut off from each other, have wrong clocks,
-//! or were restored from a backup.
+//! Scripted tests in which people promote and remove each other on nodes that are cut off from each other, have wrong
+//! clocks, or were restored from a backup.
 
 use std::time::Duration;
 
