@@ -53,9 +53,8 @@ describe("catching up with missed events", () => {
     client.receive(roomFrame(join?.re, wireMessages(4, 5), { more: true, since: { [ORIGIN]: 5 } }));
     const [first] = client.takeSent();
     expect(first).toMatchObject({ type: "history", since: { [ORIGIN]: 5 } });
-    // A new message arrives while the page still lacks messages before it. The page shows the new one, but must not
-    // advance `since`, the place after which it requests missed events. Otherwise it would never request the missing
-    // ones.
+    // A new message arrives while the page still lacks earlier ones. The page shows it, but must not advance `since`.
+    // The page requests only the events after `since`, so it would never get the earlier messages.
     client.receive(newMessageFrame(9));
     expect(client.lobby.since).toEqual({ [ORIGIN]: 5 });
     expect(client.texts()).toEqual(["m1", "m2", "m3", "m4", "m5", "m9"]);

@@ -8,9 +8,8 @@ import { DEFAULT_ROOM } from "./rooms";
 import type { State } from "./state";
 
 /**
- * Returns the actions that make the page continue with `session`. A separate request has opened this session, not the
- * page's own connection. If `isSamePerson` is true, the previous user of the page was the same person, so the page
- * stays in that user's rooms.
+ * Returns the actions that switch the page to `session`, which was opened outside the page's main connection.
+ * `isSamePerson` means that the previous account belongs to the same person, so the page keeps that account's rooms.
  */
 export function continueWithSession(state: State, session: Frame<"session">, isSamePerson = false): Action[] {
   const { user: name, uid, token } = session;
@@ -23,7 +22,7 @@ export function continueWithSession(state: State, session: Frame<"session">, isS
         context.state.overlay = { kind: "none" };
       },
     },
-    // The page must do the same as after a sign-in in another tab, so it uses the same action.
+    // Reuses the action for a sign-in in another tab, because the page must react in the same way.
     { type: "tab_changed", change: { kind: "signed_in", name, uid, token } },
   ];
   // An invitation can name rooms. The page then opens these rooms.
@@ -41,9 +40,9 @@ export function continueWithSession(state: State, session: Frame<"session">, isS
 }
 
 /**
- * Requests the list of the user's direct conversations again, and opens the newest ones. The page does this after a
- * guest has signed in as another user. That user's list contains the guest's conversations too, but only after all tabs
- * of the browser have signed the guest out.
+ * Requests the user's direct conversations again, and opens the newest ones. When a guest signs in to another account,
+ * that account takes over the guest's conversations. The server lists them only after all tabs of the browser have
+ * ended the guest's session, so the page needs this second request.
  */
 export const reloadConversations: Action = {
   type: "run_handler",

@@ -8,8 +8,8 @@ import { findMessage } from "./mergeMessages";
 import type { UpdateContext } from "./updateContext";
 
 /**
- * Returns the message to send for a typed text, or null if the text is a command, which starts with one slash. With two
- * slashes at the start, the text is a message that starts with one.
+ * Returns the message text for what the user typed, or null for a command such as `/help`. A doubled slash escapes the
+ * command: `//help` becomes the message `/help`.
  */
 export function messageTextOf(typed: string): string | null {
   if (!typed.startsWith("/")) return typed;
@@ -81,10 +81,7 @@ export function closeNote(context: UpdateContext): void {
   context.addEffect({ type: "focus_composer" });
 }
 
-/**
- * Clears the draft. If the user was editing a message, the composer shows the text again that the user was writing
- * before the edit.
- */
+/** Clears the draft. If the user was editing a message, restores the text that the composer held before the edit. */
 export function clearDraft(context: UpdateContext, room: Room): void {
   const text = room.draft.editing === null ? "" : room.draft.textBeforeEdit;
   room.draft = { text, replyTo: null, editing: null, textBeforeEdit: "" };
@@ -157,7 +154,8 @@ export function toggleReaction(context: UpdateContext, id: string, emoji: string
   const room = currentRoom(context.state);
   const message = room && findMessage(room, id);
   if (!room || !message || message.deleted || message.status !== "sent" || !context.state.me) return;
-  // A reaction that is still in the outbox counts as sent, so that a second click removes it again.
+  // Also looks at reactions that are still in the outbox, so that a second click undoes the first even before the
+  // server has answered.
   const pendingReaction = context.state.outbox.findLast(
     ({ body }) => body.kind === "react" && body.id === id && body.emoji === emoji,
   );

@@ -116,8 +116,8 @@ function scheduleReconnect(context: UpdateContext, tries: number): void {
 }
 
 /**
- * Returns whether the page uses a WebSocket, but has never received anything over one. Some proxies and extensions
- * block WebSockets, or open them and transfer nothing.
+ * Returns whether the transport is a WebSocket although no WebSocket has received anything yet. Some proxies and
+ * browser extensions block WebSockets, or let them open but pass no data.
  */
 function isUnprovenSocket(connection: Connection): boolean {
   return connection.transport === "ws" && !connection.socketWorked;
@@ -228,8 +228,8 @@ export function tickConnection(context: UpdateContext): void {
 }
 
 /**
- * Regularly sends a request that only a chat node can answer, because the page may show "connected" only if it reaches
- * a node. Other responses prove nothing: the web bridge (the web server) also sends them without a node.
+ * Regularly sends a `stats` request, which only a chat node can answer. The page shows "connected" only while it
+ * reaches a node. Other frames are not enough, because the web bridge (the web server) sends some even without a node.
  */
 function checkNode(context: UpdateContext): void {
   const { connection, pendingRequests } = context.state;
@@ -248,8 +248,8 @@ function checkNode(context: UpdateContext): void {
 }
 
 /**
- * Handles the server's first frame on a WebSocket that the page has opened as a test. The frame proves that WebSockets
- * work, and tells whether the chat is closed.
+ * Handles the server's first frame on a WebSocket that the page has opened as a probe. The frame proves that WebSockets
+ * work, and tells whether the chat is closed to guests.
  */
 export function onSocketProbed(context: UpdateContext, greeting: ServerFrame | null): void {
   if (greeting?.type === "connect") context.state.connection.isChatClosed = greeting.access === "closed";

@@ -4,14 +4,12 @@ import { isIgnored } from "./mentions";
 import { findMessage } from "./mergeMessages";
 import { isDirect, signedName, type Message, type Overlay, type Room, type State } from "./state";
 
-/**
- * The composer of the new private room begins with a quote from the old room. This is its maximum length in characters.
- */
+/** Maximum length, in characters, of the quote from the old room that is put into the new room's composer. */
 const QUOTE_CHARS_MAX = 600;
 
 /**
- * Returns the dialog in which the user creates the private room. It proposes a name, and invites the people who have
- * written in the old room last. The composer of the new room will contain a quote, which the user can change or delete.
+ * Returns the dialog in which the user creates the private room. The dialog proposes a name, and preselects the old
+ * room's most recent authors. The new room's composer will contain a quote, which the user can change or delete.
  */
 export function continueInPrivate(state: State, room: Room): Overlay {
   const people = conversationPartners(state, room);
@@ -29,7 +27,7 @@ function proposedName(state: State, room: Room, people: string[]): string {
   return [...name.toLowerCase()].slice(0, state.limits.room).join("");
 }
 
-/** Returns the message that the user is answering, or else the newest one of the room. */
+/** Returns the message to which the draft replies, or else the room's newest message. */
 function messageToQuote(state: State, room: Room): Message | undefined {
   const answered = room.draft.replyTo === null ? undefined : findMessage(room, room.draft.replyTo);
   const newest = room.timeline.findLast(

@@ -34,8 +34,8 @@ export function jumpToFirstUnread(context: UpdateContext, name: string): void {
 }
 
 /**
- * Removes the "New" line above the first unread message, when a user who has seen the line looks away from the page.
- * Messages that arrive before the user returns then get a new line.
+ * Removes the "New" line when the user looks away from the page and no message is unread. If messages arrive before the
+ * user returns, the line appears again above the first of them.
  */
 export function removeSeenLine({ state }: UpdateContext, name: string): void {
   const room = findRoom(state, name);

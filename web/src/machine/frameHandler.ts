@@ -137,8 +137,8 @@ const NODE_FRAMES = new Set<ServerFrame["type"]>([
 ]);
 
 /**
- * Records whether a chat node is reachable, because the page may show "connected" only then. Not every frame proves
- * this: the web bridge (the web server) also responds when it reaches no node.
+ * Records whether a chat node is reachable; the page shows "connected" only while one is. Receiving a frame is not
+ * proof enough, because the web bridge (the web server) sends some frames even when it reaches no node.
  */
 function updateNodeReachable(context: UpdateContext, frame: ServerFrame): void {
   const connection = context.state.connection;
@@ -208,8 +208,8 @@ function onHistoryError(
 }
 
 /**
- * Handles `gap`: the page has missed more events than the server sends again. The page loads the newest messages
- * instead, and scrolling back loads the others.
+ * Handles `gap`: the page has missed too many events for the server to resend them. The page loads the newest messages
+ * instead, and older ones when the user scrolls back.
  */
 function onGap(context: UpdateContext, frame: Frame<"gap">): void {
   const room = findRoom(context.state, frame.room);
@@ -221,8 +221,8 @@ function onDisconnect(context: UpdateContext, frame: Frame<"disconnect">): void 
     for (const { name } of [...context.state.rooms])
       if (isPrivate(name)) loseRoom(context, name, frame.message);
   // After `banned` and `kicked`, the page must not reconnect by itself. `banned`: an administrator has removed the
-  // user, who can still read the messages of open rooms. `kicked`: the chat is closed now, and the sign-in page says
-  // how to get in.
+  // user, who can still read the loaded messages of public rooms. `kicked`: the chat is now closed to guests, and the
+  // sign-in page says how to get in.
   if (frame.reason === "banned") endConnection(context, frame.message);
   if (frame.reason === "kicked") {
     endConnection(context, "");
@@ -239,9 +239,9 @@ function onDisconnect(context: UpdateContext, frame: Frame<"disconnect">): void 
 }
 
 /**
- * Forgets requests that got no response in time. If such a request should load or refresh a room's messages, the page
- * requests the messages again. There are two exceptions: scrolling repeats the requests for older and newer messages,
- * and after a failed jump to a message, a toast asks the user to try again.
+ * Forgets requests that have timed out, and repeats those that load or refresh a room's messages. Two kinds are not
+ * repeated here. Requests for older or newer messages are sent again when the user scrolls. After a failed jump to a
+ * message, a toast asks the user to try again.
  */
 export function expireRequests(context: UpdateContext): void {
   const { state } = context;

@@ -92,8 +92,8 @@ export function requestNewest(context: UpdateContext, room: Room): void {
 }
 
 /**
- * Requests the next events that the page missed while it was disconnected. After too many such requests, the page loads
- * the room's newest messages instead.
+ * Requests the next batch of events that the page missed while it was disconnected. After `CATCH_UP_PAGES_MAX` batches,
+ * the page gives up and loads the room's newest messages instead.
  */
 export function requestMissed(context: UpdateContext, room: Room): void {
   if ((room.catchUpPages ?? 0) >= CATCH_UP_PAGES_MAX) return reopen(context, room);
@@ -165,8 +165,8 @@ function openNewest(context: UpdateContext, room: Room, frame: Frame<"history">)
     const others = frame.messages.filter(({ uid }) => uid !== context.state.me?.uid);
     room.firstUnread = (others.at(-room.unread) ?? others[0])?.id ?? null;
   }
-  // Records in `since` which events of this direct conversation the page has. Other rooms get `since` from the answer
-  // to `join`.
+  // A direct conversation has no `join` response from which to take `since`, the version vector of the received events.
+  // So the page computes `since` from the loaded messages.
   if (opening) room.since = {};
   for (const message of frame.messages) advance(room.since, message.origin, message.seq);
 }

@@ -70,8 +70,8 @@ export function onAround(context: UpdateContext, frame: Frame<"history">, reques
 export function onAroundRefused(context: UpdateContext, error: Frame<"error">, request: AroundRequest): void {
   const isGone = error.code === "no_such_message";
   context.showToast(isGone ? MESSAGE_GONE : error.message, "warn");
-  // The missing message may have mentioned the user. If it stayed an unseen mention, the button that jumps to it would
-  // never disappear.
+  // The missing message may be in the list of unseen mentions. If it stayed there, the button that jumps to unseen
+  // mentions would never disappear.
   if (isGone) clearMentions(context, request.room, [request.id]);
   const room = findRoom(context.state, request.room);
   if (room) applyDeferred(context, room);

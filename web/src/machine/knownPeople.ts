@@ -1,4 +1,4 @@
-/** Finds people by a few letters of their names, among those whom the page knows. */
+/** Finds people by a few letters of their names, among the people that appear in the user's rooms. */
 import { bestMatches } from "../text/fuzzy";
 import { isDirect, type Room, type State } from "./state";
 
@@ -9,15 +9,15 @@ export interface KnownPerson {
   isHere: boolean;
 }
 
-/** Number of newest messages in each room whose authors count as people that the page knows. */
+/** `knownPeople` collects the authors of this many recent messages in each room. */
 const RECENT_MESSAGES = 500;
 
-/** The authors of this many newest messages count as taking part in a room's current conversation. */
+/** `conversationPartners` looks at the authors of this many recent messages. */
 const CONVERSATION_MESSAGES = 20;
 
 /**
- * Returns the people whom the page knows: first those who are online in the user's rooms, then offline members and
- * authors, and then the partners of direct conversations. Of several people with the same name, only the first counts.
+ * Returns the other people that appear in the user's rooms: first those who are online, then offline members and
+ * authors, then the partners of direct conversations. If several have the same name, only the first is returned.
  */
 export function knownPeople({ me, rooms }: State): KnownPerson[] {
   const found = new Map<string, KnownPerson>();
@@ -48,8 +48,8 @@ export function conversationPartners({ me }: State, { name, timeline, users }: R
 }
 
 /**
- * Returns the people whose names match what the user has typed, best first. If none of them has exactly the typed name,
- * the function adds a person with this name, because the server may know people whom the page does not know.
+ * Returns the people whose names match what the user has typed, best first. If no name matches exactly, adds an entry
+ * with the typed name, because the server may have such a user even though `people` does not.
  */
 export function findPeople(people: KnownPerson[], typed: string): KnownPerson[] {
   const query = typed.trim().replace(/^@/, "");
@@ -59,7 +59,7 @@ export function findPeople(people: KnownPerson[], typed: string): KnownPerson[] 
   return isKnown ? matches : [...matches, { name: query, uid: null, isHere: false }];
 }
 
-/** Returns whether the user has typed exactly this person's name, perhaps with an `@` or in another case. */
+/** Returns whether `typed` is this person's name, ignoring letter case and a leading `@`. */
 export function hasName({ name }: { name: string }, typed: string): boolean {
   return name.toLowerCase() === typed.trim().replace(/^@/, "").toLowerCase();
 }

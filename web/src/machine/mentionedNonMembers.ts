@@ -1,4 +1,4 @@
-/** Finds people whom a text for a private room mentions, although they cannot read that room. */
+/** Finds people who are mentioned in a draft for a private room, but who cannot read that room. */
 import { findMentions } from "../text/findMentions";
 import { parseMarkdown } from "../text/markdown";
 import { mentionableTexts } from "../text/plainText";
@@ -7,9 +7,9 @@ import { hasName, knownPeople, type KnownPerson } from "./knownPeople";
 import { isPrivate, type Room, type State } from "./state";
 
 /**
- * Returns the known people whom the text mentions with an `@`, and who are not members of the private room. A name
- * without an `@` does not count, because people also talk about others there. The result is empty for other rooms, and
- * until the page knows the members.
+ * Returns the people from `knownPeople` whom the text mentions as `@name`, and who are not members of the private room.
+ * A name without `@` is ignored, because members also talk about absent people. The result is empty if the room is not
+ * private or its member list has not arrived yet.
  */
 export function mentionedNonMembers(state: State, room: Room, text: string): KnownPerson[] {
   if (!isPrivate(room.name) || room.members.length === 0 || !text.includes("@")) return [];

@@ -47,7 +47,7 @@ export function addMention(context: UpdateContext, room: Room, message: WireMess
   saveList(context, "mentions", [...lists.mentions.slice(1 - MENTIONS_MAX), mentionKey]);
 }
 
-/** Removes messages of a room from the unseen mentions: those in `ids`, or all of them without `ids`. */
+/** Removes the messages in `ids` from the unseen mentions. If `ids` is omitted, removes all mentions of the room. */
 export function clearMentions(
   context: UpdateContext,
   room: string,

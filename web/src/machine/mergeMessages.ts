@@ -45,9 +45,8 @@ export function isInWindow(room: Room, ts: number): boolean {
 export type MergeResult = "new" | "known" | "moved" | "outside";
 
 /**
- * Merges a message that the server has stored. `isComplete` means that the message was loaded with all its edits and
- * reactions. Otherwise the server has just announced the message, and the page may already have later edits and
- * reactions to it.
+ * Merges a message that the server has stored. `isComplete` is true if `message` includes all its edits and reactions,
+ * as in a history response. It is false for a live event, because the page may already have later edits and reactions.
  */
 export function mergeMessage(room: Room, message: Message, isComplete: boolean): MergeResult {
   if (message.ts > room.newestTs) room.newestTs = message.ts;
@@ -59,7 +58,7 @@ export function mergeMessage(room: Room, message: Message, isComplete: boolean):
 }
 
 /**
- * Merges the messages of a response. Most of them are new to the page. These are inserted together, which is faster.
+ * Merges the messages of a response. Most are new to the page, so the new ones are inserted in one batch, for speed.
  */
 export function mergeMessages(room: Room, messages: Message[]): void {
   const newMessages = new Map<string, Message>();
@@ -74,8 +73,8 @@ export function mergeMessages(room: Room, messages: Message[]): void {
 }
 
 /**
- * Finds the timeline's copy of a message by the message's id. The user's own unsent message does not have this id yet,
- * so it is found by its author and its nonce, the id that the page has given it.
+ * Finds the timeline's copy of a message by id. An unsent copy does not have the server's id yet, so it is found by its
+ * author and its nonce, the id that the page generated for it.
  */
 export function findKnown(timeline: Timeline, message: Message): Message | undefined {
   const item = timeline.byId(message.id);
@@ -84,8 +83,8 @@ export function findKnown(timeline: Timeline, message: Message): Message | undef
 }
 
 /**
- * Updates the message `known` of the timeline with `message`, another copy of it. If two server nodes have stored the
- * message at different times, the earlier time counts.
+ * Merges `message` into `known`, the timeline's copy of the same message. If two server nodes have stored the message
+ * with different times, the earlier time wins.
  */
 function mergeKnown(room: Room, known: Message, message: Message, isComplete: boolean): MergeResult {
   const confirmed = known.status !== "sent";
@@ -137,8 +136,8 @@ export function lastSent(timeline: Timeline): Message | undefined {
 }
 
 /**
- * Drops the oldest items until `keepCount` are left. Messages with the same time stay together. Otherwise the page
- * could not load the dropped ones again, because it requests messages that are older than the first loaded one.
+ * Drops the oldest items until `keepCount` are left, but never splits messages that have the same `ts`. The page
+ * requests only messages strictly older than the first loaded one, so it could never reload the dropped part.
  */
 export function trimOldest(room: Room, keepCount: number): void {
   const timeline = room.timeline;

@@ -81,8 +81,9 @@ export function onNewMessage(context: UpdateContext, frame: Frame<"new_message">
 }
 
 /**
- * Adds a new message and limits how many are loaded. For a reader at the end of the room, the oldest ones are dropped.
- * For a reader who has scrolled up, only the first few hundred new ones are kept; scrolling down loads the others.
+ * Adds a new message and limits the number of loaded messages. If the reader is at the bottom, the oldest messages are
+ * dropped. If the reader has scrolled up, at most `BELOW_ITEMS_MAX` new messages are added; scrolling down loads the
+ * rest.
  */
 function addLiveMessage(
   context: UpdateContext,
@@ -98,7 +99,7 @@ function addLiveMessage(
 }
 
 /**
- * Removes the user's own message from the outbox. It has arrived as a new message, so the server has stored it, even if
+ * Removes the user's own message from the outbox. Its `new_message` frame proves that the server has stored it, even if
  * the `sent` frame is still on its way.
  */
 function confirmOwn(context: UpdateContext, frame: Frame<"new_message">): void {

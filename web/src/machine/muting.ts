@@ -30,8 +30,8 @@ export function toggleIgnore(context: UpdateContext, name: string): string {
 
 /**
  * Removes false entries from the unseen mentions: messages of ignored people, and messages that contain the user's name
- * only inside another word. Until the page has loaded the code that compares whole words, it counts such messages as
- * mentions.
+ * only inside another word. The latter get into the list because the page matches names as substrings until the module
+ * for whole-word matching has loaded.
  */
 export function recheckMentions(context: UpdateContext): void {
   const { state } = context;

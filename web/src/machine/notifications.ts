@@ -1,4 +1,4 @@
-/** Shows desktop notifications for mentions and direct messages that the user does not see at the moment. */
+/** Shows desktop notifications for mentions and direct messages in rooms that the user is not looking at. */
 import type { WireMessage } from "../protocol/frames";
 import { sanitizeLine, sanitizeText } from "../text/sanitize";
 import { isIgnored, mentionsUser } from "./mentions";

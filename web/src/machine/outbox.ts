@@ -16,7 +16,7 @@ import type { UpdateContext } from "./updateContext";
 /** Milliseconds to wait after a transient error that names no delay. */
 export const RETRY_WAIT_MS = 1000;
 
-/** Errors that pass by themselves: the same request can succeed later. */
+/** Temporary errors: the same request can succeed later. */
 export const TRANSIENT_ERRORS = new Set<ErrorCode>([
   "rate_limited",
   "unavailable",
@@ -51,9 +51,9 @@ export function addToOutbox(
 }
 
 /**
- * Sends the oldest entry of each room, unless this entry is already on its way or has to wait. If the server has
- * removed the user from the chat, the entries fail instead. Otherwise the page would send them unexpectedly when the
- * user is let in again.
+ * Sends the oldest entry of each room, unless that entry is in flight or waits for a retry. If the server has removed
+ * the user from the chat, all entries fail, so that the page does not send them unexpectedly when the user is
+ * readmitted.
  */
 export function flushOutbox(context: UpdateContext): void {
   const state = context.state;
@@ -98,8 +98,8 @@ function toFrame(entry: OutboxEntry, newestTs: number): ClientFrame {
 }
 
 /**
- * Sends entries again that got no answer in time: the web bridge (the web server) may have lost its connection to the
- * chat node.
+ * Resends entries that got no answer in time, because the web bridge (the web server) may have lost its connection to
+ * the chat node.
  */
 export function tickOutbox(context: UpdateContext): void {
   for (const entry of context.state.outbox) {
@@ -250,7 +250,7 @@ function updateUnsent(state: State, entry: OutboxEntry, change: Partial<Message>
   if (room && message && message.status !== "sent") replace(room, message, { ...message, ...change });
 }
 
-/** Returns a copy that does not follow later changes of the state. */
+/** Returns a deep copy, which later changes of the state do not affect. */
 export function copyEntry(entry: OutboxEntry): OutboxEntry {
   return JSON.parse(JSON.stringify(entry)) as OutboxEntry;
 }

@@ -20,8 +20,8 @@ export function isAdministrator(rank: Rank | undefined): boolean {
 }
 
 /**
- * Returns what a user of the rank `own` may do about a person. The result is empty if the person has the same rank or a
- * higher one.
+ * Returns the actions that the user may take on `person`. `own` is the user's rank. The result is empty unless the user
+ * outranks the person.
  */
 export function actionsOn(person: PersonInfo, own: Rank | undefined): PersonAction[] {
   const rank = person.rank ?? "guest";
@@ -39,7 +39,7 @@ export function actionsOn(person: PersonInfo, own: Rank | undefined): PersonActi
   ];
 }
 
-/** Returns whether a member of a private room manages it; without `uid`, whether the user of this page does. */
+/** Returns whether the member with this `uid` manages the private room. `uid` defaults to the signed-in user. */
 export function isManager({ me }: State, room: Room, uid = me?.uid): boolean {
   return room.members.some((member) => member.uid === uid && member.manager);
 }

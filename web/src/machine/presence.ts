@@ -42,11 +42,11 @@ export function onUserListUpdate(context: UpdateContext, frame: Frame<"user_list
   if (frame.members) changeMembers(context, room, frame.members);
 }
 
-/** Replaces the list of a private room's members, and shows in the timeline who is new and who is missing. */
+/** Replaces the list of a private room's members, and shows in the timeline who was added or removed. */
 function changeMembers(context: UpdateContext, room: Room, members: MemberInfo[]): void {
   const former = room.members;
   room.members = members;
-  // The first list after the room was opened is no change.
+  // The first list after opening the room has no predecessor to compare with, so it causes no notices.
   if (former.length === 0) return;
   for (const user of former)
     if (!hasUser(members, user)) addPresenceNotice(context, room, { user, kind: "removed" });
@@ -67,14 +67,13 @@ export function onAway(context: UpdateContext, frame: Frame<"away">): void {
 }
 
 /**
- * Shows in the timeline that another person has joined or left, or that their membership has changed. If no message has
- * arrived since the last such notice, the person is added to that notice. Somebody who has joined and left again, or the
- * reverse, is removed from the notice.
+ * Shows in the timeline that another person has joined or left, or was added to or removed from a private room. If the
+ * timeline already ends with such a notice, that notice is extended. A join and a leave of the same person cancel out.
  */
 function addPresenceNotice(context: UpdateContext, room: Room, change: PresenceChange): void {
   const { user } = change;
   if (room.phase !== "open" || room.hasNewer || user.uid === context.state.me?.uid) return;
-  // Somebody who is taken out of a private room also leaves it. The notice about the membership says enough.
+  // Removing a member from a private room also makes them leave it. The page shows only "removed", not "left" too.
   if (!isMembership(change) && room.members.length > 0 && !hasUser(room.members, user)) return;
   const last = room.timeline.findLast((item): item is TimelineItem => !isUnsent(item));
   if (last?.kind !== "notice") {
@@ -133,7 +132,7 @@ export function expireTyping(context: UpdateContext): void {
   }
 }
 
-/** Returns the people of a room by name, with those who are away last. */
+/** Returns the people of a room sorted by name. People who are away come last. */
 export function sortedPeople(room: Room): readonly UserRef[] {
   return room.users.sortedByName();
 }

@@ -307,7 +307,9 @@ describe("changes of a private room's members", () => {
     reason: "leave",
     total: 1,
   });
-  /** Returns the notices that a room shows after these frames, each person as a name and the change. */
+  /**
+   * Returns the timeline's notices after the client has received `frames`. Each entry is a name and a kind of change.
+   */
   const noticesAfter = (...frames: ServerFrame[]) => {
     const client = addedClient();
     for (const frame of frames) client.receive(frame);

@@ -44,16 +44,16 @@ function handleRareFrame(context: UpdateContext, frame: RareFrame): void {
 }
 
 /**
- * Adds a private room to the list and loads it, after somebody has added the user to the room. The user stays in the
- * current room. If the user was in the room already, and manages it from now on, a toast is enough.
+ * Adds a private room to the list and loads it in the background, after somebody has added the user to it. If `manager`
+ * is set, the user was a member already and has become a manager, so the page only shows a toast.
  */
 function onInvited(context: UpdateContext, { room: name, by, manager }: Frame<"invited">): void {
   const { state } = context;
   if (manager)
     return context.showToast(`${by} made you a manager of ${name}: you can add people and take them out.`);
   const room = findOrAddRoom(state, name);
-  // When an administrator makes a room private, the server sends two notices to everybody who stays in it. The page
-  // needs only one of them.
+  // When an administrator makes a room private, the server notifies each remaining member twice. If the room is already
+  // loaded, this frame adds nothing.
   if (room.phase === "open") return;
   const text = `${by} added you to ${name}.`;
   context.showToast(text);
@@ -76,8 +76,8 @@ function onMuted(context: UpdateContext, { room, until, why = "" }: Frame<"muted
 }
 
 /**
- * Tells the user that another device has replaced their lost password, and how to undo this. The server sends the frame
- * again at each sign-in, but the page shows the message only once.
+ * Tells the user that their password was reset from another device, and how to undo the reset. The server sends the
+ * frame again at each sign-in, but the page shows the message only once.
  */
 function onPasswordReplaced(context: UpdateContext, { until }: Frame<"password_replaced">): void {
   if (context.state.undoShown === until) return;

@@ -63,8 +63,8 @@ describe("after a move to another node", () => {
     client.dispatch({ type: "scrolled", room: "lobby", following: false });
     moveToOtherNode(client);
     const [request] = historyRequests(client);
-    // A refresh loads the shown messages again, and adds no new ones such as m4. The page requests those as missed
-    // events, and then counts them as unread.
+    // A refresh only updates messages that are already loaded, so it skips m4. The page gets m4 with the missed events
+    // instead, and counts it as unread there.
     client.receive(historyResponse(request, [...wireMessages(1, 3), wireMessage(4)]));
     expect(client.texts()).toEqual(["m1", "m2", "m3"]);
     expect(client.lobby).toMatchObject({ unread: 0, newMessagesBelow: 0, following: false });

@@ -1,8 +1,9 @@
 /**
- * Loads the messages on the page again after the session has moved to another chat node.
+ * Refreshes the loaded messages after the session has moved to another chat node.
  *
- * The page shows the reactions and edits that the old node knew. The new node may know more or fewer, and a request for
- * missed events does not reveal the difference. A refresh counts nothing as unread and keeps the scroll position.
+ * The page shows the reactions and edits that the old node had stored. The new node may have more or fewer of them, and
+ * a request for missed events does not reveal the difference. A refresh changes neither the unread counts nor the
+ * scroll position.
  */
 import type { Frame } from "../protocol/frames";
 import { REFRESH_WITHIN_MS, WINDOW_ITEMS_MAX } from "../protocol/limits";
@@ -14,8 +15,8 @@ import { isSentMessage } from "./timeline";
 import type { UpdateContext } from "./updateContext";
 
 /**
- * Schedules a refresh of all open rooms, that is, loading their messages again. When a node fails, many pages move to
- * another one at the same moment; the random delay spreads their requests.
+ * Schedules a reload of the messages in all open rooms. When a node fails, many browsers move to another node at the
+ * same moment, so a random delay spreads their requests.
  */
 export function scheduleRefresh(context: UpdateContext): void {
   const refreshAt = context.now + context.moment.random * REFRESH_WITHIN_MS;
@@ -51,8 +52,8 @@ function requestPage(context: UpdateContext, room: Room, before: number): void {
 }
 
 /**
- * Updates the loaded messages with what the server has sent again. Messages that the page does not have yet are
- * skipped, because it receives them as missed events, and then also counts them as unread.
+ * Updates the loaded messages from the response to a refresh. Skips messages that are not loaded: the page gets those
+ * with the missed events, and counts them as unread there.
  */
 export function applyRefresh(
   context: UpdateContext,

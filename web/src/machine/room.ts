@@ -40,8 +40,8 @@ export interface Message {
 }
 
 /**
- * One notice for all people who joined or left, or whose membership changed, between two messages. The page creates these notices itself; the server
- * does not store them.
+ * A timeline item that lists all joins, leaves and membership changes between two messages. The page creates these
+ * notices itself; the server does not store them.
  */
 export interface PresenceNotice {
   kind: "notice";
@@ -54,7 +54,7 @@ export interface PresenceNotice {
 
 export interface PresenceChange {
   user: UserRef;
-  /** `added` and `removed` say that somebody has become a member of a private room, or is none any more. */
+  /** `added` and `removed` mean that the person has gained or lost the membership of a private room. */
   kind: "joined" | "left" | "added" | "removed";
 }
 
@@ -63,7 +63,7 @@ export type TimelineItem = Message | PresenceNotice;
 export interface TypingUser {
   uid: string;
   name: string;
-  /** When the user no longer counts as typing, in milliseconds. */
+  /** When this person's typing indicator expires, in milliseconds. */
   until: number;
 }
 
@@ -83,8 +83,8 @@ export type RoomPhase = "none" | "loading" | "open";
 export interface Room {
   name: string;
   /**
-   * Set only for a direct conversation whose partner's name now belongs to somebody else: the last name of the partner.
-   * The room's `name` then contains the partner's uid instead of a name.
+   * The name that the partner of a direct conversation last had. It is set only if another user has taken that name
+   * since. In that case, the room's `name` contains the partner's uid.
    */
   formerName: string | null;
   topic: string;
@@ -119,13 +119,13 @@ export interface Room {
   newestTs: number;
 
   /**
-   * The events of this room that the page has: for each log of the server, the number of the last event. After a
-   * connection loss, the page requests the events after these.
+   * The version vector of the room's events that the page has received: for each server log, the sequence number of the
+   * last event. After a connection loss, the page requests the events that follow.
    */
   since: Vector;
   /**
    * When to load the room's messages again, in milliseconds. The page sets this time when its session has moved to
-   * another chat node (server), because that node may know other reactions to the messages.
+   * another chat node (server), because the new node may have stored different reactions.
    */
   refreshAt: number | null;
 
@@ -146,8 +146,8 @@ export interface Room {
   /** The id of the first unread message. The view shows a "New" line above it. */
   firstUnread: string | null;
   /**
-   * The read marker tells which messages the user has read. This is its value from the time when the page loaded the
-   * room. When the page loads older messages later, it tells which of them were unread.
+   * The value that `readMarker` had when the page loaded the room. The page uses it to find the unread messages among
+   * older ones that it loads later.
    */
   readMarkerAtLoad: Vector;
   /** Whether the view is at the newest message and scrolls along with new ones. */

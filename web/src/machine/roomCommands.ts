@@ -36,7 +36,7 @@ export function expel(context: UpdateContext, room: Room, argument: string): Com
   return null;
 }
 
-/** Returns why the user cannot change who is in a room, or null. */
+/** Returns the reason why the user cannot add or remove members of this room, or null if the user can. */
 function memberProblem({ state }: UpdateContext, room: Room): string | null {
   if (isDirect(room.name))
     return "This is between the two of you. /create makes a private room for more people.";
@@ -90,8 +90,8 @@ export function unmute(context: UpdateContext, room: Room, argument: string): Co
 }
 
 /**
- * Mutes a person, or unmutes the person if `minutes` is 0. If the user manages the current private room, this applies
- * only to that room, otherwise to all rooms.
+ * Mutes a person, or unmutes them if `minutes` is 0. In a private room that the user manages, the command affects only
+ * that room. Anywhere else, it affects all rooms.
  */
 function mutePerson(context: UpdateContext, room: Room, typed: string, minutes: number, why: string): null {
   const name = typed.replace(/^@/, "");

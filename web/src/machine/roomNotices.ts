@@ -39,8 +39,8 @@ export function onExpelled(context: UpdateContext, { room: name, now }: Frame<"e
 }
 
 /**
- * Removes everything that the page has of a room that the user may not see any more, and shows the reason `why`. Only
- * the texts that the user had not sent there stay, in a list from which the user can copy them.
+ * Removes a room to which the user has lost access, with all its data, and shows `why` in a toast. The user's unsent
+ * texts for the room move to a list from which the user can copy them.
  */
 export function loseRoom(context: UpdateContext, name: string, why: string): void {
   const { state } = context;

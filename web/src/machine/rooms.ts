@@ -25,10 +25,7 @@ import { isEmpty } from "./versionVector";
 /** The room in which users begin if they have not chosen another one. */
 export const DEFAULT_ROOM = "lobby";
 
-/**
- * When a member signs in with a browser that does not know the member's direct conversations, the page opens the newest
- * ones, up to this number.
- */
+/** How many of a member's most recent direct conversations the page opens after a sign-in in a new browser. */
 const RESTORED_CONVERSATIONS = 20;
 
 /** Joins all of the user's rooms at the start of a session, the current one first. */
@@ -60,8 +57,8 @@ export function joinRoom(context: UpdateContext, room: Room): void {
     return;
   }
   const resumed = room.phase === "open";
-  // Until the page has received all missed events, `catchUpPages` is a number. Meanwhile, new events must not advance
-  // `since`, the place after which the page requests missed events. Otherwise the page would skip some of them.
+  // Setting `catchUpPages` to a number stops live events from advancing `since` until all missed events have arrived.
+  // The page requests only the events after `since`, so it would otherwise skip some.
   if (resumed) room.catchUpPages = 0;
   else room.phase = "loading";
   context.request(
@@ -129,8 +126,8 @@ export function applyMissed(
     const result = mergeMessage(room, fromWire(message), true);
     if (result !== "new" && result !== "outside") continue;
     countUnread(context, room, message);
-    // Even if the user is reading the room, a missed message can be above the visible ones. So a mention in it counts
-    // as unseen.
+    // A mention in a missed message is marked as unseen even if the user is reading the room, because the message can
+    // land above the visible ones.
     const isOwn = message.uid === context.state.me?.uid;
     if (!isOwn && !isIgnored(context.state, message.from)) addMention(context, room, message);
     notifyMessage(context, room, message);
@@ -148,9 +145,9 @@ export function applyMissed(
 }
 
 /**
- * Counts the messages that are unread according to the read marker, and puts the "New" line above the first one. If the
- * room has no read marker, the user has never read the room. Then no message counts as unread. A private room is an
- * exception: somebody has added the user, who must notice the new room.
+ * Counts the messages after the read marker, and puts the "New" line above the first one. If the user has never read
+ * the room, there is no marker, and no message is unread. The exception is a private room: all its messages are unread,
+ * so that the user notices having been added.
  */
 function setFirstUnread(context: UpdateContext, room: Room, messages: WireMessage[]): void {
   const readMarker = { ...room.readMarker };
@@ -304,9 +301,10 @@ export function onRooms(context: UpdateContext, entries: RoomInfo[]): void {
   for (const entry of entries) {
     if (isDirect(entry.room) && isIgnored(state, entry.user ?? entry.room.slice(1))) continue;
     // The server also lists private rooms and direct conversations that the user has closed. Such a room opens again
-    // only if it has an unread message, or if this browser does not know the user's conversations yet.
+    // only if it has an unread message, or if the page is restoring the user's conversations in a new browser.
     const isOwn = isDirect(entry.room) || isPrivate(entry.room);
-    // From the first list after the start, the page also opens the rooms that the user has joined on other devices.
+    // If this is the first room list since the page started, also opens the rooms that the user joined on other
+    // devices.
     const isMissing = entry.own === true && !state.hasRoomList;
     const opensRoom =
       isMissing || (isOwn && entry.unread > 0) || ((isOwn || entry.visited) && restored-- > 0);

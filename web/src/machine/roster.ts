@@ -1,4 +1,4 @@
-/** The people of a room whom the page knows. A `Roster` never changes; every change returns a new one. */
+/** The people in a room, as far as the server has listed them. A `Roster` is immutable: a change returns a new one. */
 import type { UserRef } from "../protocol/frames";
 
 export class Roster implements Iterable<UserRef> {
@@ -30,7 +30,7 @@ export class Roster implements Iterable<UserRef> {
     return new Roster(byUid);
   }
 
-  /** Returns the people by name, with those who are away last. The order is computed on first use. */
+  /** Returns the people sorted by name. People who are away come last. The order is computed on first use. */
   sortedByName(): readonly UserRef[] {
     this.sorted ??= [...this.users.values()].sort(
       (a, b) => Number(a.away ?? false) - Number(b.away ?? false) || (a.name < b.name ? -1 : 1),

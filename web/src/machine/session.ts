@@ -87,8 +87,8 @@ export function onSession(context: UpdateContext, frame: Frame<"session">): void
     joinRooms(context);
     for (const room of frame.rooms ?? []) openRoom(context, room);
   } else if (frame.re === undefined) {
-    // The server sends a `session` frame without a request when the session has moved to another chat node. That node
-    // may know other reactions and edits, so the page loads its messages again.
+    // The server sends a `session` frame without a request when the session has moved to another chat node. The new
+    // node may have stored different reactions and edits, so the page reloads its messages.
     scheduleRefresh(context);
   }
   flushOutbox(context);
@@ -109,8 +109,8 @@ export function onSessionRefused(
   if (error.code === "bad_token" && refusedToken !== null) {
     // Another tab has saved a new token meanwhile, so this tab signs in with that one.
     if (state.token !== refusedToken) return sendSignIn(context);
-    // A guest's token stays saved in the browser. If the server refuses the token because the chat is closed, the token
-    // is valid again as soon as the chat is reopened.
+    // Only a member's token is deleted from the browser. The server also refuses a guest's token while the chat is
+    // closed to guests, and accepts it again once the chat reopens.
     if (state.isMember) context.addEffect({ type: "forget_token", token: refusedToken });
     state.token = null;
     // A guest can sign in again by name. A member (a user with a password) needs the password for this.
@@ -140,8 +140,8 @@ export function onSessionRefused(
 }
 
 /**
- * Makes the sign-in page ask for a member's password. If others could read the connection, the page says instead that
- * signing in needs https.
+ * Makes the sign-in page ask for a member's password. On an insecure connection, the page says instead that signing in
+ * needs https.
  */
 export function askForPassword(state: State, name: string, notice: string | null): void {
   const { suggestion } = state.signInForm;
@@ -170,8 +170,8 @@ function waitText(ms: number): string {
 }
 
 /**
- * Ends the user's session on this page after the server has ended the session. The page keeps the user's drafts and
- * unsent messages. `member` is the name whose password the page asks for at the next visit.
+ * Marks the user as signed out after the server has ended the session, but keeps their drafts and unsent messages. If
+ * `member` is a name, the page asks for that user's password at the next visit.
  */
 function endUser(context: UpdateContext, member: string | null): void {
   const { state } = context;
@@ -258,7 +258,7 @@ export function onRenamed(context: UpdateContext, frame: Frame<"renamed">): void
   saveRooms(context);
 }
 
-/** Tells the user their new name. If somebody else had the old name first, the server has added a number to it. */
+/** Tells the user their new name. After a name conflict, the server has appended a number, as in `mia-2`. */
 function showNewName(context: UpdateContext, from: string, to: string): void {
   if (to.startsWith(`${from}-`) && Number(to.slice(from.length + 1)) > 1)
     context.showToast(`You are ${to} now: somebody else had the name ${from} first.`, "warn");

@@ -1,6 +1,6 @@
 /**
- * Slash commands. A line that begins with a slash is never sent as a message: the command runs, or the composer keeps
- * the line and shows the problem. Two slashes begin a message that starts with one slash.
+ * Slash commands. A line that begins with one slash is never sent as a message: the command runs, or the composer keeps
+ * the line and shows the problem. A doubled slash is an escape: `//help` sends the message `/help`.
  */
 import { requestAnswer } from "./accountRequests";
 import { clearDraft, sendTyping } from "./composer";
@@ -172,8 +172,8 @@ function sendAction(
   nonce: string,
 ): ComposerNote | null {
   if (argument === "") return warningNote("What do you do? /me TEXT");
-  // The page takes `*.log*` for a file pattern and does not show it in italics. Underscores mark italics too, so such a
-  // text gets underscores.
+  // The page would render `*.log*` literally, as a file pattern, and not in italics. So texts like `.log` are wrapped
+  // in underscores, which also mean italics.
   const mark = /\*|^[/.]|[/$]$/.test(argument) ? "_" : "*";
   goToNewest(context, room);
   addToOutbox(context, room.name, nonce, { kind: "send", text: `${mark}${argument}${mark}`, replyTo: null });
@@ -235,9 +235,9 @@ function topic(context: UpdateContext, room: Room, argument: string): ComposerNo
 }
 
 /**
- * Opens the dialog for a new password. The function ignores a password after the command, because only the dialog hides
- * a password while the user types. `/password undo` opens the list of devices instead. If another device has replaced a
- * lost password, that list has a button to undo this.
+ * Opens the dialog for a new password. A password typed after the command is ignored, because only the dialog masks the
+ * input. `/password undo` opens the list of devices instead, where a button undoes a password reset made from another
+ * device.
  */
 function openPasswordDialog(context: UpdateContext, _room: Room, argument: string): null {
   setOverlay(context, { kind: argument === "undo" ? "devices" : "password" });

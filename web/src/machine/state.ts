@@ -68,8 +68,8 @@ export interface Connection {
    */
   serial: number;
   /**
-   * How many times the connection was lost or could not be opened since the user was last signed in. With each time,
-   * the page waits longer before the next attempt.
+   * How many times the connection was lost or could not be opened since the last successful sign-in. The delay before
+   * the next attempt grows with this number.
    */
   tries: number;
   socketFailures: number;
@@ -91,8 +91,8 @@ export interface Connection {
   /** The page regularly checks whether a chat node responds. This is the time of the last check, in milliseconds. */
   nodeCheckedAt: number;
   /**
-   * Times in milliseconds: when data last arrived; when the page sent a ping that is still unanswered; and when the
-   * page gives up the connection, unless data arrives before then.
+   * Times in milliseconds. `receivedAt`: when data last arrived. `pingSentAt`: when the page sent a ping that is still
+   * unanswered. `deadline`: when the page drops the connection if no data has arrived by then.
    */
   receivedAt: number;
   pingSentAt: number | null;
@@ -122,8 +122,8 @@ export interface Connection {
 }
 
 /**
- * A request that waits for its response. `sentAt` is the time of sending, in milliseconds. The page gives up most
- * requests if no response has come some seconds later.
+ * A request that waits for its response. `sentAt` is the time of sending, in milliseconds. Most requests time out after
+ * `RESPONSE_TIMEOUT_MS`.
  */
 export type PendingRequest = { sentAt: number } &
   /**
@@ -138,9 +138,9 @@ export type PendingRequest = { sentAt: number } &
         room: string;
         mode: "older" | "newer" | "newest" | "missed" | "refresh";
         /**
-         * In the modes `older` and `newer`, this is the time (`ts`) of the first or last loaded message, from which the
-         * request continues. If the page has dropped that message before the response arrives, it ignores the response.
-         * In the mode `refresh`, the page requests messages before this time.
+         * The time (`ts`) from which the request continues. For `older`, this is the time of the first loaded message,
+         * and for `newer`, that of the last. If the page has dropped that message when the response arrives, it ignores
+         * the response. For `refresh`, the page requests messages before this time.
          */
         boundaryTs: number;
       }
@@ -150,10 +150,7 @@ export type PendingRequest = { sentAt: number } &
     | { kind: "rooms" }
     | { kind: "leave"; room: string }
     | { kind: "node_check" }
-    /**
-     * A request from code that the page loads on demand, such as that of a dialog. `onAnswer` gets null if no answer
-     * comes.
-     */
+    /** A request from a lazily loaded module, such as a dialog. `onAnswer` gets null if no answer comes. */
     | { kind: "callback"; onAnswer: (answer: ServerFrame | null, context: UpdateContext) => void }
     | { kind: "other" }
   );
@@ -173,14 +170,14 @@ export interface SignInForm {
 export interface CurrentUser {
   name: string;
   uid: string;
-  /** The member's previous name, as long as nobody else can take it. Others may still use it to mention the member. */
+  /** The member's previous name, while it is still reserved for them. Others may use it to mention the member. */
   former?: string | undefined;
 }
 
 /**
- * The lists that the browser keeps for the next visit: unseen mentions (each as the room's name, a space and the
- * message's id), muted rooms, the lower-case names of ignored people, and unsent texts for rooms that the user has lost
- * (each as the room's name, a space and the text).
+ * The lists that the browser keeps for the next visit. `mentions`: unseen mentions, each as `"<room> <message id>"`.
+ * `muted`: muted rooms. `ignored`: the lower-case names of ignored people. `unsent`: unsent texts for rooms to which
+ * the user has lost access, each as `"<room> <text>"`.
  */
 export const LIST_NAMES = ["mentions", "muted", "ignored", "unsent"] as const;
 export type ListName = (typeof LIST_NAMES)[number];
@@ -218,7 +215,7 @@ export type Overlay =
    * the person only in that private room. When this dialog closes, the page shows the overlay `back` again.
    */
   | { kind: "person_action"; action: PersonAction; person: CurrentUser; room?: string; back: Overlay }
-  /** Shows whether the chat is open, and opens or closes it. */
+  /** Shows whether the chat is open or closed to guests, and lets an owner change this. */
   | { kind: "access" }
   /**
    * Lists the administrators' decisions about people, such as removing somebody. With `room`, lists the decisions of
@@ -235,7 +232,7 @@ export type Overlay =
    * earlier attempt has failed.
    */
   | { kind: "members"; room: string; action?: MemberAction; problem?: string }
-  /** Makes an open room private. `names` are the people who stay; without it, all who are in the room now. */
+  /** Makes a public room private. `names` are the people who stay; by default, everybody now in the room stays. */
   | { kind: "close_room"; room: string; names?: string[] }
   /** Lists the devices on which the user is signed in. */
   | { kind: "devices" }
@@ -286,8 +283,8 @@ export interface State {
   /** The tab that the user used last, if known. Only this tab plays sounds and shows notifications. */
   activeTab: string | null;
   /**
-   * The page regularly checks which tabs are open, because it sends the unsent messages of closed tabs. This is the
-   * time of the last check, in milliseconds.
+   * When this tab last checked which tabs are open, in milliseconds. It checks regularly, so that it can send the
+   * messages that closed tabs have left in the outbox.
    */
   tabsCheckedAt: number;
   /** The current user; kept during connection losses and reloads. */
@@ -300,8 +297,8 @@ export interface State {
   /** The user's rank, such as administrator; undefined until the server has sent it. */
   rank: Frame<"session">["rank"];
   /**
-   * If another device has replaced the user's lost password, the user can undo this until a certain time.
-   * `undoShown` is this time, in microseconds, and null until the page has told the user about it.
+   * After a password reset from another device, the user can undo the reset until a deadline. This is the deadline that
+   * the page has last told the user about, in microseconds, or null. It keeps the page from warning twice.
    */
   undoShown: number | null;
   /** The password that the user has typed. The page keeps it only until the server has answered, and never saves it. */
@@ -312,13 +309,12 @@ export interface State {
    */
   formerUid: string | null;
   /**
-   * Whether this browser does not know the user's direct conversations yet, so that the page must ask the server for
-   * them.
+   * Whether the page must get the user's direct conversations from the server, because this browser has not saved them.
    */
   needsConversations: boolean;
   /**
-   * Whether the server has sent its list of rooms since the page was opened. From the first list, the page also opens
-   * the rooms that the user has joined on other devices.
+   * Whether the server has sent its list of rooms since the page was loaded. When the first list arrives, the page
+   * opens the rooms that the user has joined on other devices.
    */
   hasRoomList: boolean;
   signInForm: SignInForm;
@@ -341,7 +337,7 @@ export interface State {
   lists: Lists;
   /** Whether the browser shows this page, and not another tab. */
   visible: boolean;
-  /** Whether the page's window has the focus, and not that of another program. */
+  /** Whether the page's window has the keyboard focus. */
   focused: boolean;
   /**
    * When the state was last updated, in milliseconds. After a long gap, the page assumes that the machine has slept.
@@ -461,16 +457,16 @@ export function newSignInForm(name: string): SignInForm {
 }
 
 /**
- * Returns whether the user looks at the page. A window without the focus may be on a second screen, or behind another
- * one, so its messages do not count as read.
+ * Returns whether the user is looking at the page. A visible window without the focus may be on a second screen or
+ * behind another window, so its messages are not marked as read.
  */
 export function isWatched({ visible, focused }: State): boolean {
   return visible && focused;
 }
 
 /**
- * Returns the names by which others mention the user: the current one and, as long as nobody else can take it, the
- * previous one.
+ * Returns the names by which others can mention the user: the current name, and the previous name while it is still
+ * reserved.
  */
 export function ownNames({ me }: State): string[] {
   return me ? [me.name, me.former ?? ""].filter((name) => name !== "") : [];

@@ -1,6 +1,6 @@
 /**
- * Keeps this tab in step with the other tabs of this browser. All tabs share the browser's local storage. When one tab
- * saves a change there, the others take it over: rooms, drafts, settings, the user and the outbox.
+ * Keeps this tab in sync with the browser's other tabs. When one tab saves a change in the shared local storage, the
+ * other tabs apply it too. This covers rooms, drafts, settings, the user and the outbox.
  */
 import type { Action } from "./actionTypes";
 import { endConnection, reconnect } from "./connection";
@@ -56,7 +56,7 @@ export function onTabChange(context: UpdateContext, change: TabChange): void {
   }
 }
 
-/** Signs in as the user who has signed in in another tab. If this tab already has another user, it keeps that user. */
+/** Follows a sign-in in another tab by signing in as the same user, unless this tab has a different user. */
 function onSignedIn(
   context: UpdateContext,
   { name, uid, token }: Extract<TabChange, { kind: "signed_in" }>,
@@ -124,7 +124,7 @@ function onOutboxEntry(context: UpdateContext, received: OutboxEntry): void {
     if (room?.draft.editing === null && room.draft.text === added.body.text) room.draft.text = "";
     return;
   }
-  // This tab sends the entry itself, so its own copy is more recent than the received one, and stays as it is.
+  // This tab is responsible for sending the entry, so the local copy is newer than the received copy and is kept.
   if (known.tab === state.tab && received.tab === state.tab) return;
   known.tab = received.tab;
   known.uid = received.uid;
@@ -155,9 +155,9 @@ function onOutboxEntryRemoved(context: UpdateContext, nonce: string, failed: boo
 }
 
 /**
- * Takes over the outbox entries of closed tabs and sends them, if the entries are at least `graceMs` old. `tabs`
- * contains the ids of the open tabs, or is null if the browser cannot tell which tabs are open. If two tabs send the
- * same entry, the server stores it only once, because the nonce is the same.
+ * Takes over and sends the outbox entries of closed tabs, once the entries are `graceMs` old. `tabs` lists the ids of
+ * the open tabs. It is null if the browser cannot list them, and then all other tabs are treated as closed. If two tabs
+ * send the same entry, the server recognizes the nonce and stores the entry only once.
  */
 export function adoptOrphanedEntries(context: UpdateContext, tabs: string[] | null, graceMs: number): void {
   const { state } = context;

@@ -53,8 +53,8 @@ export class TestClient {
   }
 
   /**
-   * Receives a frame on the current connection. Also handles rare frames at once, for which the real page first loads
-   * more code.
+   * Receives a frame on the current connection. Handles a `RareFrame` at once too, whereas the real page first has to
+   * load `rareFrames.ts`.
    */
   receive(frame: ServerFrame): Effect[] {
     const effects = this.dispatch({ type: "connection_frame", serial: this.state.connection.serial, frame });
@@ -76,7 +76,7 @@ export class TestClient {
     }
   }
 
-  /** Lets the time for a response pass. The connection stays alive, but no response arrives. */
+  /** Advances the clock past the response timeout. The connection stays alive, but no response arrives. */
   waitForResponse(): void {
     for (const end = this.now + RESPONSE_TIMEOUT_MS; this.now <= end; this.advance(1000))
       this.dispatch({ type: "connection_data", serial: this.state.connection.serial });
@@ -168,7 +168,7 @@ export function roomFrame(
   };
 }
 
-/** Returns bob's message number `n`, written at `n` milliseconds. */
+/** Returns bob's `n`th message, whose time is `n` milliseconds after the epoch. */
 export function wireMessage(n: number, overrides: Partial<WireMessage> = {}): WireMessage {
   return {
     room: "lobby",

@@ -89,7 +89,7 @@ export class Timeline implements Iterable<TimelineItem> {
     return this.data.items.values();
   }
 
-  /** Returns the number of items that are older than `ts`, without unsent messages. */
+  /** Returns the number of items that are older than `ts`, not counting unsent messages. */
   countBefore(ts: number): number {
     return this.partitionPoint((item) => !isUnsent(item) && item.ts < ts);
   }

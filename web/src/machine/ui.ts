@@ -34,7 +34,7 @@ export function startPage(context: UpdateContext, action: StartAction): void {
     findOrAddRoom(state, state.current).joined = true;
   }
   for (const entry of state.outbox) if (entry.body.kind === "send") showUnsent(state, entry);
-  // Without a token the name is only a suggestion, because somebody else may have taken it.
+  // Without a token, the saved name only prefills the sign-in form, because somebody else may have taken the name.
   if (state.token === null) {
     state.name = null;
     // Asks the server whether the chat is closed. If so, the sign-in page says how to get in.

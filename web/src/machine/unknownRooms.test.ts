@@ -15,7 +15,7 @@ const pendingRooms = ({ state }: TestClient) =>
 const mention = (client: TestClient, name: string) =>
   client.dispatch({ type: "run_handler", handler: (context) => lookForRoom(context, name) });
 
-/** Lets the time pass and returns how often the client has requested the list of rooms. */
+/** Advances the clock by `ms`, and returns how often the client has requested the list of rooms meanwhile. */
 function countRequests(client: TestClient, ms: number): number {
   client.takeSent();
   client.advance(ms);

@@ -30,9 +30,9 @@ function wasMissed({ absence, connection }: State, ts: number): boolean {
 }
 
 /**
- * Counts a new message as unread, unless the user sees it, has written it or ignores its author. A message that was
- * written while the user was away can arrive after the user's return, when the page has connected again. It gets the
- * "New" line even if the user sees it.
+ * Counts a new message as unread, unless the user sees it, wrote it or ignores its author. A message written during the
+ * user's absence can arrive only after their return, once the page has reconnected. Such a message gets the "New" line
+ * even if the user sees it.
  */
 export function countUnread(context: UpdateContext, room: Room, message: WireMessage): void {
   const { uid, id, ts, from } = message;
@@ -52,10 +52,7 @@ export function countUnread(context: UpdateContext, room: Room, message: WireMes
   room.unread++;
 }
 
-/**
- * Returns those of the messages that the user has not read. `readMarker` tells what the user has read. The user's own
- * messages and those of ignored people do not count.
- */
+/** Returns the messages that `readMarker` does not cover, except the user's own and those of ignored people. */
 export function filterUnread(
   context: UpdateContext,
   readMarker: Vector,
@@ -69,8 +66,8 @@ export function filterUnread(
 }
 
 /**
- * Moves the "New" line up if the page has loaded older messages and some of them are unread. `first` was the oldest
- * loaded message until then. If the line is not above `first`, all older messages are read, and the line stays.
+ * Moves the "New" line up if some of the newly loaded `older` messages are unread. `first` is the id of the message
+ * that was the oldest before this load. Older messages can be unread only if the line is directly above that message.
  */
 export function moveFirstUnread(
   context: UpdateContext,
@@ -114,7 +111,7 @@ export function noticeSleep({ state, now }: UpdateContext): void {
   state.updatedAt = now;
 }
 
-/** Tells the server what the user has read since the last time, for each room at most once per second. */
+/** Sends the read markers that have changed, at most once per second for each room. */
 export function tickReadMarkers(context: UpdateContext): void {
   if (context.state.connection.phase !== "up") return;
   for (const room of context.state.rooms)

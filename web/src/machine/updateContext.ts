@@ -46,7 +46,7 @@ export function hasPendingRequest(state: State, test: (request: PendingRequest) 
   return Object.values(state.pendingRequests).some(test);
 }
 
-/** Forgets the pending requests that pass the test; their responses will be ignored. */
+/** Forgets the pending requests for which `test` returns true; their responses will be ignored. */
 export function dropRequests(state: State, test: (request: PendingRequest) => boolean): void {
   for (const [re, request] of Object.entries(state.pendingRequests))
     if (test(request)) delete state.pendingRequests[re];

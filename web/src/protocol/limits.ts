@@ -19,8 +19,8 @@ export const SEARCH_RESULTS = 20;
 export const CATCH_UP_EVENTS = 200;
 
 /**
- * After a move to another chat node, the page loads its messages again, because the new node may know other reactions
- * to them. Each page waits for a random part of this time, so that not all pages send their requests at once.
+ * Maximum random delay before the page reloads its messages after a move to another chat node, which may have stored
+ * different reactions. The delay keeps all browsers from sending their requests at once.
  */
 export const REFRESH_WITHIN_MS = 2000;
 
@@ -31,14 +31,14 @@ export const REFRESH_WITHIN_MS = 2000;
 export const CATCH_UP_PAGES_MAX = 5;
 
 /**
- * Maximum number of messages and notices to keep of a room while the reader is at its end. Beyond that the oldest are
- * dropped; scrolling loads them again.
+ * Maximum number of messages and notices to keep per room while the reader is at the bottom. Beyond that, the oldest
+ * are dropped; scrolling loads them again.
  */
 export const WINDOW_ITEMS_MAX = 600;
 
 /**
- * How many messages and notices to keep when the oldest are dropped. This is well below the maximum, so that not every
- * new message drops some.
+ * How many messages and notices remain after the oldest are dropped. This is well below `WINDOW_ITEMS_MAX`, so that the
+ * page does not have to drop items again for every new message.
  */
 export const WINDOW_ITEMS_KEPT = 450;
 
@@ -119,7 +119,10 @@ export const ROOMS_EVERY_MS = 20_000;
 /** The maximum age of the list of rooms when the user opens it; an older list is requested again. */
 export const ROOMS_FRESH_MS = 1000;
 
-/** Messages of one author within this time share one header, which shows the name and the time. */
+/**
+ * Time is divided into intervals of this length. Consecutive messages of one author in the same interval share one
+ * header, which shows the name and the time.
+ */
 export const MESSAGE_GROUP_US = 5 * 60 * 1_000_000;
 
 /** How long a toast stays. */
@@ -138,8 +141,8 @@ export const SLEEP_MS = 15_000;
 export const NOTICE_NAMES_MAX = 5;
 
 /**
- * Browsers delay the timers of background tabs. If the timer for the next connection attempt is late by more than this,
- * the next regular update of the page's state makes the attempt.
+ * Browsers delay the timers of background tabs. If the reconnect timer is late by more than this, the page's periodic
+ * tick reconnects instead.
  */
 export const RETRY_LATE_MS = 1000;
 
@@ -147,8 +150,8 @@ export const RETRY_LATE_MS = 1000;
 export const TAB_CHECK_EVERY_MS = 2000;
 
 /**
- * Usually the tab in which the user has written a message sends it. If the browser cannot tell whether that tab is
- * still open, any tab may send the message when it is this old.
+ * Normally a message is sent by the tab in which it was written. If the browser cannot tell whether that tab is still
+ * open, any tab may send the message once it is this old.
  */
 export const OUTBOX_ADOPT_AFTER_MS = 10_000;
 

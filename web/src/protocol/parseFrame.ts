@@ -98,9 +98,7 @@ const node = objectOf<NodeInfo>({
 type Type = ServerFrame["type"];
 type FieldsOf<T extends Type> = Omit<Extract<ServerFrame, { type: T }>, "type">;
 
-/**
- * Types of answers whose checks the page loads later, together with the dialogs and panels that request these answers.
- */
+/** Types of answers whose validators are loaded lazily, with the dialogs and panels that request these answers. */
 type DeferredType =
   "ticket" | "tickets" | "devices" | "app" | "people" | "removed" | "access" | "audit" | "results";
 type FrameChecks<T extends Type> = { [K in T]: Checks<FieldsOf<K>> };
@@ -216,7 +214,7 @@ const FRAME_CHECKS: FrameChecks<Exclude<Type, DeferredType>> = {
   password_replaced: { until: number },
 };
 
-/** Adds checks for more types of answers. Without its check, `parseFrame` ignores an answer. */
+/** Registers validators for more types of answers. `parseFrame` rejects a frame whose type has no validator. */
 export function acceptFrames(checks: Partial<FrameChecks<DeferredType>>): void {
   Object.assign(FRAME_CHECKS, checks);
 }

@@ -4,7 +4,7 @@ import { sanitizeLine } from "./sanitize";
 
 /** Returns who decided what, such as `alice removed bob`. */
 export function describeDecision({ by, did, user = "somebody", node }: AuditEntry): string {
-  // `by` is null if somebody has typed a command on the machine of a node. The server does not know who it was.
+  // `by` is null if the decision was made on the command line of a node's machine, where no chat user is signed in.
   const author = by ?? `Somebody on the machine of ${node.replace(/-[^-]*$/, "")}`;
   const known = describeChange(did, user) ?? describeRoomChange(did, user, user === by);
   // `known` is null if a newer server sends a kind of decision that this page does not know.
@@ -46,7 +46,7 @@ function describeChange(did: string, user: string): string | null {
   return name === user ? `gave ${user} this name` : `gave ${user} the name ${name}`;
 }
 
-/** Describes a change that concerns a room. `isOwn` tells whether the author is also the person whom it concerns. */
+/** Describes a change in a room. `isOwn` is true if `user` made the change to themselves. */
 function describeRoomChange(did: string, user: string, isOwn: boolean): string | null {
   const [, change, room] = /^(close|mute|end muting)(?: in)?(?: (.*))?$/.exec(did) ?? [];
   const place = room === undefined ? "" : ` in #${room}`;

@@ -13,13 +13,13 @@ const CONTEXT_CHARS = 64;
 /** Matches the part of a path or URL that precedes a name. */
 const PATH_START = /[^\s()[\]{}<>"'`,;!?*|=]*$/;
 
-/** The patterns of the names that were searched last. These are almost always the few names of the user. */
+/** Caches the regular expression of each recently searched name. These are almost always the user's own names. */
 const patterns = new Map<string, RegExp>();
 const PATTERNS_MAX = 8;
 
 /**
- * Returns the ranges that mention the name, including the `@`. This function does not recognize code and links, in
- * which names do not count as mentions. So callers must pass text without code and links.
+ * Returns the ranges that mention the name, including the `@`. Names inside code spans, code blocks and links are not
+ * mentions, but this function cannot detect those, so callers must remove them first.
  */
 export function findMentions(text: string, name: string): { from: number; to: number }[] {
   const found: { from: number; to: number }[] = [];
@@ -63,8 +63,8 @@ export function isWordStart(text: string, from: number, hasAtSign: boolean, name
 function isWordEnd(text: string, to: number, hasAtSign: boolean, name: string): boolean {
   const rest = text.slice(to, to + CONTEXT_CHARS).replace(/^_+/, "");
   const next = firstChar(rest);
-  // If a letter follows a `.`, `@` or `-` after the name, the name is only a part of a longer name, a host name or a
-  // mail address. Otherwise the `.`, `@` or `-` is punctuation, such as the full stop of a sentence.
+  // In `ann.smith`, `ann@example.com` or `ann-marie`, a letter follows the `.`, `@` or `-`, so `ann` is only part of a
+  // longer word. Without such a letter, the character is punctuation, such as a full stop.
   if (/^[.@-]/.test(next)) return !isLetter(firstChar(rest.slice(1)));
   if (!isLetter(next)) return true;
   return isUnspaced(next) && !/\p{M}/u.test(next) && (hasAtSign || !isSameScript(lastChar(name), next));
@@ -80,7 +80,7 @@ function patternOf(name: string): RegExp {
   return pattern;
 }
 
-/** Matches the name in any case, and treats the dotted and dotless Turkish i as the same letter. */
+/** Matches the name case-insensitively, and treats the dotted and dotless Turkish i as the same letter. */
 function namePattern(name: string): RegExp {
   const escaped = name.replace(/[.*+?^${}()|[\]\\]/g, "\\$&");
   return new RegExp(escaped.replace(/[iıİ]/gi, "[iıİ]"), "giu");

@@ -1,9 +1,9 @@
 /**
  * Parses inline Markdown: bold, italics, strikethrough, code, links, mentions and rooms.
  *
- * The parser reads the text once. For each kind of mark (`**`, `*`, `_` and `~~`), it remembers only the latest opening
- * mark, and a closing mark belongs to that one. Earlier opening marks stay text. So the parser never searches the text
- * for a mark. Elements cannot nest deeply, because there are only four kinds of marks.
+ * The parser reads the text once and never searches for a matching mark. For each kind of mark (`**`, `*`, `_` and
+ * `~~`), it remembers only the latest opening mark, and pairs the next closing mark with it. Earlier opening marks
+ * remain literal text. Elements cannot nest deeply, because there are only four kinds of marks.
  */
 import { isWordStart } from "./findMentions";
 import { isLetter, isUnspaced, LETTER } from "./letters";
@@ -47,8 +47,8 @@ class InlineParser {
   /** For each opening mark that can still be closed, the position in `text` after the mark. */
   private readonly markStarts = new Map<Mark, number>();
   /**
-   * The characters of escaped opening marks, such as the first star in `\*a\*`. The second backslash then escapes the
-   * closing mark. In `logs\*`, no opening mark comes before, so the backslash is plain text.
+   * The characters of the opening marks that a backslash has escaped. A backslash escapes a closing mark only after an
+   * opening mark, as in `\*a\*`. In `logs\*`, there is no opening mark, so the backslash is plain text.
    */
   private readonly escapedMarks = new Set<string>();
   private readonly ticks: BacktickRuns;
@@ -103,7 +103,7 @@ class InlineParser {
 
   private addText(text: string): void {
     const last = this.output.at(-1);
-    // Appends nothing to the text node of an opening mark, because a closing mark can turn this node into an element.
+    // An opening mark must stay alone in its text node, because the closing mark replaces that node with an element.
     if (last?.kind === "text" && ![...this.open.values()].includes(this.output.length - 1)) last.text += text;
     else this.output.push({ kind: "text", text });
   }
@@ -140,8 +140,8 @@ class InlineParser {
       this.at = from;
       return true;
     }
-    // If the code itself begins or ends with a backtick, the author must type a space between this backtick and the
-    // ones around the code. This space does not belong to the code.
+    // Inline code that begins or ends with a backtick needs a space to separate that backtick from the delimiters. This
+    // padding is not part of the code.
     const isPadded = inner.startsWith(" `") || inner.endsWith("` ");
     this.output.push({ kind: "code", text: isPadded ? inner.trim() : inner });
     this.at = to + length;
@@ -228,8 +228,8 @@ class InlineParser {
   }
 
   /**
-   * Returns whether a mark may close an element inside a word, as in `**Server**s`. A single star may do so only after
-   * letters, because `2*3*4` is a product.
+   * Returns whether a mark may close an element inside a word, as in `**Server**s`. A single star may do so only if the
+   * element consists of two or more letters, because `2*3*4` is a product.
    */
   private isPartOfWord(mark: Mark, at: number): boolean {
     if (!this.open.has(mark) || mark === "_") return false;
@@ -255,8 +255,8 @@ class InlineParser {
     const char = this.text[from];
     // The arm `_(` in the emoticon `¯\_(ツ)_/¯` begins no italics.
     const isEmoticonArm = char === "_" && after === "(";
-    // A star is no Markdown in wildcards such as `**/cache`, `*.log`, `logs/*` and `*test*.js`, and in the shell
-    // variable `$*`.
+    // A star is literal in wildcards such as `**/cache`, `*.log`, `logs/*` and `*test*.js`, and in the shell variable
+    // `$*`.
     const isStar = char === "*";
     const single = isStar && to === from + 1;
     const startsWildcard = isStar && (after === "/" || (after === "." && single));

@@ -82,7 +82,7 @@ function endOfAddress(text: string, from: number): number | null {
   return null;
 }
 
-/** Removes the punctuation of the surrounding sentence and closing brackets without an opening one. */
+/** Trims the end of a URL: removes the punctuation of the surrounding sentence, and unmatched closing brackets. */
 function trimPunctuation(link: string, trailing: string): string {
   const count = new Map<string, number>();
   for (const char of link) count.set(char, (count.get(char) ?? 0) + 1);
@@ -107,9 +107,9 @@ function parseSafeUrl(address: string): URL | null {
 }
 
 /**
- * Returns the link's real host, which the page shows after the link. Returns null if the text of the link already begins
- * with this host. So readers notice a text that imitates another host, with lookalike letters of other scripts or as
- * `https://bank.test@evil.test`.
+ * Returns the link's real host, or null if the link's text already begins with that host. The page shows the result
+ * after the link. This exposes a text that imitates another host, such as `https://bank.test@evil.test` or a name with
+ * lookalike letters.
  */
 function hiddenHost(label: string, target: URL): string | null {
   const visibleText = label.trim().toLowerCase();

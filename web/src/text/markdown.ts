@@ -41,8 +41,8 @@ const TAB_SPACES = 4;
  */
 const LANGUAGE = /^\s*[\w+#.-]{0,24}\s*$/;
 /**
- * Matches the beginning of a code block, quote or list. Most texts contain no such block, and the parser need not split
- * them into lines.
+ * Matches the beginning of a code block, quote or list. If nothing matches, as in most texts, the parser need not split
+ * the text into lines.
  */
 const MAY_HAVE_BLOCKS = /^[ \t]*(?:```|>|[-*][ \t]|\d+\.[ \t])/m;
 
@@ -56,8 +56,8 @@ function parseBlocks(lines: string[], depth: number): Block[] {
   /** The lines of the current paragraph. */
   let paragraph: string[] = [];
   /**
-   * The parser has found no end for a code block that begins with this many backticks. So a block that begins with as
-   * many or more has no end either, and the parser does not search for one again.
+   * The length of the shortest opening fence for which no closing fence was found. A later fence with at least as many
+   * backticks cannot be closed either, so the parser skips that search.
    */
   let unclosedFence = Infinity;
   /** The lines before this index contain only `>` marks and no text, so no quote begins there. */

@@ -1,6 +1,6 @@
 /**
- * Returns whether a text mentions a name. `plainText.ts` contains the exact matcher, which the page loads a little
- * later. Until then, any text that contains the name counts as a mention.
+ * Returns whether a text mentions a name. The whole-word matcher is in `plainText.ts`, which loads shortly after the
+ * page starts. Until then, any text that contains the name as a substring is treated as a mention.
  */
 
 type MentionMatcher = (text: string, name: string) => boolean;

@@ -31,13 +31,13 @@ export function looksLikeCode(text: string): boolean {
   return found.length >= lines.length * SHARE_MIN;
 }
 
-/** Returns the line that begins and ends a code block with this text. It is longer than any backticks in the text. */
+/** Returns the fence for a code block around `text`. The fence is longer than any run of backticks in the text. */
 export function fenceFor(text: string): string {
   const runs = text.match(/`+/g) ?? [];
   return "`".repeat(runs.reduce((longest, run) => Math.max(longest, run.length + 1), 3));
 }
 
-/** Returns whether a code block begins before this place in the text and has not ended there. */
+/** Returns whether the index `at` lies inside a code block, that is, after an opening fence that is not closed yet. */
 export function isInCodeBlock(text: string, at: number): boolean {
   return (text.slice(0, at).match(/^\s*```/gm) ?? []).length % 2 === 1;
 }

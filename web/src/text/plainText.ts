@@ -9,7 +9,7 @@ export function toPlainText(blocks: Block[]): string {
   return blocks.map(blockText).join("\n");
 }
 
-/** Removes the quotes at the start of a message, unless the message contains nothing else. */
+/** Removes the block quotes at the start of a message, unless the message contains nothing else. */
 export function skipQuotes(blocks: Block[]): Block[] {
   return blocks.slice(
     Math.max(

@@ -37,8 +37,7 @@ export function resolveSearchDates(query: string, nowMs: number): string {
       const phrase = quoted ?? timed?.replace(/\s+/, " ");
       const at = parseDateTime(phrase ?? word ?? "", nowMs);
       if (at === null) return phrase === undefined ? typed : `${filter}"${phrase}"`;
-      // The server finds only messages strictly after the time. So for `after:`, one microsecond less includes the
-      // first moment of the day.
+      // The server's `after:` is exclusive. Subtracting one microsecond makes it include the typed moment itself.
       const bound = at * 1000 - Number(/^a/i.test(filter));
       return filter + Math.max(SEARCH_TS_MIN, Math.min(Number.MAX_SAFE_INTEGER, bound));
     },

@@ -14,16 +14,16 @@ const FENCE_INDENT_MAX = 8;
 const LANGUAGE = /^[\w+#.-]{0,24}$/;
 
 /**
- * Splits a text at line ends into messages of at most `charsMax` Unicode characters. A code block that does not fit
- * into a message ends there, and begins again in the next one.
+ * Splits a text at line ends into messages of at most `charsMax` Unicode characters. If a code block does not fit into
+ * one message, it is closed at the end of that message and reopened in the next.
  */
 export function splitText(text: string, charsMax: number): string[] {
   const trimmed = text.trimEnd();
   if (countScalars(trimmed) <= charsMax) return trimmed === "" ? [] : [trimmed];
   const lines = trimmed.split("\n");
   const splitter = new MessageSplitter(charsMax);
-  // The number of backticks at the beginning of a code block that has no end. Later blocks with as many backticks or
-  // more have no end either, so the loop does not search for their ends.
+  // The length of the shortest opening fence for which no closing fence was found. A later fence with at least as many
+  // backticks cannot be closed either, so the loop skips that search.
   let unclosed = Infinity;
   for (let at = 0; at < lines.length; at++) {
     const fence = parseFence(lines[at] ?? "");

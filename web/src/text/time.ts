@@ -26,7 +26,7 @@ function dateOf(ts: number): Date {
   return new Date(Math.max(-DATE_MS_MAX, Math.min(DATE_MS_MAX, ms)));
 }
 
-/** Returns the local clock time of a moment, in milliseconds, as if it were UTC. */
+/** Returns `ts` in milliseconds, shifted by the local UTC offset, so that formatting it as UTC gives local time. */
 function localClockMs(ts: number): number {
   const date = dateOf(ts);
   const ms = date.getTime() - date.getTimezoneOffset() * MINUTE_MS;

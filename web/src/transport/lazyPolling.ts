@@ -5,8 +5,8 @@ import type { ClientFrame } from "../protocol/frames";
 const load = () => import("./polling");
 
 /**
- * Loads the code before it is needed. Later the network may be bad, or the server may have been upgraded and no longer
- * have this file.
+ * Loads the polling module in advance. When it is needed, the network may be bad, or the server may have been upgraded
+ * and no longer serve this version of the file.
  */
 export function preloadPolling(): void {
   load().catch(() => undefined);

@@ -11,13 +11,13 @@ import type { ConnectionEvents, ServerConnection } from "./connection";
 
 /**
  * `POLL_WAIT_S` is how long the server may wait for new frames before it answers a poll, in seconds. `POLL_TIMEOUT_MS`
- * is when the page gives up the request. If the network is lost silently, the page notices it only then.
+ * is how long the page waits for that answer, and thus how long a silent network failure can go unnoticed.
  */
 const POLL_WAIT_S = 4;
 const POLL_TIMEOUT_MS = 6_500;
 /**
- * The timeout for repeating a failed poll. It is short for two reasons: the server answers such a poll at once, and the
- * browser may first try several dead connections, each of which takes this long.
+ * The timeout of a poll that retries a failed one. It can be short, because the server answers a retry at once. It
+ * should be short, because the browser may reuse several dead connections in a row, and each costs a full timeout.
  */
 const RETRY_TIMEOUT_MS = 2_500;
 /** The timeout for `POST /send`, which the server answers within ten seconds. */

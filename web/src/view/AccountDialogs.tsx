@@ -112,8 +112,8 @@ function PasswordForm(props: { hasPassword: boolean; onAccepted: () => void }): 
   const focus = () => (field("current-password") ?? field("new-password"))?.focus();
   createEffect(() => {
     if (problem() === null) return;
-    // The server does not say which of the two passwords it refuses. If the new password is too short, the server has
-    // refused the new one.
+    // The server's error does not say whether the current or the new password was wrong. So the new password's field
+    // gets the focus if that password is too short, and otherwise the form's first password field does.
     const isShort = (field("new-password")?.value.length ?? 0) < PASSWORD_CHARS_MIN;
     isShort ? field("new-password")?.focus() : focus();
   });

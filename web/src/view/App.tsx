@@ -47,12 +47,12 @@ export function App(props: { chat: Chat }): JSX.Element {
     const timer = setTimeout(() => {
       const address = `#${encodeURIComponent(room)}`;
       const { hash } = location;
-      // Changing the URL would cancel a step back or forward that the browser has begun. So the page leaves the URL
-      // alone in two cases. If the URL already names the room, the user may be pressing Back a second time. If the URL
-      // has changed but the `hashchange` event has not arrived, the user is already going to another room.
+      // Changing the URL would cancel a Back or Forward navigation in progress, so the page leaves the URL alone in two
+      // cases. First, the URL already names the room: the user may be pressing Back again. Second, the URL has changed
+      // but `hashchange` has not fired yet: the user is already going to another room.
       if (hash === address || (hash !== "" && hash !== knownHash)) return;
-      // A change of room adds a history entry, so that the Back button leads to the previous room. The first room adds
-      // no entry, and neither does the same address in another spelling.
+      // A change of room adds a history entry, so that the Back button leads to the previous room. No entry is added
+      // for the first room, or if the new URL differs only in letter case.
       const isStep = hash !== "" && hash.toLowerCase() !== address.toLowerCase();
       history[isStep ? "pushState" : "replaceState"](null, "", address);
       knownHash = location.hash;

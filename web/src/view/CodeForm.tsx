@@ -1,6 +1,6 @@
 /**
- * Signs in with a code. Such a code signs in another device of a user, invites somebody, or lets a user choose a new
- * password. The form first asks the server what the code is for. It uses the code only after the user has confirmed.
+ * Signs in with a code. There are three kinds of codes: for adding a device, for an invitation, and for choosing a new
+ * password. The form first asks the server for the kind, and redeems the code only after the user has confirmed.
  */
 import { createEffect, createSignal, onCleanup, onMount, Show, type JSX } from "solid-js";
 import { lookUpCode, redeemCode, takeConversations } from "../browser/codeRequests";
@@ -24,17 +24,14 @@ type Ticket = Frame<"ticket">;
 type Refusal = Frame<"error">;
 
 /**
- * How long the page waits before it requests the direct conversations of a guest who has signed in as another user. The
- * server adds them to that user's list only after all tabs of the browser have signed the guest out.
+ * After a guest has signed in to another account, the page waits this long before it requests that account's direct
+ * conversations. The server includes the guest's conversations only after all tabs have ended the guest's session.
  */
 const TABS_SIGNED_OUT_MS = 2000;
 
 interface StepProps {
   ticket: Ticket;
-  /**
-   * Whether the guest who is signed in in this browser and the new user are the same person, as the box "Both are me"
-   * says.
-   */
+  /** The state of the checkbox "Both are me": whether the current guest and the new user are the same person. */
   isSamePerson: boolean;
   setSamePerson: (is: boolean) => void;
   problem: Refusal | null;
@@ -48,9 +45,9 @@ export function CodeForm(): JSX.Element {
   const [ticket, setTicket] = createSignal<Ticket | null>(null);
   const [problem, setProblem] = createSignal<Refusal | null>(null);
   const [isBusy, setBusy] = createSignal(false);
-  // The box "Both are me" is checked at first only if the user types the code, because a typed code comes from the
-  // user's own other device. A link may come from a stranger, who must not get the user's conversations because of a
-  // quick click.
+  // "Both are me" gives the new account the guest's conversations. It is checked by default only for a typed code,
+  // which comes from the user's own other device. A link may come from a stranger, who must not get the conversations
+  // through one careless click.
   const isTyped = state.overlay.kind === "code" && state.overlay.code === "";
   const [isSamePerson, setSamePerson] = createSignal(isTyped);
 
@@ -255,7 +252,7 @@ function PasswordStep(props: StepProps): JSX.Element {
   );
 }
 
-/** If another user is signed in in this browser, warns that this user will be signed out. */
+/** Warns that the browser's current user will be signed out, if the code is for a different user. */
 function FormerUser(props: { step: StepProps; newName?: string | undefined }): JSX.Element {
   const { state } = useChat();
   const name = () => sanitizeLine(state.me?.name ?? "");

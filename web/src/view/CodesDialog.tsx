@@ -1,4 +1,4 @@
-/** Lists the sign-in codes and invitations that are still valid, and lets the user end them. */
+/** Lists the sign-in codes and invitations that are still valid, and lets the user revoke them. */
 import { createSignal, For, onMount, Show, type JSX } from "solid-js";
 import type { TicketInfo } from "../protocol/generated";
 import { sanitizeLine } from "../text/sanitize";

@@ -12,7 +12,7 @@ import { Send, Smile } from "./icons";
 import { lazyView } from "./lazyView";
 import { deferredParts } from "./loadDeferred";
 
-/** The share of the length limit from which the counter warns. */
+/** The length counter shows a warning once the text reaches this fraction of the limit. */
 const WARN_FROM = 0.9;
 const HEIGHT_PX_MAX = 220;
 
@@ -20,9 +20,8 @@ const HEIGHT_PX_MAX = 220;
 const IS_TOUCH_DEVICE = matchMedia("(hover: none) and (pointer: coarse)").matches;
 
 /**
- * Returns whether a key sends the message. Enter on an on-screen keyboard begins a new line instead, because such a
- * keyboard has no Shift+Enter and the Send button is near. `code` names the position of a key on a physical keyboard,
- * so it is empty for on-screen keys.
+ * Returns whether a key sends the message. On an on-screen keyboard, Enter begins a new line instead, because there is
+ * no Shift+Enter and the Send button is near. On-screen keys are recognized by their empty `event.code`.
  */
 function isSendKey(event: KeyboardEvent): boolean {
   if (event.ctrlKey || event.metaKey) return true;
@@ -40,7 +39,7 @@ export function Composer(props: { room: Room }): JSX.Element {
   const count = () => countScalars(draft().text);
   const tooLong = () => count() > state.limits.text;
   const nearLimit = () => count() >= state.limits.text * WARN_FROM;
-  /** Whether the server has excluded the user. Then the text field only shows the draft, which the user can copy. */
+  /** Whether the server has removed the user from the chat. The field is then read-only, so the draft can be copied. */
   const isClosed = () => state.connection.phase === "ended";
   const cannotSend = () => draft().text.trim() === "" || tooLong() || isClosed();
   const submit = () => {

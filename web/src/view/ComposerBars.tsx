@@ -1,6 +1,6 @@
 /**
- * The bars above the composer: the output of a command, the message that is answered or edited, offers for pasted and
- * for long texts, and a hint about people who cannot read the room.
+ * The bars above the composer. They show a command's output, show the message being replied to or edited, offer to
+ * format pasted code or to split a long text, and warn of mentioned people who cannot read the room.
  */
 import { Show, type JSX } from "solid-js";
 import { findMessage } from "../machine/mergeMessages";

@@ -1,4 +1,4 @@
-/** Marks a room in the list of rooms in which the user has begun a text and not sent it. */
+/** The mark beside a room in the room list that shows that the room has an unsent draft. */
 import type { JSX } from "solid-js";
 import { showsDraftMark } from "../machine/drafts";
 import type { Room } from "../machine/state";

@@ -160,8 +160,8 @@ function gridTarget(key: string, all: HTMLElement[], at: number): HTMLElement | 
 }
 
 /**
- * Returns the horizontally nearest button in the next row of `others`. For the Up key, `others` is in reverse order, so
- * the next row is the one above. A row ends where the vertical position changes.
+ * Returns the button in the next row that is horizontally nearest to `from`. For the Up key, `others` is in reverse
+ * order, so the next row is the one above. Buttons with the same vertical position form a row.
  */
 function nearestBelow(others: HTMLElement[], from: HTMLElement): HTMLElement | undefined {
   const here = from.getBoundingClientRect();

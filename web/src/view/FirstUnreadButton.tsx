@@ -63,8 +63,8 @@ export function FirstUnreadButton(props: {
 }
 
 /**
- * Calls `onSeen` with the id of the message below the "New" line when this line comes into view. `unseen` returns this
- * id, or null if there is nothing to watch.
+ * Calls `onSeen` with the id of the first unread message when its "New" line comes into view. `unseen` returns that
+ * message's id, or null if there is no line to watch.
  */
 function watchLine(
   unseen: () => string | null,
@@ -75,14 +75,13 @@ function watchLine(
   createEffect(() => {
     const id = unseen();
     if (id === null) return;
-    // Reading this signal makes the effect run again after each rendering, because the "New" line may be another
-    // element then.
+    // Reading this signal reruns the effect after each rendering, which may replace the element of the "New" line.
     shown();
     const observer = new IntersectionObserver(
       (entries) => entries.some((entry) => entry.isIntersecting) && onSeen(id),
       { root: view() },
     );
-    // Waits for the next frame, because new rows are not in the document earlier.
+    // Waits for the next animation frame, because new rows are not in the document before then.
     const frame = requestAnimationFrame(() => {
       const line = view().querySelector(
         `article[data-message-id="${CSS.escape(id)}"]`,

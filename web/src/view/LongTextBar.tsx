@@ -14,7 +14,7 @@ export function LongTextBar(props: { room: Room }): JSX.Element {
   const { state, dispatch } = useChat();
   const limit = () => state.limits.text;
   const isTooLong = createMemo(() => countScalars(props.room.draft.text) > limit());
-  /** The messages, or an empty list if the text cannot be sent as messages. */
+  /** The draft split into messages. Empty if the draft needs no splitting or cannot be split. */
   const parts = createMemo(() => {
     const text = messageTextOf(props.room.draft.text);
     if (!isTooLong() || text === null || props.room.draft.editing !== null) return [];

@@ -135,7 +135,7 @@ function PlainText(props: { text: string }): JSX.Element {
   return [pieces, <TextWithMentions text={props.text.slice(at)} />];
 }
 
-/** Renders a text with the mentions of this user highlighted. */
+/** Renders a text, and highlights mentions of the signed-in user. */
 function TextWithMentions(props: { text: string }): JSX.Element {
   const { state } = useChat();
   const pieces: JSX.Element[] = [];
@@ -167,7 +167,7 @@ function Mention(props: { run: string }): JSX.Element {
   );
 }
 
-/** Renders the name of a room as a link if the page knows the room, otherwise as text. */
+/** Renders the name of a room as a link if the room is in the page's list of rooms, otherwise as text. */
 function RoomName(props: { text: string; name: string }): JSX.Element {
   const { state, dispatch } = useChat();
   const name = props.name.toLowerCase();

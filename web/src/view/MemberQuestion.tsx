@@ -11,9 +11,7 @@ import { useChat } from "./context";
 export type MemberChange =
   { kind: "expel" | "promote" | "step_down"; member: MemberInfo } | { kind: "leave" };
 
-/**
- * Returns the title of the dialog: a question about the change, or without a change the title of the list of members.
- */
+/** Returns the dialog's title: a question that confirms `change`, or the member list's title if `change` is null. */
 export function titleFor(room: string, change: MemberChange | null): string {
   if (change === null) return `People in ${room}`;
   if (change.kind === "leave") return `Leave ${room} for good?`;

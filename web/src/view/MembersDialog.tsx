@@ -53,7 +53,8 @@ function Members(props: {
   // The names that the user has typed are kept here and not in the form, because a question such as "Take bob out?"
   // replaces the form for a while.
   const choice = createPeopleChoice(state, action?.kind === "add" ? action.names : [], isMember);
-  // If the dialog has opened with a question, "Cancel" closes the dialog. Other questions lead back to the list.
+  // If the dialog opened directly on a confirmation, cancelling that confirmation closes the dialog. Cancelling a later
+  // one returns to the member list.
   const firstChange = props.change;
   const closeDialog = useClose();
   let wasAsked = false;
@@ -82,7 +83,7 @@ function Members(props: {
             />
           </Show>
           <ul
-            // After a question, the button that had the focus is gone. So the list gets the focus.
+            // When a confirmation closes, its focused button is gone. So the list gets the focus.
             ref={(list) => wasAsked && queueMicrotask(() => list.focus())}
             tabindex="-1"
             aria-label="Members"
@@ -139,7 +140,7 @@ function Member(props: {
   const items = () => {
     if (!isManager(state, props.room)) return [];
     if (isSelf) return [item("Stop managing this room…", "step_down")];
-    // Managers cannot change anything about each other.
+    // A manager can neither demote nor remove another manager.
     if (member.manager) return [];
     return [item("Make manager…", "promote"), item("Take out of this room…", "expel")];
   };
@@ -186,7 +187,7 @@ function AddForm(props: AddFormProps): JSX.Element {
   const { choice } = props;
   const { request, problem, isBusy } = useRequests();
   const [added, setAdded] = createSignal("");
-  /** Why a person could not be added; null if the user has removed this person from the list since. */
+  /** Why a person could not be added; null once the user has deselected that person. */
   const shownProblem = () => {
     const { failure } = props;
     return failure && choice.chosen().some((person) => person === failure.person) ? failure.problem : null;

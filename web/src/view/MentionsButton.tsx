@@ -10,8 +10,8 @@ import { useChat } from "./context";
 import type { RenderedRows } from "./list/types";
 
 /**
- * A row counts as seen if it is still in view after this time. While a room opens, the list shows other rows for a
- * moment before it scrolls to the end.
+ * A row must stay in view this long to be marked as seen. Without the delay, the rows that flash by while a room opens
+ * and scrolls to its end would be marked too.
  */
 const SEEN_AFTER_MS = 300;
 
@@ -50,7 +50,7 @@ export function MentionsButton(props: {
       if (rows.length > 0) setTimeout(() => markSeen(rows), SEEN_AFTER_MS);
     };
     const observer = new IntersectionObserver(onIntersect, { root: view });
-    // Waits for the next frame, because the new rows are not in the document earlier.
+    // Waits for the next animation frame, because new rows are not in the document before then.
     const frame = requestAnimationFrame(() => {
       for (const id of ids()) {
         const row = view.querySelector(`article[data-message-id="${CSS.escape(id)}"]`);

@@ -24,8 +24,8 @@ const QUICK_REACTIONS = [
 export function MessageActions(props: { message: Message; own: boolean }): JSX.Element {
   const { state, dispatch } = useChat();
   const room = currentRoom(state);
-  // Only the author may change a message, and the message's id names the author. `own` is not enough here: it
-  // is also true for messages that the user wrote earlier as a guest, that is, as another author.
+  // Only the account that wrote a message may change it, and the message's id contains that account's uid. `props.own`
+  // is not enough: it is also true for messages from the user's earlier guest account.
   const isAuthor = () => props.message.status !== "sent" || isSentBy(props.message, state.me);
   const canDelete = () => isAuthor() || (room !== undefined && keepsOrder(state, room));
   const [isConfirming, setConfirming] = createSignal(false);

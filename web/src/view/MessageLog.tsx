@@ -151,8 +151,8 @@ export function MessageLog(props: { room: Room }): JSX.Element {
 type IsMessage = (item: TimelineItem) => item is Message;
 
 /**
- * Returns the id of the only message that the Tab key reaches. This is the last focused message. If that message is not
- * rendered, it is the newest one for a reader at the end, and the first visible one for other readers.
+ * Returns the id of the one message that is in the tab order: the last focused message, if it is still rendered.
+ * Otherwise returns the newest message if the reader is at the bottom, or else the first visible message.
  */
 function tabStop(
   ids: string[],
@@ -207,8 +207,8 @@ function setArticlePositions(
   const shown = [...entries.values()].map(({ item }) => item).filter(isMessage);
   let position = -1;
   content.querySelectorAll("article").forEach((article, i) => {
-    // The rendered messages follow each other in the timeline, except for the focused message. It stays rendered even
-    // when it is far out of view.
+    // The rendered messages are consecutive in the timeline, so the position usually grows by one. The exception is the
+    // focused message, which stays rendered even when it is far out of view.
     position++;
     if (known && messages[position] !== shown[i]) position = messages.indexOf(shown[i] as Message);
     if (known) {
@@ -275,8 +275,8 @@ function Divider(props: { text: string; accent?: boolean }): JSX.Element {
 }
 
 /**
- * Shows above the first message that older messages are loading, or that the room begins here. When a room opens, the
- * page first renders only the newest messages. Until it has rendered the others (`rendersAll`), neither text appears.
+ * The line above the first message. It says either that older messages are loading or that the room begins here.
+ * Neither text appears while `rendersAll` is false, that is, while a just-opened room shows only its newest messages.
  */
 function HistoryStart(props: { room: Room; rendersAll: boolean }): JSX.Element {
   const { state } = useChat();

@@ -23,13 +23,14 @@ interface MessageRowProps {
 
 /**
  * Renders a message. Rendering rows takes most of the time when a room opens, so a row has few elements, and none just
- * for layout. Parts that most rows lack use plain conditions, because each `Show` creates three computations.
+ * for layout. Optional parts use plain conditional expressions instead of Solid's `<Show>`, which creates three
+ * reactive computations per use.
  */
 export function MessageRow(props: MessageRowProps): JSX.Element {
   const { state } = useChat();
   const message = () => props.message;
   const own = () => message().status !== "sent" || message().uid === state.me?.uid;
-  // Until the page has loaded the code that compares whole words (`deferredParts`), it highlights no mentions.
+  // Highlights no mentions until `deferredParts` has loaded, because it contains the whole-word matcher for names.
   const mentionsMe = () => !own() && deferredParts() !== null && mentionsUser(state, message().text);
   const grouped = createMemo(() => message().replyTo === null && continuesGroup(props.previous, message()));
   return (
@@ -115,8 +116,8 @@ function MarginTime(props: { ts: number }): JSX.Element {
 }
 
 /**
- * Returns whether a message continues the previous one and needs no header. The header shows the time, so a steady
- * writer gets a new one every few minutes.
+ * Returns whether a message continues the previous one and needs no header. The header shows the time, so a long run of
+ * messages from one author gets a new header every few minutes.
  */
 function continuesGroup(previous: TimelineItem | undefined, message: Message): boolean {
   const span = (ts: number) => Math.floor(ts / MESSAGE_GROUP_US);

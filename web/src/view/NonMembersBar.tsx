@@ -1,6 +1,6 @@
 /**
- * A bar above the composer that says whom the text mentions in vain, because they are not members of the private room.
- * It offers managers of the room to add these people.
+ * A bar above the composer that warns when the draft mentions people who are not members of the private room. For the
+ * room's managers, it also offers to add these people.
  */
 import { createMemo, Show, type JSX } from "solid-js";
 import { messageTextOf } from "../machine/composer";

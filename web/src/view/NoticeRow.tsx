@@ -1,4 +1,4 @@
-/** A line that says who has joined or left the room, and who is a new or a former member. */
+/** A line that says who has joined or left the room, and who was added or removed as a member. */
 import type { JSX } from "solid-js";
 import { isIgnored } from "../machine/mentions";
 import { isPrivate, type PresenceNotice, type Room } from "../machine/state";

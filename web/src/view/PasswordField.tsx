@@ -1,4 +1,4 @@
-/** A field for a password, with a button that shows what is typed. The page keeps the text in this field only. */
+/** A password field with a button that reveals the text. The text stays in the input, and is not copied to a signal. */
 import { createSignal, onMount, type JSX } from "solid-js";
 import { Icon } from "./icons";
 

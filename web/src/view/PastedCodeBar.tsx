@@ -32,8 +32,8 @@ export function PastedCodeBar(props: { room: Room }): JSX.Element {
     const fence = fenceFor(pasted());
     const isLineEnd = (char: string | undefined) => char === undefined || char === "\n";
     const { value } = area;
-    // Inserts only the lines of backticks before and after the pasted text. Chromium would need seconds to insert
-    // thousands of lines as one step of the undo history.
+    // Inserts just the two fences instead of replacing the pasted text with a fenced copy. Chromium would need seconds
+    // to insert thousands of lines as one undo step.
     replaceText(area, to, to, `\n${fence}${isLineEnd(value[to]) ? "" : "\n"}`);
     replaceText(area, from, from, `${isLineEnd(value[from - 1]) ? "" : "\n"}${fence}\n`);
     area.setSelectionRange(area.value.length, area.value.length);

@@ -10,7 +10,7 @@ import { useChat } from "./context";
 import { deferredParts } from "./loadDeferred";
 import { describeSeen, PersonLine } from "./PersonLine";
 
-/** How many people to show at once. In a longer list, nobody finds a person without the filter. */
+/** How many people to show at most. A longer list would not help, because users would need the filter anyway. */
 const SHOWN_MAX = 100;
 
 export function PeopleDialog(props: { filter: string }): JSX.Element {
@@ -74,8 +74,8 @@ export function PeopleDialog(props: { filter: string }): JSX.Element {
 
 function PersonButton(props: { person: PersonInfo; filter: string }): JSX.Element {
   const { state } = useChat();
-  // `deferredParts` returns the code that the page loads after its start. This code has loaded by now, because it also
-  // contains the menu with which the user has opened this dialog.
+  // The lazily loaded `deferredParts` are available by now, because the user opened this dialog from a menu that is one
+  // of them.
   const PersonMenu = deferredParts()?.PersonMenu;
   if (!PersonMenu || props.person.uid === state.me?.uid) return null;
   return (

@@ -27,7 +27,7 @@ interface ActionTexts {
   effect: (name: string, place: string) => string;
   button: string;
   done: (name: string) => string;
-  /** Says what still applies on servers that do not know of the change yet. */
+  /** Describes the person's situation on servers that have not received the change yet. */
   pending?: (name: string) => string;
 }
 
@@ -215,7 +215,7 @@ function ChangeResult(props: { change: Change; answer: Answer }): JSX.Element {
   );
 }
 
-/** Returns whether the person was removed from an open chat, and can come back under another name. */
+/** Returns whether the person was removed from a chat that is open to guests, and so can return under another name. */
 function canReturn(answer: Answer): boolean {
   return answer.type === "removed" && answer.removed && answer.open;
 }

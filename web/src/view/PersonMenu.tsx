@@ -65,15 +65,15 @@ export function PersonMenu(props: PersonMenuProps): JSX.Element {
     const member = room?.members.find(({ uid }) => uid === props.person.uid);
     return room && member && !member.manager && isManager(state, room) ? room.name : null;
   };
-  // The actions for administrators arrive after the menu has opened. The first item must then stay the same object,
-  // because its button would otherwise be replaced and lose the focus.
+  // The administrators' actions are added after the menu has opened. The memo keeps the "ignore" item the same object
+  // across that update. Otherwise its button would be replaced and lose the focus.
   const ignoring = createMemo(() => ignoreItem(isIgnored(state, props.person.name), props.person.name));
   const actions = () => {
     const person = props.info ?? found();
     const allowed = person ? actionsOn(person, state.rank) : [];
     const room = managedRoom();
-    // A manager of a private room mutes people there, and not in the whole chat. The server does not tell who is muted
-    // there, so the menu always offers to unmute.
+    // In a private room that the user manages, muting applies only to that room. The server does not report who is
+    // muted in the room, so the menu always offers to unmute.
     if (!room) return allowed.map((action) => actionItem(props.person, action));
     const others = allowed.filter((action) => !MUTE_ACTIONS.some((mute) => mute === action));
     return [

@@ -113,7 +113,7 @@ export function FocusedButton(props: { label: string; onClick: () => void }): JS
   );
 }
 
-/** Returns the time at which something ends, such as an invitation. */
+/** Formats an expiry time, such as that of an invitation. Omits the day if it is today. */
 export function formatEnd(ts: number): string {
   const day = formatDay(ts);
   return day === "Today" ? formatClock(ts) : `${day}, ${formatClock(ts)}`;

@@ -1,6 +1,6 @@
 /** Shows unread messages in the tab's icon and on the installed app's icon. */
 
-/** Returns the icon with the number of mentions and direct messages, or with "9+", because more does not fit. */
+/** Returns the icon with the number of mentions and direct messages. Above 9 it shows "9+", for lack of space. */
 function badgeIcon(unseenCount: number): string {
   const number = unseenCount > 9 ? "9+" : `${unseenCount}`;
   const svg = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 32 32"><path fill="#4f5bd5" d="M6 4h20a4 4 0 0 1 4 4v12a4 4 0 0 1-4 4H14l-7 5.2A.6.6 0 0 1 6 28.7V24a4 4 0 0 1-4-4V8a4 4 0 0 1 4-4z"/><circle cx="20" cy="12" r="12" fill="#d92d20"/><text x="20" y="18" fill="#fff" font-family="sans-serif" font-weight="700" font-size="17" text-anchor="middle">${number}</text></svg>`;

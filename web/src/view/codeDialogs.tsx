@@ -15,8 +15,8 @@ const MINUTE_MS = 60_000;
 const linkOf = (code: string) => serverUrl(`#code=${code}`);
 
 /**
- * Returns whether the page is open at an address such as `localhost`. On another device, this address means that
- * device, so a link with it would not work.
+ * Returns whether the page was loaded from a loopback address such as `localhost`. A link with such an address would
+ * not work on another device.
  */
 const isLocalhost = () => /^(localhost|127\..*|\[::1\])$/.test(location.hostname);
 

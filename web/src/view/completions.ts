@@ -49,9 +49,9 @@ function dropExactMatch(trigger: Trigger, options: CompletionOption[]): Completi
 }
 
 /**
- * Returns whether Enter inserts the first option instead of sending the message. Enter inserts the option if its name
- * begins with the typed letters. But Enter sends the text as typed if the typed name is already complete, if it is a
- * number such as `#3`, or if it stands after a colon. A word after a colon is often no emoji, as in "push :dev".
+ * Returns whether Enter inserts the first option instead of sending the message. It does so if the option's name begins
+ * with the typed letters, with three exceptions: the typed name is already complete, it is a number such as `#3`, or it
+ * follows a colon. A word after a colon is often not an emoji, as in "push :dev".
  */
 export function isCompletedByEnter({ kind, query }: Trigger, options: CompletionOption[]): boolean {
   const wanted = foldText(query);

@@ -1,4 +1,4 @@
-/** Icons of parts that the page loads later. In `icons.tsx`, they would make the first load larger. */
+/** Icons that only lazily loaded views use. Putting them in `icons.tsx` would make the initial bundle larger. */
 import { Icon, type IconProps } from "./icons";
 
 export const Down = (p: IconProps) => (

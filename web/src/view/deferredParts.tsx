@@ -33,7 +33,7 @@ export function toOneLine(text: string): string {
   return toPlainText(parseMarkdown(text)).replace(/\s+/g, " ");
 }
 
-/** Returns what a message itself says, on one line, without the quotes to which it responds. */
+/** Returns a message's text on one line, without Markdown and without its leading block quotes. */
 export function toPreview(text: string): string {
   return toPlainText(skipQuotes(parseMarkdown(text))).replace(/\s+/g, " ");
 }

@@ -5,7 +5,7 @@ import { sanitizeLine } from "../text/sanitize";
 
 type Kind = PresenceChange["kind"];
 
-/** The words after one name and, if they differ, after several names. */
+/** For each kind of change, the words that follow the names: the singular and, if it differs, the plural. */
 type Words = Record<Kind, [one: string, many?: string]>;
 
 const OPEN_ROOM_WORDS: Words = {
@@ -14,14 +14,14 @@ const OPEN_ROOM_WORDS: Words = {
   added: ["is a member now", "are members now"],
   removed: ["is not a member any more", "are not members any more"],
 };
-/** People stay members of a private room while they are offline, so they do not join or leave it. */
+/** Members of a private room stay members while offline, so the notices say "came online" instead of "joined". */
 const PRIVATE_ROOM_WORDS: Words = {
   ...OPEN_ROOM_WORDS,
   joined: ["came online"],
   left: ["went offline"],
 };
 
-/** Names the people of each kind of change together. The kind that happened last stands at the end. */
+/** Groups people by kind of change, as in "ann and bob joined · carol left". The most recent kind comes last. */
 export function describeChanges(changes: PresenceChange[], inPrivateRoom: boolean): string {
   const namesByKind = new Map<Kind, string[]>();
   for (const { kind, user } of changes) {
@@ -38,7 +38,7 @@ export function describeChanges(changes: PresenceChange[], inPrivateRoom: boolea
   return [...namesByKind].map(describe).join(" · ");
 }
 
-/** Joins names to a text such as "ann, bob and carol". Of many names, it only counts the last ones. */
+/** Joins names as in "ann, bob and carol". Names beyond `NOTICE_NAMES_MAX` are summarized as in "and 3 more". */
 export function joinNames(names: string[]): string {
   const shown = names.slice(0, NOTICE_NAMES_MAX).map(sanitizeLine);
   const rest = names.length - shown.length;

@@ -17,8 +17,7 @@ export function createStagedRender(room: Accessor<Room>): Accessor<boolean> {
   createEffect(() => {
     if (room().phase !== "open" || rendersAll()) return;
     const timer = setTimeout(() => setRendersAll(true), PAINT_WAIT_MS);
-    // The timeout runs after the next frame. By then, the browser has painted the newest messages, and the others
-    // follow.
+    // A timeout set inside an animation frame fires after the browser has painted that frame with the newest messages.
     const frame = requestAnimationFrame(() => setTimeout(() => setRendersAll(true)));
     onCleanup(() => {
       clearTimeout(timer);

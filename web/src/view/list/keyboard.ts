@@ -32,8 +32,8 @@ export function onListKey(event: KeyboardEvent, list: NavigableList): void {
 }
 
 /**
- * Returns the index of the message that a key leads to. Null means that the list does not handle the key; a negative
- * number means that there is no such message.
+ * Returns the index of the message to which a key moves the focus. Returns null if the list does not handle the key,
+ * and -1 if there is no message in that direction.
  */
 function targetIndex(key: string, from: number, list: NavigableList): number | null {
   const page = list.viewHeight() * (1 - OVERLAP_VIEWS);

@@ -7,7 +7,7 @@
  */
 export class PrefixSums {
   private values: number[] = [];
-  /** The Fenwick tree, with indexes from 1: `tree[i]` is the sum of `i & -i` numbers, of which the i-th is the last. */
+  /** The Fenwick tree, indexed from 1: `tree[i]` is the sum of the last `i & -i` of the first `i` numbers. */
   private tree: number[] = [0];
 
   get length(): number {
@@ -36,8 +36,8 @@ export class PrefixSums {
   }
 
   /**
-   * Returns the index of the row at this position, if the numbers are the heights of rows below each other. A position
-   * above or below all rows gives the first or the last one.
+   * Treats the numbers as the heights of stacked rows, and returns the index of the row that contains `position`. A
+   * position above all rows gives the first row, and a position below them gives the last.
    */
   indexAt(position: number): number {
     let index = 0;

@@ -17,8 +17,8 @@ export interface Viewport {
 }
 
 /**
- * How far the list renders beyond the view on each side, in heights of the view. The second value is the minimum: when
- * fewer rows remain on one side, the list renders again.
+ * The list renders `AHEAD_VIEWS` viewport heights beyond the view on each side. It renders again when less than
+ * `AHEAD_VIEWS_MIN` viewport heights remain on one side.
  */
 const AHEAD_VIEWS = 1;
 const AHEAD_VIEWS_MIN = 0.4;
@@ -28,8 +28,8 @@ export function rowsToRender(heights: PrefixSums, viewport: Viewport): RowRange 
 }
 
 /**
- * Returns whether the rendered rows still extend far enough beyond the view. This function is content with fewer rows
- * than `rowsToRender` returns, so that not every scroll event renders new rows.
+ * Returns whether the rendered rows still extend far enough beyond the view. The required margin is smaller than the
+ * one that `rowsToRender` adds, so that not every scroll event renders new rows.
  */
 export function coversViewport(range: RowRange, heights: PrefixSums, viewport: Viewport): boolean {
   const needed = rowsAround(heights, viewport, AHEAD_VIEWS_MIN);

@@ -43,10 +43,7 @@ export interface VirtualList {
    * because the list would measure rows that still show their old content.
    */
   update(): void;
-  /**
-   * Must be called when the user has ignored a person or shows them again, because then `isShown` returns other
-   * results.
-   */
+  /** Must be called when the user starts or stops ignoring a person, because this changes the results of `isShown`. */
   redraw(): void;
   /** Must be called when the size of the list's view or content has changed. */
   onResize(): void;

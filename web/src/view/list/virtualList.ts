@@ -2,10 +2,10 @@
  * A virtual list of a room's messages. It renders only the rows around the view, leaves space for the other rows, and
  * keeps the reader's position when content changes above or below.
  *
- * A reader at the end of the list stays at the end. For any other reader, the first row that begins in view is the
- * anchor. The anchor keeps its exact position on the screen while rows above it are added, removed or measured. To
- * achieve this, the list changes the scroll position if the reader has paused. While the reader scrolls, it changes
- * only the space above the rows (by `shift`), because a new scroll position would interrupt the scrolling.
+ * A reader at the end of the list stays at the end. Otherwise the anchor, the first row whose top is in view, keeps its
+ * exact position on the screen while rows above it are added, removed or measured. If the reader is not scrolling, the
+ * list achieves this by setting `scrollTop`. During a scroll, that would interrupt the movement, so the list instead
+ * resizes the space above the rows by `shift` pixels.
  */
 import { createSignal, untrack, type Accessor } from "solid-js";
 import type { TimelineItem } from "../../machine/state";
@@ -18,10 +18,7 @@ import type { RowEntry, ListSource, VirtualList, RenderedRows } from "./types";
 
 /** The distance from the end that still counts as the end, in pixels. */
 const END_SLACK_PX = 48;
-/**
- * How near the view may come to the first or last loaded message before the page loads more messages, in heights of the
- * view.
- */
+/** The page loads more messages when the view is within this many viewport heights of either end of the list. */
 const LOAD_AHEAD_VIEWS = 2.5;
 /** The estimated height of a row before the list has measured any row. */
 const ROW_PX = 44;
@@ -158,8 +155,8 @@ export function createVirtualList(source: ListSource): VirtualList {
   const updateSpacing = () => setSpacing(content, rows(), indexes, heights, shift);
 
   /**
-   * Returns the height of what a row shows above its message, such as a date. If this height changes, the message must
-   * keep its position on the screen, not the row.
+   * Returns the height of what a row shows above its message, such as a date. This height can change, so the list
+   * anchors the top of the message and not the top of the row.
    */
   const heightAboveMessage = (index: number): number => {
     const row = rows()[indexes.indexOf(index)];
@@ -187,7 +184,7 @@ export function createVirtualList(source: ListSource): VirtualList {
     const above = heights.sumBefore(indexes[0] ?? 0);
     shift = view.scrollTop - wanted;
     if (isScrollIdle() || above + shift < 0) {
-      // Browsers scroll by whole pixels, so the space above the rows contains the fraction of a pixel.
+      // Browsers scroll by whole pixels, so the remaining fraction of a pixel goes into the space above the rows.
       const top = Math.max(0, Math.ceil(wanted - 0.01));
       shift = Math.max(-above, Math.min(1, top - wanted));
       updateSpacing();
@@ -238,8 +235,8 @@ export function createVirtualList(source: ListSource): VirtualList {
   };
 
   const loadAhead = (): void => {
-    // If the timeline has changed since the last rendering, it may already contain enough messages. The next rendering
-    // checks this again.
+    // Loads nothing if the timeline has changed since the last rendering, because it may already contain enough
+    // messages. The next rendering checks again.
     if (!source.rendersAll() || viewHeight === 0 || source.timeline() !== syncedTimeline) return;
     const { top, height } = viewport();
     const ahead = height * LOAD_AHEAD_VIEWS;
@@ -272,7 +269,7 @@ export function createVirtualList(source: ListSource): VirtualList {
     lastScrolledAt = performance.now();
     clearTimeout(scrollEndTimer);
     scrollEndTimer = setTimeout(() => !source.following() && sync(), SCROLL_IDLE_MS + 10);
-    // `setFollowing` can render the list, which restores the position of the anchor. So the anchor must be set before.
+    // Updates the anchor first, because `setFollowing` can render the list, and rendering scrolls back to the anchor.
     const position = top - contentTop() - shift;
     anchor = anchorAt(position);
     const following = view.scrollHeight - top - view.clientHeight <= END_SLACK_PX;
@@ -286,9 +283,9 @@ export function createVirtualList(source: ListSource): VirtualList {
   };
 
   /**
-   * Returns the anchor for a scroll position, that is, the row that keeps its position on the screen: the first row
-   * that begins in view or, if none does, the row that fills the view. The first loaded row becomes the anchor only if
-   * no other row can, because its date or author line can change when the page loads older messages.
+   * Returns the anchor, the row that keeps its position on the screen, for a scroll position. This is the first row
+   * whose top is in view, or else the row that fills the view. Row 0 is avoided if possible, because its date or author
+   * line can change when the page loads older messages.
    */
   const anchorAt = (position: number): Anchor => {
     let index = heights.indexAt(position);
@@ -348,8 +345,8 @@ function focusArticle(row: HTMLElement | undefined): void {
 }
 
 /**
- * Returns the rows of a range, each with the shown item before it. `pinned` is the index of a row that is included even
- * outside of the range, or -1.
+ * Returns the rows of a range, each with the last non-ignored item above it. `pinned` is the index of a row to include
+ * even if it is outside the range, or -1.
  */
 function collectRows(
   timeline: Timeline,
