@@ -36,7 +36,7 @@ const PASSWORD: &str = "a long and quiet river";
 /// node and this program each need a file descriptor for every session.
 const IDLE_SESSIONS: usize = 2_000;
 
-/// Number of sign-ins in each turn. A turn is one repetition of a measurement.
+/// Number of sign-ins in each repetition of the measurement.
 const SIGN_INS: u32 = 40;
 
 /// Number of wrong passwords that arrive in a minute.
@@ -51,8 +51,8 @@ const MESSAGE_PAUSE: Duration = Duration::from_millis(20);
 /// The example compares an open room with a private room. Each has this number of people.
 const ROOM_PEOPLE: usize = 100;
 
-/// One manager of the private room adds the users whose number is below this, and a second manager adds the others. The
-/// node lets one user make only about 100 such changes in a day.
+/// The first manager of the private room adds the users whose index is below this limit, and a second manager adds the
+/// rest. It takes two managers, because the node lets one user change members only about 100 times a day.
 const ADDED_BY_ONE: usize = 60;
 
 /// In each repetition of the comparison, the open room and the private room each get this many messages.
@@ -62,7 +62,8 @@ const ROOM_MESSAGES: usize = 2_000;
 /// many about a room that does not exist.
 const QUESTIONS: u32 = 4_000;
 
-/// The number of turns of each comparison. Each turn measures both sides, for example an open and a private room.
+/// The number of repetitions of each comparison. Each repetition measures both sides, for example an open and a private
+/// room.
 const TURNS: usize = 7;
 
 type BoxError = Box<dyn std::error::Error + Send + Sync>;
@@ -87,7 +88,7 @@ async fn measure_sessions(folder: &Path) -> Result<(), BoxError> {
     Ok(())
 }
 
-/// Returns the node's memory for one idle session.
+/// Returns how much memory one idle session takes in the node, in KiB.
 async fn session_kib(folder: &Path, name: &str, inside_tls: bool) -> Result<f64, BoxError> {
     let node = Node::start(folder, name)?;
     // The first 100 sessions do not count, because the node also fills its caches during them.
@@ -165,8 +166,8 @@ async fn measure_wrong_passwords(folder: &Path) -> Result<(), BoxError> {
     Ok(())
 }
 
-/// Tries wrong passwords, each on a new connection and from another address, because the node lets an address wait
-/// after a wrong password.
+/// Tries wrong passwords. Each attempt uses a new connection and a new source IP address, because the node throttles an
+/// IP address after a wrong password.
 async fn guess_passwords(node: SocketAddr) {
     let mut ticks = tokio::time::interval(Duration::from_secs(60) / WRONG_PER_MINUTE);
     let mut guesses = JoinSet::new();
@@ -245,8 +246,8 @@ async fn measure_rooms(folder: &Path) -> Result<(), BoxError> {
     Ok(())
 }
 
-/// Compares how long an outsider waits for the answer about a private room and about a missing one. The questions
-/// alternate, so that other programs on this machine slow down both equally.
+/// Compares the response times that a non-member gets for a private room and for a room that does not exist. The two
+/// kinds of request alternate, so that other programs on this machine slow down both equally.
 async fn measure_hidden_rooms(folder: &Path) -> Result<(), BoxError> {
     let node = Node::start(folder, "hidden-rooms")?;
     let mut alice = Client::connect(node.address, false).await?;
@@ -289,8 +290,7 @@ async fn measure_hidden_rooms(folder: &Path) -> Result<(), BoxError> {
     Ok(())
 }
 
-/// Each item belongs to one repetition of a comparison. It has the ratio of two times, and then the two times
-/// themselves. Returns the item with the median ratio.
+/// Returns the item with the median ratio. Each item holds a ratio and the two times from which it was computed.
 fn median(mut turns: Vec<(f64, Duration, Duration)>) -> (f64, Duration, Duration) {
     turns.sort_by(|one, other| one.0.total_cmp(&other.0));
     turns[turns.len() / 2]
@@ -410,7 +410,7 @@ impl Node {
         Ok(number.ok_or("no Pss_Anon")?.parse()?)
     }
 
-    /// Returns the processor time that the node has used so far, ended threads included.
+    /// Returns the processor time that the node has used so far, including that of threads that have exited.
     fn cpu_time(&self) -> Result<Duration, BoxError> {
         let stat = std::fs::read_to_string(format!("/proc/{}/stat", self.child.id()))?;
         let after_name = stat.rsplit(") ").next().unwrap_or_default();

@@ -8,7 +8,7 @@
 //! and prints each result beside its target:
 //! - the time from the program's start to its first screen and to the newest message,
 //! - the time from a key press to its letter on the screen while 1,000 messages a second arrive,
-//! - the time from Page Up or Page Down to the other page on the screen, in a room of 100 messages and in one of
+//! - the time from pressing Page Up or Page Down until the screen has scrolled, in a room of 100 messages and one of
 //!   100,000,
 //! - the client's memory at its start and after 100,000 messages have arrived,
 //! - the processor time that a client's open monitoring pane costs the node.
@@ -51,7 +51,7 @@ const CPU_SAMPLES: usize = 8;
 /// Messages a second during the measurements of processor time.
 const LIGHT_TRAFFIC: u32 = 100;
 
-/// If the node uses less than this percentage of a core, it has finished indexing and only handles new messages.
+/// The node counts as finished with indexing once it uses at most this percentage of a core.
 const CPU_PERCENT_MAX: f64 = 15.0;
 
 const DEADLINE: Duration = Duration::from_secs(60);
@@ -59,11 +59,11 @@ const DEADLINE: Duration = Duration::from_secs(60);
 /// Time limit for indexing a million messages.
 const INDEX_DEADLINE: Duration = Duration::from_secs(600);
 
-/// The number of messages in the small room, and how often the client pages through this room.
+/// The number of messages in the small room, and how many times the client pages up and down in it.
 const FEW_MESSAGES: usize = 100;
 const ROUNDS: usize = 100;
 
-/// How often the client presses Page Up in the large room, and then Page Down. This many pages contain most of the
+/// How many times the client presses Page Up, and then Page Down, in the large room. That scrolls through most of the
 /// room's messages.
 const PAGES: usize = 3_000;
 
@@ -147,7 +147,7 @@ fn measure_keys(folder: &Path, node: &Node) -> Result<(), BoxError> {
     client.quit()
 }
 
-/// Measures the time from a key press to another page of the room.
+/// Measures the time from pressing Page Up or Page Down until the screen has scrolled.
 fn measure_paging(folder: &Path, node: &Node) -> Result<(), BoxError> {
     let few = Writer::start(&node.address, "brief", "few", 0, Some(FEW_MESSAGES))?;
     few.stop()?;
@@ -211,7 +211,7 @@ fn measure_memory(folder: &Path, node: &Node) -> Result<(), BoxError> {
     client.quit()
 }
 
-/// Measures the cost of an open monitoring pane for the node, in percent of a core.
+/// Measures the node's additional processor use while a client shows the monitoring pane, in percent of a core.
 fn measure_pane(folder: &Path, node: &Node) -> Result<(), BoxError> {
     let writer = Writer::start(&node.address, "idler", "ops", LIGHT_TRAFFIC, None)?;
     let mut client = Terminal::start(folder, node, "lobby")?;
@@ -459,8 +459,8 @@ impl Terminal {
         Ok(self.keys.flush()?)
     }
 
-    /// Waits until the screen satisfies `like`. Returns the time since `began`, the program's start or the latest
-    /// measured key press.
+    /// Waits until the predicate `like` accepts the screen's text. Returns the time since `self.began`, which is the
+    /// program's start or the latest measured key press.
     fn wait_until(&mut self, like: impl Fn(&str) -> bool) -> Result<Duration, BoxError> {
         self.wait_until_screen(|screen| like(&screen.contents()))
     }

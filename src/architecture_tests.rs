@@ -123,8 +123,8 @@ const NODE_LAYERS: &[&str] = &[
     "facts_between_nodes_tests",
 ];
 
-/// Modules of the node that the code in `src/node/cluster` must not use. Instead, that code uses `node::replicator`,
-/// the interface for all code that links a node with other nodes.
+/// Modules that the replication code in `src/node/cluster` must not use directly. It must go through the interface in
+/// `node::replicator` instead.
 const HIDDEN_FROM_ENGINES: &[&str] = &[
     "node::node_handle",
     "node::people",
@@ -133,8 +133,8 @@ const HIDDEN_FROM_ENGINES: &[&str] = &[
     "node::stats",
 ];
 
-/// The only file of the node outside `src/node/cluster` that may use the code in that folder. It contains
-/// `Node::start`, which by default uses that code to link nodes.
+/// The only file of the node that may use `src/node/cluster` from outside. The file contains `Node::start`, which picks
+/// that module as the default way to link nodes.
 const DEFAULT_ENGINE_FILE: &str = "src/node/mod.rs";
 
 /// Names that must not occur in `src/protocol`, because that module does no I/O and reads no clock.
@@ -168,8 +168,8 @@ fn every_function_named_in_the_architecture_page_exists() {
         };
         let code = fs::read_to_string(repository_root().join(folder).join(file)).unwrap();
         let (functions, _) = rest.split_once(" | ").unwrap();
-        // After the name of a function, ARCHITECTURE.md may name in brackets an enum variant that the function handles,
-        // such as (`Effect::Send`). The test then looks for the variant's name alone.
+        // A name in parentheses, such as (`Effect::Send`), is an enum variant that the function before it handles. The
+        // test looks for such a name without `fn` in front.
         let names = functions.split('`').collect::<Vec<_>>();
         for name in names.chunks(2).filter_map(|pair| pair.get(1)) {
             let forms =
@@ -254,8 +254,8 @@ fn node_modules_use_only_modules_in_lower_layers() {
         let named = above.iter().flat_map(|before| text.split(before).skip(1));
         let parts = named.map(|rest| rest.split(|c: char| !c.is_alphanumeric() && c != '_'));
         for part in parts.filter_map(|mut words| words.next()) {
-            // Only names of modules begin with a small letter. So this skips import groups (`use crate::node::{…}`),
-            // and types that `node` itself exports.
+            // Checks only module names, which begin with a lowercase letter. This skips import groups such as
+            // `use crate::node::{…}`, and types that `node` itself exports.
             if part.starts_with(char::is_lowercase) {
                 assert!(
                     height(part) <= height(own),

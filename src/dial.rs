@@ -83,8 +83,8 @@ mod tests {
 
     use super::*;
 
-    /// An address that never responds. Its listen queue has room for one connection, and this value contains that
-    /// connection.
+    /// A listener at which connection attempts hang, because one connection in `_full_backlog` already fills its
+    /// backlog.
     struct UnresponsiveHost {
         address: SocketAddr,
         _full_backlog: (Socket, std::net::TcpStream),

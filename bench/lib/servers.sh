@@ -1,8 +1,7 @@
 # Functions that start and stop servers; sourced by bench/run.
 #
-# PIDS, ADDRESSES and PEERS map the name of a server in this run to its process, its client address and its
-# peer address. Only these processes are ever ended.
-# The caller sets the variables work, bench, generator and programs.
+# PIDS, ADDRESSES and PEERS map a server's name to its process id, its address for clients and its address for other
+# nodes. The functions kill only processes in PIDS. The caller sets the variables work, bench, generator and programs.
 # shellcheck shell=bash disable=SC2154,SC2034
 declare -A PIDS ADDRESSES PEERS
 
@@ -96,7 +95,7 @@ start_inspircd() {
   start_other inspircd "$port" inspircd --nofork --nolog --runasroot --config "$work/inspircd.conf"
 }
 
-# start_chat NAME PROGRAM OPTION...: starts one of the chat programs, which reports its own address
+# start_chat NAME PROGRAM OPTION...: starts chat-node or chat-web, and records the addresses that it listens on
 start_chat() {
   local name=$1 program=$2 ready=$work/$1.ready
   shift 2
@@ -119,7 +118,7 @@ start_node() {
     --data "$work/data-$name" --rate 0 "$@"
 }
 
-# start_web NAME NODE: starts a bridge that connects to the node with this name
+# start_web NAME NODE: starts a web bridge that connects to the node named NODE
 start_web() {
   start_chat "$1" chat-web --listen 127.0.0.1:0 --node "${ADDRESSES[$2]}"
 }

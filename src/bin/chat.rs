@@ -1,5 +1,6 @@
 //! The `chat` program: `chat up` starts a complete chat on this machine, and scripts use commands such as `chat send`.
-//! The program also contains the others: a link to it with the name `chat-node` runs the node.
+//! The executable also contains the other programs: for example, it runs a node if it is called through a link named
+//! `chat-node`.
 
 use std::process::ExitCode;
 

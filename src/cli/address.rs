@@ -9,8 +9,8 @@ use url::Url;
 /// The default port for clients of a node.
 const CLIENT_PORT: u16 = 9001;
 
-/// The usual ports of nodes for their clients. An `http` address with such a port counts as the address of a node, and
-/// not of a web bridge (the server for browsers), because version 0.1.0 read it that way.
+/// The ports on which nodes usually accept clients. An `http://` URL normally names a web bridge, but with one of these
+/// ports it names a node, for compatibility with version 0.1.0.
 const NODE_PORTS: std::ops::Range<u16> = CLIENT_PORT..9100;
 
 /// The default port for links between nodes.
@@ -72,8 +72,8 @@ pub(super) fn listen_address(typed: &str) -> Result<SocketAddr, String> {
     let ParsedAddress { host, port } = parse(typed)?;
     let Some(host) = host else {
         let port = port.unwrap_or_default();
-        // Many programs listen on all networks for `:9001`, but the user may mean only this machine. A wrong guess
-        // could open the port to other machines, so the user must say which.
+        // Refuses `:9001` as ambiguous: many programs take it for all network interfaces, but the user may mean only
+        // loopback. A wrong guess could expose the port to other machines.
         if typed.contains([':', '：']) {
             return Err(format!(
                 "write 127.0.0.1:{port} for this machine only, or 0.0.0.0:{port} for all networks"

@@ -7,10 +7,10 @@ use super::value_parsers;
 use crate::client::query;
 use crate::protocol::text::clean;
 
-/// Asks the user for a node's address until a node answers there, and returns this address. If the user presses Enter
-/// instead, returns the last typed address, or `None` if the user has typed none. The client then keeps trying this
-/// address or, with `None`, the nodes that it had before. `why` holds the addresses that the client has tried, each
-/// with the reason why no node answered. `is_usual` tells whether these are the default nodes of `chat up`.
+/// Prompts for addresses until a node answers at one, and returns that address. An empty line ends the prompt early:
+/// the result is then the last typed address, which the client should keep trying, or `None` if the client should keep
+/// trying its original nodes. `why` lists the original nodes, each with its connection error. `is_usual` is true if
+/// they are the default nodes of `chat up`.
 ///
 /// # Errors
 /// When the input ends.

@@ -45,7 +45,7 @@ pub(super) fn save(args: &Backup) -> Result<(), ExitError> {
 /// Finds the secret that the node with this data folder shares with the other nodes of its cluster.
 ///
 /// # Errors
-/// When the secret is not where the programs look for it, or when another cluster's secret is there.
+/// When no secret is found, or the secret that is found belongs to another cluster.
 fn find_secret(data: &Path, file: Option<&Path>) -> Result<Secret, ExitError> {
     let cluster = local_nodes::saved_cluster(data);
     let is_right = |secret: &Secret| {
@@ -87,9 +87,8 @@ pub(super) fn restore(args: &Restore) -> Result<(), ExitError> {
     Ok(())
 }
 
-/// Writes the cluster's secret into the restored node's folder. The user's other nodes on this machine read their
-/// secret from a common file. This function does not change that file, because those nodes may belong to another
-/// cluster.
+/// Writes the cluster's secret into the restored node's folder. Does not change the secret file that the OS user's
+/// other nodes share, because those nodes may belong to another cluster.
 fn write_secret(path: &PathBuf, secret: &[u8]) -> Result<(), ExitError> {
     let written = OpenOptions::new()
         .write(true)

@@ -94,8 +94,8 @@ pub(super) fn check_all(path: &Path) -> Result<(), ExitError> {
     Ok(())
 }
 
-/// Returns the error message for a top-level name in the configuration file that is no known table. If the name is that
-/// of an option, the message says in which table it belongs.
+/// Returns the error message for a top-level name in the configuration file that is no known table. If an option has
+/// this name, the message says in which table the option belongs.
 fn unknown_table(name: &str) -> String {
     let homes = Program::ALL.into_iter().filter(|program| {
         let options = program.options();
@@ -318,8 +318,8 @@ pub(super) fn error_reason(error: &clap::Error) -> String {
     }
 }
 
-/// Returns the path of the configuration file: the one given by option or variable, else the default path if a file
-/// exists there.
+/// Returns the path of the configuration file: the one that `--config` or its environment variable names, else the
+/// default path if a file exists there.
 pub(super) fn locate(named: Option<PathBuf>, usual: Option<PathBuf>) -> Option<PathBuf> {
     named.or_else(|| usual.filter(|path| path.exists()))
 }

@@ -24,7 +24,7 @@ use super::{Program, config_file, dirs, option_values};
 /// Options of the terminal client that people rarely change: `--help` omits them, the man page has them.
 const HIDDEN_IN_HELP: [&str; 3] = ["keys", "plain", "no_joins"];
 
-/// The program whose options are read, and where its settings are.
+/// A program, and the names under which its settings appear in the configuration file and the environment.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct ConfigLayers {
     pub program: Program,
@@ -143,8 +143,8 @@ impl ConfigLayers {
                 let told = self.short_help(self.with_variables(bare.clone()));
                 Err(told.try_get_matches_from(arguments).err().unwrap_or(error))
             }
-            // The first attempt treated all options as optional. So this parses again with the original definition,
-            // whose error also shows which options are required.
+            // The parser above treats all options as optional, so its usage text is wrong. Parses again with the
+            // original definition, to get an error that shows which options are required.
             kind => {
                 let own = bare.clone().try_get_matches_from(arguments).err();
                 Err(own.filter(|own| own.kind() == kind).unwrap_or(error))
@@ -188,16 +188,16 @@ impl ConfigLayers {
         Ok(given)
     }
 
-    /// Adds the values of the next source. Leaves out options that an earlier source has set, and options that conflict
-    /// with those.
+    /// Adds the values of a lower-priority source to `given`. Skips each option that a higher-priority source has set,
+    /// or that conflicts with an option of such a source.
     fn add_layer<'a>(
         &self,
         given: &mut Vec<LayerValue<'a>>,
         command: &Command,
         weaker: Vec<LayerValue<'a>>,
     ) -> Result<(), ExitError> {
-        // Adds the flags first, so that a flag wins over a conflicting option of the same source. For example, the flag
-        // `no-web` (run no server for browsers) overrides `web`, the address of that server.
+        // Adds the flags first, so that a flag wins over a conflicting option of the same source. For example,
+        // `no-web = true` in the file wins over an address in `web`.
         let (flags, others): (Vec<_>, Vec<_>) = weaker
             .into_iter()
             .partition(|new| option_values::is_flag(new.arg));
@@ -290,8 +290,8 @@ impl ConfigLayers {
         map_args(bare, &with_variable)
     }
 
-    /// Shortens the terminal client's help to one screen. The text below the options explains the environment variables
-    /// once for all options.
+    /// Shortens the terminal client's help to one screen. Hides each option's environment variable, because a note at
+    /// the end of the help explains the variables.
     fn short_help(&self, command: Command) -> Command {
         if self.table != "tui" {
             return command;
@@ -385,7 +385,7 @@ fn merged_arguments(
     line
 }
 
-/// Returns whether `new` is the `secret-file` of the settings file, and `$CHAT_SECRET_KEY` overrides it.
+/// Returns true if `new` is the configuration file's `secret-file` and `$CHAT_SECRET_KEY` is set, which overrides it.
 fn is_overridden_by_secret(new: &LayerValue<'_>) -> bool {
     new.layer == Layer::File
         && new.arg.get_id() == "secret_file"
@@ -407,7 +407,7 @@ fn are_exclusive(command: &Command, one: &Arg, other: &Arg) -> bool {
     names(one, other) || names(other, one)
 }
 
-/// Parses the environment variable of a flag, and returns `true` or `false`.
+/// Converts the value of a flag's environment variable to the text `true` or `false`.
 fn parse_flag(value: &OsStr, variable: &str) -> Result<OsString, ExitError> {
     let lower = value.as_bytes().to_ascii_lowercase();
     match lower.as_slice() {

@@ -6,11 +6,11 @@ use directories::ProjectDirs;
 
 use super::exit_error::{ExitError, failure};
 
-/// The folder of the node and the bridge that run as services of this machine, for the units that the packages install.
-/// Only root and the services' own user can read it.
+/// The data folder of the systemd services, node and web bridge, that the Debian and RPM packages install. Only root
+/// and the OS user that runs the services can read it.
 pub(super) const SERVICE_DIR: &str = "/var/lib/chat";
 
-/// The secret of the node that runs as a service. The packages make this file.
+/// The cluster secret of the node that runs as a systemd service. Installing the package creates this file.
 pub(super) const SERVICE_SECRET: &str = "/etc/chat/secret";
 
 /// Returns the default path of the configuration file.
@@ -19,8 +19,8 @@ pub(super) fn config_file() -> Option<PathBuf> {
     folder.map(|folder| folder.join("config.toml"))
 }
 
-/// Returns the folder that contains the data folders of the user's nodes, and the secret that these nodes share if the
-/// user has given none.
+/// Returns the folder that contains the data folders of the OS user's nodes. It also contains the generated secret that
+/// these nodes share by default.
 ///
 /// # Errors
 /// When there is no home folder.
@@ -29,7 +29,7 @@ pub(super) fn data_dir() -> Result<PathBuf, ExitError> {
     folder.ok_or_else(|| no_home_error("the node's data", "--data DIR, $HOME or $XDG_DATA_HOME"))
 }
 
-/// Returns the folder of the user's own files: tokens, rooms, unsent messages.
+/// Returns the folder in which the clients keep their state: tokens, rooms, unsent messages.
 ///
 /// # Errors
 /// When there is no home folder.
@@ -51,7 +51,7 @@ pub(super) fn node_dir(data: Option<&Path>, name: &str) -> Result<PathBuf, ExitE
 }
 
 /// Returns one of the user's XDG folders. A container may run under a user id that has no account, and so no home
-/// folder. In this case, the function reads the path from the environment variable with the name `variable`.
+/// folder. In this case, the function falls back to the environment variable that `variable` names.
 fn xdg_dir(variable: &str, usual: fn(&ProjectDirs) -> PathBuf) -> Option<PathBuf> {
     if let Some(folders) = ProjectDirs::from("", "", "chat") {
         return Some(usual(&folders));

@@ -56,7 +56,8 @@ impl From<io::Error> for ExportError {
     }
 }
 
-/// Returns the rooms that the options name, else all rooms that the user can read, without direct conversations.
+/// Returns the rooms named on the command line. The default is all rooms that the user can read, except direct
+/// conversations.
 async fn choose_rooms(
     script: &mut ScriptClient,
     args: &Export,
@@ -102,8 +103,7 @@ async fn write_rooms<W: Write>(
             let joined = script.client.join(room.clone(), Some(1));
             joined.map_err(failure)?;
         }
-        // A page contains only messages after the time `after`. The export also includes messages from exactly the time
-        // `since`, so `after` is one microsecond earlier.
+        // The bound `after` is exclusive and `since` is inclusive, so `after` starts one microsecond earlier.
         let mut after = Ts(since.map_or(0, |since| since.0 - 1));
         loop {
             let page = load_page(script, &room, after).await?;
@@ -142,7 +142,8 @@ async fn load_page(
     }
 }
 
-/// Sends a request until a node answers it, and returns the answer. If a node is lost, another one answers.
+/// Sends a request until a node answers it, and returns the answer. If the connection breaks, sends the request again
+/// after reconnecting.
 async fn ask(script: &mut ScriptClient, question: ClientFrame) -> Result<ServerFrame, ExitError> {
     let mut asked = Some(script.client.ask(question.clone()).map_err(failure)?);
     loop {

@@ -113,7 +113,7 @@ fn reactions(message: &Message) -> String {
     each.collect::<Vec<_>>().join("  ")
 }
 
-/// Returns the message with its author and time on a line of their own. The text is Markdown already.
+/// Formats a message as Markdown: a line with the author and time, then the text, which is Markdown already.
 fn markdown_message(message: &Message, time: &str) -> String {
     let from = clean(&message.from, false);
     let mut text = format!("**{from}** {time}");

@@ -15,13 +15,13 @@ use crate::private_file;
 use crate::protocol::limits::NAME_CHARS_MAX;
 use crate::protocol::{Uid, UserName, is_name_char};
 
-/// The name for a person whose login name makes no valid name.
+/// The user name to use if the OS login name cannot be turned into a valid one.
 const NAME_DEFAULT: &str = "guest";
 
 /// The name and the token with which a user signs in at a node.
 #[derive(Clone, Debug)]
 pub(super) struct Identity {
-    /// The requested name. If it was taken, the node has given the user another name.
+    /// The name to ask for. The node assigns a different name if this one is taken.
     pub(super) name: UserName,
     /// The token of an earlier session.
     pub(super) token: Option<String>,
@@ -36,8 +36,8 @@ pub(super) struct Identity {
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum TokenStored {
     InPlace,
-    /// The token is in a separate file. The file at this path keeps the older token, because another cluster may still
-    /// accept the older token.
+    /// The new token went into a separate file. The path is that of the usual file, which keeps the old token because
+    /// another cluster may still accept it.
     Separately(PathBuf),
 }
 
@@ -79,8 +79,8 @@ impl Identity {
         let found = of_system.or_else(|| of_name().into_iter().find_map(with_token));
         let (file, token) = match found {
             Some((file, token)) => (file, Some(token)),
-            // Earlier versions named the file after the name's key. Names that look alike have the same key: both `tom`
-            // and `torn` have the key `torn`.
+            // Earlier versions named the file after `name.key()`, a normalized form in which similar-looking names are
+            // equal: both `tom` and `torn` become `torn`.
             None => {
                 let earlier = folder.join(name.key().as_str());
                 (folder.join(&usual), read_token(&earlier))
@@ -94,12 +94,13 @@ impl Identity {
         }
     }
 
-    /// Stores the token that a node has issued. If another program has meanwhile stored the token of another user, that
-    /// token stays, so that both programs are the same user from their next start on. If the node did not accept the
-    /// token in the file, the new token gets a separate file, because another cluster may still accept the old token.
+    /// Stores the token that a node has issued. If the file holds a token of a different user id, there are two cases.
+    /// If another program wrote that token meanwhile, the file stays unchanged, so that both programs sign in as the
+    /// same user next time. If the node has rejected that token, the new one goes into a separate file, because another
+    /// cluster may still accept the old one.
     ///
     /// # Errors
-    /// When the file cannot be written. The next start is then a different user.
+    /// When the file cannot be written. The program then signs in as a different user at its next start.
     pub(super) fn store_token(&mut self, token: &str) -> io::Result<TokenStored> {
         let shown = self.token.replace(token.to_owned());
         let Some(file) = self
@@ -182,7 +183,7 @@ pub(super) fn login_name() -> Option<UserName> {
     first_name(told.chain(std::iter::once_with(system_login).flatten()))
 }
 
-/// Returns the first login that makes a valid name.
+/// Returns the first of `logins` that can be turned into a valid user name.
 fn first_name(logins: impl Iterator<Item = String>) -> Option<UserName> {
     let mut names = logins.filter_map(|login| {
         let name: String = without_domain(&login)
@@ -214,7 +215,7 @@ mod tests {
 
     use super::*;
 
-    /// Returns a token of that user, issued this many days ago.
+    /// Returns a token for the user `uid` that was issued `days` days ago.
     fn token(uid: &str, days: i64) -> String {
         let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap();
         let issued = i64::try_from(now.as_micros()).unwrap() - days * 24 * 3600 * 1_000_000;

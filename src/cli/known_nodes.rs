@@ -1,9 +1,9 @@
-//! Stores the addresses of the nodes to which this user's programs connected, and of the other nodes in the same
-//! clusters. A later start with one address, or none, can then use any node of the cluster.
+//! Remembers the addresses of the nodes that the OS user's clients have connected to, and of the other nodes in the
+//! same clusters. A client that starts later with one address, or none, can then use any node of the cluster.
 //!
-//! The file has one line per cluster: the addresses of its nodes. A star before them marks the default cluster, which
-//! programs use if they get no address. If the cluster has nodes on this machine, the fingerprint of its secret stands
-//! before the addresses too.
+//! The file has one line per cluster: `[*] [FINGERPRINT] ADDRESS...`. The star marks the default cluster, which
+//! programs use if they are started without an address. The fingerprint of the cluster's secret is present if the
+//! cluster has nodes on this machine.
 
 use std::path::PathBuf;
 
@@ -115,9 +115,8 @@ impl KnownNodes {
         all
     }
 
-    /// Adds the nodes of a cluster. The first one is the node that reported them. Known nodes of the cluster that are
-    /// missing in the report stay, because they may be down at the moment. The added nodes are removed from all other
-    /// clusters.
+    /// Adds a cluster's list of nodes, as reported by the first node in `told`. Keeps known nodes of the cluster that
+    /// the list lacks, because they may only be down. Removes the listed addresses from all other clusters.
     fn add_nodes(&mut self, told: &[String]) {
         let Some(teller) = told.first() else {
             return;
@@ -150,7 +149,7 @@ impl KnownNodes {
         }
     }
 
-    /// Makes this node and its cluster the default of programs that get no address.
+    /// Makes `node` and its cluster the default for programs that are started without an address.
     fn set_default(&mut self, node: &str, cluster: Option<&str>) {
         let node = node.to_owned();
         if !self
@@ -177,8 +176,8 @@ pub(super) fn save_nodes(nodes: &[String]) {
     update_file(|known| known.add_nodes(nodes));
 }
 
-/// Saves this node and its cluster as the default of programs that get no address. `cluster` is the fingerprint of the
-/// cluster's secret, if known.
+/// Saves `node` and its cluster as the default for programs that are started without an address. `cluster` is the
+/// fingerprint of the cluster's secret, if known.
 pub(super) fn save_default(node: &str, cluster: Option<&str>) {
     update_file(|known| known.set_default(node, cluster));
 }
@@ -238,7 +237,7 @@ mod tests {
         );
         known.add_nodes(&words("b:1 a:1 f:1"));
         assert_eq!(known.to_text(), "* b:1 a:1 f:1 c:1\nd:1 e:1\n");
-        // The node `g:1` was unknown. Because it lists the nodes of the first cluster, it belongs to this cluster.
+        // The new node `g:1` reports the nodes of the first cluster, so it is added to that cluster.
         known.add_nodes(&words("g:1 a:1 b:1 c:1 f:1"));
         assert_eq!(known.to_text(), "* g:1 a:1 b:1 c:1 f:1\nd:1 e:1\n");
     }

@@ -1,9 +1,9 @@
-//! Registers the nodes that this user runs on this machine. Each node writes a record to the user's state folder: a
-//! file that is named after the node's address and contains its name and data folder. So client programs find nodes on
-//! any port. In the data folder, they find the node's admin token, which makes them administrators.
+//! The registry of the nodes that the OS user runs on this machine. Each node writes a record into the user's state
+//! folder: a file that is named after the node's address and contains the node's name and data folder. The records let
+//! clients find nodes on any port, and read each node's admin token from its data folder.
 //!
-//! Nodes that run as services of this machine have their registry in [`dirs::SERVICE_DIR`]. Root can read it, and so
-//! manages these nodes like its own.
+//! Nodes that run as systemd services have their registry in [`dirs::SERVICE_DIR`]. Root can read that registry, and
+//! can therefore manage these nodes like nodes that root has started.
 //!
 //! A crashed node leaves its record behind, so a record counts only if a node answers at the address.
 
@@ -25,7 +25,7 @@ use crate::node::admin::FILE_NAME as ADMIN_TOKEN;
 use crate::private_file;
 use crate::protocol::cluster_secret::Secret;
 
-/// Maximum number of nodes that are read from the registry, and of node folders that are read in the default data
+/// Maximum number of nodes to read from the registry. The same limit applies to the nodes' folders in the default data
 /// folder.
 const NODES_MAX: usize = 64;
 
@@ -104,8 +104,8 @@ pub(super) fn unregister(listen: SocketAddr) {
     }
 }
 
-/// Returns the registered nodes: the user's own, and then the machine's services if the user may manage them. Within
-/// both, the newest comes first.
+/// Returns the registered nodes: first those of the OS user, then the systemd services if that user may read their
+/// registry. In each group, the most recently started node comes first.
 pub(super) fn registered_nodes() -> Vec<LocalNode> {
     let own = registry_dir();
     let services = Some(Path::new(dirs::SERVICE_DIR).join(REGISTRY));
@@ -119,7 +119,7 @@ pub(super) fn no_node_message() -> String {
     let has_service = Path::new(dirs::SERVICE_DIR).exists();
     match (has_service, nix::unistd::geteuid().is_root()) {
         (true, true) => "no node runs on this machine: systemctl start chat-node".to_owned(),
-        // The whole path, because another program of this name may come first in root's `PATH`.
+        // The hint has the full path, because another program named `chat` may come first in root's `PATH`.
         (true, false) => {
             let chat = std::env::current_exe().unwrap_or_else(|_| "chat".into());
             let chat = chat.display();
@@ -155,9 +155,10 @@ fn read_nodes(folder: &Path) -> Vec<LocalNode> {
     found.into_iter().map(|(_, running)| running).collect()
 }
 
-/// Returns the admin tokens of this user's nodes, each under the keys `NAME` and `ADDRESS NAME`. An address alone is no
-/// key, because another node may listen there later and must not receive the token. If several nodes have the same
-/// name, the key `NAME` has the token of the one in the default data folder, else of the one that registered last.
+/// Returns the admin tokens of the OS user's nodes. Each token appears under two kinds of key, such as `n1` and
+/// `127.0.0.1:9001 n1`. The address alone would be unsafe as a key, because another node may listen there later and
+/// must not receive the token. If several nodes share a name, the key `n1` belongs to the node in the default data
+/// folder, or else to the node that registered last.
 pub(super) fn admin_tokens() -> BTreeMap<String, String> {
     let token = |folder: &Path| {
         let token = std::fs::read_to_string(folder.join(ADMIN_TOKEN)).ok()?;
@@ -185,8 +186,8 @@ pub(super) fn admin_tokens() -> BTreeMap<String, String> {
 }
 
 impl LocalNode {
-    /// Returns the addresses at which the node can be reached. It uses only current addresses of this machine,
-    /// because another machine may have taken over an address since the node started.
+    /// Returns the addresses at which the node can be reached. Uses only the IP addresses in `here`, which this machine
+    /// has now, because another machine may have taken over an address since the node started.
     fn addresses(&self, here: &[IpAddr]) -> Vec<SocketAddr> {
         let Ok(told) = self.address.parse::<SocketAddr>() else {
             return Vec::new();

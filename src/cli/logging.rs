@@ -23,8 +23,8 @@ pub(super) fn start_log(filter: &str) {
 struct CleanStderr;
 
 impl Write for CleanStderr {
-    /// Writes one entry, which the log passes as a whole. It ignores errors, because the log would report them on
-    /// standard error too, and would panic if standard error is closed.
+    /// Writes one log entry; the logger passes each entry in a single call. Ignores write errors, because the logger
+    /// would report them on standard error, and would panic if standard error is closed.
     fn write(&mut self, entry: &[u8]) -> io::Result<usize> {
         let text = String::from_utf8_lossy(entry);
         let _ = writeln!(io::stderr(), "{}", clean(text.trim_end(), false));

@@ -1,4 +1,4 @@
-//! `chat completions` and `chat man`: the options of all programs for shells and for `man`.
+//! `chat completions` and `chat man`: generates shell completions and man pages for all programs.
 
 use std::fs;
 use std::io::{self, Write};

@@ -27,8 +27,7 @@ pub(super) async fn run(command: &PeopleCommand) -> Result<(), ExitError> {
         ServerFrame::Account(AccountAnswer::App { token, url, .. })
             if matches!(command, PeopleCommand::Hook { .. }) && !shell.json =>
         {
-            // Prints nothing but the address to which other tools can post messages, so that a script can use the
-            // output.
+            // Prints only the webhook's URL, so that a script can use the output.
             account_text::hook_address(token, url.as_deref()) + "\n"
         }
         ServerFrame::Account(answer @ AccountAnswer::Ticket(_))
@@ -116,7 +115,7 @@ fn request(command: &PeopleCommand) -> AccountRequest {
     }
 }
 
-/// Connects to the given node, or to one that runs on this machine.
+/// Connects to the node with the data folder `data`, or by default to a running node on this machine.
 async fn connect(data: Option<&PathBuf>) -> Result<UnixStream, ExitError> {
     let folders = match data {
         Some(folder) => vec![folder.clone()],

@@ -1,4 +1,5 @@
-//! Formats messages as lines, for people and as JSON for programs. Neither form passes control characters on.
+//! Formats messages as lines, for people and as JSON for programs. Neither form lets control characters in a message
+//! reach the terminal.
 
 use std::fmt::Write;
 use std::time::{Duration, Instant};
@@ -58,7 +59,7 @@ impl Transcript {
         let time = self.format_time(message, now);
         let indented = |text: &str| clean_to_edit(text).replace('\n', &format!("\n{INDENT}"));
         let text = match message.text.as_deref() {
-            // Code starts on a new line, so that the columns of a table stay aligned.
+            // A code block starts on a new line, so that its first line stays aligned with the others.
             Some(text) => match markdown::code(text) {
                 Some(code) => format!("\n{INDENT}{}", indented(code)),
                 None => format!(" {}", indented(text)),

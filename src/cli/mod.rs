@@ -71,8 +71,8 @@ pub enum Program {
 impl Program {
     const ALL: [Program; 4] = [Program::Chat, Program::Node, Program::Web, Program::Tui];
 
-    /// Returns the program that the first argument of a process asks for. Packages install only `chat`, and links to it
-    /// with the names of the other programs.
+    /// Chooses the program by `argv[0]`. The packages install only the executable `chat`; the other programs are links
+    /// to it.
     pub fn from_command_name(called: Option<&OsStr>) -> Program {
         let name = called.and_then(|called| Path::new(called).file_name());
         let asked = |program: &Program| name == Some(OsStr::new(program.name()));
@@ -210,7 +210,7 @@ fn run_program(program: Program, arguments: Vec<OsString>) -> Result<(), ExitErr
             if tui.check_config {
                 return report_valid_config();
             }
-            // `--node` and addresses without an option exclude each other, so only one of the lists has values.
+            // `--node` and positional addresses exclude each other, so only one of the lists has values.
             tui.person.node.append(&mut tui.at);
             trust_authority(&tui.person.ca);
             let ticket = tui::ticket_of_link(&arguments)?;
@@ -239,8 +239,8 @@ fn run_forwarded(program: Program, passed: Passed) -> Result<(), ExitError> {
     run_program(program, arguments.collect())
 }
 
-/// Starts the diagnostic log and the async runtime, and runs the program. Remaining tasks do not delay the exit: each
-/// program has already waited for those that matter.
+/// Starts the diagnostic log and the async runtime, and runs the program. Does not wait for tasks that still run
+/// afterwards, because each program awaits its important tasks itself.
 fn run_async(
     common: &Common,
     log_default: &str,

@@ -29,10 +29,10 @@ const RETRY_DELAY_MIN: Duration = Duration::from_millis(UPDATE_INTERVAL_MS);
 /// wait.
 const RETRY_DELAY_MAX: Duration = Duration::from_secs(3600);
 
-/// The time limit for [`ONCE_UPDATES`] updates, including the connection.
+/// The time limit for connecting and receiving [`ONCE_UPDATES`] updates.
 const ONCE_TIMEOUT: Duration = Duration::from_secs(15);
 
-/// Prints the stats. `admin` holds the admin tokens of this user's own nodes, as `local_nodes::admin_tokens` returns
+/// Prints the stats. `admin` holds the admin tokens of the OS user's nodes, as `local_nodes::admin_tokens` returns
 /// them.
 pub(super) async fn run(args: &Tui, admin: BTreeMap<String, String>) -> Result<(), ExitError> {
     let mut script = ScriptClient::connect_as_admin(PROGRAM, &args.person, admin).await?;
@@ -54,8 +54,8 @@ fn timeout_error(refused: Option<String>) -> ExitError {
     failure(refused.map_or(late.to_owned(), |why| format!("{late}: {why}")))
 }
 
-/// Prints each update until the reader closes the output. If a node refuses to send stats for now, its reason is stored
-/// in `refused`, for the caller's error message.
+/// Prints each update until standard output is closed. If a node refuses to send stats for now, its reason is stored in
+/// `refused`, for the caller's error message.
 async fn print_updates(
     script: &mut ScriptClient,
     args: &Tui,

@@ -95,9 +95,8 @@ pub(super) async fn run(args: &Args, ready: ReadyNotifier) -> Result<(), ExitErr
     Ok(())
 }
 
-/// Warns the user if an address in `--join` is for clients, because nodes can join only at the peer address of another
-/// node. The function connects to the addresses only if no link to another node exists, so that working nodes get no
-/// unexpected connection.
+/// Warns if an address in `--join` is another node's client address instead of its peer address. Probes the addresses
+/// only if no link to another node is up, so that a working cluster gets no unexpected connections.
 async fn warn_join_port(join: &[String], nodes: &[Node]) {
     tokio::time::sleep(JOIN_TIMEOUT).await;
     let is_linked = |node: &Node| {
@@ -128,8 +127,8 @@ async fn warn_join_port(join: &[String], nodes: &[Node]) {
     }
 }
 
-/// Starts a server for `/metrics`, where monitoring tools read the statistics of `nodes`. The server is a web bridge
-/// (the chat's web server) that serves no browsers.
+/// Serves the statistics of `nodes` at `/metrics`, for monitoring tools. The server is the web bridge, without its page
+/// and WebSocket.
 async fn serve_metrics(
     listen: SocketAddr,
     nodes: &[Node],
@@ -244,10 +243,10 @@ pub(super) fn configs_for_ports(
     Ok(configs)
 }
 
-/// The number of nodes that store an event before it is acknowledged, unless an option sets it.
+/// The default number of nodes that must store an event before it is acknowledged.
 const COPIES_DEFAULT: u32 = 2;
 
-/// The messages per second for each session, unless an option sets the limit.
+/// The default rate limit of a session, in messages per second.
 const RATE_DEFAULT: u32 = 5;
 
 /// Returns the default peer port. If the client port is 0 (any free port), the peer port is any free port too, and the

@@ -1,9 +1,8 @@
-//! Chooses the nodes that a client connects to: the nodes given as options, else those of the last session, else
-//! this machine's nodes on any port. If none of them answers, the other nodes of their cluster follow.
+//! Chooses the nodes that a client connects to: the nodes given with `--node`, else those of the last session, else
+//! this machine's nodes on any port. If none of them answers, the client tries the other nodes of their cluster.
 //!
-//! Nodes of different clusters may run on one machine. If the user has not named a node in an option, a client
-//! therefore stays at a node of this machine only if this node knows the user, or if the user has never connected
-//! anywhere.
+//! Nodes of different clusters may run on one machine. A client therefore leaves a node that it has found by searching
+//! if that node does not accept the user's token. A user who has never connected has no token, and stays.
 
 use std::collections::BTreeSet;
 use std::io;
@@ -23,8 +22,8 @@ use crate::client::{Found, KnownKeys, Seek, query};
 use crate::text_file;
 use crate::web::config::NODES_DEFAULT;
 
-/// To find out which nodes are running, a program waits at most this long for their greetings. If all are slower, the
-/// terminal UI starts anyway and shows that it is waiting.
+/// To find out which nodes are running, a program waits at most this long for their greetings. If no greeting arrives
+/// in time, the terminal UI starts anyway and shows that it is waiting.
 const GREETING_TIMEOUT: Duration = Duration::from_millis(300);
 
 /// A client remembers the data folders of at most this many nodes on this machine. By its folder, the client recognizes
@@ -40,8 +39,8 @@ pub(super) struct StartNodes {
 }
 
 impl StartNodes {
-    /// Creates the list of nodes to try first. `named` says whether the user gave them as options. If `usual` is true,
-    /// the cluster that the client reaches becomes the default: later programs connect to it if they get no address.
+    /// Creates the list of nodes to try first. `named` is true if the user chose them, as with `--node`. If `usual` is
+    /// true, the cluster that the client reaches becomes the default for programs that are started without an address.
     fn new(nodes: Vec<String>, named: bool, usual: bool) -> StartNodes {
         let search = Search {
             start_nodes: nodes.clone(),
@@ -91,8 +90,8 @@ impl StartNodes {
         let is_usual = all == default_nodes();
         let typed = address_prompt::prompt(&mut std::io::stdin().lock(), is_usual, &why).await?;
         Ok(match typed {
-            // A typed address counts as given by an option, so the client does not try this machine's nodes, which may
-            // belong to another cluster.
+            // Treats the typed address like one from `--node`, so the client does not try this machine's nodes, which
+            // may belong to another cluster.
             Some(address) => StartNodes::new(vec![address], true, true),
             None => self,
         })
@@ -112,8 +111,7 @@ pub(super) async fn choose_nodes(named: &[String]) -> StartNodes {
 }
 
 /// Returns the nodes that a web bridge (a server for browsers) tries first, and those that it tries if none of them
-/// answers. Their cluster is not checked here, because a node refuses a web bridge that does not know its cluster's
-/// secret.
+/// answers. A node of the wrong cluster does no harm here, because it refuses a bridge that lacks its cluster's secret.
 pub(super) fn bridge_nodes(named: &[String]) -> (Vec<String>, Vec<String>) {
     let first = if named.is_empty() {
         default_nodes()
@@ -174,21 +172,21 @@ async fn warn_other_cluster(chosen: &str) {
     }
 }
 
-/// Finds more nodes for a client when none answers, and saves what it learns for later starts. After the first
-/// connection, it returns only nodes of the same cluster.
+/// Finds more nodes for a client when none of its nodes answers, and saves the addresses for later starts. Once the
+/// client has reached a node, the search returns only nodes of that node's cluster.
 #[derive(Debug, Default)]
 pub(super) struct Search {
     start_nodes: Vec<String>,
-    /// True if the user gave the nodes as options. The client then does not try this machine's nodes.
+    /// True if the user chose the nodes, as with `--node`. The client then does not try this machine's nodes.
     is_explicit: bool,
-    /// True if the cluster that the client reaches becomes the default of programs that get no address.
+    /// True if the cluster that the client reaches becomes the default for programs started without an address.
     is_default: bool,
-    /// Whether the client also gets the admin tokens of this user's nodes, with which it becomes their administrator.
+    /// Whether the search also returns the admin tokens of the OS user's nodes.
     pub(super) admin: bool,
     reached: Option<String>,
-    /// The clusters and the data folders of the nodes that the client has reached on this machine. They show which
-    /// other nodes here belong to the same cluster. A node of an earlier version does not register its cluster, but its
-    /// folder identifies it even if its port has changed.
+    /// The cluster fingerprints and the data folders of the local nodes that the client has reached. A fingerprint
+    /// identifies the other local nodes of the same cluster. A node of an earlier version registers no fingerprint, but
+    /// its data folder identifies that node even after its port has changed.
     clusters: BTreeSet<String>,
     data_folders: BTreeSet<PathBuf>,
 }
@@ -212,7 +210,7 @@ impl Search {
             nodes.extend(same.map(|running| running.address));
             return nodes;
         }
-        // Adds this machine's nodes, but no nodes that are known to belong to a cluster other than the default one.
+        // Adds this machine's nodes, except those whose fingerprint differs from the default cluster's.
         let usual = known.default_fingerprint();
         let is_other = |running: &LocalNode| {
             let differs = |cluster: &String| usual.is_some_and(|usual| usual != cluster);
@@ -226,7 +224,7 @@ impl Search {
         nodes
     }
 
-    /// Returns whether the node belongs to the cluster that was reached.
+    /// Returns whether the node belongs to the cluster that the client has reached.
     fn is_same_cluster(&self, running: &LocalNode) -> bool {
         let known = |cluster| self.clusters.contains(cluster);
         self.data_folders.contains(&running.data) || running.cluster.as_ref().is_some_and(known)

@@ -1,5 +1,5 @@
-//! The file with the TLS keys of the nodes to which this user's programs have connected. Programs compare a node's key
-//! with this file at each connection, as `ssh` does.
+//! The file with the TLS keys of the nodes to which the OS user's programs have connected. Programs compare a node's
+//! key with this file at each connection, as `ssh` does.
 
 use std::io;
 
@@ -7,13 +7,13 @@ use super::dirs;
 use crate::client::KnownKeys;
 use crate::{private_file, text_file};
 
-/// The file's name in the folder of the user's own files.
+/// The file's name in the state folder.
 const FILE_NAME: &str = "known_keys";
 
 /// Passes the known keys to `change`, and writes the file if `change` has changed the keys.
 ///
 /// # Errors
-/// If the file cannot be read or written. Without a home folder, nothing is kept.
+/// If the file cannot be read or written. A missing home folder is no error, but the keys are then not saved.
 pub(super) fn change(change: &mut dyn FnMut(&mut KnownKeys)) -> io::Result<()> {
     let Ok(state) = dirs::state_dir() else {
         change(&mut KnownKeys::default());

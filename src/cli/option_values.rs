@@ -36,7 +36,7 @@ pub(super) fn split_list(arg: &Arg, written: &[&str]) -> Option<Vec<String>> {
         let items = items.map(str::trim).filter(|item| !item.is_empty());
         items.map(str::to_owned).collect()
     };
-    // With `None`, an empty value stays as it is, and the option's own parser reports it.
+    // Returns `None` for an empty value, so that the value stays unchanged and the option's parser reports the error.
     (!items.is_empty()).then_some(items)
 }
 

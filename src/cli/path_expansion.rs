@@ -8,12 +8,12 @@ use std::path::{Path, PathBuf};
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct ExpandedPath {
     pub path: PathBuf,
-    /// The expanded path that is not used because the literal one exists.
+    /// The result of the expansion, if `path` is the literal path instead because that exists.
     pub shadowed: Option<PathBuf>,
 }
 
-/// Replaces `~`, `~NAME` or a variable at the start as a shell does, and trims white space. If the literal path
-/// exists, it stays in use, because earlier versions created a folder named `~`.
+/// Expands a leading `~`, `~NAME` or variable as a shell does, and trims white space. Keeps the unexpanded path if it
+/// exists, because earlier versions did not expand paths and may have created a folder named `~`.
 ///
 /// # Errors
 /// When the variable is not set, or the home folder is unknown.

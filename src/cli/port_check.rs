@@ -13,8 +13,8 @@ use crate::client::query;
 use crate::dial::dialable_address;
 use crate::protocol::text::clean;
 
-/// If the port for browsers is taken, this program asks there whether a web bridge (the chat's server for browsers) is
-/// running already. It waits at most this long for the response.
+/// If the port for browsers is taken, the program sends a request to that port to find out whether a web bridge runs
+/// there. It waits at most this long for the response.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Maximum number of bytes to read from the response of the program on a taken port.
@@ -76,8 +76,8 @@ fn bind_error(wanted: &PortRequest, error: &io::Error) -> String {
     }
 }
 
-/// Binds the TCP port for a moment, to see whether it is free. For links between nodes, does the same with the UDP port
-/// of this number, at which a node answers nodes of earlier versions.
+/// Binds the TCP port for a moment, to see whether it is free. For a peer port, also binds the UDP port with the same
+/// number, because nodes of earlier versions contact the node over UDP.
 fn try_bind(wanted: &PortRequest) -> io::Result<()> {
     TcpListener::bind(wanted.address)?;
     match wanted.service {

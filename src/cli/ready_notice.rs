@@ -1,4 +1,4 @@
-//! The notice that a program is ready, for the program that started it: on the descriptor `--ready-fd`, and to systemd.
+//! Tells the parent process that a program is ready: on the file descriptor `--ready-fd`, and through systemd.
 
 use std::fs::File;
 use std::io::{self, Write};
@@ -41,8 +41,8 @@ pub(super) enum ReadyNotifier {
 }
 
 impl Ready {
-    /// Opens the descriptor. Call this before the program opens any file: until then, an open descriptor can only be
-    /// inherited from the parent process.
+    /// Takes ownership of the file descriptor `--ready-fd`. Call this before the program opens any file, so that an
+    /// open descriptor with this number can only be one that the parent process has passed.
     ///
     /// # Errors
     /// When the descriptor is not open.

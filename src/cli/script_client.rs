@@ -29,8 +29,7 @@ const LIST_TIMEOUT: Duration = Duration::from_secs(2);
 pub(super) struct ScriptClient {
     pub client: Handle,
     pub stop: CancellationToken,
-    /// True if the user's name does not matter: the command only reads, or an app (a script with its own token) has its
-    /// own name.
+    /// True if the session may have any user name, because the command only reads or an app token determines the name.
     pub accepts_any_name: bool,
     events: mpsc::Receiver<ClientEvent>,
     /// The addresses at which no node answered before the first session opened, with the reasons.
@@ -54,7 +53,7 @@ impl ScriptClient {
         ScriptClient::connect_as_admin(program, person, BTreeMap::new()).await
     }
 
-    /// Starts to connect for a short command, whose user is not announced to others.
+    /// Starts to connect for a short command. Other users do not see this user join or leave.
     ///
     /// # Errors
     /// When signals cannot be received.
@@ -89,7 +88,7 @@ impl ScriptClient {
         Ok(script)
     }
 
-    /// Starts to connect as `person`, with the rights of an administrator on this user's own nodes. `admin` holds the
+    /// Starts to connect as `person`, with the rights of an administrator on the OS user's nodes. `admin` holds the
     /// admin tokens, as `local_nodes::admin_tokens` returns them.
     ///
     /// # Errors
@@ -138,7 +137,7 @@ impl ScriptClient {
         })
     }
 
-    /// Waits for the next event, and returns it unless it ends the script.
+    /// Waits for the next event. Turns events after which the command cannot continue into errors.
     ///
     /// # Errors
     /// When no node answers at the start, the name or a room is refused, or a signal arrives.
@@ -226,7 +225,7 @@ impl ScriptClient {
 
     /// Tells the user that this program has created the room, because the user may have misspelt the name.
     pub(super) async fn report_new_room(&mut self, room: &RoomRef) {
-        // Every user starts in this room, so the user has not misspelt its name.
+        // The default room needs no notice, because its name cannot be a typo.
         if room.to_string() == FIRST_ROOM {
             return;
         }
@@ -234,8 +233,8 @@ impl ScriptClient {
         print_notice(self.program, &format!("{room} is a new room{meant}"));
     }
 
-    /// Returns the end of a sentence about a missing room: "did you mean" with a similar name, or nothing. Events
-    /// that arrive meanwhile are dropped.
+    /// Returns `; did you mean NAME?` if a room with a similar name exists, else an empty string. Drops the events that
+    /// arrive while it waits for the list of rooms.
     pub(super) async fn suggest_room(&mut self, room: &RoomRef) -> String {
         let similar = self.similar_room(room).await;
         similar.map_or(String::new(), |name| format!("; did you mean {name}?"))

@@ -1,4 +1,5 @@
-//! Finds the cluster's secret: a given one, or one generated for all programs of a user on one machine.
+//! Finds the cluster's secret: either one that the user provides, or a generated one that all programs of an OS user
+//! share.
 
 use std::io;
 use std::os::unix::fs::PermissionsExt;
@@ -12,9 +13,9 @@ use crate::text_file;
 
 pub const SECRET_VARIABLE: &str = "CHAT_SECRET_KEY";
 
-/// Finds the secret: in `file`, in the environment variable, or else the generated secret that all programs of this
-/// user share. The shared secret exists only on this machine, so a cluster with other machines cannot use it. `far` is
-/// the first option that names another machine, such as `--node 10.0.0.5:9001`.
+/// Takes the secret from `file`, else from `$CHAT_SECRET_KEY`, else uses the generated secret that the OS user's
+/// programs share. The generated secret exists only on this machine, so it is not used if `far` is set. `far` is the
+/// first option that names another machine, such as `--node 10.0.0.5:9001`.
 ///
 /// # Errors
 /// When the secret is too short, cannot be read or created, or is missing although other machines take part.
@@ -35,8 +36,8 @@ pub(super) fn find(file: Option<&Path>, far: Option<&str>) -> Result<Secret, Exi
     }
 }
 
-/// Finds the secret in `file`, in the environment variable, or in the file that the programs of this user share.
-/// Returns `None` if there is none.
+/// Finds the secret in `file`, in `$CHAT_SECRET_KEY`, or in the file that the OS user's programs share. Returns `None`
+/// if there is none.
 ///
 /// # Errors
 /// When the secret is too short or cannot be read.

@@ -17,8 +17,7 @@ use crate::protocol::{ClientFrame, Nonce, ServerFrame, account_text};
 
 const PROGRAM: &str = "chat send";
 
-/// If no node has stored a message within this time, the program gives up. If a node fails, the client tries other
-/// nodes within the same time.
+/// The program gives up if no node has stored the message within this time, which includes any failover to other nodes.
 const SEND_TIMEOUT: Duration = Duration::from_secs(30);
 
 pub(super) async fn run(args: &Send) -> Result<(), ExitError> {
@@ -61,7 +60,8 @@ pub(super) async fn run(args: &Send) -> Result<(), ExitError> {
     Ok(())
 }
 
-/// Returns the Markdown to send. Typed text is Markdown already, the output of programs is not.
+/// Returns the Markdown to send. By default, text that the user typed is taken as Markdown, and piped input is
+/// converted so that it looks as in a terminal.
 fn read_markdown(args: &Send) -> Result<String, ExitError> {
     let from_input = args.text.as_deref().is_none_or(|text| text == "-");
     let by_hand = from_input && std::io::stdin().is_terminal();
@@ -116,8 +116,8 @@ async fn wait_until_stored(
     }
 }
 
-/// The recipient may have been a guest (a user without a password) who now uses the chat as another user. In this case,
-/// tells the sender the new name. The recipient gets the message all the same.
+/// Prints the recipient's new name if the node reports that the recipient was a guest and now signs in as another user.
+/// The recipient still gets the message.
 fn report_successor(frame: &ServerFrame) {
     if let ServerFrame::Account(answer @ AccountAnswer::Successor { .. }) = frame {
         for line in account_text::lines(answer, |_| String::new()) {
@@ -126,8 +126,8 @@ fn report_successor(frame: &ServerFrame) {
     }
 }
 
-/// Returns the error for a message that was not acknowledged in time. If a node has refused the message, the error has
-/// the node's reason, because that says more than the loss of a connection.
+/// Returns the error for a message that was not acknowledged in time. Prefers a node's reason for refusing the message
+/// to the reason for a lost connection, because a refusal says more.
 fn timeout_error(course: &SendProgress) -> ExitError {
     let reason = course
         .last_error

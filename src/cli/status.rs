@@ -17,8 +17,8 @@ pub(super) async fn run(args: &Status) -> Result<(), ExitError> {
     let (mut answer, mut silent) = (None, Vec::new());
     let start = node_choice::choose_nodes(&args.node).await;
     for node in start.cluster_nodes() {
-        // The list begins with the nodes in `start`, and the program asks all of these. It asks the other nodes of the
-        // cluster only until one node has answered.
+        // Always asks the nodes in `start.nodes`, which come first in the list. Asks the remaining nodes only as long
+        // as no node has answered.
         if answer.is_some() && !start.nodes.contains(&node) {
             break;
         }
@@ -30,7 +30,7 @@ pub(super) async fn run(args: &Status) -> Result<(), ExitError> {
     let Some(mut stats) = answer else {
         return Err(address_prompt::unreachable_error(&silent));
     };
-    // A default address may have no node, so only nodes given as options count as missing.
+    // Reports a silent address as down only if `--node` named it, because a default address may never have had a node.
     silent.retain(|(node, _)| args.node.contains(node));
     mark_unreachable(&mut stats, &silent);
     let text = if args.json {
@@ -49,7 +49,7 @@ pub(super) async fn run(args: &Status) -> Result<(), ExitError> {
     }
 }
 
-/// Marks the nodes in `silent`, which did not answer, as down. Adds those that the answering node does not know.
+/// Marks the nodes in `silent`, which did not answer, as down. Adds an entry for each one that `stats` lacks.
 fn mark_unreachable(stats: &mut Stats, silent: &[(String, String)]) {
     for (address, _) in silent {
         match stats.nodes.iter_mut().find(|node| node.address == *address) {
@@ -82,8 +82,8 @@ fn format_table(stats: &Stats) -> String {
     rows.iter().map(line).collect()
 }
 
-/// Returns a warning for each name that several nodes share, because a request by name could reach any of them. (A
-/// node also raises an alarm for administrators.)
+/// Returns a warning for each name that several nodes share, because a request by name could reach any of them. The
+/// nodes also report this to administrators as an alarm.
 fn duplicate_names(stats: &Stats) -> Vec<String> {
     let mut places: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
     for node in stats.nodes.iter().filter(|node| node.up) {

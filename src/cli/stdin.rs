@@ -84,7 +84,7 @@ fn parse_locale(locale: &str) -> Option<&'static Encoding> {
     (encoding != UTF_8).then_some(encoding)
 }
 
-/// Returns the encoding with this name, as web pages write it.
+/// Returns the encoding for a WHATWG label, such as `windows-1252`.
 pub(super) fn parse_encoding(name: &str) -> Result<&'static Encoding, String> {
     Encoding::for_label(name.as_bytes()).ok_or_else(|| {
         "no encoding has that name; there are utf-8, utf-16le, windows-1252, iso-8859-15, shift_jis, gb18030, and \

@@ -65,15 +65,16 @@ pub(super) async fn run(args: &Tail, ready: ReadyNotifier) -> Result<(), ExitErr
     Ok(())
 }
 
-/// Reports an outage once, and again at intervals while it lasts, because attempts fail several times a second.
+/// Limits the reports of an outage to one per [`OUTAGE_REPEAT`], because connection attempts fail several times a
+/// second.
 #[derive(Debug, Default)]
 struct Outage {
     reported_at: Option<Instant>,
 }
 
 impl Outage {
-    /// Records a lost node or a failed attempt. Returns the line to print, or `None` if the outage was reported
-    /// recently.
+    /// Records a lost connection or a failed attempt to connect. Returns the line to print, or `None` if the outage was
+    /// reported recently.
     fn report(&mut self, now: Instant, reason: &str) -> Option<String> {
         let line = match self.reported_at {
             None => format!("the node is lost ({reason}); trying to reach one"),
@@ -91,8 +92,8 @@ impl Outage {
     }
 }
 
-/// Returns the newest `lines` messages, oldest first, and the live messages that arrived meanwhile. A room that has
-/// become private has a new name, so this function sets `name` to the name that the node uses.
+/// Returns the newest `lines` messages, oldest first, and the live messages that arrived meanwhile. Sets `name` to the
+/// room's name in the node's answer, because a room is renamed when it becomes private.
 async fn load_backlog(
     script: &mut ScriptClient,
     lines: usize,
@@ -141,7 +142,7 @@ async fn load_backlog(
                         live.append(&mut page.messages);
                     }
                 }
-                // This frame answers a new `join` after the node was lost, so its messages are newer than those in the
+                // This frame answers the repeated `join` after a reconnect, so its messages are newer than those in the
                 // backlog.
                 (ServerFrame::Room(mut room), Some(_)) if is_tailed_room(name, &room.room) => {
                     live.append(&mut room.messages);

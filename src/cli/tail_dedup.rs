@@ -11,8 +11,8 @@ use crate::protocol::server::{Gap, History, Message, MessageUpdate, Room};
 /// room changes, and `chat tail` must not print it twice.
 const RECENT_IDS_MAX: usize = 65_536;
 
-/// While the client still fetches earlier messages, at most this many new messages wait until it can print them in the
-/// right order.
+/// Maximum number of new messages that are held back while the client fetches earlier ones, which must be printed
+/// first.
 const WAITING_MAX: usize = 10_000;
 
 /// Takes a room's frames in the order of their arrival, and returns the messages to print.
@@ -20,7 +20,7 @@ const WAITING_MAX: usize = 10_000;
 pub(super) struct TailDedup {
     held: ResumePoint,
     printed: RecentIds,
-    /// New messages that arrived while the client was still fetching earlier ones. It prints them after the earlier
+    /// New messages that arrived while the client was still fetching earlier ones. They are printed after the earlier
     /// ones.
     waiting: Vec<Message>,
 }
@@ -71,8 +71,8 @@ impl TailDedup {
         self.unprinted(vec![message])
     }
 
-    /// Takes an update of a message, such as an edit. `chat tail` does not print it. But the update is an event of the
-    /// room, so it advances the position up to which the client has the room's events.
+    /// Takes an update of a message, such as an edit. `chat tail` does not print updates, but each one advances the
+    /// position from which the client resumes after a reconnect.
     pub(super) fn take_update(&mut self, update: &MessageUpdate) {
         self.held.take_live(&update.origin, update.seq, update.ts);
     }

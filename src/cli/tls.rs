@@ -1,5 +1,5 @@
-//! Loads the TLS certificate and key of the web bridge (the server for browsers) at the start and at each SIGHUP. Two
-//! options name the files.
+//! Loads the TLS certificate and key of the web bridge (the server for browsers) at the start and at each SIGHUP.
+//! `--tls-cert` and `--tls-key` name the files.
 
 use tokio::signal::unix::{SignalKind, signal};
 use tokio_util::sync::CancellationToken;
@@ -8,7 +8,7 @@ use super::args::Https;
 use super::exit_error::{ExitError, failure, usage_error};
 use crate::web::{Tls, TlsError};
 
-/// Loads the certificate and key of the options. Returns `None` if neither option is set.
+/// Loads the files that `--tls-cert` and `--tls-key` name. Returns `None` if neither option is set.
 ///
 /// # Errors
 /// When one option is missing, or a file cannot be used.
@@ -31,8 +31,8 @@ pub(super) fn load_certificate(options: &Https) -> Result<Option<Tls>, ExitError
     }
 }
 
-/// Reloads the files at each SIGHUP until `stop`. Every server program calls this before it reports that it is
-/// ready, because an unhandled SIGHUP ends the process, and closing a terminal sends one.
+/// Reloads the files at each SIGHUP until `stop` is cancelled. Every server program calls this before it reports that
+/// it is ready, even without TLS: closing a terminal sends SIGHUP, and an unhandled SIGHUP ends the process.
 ///
 /// # Errors
 /// When signals cannot be received.
@@ -43,7 +43,7 @@ pub(super) fn reload_on_hangup(
     let hangup = signal(SignalKind::hangup());
     let mut hangup = hangup.map_err(|error| failure(format!("no signals: {error}")))?;
     let (tls, stop) = (tls.cloned(), stop.clone());
-    // The task ends with `stop`, and nothing has to wait for it.
+    // The task ends when `stop` is cancelled, and needs no awaiting.
     tokio::spawn(async move {
         loop {
             tokio::select! {

@@ -1,25 +1,24 @@
-//! Remembers which chat has issued each of this user's tokens. The programs show a token only to this chat, because the
-//! operator of another chat could use the token to sign in as this user.
+//! Remembers which cluster has issued each saved token. The programs send a token only to its issuer, because the
+//! operator of another cluster could use the token to impersonate the user.
 
 use super::dirs;
 use crate::{private_file, text_file};
 
-/// The file's name in the folder of the user's own files. Each line has the id of a user, and the chat that issued this
-/// user's tokens.
+/// The file's name in the state folder. Each line has a user id and the cluster that issued the tokens for that id.
 const FILE_NAME: &str = "token_issuers";
 
 /// Maximum lines in the file; the oldest ones are dropped.
 const LINES_MAX: usize = 1000;
 
-/// Returns the chat that has issued the tokens of this user; `None` if that is unknown, as it is for the tokens of
-/// earlier versions.
+/// Returns the cluster that has issued the tokens for the user id `user`. Returns `None` if the issuer is unknown, for
+/// example because an earlier version saved the token.
 pub(super) fn find(user: &str) -> Option<String> {
     let text = text_file::read(&dirs::state_dir().ok()?.join(FILE_NAME)).ok()?;
     let issuer = lines(&text).find(|(known, _)| *known == user);
     issuer.map(|(_, chat)| chat.to_owned())
 }
 
-/// Records that `chat` has issued the tokens of this user.
+/// Records that the cluster `chat` has issued the tokens for the user id `user`.
 pub(super) fn save(user: &str, chat: &str) {
     let Ok(state) = dirs::state_dir() else {
         return;
@@ -38,7 +37,7 @@ fn lines(text: &str) -> impl Iterator<Item = (&str, &str)> {
     text.lines().filter_map(|line| line.trim().split_once(' '))
 }
 
-/// Returns the file's new text, in which the line about this user is the last one.
+/// Returns the file's new text: any old line for `user` is removed, and the new one comes last.
 fn with_line(text: &str, user: &str, chat: &str) -> String {
     let others: Vec<_> = lines(text).filter(|(known, _)| *known != user).collect();
     let kept = &others[others.len().saturating_sub(LINES_MAX - 1)..];

@@ -116,7 +116,7 @@ fn outside_quotes(line: &str) -> impl Iterator<Item = char> {
     })
 }
 
-/// Returns whether the character looks like a space or is invisible, but is no space in TOML.
+/// Returns whether the character looks like a space or is invisible, but is not white space in TOML.
 fn is_invisible_space(c: char) -> bool {
     (c.is_whitespace() && !c.is_ascii())
         || matches!(

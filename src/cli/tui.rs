@@ -15,7 +15,7 @@ use crate::protocol::{FIRST_ROOM, Refusal, RoomRef, UserName};
 use crate::text_file;
 use crate::tui::{self, attention::Quiet, keymap::Keymap};
 
-/// Runs the program. `ticket` is the one-time code of a link on the command line.
+/// Runs the program. `ticket` is the one-time sign-in code from a link on the command line, if there was one.
 pub(super) async fn run(args: &Tui, ticket: Option<TicketCode>) -> Result<(), ExitError> {
     if args.once || args.json {
         return monitor_output::run(args, local_nodes::admin_tokens()).await;
@@ -29,7 +29,7 @@ pub(super) async fn run(args: &Tui, ticket: Option<TicketCode>) -> Result<(), Ex
     if !tui::terminal::is_here() {
         return Err(failure(tui::TerminalError::NotATerminal));
     }
-    // All saved files depend on the user's name, so it must be known first.
+    // Determines the user's name first, because the paths of the saved files contain it.
     let name = match args.person.name.clone().or_else(login_name) {
         Some(name) => name,
         None => prompt_name(&mut std::io::stdin().lock(), std::io::stdin().is_terminal())?,
@@ -51,8 +51,8 @@ pub(super) async fn run(args: &Tui, ticket: Option<TicketCode>) -> Result<(), Ex
     let muted_file = state.join("muted").join(key.as_str());
     let ignored_file = state.join("ignored").join(key.as_str());
     let mut keeper = identity.clone();
-    // With `--room`, the client opens only those rooms. The other saved rooms must not be in `before`: they would count
-    // as rooms that the user has left, and be removed from the file.
+    // On saving, a room that is in `before` but is not open counts as left, and is removed from the file. With
+    // `--room`, only the named rooms are opened, so `before` must not contain the other saved rooms.
     let mut before = read_rooms(&rooms_file);
     before.retain(|room| args.room.is_empty() || args.room.contains(room));
     let muted = read_rooms(&muted_file);
@@ -208,7 +208,7 @@ mod tests {
             changed("lobby ops qa", "lobby ops dev", "ops dev"),
             rooms("ops qa")
         );
-        // At the first start, nothing is saved.
+        // At the first start, the saved list is still empty.
         assert_eq!(changed("", "", "lobby ops"), rooms("lobby ops"));
     }
 

@@ -8,7 +8,7 @@ use super::Program;
 use super::config_layers::subcommands;
 use crate::nearest_word::nearest;
 
-/// Option names of other programs, and the option of this project that means the same.
+/// Option names that users may know from other software, each with the equivalent option of this project.
 const OPTION_SYNONYMS: &[(&[&str], &str)] = &[
     (&["port", "bind", "address", "addr", "host", "p"], "listen"),
     (
@@ -155,7 +155,7 @@ fn has_option(command: &clap::Command, long: &str) -> bool {
     options.any(|arg| arg.get_long() == Some(long))
 }
 
-/// Returns a hint for a word in the place of a command.
+/// Returns a hint for an unknown subcommand.
 fn suggest_command(word: &str) -> String {
     if word.bytes().all(|byte| byte.is_ascii_digit()) {
         format!("`chat tui {word}` talks to the node on that port, `chat node {word}` starts one")

@@ -14,8 +14,7 @@ use crate::protocol::{RoomName, RoomRef, Ts, is_name_char};
 /// log that it belongs to, and that id begins with the node's name.
 const NODE_NAME_CHARS_MAX: usize = 32;
 
-/// Written as a node's name, this stands for the name of the machine, so that all machines can have the same settings
-/// file.
+/// As a node's name, this placeholder stands for the host name, so that all machines can use the same settings file.
 const HOST_NAME: &str = "$HOSTNAME";
 
 /// Parses a port of 127.0.0.1 to listen on; 0 means any free port.
@@ -47,7 +46,7 @@ pub(super) fn room_name(text: &str) -> Result<RoomName, String> {
     }
 }
 
-/// Parses a user's name, or `=` and the user's id.
+/// Parses a user name, or a user id in the form `=ID`.
 pub(super) fn user(text: &str) -> Result<UserRef, String> {
     UserRef::parse(text.trim().trim_matches(QUOTES)).map_err(|refusal| refusal.message)
 }
@@ -70,8 +69,7 @@ pub(super) fn node_name(text: &str) -> Result<String, String> {
     }
 }
 
-/// Returns the node's name for a machine: the host name without its domain and without what the name of a node cannot
-/// have.
+/// Derives a node's name from a host name: drops the domain, and replaces characters that are not allowed with `-`.
 fn name_from_host(host: &str) -> Option<String> {
     let short = host.split('.').next().unwrap_or_default();
     let name: String = short
@@ -83,7 +81,8 @@ fn name_from_host(host: &str) -> Option<String> {
     (!name.is_empty()).then_some(name)
 }
 
-/// Parses a word that the terminal client highlights in messages. It may contain only the characters of names.
+/// Parses a word that the terminal client highlights in messages. It may contain only characters that are allowed in
+/// user names.
 pub(super) fn highlight(text: &str) -> Result<String, String> {
     match text.trim_start_matches(['@', '#']) {
         word if !word.is_empty() && word.chars().all(is_name_char) => Ok(word.to_owned()),
@@ -105,7 +104,7 @@ pub(super) fn origin(text: &str) -> Result<String, String> {
     }
 }
 
-/// Parses a log level in any case, or a filter by module.
+/// Parses a case-insensitive log level, or a filter with module names such as `chat::node=debug`.
 pub(super) fn log_filter(text: &str) -> Result<String, String> {
     let levels = ["error", "warn", "info", "debug", "trace", "off"];
     let text = text.trim();
@@ -116,7 +115,7 @@ pub(super) fn log_filter(text: &str) -> Result<String, String> {
         level if levels.contains(&level) => level,
         _ => text,
     };
-    // The log filter would take any other single word for a module name, and log nothing.
+    // Refuses a single word that is not a level. `EnvFilter` would take it for a module name, and log nothing.
     let is_word = text.bytes().all(|b| b.is_ascii_alphanumeric());
     if is_word && !levels.contains(&text) {
         return Err(format!("a level is one of {}", levels.join(", ")));

@@ -52,7 +52,7 @@ pub fn is_bridge(address: &str) -> bool {
     address.starts_with("https://") || address.starts_with("http://")
 }
 
-/// Connects to the web bridge at an `https` or `http` address. By `http`, others can read the connection on the way,
+/// Connects to the web bridge at an `https` or `http` address. With `http`, the connection is open to eavesdropping,
 /// unless the web bridge is on this machine.
 ///
 /// # Errors
@@ -74,9 +74,8 @@ pub(super) async fn connect(address: &str) -> io::Result<NodeStream> {
     let mut request = format!("{scheme}://{host}:{port}{path}/ws")
         .into_client_request()
         .map_err(io::Error::other)?;
-    // Like a browser, the client sends an `Origin` header with the web bridge's address. The `https` in it tells the
-    // web bridge that nobody can read the connection on the way, even if the web bridge itself receives plain text from
-    // a proxy.
+    // Like a browser, the client sends an `Origin` header with the web bridge's address. An `https` origin tells the
+    // bridge that the connection is encrypted, even if a proxy terminates TLS and the bridge receives plain text.
     let origin = url.origin().ascii_serialization();
     let origin = HeaderValue::from_str(&origin).map_err(io::Error::other)?;
     let authority =

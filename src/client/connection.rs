@@ -37,8 +37,8 @@ const EVENTS_MAX: usize = 1024;
 /// Bytes to read from the socket at a time.
 const READ_BYTES: usize = 64 * 1024;
 
-/// Maximum time to write one line. If the node accepts no bytes for this time, the client treats the connection as
-/// lost. The client gives up a silent node after the same time.
+/// Maximum time to write one line. After this time, the client treats the connection as lost. The limit equals the time
+/// after which the client gives up on a node that sends nothing.
 const WRITE_TIMEOUT: Duration = Duration::from_millis(SILENCE_MS + PROBE_TIMEOUT_MS);
 
 /// Maximum time for sending `quit` and waiting until the node closes the connection.
@@ -135,9 +135,9 @@ impl Handle {
         self.commands.try_send(command).map_err(|_| Busy)
     }
 
-    /// Sends a request that writes an event (send, edit, delete, react, topic). Returns the frame's nonce, the unique
-    /// id of this request; if the frame has none, this function adds one. The [`ClientEvent::Sent`], `Done` or `Failed`
-    /// that reports the result has the same nonce.
+    /// Sends a request that writes an event: send, edit, delete, react or topic. Returns the request's unique nonce,
+    /// and first adds one if the frame has none. The result arrives as [`ClientEvent::Sent`], `Done` or `Failed` with
+    /// the same nonce.
     ///
     /// # Errors
     /// If too many commands wait already, or the client has ended.
@@ -215,7 +215,7 @@ struct ClientTask {
     started: Instant,
     connection: Connection,
     keys: SeenKeys,
-    /// True if the current connection is encrypted or stays on this machine, so that nobody can read it on the way.
+    /// True if the current connection is encrypted or stays on this machine, which rules out eavesdropping.
     is_private: bool,
     lines: LineBuffer,
     events: mpsc::Sender<ClientEvent>,
@@ -225,9 +225,9 @@ enum Connection {
     Closed,
     /// The task that opens the socket. Dropping this value ends the attempt.
     Dialing(AbortOnDrop<io::Result<TcpStream>>, Box<Expectations>),
-    /// The task that connects to a web bridge, which leads to a node.
+    /// The task that connects to a node through a web bridge.
     DialingBridge(AbortOnDrop<io::Result<NodeStream>>),
-    /// The task that reads the greeting of a node on another machine, and changes to TLS.
+    /// The task that reads the greeting of a node on another machine, and upgrades the connection to TLS.
     Securing(AbortOnDrop<io::Result<NodeStream>>),
     Open {
         reader: Reader,
@@ -333,7 +333,7 @@ impl ClientTask {
         self.read_lines(&node.received).await
     }
 
-    /// Passes the received lines to the state machine until one of the lines makes the state machine close the
+    /// Passes the received lines to the state machine. Drops the remaining lines if the state machine closes the
     /// connection.
     async fn read_lines(&mut self, bytes: &[u8]) -> bool {
         let mut rest = bytes;
@@ -344,8 +344,8 @@ impl ClientTask {
             };
             match &mut frame {
                 Some(ServerFrame::Stats(stats)) => self.remember_listed_nodes(stats),
-                // `secure` is true if nobody between the client and the node can read the connection. In plain text, an
-                // attacker could have changed this value, so the client also checks its own end of the connection.
+                // With `secure`, the node says that the connection is safe from eavesdropping. An attacker could forge
+                // this flag in plain text, so it stays true only if the client also finds the connection private.
                 Some(ServerFrame::Connect(connect)) => {
                     connect.secure &= self.is_private;
                     self.check_token_issuer(connect);
@@ -455,7 +455,7 @@ impl Connection {
     }
 
     /// Starts a task that prepares the open socket for use. If the node is on another machine, the task reads the
-    /// greeting, and changes to TLS if the node offers it.
+    /// greeting, and upgrades to TLS if the node offers it.
     fn greet(&mut self, stream: TcpStream) {
         if let Connection::Dialing(_, expected) = std::mem::replace(self, Connection::Closed) {
             let securing = async move {
@@ -488,7 +488,7 @@ impl Connection {
             Connection::Open { writer, .. } => {
                 let writing = async {
                     writer.write_all(line).await?;
-                    // Inside TLS, some bytes would stay in a buffer without a flush.
+                    // Without a flush, the TLS layer could keep some bytes in its buffer.
                     writer.flush().await
                 };
                 timeout(WRITE_TIMEOUT, writing).await?
@@ -504,7 +504,7 @@ impl Connection {
 
 /// Returns the names of this program and of its machine, such as `chat-tui on kiwi`.
 fn device_name() -> String {
-    // The executable's own name would be `chat` for every program that a package has installed as a link to it.
+    // Uses `argv[0]` and not the executable's path, because the packages install all programs as links to `chat`.
     let program = std::env::args_os().next();
     let program = program
         .as_deref()

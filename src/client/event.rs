@@ -21,9 +21,9 @@ pub struct Options {
     pub token: Option<String>,
     /// If the name is taken, accept the node's suggestion instead of asking the user.
     pub take_suggestion: bool,
-    /// Administrator tokens of the nodes whose data folder this program can read. The key in this map is the node's
-    /// address and name (`127.0.0.1:9001 n1`) or its name alone. For a name alone, the client sends the token only to
-    /// loopback addresses. If a node refuses the token, the client opens the session without one.
+    /// Administrator tokens of the nodes whose data folder this program can read. A map key is either a node's address
+    /// and name (`127.0.0.1:9001 n1`) or only its name (`n1`). A token stored under only a name is sent to loopback
+    /// addresses only. If a node refuses the token, the client opens the session without one.
     pub admin: BTreeMap<String, String>,
     /// If a node on this machine lists nodes on other machines, ignore them. The monitor and administrators' scripts
     /// set this, because they have administrator tokens only for the nodes on this machine.
@@ -40,8 +40,8 @@ pub trait Seek: Send {
     /// Notes the addresses of all nodes in the client's cluster, as one of these nodes has listed them.
     fn learnt(&mut self, _nodes: &[String]) {}
 
-    /// Calls `read` with the keys that nodes have shown in earlier sessions. If `read` changes the keys, this function
-    /// saves them.
+    /// Calls `read` with the TLS keys that nodes have presented in earlier sessions. If `read` changes the keys, this
+    /// function saves them.
     ///
     /// # Errors
     /// If the keys cannot be read. The client then connects to no node, because it could not notice a changed key.
@@ -50,12 +50,12 @@ pub trait Seek: Send {
         Ok(())
     }
 
-    /// Notes that this chat has issued the token. `chat` identifies the chat by the key of its nodes, or by an address
+    /// Notes that the cluster `chat` has issued the token. `chat` is the TLS key of the cluster's nodes, or an address
     /// if the key is unknown.
     fn token_issued(&mut self, _token: &str, _chat: &str) {}
 
-    /// Returns whether the client may show the token to this chat. If another chat has issued the token, the operator
-    /// of this chat could use the token to sign in to the other chat as the user.
+    /// Returns whether the client may send the token to the cluster `chat`. It may not if another cluster has issued
+    /// the token, because the operator of `chat` could then impersonate the user in that other cluster.
     fn may_show_token(&self, _token: &str, _chat: &str) -> bool {
         true
     }
@@ -77,22 +77,22 @@ pub struct Found {
 pub enum Command {
     /// The name to join with after [`ClientEvent::NameRefused`].
     Name(UserName),
-    /// Sign in with the name and the password of a member (a user who has a password). This is possible after
-    /// [`ClientEvent::NameRefused`], or in an open session. The client then ends the open session.
+    /// Sign in with a name and a password. Use this after [`ClientEvent::NameRefused`], or to replace the open session,
+    /// which the client then ends.
     SignIn {
         name: UserName,
         password: Password,
     },
-    /// Sign in with a ticket: a code from another device, or an invitation. This is possible after
-    /// [`ClientEvent::NameRefused`], or in an open session. The client then ends the open session. An invitation needs
-    /// a password too.
+    /// Sign in with a ticket: a code from another device, or an invitation. Use this after
+    /// [`ClientEvent::NameRefused`], or to replace the open session, which the client then ends. An invitation needs a
+    /// password too.
     UseTicket {
         ticket: TicketCode,
         name: UserName,
         password: Option<Password>,
     },
-    /// End the session, and sign in as another user, who has signed in before and got this token. If no
-    /// node accepts the token, the client signs in as the present user again.
+    /// End the session, and sign in as another user with a token from that user's earlier sign-in. If no node accepts
+    /// the token, the client signs in as the previous user again.
     SignInAgain {
         name: UserName,
         token: SessionToken,
@@ -111,10 +111,10 @@ pub enum Command {
     /// Send, edit, delete, react or set a topic. The client keeps the frame until a node has responded, and sends it
     /// again after each reconnect. The frame must have a nonce, the unique id of the request.
     Write(ClientFrame),
-    /// Send a request that writes no event, such as one for old messages. The response has the same `re`. If the
-    /// connection is lost, the client does not send the request again. A `leave` acts like [`Command::Leave`]. After
-    /// the response to a `leave`, or [`ClientEvent::Unanswered`] for it, the client reports no more frames from the
-    /// room until the user joins it again.
+    /// Send a request that writes no event, such as `history`. The response has the same `re`. The client does not send
+    /// the request again after a lost connection. A `leave` frame acts like [`Command::Leave`]: once the client has
+    /// reported the response or [`ClientEvent::Unanswered`], it reports no more frames from the room until the user
+    /// joins it again.
     Ask {
         re: i64,
         frame: ClientFrame,
@@ -133,12 +133,12 @@ pub enum ClientEvent {
     Online {
         session: Box<Session>,
         address: String,
-        /// The fingerprint of the key that the node has shown inside TLS; `None` in plain text.
+        /// The fingerprint of the key that the node has presented; `None` on a connection without TLS.
         key: Option<String>,
     },
-    /// The node refused this name, and the client waits for [`Command::Name`]. If the error's code is `name_taken`, its
-    /// field `suggestion` has a free name. If its field `member` is true, the name belongs to a user with a password,
-    /// and [`Command::SignIn`] is possible too.
+    /// The node refused this name, and the client waits for [`Command::Name`]. For the error code `name_taken`,
+    /// `error.suggestion` has a free name. If `error.member` is true, the name belongs to a user with a password, and
+    /// [`Command::SignIn`] is possible too.
     NameRefused { name: UserName, error: ErrorFrame },
     /// The connection is lost or could not be opened. If `retry_in` is zero, the client tries the next node at once.
     Offline { reason: String, retry_in: Duration },
@@ -233,7 +233,7 @@ pub enum Input {
     Dialed,
     /// The connection could not be opened, or is lost.
     Lost(String),
-    /// The connection is inside TLS, and the node has shown the key with this fingerprint.
+    /// The connection uses TLS, and the node has presented the key with this fingerprint.
     Secured(String),
     /// A frame from the server.
     Frame(Box<ServerFrame>),

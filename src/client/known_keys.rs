@@ -1,5 +1,5 @@
-//! The TLS keys that nodes have shown. The client accepts any key at the first contact, and later only the same key, as
-//! ssh does. All nodes of a cluster have the same key.
+//! The TLS keys that nodes have presented. The client accepts any key at the first contact, and later only the same
+//! key, as ssh does. All nodes of a cluster have the same key.
 
 use std::path::PathBuf;
 
@@ -32,11 +32,11 @@ struct KnownNode {
     is_plain: bool,
 }
 
-/// The key that a known node must show. If `may_be_plain` is true, the node may also offer no TLS.
+/// The key that a known node must present. If `may_be_plain` is true, the client also accepts the node without TLS.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ExpectedKey<'a> {
     pub key: &'a str,
-    /// Another node of the cluster has said, inside TLS, that this node offers no TLS.
+    /// True if another node of the cluster has reported, over a TLS connection, that this node offers no TLS.
     pub may_be_plain: bool,
 }
 
@@ -125,8 +125,9 @@ impl KnownKeys {
         }
     }
 
-    /// Adds a node that has shown this key, or that a node with this key has listed. If the address is already known
-    /// with another key, this changes nothing, because only the user may decide to trust another key.
+    /// Records that the node at `address` belongs to the cluster with this key. The node has either presented the key
+    /// itself, or was listed by a node that did. Does nothing if the address is already known with another key, because
+    /// only the user may decide to trust a changed key.
     pub fn add(&mut self, key: &str, address: &str, is_plain: bool) {
         if self.find(address).is_some_and(|known| known.key != key) {
             return;

@@ -1,5 +1,5 @@
-//! The connection to a node. If the node is on another machine and offers TLS, the connection changes to TLS. If the
-//! client already knows a key for the node, it accepts no other key.
+//! The connection to a node. If the node is on another machine and offers TLS, the client upgrades the connection to
+//! TLS. If the client already knows a key for the node, it accepts no other key.
 
 use std::io;
 
@@ -19,12 +19,11 @@ pub(super) struct NodeStream {
     pub(super) writer: Writer,
     /// Bytes from the node that have been read from `reader`, but not handled yet.
     pub(super) received: Vec<u8>,
-    /// The fingerprint of the key that the node has shown; `None` in plain text.
+    /// The fingerprint of the key that the node has presented; `None` on a connection without TLS.
     pub(super) key: Option<String>,
-    /// The key that the client knew for this node before. It is set only if this key has signed the new key that the
-    /// node has shown.
+    /// The node's previous key, if the node has presented a new key that the previous one has signed.
     pub(super) former_key: Option<String>,
-    /// True if the connection is encrypted or stays on this machine, so that nobody can read it on the way.
+    /// True if the connection is encrypted or stays on this machine, which rules out eavesdropping.
     pub(super) is_private: bool,
 }
 
@@ -51,7 +50,7 @@ impl NodeStream {
         }
     }
 
-    /// Reads the node's greeting, and changes to TLS if the node offers it.
+    /// Reads the node's greeting, and upgrades the connection to TLS if the node offers it.
     ///
     /// # Errors
     /// A [`KeyError`] if the node shows another key than before, or if it offers no TLS although the client knows a key
@@ -111,8 +110,8 @@ impl NodeStream {
 }
 
 impl Expectations {
-    /// Returns the key that the client expects of the node. `peer` is the node's numeric address, by which other nodes
-    /// list it.
+    /// Returns the key that the client expects of the node. `peer` is the node's IP address and port, the form in which
+    /// other nodes list it.
     fn of(&self, peer: &str) -> Option<ExpectedKey<'_>> {
         let by_address = self.keys.find(&self.address);
         let cluster = self.cluster_key.as_deref().map(|key| ExpectedKey {

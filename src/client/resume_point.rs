@@ -9,8 +9,8 @@ pub struct ResumePoint {
     /// For each event log of the cluster, the number of the last event that the client has reported. The next `join` or
     /// `history` request continues from here.
     pub since: VersionVector,
-    /// True if the client still has to request missed events. Until it has them, an event that has just happened does
-    /// not prove that the client has all earlier ones, so such an event does not advance `since`.
+    /// True if the client still has to request missed events. Meanwhile, live events do not advance `since`, because
+    /// that would skip the missed ones.
     pub more: bool,
     /// The time of the latest event that the client has seen in the room. The next write sends it as `after`. The node
     /// then gives the write a later time, so that everybody sees the write below that event.
@@ -18,9 +18,9 @@ pub struct ResumePoint {
 }
 
 impl ResumePoint {
-    /// Updates the position from the response to a `join`. `resumed` tells whether the request had a `since`. If it
-    /// had, `more` in the response means that the client still lacks newer events. If not, `more` means only that the
-    /// room has older messages, which the client does not need.
+    /// Updates the position from the response to a `join`. `resumed` is true if the request had a `since`; `room.more`
+    /// then means that the client still lacks newer events. Without a `since`, `room.more` means only that the room has
+    /// older messages, which the client does not need.
     pub fn take_room(&mut self, room: &Room, resumed: bool) {
         if resumed {
             self.since.merge(&room.since);

@@ -4,12 +4,11 @@ use std::collections::HashMap;
 use std::net::{IpAddr, Ipv6Addr};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-/// The bits of an IPv6 address that name a customer's network.
+/// The length of the IPv6 prefix that a provider assigns to one customer.
 const NETWORK_BITS: u32 = 64;
 
-/// Returns the address under which limits count a client. Providers give every IPv6 customer at least a whole network
-/// of 2^64 addresses, and one machine may use all of them. So this returns the same address, the first one, for the
-/// whole network.
+/// Returns the key under which per-address limits count a client. For IPv6, this is the first address of the client's
+/// /64 network, because every customer gets at least a whole /64, and one machine may use all of its addresses.
 pub fn counted_address(address: IpAddr) -> IpAddr {
     match address.to_canonical() {
         IpAddr::V6(address) => {

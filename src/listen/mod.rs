@@ -21,8 +21,8 @@ const BACK_OFF_MIN: Duration = Duration::from_millis(10);
 /// Longest pause after a failed `accept`. Each further failure doubles the pause up to this.
 const BACK_OFF_MAX: Duration = Duration::from_secs(1);
 
-/// If the other machine does not respond for this time, the kernel closes the connection. If this machine sends data
-/// shortly before the end of this time, the time starts again, so the kernel may take up to 50 s.
+/// If the other machine does not respond for this time, the kernel closes the connection. Sending data just before the
+/// timeout restarts the timer, so the kernel may take up to 50 s.
 pub const VANISHED_AFTER: Duration = Duration::from_secs(25);
 
 /// Keep-alive probes that the kernel sends before it ends a connection.

@@ -22,14 +22,16 @@ use crate::protocol::{
     ErrorCode, NameKey, Refusal, RoomKey, RoomName, ServerFrame, Uid, UserName, VersionVector,
 };
 
-/// A node that has just started waits this long for a link to another node. Then it lets people sign in, although other
-/// nodes may have newer decisions about people, such as a removal.
+/// A node that has just started waits this long for a link to another node. If no link comes up, it lets people sign in
+/// anyway, although other nodes may have newer decisions about people, such as a removal.
 const ALONE_WAIT: Duration = Duration::from_secs(5);
 
-/// When a guest turns out to be another user, that user's devices open this many of the guest's direct conversations.
+/// A user who was a guest before takes over the guest's direct conversations. The user's devices open at most this many
+/// of them.
 const CONVERSATIONS_OPENED: usize = 50;
 
-/// How long the node waits until nobody is online as such a guest any more, and the pause between two checks.
+/// Before a user takes over a guest's direct conversations, the node waits at most this long for the guest to go
+/// offline. The second constant is the pause between two checks.
 const GUEST_LEAVES_WITHIN: Duration = Duration::from_secs(30);
 const GUEST_LEAVES_POLL: Duration = Duration::from_millis(250);
 
@@ -53,8 +55,8 @@ impl Shared {
         Err(Refusal::new(ErrorCode::Unavailable, message))
     }
 
-    /// Makes a decision about people, such as a removal: stores it as a fact, and applies it to this node. This
-    /// continues to its end even if the client that requested it disconnects.
+    /// Makes a decision about people, such as a removal: stores it as a fact, and applies it to this node. The
+    /// operation completes even if the client that requested it disconnects.
     ///
     /// # Errors
     /// `unavailable`, `forbidden`, `rate_limited`. After these errors, nothing has changed.
@@ -114,9 +116,9 @@ impl Shared {
         };
         let mut changes = facts.iter().flat_map(|fact| &fact.changes);
         if changes.any(concerns_others) {
-            // These decisions also affect sessions of other users. If the chat is closed to strangers, guests are
-            // signed out. If a room becomes private, most sessions leave it. If somebody is removed, the apps (scripts)
-            // with which this person could read are signed out. So all connections must check their sessions.
+            // These decisions also affect sessions of other users. Closing the chat to strangers signs out guests.
+            // Making a room private removes the sessions of non-members from it. Removing a person signs out the apps
+            // through which that person could still read. So all connections must check their sessions.
             self.hub.wake_all();
         }
         for uid in users {
@@ -134,7 +136,7 @@ impl Shared {
             let changes = facts.iter().flat_map(|fact| &fact.changes);
             let rooms = changes.flat_map(|change| match change {
                 Change::RoomRole { room, .. } => vec![room.clone()],
-                // A removed person is not a manager any more, and another member may follow.
+                // If the removed person managed a room, another member may become its manager.
                 Change::Removed { uid, .. } => accounts.rooms.rooms_of(uid).cloned().collect(),
                 _ => Vec::new(),
             });
@@ -181,8 +183,8 @@ impl Shared {
                 let current = |accounts: &Accounts| accounts.muted_until(uid, asked, now);
                 let current = self.accounts.look(current);
                 if until.0 > 0 && current.is_none() {
-                    // The user can still write: the mute had ended before this node heard of it, or the person who
-                    // muted the user had lost the right to do so. So there is nothing to tell.
+                    // The user can still write: the mute expired before this node received it, or its author had lost
+                    // the right to mute. So the user gets no notice.
                     return;
                 }
                 let label = |room: &RoomName| self.room_label(&RoomKey::Room(room.clone()), uid);
@@ -234,8 +236,8 @@ impl Shared {
         self.notify_user(uid, answer, None);
     }
 
-    /// A user has said that they were this guest before, and can now read the guest's direct conversations. This tells
-    /// all devices of the user to open the newest of them.
+    /// Tells all devices of `user` to open the most recent direct conversations of `guest`. `user` is the same person
+    /// as `guest` with a new account, and may now read these conversations.
     fn open_conversations_of(&self, guest: &Uid, user: &Uid) {
         let Some(shared) = self.to_arc() else { return };
         let (guest, user) = (guest.clone(), user.clone());
@@ -265,8 +267,8 @@ impl Shared {
         });
     }
 
-    /// When a chat is closed to strangers, some guests (users without a password) may stay. This tells such a guest
-    /// that only a password lets them in on another device.
+    /// Tells a guest that they need a password to sign in on another device. This concerns the guests who may stay when
+    /// the chat is closed to strangers.
     fn ask_for_password(&self, guest: &Uid) {
         let rank = self.accounts.look(|accounts| accounts.rank(guest));
         if rank == Rank::Guest {
@@ -289,8 +291,8 @@ impl Shared {
         self.remember_from_anywhere(vec![user]);
     }
 
-    /// Merges another node's record of a user into this node's records. If the user is online here and has got another
-    /// name on the other node, everybody sees the new name.
+    /// Merges another node's record of a user into this node's records. If the record renames a user who is online
+    /// here, announces the new name.
     pub fn merge_user(&self, user: &UserRecord) {
         let now = self.now();
         self.change_people(|people| {
@@ -309,8 +311,8 @@ impl Shared {
     pub fn rename_guest(&self, uid: &Uid, name: UserName) {
         let now = self.now();
         let records = self.change_people(|people| {
-            // This node may have no stored name for a guest who has just signed in on another node. It then stores the
-            // name that it knows from the list of online users.
+            // This node may have no stored name for a guest who has just signed in on another node. So this first
+            // creates the record from the guest's entry in the list of online users.
             if let Some(face) = people.presence.face(uid) {
                 let known = UserRecord {
                     uid: uid.clone(),
@@ -355,11 +357,11 @@ impl Shared {
         lock(&self.failed_sign_ins).clear(name);
     }
 
-    /// Waits if a wrong code or password has just come from this address. Call this function before checking the next
-    /// code or password.
+    /// Throttles guessing: waits if this address has just sent a wrong sign-in code or password. Call this before
+    /// checking each code or password.
     ///
     /// # Errors
-    /// `rate_limited`, if too many tries from this address wait already.
+    /// `rate_limited`, if too many attempts from this address are already waiting.
     pub async fn wait_for_sign_in(&self, address: IpAddr) -> Result<(), Refusal> {
         let wait = lock(&self.sign_in_pauses).begin(address, self.steady())?;
         if !wait.is_zero() {
@@ -376,7 +378,7 @@ impl Shared {
         lock(&self.first_passwords).count(address, self.steady())
     }
 
-    /// Makes the next attempts to sign in from this address wait, because the last code or password was wrong.
+    /// Delays the next sign-in attempts from this address. Call this after a wrong code or password.
     pub fn pause_sign_ins(&self, address: IpAddr) {
         lock(&self.sign_in_pauses).start(address, self.steady());
     }
@@ -395,8 +397,8 @@ pub fn lacks_facts(replicator: &dyn Replicator, held: &VersionVector, uptime: Du
 /// linked node has announced its facts.
 fn expects_facts(replicator: &dyn Replicator, held: &VersionVector) -> bool {
     if held.is_empty() {
-        // This node is new, or nobody has decided anything about people yet. Nodes store such decisions (facts) only
-        // once every node has a version that can. So there are none while an older node takes part.
+        // This node is new, or nobody has decided anything about people yet. Nodes store facts only once all nodes run
+        // a version that supports them. So no facts exist while the cluster has an older node.
         let is_linked = replicator.nodes().iter().any(|node| node.up);
         return is_linked && replicator.nodes_without_facts().is_empty();
     }

@@ -1,5 +1,5 @@
-//! The accounts that this node knows. They follow from the facts: stored decisions about people, such as a new password
-//! or a removal. This module keeps all facts in memory and on disk. A new fact counts only after it is on disk.
+//! This node's view of the accounts. It is computed from facts: stored decisions about people, such as a new password
+//! or a removal. This module keeps all facts in memory and on disk. A new fact takes effect only after it is on disk.
 
 use std::future::Future;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -14,8 +14,8 @@ use super::store::{Store, StoreError};
 use crate::protocol::fact::{Author, Change, Fact, Rank, RoomRole};
 use crate::protocol::{Origin, Ts, Uid, VersionVector};
 
-/// Maximum facts (stored decisions) that a user can create about their own account in a day. People need a few in a
-/// year, and every node keeps each fact in memory forever.
+/// Maximum facts (stored decisions) that a user can create about their own account in a day. The limit exists because
+/// every node keeps each fact in memory forever; normal use needs only a few a year.
 const FACTS_PER_DAY: usize = 100;
 
 /// Maximum facts (stored decisions about people) that all guests together can create in a day. A limit for each single
@@ -35,13 +35,13 @@ pub enum DecideError {
     Store(#[from] StoreError),
 }
 
-/// Maximum attempts to store a new fact (a decision about a person). Each fact names the event log that the node
-/// writes. If the node has just begun a new log, the attempt fails, and the next attempt names the new log. The store
-/// does not begin two logs in a row.
+/// Maximum attempts to store a new fact. Each fact contains the id of the node's current event log, so an attempt fails
+/// if the store starts a new log in between. A few attempts suffice, because the store does not start two logs in a
+/// row.
 const ATTEMPTS_MAX: usize = 3;
 
 /// The functions with which the account store writes facts (decisions about people) to the disk. [`Store`] implements
-/// them. The simulation of a cluster has its own implementation, which decides when a write ends.
+/// them. The cluster simulation has a second implementation, so that it can control when each write completes.
 pub trait FactLog: Sync {
     /// Returns the name of the event log that this node writes now. Each new fact (a decision about a person) contains
     /// this name.
@@ -150,8 +150,8 @@ impl AccountStore {
     /// Waits until an account has changed since [`AccountStore::revision`] returned this number.
     pub async fn changed_since(&self, revision: u64) {
         loop {
-            // This future must exist before the number is compared: it then also notices a change between the
-            // comparison and the `await`.
+            // Creates the future before comparing the revision, so that a change between the comparison and the `await`
+            // is not missed.
             let changed = self.changed.notified();
             if self.revision() != revision {
                 return;
@@ -194,7 +194,8 @@ impl AccountStore {
     /// then be on the disk, but not in memory.
     ///
     /// # Errors
-    /// The author was removed or has decided too much today, or the store has failed. Nothing has changed then.
+    /// The author was removed or has reached the daily limit of facts, or the store has failed. Nothing has changed
+    /// then.
     pub async fn decide(
         &self,
         store: &impl FactLog,
@@ -207,7 +208,7 @@ impl AccountStore {
         match &by {
             Author::Self_ { uid } => self.check_author(uid, now, &changes)?,
             // The daily limit does not apply to administrators. Otherwise, somebody who has stolen an administrator's
-            // device could use up the limit, and the administrator could not remove this person.
+            // device could use up the limit, and so keep the administrator from locking the thief out.
             Author::Rank { uid, .. } if lock(&self.facts).accounts().is_removed(uid) => {
                 return Err(DecideError::AuthorRemoved);
             }
@@ -232,8 +233,8 @@ impl AccountStore {
         if facts.accounts().is_removed(uid) {
             return Err(DecideError::AuthorRemoved);
         }
-        // A guest can change to another account, and later sign in as the guest again. The changes for this return need
-        // no limit, because each undoes an earlier change that the limit has counted.
+        // `successor: None` means that a guest who had moved to another account signs in as the guest again. This needs
+        // no limit, because it undoes an earlier change that the limit has already counted.
         let returns = |change: &Change| {
             matches!(
                 change,
@@ -249,8 +250,8 @@ impl AccountStore {
         let today = facts.all().iter().rev();
         let today = today.take_while(|fact| now.0 - fact.ts.0 < DAY_US);
         let is_own = |fact: &&Arc<Fact>| matches!(&fact.by, Author::Self_ { uid: by } if by == uid);
-        // Somebody who has stolen one of the user's devices could use up the daily limit. So there is a higher limit
-        // for the changes with which the user signs out that device.
+        // A thief with one of the user's devices could use up the daily limit. So the changes that lock a thief out,
+        // such as a new password, have a higher limit.
         let protects = |change: &Change| {
             matches!(
                 change,
@@ -277,8 +278,8 @@ impl AccountStore {
         let is_guest = |uid: &Uid| facts.accounts().rank(uid) == Rank::Guest;
         let is_guests =
             |fact: &&Arc<Fact>| matches!(&fact.by, Author::Self_ { uid } if is_guest(uid));
-        // Password changes and leaving a private room are exempt from the common limit of all guests. Otherwise, some
-        // guests could use it up, and then no guest could become a member or leave a private room.
+        // Setting a password and leaving a private room are exempt from the limit that all guests share. Otherwise a
+        // few guests could use up that limit, and no guest could become a member or leave a private room.
         let is_exempt = |change: &Change| match change {
             Change::Password { .. } => true,
             Change::RoomRole { role, .. } => *role == RoomRole::None,

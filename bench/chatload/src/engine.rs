@@ -21,8 +21,7 @@ const READ_BYTES: usize = 256 << 10;
 
 const EVENTS: usize = 2048;
 
-/// Before a measurement, the program waits until the server is quiet: until it sends at most this many bytes within
-/// [`QUIET_NS`].
+/// A measurement starts only after the server has sent at most this many bytes within [`QUIET_NS`].
 const QUIET_BYTES: u64 = 4096;
 
 const QUIET_NS: u64 = SECOND_NS / 2;
@@ -33,8 +32,8 @@ pub const IDLE_NS: u64 = SECOND_NS / 20;
 pub struct Connection {
     stream: TcpStream,
     pub session: Session,
-    /// This connection's number among the receivers in a room, counted from 0. It is the same in all rooms of the
-    /// connection. `None` if the connection only publishes.
+    /// This connection's index among the receivers of a room. The connection has the same index in each of its rooms.
+    /// `None` if the connection only publishes.
     seat: Option<usize>,
     /// The start of a frame whose end has not arrived.
     pending: Vec<u8>,
@@ -73,7 +72,7 @@ pub struct Acks {
     pub count: u64,
     /// The time from sending a message to its acknowledgement, in nanoseconds.
     pub latency: Histogram<u64>,
-    /// The smallest number of disks on which a message was stored when the server acknowledged it.
+    /// The lowest number of copies on disk that any acknowledgement has reported.
     pub copies_min: u32,
 }
 
@@ -112,10 +111,9 @@ impl Engine {
         })
     }
 
-    /// Opens `total` connections, and waits until all have joined their rooms and the server sends almost nothing more.
-    /// At most `common.burst` connections are joining at a time. `open` gets the index of a new connection, and returns
-    /// the server's address, the session, and the connection's seat (its index among the receivers in its rooms).
-    /// Returns the seconds until the last join.
+    /// Opens `total` connections, at most `common.burst` at a time. Waits until all have joined their rooms and the
+    /// server is quiet. Returns the seconds until the last join. The callback `open` maps a connection's index to the
+    /// server's address, the session, and the connection's index among the receivers of its rooms.
     ///
     /// # Errors
     /// If the server refuses or drops a connection, or the set-up takes too long.
@@ -184,8 +182,8 @@ impl Engine {
 
     /// Waits up to `timeout_ns` for events and handles them.
     pub fn turn(&mut self, timeout_ns: u64) -> io::Result<()> {
-        // epoll waits whole milliseconds. The timeout is rounded down, because a longer wait would delay the next
-        // message. During the last millisecond, the caller therefore polls without waiting.
+        // epoll takes its timeout in whole milliseconds. Rounding up would delay the next message, so the timeout is
+        // rounded down. In the last millisecond before a message is due, the caller therefore busy-polls.
         let timeout = Duration::from_millis(timeout_ns / 1_000_000);
         match self.poll.poll(&mut self.events, Some(timeout)) {
             Err(error) if error.kind() == ErrorKind::Interrupted => return Ok(()),
@@ -266,8 +264,8 @@ impl Engine {
     }
 }
 
-/// Returns a unique user name. Servers refuse a name that looks like another user's, as `b1` looks like `bl`. So each
-/// hexadecimal digit becomes one of 16 letters that do not look alike.
+/// Returns a unique user name made of `run` and `number`. Servers refuse a name that looks like another user's, such as
+/// `b1` and `bl`. So the name encodes each hexadecimal digit as one of 16 letters that do not look alike.
 pub fn name(run: u32, number: usize) -> String {
     let digits = format!("{:03x}-{number:x}", run & 0xfff);
     let letter = |digit: char| match digit.to_digit(16) {

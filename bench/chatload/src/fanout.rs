@@ -13,8 +13,8 @@ use crate::proto::Session;
 use crate::report::{latency, latency_line, round};
 use crate::track::{PAYLOAD_BYTES_MIN, Tracker};
 
-/// If the server delivers no message for this time, the program stops waiting. In the middle of a run at full speed,
-/// this ends the run as a failure. At the end of any run, the missing messages count as lost.
+/// How long the program waits for the next delivery. During a run with `--rate max`, a longer pause fails the run. At
+/// the end of any run, the messages that are still missing after this wait count as lost.
 const STALL_NS: u64 = 5 * SECOND_NS;
 
 /// Measures the fan-out (the delivery of messages to many subscribers) and prints the result. Returns false if a
@@ -63,8 +63,8 @@ fn address(options: &Fanout, listens: bool) -> SocketAddr {
     }
 }
 
-/// Counts up to one moment. The program takes them at the start and at the end of the measurement, and reports the
-/// differences.
+/// A snapshot of the counters. The program takes one at the start and one at the end of the measurement, and reports
+/// the differences.
 struct Counts {
     at_ns: u64,
     delivered: u64,
@@ -137,7 +137,7 @@ impl Publishing<'_> {
     fn fill_windows(&mut self, now_ns: u64) -> io::Result<u64> {
         let window = self.options.window;
         for stream in 0..self.layout.streams() {
-            // Waits until half of the window is free, so that the server receives batches instead of single messages.
+            // Skips the stream until half of its window is free, so that the server receives messages in batches.
             if self.engine.track.in_flight(stream) > window / 2 {
                 continue;
             }

@@ -13,7 +13,7 @@ pub enum Layout {
         subscribers: usize,
         publishers: usize,
     },
-    /// Sessions that are each in several rooms. In each room, only the first member publishes. Its messages there are
+    /// Many rooms, with each session in several of them. Only the first member of a room publishes, so each room has
     /// one stream.
     ManyRooms {
         prefix: String,
@@ -26,8 +26,8 @@ pub enum Layout {
 /// The role of one connection.
 pub struct Part {
     pub rooms: Vec<String>,
-    /// This connection's number among the receivers in a room, counted from 0. It is the same in all rooms of the
-    /// connection. `None` if the connection only publishes.
+    /// This connection's index among the receivers of a room. The connection has the same index in each of its rooms.
+    /// `None` if the connection only publishes.
     pub seat: Option<usize>,
 }
 
@@ -103,8 +103,8 @@ impl Layout {
                 members,
                 sessions,
             } => {
-                // The rooms are divided into layers, and each session is in one room of every layer. Each layer groups
-                // the sessions differently, so that a session shares each of its rooms with different sessions.
+                // The rooms are divided into layers, and each session joins one room of every layer. Each layer groups
+                // the sessions differently, so that a session meets different members in each of its rooms.
                 let width = sessions / members;
                 let (seat, column) = (connection / width, connection % width);
                 let rooms = (0..rooms / width).map(|layer| {
@@ -120,8 +120,8 @@ impl Layout {
         }
     }
 
-    /// A stream contains the messages of one publisher in one room. Returns the index of the publisher's connection,
-    /// and the index of the room among the rooms of this connection.
+    /// Returns the index of the connection that publishes `stream`, and the index of the stream's room among the rooms
+    /// of that connection.
     pub fn speaker(&self, stream: usize) -> (usize, usize) {
         match self {
             Layout::OneRoom { subscribers, .. } => (subscribers + stream, 0),

@@ -24,11 +24,11 @@ pub fn cpu_us(pids: &[u32]) -> u64 {
     ticks.sum::<u64>() * TICK_US
 }
 
-/// The processor time used up to one moment, in microseconds.
+/// A snapshot of the processor time used so far, in microseconds.
 pub struct Usage {
     pub server_us: u64,
     pub generator_us: u64,
-    /// The busy time of the whole machine, and the time that its host gave to other machines (steal).
+    /// The busy time of the whole machine, and its steal time: what the hypervisor gave to other virtual machines.
     machine_us: (u64, u64),
 }
 

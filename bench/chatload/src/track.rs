@@ -1,7 +1,7 @@
 //! Tracks every delivery: loss, duplicates, order and latency.
 //!
 //! A stream is the sequence of messages that one publisher sends to one room. Each message should arrive exactly once
-//! at each of the stream's receivers. The code calls a receiver's number a seat.
+//! at each of the stream's receivers. A seat is the index of a receiver among the receivers of a stream.
 
 use std::collections::VecDeque;
 use std::io::Write;
@@ -23,7 +23,7 @@ struct Stream {
     next: u32,
     /// The number of the oldest message that has not reached all receivers.
     base: u32,
-    /// For each message from number `base` on, the number of receivers that it has reached.
+    /// How many receivers each message has reached. The first entry belongs to message number `base`.
     delivered: VecDeque<u32>,
 }
 
@@ -40,7 +40,7 @@ pub struct Tracker {
     seats: usize,
     streams: Vec<Stream>,
     seen: Vec<Seen>,
-    /// `latency` counts only messages that were sent within this span.
+    /// The period of the measurement. `latency` records only messages that were sent within it.
     pub timed_ns: Range<u64>,
     /// The time from sending a message to its delivery, in nanoseconds.
     pub latency: Histogram<u64>,

@@ -11,7 +11,7 @@ use std::net::SocketAddr;
 use mio::net::{TcpListener, TcpStream};
 use mio::{Events, Interest, Poll, Token};
 
-/// If more than this many bytes wait for a slow connection, the program closes the connection.
+/// The program closes a slow connection that has more than this many unsent bytes.
 const BACKLOG_BYTES_MAX: usize = 64 << 20;
 
 /// Size of the read buffer, in bytes.
@@ -130,7 +130,7 @@ impl Connection {
         }
     }
 
-    /// Appends the complete lines that have arrived to the batch.
+    /// Reads from the socket, and appends the complete lines to `batch`.
     fn read(&mut self, buffer: &mut [u8], batch: &mut Vec<u8>) {
         while let Some(stream) = &mut self.stream {
             let data = match stream.read(buffer) {

@@ -1,5 +1,5 @@
-//! Remembers the TLS keys that nodes have shown, so that the client notices when a node shows
-//! another key. All nodes of a cluster have the same key.
+//! Remembers the TLS keys that nodes have presented, so that the client notices when a node's key changes. All nodes of
+//! a cluster have the same key.
 
 use std::io;
 
@@ -16,26 +16,25 @@ use crate::protocol::stats::Stats;
 pub(super) struct SeenKeys {
     /// The address that the client dialed last.
     address: String,
-    /// The TLS key that the current node has shown; `None` in plain text.
+    /// The TLS key that the current node has presented; `None` on a connection without TLS.
     current: Option<String>,
     /// The cluster's former TLS key, if the current one has just replaced it.
     former: Option<String>,
-    /// Identifies the chat (the cluster) of the current node: the key that all its nodes share, or the dialed address
-    /// if the key is unknown. Empty if a node on this machine names no key.
+    /// Identifies the current node's cluster: by the TLS key that all its nodes share, or by the dialed address if the
+    /// key is unknown. Empty if the node is on this machine and its greeting contains no key.
     pub(super) chat: String,
-    /// The key of the last node that has opened a session inside TLS.
+    /// The key of the last node that has opened a session over TLS.
     cluster: Option<String>,
     /// The known keys, if the client has no [`Seek`](crate::client::Seek) that saves them in a
     /// file.
     unsaved: KnownKeys,
-    /// The addresses of the nodes that the client saved last. The flag is true for a node that
-    /// offers no TLS. If a node lists the same nodes again, the client does not save them again.
+    /// The list of nodes that the client saved last, kept so that it does not save an unchanged list again. Each
+    /// address has a flag that is true if the node offers no TLS.
     listed: Vec<(String, bool)>,
 }
 
 impl ClientTask {
-    /// Returns the TLS keys that the client knows. With them, it checks the node at `address`, to which it is about to
-    /// connect.
+    /// Returns the known TLS keys against which the client will check the node at `address`. Called before connecting.
     pub(super) fn expectations(&mut self, address: &str) -> io::Result<Expectations> {
         self.keys.address = address.to_owned();
         (self.keys.current, self.keys.former) = (None, None);
@@ -64,8 +63,8 @@ impl ClientTask {
         self.save_keys(|known| known.replace(former, key));
     }
 
-    /// If another chat has issued the user's token, makes the client open the session without it. Otherwise the
-    /// operator of this chat could use the token to sign in to the other chat as the user.
+    /// Withholds the user's token from the current node if another cluster has issued it. Otherwise this node's
+    /// operator could use the token to impersonate the user in that other cluster.
     pub(super) fn check_token_issuer(&mut self, greeting: &Connect) {
         self.keys.chat = self.current_chat(greeting);
         let (Some(seek), Some(token)) = (&self.discovery, self.machine.token()) else {
@@ -78,9 +77,9 @@ impl ClientTask {
         self.machine.set_token_foreign(!may_show);
     }
 
-    /// Returns what identifies the current node's chat: the address of a web bridge, or the key that a node has proved
-    /// by TLS. Without TLS, the client believes the key that a node on this machine names; for a node elsewhere, it
-    /// uses the key that is known for the address, or else the address itself.
+    /// Returns an identifier of the current node's cluster. For a web bridge, this is its address, and over TLS it is
+    /// the node's key. Without TLS, it is the key in the greeting if the node is on this machine. For a remote node
+    /// without TLS, it is the key saved for the address, or else the address itself.
     fn current_chat(&mut self, greeting: &Connect) -> String {
         let address = self.keys.address.clone();
         if is_bridge(&address) {
@@ -103,8 +102,8 @@ impl ClientTask {
         self.keys.cluster = self.keys.current.clone().or(self.keys.cluster.take());
     }
 
-    /// Remembers the nodes that the current node lists, and which of them offer no TLS. Ignores a list that comes in
-    /// plain text, because somebody on the way could have changed it.
+    /// Remembers the nodes that the current node lists, and which of them offer no TLS. Ignores a list that arrives
+    /// without TLS, because an attacker could have changed it in transit.
     pub(super) fn remember_listed_nodes(&mut self, stats: &Stats) {
         let Some(key) = self.keys.current.clone() else {
             return;

@@ -126,7 +126,7 @@ async fn a_client_reconnects_to_another_node_and_resends_its_pending_message() {
     );
     let send = node.expect_frame("send").await;
     assert_eq!(send["nonce"], nonce.as_str());
-    // The client ignores a line that is no frame.
+    // The client ignores lines that it cannot parse.
     node.0
         .write_all(b"\xff{\n{\"type\":\"of tomorrow\"}\n")
         .await
@@ -146,7 +146,7 @@ async fn a_client_reconnects_to_another_node_and_resends_its_pending_message() {
     timeout(DEADLINE, goodbye).await.unwrap().unwrap();
 }
 
-/// Remembers which chat (which cluster of nodes) has issued each token.
+/// Remembers which cluster has issued each token.
 #[derive(Clone, Default)]
 struct Issuers(Arc<Mutex<BTreeMap<String, String>>>);
 
@@ -184,8 +184,8 @@ async fn the_client_shows_its_token_only_to_the_chat_that_issued_it() {
     let (client, _events) = Client::connect_seeking(options, Box::new(issuers.clone()));
     client.join(RoomRef::parse("lobby").unwrap(), None).unwrap();
 
-    // The first node belongs to another chat, so the client does not send it the token. This connection ends before the
-    // node has opened a session.
+    // The first node belongs to another cluster, so the client does not send it the token. This connection ends before
+    // the node has opened a session.
     let mut other = ScriptedNode::accept_with_key(&listener, Some("bb")).await;
     let opening = other.expect_frame("user_join").await;
     assert_eq!(

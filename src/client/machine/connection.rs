@@ -1,8 +1,8 @@
 //! Opens, watches and closes the connection to a node.
 //!
 //! If a node falls silent, its clients are back in their rooms within ten seconds, even if the next node is silent too.
-//! They send a ping after three seconds of silence, wait three seconds for the response, and then wait three seconds
-//! for the next node.
+//! A client sends a ping after three seconds of silence, waits three seconds for the response, and then gives the next
+//! node three seconds before it tries a third one.
 
 use super::{Machine, Phase, RequestPurpose};
 use crate::client::event::{ClientEvent, Effect, Moment};
@@ -25,7 +25,7 @@ pub const SILENCE_MS: u64 = 3_000;
 /// the node was only slow.
 pub const PROBE_TIMEOUT_MS: u64 = 3_000;
 
-/// Milliseconds by which the wall clock must run ahead of the monotonic one to show that the computer has slept.
+/// If the wall clock advances this many milliseconds more than the monotonic clock, the computer has been asleep.
 pub const WAKE_STEP_MS: i64 = 2_000;
 
 /// Milliseconds for the response to a ping after the computer has slept. This is shorter than usual, because the
@@ -217,9 +217,9 @@ impl Machine {
         );
     }
 
-    /// Returns the key of the node's administrator token in [`Options::admin`](crate::client::Options::admin): the
-    /// node's address and name, or the name alone. A name alone counts only for a node on this machine, because any
-    /// other node may have the same name.
+    /// Returns the map key under which [`Options::admin`](crate::client::Options::admin) holds the node's token:
+    /// `ADDRESS NAME` or `NAME`. The key `NAME` matches only a node on this machine, because a remote node may have the
+    /// same name.
     pub(super) fn admin_token_key(&self, node: &str) -> Option<String> {
         let address = self.nodes.current().replacen("localhost:", "127.0.0.1:", 1);
         let by_name = self.nodes.is_local().then(|| node.to_owned());
@@ -299,7 +299,7 @@ impl Machine {
                 };
                 self.report_name_refused(ErrorFrame::new(None, refusal));
             }
-            // The user may come back, for example with a code, or when an administrator has changed their mind.
+            // Keeps the client running, because the user may return with a sign-in code or be readmitted.
             CloseReason::Kicked | CloseReason::Banned if self.stays_after_removal => {
                 let present = (self.options.name.clone(), self.options.token.take());
                 self.fallback = Some(present);

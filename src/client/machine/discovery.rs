@@ -1,8 +1,8 @@
 //! Searches for more nodes if those in the client's settings do not respond. Before each new round through its nodes,
 //! the client asks [`Seek`](crate::client::Seek) for further addresses, and tries these last.
 //!
-//! A search may also find nodes of other clusters. If such a node refuses the user's token, the client therefore leaves
-//! it.
+//! A search may also find nodes of other clusters. The client therefore disconnects from a found node that refuses the
+//! user's token.
 
 use std::collections::BTreeSet;
 
@@ -12,10 +12,9 @@ use crate::client::event::{Effect, Found};
 #[derive(Debug, Default)]
 pub(super) struct DiscoveryState {
     is_enabled: bool,
-    /// The nodes that the current node has listed, until `take_learnt` returns them.
+    /// The cluster's nodes as the current node has listed them. `take_learnt` removes the list.
     learned_nodes: Option<Vec<String>>,
-    /// The administrator tokens that a node has refused, by their keys in `Options::admin`. The client never uses these
-    /// tokens again.
+    /// The map keys in `Options::admin` whose tokens a node has refused. The client never uses these tokens again.
     pub(super) refused_tokens: BTreeSet<String>,
 }
 

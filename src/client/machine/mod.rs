@@ -4,7 +4,7 @@
 //! Invariants:
 //! - A write (a message, an edit, a reaction and so on) leaves the outbox only after a node has stored it or refused it
 //!   for good, or after another user has signed in.
-//! - The client has reported all events of a room up to the position from which it resumes there.
+//! - After a reconnect, the client resumes a room only from a position up to which it has reported all events.
 //! - There is at most one connection.
 
 mod connection;
@@ -43,10 +43,9 @@ pub struct Machine {
     options: Options,
     nodes: NodeAddresses,
     phase: Phase,
-    /// The key that the current node has shown inside TLS.
+    /// The fingerprint of the TLS key that the current node has presented.
     node_key: Option<String>,
-    /// True if the token comes from another chat than the current node's. The client then does not send it to this
-    /// node.
+    /// True if the current node's cluster is not the one that issued the token. The client then withholds the token.
     is_token_foreign: bool,
     discovery: DiscoveryState,
     /// Whether the node hides the client's sessions from other users.
@@ -57,8 +56,8 @@ pub struct Machine {
     password: Option<Password>,
     /// The ticket (a code from another device, or an invitation) with which to open the next session.
     ticket: Option<TicketCode>,
-    /// The present user's name and token, while the client tries to sign in as another user. If that fails, the client
-    /// signs in with these again.
+    /// The previous user's name and token, kept while the client tries to sign in as another user. If that fails, the
+    /// client signs in with these again.
     fallback: Option<(UserName, Option<String>)>,
     /// Whether the client keeps running after an administrator has removed the user, so that the user can sign in again
     /// ([`Command::StayAfterRemoval`]).
@@ -68,10 +67,10 @@ pub struct Machine {
     uid: Option<Uid>,
     rooms: Rooms,
     outbox: Outbox,
-    /// Requests of the user that wait until the client has joined their room on this connection, in order.
+    /// The user's requests about rooms that the client has not yet joined on this connection, oldest first.
     queued_requests: Vec<(i64, ClientFrame)>,
-    /// Requests on this connection without a response yet, by id. The client's own ids count down from -1, the user's
-    /// count up from 1.
+    /// Requests on this connection without a response yet, by id. The state machine's internal requests count down from
+    /// -1, and the user's requests count up from 1.
     pending_requests: BTreeMap<i64, PendingRequest>,
     last_re: i64,
     /// The time when the client last left a node because of the node's full disk, in milliseconds. Within the next
@@ -105,7 +104,7 @@ enum Phase {
     Online {
         since_ms: u64,
         last_heard_ms: u64,
-        /// The client has sent a ping. If nothing arrives from the node until this time, the connection counts as lost.
+        /// The client has sent a ping. If nothing arrives from the node by this time, the connection counts as lost.
         probe_until_ms: Option<u64>,
     },
     /// The client has ended for good.
@@ -130,12 +129,12 @@ enum RequestPurpose {
     Conversations,
     /// The client ignores the response.
     Ignored,
-    /// The user's own request.
+    /// A request from [`Command::Ask`].
     UserRequest,
 }
 
 impl Machine {
-    /// Creates a state machine; the first [`Input::Tick`] starts it. `seed` starts its random numbers.
+    /// Creates a state machine; the first [`Input::Tick`] starts it. `seed` seeds its random number generator.
     pub fn new(options: Options, seed: u64) -> Machine {
         Machine {
             nodes: NodeAddresses::new(options.nodes.clone()),
@@ -201,8 +200,8 @@ impl Machine {
         self.options.token.as_deref()
     }
 
-    /// Sets whether the token comes from another chat than the current node's. The client then does not send the token
-    /// to this node. Call this before you pass the node's greeting to [`Machine::update`].
+    /// Sets whether a cluster other than the current node's has issued the token. If so, the client withholds the token
+    /// from this node. Call this before you pass the node's greeting to [`Machine::update`].
     pub fn set_token_foreign(&mut self, is_foreign: bool) {
         self.is_token_foreign = is_foreign;
     }
@@ -264,13 +263,12 @@ impl Machine {
         }
     }
 
-    /// Opens a new session under this name. If a session is open, ends it, and remembers its user. If the new sign-in
-    /// fails, the client signs in as this user again.
+    /// Opens a new session under `name`. Ends any open session first, and saves that session's name and token in
+    /// `fallback` in case the new sign-in fails.
     fn sign_in_as(&mut self, name: UserName) {
         let present = (self.options.name.clone(), self.options.token.clone());
         let was_online = self.is_online();
-        // The node may already have received the sign-in under the present name. In this case, the client must connect
-        // again.
+        // If a `user_join` with the old name is already on its way, the client must reconnect.
         let is_signing_in = matches!(self.phase, Phase::OpeningSession { .. });
         self.handle_command(Command::Name(name));
         if was_online {
@@ -289,7 +287,7 @@ impl Machine {
         if request_room(&frame).is_none_or(|room| self.rooms.can_write(room)) {
             return self.write_request(re, RequestPurpose::UserRequest, frame);
         }
-        // Typing notices do not wait, because they would be out of date.
+        // Drops a typing notice instead of queueing it, because it would be out of date when the room is joined.
         if !matches!(frame, ClientFrame::Typing { .. }) {
             self.queued_requests.push((re, frame));
         }
@@ -398,7 +396,7 @@ impl Machine {
     }
 }
 
-/// If a node answers this request only for members of a room, returns this room.
+/// Returns the room that the client must have joined before it sends this request, if any.
 fn request_room(question: &ClientFrame) -> Option<&RoomRef> {
     match question {
         ClientFrame::History { room, .. }

@@ -5,11 +5,10 @@ use std::time::Duration;
 
 use crate::client::bridge_stream::is_bridge;
 
-/// Shortest pause after the client has tried all nodes in vain.
+/// Shortest pause after a round in which all nodes have failed.
 pub const RETRY_DELAY_MIN: Duration = Duration::from_millis(100);
 
-/// Longest pause after the client has tried all nodes in vain. When a cluster is back, its clients return within this
-/// time.
+/// Longest pause after a round in which all nodes have failed. After an outage, clients reconnect within this time.
 pub const RETRY_DELAY_MAX: Duration = Duration::from_secs(5);
 
 /// Greatest number of addresses to keep, including those that nodes have listed.
@@ -77,8 +76,8 @@ impl NodeAddresses {
     }
 
     /// Moves on to the next node and returns the pause before the attempt. There is a pause only after all nodes have
-    /// failed, and it doubles each time. `chance` (0.0 to 1.0) shortens it by up to a half, so that the clients of a
-    /// lost node do not all return at the same moment.
+    /// failed, and it doubles each time. The random number `chance` (0.0 to 1.0) shortens the pause by up to a half, so
+    /// that the clients of a failed node do not all reconnect at the same moment.
     pub(super) fn next_node(&mut self, chance: f64) -> Duration {
         let count = (self.addresses.len() + self.discovered.len()).max(1);
         self.current = (self.current + 1) % count;
@@ -106,8 +105,8 @@ impl NodeAddresses {
         self.current = 0;
     }
 
-    /// Forgets the other nodes that the last search found, after the current node has opened a session. If the client
-    /// found the current node by that search, also forgets all earlier addresses, because none of them worked.
+    /// Call this when the current node has opened a session. Forgets the other nodes from the last search. If the
+    /// current node itself came from that search, it also replaces `addresses`, because none of those worked.
     pub(super) fn confirm_current(&mut self) {
         if self.is_discovered() {
             self.addresses = vec![self.current().to_owned()];
@@ -123,9 +122,9 @@ impl NodeAddresses {
             || self.current().starts_with("localhost:")
     }
 
-    /// Adds the addresses that the current node has listed, if this machine can reach them. With `here_only`, a node on
-    /// this machine can add only addresses on this machine. Returns the current address, followed by the listed
-    /// addresses that this function has accepted.
+    /// Adds the addresses that the current node has listed, if this machine can reach them. If `here_only` is set and
+    /// the current node is on this machine, adds only loopback addresses. Returns the current address, followed by the
+    /// listed addresses that this function has accepted.
     pub(super) fn learn<'a>(
         &mut self,
         told: impl Iterator<Item = &'a str>,

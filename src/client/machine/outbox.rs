@@ -11,21 +11,21 @@ pub const PENDING_MAX: usize = 1000;
 /// wait.
 pub const RETRY_WRITE_MS: u64 = 1000;
 
-/// How often in a row a node may fail to store a write, or to let the client into a room, before the client tries
-/// another node.
+/// The client moves to another node after this many temporary refusals in a row of a write, or of a request about a
+/// room.
 pub const REFUSALS_MAX: u32 = 3;
 
 /// The user's messages, edits, reactions and so on that no node has acknowledged yet, in the order in which the user
-/// made them. The client sends one and waits for its response before it sends the next. Otherwise a message that a node
-/// refuses for now would come after later ones in the same room.
+/// made them. The client sends one and waits for its response before it sends the next. Otherwise later messages could
+/// overtake one that the node has refused temporarily.
 #[derive(Debug, Default)]
 pub(super) struct Outbox {
     pending: VecDeque<PendingWrite>,
     /// The write that was sent on this connection and has no response yet.
     in_flight: Option<Nonce>,
-    /// After a node has refused a write for now, the client sends no write before this time, in milliseconds.
+    /// After a node has refused a write temporarily, the client sends no write before this time, in milliseconds.
     hold_until_ms: u64,
-    /// How often in a row this node has failed to store a write.
+    /// How many times in a row this node has failed to store a write.
     refusals: u32,
 }
 
@@ -42,8 +42,7 @@ impl PendingWrite {
 }
 
 impl Outbox {
-    /// Adds a write, such as a message. If too many writes wait already, returns the nonce (the unique id) of the new
-    /// one as an error.
+    /// Adds a write, such as a message. Returns `Err(nonce)` if the outbox is full.
     pub(super) fn push(&mut self, nonce: Nonce, frame: ClientFrame) -> Result<(), Nonce> {
         if self.pending.len() >= PENDING_MAX {
             return Err(nonce);
@@ -52,9 +51,9 @@ impl Outbox {
         Ok(())
     }
 
-    /// Returns the next write to send: the first one to a room that accepts writes now. `accepts_writes` tells whether
-    /// a room does. `newest` returns the time of the latest event that the client has seen in a room. The write sends
-    /// this time as `after`, so that the node places the write after that event.
+    /// Returns the oldest write whose room passes `accepts_writes`. Sets the write's field `after` to at least
+    /// `newest(room)`, the time of the latest event that the client has seen there, so that the node orders the write
+    /// after that event.
     pub(super) fn next_due(
         &mut self,
         now_ms: u64,
@@ -119,9 +118,9 @@ impl Outbox {
         }
     }
 
-    /// Sends no write for `after_ms`, because the node has just refused one. Returns false after [`REFUSALS_MAX`]
-    /// refusals in a row: then the client should leave the node. `counts` is false if the node refused only because of
-    /// its rate limit; such refusals are not counted.
+    /// Holds back all writes for `after_ms` milliseconds, because the node has just refused one. Returns false after
+    /// [`REFUSALS_MAX`] refusals in a row: then the client should leave the node. `counts` is false if the node refused
+    /// only because of its rate limit; such refusals are not counted.
     pub(super) fn postpone(&mut self, now_ms: u64, after_ms: u64, counts: bool) -> bool {
         self.in_flight = None;
         self.hold_until_ms = now_ms + after_ms;

@@ -22,8 +22,8 @@ struct PendingLeave {
 }
 
 impl PendingLeaves {
-    /// Begins to leave the room. If the user has already asked to leave it, returns the id of that request, which gets
-    /// no response.
+    /// Begins to leave the room. If this replaces an earlier request of the user to leave the room, returns the id of
+    /// the earlier request, which will get no response.
     pub(super) fn begin(&mut self, room: RoomRef, re: Option<i64>) -> Option<i64> {
         let due_ms = Some(0);
         let leave = self

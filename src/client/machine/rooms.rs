@@ -22,9 +22,9 @@ pub(super) struct Rooms {
     /// The rooms, by the names that the server uses. A direct conversation has the other user's name (`@bob`), or
     /// `@=uid` after somebody else has taken that name.
     rooms: BTreeMap<String, RoomState>,
-    /// The version vector from the first `room` response: for each event log of the cluster, the number of the last
-    /// event that the client has. Nodes send no such response for direct conversations, so the client requests missed
-    /// events there from this vector on.
+    /// The version vector from the first response to a `join`: for each event log of the cluster, the number of the
+    /// last event that the client has. Direct conversations have no `join`, so the client uses this vector as their
+    /// starting point when it requests missed events.
     initial_since: Option<VersionVector>,
     /// True while the client has reconnected and waits for the node's list of direct conversations. Until then, the
     /// client does not know in which conversations it has missed events.
@@ -43,15 +43,15 @@ struct RoomState {
     /// The position up to which the client has the room's events. After a reconnect, the client requests the events
     /// after it. `None` until the first response.
     cursor: Option<ResumePoint>,
-    /// Whether the user has asked for this room. The client adds a direct conversation itself when an event arrives in
-    /// it.
+    /// True if the user has asked for this room. False for a direct conversation that the client has added
+    /// automatically, for example because a message arrived in it.
     requested_by_user: bool,
     /// True if the next request must ask for the newest messages, and not for the events after `cursor`.
     needs_newest: bool,
     /// True if the client is in the room on this connection. This is always true for direct conversations, which need
     /// no `join`.
     joined: bool,
-    /// How often in a row this node has refused requests about this room.
+    /// How many times in a row this node has refused requests about this room.
     refusals: u32,
     sync_state: SyncState,
 }
@@ -114,7 +114,7 @@ impl Rooms {
         key.is_some_and(|key| self.rooms.remove(&key).is_some())
     }
 
-    /// Gives a room its new name, because the room has become private. The client then joins it under this name.
+    /// Renames a room that has become private. The client then joins it under the new name.
     pub(super) fn rename_closed(&mut self, room: &RoomRef, now: &RoomRef) {
         if let Some(state) = self.rooms.remove(&room.to_string()) {
             let state = RoomState {
@@ -127,8 +127,8 @@ impl Rooms {
         }
     }
 
-    /// Returns the key of the room in `rooms`. A direct conversation is found by the other user's name in any spelling,
-    /// and by the user's id.
+    /// Returns the key of the room in `rooms`. Finds a direct conversation by the other user's id or name. Names match
+    /// as on the nodes, so `@Bob` finds `@bob`.
     fn key(&self, room: &RoomRef) -> Option<String> {
         let key = room.to_string();
         if self.rooms.contains_key(&key) {
@@ -230,7 +230,8 @@ impl Rooms {
     }
 
     /// Postpones the next request about a room after a refusal. Returns false if the node has refused so often that the
-    /// client should leave the room. `counts` is false if the node refused only because of its rate limit.
+    /// client should move to another node. `counts` is false if the node refused only because of its rate limit; such
+    /// refusals are not counted.
     pub(super) fn postpone(&mut self, room: &RoomRef, until_ms: u64, counts: bool) -> bool {
         let Some(state) = self.get_mut(room) else {
             return true;
@@ -240,9 +241,10 @@ impl Rooms {
         !counts || state.refusals < REFUSALS_MAX
     }
 
-    /// Postpones the next request about a direct conversation that the client has added itself, because the node may
-    /// not know the other user yet. Returns false for any other room. After [`PARTNER_REQUESTS_MAX`] refusals, the
-    /// client asks again only on the next connection, or when an event arrives in the conversation.
+    /// Schedules a retry of a refused request about a direct conversation that the client has added automatically,
+    /// because the node may not know the other user yet. Returns false if the room is not such a conversation. After
+    /// [`PARTNER_REQUESTS_MAX`] refusals, the client asks again only on the next connection, or when an event arrives
+    /// in the conversation.
     pub(super) fn retry_unrequested(&mut self, room: &RoomRef, until_ms: u64) -> bool {
         let Some(state) = self.get_mut(room).filter(|state| !state.requested_by_user) else {
             return false;
@@ -290,8 +292,8 @@ impl Rooms {
             (RoomRequest::Newest, ServerFrame::History(answer)) => {
                 state.needs_newest = false;
                 held.take_page(answer);
-                // The response to a `join` tells the client from which events on it must resume later. A client that
-                // has joined no room uses the events in this page instead.
+                // The resume position normally comes from the response to a `join`. A client that has joined no room
+                // derives the position from the messages in this page.
                 if self.initial_since.is_none() {
                     for message in &answer.messages {
                         held.since.advance(&message.origin, message.seq);
@@ -363,8 +365,8 @@ impl Rooms {
         self.add_conversation(room, self.awaits_room_list);
     }
 
-    /// Adds a direct conversation. With `missed`, the client requests the missed events. If it does not know from which
-    /// event on, because it has joined no room yet, it requests the newest messages instead.
+    /// Adds a direct conversation. If `missed` is true, the client requests the events that it has missed there. A
+    /// client that has joined no room yet has no position to resume from, so it requests the newest messages instead.
     fn add_conversation(&mut self, room: &str, missed: bool) {
         let Ok(parsed) = RoomRef::parse(room) else {
             return;
@@ -395,8 +397,9 @@ impl Rooms {
         self.rooms.insert(room.to_owned(), state);
     }
 
-    /// Notes that the server uses the name `label` (`@bob`) for the direct conversation with the user `uid`. If the map
-    /// `rooms` has the conversation with another user under this name, stores that one under the other user's id.
+    /// Notes that the server uses the name `label` (`@bob`) for the direct conversation with the user `uid`. If `rooms`
+    /// holds a conversation with a different user under `label`, moves that conversation to the key `@=ID` of that
+    /// user.
     pub(super) fn identify_partner(&mut self, label: &str, uid: &Uid) -> PartnerStatus {
         let theirs = RoomRef::DirectUid(uid.clone());
         if let Some(key) = self.key(&theirs) {

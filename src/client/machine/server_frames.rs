@@ -40,8 +40,7 @@ impl Machine {
                     self.leave_full_node();
                 }
             }
-            // The client ignores all other frames that arrive before it has requested a session, or without a
-            // connection.
+            // Ignores any other frame as long as the client has not requested a session.
             (
                 Phase::Greeting { .. }
                 | Phase::Waiting { .. }
@@ -227,8 +226,8 @@ impl Machine {
             return;
         };
         let (node, suggestions_taken) = (node.clone(), *suggestions_taken);
-        // After an error, the client does not repeat a sign-in with a password or a ticket (a code or an invitation) by
-        // itself, because only the user can correct a wrong one.
+        // The client never retries a failed sign-in with a password or a ticket, because only the user can correct
+        // them.
         let has_password = self.password.take().is_some();
         if self.ticket.take().is_some() || has_password {
             return self.report_name_refused(error);
@@ -248,8 +247,8 @@ impl Machine {
                 self.options.token = None;
                 self.open_session(node, suggestions_taken);
             }
-            // The client has sent the administrator token of another node with the same name. The client now joins this
-            // node without an administrator token.
+            // The node has refused the administrator token, which probably belongs to another node with the same name.
+            // The client tries again without an administrator token.
             ErrorCode::Forbidden if self.forget_admin_tokens(&node) => {
                 self.open_session(node, suggestions_taken);
             }
@@ -277,7 +276,7 @@ impl Machine {
     }
 
     /// Forgets the administrator tokens for this node. Returns false if there were none. After a node has refused one
-    /// token, the client sends it no other, because the node might be collecting tokens.
+    /// token, the client sends it no other, because the node might be an impostor that collects tokens.
     fn forget_admin_tokens(&mut self, node: &str) -> bool {
         let mut forgotten = false;
         while let Some(key) = self.admin_token_key(node) {
@@ -314,8 +313,8 @@ impl Machine {
         }
     }
 
-    /// If a room has become private while this client was away, the node answers with the room's new name. Returns this
-    /// name, and reports the change to the user with the `expelled` frame that the client has missed.
+    /// If a room has become private while this client was away, the node answers with the room's new name. Returns the
+    /// new name, and emits the `expelled` frame that would have announced the change if the client had been online.
     fn follow_closing(&mut self, asked: &RoomRef, answer: &ServerFrame) -> Option<RoomRef> {
         let (RoomRef::Room(_), ServerFrame::Room(answer)) = (asked, answer) else {
             return None;
@@ -387,8 +386,8 @@ impl Machine {
         }
     }
 
-    /// Notes that `label` (`@bob`) is the direct conversation with this user. The client sends the messages that wait
-    /// for this name to this user, even if somebody else takes the name later.
+    /// Notes that `label`, such as `@bob`, names the direct conversation with the user `uid`. Readdresses the queued
+    /// messages for that name to `uid`, so that they reach this user even if somebody else takes the name later.
     fn identify_partner(&mut self, label: &str, uid: &Uid) {
         if !label.starts_with('@') || self.uid.as_ref() == Some(uid) {
             return;

@@ -375,8 +375,8 @@ fn after_a_reconnect_edits_reactions_and_deletions_are_resent_in_order() {
         let request = crate::protocol::decode::decode(&line.to_string()).unwrap();
         harness.apply(Input::Command(Command::Write(request.frame)));
     }
-    // The client has sent the first write, but got no response before the connection breaks. So it must send this write
-    // again too.
+    // The connection breaks after the client has sent the first write and before the response. So the client must send
+    // that write again too.
     harness.take_written("edit");
     harness.apply(Input::Lost("reset".to_owned()));
     harness.open_session();

@@ -18,7 +18,7 @@ pub struct BridgedChannels {
     by_uid: HashMap<Uid, BTreeSet<SessionId>>,
     /// Maps the node's own id of each session to the id that the web bridge uses.
     by_session: HashMap<presence::SessionId, SessionId>,
-    /// The channels (rooms and the user's own) that each session reads.
+    /// The channels that each session reads: those of its rooms, and its user's personal channel.
     slots_by_session: HashMap<SessionId, BTreeSet<SubscriptionId>>,
     last_handle: Handle,
 }
@@ -38,8 +38,8 @@ pub struct BridgedChannel {
 pub enum ChannelKind {
     Room {
         handle: Handle,
-        /// The name by which the node and the web bridge identify the room. For a private room, it also contains the
-        /// name that the members see.
+        /// The room's internal name, which the node and the web bridge use. For a private room, the name that the
+        /// members see is only a part of it.
         name: RoomName,
     },
     /// Lines for all sessions of one user.
@@ -115,7 +115,7 @@ impl BridgedChannels {
             .then_some(heard.members.is_empty())
     }
 
-    /// Returns the channels (rooms and the user's own) that a session reads.
+    /// Returns the channels that a session reads: those of its rooms, and its user's personal channel.
     pub fn slots_of(&self, id: SessionId) -> Vec<SubscriptionId> {
         let slots = self.slots_by_session.get(&id);
         slots.into_iter().flatten().copied().collect()
@@ -145,9 +145,9 @@ impl BridgedChannels {
             return 0;
         };
         let mut except = self.excepted(channel, line.except.as_ref());
-        // Skips sessions that already received this event on another node. But these sessions get each change of a
-        // message again, because the line shows the message as this node knows it, perhaps with edits or reactions that
-        // the other node did not have.
+        // Skips sessions that already received this event on another node. A `message_update` is the exception: it
+        // carries the whole message as this node has it, which may include edits or reactions that the other node
+        // lacked.
         if let (Some(ahead), Some((origin, seq))) = (&channel.ahead, &line.place)
             && ahead.held.covers(origin, *seq)
             && !json.starts_with(r#"{"type":"message_update""#)
@@ -201,8 +201,8 @@ impl BridgedChannel {
             return 0;
         }
         match &self.kind {
-            // Sends a stored event even without recipients, because these events tell the web bridge how far it has
-            // read the room.
+            // Sends a stored event even if no session gets it, because the web bridge tracks its position in the room
+            // by these events.
             ChannelKind::Room { handle, .. } => ToBridge::Room {
                 handle: *handle,
                 except: except.iter().copied().collect(),

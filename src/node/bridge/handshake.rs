@@ -35,8 +35,8 @@ pub enum HandshakeError {
     Version(u32),
 }
 
-/// Makes the web bridge prove that it knows the cluster's secret, and proves the same to the web bridge. Returns what
-/// the web bridge has sent after its proof.
+/// Makes the web bridge prove that it knows the cluster's secret, and proves the same to the web bridge. Returns any
+/// bytes that were read beyond the bridge's proof.
 pub async fn authenticate(
     shared: &Shared,
     socket: &mut ClientSocket,
@@ -77,8 +77,8 @@ async fn exchange_proofs(
     if !auth.proves(secret, hello, &challenge) {
         return Err(HandshakeError::Refused);
     }
-    // This node offers TLS on every connection. With this mark, the web bridge says that it saw no offer. So somebody
-    // between the two has removed the offer, and could read everything.
+    // The web bridge appends `TLS_MARK` to its name if it saw no offer of TLS. But this node always offers TLS, so an
+    // attacker in between has stripped the offer and could read everything.
     if hello.name.ends_with(TLS_MARK) {
         return Err(HandshakeError::TlsRemoved);
     }

@@ -43,8 +43,8 @@ const DRAIN_BYTES: usize = 256 * 1024;
 /// Maximum bytes that one read adds to the input.
 const READ_BYTES: usize = 64 * 1024;
 
-/// If the link was too slow to read all lines of a room in time, it reads the missed lines from the node's event log
-/// later. It does this for at most this many rooms at the same time.
+/// Maximum number of rooms that the link replays at the same time. A replay reads from the node's event log the lines
+/// that the link has missed because it was too slow.
 const REPLAYS_MAX: usize = 8;
 
 /// Time that the web bridge has to accept the final lines when the node stops.
@@ -59,19 +59,20 @@ pub(super) struct BridgeLink {
     /// Whether the node may tell the web bridge that the chat is closed to strangers. Older bridges do not understand
     /// this.
     pub(super) knows_access: bool,
-    /// Whether the web bridge knows private rooms. Older bridges end the link if they get the name of a private room.
+    /// Whether the web bridge supports private rooms. Older bridges end the link if they get the name of a private
+    /// room.
     pub(super) knows_private_rooms: bool,
-    /// The number of account changes at the last check of the sessions. While no account changes, the sessions need no
-    /// new check.
+    /// The revision of the accounts against which the sessions were last checked. They need no new check until the
+    /// revision changes.
     pub(super) accounts_checked: u64,
-    /// The number of account changes at the start of this round of the loop. Any further change wakes the loop, which
+    /// The revision of the accounts at the start of this round of the loop. Any further change wakes the loop, which
     /// then checks whether all sessions may continue.
     pub(super) accounts_seen: u64,
     input: Vec<u8>,
     pub(super) output: Output,
     pub(super) sessions: HashMap<SessionId, Box<BridgedSession>>,
-    /// The number of sessions from each browser address, or from each network for IPv6. The limit on connections needs
-    /// these numbers.
+    /// The number of sessions from each browser address, or from each network for IPv6. The link enforces the
+    /// per-address connection limit with these counts.
     pub(super) addresses: HashMap<IpAddr, usize>,
     pub(super) wake_queue: Arc<WakeQueue>,
     /// Sessions that enter a room while the link is still reading missed lines of this room from the node's event log.
@@ -79,8 +80,8 @@ pub(super) struct BridgeLink {
     pub(super) stalled: HashSet<SessionId>,
     pub(super) channels: BridgedChannels,
     pub(super) subscriptions: Subscriptions,
-    /// Channels (rooms, or the lines for one user) in which the link has fallen behind: it was so slow that their ring
-    /// buffers have dropped lines before the link read them. The link will read these lines from the node's event log.
+    /// Channels whose ring buffers have dropped lines before the link could read them. The link will read these lines
+    /// from the node's event log.
     pub(super) behind: VecDeque<SubscriptionId>,
     /// The rooms (or users) whose missed lines the link is reading from the node's event log now.
     pub(super) replays: Vec<LogReplay>,
@@ -88,7 +89,7 @@ pub(super) struct BridgeLink {
     pub(super) repeated_stats: HashMap<SessionId, (StatsEvery, Instant)>,
     /// The web bridge's pending request for the statistics of all nodes, with the request's number.
     pending_figures: Option<(u32, Later<Stats>)>,
-    /// The time when the web bridge last sent anything, or last took output that had waited for it. If this was too
+    /// When the web bridge last showed a sign of life: it sent data, or read from a full output buffer. If this was too
     /// long ago, the node ends the link.
     last_active: Instant,
     pub(super) is_over: bool,
@@ -169,8 +170,8 @@ impl BridgeLink {
             tracing::debug!(%error, "a bridge's link broke");
             self.is_over = true;
         }
-        // While the output is full, the link reads nothing. Then the only sign of life is that the web bridge takes
-        // output.
+        // While the output buffer is full, the link reads no input. A shrinking buffer is then the only sign that the
+        // web bridge is alive.
         if waiting >= OUTPUT_BYTES_HIGH && self.output.len() < waiting {
             self.last_active = Instant::now();
         }

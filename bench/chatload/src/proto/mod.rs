@@ -1,5 +1,5 @@
 //! The protocols: how a connection joins its rooms, publishes a message and reads the server's frames. Each protocol
-//! reports the same four events.
+//! translates the frames into [`Event`]s.
 
 mod chat;
 mod irc;
@@ -40,7 +40,7 @@ pub enum Event<'a> {
 pub struct Session {
     proto: Proto,
     rooms: Vec<String>,
-    /// Unique among the connections of all runs.
+    /// The user name, which is unique among the connections of all runs.
     name: String,
     /// Whether the session joins its rooms. In some protocols, a publisher can send messages to a room without joining
     /// it.

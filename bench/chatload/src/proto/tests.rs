@@ -1,6 +1,6 @@
 use super::*;
 
-/// Feeds `data` byte by byte and keeps the unused rest, as the engine does.
+/// Feeds `data` to the session byte by byte. Keeps an incomplete frame for the next call of `feed`, as the engine does.
 fn drip(session: &mut Session, data: &[u8]) -> (Vec<String>, Vec<u8>) {
     let (mut seen, mut out, mut pending) = (Vec::new(), Vec::new(), Vec::new());
     for &byte in data {

@@ -3,8 +3,7 @@
 use super::*;
 use crate::protocol::accounts::AccountAnswer;
 
-/// Returns the rooms that the user can no longer see under their old name, as `expelled` frames have reported, each
-/// with its new name, if it has one.
+/// Returns the room's old name and its new name, if any, from each `expelled` frame that the client has reported.
 fn told_names(harness: &ClientHarness) -> Vec<(String, Option<String>)> {
     let frames = harness.events.iter().filter_map(|event| match event {
         ClientEvent::Frame(frame) => Some(&**frame),

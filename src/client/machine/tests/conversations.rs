@@ -72,7 +72,7 @@ fn a_new_user_with_a_reused_name_gets_a_separate_conversation() {
     // Another user, who also had the name bob, is renamed. This does not change the conversation with the first bob.
     harness.receive(json!({"type": "renamed", "uid": "cccc", "from": "bob", "to": "bob-2"}));
     harness.receive(direct_message("@bob", "cccc", "n2-b", 4, 400));
-    // The client requests earlier messages of the user who has the name now.
+    // The client requests the history of its conversation with `cccc`, who now has the name bob.
     let page = harness.take_written("history");
     assert_eq!(page["room"], "@=cccc");
     harness.respond(&page, history("@bob", json!({"n1-a": 5, "n2-b": 4}), false));

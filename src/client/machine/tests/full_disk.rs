@@ -31,7 +31,7 @@ fn the_client_changes_nodes_after_repeated_failures_to_store_a_message() {
         harness.advance_time(outbox::RETRY_WRITE_MS);
     }
     assert_eq!(harness.dialed, ["127.0.0.1:2"]);
-    // The user, who is waiting, can read the node's error message in the event.
+    // The `PutOff` event carries the node's error message, so that the user learns why the message is delayed.
     assert!(
         harness.has_event(|event| matches!(event, ClientEvent::PutOff { nonce, error }
         if nonce.as_str() == "one" && error.message == "no"))
