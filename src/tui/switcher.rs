@@ -1,6 +1,6 @@
-//! The switcher, a panel in which the user finds rooms, people, actions and commands by a few letters. The list below
-//! its input line is built from the open rooms, the known people, the rooms that the node lists, and the tables of keys
-//! and commands.
+//! The switcher, a panel in which the user finds rooms, people, actions and commands by typing a few letters. The list
+//! below its input line is built from the open rooms, the known people, the rooms that the node lists, and the tables
+//! of keys and commands.
 //!
 //! Typing rebuilds the list, but arriving messages do not, so that the selected entry stays in place.
 
@@ -70,7 +70,8 @@ pub fn open_with(state: &mut State, typed: &str) -> Vec<Effect> {
     Vec::new()
 }
 
-/// Applies the node's list of rooms and keeps the selection.
+/// Rebuilds the entries from the node's list of rooms. If the user has moved the selection away from the first row, the
+/// same entry stays selected.
 pub fn apply_rooms(state: &mut State, rooms: &[RoomInfo]) {
     update_switcher(state, |switcher, state| {
         switcher.server_rooms = rooms.to_vec();
@@ -200,7 +201,7 @@ fn open_target(state: &mut State, target: &EntryTarget, line: &str) -> Outcome {
     }
 }
 
-/// Returns the arguments after a command, if the command's name is complete.
+/// Returns the arguments in `line`, if it begins with the slash command `name`, or an alias of it, and a space.
 fn arguments<'a>(line: &'a str, name: &str) -> Option<&'a str> {
     let (typed, arguments) = line.strip_prefix('/')?.split_once(char::is_whitespace)?;
     let is_it = commands::find(typed)?.names[0] == name;

@@ -25,8 +25,8 @@ use super::keyboard;
 /// The size of the output buffer in bytes.
 const WRITE_BYTES: usize = 64 * 1024;
 
-/// Makes the terminal report clicks and the wheel, with decimal coordinates (xterm's modes 1000 and 1006). The command
-/// of `crossterm` would also request every movement of the mouse.
+/// Makes the terminal report clicks and the wheel, with decimal coordinates (xterm's modes 1000 and 1006).
+/// `EnableMouseCapture` of `crossterm` would also make it report every movement of the mouse.
 const MOUSE_ON: &str = "\x1b[?1000h\x1b[?1006h";
 const MOUSE_OFF: &str = "\x1b[?1006l\x1b[?1000l";
 
@@ -59,8 +59,8 @@ pub fn is_here() -> bool {
 
 pub type Screen = Terminal<AlignedBackend<BufWriter<Ours>>>;
 
-/// Standard output while the program controls the terminal. Once the terminal is restored, drops everything that is
-/// still written, so that no part of the screen appears in the shell.
+/// Standard output while the program controls the terminal. After the terminal is restored, this writer discards all
+/// output, so that no part of the screen appears in the shell.
 #[derive(Debug)]
 pub struct Ours(Stdout);
 
@@ -159,7 +159,7 @@ impl Drop for Guard {
     }
 }
 
-/// Restores the terminal once. Ignores errors, because the terminal may be closed.
+/// Restores the terminal, unless it is already restored. Ignores errors, because the terminal may be closed.
 fn restore() {
     if !IS_ACTIVE.swap(false, Ordering::SeqCst) {
         return;

@@ -45,7 +45,7 @@ pub fn origin() -> Origin {
     Origin::parse("n1-a").unwrap()
 }
 
-/// Returns message number `n` of `lobby`. The first message is from [`MORNING`], and each further one a minute later.
+/// Returns message number `n` of the lobby. Its timestamp is `n` minutes after [`MORNING`].
 pub fn message(n: u64, from: &str, text: &str) -> Message {
     let nonce = Nonce::parse(&format!("nonce{n}")).unwrap();
     let minutes = i64::try_from(n).unwrap();
@@ -79,7 +79,8 @@ impl TestClient {
         TestClient::restarted(columns, rows, Vec::new(), &["lobby"], None)
     }
 
-    /// Returns a client that restarts with these drafts and rooms, and with the room that was last shown.
+    /// Returns a client that starts with the drafts and rooms of an earlier run. `shown` is the room that was on the
+    /// screen last.
     pub fn restarted(
         columns: u16,
         rows: u16,
@@ -206,7 +207,7 @@ impl TestClient {
         self.client_event(ClientEvent::CaughtUp { room });
     }
 
-    /// Returns this user's pending messages in a room: those that no node has acknowledged.
+    /// Returns alice's messages that no node has acknowledged yet, in the room with index `at`.
     pub fn pending_messages(&self, at: usize) -> Vec<OutboxEntry> {
         let room = &self.state.rooms[at].name;
         let waiting = super::outbox::messages_in(&self.state, room);

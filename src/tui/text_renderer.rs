@@ -1,5 +1,5 @@
-//! Renders a message's text as rows with its markup. Code blocks have no borders at their sides, so that a terminal
-//! selection copies only code.
+//! Renders a message's Markdown text as styled rows. Code blocks have no left or right border, so that selecting them
+//! with the mouse copies only the code.
 
 use std::borrow::Cow;
 
@@ -14,7 +14,7 @@ use super::state::Me;
 use super::theme::Theme;
 use super::wrap::{wrap, wrap_anywhere};
 
-/// The lines above and below a code block are at least this many cells wide, unless the row is narrower.
+/// The horizontal rules above and below a code block are at least this many cells wide, unless the row is narrower.
 const RULE_CELLS_MIN: usize = 16;
 
 /// Renders the texts of messages as rows, with the settings in these fields.
@@ -23,7 +23,7 @@ pub struct TextRenderer<'a> {
     pub theme: Theme,
     /// The style of text without markup.
     pub base: Style,
-    /// This user, or `None` if mentions of them should not be highlighted.
+    /// The signed-in user, whose mentions are highlighted. `None` turns this highlighting off.
     pub me: Option<&'a Me>,
     /// Returns whether a room with this name exists. Only then is `#name` highlighted in a text.
     pub is_room: &'a dyn Fn(&str) -> bool,
@@ -66,8 +66,8 @@ impl TextRenderer<'_> {
         rows
     }
 
-    /// Appends `tail`, labels such as "(edited)", to the horizontal rule below a code block, and shortens the rule if
-    /// both do not fit into the row. If the rule is too short for that, puts `tail` on a row of its own.
+    /// Appends the labels in `tail`, such as "(edited)", to the horizontal rule below a code block. Shortens the rule
+    /// if the row is too narrow for both. If nothing of the rule would remain, puts the labels on a new row instead.
     fn close_code_block(&self, tail: &[(&str, Style)], rows: &mut Vec<Line<'static>>) {
         let wanted = tail.iter().map(|(text, _)| width(text)).sum::<usize>();
         if let Some(line) = rows.last_mut() {
@@ -113,8 +113,8 @@ impl TextRenderer<'_> {
                 TextKind::Text => self.push_mentions(text, style, &mut styled),
                 TextKind::Mention => {
                     // `text` begins with a mention, such as `@ann`. In languages without spaces between words, further
-                    // words may follow, as in `@annさん`. They get the style of normal text. If the name is this user's,
-                    // `push_mentions` highlights it.
+                    // words may follow, as in `@annさん`. Those words get the style of normal text. If the mention names
+                    // the signed-in user, `push_mentions` highlights it.
                     let is_me = self.me.is_some_and(|me| !me.mentions_in(text).is_empty());
                     let name = if is_me { "" } else { name_prefix(text) };
                     let rest = self.style(
@@ -169,7 +169,7 @@ impl TextRenderer<'_> {
         style
     }
 
-    /// Appends the text to `to`, and highlights the mentions of this user in it.
+    /// Appends `text` to the list `to` as styled pieces, with the mentions of the signed-in user highlighted.
     fn push_mentions<'p>(&self, text: &'p str, style: Style, to: &mut Vec<(Cow<'p, str>, Style)>) {
         let mut from = 0;
         for call in self.me.map_or(Vec::new(), |me| me.mentions_in(text)) {

@@ -15,13 +15,14 @@ pub enum Ground {
     Dark,
     /// Dark text on white, whatever the terminal's own colours are.
     Light,
-    /// The terminal's own text and background. They are unknown, so the colours must be readable on light and dark.
+    /// The terminal's default text and background colours. The client does not know them, so its other colours must be
+    /// readable on both light and dark backgrounds.
     #[default]
     Terminal,
 }
 
-/// The styles of the client. Without colours, they differ only in attributes such as bold and underlined. So the screen
-/// never shows a state by colour alone, but also in words or signs.
+/// The styles of the client. With colours turned off, the styles differ only in attributes such as bold and underlined.
+/// So the screen must show every state in words or symbols too, never by colour alone.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Theme {
     pub ground: Ground,
@@ -30,9 +31,10 @@ pub struct Theme {
 
 /// The colours for one background.
 struct Palette {
-    /// Text and background, or None for the terminal's own.
+    /// The text and background colours, or `None` to keep the terminal's defaults.
     base: Option<(Color, Color)>,
-    /// The colour of secondary text. None dims the text instead, because no grey is readable on every background.
+    /// The colour of secondary text. With `None`, the text gets the terminal's dim attribute instead, because no grey
+    /// is readable on every background.
     dimmed: Option<Color>,
     accent: Color,
     warning: Color,
@@ -169,7 +171,7 @@ impl Theme {
         self.ground.palette()
     }
 
-    /// Applies the theme's text and background colours to cells without their own.
+    /// Applies the theme's text and background colours to the cells that still have the terminal's default colours.
     pub fn fill(self, buffer: &mut Buffer) {
         let Some((letters, ground)) = self.palette().base.filter(|_| self.colour) else {
             return;
@@ -221,7 +223,7 @@ impl Theme {
         self.paint(colour).add_modifier(Modifier::BOLD)
     }
 
-    /// The style of this user's name in the text of a message.
+    /// The style of the signed-in user's name in the text of a message.
     pub fn own_name(self) -> Style {
         self.accent().add_modifier(Modifier::REVERSED)
     }

@@ -1,8 +1,8 @@
-//! The loaded messages of a room, in order. They are a part of its history (the window), and older and newer pages load
-//! as the user scrolls.
+//! The loaded messages of a room, in order. They form a contiguous part of the room's history, called the window. The
+//! client loads older and newer pages as the user scrolls.
 //!
-//! Invariant: the timeline holds each message once, by its id. The position of a message follows from its time and its
-//! origin, the log in which a node has stored it. It does not matter how often a message arrives, in which order, and
+//! Invariant: the timeline holds each message once, by its id. Messages are sorted by timestamp and then by origin, the
+//! id of the log in which a node first stored them. It does not matter how often a message arrives, in which order, and
 //! whether it comes alone or in a page of the history.
 
 use std::collections::{BTreeMap, HashMap};
@@ -18,15 +18,15 @@ mod pages;
 mod posts;
 
 /// Maximum number of loaded messages and notices of a room. If there are more, the timeline drops those farthest from
-/// where the user reads. They load again when the user scrolls there.
+/// the scroll position. They load again when the user scrolls there.
 pub const WINDOW_ITEMS_MAX: usize = 2000;
 
 /// If pages have only messages of ignored users, the client loads further pages. After this many ignored messages, it
 /// stops until the user scrolls.
 const SKIPPED_MAX: usize = 5_000;
 
-/// The position of an entry in the timeline: first the time, then the `origin` (the log in which a node has stored the
-/// message), and then `tie`, to tell apart entries with the same time and origin.
+/// The sort key of an entry in the timeline. Entries are sorted by timestamp, then by `origin`, the id of the log in
+/// which a node first stored the message, and then by the tie-breaker `tie`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct ItemPosition {
     pub ts: Ts,
@@ -43,7 +43,7 @@ pub enum Item {
         came: Vec<String>,
         went: Vec<String>,
     },
-    /// A note by the program, or a change of the topic.
+    /// A note from the client itself, or the notice that the topic has changed.
     Note(Note),
 }
 
@@ -52,7 +52,7 @@ pub enum Item {
 pub struct Post {
     pub message: Message,
     /// The number of nodes that have the message on disk, according to the acknowledgement. 0 if this client got no
-    /// acknowledgement for it, as for messages of others.
+    /// acknowledgement for it, which is always the case for other users' messages.
     pub copies: u32,
     /// Whether the room's unread count includes the message.
     pub is_unread: bool,
@@ -110,8 +110,8 @@ pub struct Timeline {
     positions: HashMap<MessageId, ItemPosition>,
     pub older: HistoryEdge,
     pub newer: HistoryEdge,
-    /// The latest messages and changes that the node has sent by itself. If a page arrives later without them, the
-    /// timeline adds them to the page.
+    /// The latest messages and updates that the node has pushed live. If a page of history arrives later and lacks
+    /// them, the timeline adds them.
     outside: LiveBuffer,
     ignored: IgnoredUsers,
     /// The number of ignored messages dropped since the user last scrolled or opened the room.
@@ -119,8 +119,8 @@ pub struct Timeline {
     /// Whether ignored messages were dropped. If the user stops ignoring their authors, the client must load these
     /// messages again.
     has_dropped_ignored: bool,
-    /// The number of changes that the client had received when it requested the older or the newer page. Later changes
-    /// may be missing in the page, so the timeline applies them after it has inserted the page.
+    /// The live buffer's cursor at the moment when the client requested the older or the newer page. The page may lack
+    /// the changes after that cursor, so the timeline applies them once it has inserted the page.
     older_requested: u64,
     newer_requested: u64,
 }
@@ -250,7 +250,7 @@ impl Timeline {
         })
     }
 
-    /// Returns the time of the oldest message, from which to request older ones.
+    /// Returns the timestamp of the oldest loaded message. A request for the next older page starts there.
     pub fn oldest_ts(&self) -> Option<Ts> {
         self.items.values().find_map(|item| match item {
             Item::Post(post) => Some(post.message.ts),
@@ -270,7 +270,7 @@ impl Timeline {
         Some(place)
     }
 
-    /// Returns the time of the newest message, from which to request newer ones.
+    /// Returns the timestamp of the newest loaded message. A request for the next newer page starts there.
     pub fn newest_ts(&self) -> Option<Ts> {
         self.messages_newest_first()
             .next()
@@ -292,8 +292,8 @@ impl Timeline {
         };
     }
 
-    /// Drops the items farthest from `reader`, the position where the user reads, until at most [`WINDOW_ITEMS_MAX`]
-    /// are left. Without `reader`, drops the oldest items.
+    /// Drops the items farthest from the scroll position `reader` until at most [`WINDOW_ITEMS_MAX`] are left. Without
+    /// `reader`, drops the oldest items.
     pub fn trim(&mut self, reader: Option<&ItemPosition>) {
         self.drop_ignored();
         let surplus = self.items.len().saturating_sub(WINDOW_ITEMS_MAX);

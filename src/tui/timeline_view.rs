@@ -21,7 +21,7 @@ use crate::protocol::names::PRIVATE_PREFIX;
 use crate::protocol::server::Message;
 use crate::protocol::{MessageId, Ts, Uid};
 
-/// After this many microseconds, the next message of the same author shows the name again.
+/// Consecutive messages of one author show the name only once, unless this many microseconds lie between them.
 const SAME_AUTHOR_US: i64 = 300_000_000;
 
 /// Maximum number of names to show with a reaction.
@@ -115,7 +115,7 @@ impl<'a> TimelineView<'a> {
         rows
     }
 
-    /// Returns this user's messages that no node has acknowledged. They stand below all others.
+    /// Returns the user's own messages that no node has acknowledged. They are shown below all other messages.
     pub fn outbox_messages(&self) -> impl Iterator<Item = &OutboxEntry> {
         outbox::messages_in(self.state, &self.room.name)
     }
@@ -242,7 +242,7 @@ impl<'a> TimelineView<'a> {
 
     fn push_presence(&self, came: &[String], went: &[String], rows: &mut Vec<Line<'static>>) {
         let named_max = if self.cells < 70 { 2 } else { 4 };
-        // Members of a private room can read it even if they have no client open. So "left" would mislead.
+        // A member of a private room stays a member after closing the client, so "left" would mislead.
         let (joined, left) = match self.room.name.starts_with(PRIVATE_PREFIX) {
             true => ("came online", "went offline"),
             false => ("joined", "left"),
@@ -254,7 +254,7 @@ impl<'a> TimelineView<'a> {
         self.push_sentence("·", &text, self.theme.quiet(), rows);
     }
 
-    /// Adds a sentence in the text column, with a sign in the name column.
+    /// Adds the rows of a notice: `text` in the text column, and the symbol `sign` in the name column.
     fn push_sentence(&self, sign: &str, text: &str, style: Style, rows: &mut Vec<Line<'static>>) {
         let gap = TIME_CELLS + self.name_cells - 1;
         let text_cells = self.cells.saturating_sub(self.indent());
@@ -392,8 +392,8 @@ fn join_names(names: &[String], named_max: usize) -> String {
     }
 }
 
-/// Returns whether the message follows a message of the same author within a short time. It then does not show the name
-/// again.
+/// Returns whether the message follows a message of the same author within a short time. Such a message is shown
+/// without the author's name.
 fn is_continuation(above: &Item, message: &Message) -> bool {
     match above {
         Item::Post(post) => {
@@ -422,8 +422,8 @@ fn prepend_spans(mut head: Vec<Span<'static>>, row: Line<'static>) -> Line<'stat
     Line::from(head)
 }
 
-/// Returns the text without the quote at its beginning, which somebody else has written. If there is nothing but a
-/// quote, returns the whole text.
+/// Returns the text without its leading block quote, because the quoted words are not the author's. If there is nothing
+/// but a quote, returns the whole text.
 fn after_leading_quote(text: &str) -> &str {
     let mut rest = text;
     while rest.trim_start().starts_with('>') {

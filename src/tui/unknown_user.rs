@@ -1,5 +1,5 @@
-//! Handles a conversation that the user has opened with a name that nobody has: closes it, and moves the unsent text to
-//! the composer of the room that was shown before.
+//! Handles a direct conversation with a user name that does not exist: closes the conversation, and moves the unsent
+//! text to the composer of the room that was shown before.
 
 use super::composer::Composer;
 use super::event::{Effect, OutboxEntry};
@@ -14,7 +14,7 @@ use crate::private_file::OnDisk;
 pub fn close_conversation(state: &mut State, room: &str) -> Option<Vec<Effect>> {
     let at = state.index_of(room)?;
     let closing = &state.rooms[at];
-    // The conversation is with a known user id, so the error cannot mean that its user does not exist.
+    // The client has the other user's id, so that user exists, whatever the node's error says.
     if closing.with.is_some() {
         return None;
     }

@@ -1,7 +1,8 @@
 //! Counts of unread messages and mentions.
 //!
 //! The timeline marks each loaded message that is part of the count. So if the message is deleted, the client can
-//! reduce the count. Messages that are not loaded count until the user reads the room. Own messages never count.
+//! reduce the count. Unread messages that are not loaded stay in the count until the user reads the room. The user's
+//! own messages never count.
 
 use std::collections::HashSet;
 
@@ -53,8 +54,8 @@ pub fn add(room: &mut Room, id: &MessageId, counted: bool) {
     }
 }
 
-/// Counts the unread messages among `ids`, which the client has just loaded. Unread are those after the read marker
-/// (how far the user has read). If the user has never read the room, no message counts.
+/// Counts the unread messages among `ids`, which the client has just loaded. A message is unread if it comes after the
+/// read marker. If the user has never read the room, no message counts.
 pub fn count_initial(state: &mut State, at: usize, ids: &[MessageId]) {
     let me = state.me.clone();
     let reading = read_marker::is_reading(state, at);
@@ -87,8 +88,8 @@ pub fn count_initial(state: &mut State, at: usize, ids: &[MessageId]) {
     }
 }
 
-/// Requests an older page of a room in the background if all its loaded messages are ignored, because unread ones may
-/// come before them.
+/// Requests an older page for a room that is not on the screen, if all its loaded messages are from ignored users. The
+/// older page may contain unread messages from other users.
 pub fn request_older(state: &mut State, at: usize) -> Option<Effect> {
     let room = state.rooms.get(at)?;
     let timeline = &room.timeline;
@@ -138,7 +139,8 @@ pub fn uncount_ignored(room: &mut Room, me: Option<&Me>, ignored: &IgnoredUsers)
         uncount_removed(room, id);
     }
     // The timeline shows a line with the word "new" above the message `first_unread`. If this message is hidden now,
-    // move the line. This is necessary while the user reads the room, because then no message counts as unread.
+    // move the line. `uncount_removed` moves it only for messages that count as unread, and none do while the user
+    // reads the room.
     let is_gone = |id| room.first_unread.as_ref() == room.timeline.position(id);
     if room.first_unread.is_some() && gone.iter().any(is_gone) {
         room.first_unread = first_unread::first(room, me);
@@ -195,7 +197,7 @@ fn holds_all_unread(room: &Room) -> bool {
     reaches_read && room.timeline.newer == HistoryEdge::End
 }
 
-/// Applies a read marker (how far the user has read) from another session of this user.
+/// Applies a read marker that the user has moved in another session.
 pub fn read_in_other_session(state: &mut State, read: &ReadMoved) {
     let me = state.me.clone();
     let Some(room) = state.find(&read.room) else {

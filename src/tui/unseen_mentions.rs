@@ -1,6 +1,6 @@
-//! Mentions of this user that the user has not seen yet. The client remembers them even when it no longer has their
-//! messages, after the user has left the room, and after a restart. Direct conversations have none, because every
-//! message there is for the user.
+//! Messages that mention the user and that the user has not seen yet. The client remembers these mentions even after it
+//! unloads the messages, leaves the room or restarts. It tracks none in direct conversations, because every message
+//! there is for the user.
 
 use serde::{Deserialize, Serialize};
 
@@ -15,8 +15,8 @@ const MENTIONS_MAX: usize = 500;
 pub struct Mention {
     pub id: MessageId,
     pub room: String,
-    /// Whether the user has since read the newest messages of the room, but not this mention. The room's unread count
-    /// then does not include the mention.
+    /// Whether the user has skipped this mention and read the room's newest messages. The room's unread count does not
+    /// include a skipped mention.
     #[serde(default)]
     pub passed: bool,
 }

@@ -1,6 +1,6 @@
-//! Handles the events of the terminal client, such as keys, clock ticks and messages from the node. The functions here
-//! and those that they call change the state. The runtime ([`super::runtime`]) changes it only when it starts the
-//! client, collects the drafts, or shows that data could not be saved.
+//! Handles the events of the terminal client, such as keys, clock ticks and messages from the node. Nearly all changes
+//! to the state start here. The runtime ([`super::runtime`]) changes the state directly only when it starts the client,
+//! collects the drafts, or shows that data could not be saved.
 
 use crossterm::event::{KeyEvent, KeyEventKind};
 
@@ -118,10 +118,10 @@ fn tick(state: &mut State, now: Ts) -> Vec<Effect> {
     effects
 }
 
-/// Marks the shown room as read before a key that may hide the room. Such a key also cancels a pending scroll to a
-/// message that is still loading, because the view should not move later. A key that writes text cancels only
-/// [`Destination::NewestMessage`]: the client would select that message, and the next keys would act on the message
-/// instead of writing.
+/// Runs before a key is handled. A key that does not edit the composer may hide the shown room, so the room is marked
+/// as read first. Such a key also cancels a pending jump to a message that is still loading, so that the view does not
+/// move later. A key that edits the composer cancels only a jump to [`Destination::NewestMessage`], because that jump
+/// selects a message, and further keys would then act on the message instead of typing.
 fn before_key(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
     let writes = is_writing(state, state.keys.action(key));
     if !writes || state.destination == Some(Destination::NewestMessage) {
@@ -198,7 +198,7 @@ fn press_in_name(state: &mut State, key: &KeyEvent, action: Option<Action>) -> V
         _ if is_taken => return submit_name(state),
         (Some(Action::Interrupt | Action::Quit), _) => return vec![Effect::Quit],
         (Some(action), _) => input.apply_single_line(action),
-        // No name contains a slash, so it begins a command in place of the suggested name.
+        // No name contains a slash, so a typed slash clears the input and begins a command.
         (None, Some('/')) if !input.text().starts_with('/') => input.set_text("/"),
         (None, Some(c)) if input.chars() < NAME_CHARS_MAX => {
             input.insert(c.encode_utf8(&mut [0; 4]));

@@ -11,7 +11,7 @@ use crate::protocol::server::{
 };
 use crate::protocol::{Ts, Uid};
 
-/// Returns whether the timeline should show that this user joins or leaves.
+/// Returns whether the timeline should show a notice when the user `uid` joins or leaves.
 fn announces_presence(state: &State, uid: &Uid, name: &str) -> bool {
     !state.hides_joins && !state.is_me(uid) && !state.ignored.contains(name)
 }
@@ -36,7 +36,8 @@ pub(super) fn user_join(state: &mut State, joined: UserJoined) -> Vec<Effect> {
 pub(super) fn user_leave(state: &mut State, left: UserLeft) -> Vec<Effect> {
     let (now, told) = (state.now, announces_presence(state, &left.uid, &left.user));
     if let Some(room) = state.find(&left.room) {
-        // If this user was removed from a private room, a note in the room already says so. It needs no second notice.
+        // If the leaving user was removed from a private room, a note in the room already says so. Add no second
+        // notice.
         let is_member = |members: &Vec<MemberInfo>| members.iter().any(|one| one.uid == left.uid);
         if told && room.members.as_ref().is_none_or(is_member) {
             room.timeline
@@ -100,7 +101,8 @@ pub(super) fn user_renamed(state: &mut State, renamed: &Renamed) -> Vec<Effect> 
     }
     if mine && let Some(me) = &mut state.me {
         if me.member {
-            // The former name stays reserved for the user, and others still use it, so it still counts as a mention.
+            // The former name stays reserved for the user, and others still use it. So a message with that name must
+            // still count as a mention.
             me.keywords = me.keywords.iter().chain([from]).cloned().collect();
         }
         me.name.clone_from(to);
@@ -128,7 +130,8 @@ fn rename_reason(from: &str, to: &str) -> &'static str {
 pub(super) fn topic_changed(state: &mut State, topic: TopicChanged) -> Vec<Effect> {
     let now = state.now;
     if let Some(room) = state.find(&topic.room) {
-        // The user who set the topic receives it twice: as a response, and with everybody else. Ignore the second one.
+        // The user who set the topic receives the change twice: as the response and as the broadcast. Ignore the second
+        // copy.
         if room.received.covers(&topic.origin, topic.seq) {
             return Vec::new();
         }

@@ -43,7 +43,7 @@ impl Row {
 }
 
 impl<'a> TimelineView<'a> {
-    /// Returns at most `height` visible rows from the top.
+    /// Returns the rows that a view of this height shows, from top to bottom.
     pub fn visible_rows(&self, height: usize) -> Vec<Row> {
         match &self.room.scroll {
             ScrollPosition::Newest => self.last_rows(height),
@@ -63,7 +63,7 @@ impl<'a> TimelineView<'a> {
         }
     }
 
-    /// Returns the scroll position at which `hidden` rows are below the view.
+    /// Returns the scroll position at which the last `hidden` rows of the room are below the bottom of the view.
     pub(super) fn position_before_end(&self, hidden: usize, height: usize) -> ScrollPosition {
         let pending = self.pending_rows().len();
         match (hidden + height).checked_sub(pending) {
@@ -72,8 +72,8 @@ impl<'a> TimelineView<'a> {
         }
     }
 
-    /// Returns the scroll position with `rows` rows visible above the item `from`, or above the end of the timeline if
-    /// it is `None`.
+    /// Returns the scroll position that lies `rows` rows above the item at position `from`. If `from` is `None`, counts
+    /// from the end of the timeline.
     fn position_above(
         &self,
         from: Option<&ItemPosition>,
@@ -117,9 +117,9 @@ impl<'a> TimelineView<'a> {
         self.stay_or_newest()
     }
 
-    /// Returns the scroll position with row `row` of this user's unacknowledged messages at the top. A scroll position
-    /// must refer to an item of the timeline, and these messages are not in the timeline. So the position refers to the
-    /// last item, and counts the rows from there.
+    /// Returns the scroll position that puts the given row of the user's unacknowledged messages at the top of the
+    /// view. A scroll position must refer to an item of the timeline, and these messages are not in the timeline. So
+    /// the position refers to the last item, and counts the rows from there.
     fn position_in_pending(&self, row: usize) -> ScrollPosition {
         let Some((before, place, item)) = self.back_from(None).next() else {
             return ScrollPosition::Newest;
@@ -130,8 +130,8 @@ impl<'a> TimelineView<'a> {
         }
     }
 
-    /// Returns the scroll position with this message or notice at the top. If the newest message is visible from there,
-    /// returns the newest position instead.
+    /// Returns the scroll position with this message or notice at the top. If that view would reach the newest message,
+    /// returns the bottom scroll position instead.
     pub fn position_at(&self, place: &ItemPosition, height: usize) -> ScrollPosition {
         self.clamp_to_end(place, 0, height)
     }
@@ -170,8 +170,8 @@ impl<'a> TimelineView<'a> {
         }
     }
 
-    /// Returns the scroll position with row `row` of the item `top` at the top of the view. If the newest message is
-    /// visible from there, returns the newest position instead.
+    /// Returns the scroll position at which the view begins with the given row of the item at position `top`. If that
+    /// view would reach the newest message, returns the bottom scroll position instead.
     fn clamp_to_end(&self, top: &ItemPosition, row: usize, height: usize) -> ScrollPosition {
         let mut below = 0;
         for (before, place, item) in self.forward_from(top) {
@@ -279,7 +279,7 @@ impl<'a> TimelineView<'a> {
         })
     }
 
-    /// Returns the rows of this user's messages that no node has acknowledged. They stand below all others.
+    /// Returns the rows of the user's own messages that no node has acknowledged. They are shown below all other rows.
     pub(super) fn pending_rows(&self) -> Vec<Row> {
         let unsent = self.outbox_messages();
         let pending = unsent.flat_map(|own| {
@@ -325,8 +325,8 @@ impl<'a> TimelineView<'a> {
     }
 }
 
-/// Drops the first `skipped` rows of a message or notice. If the author's name was among them, moves it to the next
-/// row.
+/// Drops the first `skipped` rows of a message or notice. If the author's name was among them, moves the name to the
+/// first remaining row.
 fn skip_rows(mut rows: Vec<Row>, skipped: usize) -> Vec<Row> {
     let named = rows[..skipped].iter().position(|row| row.name().is_some());
     if let Some(name) = named.and_then(|at| rows[at].name().cloned())

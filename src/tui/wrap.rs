@@ -19,7 +19,7 @@ impl Glyph {
     }
 
     /// Returns whether a single character takes more than one cell, as emoji and Chinese characters do. A letter with a
-    /// vowel sign beside it takes two cells, but does not count.
+    /// spacing vowel sign, such as Hindi `का`, takes two cells too, but is not wide in this sense.
     fn is_wide(&self) -> bool {
         self.cells > 1 && terminal_cells(&self.text).any(|(_, cells)| cells > 1)
     }

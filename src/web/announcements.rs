@@ -15,8 +15,8 @@ pub struct Announcements {
     certificate: Option<Tls>,
     /// The expiry time that the web bridge last sent to the node, in seconds since the epoch.
     told_expiry: Option<i64>,
-    /// The address at which people open the page, if the node wants to know it. The receiver counts as changed until
-    /// the web bridge has sent the address to the node.
+    /// The address at which people open the page, if the node wants to know it. The receiver's `has_changed` stays true
+    /// until the web bridge has sent the address to the node.
     public_url: Option<watch::Receiver<Option<PublicUrl>>>,
 }
 
@@ -36,8 +36,8 @@ impl Announcements {
         }
     }
 
-    /// Returns the lines that the node has not heard yet. After a renewal of the certificate, this includes the new
-    /// expiry.
+    /// Returns the announcements that have not been sent to the node yet, as lines of the link's protocol. After a
+    /// renewal of the certificate, this includes the new expiry.
     pub fn take_lines(&mut self) -> Vec<u8> {
         let mut lines = Vec::new();
         if let Some(expires) = self.certificate.as_ref().map(Tls::expires)

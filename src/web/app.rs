@@ -33,16 +33,16 @@ pub struct App {
     pub tls: Option<Tls>,
     pub proxies: TrustedProxies,
     pub base_path: Option<BasePath>,
-    /// The address at which people open the page, if the operator has named it.
+    /// The public URL of the page, if the operator has configured one.
     pub public_url: watch::Sender<Option<PublicUrl>>,
-    /// For each address, the number of its open connections. Behind a trusted proxy, this is the number of a client's
-    /// open requests. The web bridge limits both.
+    /// The number of open connections per client IP address, for the per-address limit. For a client behind a trusted
+    /// proxy, it counts open requests instead.
     pub open_per_address: Counts,
     pub proxy_warnings: ProxyWarnings,
     pub assets: Assets,
     pub polls: PollSessions,
     pub one_shot_users: OneShotUsers,
-    /// Recent messages that arrived through `POST /hook/TOKEN`, to recognise requests that a tool repeats.
+    /// Recent messages that arrived through `POST /hook/TOKEN`, to recognise retries of a webhook.
     pub hooks: HookMemory,
     pub nodes: Nodes,
     pub health: Health,

@@ -9,7 +9,7 @@ use bytes::Bytes;
 
 use super::accept_encoding::{AcceptEncoding, Coding};
 
-/// A file as `build.rs` lists it. It has a compressed form only if that is smaller.
+/// A file as `build.rs` lists it. A compressed form is included only if it is smaller than the original.
 struct File {
     path: &'static str,
     plain: &'static [u8],
@@ -40,7 +40,7 @@ struct Asset {
 struct Variant {
     coding: Coding,
     bytes: Bytes,
-    /// Each encoding has its own tag, because the bytes differ.
+    /// Each encoding has its own `ETag`, because the bytes differ.
     etag: HeaderValue,
 }
 

@@ -1,7 +1,7 @@
 //! The path below which a proxy serves the page: `https://example.org/chat/`. This code does no I/O.
 //!
-//! The page requests everything relative to its own address. If the proxy removes the path from requests, the web
-//! bridge needs no setting. If the proxy keeps it, the operator sets `--base-path`, and the web bridge removes it.
+//! The page requests everything relative to its own address. If the proxy strips the path prefix from requests, the web
+//! bridge needs no setting. Otherwise the operator sets `--base-path`, and the web bridge strips the prefix itself.
 
 use std::fmt;
 use std::str::FromStr;
@@ -44,8 +44,8 @@ impl fmt::Display for BasePath {
 }
 
 impl BasePath {
-    /// Returns whether `path` is this path without its last slash. The page cannot be served there, because a
-    /// browser would look for its files one folder higher.
+    /// Returns whether `path` is the base path without its trailing slash, such as `/chat`. The page cannot be served
+    /// there, because a browser would resolve the page's relative URLs one folder too high.
     pub fn lacks_slash(&self, path: &str) -> bool {
         self.0.strip_suffix('/') == Some(path)
     }
@@ -57,8 +57,8 @@ impl BasePath {
     }
 }
 
-/// Returns `uri` without the base path and without extra leading slashes, or `None` if it has neither. A proxy that
-/// replaces `/chat` by `/` turns `/chat/ws` into `//ws`.
+/// Returns `uri` without the base path and without extra leading slashes, or `None` if it has neither. Extra slashes
+/// come from a proxy that replaces `/chat` by `/`, and so turns `/chat/ws` into `//ws`.
 pub fn internal_uri(base: Option<&BasePath>, uri: &Uri) -> Option<Uri> {
     let path = uri.path();
     let inner = base.and_then(|base| base.strip(path)).unwrap_or(path);

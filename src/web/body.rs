@@ -155,8 +155,8 @@ fn encoding_mismatch(coding: &str) -> HttpError {
     HttpError::new(ErrorCode::BadFrame, message)
 }
 
-/// Returns the text without its byte order mark. It also accepts UTF-16 with a mark, which the Windows shell
-/// writes.
+/// Returns the text without its byte order mark. Besides UTF-8, it accepts UTF-16 with a byte order mark, which the
+/// Windows shell writes.
 fn decode_text(bytes: Vec<u8>) -> Result<String, HttpError> {
     let wide = |read: fn([u8; 2]) -> u16| {
         let (units, rest) = bytes[2..].as_chunks::<2>();
@@ -181,7 +181,8 @@ fn form_to_json(form: &str) -> Result<String, HttpError> {
     let mut fields = Map::new();
     let said_so = form.to_ascii_lowercase().contains("%ef%bf%bd") || form.contains('\u{fffd}');
     for (key, value) in form_urlencoded::parse(form.trim_end_matches(['\r', '\n']).as_bytes()) {
-        // The parser replaces invalid UTF-8 by this character. It is no error if the client itself sent the character.
+        // The parser replaces invalid UTF-8 by U+FFFD. So this character means an error, unless the client itself sent
+        // it.
         if value.contains('\u{fffd}') && !said_so {
             let message = format!("\"{key}\" is not UTF-8");
             return Err(HttpError::new(ErrorCode::NotUtf8, message));

@@ -1,9 +1,9 @@
-//! The browser and its system in plain words, from `User-Agent`, for the user's list of devices.
+//! Derives a description such as "Firefox on Linux" from `User-Agent`, for the user's list of devices.
 
 use axum::http::{HeaderMap, header};
 
-/// A word from `User-Agent` for each browser, and the browser's name. The first match counts, because a browser's
-/// `User-Agent` also names others: that of Edge contains `Chrome/`, and that of Chrome contains `Safari/`.
+/// Pairs of a substring of `User-Agent` and the browser that it identifies. The first match wins, because a
+/// `User-Agent` also names other browsers: that of Edge contains `Chrome/`, and that of Chrome contains `Safari/`.
 const BROWSERS: [(&str, &str); 6] = [
     ("Edg", "Edge"),
     ("OPR/", "Opera"),
@@ -13,8 +13,8 @@ const BROWSERS: [(&str, &str); 6] = [
     ("Safari/", "Safari"),
 ];
 
-/// A word from `User-Agent` for each system, and the system's name. The first match counts, because the `User-Agent` of
-/// Android also contains `Linux`.
+/// Pairs of a substring of `User-Agent` and the operating system that it identifies. The first match wins, because the
+/// `User-Agent` of Android also contains `Linux`.
 const SYSTEMS: [(&str, &str); 7] = [
     ("iPhone", "iPhone"),
     ("iPad", "iPad"),

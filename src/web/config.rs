@@ -34,13 +34,13 @@ pub struct Options {
     pub trusted_proxies: Vec<IpNet>,
     /// The path below which a proxy serves the page. Set only if the proxy leaves this path in the requests.
     pub base_path: Option<BasePath>,
-    /// Nodes known from earlier starts. If set, the web bridge also discovers the cluster's other nodes; if `None`, it
-    /// uses only [`Config::nodes`].
+    /// The node addresses that the web bridge discovered in earlier runs. `Some`, even if empty, turns on the discovery
+    /// of the cluster's other nodes. With `None`, the web bridge uses only [`Config::nodes`].
     pub other_nodes: Option<Vec<String>>,
     pub tuning: Tuning,
 }
 
-/// Time limits that no option sets. Tests shorten them.
+/// Timeouts that the operator cannot configure. Tests shorten them.
 #[derive(Clone, Copy, Debug)]
 pub struct Tuning {
     /// The session of a client without a WebSocket, which polls with `GET /poll`, ends this long after its last poll.
@@ -56,7 +56,7 @@ pub struct Tuning {
     /// How long a browser's machine may give no sign of life (such as an answer to a TCP keepalive) before its
     /// connection ends.
     pub vanished_after: Duration,
-    /// How long a connection may wait before its first request.
+    /// How long a client may take after connecting to send its first request.
     pub first_request: Duration,
     /// How long a connection may be idle between two requests. Proxies reuse idle connections, nginx for 60 s and Caddy
     /// for 120 s. If the web bridge closed a connection earlier, a request that the proxy sends on it could be lost.

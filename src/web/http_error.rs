@@ -198,8 +198,8 @@ mod tests {
                     assert!(["Retry-After", "retry_after_ms"].contains(&name), "{name}");
                     continue;
                 };
-                // `bad_frame` is also in other rows, for example for an unknown path. Those errors set their status
-                // themselves.
+                // The table also lists `bad_frame` under statuses other than 400, for example for an unknown path.
+                // Those errors do not get their status from `status_for`.
                 if code != ErrorCode::BadFrame || number == 400 {
                     assert_eq!(status_for(code).as_u16(), number, "{name}");
                     told.push(code);

@@ -68,9 +68,9 @@ struct OpenLink {
     node: String,
     /// Whether the node can send the stats of all nodes.
     figures: bool,
-    /// Whether the web bridge may tell the node which browsers have a secure connection, because only these may send
-    /// passwords. False if the node is too old to understand this, or if somebody could read the link itself on the
-    /// way.
+    /// Whether the web bridge may mark browsers' sessions as secure on this link. The node accepts passwords only from
+    /// secure sessions. False if the node is too old to understand the mark, or if the link itself could be
+    /// eavesdropped on.
     secure: bool,
     /// Whether the chat is closed, so that no new guests can join.
     is_closed: bool,
@@ -204,9 +204,9 @@ async fn open(app: &App, address: &str, secret: &Secret) -> Result<OpenLink, Ope
     } = connect(address, secret).await?;
     let mut random = [0; 16];
     getrandom::fill(&mut random).map_err(io::Error::other)?;
-    // If this connection to another machine is not encrypted, because no offer of TLS has arrived, the web bridge adds
-    // a mark to its name. A node that did offer TLS then knows that somebody on the way has removed the offer. A
-    // connection within this machine never has the mark, even if somebody forwards its port to another machine.
+    // Guards against a TLS downgrade. If the node is on another machine and no offer of TLS has arrived, the web bridge
+    // adds `TLS_MARK` to its name. A node that did offer TLS then knows that an attacker has removed the offer. A
+    // connection within this machine never has the mark, even if its port is forwarded to another machine.
     let mark = if is_private { "" } else { TLS_MARK };
     let name = format!("web-{}{ROOMS_MARK}{ACCESS_MARK}{mark}", std::process::id());
     let hello = Hello::new(&name, LinkNonce::new(random));
@@ -372,7 +372,8 @@ async fn write(
     pings.set_missed_tick_behavior(MissedTickBehavior::Delay);
     let mut number = 0u32;
     loop {
-        // Each ping runs this loop too, so the node soon learns when the web bridge has renewed its certificate.
+        // The loop runs at least once per ping interval, so the node soon learns when the web bridge has renewed its
+        // certificate.
         let mut output = announcements.take_lines();
         output.append(&mut switchboard.lock().take_output());
         if !output.is_empty() {

@@ -111,7 +111,7 @@ impl Bridge {
         Bridge::launch(config, options, router::router).await
     }
 
-    /// Starts a server that has only `/metrics` and `/health` of its nodes, open to every client.
+    /// Starts a server that serves only `/metrics` and `/health` for the configured nodes, without any access check.
     ///
     /// # Errors
     /// See [`StartError`]. After an error, no task keeps running.
@@ -174,14 +174,14 @@ impl Bridge {
         format!("{scheme}://{}", dial::dialable_address(self.address))
     }
 
-    /// Tells the nodes the address at which people open the page, so that terminals can show links beside codes and
-    /// invitations.
+    /// Tells the nodes the address at which people open the page, so that terminals can show a link to the page with
+    /// each sign-in code and invitation.
     pub fn announce(&self, page: PublicUrl) {
         self.app.public_url.send_replace(Some(page));
         self.app.switchboard.output_ready.notify_one();
     }
 
-    /// Subscribes to the nodes of the cluster, which the web bridge discovers: see [`Options::other_nodes`].
+    /// Subscribes to the list of node addresses that the web bridge discovers: see [`Options::other_nodes`].
     pub fn cluster(&self) -> watch::Receiver<Vec<String>> {
         self.app.nodes.subscribe_cluster()
     }

@@ -133,7 +133,7 @@ const PEER_METRICS: &[PeerMetric] = &[
 pub fn register(all: &mut Registry, stats: &Stats) {
     let all = all.sub_registry_with_prefix("chat_node");
     let up = Family::<OneLabel, IntGauge>::default();
-    // Two nodes should never have the same name. If they do, the metric describes one that is up.
+    // Two nodes should never have the same name. If they do, a node that is up is written last, so its value wins.
     let (is_up, is_down): (Vec<_>, Vec<_>) = stats.nodes.iter().partition(|node| node.up);
     for node in is_down.into_iter().chain(is_up) {
         let value = i64::from(node.up);
@@ -234,7 +234,7 @@ fn register_peers(all: &mut Registry, nodes: &[NodeFigures]) {
     for (named, help, of) in PEER_METRICS {
         let family = Family::<TwoLabels, FloatGauge>::default();
         for node in nodes {
-            // Without a link the last values are outdated, so they are left out.
+            // While the link to a peer is down, its last measurements are outdated, so they are left out.
             for peer in node
                 .peers
                 .iter()

@@ -64,14 +64,15 @@ impl Nodes {
         self.discovered.subscribe()
     }
 
-    /// Subscribes to the nodes of the cluster: the node that reported them, and the others that can be reached. The
-    /// list does not contain a configured node that belongs to another cluster.
+    /// Subscribes to the addresses of the cluster's nodes: the linked node, and the peers that it reported with a
+    /// usable address. The list leaves out a configured node that belongs to another cluster.
     pub fn subscribe_cluster(&self) -> watch::Receiver<Vec<String>> {
         self.cluster.subscribe()
     }
 
-    /// Updates the lists from the nodes that the node at `from` reported. `known` maps node names to addresses that the
-    /// bridge has already reached. They replace the reported addresses, so that no node is listed under two addresses.
+    /// Updates the address lists from the stats `told`, which came from the node at the address `from`. `known` maps
+    /// node names to addresses that the web bridge has already reached. A known address replaces the reported one, so
+    /// that no node is listed under two addresses.
     fn update_from_stats(&self, from: &str, told: &Stats, known: &[(String, String)]) {
         let is_here = is_loopback(from);
         let others = told.nodes.iter().filter_map(|node| {

@@ -32,7 +32,7 @@ struct OneShotSend {
     name: Option<String>,
     room: String,
     text: String,
-    /// The token of an existing user. If the token is empty, the response contains a new one.
+    /// The token of an existing user. An empty string asks for a new token, which the response then contains.
     #[serde(default)]
     token: Option<String>,
     #[serde(default)]
@@ -86,7 +86,7 @@ pub async fn send_one_shot(
         }
         None => open_user(app, caller, &session, &call).await?,
     };
-    // Responses end up in logs and in cron mails, so only callers that use a token get one.
+    // Responses end up in logs and in cron mails, so they contain the token only if the request had a `token` field.
     let joined = match call.token {
         Some(_) => joined,
         None => without_token(&joined),
@@ -143,8 +143,8 @@ async fn open_user(
         let join = json!({"type": "user_join", "name": call.name, "token": token, "brief": true});
         return error_to_result(ask_first(session, &join.to_string()).await?);
     }
-    // If a proxy hides the client's address, many machines seem to have the same one. Each of their calls gets a new
-    // user.
+    // If a proxy hides the client's address, many machines seem to have the same one. So such calls bypass the cache,
+    // and each gets a new user.
     let address = (caller.address_source != AddressSource::Unknown).then_some(caller.address);
     let nonce = call.nonce.as_deref().map(Nonce::parse);
     let token_for = nonce.and_then(Result::ok).filter(|_| call.token.is_some());

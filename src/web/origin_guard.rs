@@ -47,7 +47,7 @@ impl OriginGuard {
 
     /// Returns whether the web bridge answers requests for this `Host`. It accepts loopback names and addresses, its
     /// listen address and the hosts of allowed origins. If other machines can connect, it accepts any IP address,
-    /// because DNS cannot redirect one.
+    /// because DNS rebinding needs a host name.
     pub fn allows_host(&self, host: &str) -> bool {
         let (name, _) = split_port(host);
         let name = name.trim_end_matches('.').to_ascii_lowercase();
@@ -64,9 +64,9 @@ impl OriginGuard {
     /// Returns whether a page of this origin may use the web bridge. `host` is the `Host` of the page's request. The
     /// web bridge accepts the origins that the operator has allowed, and its own page, whose origin matches `host`.
     ///
-    /// If browsers reach the web bridge over https, a page over plain http cannot be the web bridge's own page.
+    /// An `http://` origin counts as the web bridge's own page only if browsers reach the web bridge over plain http.
     /// `is_https` is the browser's scheme as a trusted proxy has reported it; if it is `None`, the web bridge's own
-    /// scheme counts. A page over https may always be the web bridge's own, because a proxy may add https.
+    /// scheme applies. An `https://` origin can be its own page in either case, because a proxy may terminate TLS.
     pub fn allows_origin(&self, origin: &str, host: &str, is_https: Option<bool>) -> bool {
         let Some(origin) = Origin::parse(origin) else {
             return false;
@@ -78,8 +78,8 @@ impl OriginGuard {
         own || self.origins.contains(&origin)
     }
 
-    /// Returns whether the operator has allowed this origin by an option. Pages of such an origin may also read the
-    /// responses.
+    /// Returns whether the operator has allowed this origin explicitly, for example with `--origin`. Responses to such
+    /// an origin get CORS headers, so that its pages can read them.
     pub fn is_allowlisted(&self, origin: &str) -> bool {
         Origin::parse(origin).is_some_and(|origin| self.origins.contains(&origin))
     }

@@ -32,8 +32,8 @@ const WAIT_SECONDS_DEFAULT: u64 = 25;
 /// How often expired sessions are removed.
 const SWEEP_EVERY: Duration = Duration::from_secs(5);
 
-/// The header that names a poll session. `Authorization` can also name the session, but behind some proxies it holds
-/// the password for the proxy.
+/// The header with the bearer token of a poll session. Clients can also send the token in `Authorization`, but behind
+/// some proxies that header holds the password for the proxy.
 const CHAT_SESSION: HeaderName = HeaderName::from_static("chat-session");
 
 /// The number of random bytes in the bearer token of a poll session.

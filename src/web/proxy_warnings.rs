@@ -1,4 +1,5 @@
-//! Logs a warning for the operator about each proxy that is not configured, once for each address.
+//! Logs a warning for the operator about each proxy that is missing from the list of trusted proxies, once for each
+//! address.
 
 use std::collections::HashSet;
 use std::net::IpAddr;

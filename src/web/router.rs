@@ -38,7 +38,8 @@ const SECURITY_HEADERS: [(HeaderName, &str); 5] = [
     ),
 ];
 
-/// Keeps foreign pages from reaching into the page's window, if they opened it or were opened by it.
+/// Denies cross-origin pages access to the chat page's `window`, which they would otherwise get through `window.open`
+/// or `window.opener`.
 const OPENER_POLICY: (HeaderName, &str) = (
     HeaderName::from_static("cross-origin-opener-policy"),
     "same-origin",
@@ -182,7 +183,7 @@ impl RequestLog {
     }
 }
 
-/// Returns the path without the token that the address of a hook contains.
+/// Returns the path for the log. For `/hook/TOKEN`, leaves out the secret token.
 fn loggable_path(path: &str) -> &str {
     match path.starts_with("/hook/") {
         true => "/hook/…",

@@ -114,8 +114,8 @@ async fn handle_frames(
             answers.extend(ask_all(&polled.session, &asked[1..]).await?);
             Ok(answers)
         }
-        // These requests need no user. (A ticket is a secret for one purpose, such as an invitation. Without a user, a
-        // client can ask what a ticket is for, but the node refuses to create one.)
+        // These requests need no signed-in user. A ticket is a secret for one purpose, such as an invitation. A client
+        // that is not signed in can ask what a ticket is for, but the node refuses to create one for it.
         "ping" | "stats" | "ticket" => {
             let session = open_session(app, caller)?;
             let answers = ask_all(&session, &asked).await;
@@ -224,7 +224,8 @@ pub async fn ask_first(session: &BrowserSession, frame: &str) -> Result<String, 
     answer.map_err(|ended| rejection_reason(session, ended))
 }
 
-/// Returns why a session ended right after it was opened: the node's reason if the node gave one, else `ended`.
+/// Returns why a session ended right after it was opened: the node's reason if the node gave one, else the fallback
+/// error `ended`.
 fn rejection_reason(session: &BrowserSession, ended: HttpError) -> HttpError {
     let said = session.outbox.poll(0).frames;
     let why = said

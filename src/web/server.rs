@@ -45,8 +45,8 @@ pub async fn run(app: Arc<App>, listener: TcpListener, tls: Option<Tls>, router:
             connections_max(address)
         };
         let Some(counted) = app.open_per_address.enter(address, max) else {
-            // Closes the connection without a response, because a response would cost the work that the limit should
-            // save.
+            // Closes the connection without a response, because answering would use the resources that the limit
+            // protects.
             app.proxy_warnings.connection_limit(address, max);
             return;
         };
@@ -142,8 +142,9 @@ where
     drop(counted);
 }
 
-/// Identifies the caller, and removes the base path from the URI for all later handlers. If a trusted proxy sent the
-/// request, it also counts towards the limit of the client's own address, until the returned [`Counted`] is dropped.
+/// Identifies the caller, and removes the base path from the URI for all later handlers. A request through a trusted
+/// proxy counts towards the per-address limit of the client behind the proxy, until the returned [`Counted`] is
+/// dropped.
 fn prepare_request(
     app: &App,
     peer: IpAddr,

@@ -36,8 +36,8 @@ const PLAIN_HTTP_RESPONSE: &[u8] = b"HTTP/1.1 400 Bad Request\r\n\
     Content-Type: text/plain; charset=utf-8\r\nContent-Length: 52\r\nConnection: close\r\n\r\n\
     this port speaks https: ask again with https://HOST\n";
 
-/// How long the client may take to receive the response, and how many bytes of its request are read meanwhile.
-/// Closing a socket with unread data would discard the response.
+/// Limits on time and bytes for rejecting a plain HTTP client. The web bridge reads the client's request before it
+/// closes, because closing a socket with unread data would discard the response.
 const PLAIN_HTTP_TIMEOUT: Duration = Duration::from_secs(1);
 const PLAIN_HTTP_BYTES_MAX: u64 = 64 * 1024;
 
@@ -116,8 +116,8 @@ impl Tls {
         self.resolver.current().expires_at
     }
 
-    /// Returns the connection after its TLS handshake. A client that speaks something else gets an error, and its
-    /// connection ends.
+    /// Returns the connection after its TLS handshake. A client that does not speak TLS gets a plain HTTP error, and
+    /// its connection ends.
     pub(super) async fn accept(
         &self,
         mut stream: TcpStream,

@@ -38,7 +38,7 @@ pub struct Caller {
     /// Whether the browser speaks https with the proxy, if the proxy reports it.
     pub is_https: Option<bool>,
     /// Whether `Origin` names an https page. The browser itself sets this header, so this is also known behind a proxy
-    /// that reports nothing. The chat accepts passwords only over secure connections. So a client that forges the
+    /// that reports nothing. The flag only decides whether the client may send passwords, so a client that forges the
     /// header endangers only its own password.
     pub from_https_page: bool,
     /// Whether `Host` names the client's own machine, for example as `localhost`. Plain http counts as secure only
@@ -126,7 +126,7 @@ impl TrustedProxies {
     /// before that one. If all addresses belong to trusted proxies, the first one counts.
     ///
     /// If a request has both `X-Forwarded-For` and `Forwarded`, only `X-Forwarded-For` counts. Nearly all proxies write
-    /// this header, but they pass on a `Forwarded` that the client may have written.
+    /// `X-Forwarded-For`, but pass `Forwarded` through unchanged, so the client could forge it.
     ///
     /// Returns `None` if no header names an address.
     fn first_untrusted(&self, headers: &HeaderMap) -> Option<IpAddr> {
@@ -204,7 +204,7 @@ fn parameter<'a>(element: &'a str, name: &str) -> Option<&'a str> {
     })
 }
 
-/// Splits the text at each character `at` that is not within quotes. Leaves out empty parts.
+/// Splits the text on the separator `at`, except within quotes. Leaves out empty parts.
 fn split_unquoted(text: &str, at: char) -> Vec<&str> {
     let mut quoted = false;
     let parts = text.split(|c: char| {
@@ -215,8 +215,8 @@ fn split_unquoted(text: &str, at: char) -> Vec<&str> {
     parts.filter(|part| !part.is_empty()).collect()
 }
 
-/// Parses an address as proxies write it; the port is optional. Returns `None` for `unknown` and for names that
-/// hide an address.
+/// Parses an address as proxies write it; the port is optional. Returns `None` for `unknown` and for obfuscated
+/// identifiers such as `_hidden`.
 fn parse_address(text: &str) -> Option<IpAddr> {
     let with_port = || text.parse::<SocketAddr>().ok().map(|address| address.ip());
     let bare = text
@@ -322,7 +322,7 @@ mod tests {
             &[("x-forwarded-for", "unknown")],
             &[("x-forwarded-for", "192.0.2.7, what")],
             &[("forwarded", "for=_hidden")],
-            // The client may have written `Forwarded` itself, so it does not count in place of the unusable header.
+            // The client may have forged `Forwarded`, so it is no fallback for an unusable `X-Forwarded-For`.
             &[
                 ("forwarded", "for=192.0.2.8"),
                 ("x-forwarded-for", "unknown"),

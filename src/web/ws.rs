@@ -246,8 +246,8 @@ async fn exchange_frames(
 
 /// Writes the waiting frames. Returns whether no more will follow.
 ///
-/// Text frames bypass the buffer of [`WebSocketStream`], which never shrinks: each idle browser would keep a buffer
-/// of the size of its first answers.
+/// Text frames bypass the buffer of [`WebSocketStream`], which never shrinks: otherwise each idle connection would keep
+/// a buffer as large as its largest write.
 async fn write_frames(socket: &mut WebSocket, outbox: &Outbox) -> Result<bool, Error> {
     loop {
         // Writes buffered pings and pongs first, because they must not end up inside a text frame.
@@ -288,8 +288,8 @@ async fn wait_until_ended(outbox: &Outbox) {
     sleep(CLOSE_DEADLINE).await;
 }
 
-/// Forwards a request to the node, or answers an invalid message with its error. Returns the message if it must wait,
-/// because too many requests are waiting or the browser does not read its answers.
+/// Forwards a request to the node, or answers an invalid message with its error. Hands the message back if the caller
+/// must try again later, because too many requests are unanswered or the browser does not read its answers.
 fn forward(session: &BrowserSession, said: Incoming) -> Option<Incoming> {
     match said {
         Incoming::Request(text) => match session.request(&text) {

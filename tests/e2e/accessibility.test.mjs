@@ -46,8 +46,8 @@ async function assert_accessible(page, where) {
   for (const colorScheme of ["light", "dark"]) {
     await page.emulateMedia({ colorScheme, reducedMotion: "reduce" });
     await page.waitForFunction((theme) => document.documentElement.dataset.theme === theme, colorScheme);
-    // The legacy mode opens no second page for each check, which takes most of the time. It ignores only frames of other
-    // sites, and the page has none.
+    // By default, axe opens a second page for each check, and that takes most of the time. Its legacy mode does not.
+    // The only drawback is that it skips cross-origin iframes, and the page has none.
     const axe = new AxeBuilder({ page }).setLegacyMode();
     if (has_dialog) axe.include(DIALOG);
     // The dark theme differs only in its colours, so it needs only the check of their contrast.

@@ -1,5 +1,5 @@
-// Tests accounts on the page: passwords, sign-in codes, invitations and devices, and what an owner can do about other
-// people.
+// Tests accounts on the page: passwords, sign-in codes, invitations and devices, and how an owner moderates other
+// users.
 
 import assert from "node:assert/strict";
 import { after, afterEach, before, test } from "node:test";
@@ -165,7 +165,7 @@ async function at_link(link, options = {}) {
 async function device_link(page) {
   await account(page, "Sign in another device");
   const code = await page.getByRole("img", { name: /^(\w ){7}\w$/ }).textContent();
-  // The dialog shows no QR code for this address, because a phone could not open it.
+  // The dialog shows no QR code for a loopback address, because a phone could not open it.
   await page.getByText("Other devices cannot open 127.0.0.1").waitFor();
   await page.keyboard.press("Escape");
   return `${chat.url}#code=${code}`;
@@ -205,7 +205,7 @@ test("a browser that is signed in as somebody else changes the user only after a
   await is(second_tab, "online");
   await composer(ida).fill("a secret of ida's");
   const link = await device_link(laptop);
-  // Ida is signed in. In a tab that shows the chat already, she opens the link that signs a browser in as hans.
+  // Ida opens hans's sign-in link in a tab in which she is already signed in.
   await ida.goto(link);
   const dialog = ida.getByRole("dialog");
   await dialog.getByText("You are ida in this browser, and will be signed out here.").waitFor();
@@ -236,7 +236,7 @@ test("a guest who is somebody else on another device takes the conversations alo
   await conversation(phone).waitFor();
 
   // A link may come from a stranger. So the page does not assume that xenia and xenia-2 are the same person, and the
-  // user has to check this box.
+  // user has to confirm it with the checkbox "Both are me".
   await phone.goto(await device_link(laptop));
   const dialog = phone.getByRole("dialog");
   await dialog.getByRole("checkbox", { name: "Both are me" }).check();
@@ -497,8 +497,8 @@ test("an owner removes somebody, lets them in again, and appoints an administrat
     return page.getByRole("menuitem").allTextContents();
   };
   for (const page of [member, guest]) assert.deepEqual(await open_menu(page), ["Ignore paula"]);
-  // In the people panel, a person's menu opens first and gets its items for owners a moment later. The arrow keys must
-  // work in spite of this change.
+  // In the people panel, a person's menu opens at once, and the items that only owners see are added a moment later.
+  // The arrow keys must still work after that.
   await owner.keyboard.press("Escape");
   await dialog.getByRole("textbox", { name: "Find people" }).press("Escape");
   await dialog.waitFor({ state: "detached" });
@@ -530,7 +530,7 @@ test("an owner closes the chat on the page, keeps one guest, and opens it again"
     await shows(owner, ["still here"]);
     await dialog.getByRole("button", { name: "Open the chat" }).click();
     await dialog.getByText("everybody who finds it gets in").waitFor();
-    // The guest whom the closed chat had signed out is signed in again, as the same user.
+    // Closing the chat signed this guest out. Now that it is open again, a reload signs the guest in as the same user.
     await other.reload();
     await is(other, "online");
     await other.getByRole("button", { name: "ulla: your account" }).waitFor();

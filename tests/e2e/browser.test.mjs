@@ -200,7 +200,7 @@ test("scrolling back through a long room shows every message once, without jumps
   await until("the newest are there", async () => (await numbers(page)).at(-1) === 1300);
   const log = page.getByRole("log", { name: "Messages" });
   await until("the first message is there", async () => {
-    // After each scroll step, watches one message for four frames: it must not move.
+    // After each scroll step, watches one message for four animation frames: it must not move.
     const moved = await log.evaluate(async (view) => {
       view.scrollTop -= 700;
       const middle = view.getBoundingClientRect().top + view.clientHeight / 2;
@@ -288,7 +288,7 @@ test("hostile messages from other users are shown as plain text", async () => {
   page.on("dialog", (dialog) => seen.push(dialog.message()));
   // The page may load these addresses at any time. The test records requests to any other address as faults.
   const own = [`${url.replace("http", "ws")}ws`, `${url}ws`, `${url}favicon.svg`, `${url}favicon-unread.svg`, `${url}manifest.webmanifest`];
-  // If the machine is busy, the page may also load the module that it needs without WebSockets.
+  // On a busy machine, the page may fall back to polling, and then loads the module for that from `assets/`.
   const is_own = (address) => own.includes(address) || address.startsWith(`${url}assets/`);
   page.on("request", (request) => is_own(request.url()) || seen.push(request.url()));
   page.on("console", (message) => message.type() === "error" && seen.push(message.text()));

@@ -1,4 +1,5 @@
-// The page's dialog about a closed chat leads to the link that lets a former guest in again.
+// Tests that an owner who has closed the chat can get from the "Who gets in" dialog to a link that lets a signed-out
+// guest back in.
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";

@@ -177,8 +177,7 @@ test("Enter on an on-screen keyboard begins a line, and buttons are large enough
   const box = composer(page);
   await box.tap();
   await box.pressSequentially("one");
-  // On-screen keyboards send no `code` (the position of the key on a keyboard). Enter on such a keyboard begins a new
-  // line.
+  // On-screen keyboards send key events with an empty `KeyboardEvent.code`. Enter on such a keyboard begins a new line.
   const cdp = await page.context().newCDPSession(page);
   for (const type of ["keyDown", "keyUp"])
     await cdp.send("Input.dispatchKeyEvent", { type, key: "Enter", text: type === "keyDown" ? "\r" : undefined, windowsVirtualKeyCode: 13 });
@@ -208,7 +207,7 @@ test("Enter on an on-screen keyboard begins a line, and buttons are large enough
   await bar.getByRole("button", { name: "Keep" }).waitFor();
   await within();
   assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 320);
-  // A physical keyboard also reports the position of the pressed key. So the page recognizes it, and Enter sends the
+  // A physical keyboard sets `KeyboardEvent.code`. The page recognizes the keyboard by that, and Enter sends the
   // message.
   await box.fill("by a real keyboard");
   await box.press("Enter");

@@ -1,5 +1,5 @@
-// Tests a crowded room: 500 users, and 1,000 messages in ten seconds. No frame may take long, and the page's memory
-// must not grow.
+// Tests a crowded room: 500 users, and 1,000 messages in ten seconds. No animation frame may take long, and the page's
+// memory must not grow.
 
 import assert from "node:assert/strict";
 import { connect } from "node:net";
@@ -50,8 +50,8 @@ after(async () => {
 let stored = 0;
 
 /**
- * Connects a user to the lobby. If the user does not write, the connection reads nothing after the join, because the
- * test does not need these frames.
+ * Connects a user to the lobby. Unless `writes` is set, the client stops reading its socket after the join, because the
+ * test does not need what it receives.
  */
 function person(name, { writes = false } = {}) {
   const [host, port] = node.ready.nodes[0].listen.split(":");

@@ -18,7 +18,7 @@ const ENTRIES_MAX: usize = 300;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Entry {
     pub target: EntryTarget,
-    /// The name, sanitized so that `matched_chars` counts the characters that are shown.
+    /// The entry's name, already sanitized for display, so that the indexes in `matched_chars` refer to the shown text.
     pub label: String,
     /// The indexes of the label's visible characters that match the query.
     pub matched_chars: Vec<usize>,
@@ -37,7 +37,7 @@ pub enum EntryTarget {
     /// A room or conversation that is in the client's list.
     Open(String),
     Person(String),
-    /// A conversation with somebody who had this name before.
+    /// A direct conversation with a user whose `name` now belongs to somebody else.
     FormerConversation {
         room: String,
         name: String,
@@ -56,7 +56,7 @@ pub(super) fn find_entries(state: &State, line: &str, others: &[RoomInfo]) -> Ve
     let line = line.trim_start();
     let (places, doings, wanted) = match line.chars().next() {
         Some('>') => (false, true, &line[1..]),
-        // The arguments behind a command do not take part in the search.
+        // The search uses only the command's name, not its arguments.
         Some('/') => (false, true, line.split(' ').next().unwrap_or(line)),
         Some('#' | '@') => (true, false, line),
         Some(_) | None => (true, true, line),
@@ -84,8 +84,8 @@ pub(super) fn find_entries(state: &State, line: &str, others: &[RoomInfo]) -> Ve
     found
 }
 
-/// Returns the entries that match, the best first. Of equally good entries, the one with the shortest label comes
-/// first. Otherwise the entries keep their order.
+/// Returns the entries that match, the best first. Among entries with the same score, a shorter label comes first.
+/// Remaining ties keep their order.
 fn rank_matches(all: Vec<Entry>, query: &Query) -> Vec<Entry> {
     if query.is_empty() {
         return all;
@@ -100,8 +100,8 @@ fn rank_matches(all: Vec<Entry>, query: &Query) -> Vec<Entry> {
     fits.into_iter().map(|(_, entry)| entry).collect()
 }
 
-/// Returns the open rooms and conversations: first those with messages for this user, then the other unread ones, and
-/// last the one on the screen, because the user is already there.
+/// Returns the open rooms and conversations, sorted: those with unread mentions or direct messages, then other unread
+/// ones, then the rest. The room on the screen comes last, because the user is already there.
 fn open_rooms(state: &State) -> Vec<Entry> {
     let mut rooms: Vec<(usize, &Room)> = state.rooms.iter().enumerate().collect();
     rooms.sort_by_key(|(at, room)| {
@@ -124,7 +124,8 @@ fn open_rooms(state: &State) -> Vec<Entry> {
     entries.collect()
 }
 
-/// Returns people without an open conversation, from the rooms and from earlier conversations.
+/// Returns the people with whom the user has no open direct conversation. They come from the lists of people in the
+/// open rooms and from the user's earlier conversations.
 fn people(state: &State, others: &[RoomInfo]) -> Vec<Entry> {
     let is_open = |name: &str| {
         let mut open = state
@@ -205,7 +206,8 @@ fn other_rooms(state: &State, others: &[RoomInfo]) -> Vec<Entry> {
 }
 
 /// Returns an entry for a room or person that the client does not know, so that the user can go there anyway. Returns
-/// `None` if `wanted` is not a valid name, or if other entries match it.
+/// `None` if `wanted` is not a valid name, or if `found` already has an entry with that name. For a name without `#` or
+/// `@`, any entry in `found` is enough to return `None`.
 fn unlisted_entry(wanted: &str, found: &[Entry]) -> Option<Entry> {
     let wanted = wanted.trim_end();
     let known = |title: &str| found.iter().any(|entry| entry.label == title);

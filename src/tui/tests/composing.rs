@@ -1,4 +1,4 @@
-//! Tests the input line: completion, earlier lines and drafts. Also tests the list of rooms beside the messages.
+//! Tests the input line: completion, input history and drafts. Also tests the list of rooms beside the messages.
 
 use crossterm::event::KeyCode;
 
@@ -225,7 +225,7 @@ fn the_up_key_edits_the_last_own_message_then_recalls_earlier_lines() {
     assert!(!alice.screen().contains("editing"), "{}", alice.screen());
     alice.press(KeyCode::Down);
     assert_eq!(line(&alice), "");
-    // Going through earlier lines with Up and Down keeps an edit that the user has begun.
+    // A half-finished edit survives when the user browses the input history with Up and Down.
     alice.press(KeyCode::Up);
     alice.type_text("!");
     alice.press(KeyCode::Up);
@@ -286,8 +286,7 @@ fn without_a_room_commands_work_but_a_message_is_refused_and_kept() {
         screen.contains("there is no room to say this in: /join ROOM enters one"),
         "{screen}"
     );
-    // Without a room, the input line still lets the user clear it, undo that, recall earlier lines and complete with
-    // Tab.
+    // Even with no room open, the user can clear the input line, undo, browse the input history and complete with Tab.
     alice.ctrl('c');
     assert!(alice.screen().contains("> /join ROOM"));
     alice.ctrl('z');

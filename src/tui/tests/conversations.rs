@@ -39,8 +39,8 @@ fn page(re: Option<Re>, label: &str, messages: Vec<Message>) -> ServerFrame {
     })
 }
 
-/// Returns a page of messages that the client has missed. It has no request id (`re`), because the client's connection
-/// requests missed messages by itself, and not the interface.
+/// Returns a page of messages that the client has missed. It has no request id (`re`), because the request came from
+/// the client's connection task, not from the user interface.
 fn missed_frame(label: &str, messages: Vec<Message>) -> ServerFrame {
     let newest = messages.last().map_or(0, |message| message.seq);
     ServerFrame::History(History {
@@ -216,7 +216,7 @@ fn missed_direct_messages_are_counted_once_whichever_answer_arrives_first() {
         }
         assert_eq!(names(&alice), ["lobby", "@dave"]);
         assert_eq!(alice.state.rooms[1].unread, 3, "list first: {list_first}");
-        // A new message adds one to the unread count, but a page that the client receives again does not.
+        // A new message adds one to the unread count, but a repeated page of missed messages adds nothing.
         alice.receive_message(direct_message("@dave", 4, "dave", &dave));
         alice.receive_frame(missed_frame("@dave", news()));
         assert_eq!(alice.state.rooms[1].unread, 4);
@@ -319,8 +319,8 @@ fn a_new_user_with_a_reused_name_gets_a_separate_conversation() {
         screen.contains("this is a different @dave than before") && !screen.contains("line 1"),
         "{screen}"
     );
-    // The user who first had the name dave returns, and gets the name back. The client then names the conversation with
-    // the other user by that user's id.
+    // The user who first had the name dave returns, and gets the name back. The conversation with the second dave is
+    // then labelled with his user id, as `@=ID`.
     alice.receive_message(direct_message("@dave", 3, "dave", &uid("dave")));
     assert_eq!(names(&alice), ["lobby", "@dave", "@=anotherbob"]);
 }
@@ -343,7 +343,7 @@ fn the_client_requests_the_room_list_when_a_name_has_changed_owners() {
     assert_eq!(names(&alice), ["lobby", "@=uiddave", "@dave"]);
     assert_eq!(alice.state.rooms[2].unread, 1);
     // The new owner of the name sent this message, so it goes into the new conversation. It does not increase the
-    // unread count, because the number in the room list includes it.
+    // unread count, because the count from the node's room list already includes it.
     alice.receive_frame(missed_frame(
         "@dave",
         vec![direct_message("@dave", 1, "dave", &other_bob())],

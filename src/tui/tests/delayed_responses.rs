@@ -108,7 +108,7 @@ struct Simulation {
     expected: Expected,
 }
 
-/// The final state of the rooms, if everything that the user typed takes effect.
+/// The state that the rooms must reach once everything that the user typed has taken effect.
 #[derive(Default)]
 struct Expected {
     said: BTreeMap<String, Vec<String>>,
@@ -143,7 +143,7 @@ impl Simulation {
         };
         world.queue_commands();
         world.feed_client(Input::Tick);
-        // Waits for the login first, because the client does not know its own user id before.
+        // Completes the login first, because only the login tells the client its user id.
         while world.alice.state.me.is_none() {
             QUEUES.into_iter().for_each(|way| world.deliver(way));
         }

@@ -1,4 +1,4 @@
-//! Tests how texts look: Markdown, code, names, emoji and right-to-left scripts, in every theme.
+//! Tests how messages are rendered: Markdown, source code, user names, emoji and right-to-left scripts, in every theme.
 
 use std::collections::BTreeMap;
 
@@ -56,7 +56,8 @@ fn cell_style(alice: &TestClient, text: &str) -> (Color, Color, Modifier) {
 }
 
 fn themed_story(ground: Ground) -> TestClient {
-    // The test backend does not clear the cell behind a wide character. So this test uses only texts without emoji.
+    // The test backend does not clear the second cell of a double-width character. So this test uses only texts without
+    // emoji.
     let mut alice = TestClient::in_lobby(80, 40, texts()[..2].to_vec());
     alice.state.theme = Theme::new(ground, true);
     alice

@@ -19,8 +19,8 @@ use crate::tui::timeline::HistoryEdge;
 enum Step {
     /// Bob sends this many messages.
     Send(usize),
-    /// A message from Carol arrives late, because her node was cut off. It belongs this many messages before the
-    /// newest.
+    /// A message from Carol arrives late, because her node was cut off. Its place in the history is this many messages
+    /// before the newest one.
     SendLate(usize),
     /// The node delivers this many of the messages that the client has not received yet.
     Deliver(usize),
@@ -103,8 +103,8 @@ impl Simulation {
     fn say_late(&mut self, back: usize) {
         let at = self.number.saturating_sub(back as u64).max(1);
         let mut late = message(at, "carol", "late");
-        // Messages are sorted by their time and their origin, the log of a node. No two messages may have the same time
-        // and origin, so this makes the time unique.
+        // Messages are sorted by `(ts, origin)`, and that pair must be unique. So each late message gets a different
+        // offset.
         late.ts.0 += 7 + i64::try_from(self.log.len()).unwrap();
         late.origin = Origin::parse("n2-b").unwrap();
         late.seq = self.log.len() as u64;
@@ -341,8 +341,8 @@ fn without_a_connection_the_client_jumps_to_the_newest_loaded_message() {
 #[test]
 fn a_delayed_message_stays_when_a_page_made_before_it_replaces_the_window() {
     let mut world = Simulation::new(500);
-    // While the user ignores Bob, the client drops his messages. So it must request a page to jump to one of them.
-    // Before this page arrives, a delayed message from Carol joins the loaded ones.
+    // While the user ignores Bob, the client drops his messages. So a jump to one of them needs a page from the node.
+    // Before this page arrives, the client receives a delayed message from Carol.
     world.apply(&Step::Ignore);
     world.settle();
     world.apply(&Step::Jump(0.5));

@@ -371,8 +371,8 @@ fn whoami_tells_how_the_connection_is_protected() {
         "{}",
         alice.screen()
     );
-    // The connection ends for a reason with many details. They do not fit into the status line, so only `/whoami` shows
-    // them.
+    // The connection ends with a long error text. It does not fit into the status line, so only `/whoami` shows all of
+    // it.
     alice.client_event(ClientEvent::Offline {
         reason: format!("the key has changed: {}", "10.0.0.1:9001 shows ".repeat(8)),
         retry_in: Duration::from_secs(3),
@@ -432,7 +432,7 @@ fn a_conversation_whose_name_was_taken_can_be_found_in_the_switcher() {
     );
 }
 
-/// Returns the conversation with a user who had this name earlier.
+/// Returns the room list's entry for a direct conversation with the former owner of `name`.
 fn former_conversation(name: &str) -> RoomInfo {
     RoomInfo {
         room: format!("@=uidold{name}"),

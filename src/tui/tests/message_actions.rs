@@ -126,8 +126,8 @@ fn a_reaction_can_be_chosen_by_number_or_by_name() {
     alice.press(KeyCode::Up);
     alice.press(KeyCode::Enter);
     assert_eq!(sent_reaction(&mut alice), ("🦀".to_owned(), true));
-    // The closing colon chooses the emoji with exactly this name. Digits after the first colon are part of the name;
-    // they do not choose a reaction by its number.
+    // Typing `:100:` chooses the emoji named `100` at once. After the first colon, digits are part of the name and not
+    // shortcuts for the picker's numbered reactions.
     select(&mut alice);
     keys(&mut alice, "+:100:");
     assert_eq!(sent_reaction(&mut alice), ("💯".to_owned(), true));
@@ -160,7 +160,8 @@ fn choosing_ones_own_reaction_again_removes_it() {
     assert_snapshot!("reactions_on_a_narrow_screen", alice.screen());
     keys(&mut alice, "4");
     assert_eq!(sent_reaction(&mut alice), ("🎉".to_owned(), false));
-    // The picker also numbers the reactions that only others have added, so that the user can add the same one.
+    // A reaction that only other users have added also gets a number key in the picker, so that the user can add it
+    // too.
     select(&mut alice);
     keys(&mut alice, "+9");
     assert_eq!(sent_reaction(&mut alice), ("🫠".to_owned(), true));

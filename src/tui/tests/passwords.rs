@@ -250,7 +250,8 @@ fn the_panel_with_a_link_does_not_take_what_the_user_types() {
     alice.type_text("hi");
     assert!(matches!(alice.state.overlay, Overlay::None));
     assert_eq!(alice.state.composer().text(), "hi");
-    // While the user writes, the client does not open the panel with the link. It only shows the link in the room.
+    // While the composer contains text, the client does not open the panel with the link. It only shows the link in the
+    // room.
     receive_link(&mut alice);
     assert!(matches!(alice.state.overlay, Overlay::None));
 
@@ -339,7 +340,7 @@ fn the_user_learns_once_that_a_lost_password_was_replaced_and_can_undo_it() {
     let mut alice = TestClient::new(80, 20);
     alice.online("n1");
     // On every connection, the node says that another device has replaced the user's lost password. The client must
-    // show this only once, even if it learns of it before it has loaded the room.
+    // show this only once, even if the notice arrives before the room is loaded.
     for _ in 0..2 {
         alice.receive_frame(ServerFrame::decode(replaced).unwrap());
         alice.enter_lobby(Vec::new(), false);

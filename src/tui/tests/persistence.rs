@@ -339,8 +339,8 @@ fn a_message_shows_its_pending_edit_or_deletion_while_offline() {
         "{}",
         alice.screen()
     );
-    // The message "two" is being deleted, so `/edit` changes the one before it. The second `/edit` starts with the new
-    // text, although the node has not received it yet.
+    // The message "two" is being deleted, so `/edit` changes the one before it. The second `/edit` puts the edited text
+    // into the composer, although the node has not received the first edit yet.
     alice.submit("/edit one and a half");
     assert!(
         alice.screen().contains("one … changing"),

@@ -231,7 +231,7 @@ fn a_private_room_shows_who_becomes_a_member_and_who_is_none_any_more() {
     let mut alice = client_in_private_room();
     let screen = alice.screen();
     assert!(!screen.contains("member now"), "{screen}");
-    // Carol can come online before or after the node sends the new list of members.
+    // A new member can come online after the node sends the new list of members (carol), or before (dora).
     alice.receive_frame(members(None, &["alice", "carol"]));
     alice.receive_frame(joined("&leads", "carol"));
     alice.receive_frame(joined("&leads", "dora"));

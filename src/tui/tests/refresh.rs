@@ -1,5 +1,5 @@
-//! Tests how the client reloads its messages after connecting to another node, because that node may know other edits
-//! and reactions. The reload must not change anything else on the screen.
+//! Tests how the client reloads its messages after connecting to another node, because that node may have different
+//! edits and reactions. The reload must not change anything else on the screen.
 
 use crossterm::event::KeyCode;
 
@@ -32,7 +32,7 @@ fn change_node(alice: &mut TestClient) {
     alice.rejoin_lobby(held);
 }
 
-/// Returns the requests for history, each with its request id, its `before` time and the number of messages.
+/// Returns the requests for history, each with its request id, its `before` timestamp and its `limit`.
 fn history_requests(alice: &mut TestClient) -> Vec<(i64, Ts, usize)> {
     let asked = alice
         .take_effects()
@@ -95,8 +95,8 @@ fn rereading_messages_moves_nothing_on_the_screen_and_counts_none_as_unread() {
     change_node(&mut alice);
     let before = alice.message_rows();
     let (re, ..) = history_requests(&mut alice)[0];
-    // This page also contains message 60, which the client has missed. The client ignores it here: the node also sends
-    // missed messages separately, and the client shows and counts them then.
+    // This page also contains message 60, which the client has missed. The reload skips that message, because the node
+    // sends missed messages separately. Only when they arrive does the client show them and count them as unread.
     answer(&mut alice, re, numbered(0..61), false);
     assert_eq!(alice.message_rows(), before);
     let room = &alice.state.rooms[0];

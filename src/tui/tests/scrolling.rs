@@ -168,8 +168,8 @@ fn the_wheel_scrolls_three_rows_and_comes_back_to_the_end() {
     let end = alice.message_rows();
     alice.wheel(MouseEventKind::ScrollUp);
     let up = alice.message_rows();
-    // All rows have moved down by three. The comparison omits the row that was first, because only the first message on
-    // the screen shows its author.
+    // All rows have moved down by three. The comparison omits the former top row: it showed the author's name only
+    // because it was at the top of the screen.
     assert_eq!(up[4..], end[1..end.len() - 3]);
     alice.wheel(MouseEventKind::ScrollDown);
     assert_eq!(alice.message_rows(), end);

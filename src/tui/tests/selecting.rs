@@ -142,7 +142,7 @@ fn leaving_the_message_selection_returns_to_the_draft() {
     assert!(alice.state.selection.is_none());
     alice.type_text("!");
     assert!(alice.screen().contains("> a draft!"), "{}", alice.screen());
-    // While a message is selected, keys are commands, but pasted text still goes into the composer.
+    // While a message is selected, typed keys act on that message, but pasted text still goes into the composer.
     select(&mut alice);
     alice.handle_event(Event::Paste("dd".to_owned()));
     assert!(alice.screen().contains("> a draft!dd"));
@@ -231,7 +231,8 @@ fn new_and_older_messages_do_not_move_the_selected_one() {
         since: None,
     }));
     has_row_starting(&alice, "line 100.");
-    // Only the date above the first message disappears, because the message is no longer the first.
+    // Only one row changes: the date above message 100 disappears, because that message is no longer the oldest one
+    // loaded.
     assert!(before[0].contains("November"));
     assert_eq!(alice.message_rows()[1..], before[1..]);
     keys(&mut alice, "k");

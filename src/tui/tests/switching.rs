@@ -1,4 +1,4 @@
-//! Tests the switcher (Ctrl+K), which finds rooms, people and commands by a few letters.
+//! Tests the switcher (Ctrl+K), which finds rooms, people and commands from a few typed letters.
 
 use crossterm::event::{KeyCode, KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 use insta::assert_snapshot;
@@ -134,7 +134,8 @@ fn the_switcher_filters_while_typing_and_enter_opens_the_entry() {
     alice.press(KeyCode::Enter);
     assert_eq!(shown_room(&alice), "deploys");
     assert!(matches!(alice.state.overlay, Overlay::None));
-    // Ctrl+G opens the switcher too. It also finds people without a conversation, and ignores accents.
+    // Ctrl+G opens the switcher too. The switcher finds people with whom the user has no conversation yet, and ignores
+    // accents in their names.
     alice.ctrl('g');
     alice.type_text("erik");
     alice.press(KeyCode::Enter);

@@ -183,8 +183,8 @@ fn check_selection(alice: &mut TestClient, payload: &str) {
     }
 }
 
-/// Returns the statistics of two nodes. Every text in them contains `payload`, which tries to control the terminal. The
-/// second node is down in every other second.
+/// Returns the statistics of two nodes. Every text in them contains `payload`, which tries to control the terminal.
+/// Node 2 is down if `second` is odd.
 fn hostile_stats(payload: &str, second: u64) -> Stats {
     let names = [format!("{payload}1"), format!("{payload}2")];
     let up = second.is_multiple_of(2);

@@ -1,5 +1,5 @@
-//! Tests that the client does nothing that the user did not intend: edit an old message in place of the last one, send
-//! a command as a text, or mark unseen messages as read.
+//! Tests that the client does nothing that the user did not intend: for example, it must not edit an old message
+//! instead of the last one, send a command as a chat message, or mark unseen messages as read.
 
 use crossterm::event::KeyCode;
 
@@ -30,7 +30,7 @@ fn page(alice: &mut TestClient, re: i64, messages: Vec<Message>, more: bool) {
     }));
 }
 
-/// Starts with the history scrolled far back, while newer messages are not loaded.
+/// Returns a client that is scrolled so far back in the history that the newest messages are not loaded.
 fn scrolled_back() -> TestClient {
     let mut alice = TestClient::in_lobby(80, 24, lines(0..80));
     for _ in 0..3 {

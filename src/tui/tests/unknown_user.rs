@@ -105,7 +105,8 @@ fn refusing_an_unknown_recipient_keeps_other_drafts_messages_and_conversations()
     alice.submit("two");
     refuse(&mut alice, "@zoe");
     assert_eq!(alice.pending_messages(1).len(), 2);
-    // A conversation with earlier messages stays open: its user did exist, and perhaps only has another name now.
+    // A conversation with earlier messages stays open: the messages prove that the other user existed, and that user
+    // may only have been renamed.
     let mut alice = TestClient::in_lobby(120, 24, Vec::new());
     let mut before = message(2, "zoe", "see you");
     before.room = "@zoe".to_owned();

@@ -133,8 +133,8 @@ fn own_messages_never_count_as_unread_however_late_they_are_stored() {
     for heard_first in [true, false] {
         let mut alice = TestClient::in_lobby(80, 24, Vec::new());
         alice.offline();
-        // The user writes the name with a capital letter, and the node without one. The client must see that both mean
-        // the same conversation.
+        // The user types `Dave`, but the node spells the name `dave`. The client must see that both mean the same
+        // conversation.
         alice.submit("/msg Dave are you there, alice");
         let nonce = alice.pending_messages(1)[0].nonce.clone();
         alice.alt(KeyCode::Char('1'));
@@ -210,8 +210,8 @@ fn rooms_request(alice: &mut TestClient) -> Option<Re> {
     alice.request_id(|frame| matches!(frame, ClientFrame::Rooms))
 }
 
-/// Delivers the node's list of rooms. It contains only the conversation with dave, with `unread` messages up to number
-/// `last`.
+/// Delivers the node's list of rooms. It contains only the conversation with dave, whose unread count is `unread` and
+/// whose newest message is number `last`.
 fn receive_rooms(alice: &mut TestClient, re: Option<Re>, unread: u32, last: u64) {
     let info = RoomInfo {
         room: "@dave".to_owned(),
@@ -261,8 +261,8 @@ fn after_a_reconnect_the_node_gives_a_conversations_unread_count() {
     receive_missed(&mut alice, vec![from_dave(3), from_dave(4)]);
     receive_rooms(&mut alice, re, 4, 4);
     assert_eq!(alice.state.rooms[1].unread, 4);
-    // The user reads these messages on another device. Then dave writes one more, which the node's list does not
-    // include.
+    // The user reads these messages on another device. Then dave writes one more, which the unread count in the node's
+    // room list does not include.
     let re = reconnect(&mut alice);
     alice.receive_message(from_dave(5));
     receive_rooms(&mut alice, re, 0, 4);
@@ -308,8 +308,8 @@ fn a_reaction_to_an_old_message_does_not_make_it_unread() {
     receive_rooms(&mut alice, re, 1, 9);
     let re = reconnect(&mut alice);
     receive_rooms(&mut alice, re, 0, 9);
-    // The node sends this old message again because of its new reaction. The client holds no other messages, so it
-    // cannot tell from their times that this one is old.
+    // The node sends this old message again because of its new reaction. The client has no other messages loaded, so it
+    // cannot compare timestamps with them to see that the message is old.
     let mut liked = from_dave(2);
     liked.reactions = [("👍".to_owned(), vec!["dave".to_owned()])].into();
     receive_missed(&mut alice, vec![liked]);
@@ -332,8 +332,8 @@ fn after_reading_on_another_device_the_client_requests_new_unread_counts() {
     assert_eq!(alice.state.rooms[1].unread, 2);
 }
 
-/// Returns the read markers that the client sent since the last call: each room, with the last `seq` that the user has
-/// read.
+/// Returns the read markers that the client sent since the last call: pairs of a room and the `seq` of the last message
+/// read there.
 fn sent_read_markers(alice: &mut TestClient) -> Vec<(String, u64)> {
     let effects = alice.take_effects().into_iter();
     let markers = effects.filter_map(|effect| match effect {
@@ -358,7 +358,8 @@ fn read_markers_set_offline_are_sent_after_reconnecting() {
     alice.online("n1");
     let dave = ("@=uiddave".to_owned(), 3);
     assert_eq!(sent_read_markers(&mut alice), std::slice::from_ref(&dave));
-    // The client sends a read marker again only to another node, which may not have received it yet.
+    // After a reconnect, the client resends a read marker only if it is now connected to a different node, which may
+    // not have received it yet.
     alice.online("n1");
     assert_eq!(sent_read_markers(&mut alice), []);
     alice.online("n2");

@@ -1,4 +1,5 @@
-//! Keeps live changes, which a node sends as they happen, for pages of the history that may lack them.
+//! Buffers the messages and updates that a node pushes live, because a page of history that arrives later may lack
+//! them.
 //!
 //! A node makes a page at some moment between the request and the response. A live message that arrives meanwhile may
 //! be missing in the page, and cannot be shown before the page has loaded. So the timeline keeps the message in this
@@ -11,15 +12,14 @@ use crate::protocol::server::{Message, MessageUpdate};
 /// Maximum number of changes to keep. If more arrive while a page loads, the client requests the page again.
 pub const LIVE_BUFFER_MAX: usize = 300;
 
-/// A message, or an update of one, that the node has sent by itself and not as part of a page.
+/// A message, or an update of one, that the node has pushed live and not as part of a page.
 #[derive(Clone, Debug)]
 pub enum LiveChange {
     Message(Box<Message>),
     Update(Box<MessageUpdate>),
 }
 
-/// The latest changes that the node has sent by itself. The timeline adds them to pages that arrive later and lack
-/// them.
+/// The latest changes that the node has pushed live. The timeline adds them to pages that arrive later and lack them.
 #[derive(Clone, Debug, Default)]
 pub struct LiveBuffer {
     recent: VecDeque<LiveChange>,

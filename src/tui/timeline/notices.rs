@@ -3,7 +3,7 @@
 use super::{HistoryEdge, Item, ItemPosition, Note, Timeline};
 use crate::protocol::{Origin, Ts};
 
-/// Maximum number of names of users who joined, and of users who left, in one notice.
+/// Maximum number of names in each of a notice's two lists: users who joined, and users who left.
 const FOLDED_NAMES_MAX: usize = 500;
 
 /// If a user joins and leaves again within this time, in microseconds, the timeline shows no notice. This applies only
@@ -12,9 +12,9 @@ const BRIEF_VISIT_US: i64 = 10_000_000;
 const BRIEF_VISIT_ITEMS_MAX: usize = 10;
 
 impl Timeline {
-    /// Records that somebody joined or left. If the newest item is already such a notice, adds the name to it. If the
-    /// user has joined and left again, or the reverse, removes the name from the notice instead. A script that joins
-    /// only to send a message leaves no notice.
+    /// Records that somebody joined or left. If the newest item is already such a notice, adds the name to it. If that
+    /// notice has the opposite event for the same user, the two cancel out and the name is removed. A brief visit
+    /// leaves no notice, for example when a script joins only to send a message.
     pub fn add_presence(&mut self, now: Ts, name: &str, came: bool) {
         if self.newer != HistoryEdge::End || (!came && self.remove_brief_join(now, name)) {
             return;
@@ -61,7 +61,7 @@ impl Timeline {
         }
     }
 
-    /// If this user has joined only a moment ago, removes the name from the notice of users who joined, and returns
+    /// If the user `name` joined within the last [`BRIEF_VISIT_US`], removes the name from that join notice and returns
     /// true.
     fn remove_brief_join(&mut self, now: Ts, name: &str) -> bool {
         let mut recent = self.items.iter_mut().rev().take(BRIEF_VISIT_ITEMS_MAX);
@@ -98,8 +98,8 @@ impl Timeline {
 
     /// Returns a position after all messages and notices.
     fn end_position(&self, now: Ts) -> ItemPosition {
-        // Notices have the origin `~`, which sorts behind the letters and digits of all real origins (names of logs).
-        // So a notice follows the messages of the same time.
+        // Notices get the origin `~`, which sorts after every real origin, because those consist of letters and digits.
+        // So a notice follows the messages with the same timestamp.
         let origin = Origin::parse("~").expect("a printable character is an origin");
         let Some((last, _)) = self.items.last_key_value() else {
             return ItemPosition {

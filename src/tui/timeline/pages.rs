@@ -28,8 +28,9 @@ impl Timeline {
         }
     }
 
-    /// Inserts the newest page, which the client requested when no messages were loaded. Then removes delayed messages
-    /// that arrived before the page and are older than it, because others may be missing between them and the page.
+    /// Inserts the newest page, which the client requested when no messages were loaded. Messages may have arrived live
+    /// in the meantime. Removes those that are older than the page, because the history between them and the page is
+    /// not loaded.
     pub fn insert_newest(&mut self, page: Vec<Message>, more: bool) {
         let begin = page.first().map(position_of);
         self.insert_older(page, more);
@@ -97,7 +98,8 @@ impl Timeline {
         }
     }
 
-    /// Returns whether a message at this position can join the loaded ones without a gap between them.
+    /// Returns whether a message at this position can be inserted without leaving a gap between it and the loaded
+    /// messages.
     fn is_in_window(&self, place: &ItemPosition) -> bool {
         let from = self.older == HistoryEdge::End
             || self

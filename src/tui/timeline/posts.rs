@@ -6,10 +6,10 @@ use crate::protocol::MessageId;
 use crate::protocol::server::{Message, MessageUpdate};
 
 impl Timeline {
-    /// Inserts a message that has just arrived, or that the client had missed while it was offline. If the message is
-    /// older or newer than all loaded messages, others may be missing between it and the loaded ones. It then goes to
-    /// the live buffer instead. This can also happen to a loaded message: if several nodes have accepted it, the
-    /// earliest time counts, and the client may learn of that time later.
+    /// Inserts a message that has just arrived, or that the client had missed while it was offline. If the message lies
+    /// outside the loaded part of the history, inserting it could leave a gap, so it goes to the live buffer instead.
+    /// Even a loaded message can move outside: if several nodes have accepted it, its earliest timestamp wins, and the
+    /// copy with that timestamp may arrive last.
     pub fn insert_live(&mut self, message: Message) -> InsertResult {
         let known = self.positions.contains_key(&message.id);
         let is_newest = self
@@ -19,8 +19,8 @@ impl Timeline {
             && self.oldest_ts().is_some_and(|oldest| message.ts < oldest);
         let past_window = !known && self.newer != HistoryEdge::End && is_newest;
         if !before_window && !past_window {
-            // A page that was requested before this delayed message arrived may lack it, and may replace the loaded
-            // messages. So the live buffer keeps a copy of the message for that page.
+            // A page that is still on its way may lack this delayed message, and may replace all loaded messages. So
+            // the live buffer keeps a copy, which the timeline adds to that page.
             if !is_newest {
                 self.outside
                     .push(LiveChange::Message(Box::new(message.clone())));
@@ -70,14 +70,14 @@ impl Timeline {
         InsertResult::Known
     }
 
-    /// Records on how many nodes a message of this user is stored.
+    /// Records how many nodes have stored one of the user's own messages.
     pub fn set_copies(&mut self, id: &MessageId, copies: u32) {
         if let Some(post) = self.post_mut(id) {
             post.copies = post.copies.max(copies);
         }
     }
 
-    /// Applies an update that the node has sent by itself. Also keeps it in the live buffer, because a page that the
+    /// Applies an update that the node has pushed live. Also keeps it in the live buffer, because a page that the
     /// client has requested may lack it.
     pub fn update_live(&mut self, update: &MessageUpdate) {
         self.update(update);

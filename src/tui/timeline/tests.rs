@@ -40,8 +40,8 @@ fn a_message_received_with_two_timestamps_is_shown_at_the_earlier_one() {
 }
 
 proptest::proptest! {
-    /// Messages arrive in random order and several times. One message may arrive with different times, because several
-    /// nodes may have accepted it.
+    /// Messages arrive in random order and several times. One message may arrive with different timestamps, because
+    /// several nodes may have accepted it.
     #[test]
     fn the_timeline_does_not_depend_on_the_order_in_which_messages_arrive(
         heard in proptest::collection::vec((0_u64..12, 0_i64..4, 0_i64..3, 0_u8..8), 1..60),
@@ -86,8 +86,8 @@ fn a_message_moved_before_the_loaded_range_comes_back_with_older_pages() {
     moved.ts = message(2, "alice", "").ts;
     assert_eq!(timeline.insert_live(moved.clone()), InsertResult::Outside);
     assert_eq!(texts(&timeline), ["10", "11"]);
-    // The moved message is now older than all loaded ones. The next page of older messages ends at the oldest loaded
-    // time, so it contains the moved message.
+    // The moved message is now older than all loaded ones. The oldest loaded timestamp must not change, so that the
+    // next older page, which ends there, contains the moved message.
     assert_eq!(timeline.oldest_ts(), Some(message(10, "alice", "").ts));
     timeline.insert(moved);
     assert_eq!(texts(&timeline), ["12", "10", "11"]);

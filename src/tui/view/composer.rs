@@ -12,7 +12,7 @@ use crate::tui::layout::PROMPT_CELLS;
 use crate::tui::sanitize::{pad, truncate, width};
 use crate::tui::state::State;
 
-/// When at most this many characters are left to type, the composer shows their number.
+/// The composer shows a counter of the remaining characters once the text is this close to the maximum length.
 const CHARS_LEFT_SHOWN_FROM: usize = 300;
 
 /// Draws the composer, or only the rows around the cursor if the text does not fit. Returns the cursor's position on

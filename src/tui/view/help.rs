@@ -18,7 +18,7 @@ const COLUMNS_MAX: u16 = 76;
 /// The width of the column with keys or commands, in cells.
 const LABEL_CELLS: usize = 22;
 
-/// If the help is at least this many cells wide, the description of a key or command stands beside it, otherwise below.
+/// The minimum width in cells at which a description is shown beside its key or command instead of below.
 const BESIDE_FROM_CELLS: usize = 60;
 
 /// Returns how many rows the help can be scrolled down.

@@ -13,11 +13,11 @@ use crate::tui::wrap::wrap;
 /// Maximum number of columns that the panel takes.
 const COLUMNS_MAX: u16 = 76;
 
-/// The rows, and also the columns, that the border takes.
+/// The cells that the border adds to the width and to the height: one on each side.
 const BORDER: u16 = 2;
 
 /// The light margin around the QR code, in modules. (A module is one of the small squares.) The standard asks for 4,
-/// but cameras read the code with 2, and so it fits on a screen with 24 rows.
+/// but 2 is enough for cameras and lets the code fit on a screen with 24 rows.
 const MARGIN: i32 = 2;
 
 /// A QR code with its margin. A cell of the terminal is about twice as high as wide, so it shows two modules, one above
@@ -39,8 +39,8 @@ pub fn draw(state: &State, link: &NewLink, screen: Rect, buffer: &mut Buffer) {
             && picture.rows().saturating_add(url_rows) <= inner_height
     });
     let picture_rows = picture.as_ref().map_or(0, QrPicture::rows);
-    // The link stands at the end of the text. On a small screen, the panel leaves out the beginning of the text, which
-    // the user can also read in the room.
+    // On a small screen, the panel cuts off the beginning of the text, because the link is at its end. The user can
+    // read the whole text in the room.
     let mut text = rows_of(&link.text);
     let text_rows_max = usize::from(inner_height - picture_rows);
     text.drain(..text.len().saturating_sub(text_rows_max));

@@ -1,4 +1,4 @@
-//! The notice that the user may not see the shown room any more, for example after somebody has removed the user.
+//! The notice that the user has lost access to the shown room, for example by being removed from it.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Rect};
@@ -11,7 +11,7 @@ use crate::tui::wrap::wrap;
 /// Maximum number of columns that the notice takes.
 const COLUMNS_MAX: u16 = 60;
 
-/// The rows, and also the columns, that the border takes.
+/// The cells that the border adds to the width and to the height: one on each side.
 const BORDER: u16 = 2;
 
 pub fn draw(state: &State, text: &str, screen: Rect, buffer: &mut Buffer) {

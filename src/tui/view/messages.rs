@@ -38,14 +38,14 @@ pub fn draw_topic(state: &State, area: Rect, buffer: &mut Buffer) {
     super::draw_lines([Line::from(spans)], area, buffer);
 }
 
-/// Returns the number of people, if the screen lists the rooms but not the people.
+/// Returns a label such as `12 here`, if the screen has space for the list of rooms but not for the list of people.
 fn people_count(state: &State, room: &Room) -> Option<String> {
     let parts = screen_regions(state);
     let is_missing = parts.rooms.width > 0 && parts.people.width == 0 && !room.is_direct();
     is_missing.then(|| format!("{} here ", room.people.total))
 }
 
-/// Returns the rooms with unread messages, if the screen does not list the rooms.
+/// Returns a one-line summary of the rooms with unread messages. It is empty if the screen shows the list of rooms.
 fn unread_rooms(state: &State, cells_max: usize) -> String {
     if screen_regions(state).rooms.width > 0 {
         return String::new();
@@ -129,8 +129,8 @@ pub fn draw_notice(state: &State, area: Rect, buffer: &mut Buffer) {
     let theme = state.theme;
     let cells = usize::from(area.width);
     let key = state.keys.first(Action::NewestOrEnd);
-    // While a message is selected, the scroll position is fixed even if the newest message is visible. So this line
-    // tells of messages further down only if new ones have arrived there.
+    // While a message is selected, the scroll position is fixed even if the newest message is visible. So during a
+    // selection, show the hint about messages below only if new ones have arrived.
     let room = state.room();
     let further = room.filter(|room| state.selection.is_none() || room.new_below > 0);
     let below = further.map_or(String::new(), |room| {
@@ -151,7 +151,7 @@ pub fn draw_notice(state: &State, area: Rect, buffer: &mut Buffer) {
     below.right_aligned().render(area, buffer);
 }
 
-/// Returns the completion that is inserted, and those that Tab inserts next.
+/// Returns a line with the current completion, followed by the ones that further presses of Tab insert.
 fn candidates(theme: Theme, completion: &Completion, cells: usize) -> Line<'static> {
     let count = completion.words.len();
     let mut left = cells;

@@ -1,4 +1,4 @@
-//! Draws the state. Nothing here changes the state, and every text from others passes through
+//! Draws the state. Nothing here changes the state, and every text from other users or from a node passes through
 //! [`sanitize`](super::sanitize).
 
 mod composer;
@@ -92,8 +92,8 @@ fn draw_lines(lines: impl IntoIterator<Item = Line<'static>>, area: Rect, buffer
     }
 }
 
-/// Draws a line as far as it fits. ratatui's own method stores a letter and the vowel sign beside it in one cell, and
-/// may leave the sign on the screen when other text takes their place.
+/// Draws a line as far as it fits. ratatui's own method puts a letter and its spacing vowel sign, as in Hindi `का`,
+/// into one cell although they take two. It may then leave the sign on the screen when other text replaces them.
 fn draw_line(line: &Line<'_>, row: Rect, buffer: &mut Buffer) {
     let row = row.intersection(buffer.area);
     if row.is_empty() {

@@ -15,12 +15,12 @@ use crate::tui::wrap::wrap;
 /// Maximum number of columns that the prompt takes.
 const COLUMNS_MAX: u16 = 56;
 
-/// The rows of the prompt besides the text that says why it appears: a blank row, the input line, and two for the
-/// border.
+/// The number of rows that the prompt needs in addition to its explanatory text: a blank row, the input line, and two
+/// for the border.
 const OTHER_ROWS: u16 = 4;
 
-/// Minimum number of rows for the text that says why the prompt appears. So the prompt keeps its size when one short
-/// text replaces another.
+/// Minimum number of rows for the explanatory text, so that the prompt keeps its size when one short text replaces
+/// another.
 const REASON_ROWS_MIN: u16 = 3;
 
 /// Draws the prompt for a name; returns the cursor's position on the screen.
@@ -50,8 +50,8 @@ pub fn draw(
     )
 }
 
-/// Draws the prompt for a password. It shows a dot for each character, unless the user has made the text readable.
-/// Returns the cursor's position on the screen.
+/// Draws the prompt for a password. It shows a dot for each character, unless the user has chosen to reveal the
+/// password. Returns the cursor's position on the screen.
 pub fn draw_password(
     state: &State,
     prompt: &PasswordPrompt,
@@ -71,8 +71,8 @@ pub fn draw_password(
     draw_prompt(state, titles, &prompt.why, typed, screen, buffer)
 }
 
-/// Draws a prompt with the text `why` above the input line. `send` and `interrupt` say what the keys Enter and Ctrl+C
-/// do in this prompt. `cursor_cell` is the cursor's position in `typed`.
+/// Draws a prompt with the explanation `why` above the input line. The parameters `send` and `interrupt` are the labels
+/// for the keys Enter and Ctrl+C. `cursor_cell` is the cursor's position in the text `typed`.
 fn draw_prompt(
     state: &State,
     (title, send, interrupt): (&str, &str, &str),

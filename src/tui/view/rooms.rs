@@ -54,20 +54,20 @@ fn hidden_unread(rooms: &[Room], sign: &str) -> Option<String> {
     (!counts.is_empty()).then(|| format!(" {sign} {counts}"))
 }
 
-/// Returns the first room that a list of this height shows, so that the active one is visible.
+/// Returns the index of the topmost room in a list of this height. The list scrolls so that the active room is visible.
 pub fn first_in_sight(state: &State, height: u16) -> usize {
     let rows = usize::from(height.saturating_sub(1));
     (state.active + 1).saturating_sub(rows)
 }
 
 /// Formats the number of a room's unread messages. `!2 5` means five unread messages, of which two are mentions or
-/// direct messages; `5` means that none of the five is. `short` leaves out the total after a `!`.
+/// direct messages; a plain `5` means five ordinary ones. If `short` is true, `!2 5` becomes `!2`.
 pub fn room_unread_label(room: &Room, short: bool) -> String {
     unread_label(room.attention_count(), room.personal_unread(), short)
 }
 
 /// Formats an unread count. `!2 5` means five unread messages, of which two (`urgent`) are mentions or direct messages.
-/// `short` leaves out the total after a `!`.
+/// If `short` is true, `!2 5` becomes `!2`.
 pub fn unread_label(unread: u32, urgent: u32, short: bool) -> String {
     let number = |count: u32| match count {
         0..=COUNTED_MAX => count.to_string(),
@@ -88,7 +88,7 @@ fn row(state: &State, at: usize, room: &Room, cells: usize) -> Line<'static> {
         _ => " ".to_owned(),
     };
     let title = room.title();
-    // The name takes precedence: if it does not fit, the label leaves out the second number.
+    // If the room's name does not fit beside a label such as `!2 5`, shorten the label to `!2`.
     let mut tail = room_unread_label(room, false);
     if width(&tail) + 3 + width(&title) > cells {
         tail = room_unread_label(room, true);

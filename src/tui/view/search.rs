@@ -73,7 +73,7 @@ fn result_count(state: &State) -> String {
     }
 }
 
-/// Returns the hints about keys, from the longest to the shortest.
+/// Returns two versions of the line of key hints: the full one, then a shorter one.
 fn hints(state: &State) -> [String; 2] {
     let first = |choice| state.keys.first(Action::List(choice)).unwrap_or_default();
     let search = &state.search;
@@ -165,7 +165,7 @@ fn result_heading(state: &State, message: &Message, chosen: bool, cells: usize) 
     ])
 }
 
-/// Formats the time, with as much of the date as differs from today.
+/// Formats a timestamp. Adds the day unless it is today, and the year unless it is the current one.
 fn format_time(state: &State, ts: Ts) -> String {
     let moment = |ts: Ts| {
         let moment = jiff::Timestamp::from_microsecond(ts.0).ok()?;

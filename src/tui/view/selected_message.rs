@@ -96,7 +96,8 @@ fn unsent_details(sheet: &TimelineView<'_>, own: &OutboxEntry) -> Vec<String> {
     }
 }
 
-/// Returns the keys for the selected message that fit into `cells`, always with the one that leaves the selection.
+/// Returns as many key hints for the selected message as fit into `cells`. The key that ends the selection is always
+/// included.
 pub fn keys(state: &State, cells: usize) -> Line<'static> {
     let theme = state.theme;
     let Some(selection) = &state.selection else {

@@ -1,4 +1,5 @@
-//! The bottom line: the connection in words and colour, and messages to the user.
+//! The status line at the bottom of the screen: the state of the connection in words and colour, and messages to the
+//! user.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -60,8 +61,9 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
     super::draw_lines([Line::from(spans)], area, buffer);
 }
 
-/// Selects the parts that fit on the line. Uses the longest text about the connection that leaves space for all other
-/// parts. The name is the least important part and is left out first; a message to the user stays whole.
+/// Selects the parts that fit on the line. `words` has alternative texts about the connection, the longest first. If
+/// space is short, drops the user's name before it tries a shorter text. The message to the user, `word`, is never
+/// shortened.
 fn fit_parts<'a>(
     words: Vec<Span<'a>>,
     name: Option<Span<'a>>,
@@ -74,8 +76,8 @@ fn fit_parts<'a>(
         cells + width(SEPARATOR) * parts.len().saturating_sub(1) <= room
     };
     let shortest = words.last().cloned();
-    // The text about the connection may be left out, because the sign at the beginning of the line shows the connection
-    // too.
+    // To make space for a message to the user, the text about the connection may be left out. The symbol at the
+    // beginning of the line still shows the connection's state.
     let silent = word.is_some().then_some(None);
     let words = words.into_iter().map(Some).chain(silent);
     for words in words {
@@ -180,8 +182,8 @@ fn connection_text(state: &State) -> (&'static str, Vec<String>, Style) {
     }
 }
 
-/// Returns how many messages, edits and other changes of this user wait for an acknowledgement, and how many a node has
-/// refused, in all rooms.
+/// Returns two counts of the user's unsent messages, edits and other changes in all rooms: those that wait for an
+/// acknowledgement, and those that a node has refused.
 fn unsent_counts(state: &State) -> (usize, usize) {
     let failed = state.outbox.iter().filter(|own| own.failed.is_some());
     let failed = failed.count();

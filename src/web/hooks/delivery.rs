@@ -1,5 +1,5 @@
-//! Writes notices, the messages of other tools, to the room of an app (a user with its own token). The address of a
-//! tool's request contains this token.
+//! Posts the notices from webhooks to a room. Each webhook belongs to an app, a bot user with its own token. The token
+//! is part of the webhook's URL.
 //!
 //! A tool repeats a request if it has received no answer. This module then sends the message with the same nonce again,
 //! so the nodes store it only once.
@@ -23,7 +23,7 @@ use crate::web::send::{ask, ask_first, open_session};
 use crate::web::switchboard::BrowserSession;
 use crate::web::trusted_proxies::Caller;
 
-/// Headers in which tools number their requests. A repetition has the same number.
+/// Headers in which tools send a unique id for each request. A retry has the same id.
 const REQUEST_IDS: [&str; 4] = [
     "x-github-delivery",
     "x-gitlab-event-uuid",
@@ -31,23 +31,24 @@ const REQUEST_IDS: [&str; 4] = [
     "x-request-id",
 ];
 
-/// Some tools do not number their requests. If such a tool sends the same body again within this time, the second
-/// request counts as a repetition.
+/// Some tools send no request id. If such a tool sends the same body again within this time, the second request counts
+/// as a repetition.
 const REPEATED_WITHIN: Duration = Duration::from_secs(60);
 
 /// How long the web bridge remembers an incident and its text after the last report about it. Alertmanager repeats the
 /// state of an incident every four hours.
 const INCIDENT_KEPT: Duration = Duration::from_secs(7 * 24 * 3600);
 
-/// Maximum remembered requests and incidents. The oldest ones are forgotten first.
+/// Maximum number of remembered requests and incidents. At the limit, the entry that expires first is dropped.
 const REMEMBERED_MAX: usize = 10_000;
 
-/// If a node stored an incident's message more than this many microseconds ago, an earlier request has sent it, and not
-/// the present one. The message may then need an edit.
+/// If the node acknowledges an incident's message with a timestamp older than this, in microseconds, the message came
+/// from an earlier request. Its text may then be outdated and need an edit.
 const EARLIER_US: i64 = 5_000_000;
 
 /// Recent requests and open incidents, each with the nonce of its message. The web bridge forgets them when it stops.
-/// If a tool without request numbers repeats a request after that, the room may get the message twice.
+/// If a tool without request ids repeats a request after a restart of the web bridge, the room may get the message
+/// twice.
 #[derive(Debug, Default)]
 pub struct HookMemory(Mutex<HashMap<blake3::Hash, Remembered>>);
 
@@ -60,8 +61,8 @@ struct Remembered {
 }
 
 impl HookMemory {
-    /// Returns the value that is remembered for a request or incident, and false. If there is none, remembers `value`,
-    /// and returns it and true. `key` is a hash that identifies the request or incident.
+    /// Returns `(stored value, false)` if `key` has an entry. Otherwise stores `value` for the duration `kept`, and
+    /// returns `(value, true)`. `key` is a hash that identifies a request or an incident.
     fn remember(&self, key: blake3::Hash, value: String, kept: Duration) -> (String, bool) {
         let now = Instant::now();
         let mut all = self.lock();
@@ -83,7 +84,7 @@ impl HookMemory {
         (remembered, true)
     }
 
-    /// Lets the web bridge remember the incident with the hash `key` for the time `kept`, counted from now.
+    /// Sets the entry for `key` to expire after the duration `kept`, counted from now.
     fn extend(&self, key: &blake3::Hash, kept: Duration) {
         if let Some(known) = self.lock().get_mut(key) {
             known.until = Instant::now() + kept;
@@ -146,7 +147,7 @@ pub(super) async fn deliver(
     Ok(())
 }
 
-/// Returns the room to which the hook writes: the first room that the app's creator named.
+/// Returns the room to which the hook writes: the first of the rooms that were assigned to the app at its creation.
 fn room(user: &Session) -> Result<String, HttpError> {
     let room = user.rooms.first().map(ToString::to_string);
     room.ok_or_else(|| HttpError::new(ErrorCode::BadToken, "no_service: that is no hook"))
@@ -214,11 +215,11 @@ impl Hook<'_> {
             ));
         };
         // If the node already had this message, `send` did not change its text, so the message needs an edit. After a
-        // restart of the web bridge, only the message's time shows that the node already had it.
+        // restart of the web bridge, `is_new` is true even for such a message, and only its old timestamp reveals it.
         let now = jiff::Timestamp::now().as_microsecond();
         if !is_new || now - ts.0 > EARLIER_US {
-            // An incident can return to an earlier state. So the nonce must not depend on the text: nodes ignore an edit
-            // whose nonce they know.
+            // The nonce is random and not derived from the text. An incident can return to an earlier text, and nodes
+            // would ignore that edit because they have already seen its nonce.
             let change = &self.random_nonce()[..NONCE_CHARS];
             let edit =
                 json!({"type": "edit", "room": self.room, "id": id, "text": text, "nonce": change});

@@ -15,7 +15,7 @@ const COMMITS_MAX: usize = 10;
 /// The number of characters that a message shows of a commit's id.
 const SHORT_ID_CHARS: usize = 8;
 
-/// Returns the event, or `None` if the request comes neither from GitHub nor from GitLab.
+/// Returns the notice for the event, or `None` if the request comes neither from GitHub nor from GitLab.
 pub(super) fn notice(headers: &HeaderMap, json: &Value) -> Option<Notice> {
     if let Some(event) = headers.get("x-github-event") {
         return Some(github(event.to_str().unwrap_or_default(), json));

@@ -1,5 +1,5 @@
-//! `POST /hook/TOKEN`: takes what other tools send, such as alerts and pushes, and writes it to the room of an app (a
-//! user with its own token).
+//! `POST /hook/TOKEN`: receives webhooks from other tools, such as alerts and Git pushes. It posts them to a room as an
+//! app, a bot user that `TOKEN` identifies.
 //!
 //! Each tool has a module that turns its format into a [`Notice`]. [`delivery`] sends the notice.
 
@@ -84,7 +84,7 @@ fn notice(headers: &HeaderMap, body: &str) -> Result<Notice, HttpError> {
     let Ok(mut json) = serde_json::from_str::<Value>(body) else {
         return Ok(Notice::new(body.trim()));
     };
-    // Slack also takes a form with the field `payload`, which contains the JSON.
+    // Slack's webhooks also accept a form with the field `payload`, which contains the JSON.
     if let Some(inner) = json["payload"].as_str() {
         json = serde_json::from_str(inner).map_err(|error| {
             let message = format!("invalid_payload: {error}");
@@ -101,14 +101,14 @@ fn notice(headers: &HeaderMap, body: &str) -> Result<Notice, HttpError> {
     })
 }
 
-/// Returns the text at this place in a JSON value; empty if there is none.
+/// Returns the string at this JSON pointer; empty if there is none.
 fn text<'a>(json: &'a Value, pointer: &str) -> &'a str {
     json.pointer(pointer)
         .and_then(Value::as_str)
         .unwrap_or_default()
 }
 
-/// Returns the elements of the array at this place in a JSON value; none if there is no array.
+/// Returns the elements of the array at this JSON pointer; none if there is no array.
 fn elements<'a>(json: &'a Value, pointer: &str) -> &'a [Value] {
     let array = json.pointer(pointer).and_then(Value::as_array);
     array.map_or(&[], Vec::as_slice)

@@ -17,7 +17,7 @@ pub(super) fn notice(json: &Value) -> Option<Notice> {
         return None;
     }
     let blocks = blocks(elements(json, "/blocks"));
-    // If a message has blocks, its text is only for notifications.
+    // If a message has blocks, Slack uses the field `text` only for notifications, so it is not shown here.
     let mut parts = match blocks.is_empty() {
         true => vec![markdown(text(json, "/text"))],
         false => blocks,
@@ -169,7 +169,7 @@ fn emoji(name: &str) -> String {
     known.map_or_else(|| format!(":{name}:"), |emoji| emoji.as_str().to_owned())
 }
 
-/// Converts Slack's markup to Markdown. Code stays as it is.
+/// Converts Slack's markup to Markdown. Markup between backticks is not converted.
 fn markdown(text: &str) -> String {
     let mut result = String::with_capacity(text.len());
     for (at, part) in text.split('`').enumerate() {
@@ -186,7 +186,7 @@ fn markdown(text: &str) -> String {
     result
 }
 
-/// Replaces the three characters that Slack escapes.
+/// Decodes the three HTML entities that Slack uses: `&lt;`, `&gt;` and `&amp;`.
 fn unescaped(text: &str) -> String {
     text.replace("&lt;", "<")
         .replace("&gt;", ">")
@@ -223,8 +223,8 @@ fn with_references(text: &str) -> String {
     result
 }
 
-/// Slack marks bold text with `*` and struck text with `~`. Markdown needs two of these characters, so this function
-/// doubles them. It leaves characters alone that mark no text in Slack, as in `2*3`.
+/// Converts Slack's `*bold*` and `~strikethrough~` to Markdown by doubling the markers. Leaves `*` and `~` unchanged
+/// where Slack does not treat them as markup, as in `2*3`.
 fn with_marks(text: &str) -> String {
     let chars: Vec<char> = text.chars().collect();
     let mut result = String::with_capacity(text.len());
@@ -253,7 +253,7 @@ fn with_marks(text: &str) -> String {
     result
 }
 
-/// Replaces the names of emoji between colons.
+/// Replaces shortcodes such as `:tada:` by their emoji.
 fn with_emoji(text: &str) -> String {
     let mut result = String::with_capacity(text.len());
     let mut rest = text;

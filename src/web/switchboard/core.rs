@@ -41,8 +41,8 @@ pub struct Core {
     /// The rooms by their handles, the numbers that the node uses for them on the current link.
     pub(super) handles: HashMap<Handle, RoomName>,
     link: Link,
-    /// Whether the web bridge may tell the node which browsers have a secure connection, because only these may send
-    /// passwords.
+    /// Whether the web bridge may mark browsers' sessions as secure on the current link. The node accepts passwords
+    /// only from secure sessions.
     accepts_secure: bool,
     clock: fn() -> Ts,
     output: Vec<u8>,
@@ -82,8 +82,8 @@ pub(super) struct Room {
     pub(super) members: HashSet<SessionId>,
     /// The version vector that says which events of the room the members have received.
     pub(super) held: VersionVector,
-    /// The version vectors of members that have just joined. They have the answer to their `join`, but not yet all
-    /// events that the other members have.
+    /// The separate version vectors of members that have just joined. These members have the answer to their `join`,
+    /// but not yet all events that the other members have.
     pub(super) member_held: HashMap<SessionId, VersionVector>,
 }
 
@@ -229,8 +229,8 @@ impl Core {
         Ok(())
     }
 
-    /// Sets whether the web bridge may tell the next node which browsers have a secure connection, because only these
-    /// may send passwords. Call it before `link_up`.
+    /// Sets whether the web bridge may mark browsers' sessions as secure on the next link. The node accepts passwords
+    /// only from secure sessions. Call this before `link_up`.
     pub fn set_accepts_secure(&mut self, accepts_secure: bool) {
         self.accepts_secure = accepts_secure;
     }
@@ -246,8 +246,8 @@ impl Core {
             self.reopen(now, *id);
         }
         self.resume_rooms();
-        // Repeats the requests last, so that a repeated `join` enters a room only after the room's earlier members are
-        // back.
+        // Resends the requests last, so that the node handles a resent `join` only after `resume_rooms` has restored
+        // the room's existing members.
         for id in ids {
             self.resend_requests(id);
         }
@@ -405,8 +405,8 @@ impl Core {
         self.output.append(&mut lines);
     }
 
-    /// Tells a newly linked node which sessions are in which rooms, and which events they have received. One line is
-    /// enough for all members of a room that have received the same events.
+    /// Tells a newly linked node which sessions are in which rooms, and which events they have received. Members of a
+    /// room that have received the same events share one `ToNode::Resume` line.
     fn resume_rooms(&mut self) {
         for (name, room) in &self.rooms {
             let joining = |id: &&SessionId| {
@@ -419,7 +419,7 @@ impl Core {
             ids.sort_unstable();
             let groups = std::iter::once((ids, &room.held));
             // Members that had just joined have not received the same events as the others, so each of them gets its
-            // own line.
+            // own `Resume` line.
             let own = room.member_held.iter().filter(|(id, _)| !joining(id));
             for (ids, held) in groups.chain(own.map(|(id, held)| (vec![*id], held))) {
                 if !ids.is_empty() {
@@ -437,7 +437,7 @@ impl Core {
         };
         let mut say = |json: &str| ToNode::Frame { id, json }.write(&mut self.output);
         if session.away {
-            // No request has the id 0, so the web bridge drops the answer.
+            // The request id 0 matches no request of a browser, so the web bridge drops the node's answer.
             say(r#"{"type":"away","on":true,"re":0}"#);
         }
         if let Some(stats) = &session.stats {

@@ -8,8 +8,8 @@
 use serde::{Deserialize, Deserializer};
 use serde_json::value::RawValue;
 
-/// The fields to edit. A field with `null` is `Some`, because its value must be replaced. A missing field must be
-/// added.
+/// The fields to edit. A JSON `null` is parsed as `Some` and a missing field as `None`, because the first must be
+/// replaced and the second added.
 #[derive(Deserialize)]
 struct Fields<'a> {
     #[serde(borrow, default, deserialize_with = "deserialize_present")]

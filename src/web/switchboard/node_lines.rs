@@ -244,8 +244,8 @@ impl Core {
     }
 
     /// Handles the node's answer after the web bridge has reopened a session on another node. The browser gets the new
-    /// `session` frame, and then reloads the messages on its screen: the new node may have other edits and reactions
-    /// than the old one, and the version vectors do not show that.
+    /// `session` frame, and then reloads the messages on its screen: the new node may have different edits and
+    /// reactions than the old one, and the version vectors do not reveal this difference.
     fn session_reopened(&mut self, id: SessionId, frame: &str) {
         let Some(session) = self.sessions.get_mut(&id) else {
             return;
@@ -277,7 +277,8 @@ impl Core {
 }
 
 impl Room {
-    /// Records that all members have received the event at `place`. The sessions in `except` had it already.
+    /// Records that all members have received the event at `place`. The sessions listed in `except` had received it
+    /// earlier.
     fn advance(&mut self, place: &EventPosition, except: &[SessionId]) {
         self.held.advance(&place.origin, place.seq);
         let mut level = Vec::new();
@@ -318,8 +319,8 @@ impl Room {
     }
 }
 
-/// Records what the web bridge needs from an answer to reopen the session on another node. If the session has entered a
-/// room, returns this room, and the version vector that says which of its events the session has.
+/// Updates the session from the node's answer, so that the web bridge can later reopen it on another node. If the
+/// session has entered a room, returns this room, and the version vector that says which of its events the session has.
 fn record_answer(
     session: &mut Session,
     asked: &InFlight,

@@ -4,9 +4,9 @@
 //! events of rooms, and remembers these rooms. When the outbox has space again, a `gap` frame tells the browser from
 //! where to request `history`. Frames that nodes do not store (typing, presence) are dropped without a `gap`.
 //!
-//! Each frame has a number, counted from 1. A WebSocket removes frames as it takes them. A poll only reads them,
-//! and the next poll confirms them by its `after`. The newest confirmed frames stay for a while, so that a client
-//! can request them again.
+//! Each frame has a number, counted from 1. A WebSocket removes frames as it takes them. A poll only reads them, and
+//! the next poll confirms their receipt with its query parameter `after`. The newest confirmed frames stay for a while,
+//! so that a client can request them again.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -37,7 +37,8 @@ const CONFIRMED_BYTES_MAX: usize = 256 * 1024;
 /// Maximum number of frames that one call of [`Outbox::poll`] returns.
 const TAKE_FRAMES_MAX: usize = 1024;
 
-/// One call of [`Outbox::poll`] returns no further frames after this number of bytes. The last frame may exceed it.
+/// One call of [`Outbox::poll`] stops adding frames once it has this many bytes, so the last frame may go over the
+/// limit.
 const TAKE_BYTES_MAX: usize = 1024 * 1024;
 
 /// Maximum number of rooms for which the outbox remembers that it has dropped events. A session may be in 200 rooms, so
@@ -58,8 +59,8 @@ struct OutboxState {
     frames: VecDeque<Frame>,
     /// The number of the last frame that the outbox has removed. The first one in `frames` has the next number.
     removed: u64,
-    /// The client has confirmed with a poll that it received this many of the first `frames`. They stay for a while,
-    /// because the client may request them again.
+    /// The number of frames at the front of `frames` whose receipt the client has confirmed with a poll. They stay for
+    /// a while, because the client may request them again.
     confirmed: usize,
     confirmed_bytes: usize,
     /// The total size in bytes of the frames that the client has not confirmed.
@@ -141,8 +142,8 @@ impl Outbox {
         self.close();
     }
 
-    /// Replaces all waiting frames by empty ones, because the user was signed out and may not read them. The numbers of
-    /// the frames do not change.
+    /// Discards all waiting frames, because the user was signed out and may not read them. Empty placeholders remain,
+    /// so that the numbering of the frames does not change.
     pub fn discard_waiting(&self) {
         let mut state = self.lock();
         let confirmed = state.confirmed;

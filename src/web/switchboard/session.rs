@@ -64,7 +64,8 @@ pub struct InFlight {
     pub reply: ReplyTarget,
 }
 
-/// The kind of a request, as far as the web bridge must know it to handle the answer or the loss of the node.
+/// The kind of a request. A kind has its own variant only if it needs special handling when the answer arrives or the
+/// node is lost.
 #[derive(Clone, Debug, PartialEq)]
 pub enum RequestKind {
     UserJoin {
@@ -73,8 +74,8 @@ pub enum RequestKind {
     /// The web bridge itself reopens the session on another node.
     Reopen,
     Join(RoomName),
-    /// The session enters a private room. The request does not contain the room's own name, but only its label, the
-    /// name that members see.
+    /// The session enters a private room. Unlike `Join`, this has no `RoomName`: the request contains only the name
+    /// that members see, not the room's internal name.
     JoinPrivate,
     Away(bool),
     Stats {
@@ -82,7 +83,7 @@ pub enum RequestKind {
     },
     Ping,
     Quit,
-    /// `typing` has no answer unless it is refused.
+    /// A request such as `typing`, which the node answers only if it refuses it.
     Unanswered,
     /// Any other request. The web bridge only forwards it and its answer.
     Other,
@@ -132,7 +133,8 @@ impl Session {
             && !self.outbox.is_congested()
     }
 
-    /// Records a request until it is answered. If there are many, it drops those that get no answer, such as `typing`.
+    /// Records a request until it is answered. If half of [`IN_FLIGHT_MAX`] is reached, first forgets the requests that
+    /// expect no answer, such as `typing`.
     pub fn add_request(&mut self, asked: InFlight) {
         if self.in_flight.len() >= IN_FLIGHT_MAX / 2 {
             self.in_flight
@@ -141,8 +143,8 @@ impl Session {
         self.in_flight.push_back(asked);
     }
 
-    /// Removes and returns the request that this answer belongs to. The node handles requests in order, so it also
-    /// removes earlier requests that get no answer.
+    /// Removes and returns the request with the id `mark`, which the node has answered. Also removes earlier requests
+    /// that expect no answer, such as `typing`: the node handles requests in order, so it is done with them.
     pub fn take_answered(&mut self, mark: i64) -> Option<InFlight> {
         let at = self
             .in_flight

@@ -257,7 +257,7 @@ fn without_a_node_requests_fail_as_unavailable_after_a_timeout() {
     assert_eq!(frames.len(), 1);
     assert!(frames[0].contains(r#""code":"unavailable""#), "{frames:?}");
     assert!(frames[0].ends_with(r#""re":1}"#), "{frames:?}");
-    // The session has stayed, and the request that got `unavailable` is not repeated.
+    // The session has survived the outage, and the request that got `unavailable` is not repeated.
     bridge.core.link_up(bridge.now);
     assert_eq!(bridge.take_lines(), ["o1 127.0.0.1"]);
 }

@@ -14,14 +14,14 @@ use x509_parser::x509::X509Name;
 /// A certificate causes a warning if it expires within this number of seconds: two weeks.
 const EXPIRY_WARNING_S: i64 = 14 * 86_400;
 
-/// For a certificate that is valid for less than six weeks, the warning time is its lifetime divided by this.
+/// A certificate that is valid for less than six weeks causes the warning only in the last third of its lifetime.
 const EXPIRY_WARNING_DIVISOR: i64 = 3;
 
 /// The server's certificate and those of its issuers, each signed by the next one.
 #[derive(Debug)]
 pub struct Chain {
     pub certificates: Vec<CertificateDer<'static>>,
-    /// When the first certificate of the chain expires, in seconds since the epoch.
+    /// The earliest expiry among the chain's certificates, in seconds since the epoch.
     pub expires_at: i64,
     /// Reasons for which browsers may refuse the page.
     pub warnings: Vec<CertificateWarning>,
@@ -49,7 +49,8 @@ pub enum ChainError {
 }
 
 impl Chain {
-    /// Finds the certificate of a public key, and its issuers. Without a key, it takes the first certificate.
+    /// Builds the chain from the certificate that matches the public key and from its issuers. If no key is given, the
+    /// chain starts at the first certificate.
     ///
     /// `now` is in seconds since the epoch.
     ///
@@ -90,8 +91,8 @@ impl Chain {
     }
 }
 
-/// Returns the index of the `wanted` certificate that expires last, because files may also contain older ones from
-/// before a renewal.
+/// Returns the index of the certificate that expires last among those that the filter `wanted` accepts. A file may also
+/// contain older certificates from before a renewal.
 fn latest_expiring(
     all: &[X509Certificate],
     wanted: impl Fn(usize, &X509Certificate) -> bool,
@@ -105,7 +106,8 @@ fn latest_expiring(
 fn has_signed(issuer: &X509Certificate, signed: &X509Certificate) -> bool {
     let named = issuer.subject() == signed.issuer();
     let verified = || signed.verify_signature(Some(issuer.public_key()));
-    // A signature with an unknown algorithm cannot be checked. Then only the names decide.
+    // A signature with an unknown algorithm cannot be checked. In that case it is enough that the issuer's name
+    // matches.
     named
         && matches!(
             verified(),
@@ -184,13 +186,13 @@ fn common_name(name: &X509Name) -> String {
     }
 }
 
-/// Returns the name of a valid certificate.
+/// Returns the common name of a certificate, which must be well-formed.
 #[cfg(test)]
 pub fn certificate_name(certificate: &CertificateDer) -> String {
     common_name(X509Certificate::from_der(certificate).unwrap().1.subject())
 }
 
-/// Formats a day in UTC, as certificates do.
+/// Formats a time as a date in UTC, the time zone that certificates use.
 fn format_date(seconds: i64) -> String {
     Timestamp::from_second(seconds).map_or_else(
         |_| "a day that no calendar has".to_owned(),

@@ -26,8 +26,8 @@ pub struct PemFile {
     /// `None` stands for a damaged certificate.
     pub certificates: Vec<Option<CertificateDer<'static>>>,
     pub keys: Vec<PrivateKeyDer<'static>>,
-    /// The first other content of the file, such as a public key. It explains the error if the file has no usable
-    /// certificate or key.
+    /// The first thing in the file that is neither a usable certificate nor a usable private key, such as a public key.
+    /// It explains the error if the file has no usable certificate or key.
     pub other: Option<FileContent>,
 }
 

@@ -39,7 +39,7 @@ pub struct RoomLog {
     read: VersionVector,
 }
 
-/// Returns the name that the node uses for the room. A direct conversation has the name of the other user.
+/// Returns the name that the node uses for the room. A direct conversation is named after the other user, as in `@bob`.
 fn label(room: &RoomRef) -> String {
     match room {
         RoomRef::DirectUid(other) => format!("@{}", other.as_str().trim_start_matches("uid")),
@@ -457,7 +457,7 @@ impl RoomLog {
         u32::try_from(unread.count()).unwrap()
     }
 
-    /// Returns the texts that the user has sent and not deleted.
+    /// Returns the texts of this user's messages, except deleted ones.
     pub fn texts_by(&self, who: &Uid) -> Vec<&str> {
         let messages = self.messages.iter().filter(|message| message.uid == *who);
         messages

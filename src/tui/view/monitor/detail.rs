@@ -23,7 +23,7 @@ const TITLE_CELLS: usize = 16;
 /// The smallest width of the pane, in cells, at which it also shows sparklines.
 const SPARK_FROM_CELLS: usize = 60;
 
-/// The width of the column of numbers, in cells, where sparklines stand beside it.
+/// The width of the column of numbers, in cells, when sparklines are shown beside it.
 const FIGURE_CELLS: usize = 26;
 
 /// Maximum number of entries in a list, such as the node's links to other nodes and its busiest rooms.

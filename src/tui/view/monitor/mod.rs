@@ -1,4 +1,5 @@
-//! Draws the monitoring pane. Small screens show one list, usual ones two, and large ones all of them.
+//! Draws the monitoring pane. It has lists of nodes, rooms, links and events. A small screen shows one list, a medium
+//! screen two, and a large screen all of them.
 
 pub mod detail;
 mod sparklines;
@@ -91,7 +92,7 @@ fn pane_layout(screen: Rect, alarms: usize, status: u16) -> PaneLayout {
 /// Returns in one line why there are no statistics.
 fn missing_reason(state: &State) -> Option<String> {
     if state.monitor.cluster().updated_at.is_some() {
-        // Statistics from the previous node are better than none; the pane marks them as old.
+        // Keep showing the last statistics, even if they came before a reconnect. The pane marks them as old.
         return None;
     }
     if state.is_online() && state.me.as_ref().is_some_and(|me| !me.admin) {
@@ -109,8 +110,8 @@ fn missing_reason(state: &State) -> Option<String> {
     Some(" waiting for the nodes' figures …".to_owned())
 }
 
-/// The pane's line of keys names the lists to which the user can change, such as rooms and links. On a screen that is
-/// narrower than this, in cells, it only says "list".
+/// The minimum screen width, in cells, at which the key hints name the lists that the user can switch to, such as rooms
+/// and links. On a narrower screen, the hint only says "list".
 const LISTS_NAMED_FROM_CELLS: u16 = 110;
 
 /// Draws the cluster in one line: how many nodes are up, and their load.
@@ -159,8 +160,8 @@ fn header(state: &State, alarms: &[Alarm], area: Rect, buffer: &mut Buffer) {
     super::draw_lines([fit_parts(spans, area.width)], area, buffer);
 }
 
-/// Joins the first `spans`, as many as fit into `cells`. The first one always stays; if it is too long, the screen cuts
-/// it off.
+/// Joins as many leading `spans` as fit into the width `cells`. The first one always stays; if it is too long, the
+/// screen cuts it off.
 fn fit_parts(spans: Vec<Span<'static>>, cells: u16) -> Line<'static> {
     let mut left = usize::from(cells);
     let mut kept = Vec::new();

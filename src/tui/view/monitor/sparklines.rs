@@ -14,7 +14,8 @@ use crate::tui::theme::Theme;
 /// Maximum number of cells of a sparkline.
 pub const SPARK_CELLS_MAX: usize = 150;
 
-/// The widths, in cells, of a node's name before its sparklines, and of the highest value behind each sparkline.
+/// The widths, in cells, of the node's name to the left of the sparklines and of the peak value to the right of each
+/// one.
 const NODE_NAME_CELLS: usize = 9;
 const PEAK_CELLS: usize = 12;
 

@@ -31,7 +31,7 @@ struct TableView<'a, T: 'static> {
     area: Rect,
 }
 
-/// Draws the table of the nodes. With `blank`, the last row of the area stays free, as a gap before what follows.
+/// Draws the table of the nodes. If `blank` is true, the last row of the area stays empty as a gap above the next list.
 pub fn nodes(state: &State, blank: bool, area: Rect, buffer: &mut Buffer) {
     let monitor = &state.monitor;
     let cluster = monitor.cluster();
@@ -125,8 +125,8 @@ fn heading_style(theme: Theme, has_keys: bool) -> Style {
 }
 
 impl<T> TableView<'_, T> {
-    /// Draws the table. If `instead` returns a text for a row, the row shows this text in place of its columns. For
-    /// example, a node that is down has no current numbers.
+    /// Draws the table. If the callback `instead` returns a text for a row, the row shows this text in place of its
+    /// columns. For example, a node that is down has no current numbers.
     fn draw<R: Borrow<T>>(
         &self,
         rows: &[R],
@@ -159,8 +159,8 @@ impl<T> TableView<'_, T> {
         crate::tui::view::draw_lines(lines, self.area, buffer);
     }
 
-    /// Returns the columns that fit, always including the one that the table is sorted by, and the width of the first
-    /// column.
+    /// Returns the indexes of the columns that fit, and the width of the first column. The sort column is always
+    /// included: if necessary, it replaces the last column that fits.
     fn visible_columns(&self, cells: usize, longest: usize) -> (Vec<usize>, usize) {
         let least = self.columns.first().map_or(0, |first| first.cells);
         let mut first = least.max(longest.min(cells / 4));
@@ -195,7 +195,7 @@ impl<T> TableView<'_, T> {
         for at in shown {
             let title = self.columns[*at].title;
             text += &self.cell(*at, title, first);
-            // Without reversal, numbers are in descending and texts in ascending order.
+            // By default, numeric columns sort descending and text columns ascending. `reversed` flips that.
             let falling = self.columns[*at].value.is_some() != reversed;
             text.push(match (*at == column, falling) {
                 (true, true) => '▼',
