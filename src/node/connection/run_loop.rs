@@ -80,6 +80,7 @@ impl Connection {
         if self.shared.is_stopping() {
             self.stop_reading();
         }
+        let revision = self.shared.accounts.revision();
         match self.session.check_accounts() {
             Ok(lost) => lost.into_iter().for_each(|room| self.leave_lost_room(room)),
             Err(why) => {
@@ -98,6 +99,10 @@ impl Connection {
         if (drained == Drained::Full && self.has_capacity()) || self.has_line_ready() {
             // More lines are pending. Lets other tasks run before the next round.
             tokio::task::yield_now().await;
+            return true;
+        }
+        if self.shared.accounts.revision() != revision {
+            // The accounts have changed during this round, and `fill_output` may have consumed the wake-up for that.
             return true;
         }
         match self.wait().await {

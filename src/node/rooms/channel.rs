@@ -3,13 +3,12 @@
 //!
 //! A lock is held only to push or read lines that are already encoded, never across an `.await`.
 
-use std::collections::VecDeque;
 use std::future::poll_fn;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::task::Poll;
 
 use futures_util::task::AtomicWaker;
+use smallvec::SmallVec;
 
 use super::ring::{Cursor, Line, Reach, Ring};
 use super::subscriptions::SubscriptionId;
@@ -53,24 +52,23 @@ impl ChannelKey {
 pub struct Channel {
     pub key: ChannelKey,
     ring: Mutex<Ring>,
-    subscribers: Mutex<Vec<Arc<Subscriber>>>,
+    subscribers: Mutex<Vec<Subscriber>>,
 }
 
 /// One connection that reads the channel. It belongs to a client, or to a web bridge.
 #[derive(Debug)]
-pub struct Subscriber {
+struct Subscriber {
     signal: Arc<Signal>,
     /// The index of this subscription among those of the connection.
     id: SubscriptionId,
-    /// Set when the connection is notified of new lines, until it begins to read them. Meanwhile,
-    /// further lines need no notification.
-    is_notified: AtomicBool,
 }
 
-/// Wakes a connection's task, and collects the subscriptions that have lines to read.
+/// Wakes a connection's task, and queues the connection's subscriptions that have lines to read.
 #[derive(Debug, Default)]
 pub struct Signal {
-    ready: Mutex<Vec<SubscriptionId>>,
+    /// Each subscription is in this queue at most once. A short queue is stored inline, because an idle connection is
+    /// not in the processor's cache, and each further allocation would cost every delivery a cache miss.
+    ready: Mutex<SmallVec<[SubscriptionId; 2]>>,
     task: AtomicWaker,
 }
 
@@ -113,51 +111,31 @@ impl Channel {
     }
 
     /// Adds a reader, without notifying it of the lines that are already in the ring buffer.
-    pub fn enter(&self, signal: &Arc<Signal>, id: SubscriptionId) -> Arc<Subscriber> {
-        let subscriber = Arc::new(Subscriber {
-            signal: Arc::clone(signal),
-            id,
-            is_notified: AtomicBool::new(false),
-        });
-        lock(&self.subscribers).push(Arc::clone(&subscriber));
-        subscriber
+    pub fn enter(&self, signal: &Arc<Signal>, id: SubscriptionId) {
+        let signal = Arc::clone(signal);
+        lock(&self.subscribers).push(Subscriber { signal, id });
     }
 
-    pub fn leave(&self, subscriber: &Arc<Subscriber>) {
+    /// Removes the reader that has this signal.
+    pub fn leave(&self, signal: &Arc<Signal>) {
         let mut subscribers = lock(&self.subscribers);
-        if let Some(at) = subscribers
-            .iter()
-            .position(|other| Arc::ptr_eq(other, subscriber))
-        {
+        let is_leaving = |subscriber: &Subscriber| Arc::ptr_eq(&subscriber.signal, signal);
+        if let Some(at) = subscribers.iter().position(is_leaving) {
             subscribers.swap_remove(at);
         }
     }
 
     pub fn wake_subscribers(&self) {
-        for subscriber in lock(&self.subscribers).iter() {
-            subscriber.tell();
+        for Subscriber { signal, id } in lock(&self.subscribers).iter() {
+            if signal.push(*id) {
+                signal.task.wake();
+            }
         }
-    }
-}
-
-impl Subscriber {
-    /// Notifies the connection that it has lines to read, unless it was already notified.
-    pub fn tell(&self) {
-        if !self.is_notified.swap(true, Ordering::AcqRel) {
-            lock(&self.signal.ready).push(self.id);
-            self.signal.task.wake();
-        }
-    }
-
-    /// Re-arms the notification, so that the next new line wakes the connection again. Call it before reading, so that
-    /// the connection misses no line that arrives while it reads.
-    pub fn begin(&self) {
-        self.is_notified.store(false, Ordering::Release);
     }
 }
 
 impl Signal {
-    /// Waits until [`Signal::take`] can return a subscription that has lines to read.
+    /// Waits until [`Signal::pop`] can return a subscription.
     pub async fn woken(&self) {
         poll_fn(|context| {
             self.task.register(context.waker());
@@ -169,8 +147,27 @@ impl Signal {
         .await;
     }
 
-    /// Moves the subscriptions that have lines to read into the caller's queue.
-    pub fn take(&self, due: &mut VecDeque<SubscriptionId>) {
-        due.extend(lock(&self.ready).drain(..));
+    /// Queues a subscription that has lines to read. Returns false if it is in the queue already.
+    pub fn push(&self, id: SubscriptionId) -> bool {
+        let mut ready = lock(&self.ready);
+        let is_new = !ready.contains(&id);
+        if is_new {
+            ready.push(id);
+        }
+        is_new
+    }
+
+    /// Moves a subscription to the front of the queue, because the connection has read only a part of its lines.
+    pub fn push_front(&self, id: SubscriptionId) {
+        let mut ready = lock(&self.ready);
+        ready.retain(|other| *other != id);
+        ready.insert(0, id);
+    }
+
+    /// Takes the first subscription from the queue. Call this before reading its lines: a line that arrives during the
+    /// read then queues the subscription again.
+    pub fn pop(&self) -> Option<SubscriptionId> {
+        let mut ready = lock(&self.ready);
+        (!ready.is_empty()).then(|| ready.remove(0))
     }
 }

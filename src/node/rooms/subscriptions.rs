@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use slab::Slab;
 
-use super::channel::{Channel, ChannelKey, Signal, Subscriber};
+use super::channel::{Channel, ChannelKey, Signal};
 use super::ring::{Cursor, Line, Reach};
 use crate::protocol::VersionVector;
 
@@ -55,7 +55,6 @@ pub struct Subscriptions {
     signal: Arc<Signal>,
     all: Slab<Subscription>,
     by_key: HashMap<ChannelKey, SubscriptionId>,
-    ready: VecDeque<SubscriptionId>,
     /// Subscriptions whose ring buffers have dropped lines that the connection has not read. These lines must be read
     /// from the log, and that read has not started yet.
     behind: VecDeque<SubscriptionId>,
@@ -64,7 +63,6 @@ pub struct Subscriptions {
 #[derive(Debug)]
 struct Subscription {
     channel: Arc<Channel>,
-    subscriber: Arc<Subscriber>,
     cursor: Cursor,
     is_behind: bool,
     ahead: Option<Arc<VersionVector>>,
@@ -96,9 +94,9 @@ impl Subscriptions {
         let place = self.all.vacant_entry();
         let slot = place.key();
         self.by_key.insert(entry.channel.key.clone(), slot);
-        self.ready.push_back(slot);
+        self.signal.push(slot);
+        entry.channel.enter(&self.signal, slot);
         place.insert(Subscription {
-            subscriber: entry.channel.enter(&self.signal, slot),
             channel: entry.channel,
             cursor: entry.cursor,
             is_behind: false,
@@ -132,7 +130,7 @@ impl Subscriptions {
     pub fn leave(&mut self, key: &ChannelKey) -> Option<SubscriptionId> {
         let slot = self.by_key.remove(key)?;
         let subscription = self.all.remove(slot);
-        subscription.channel.leave(&subscription.subscriber);
+        subscription.channel.leave(&self.signal);
         Some(slot)
     }
 
@@ -173,13 +171,11 @@ impl Subscriptions {
 
     /// Passes the pending lines to `take`, one by one, until they make up about `budget` bytes.
     pub fn drain(&mut self, budget: usize, mut take: impl FnMut(SubscriptionId, &Line)) -> Drained {
-        self.signal.take(&mut self.ready);
         let mut left = budget;
-        while let Some(slot) = self.ready.pop_front() {
+        while let Some(slot) = self.signal.pop() {
             let Some(subscription) = self.all.get_mut(slot).filter(|m| !m.is_behind) else {
                 continue;
             };
-            subscription.subscriber.begin();
             let ahead = subscription.ahead.as_deref();
             let reach = subscription
                 .channel
@@ -194,7 +190,7 @@ impl Subscriptions {
             match reach {
                 Reach::End => {}
                 Reach::Part => {
-                    self.ready.push_front(slot);
+                    self.signal.push_front(slot);
                     return Drained::Full;
                 }
                 Reach::Behind => {
@@ -227,14 +223,14 @@ impl Subscriptions {
             subscription.ahead.take_if(|ahead| held.includes(ahead));
             // A channel notifies a connection only once until the connection reads from it. The connection ignored this
             // notification while it read the log, so it must check for new lines now.
-            self.ready.push_back(slot);
+            self.signal.push(slot);
         }
     }
 
     pub fn leave_all(&mut self) {
         self.by_key.clear();
         for subscription in self.all.drain() {
-            subscription.channel.leave(&subscription.subscriber);
+            subscription.channel.leave(&self.signal);
         }
     }
 }

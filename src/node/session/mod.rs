@@ -70,6 +70,9 @@ enum SessionState {
     New,
     Open {
         user: Arc<User>,
+        /// A copy of [`Rights::only_sends`]. The connection needs it after each delivery, and reading it from `user`
+        /// would cost a cache miss.
+        only_sends: bool,
         _counted: Counted,
     },
     /// The session has ended. `uid` is the user who was signed in, if anybody was.
@@ -191,13 +194,13 @@ impl Session {
     /// Returns whether the node's shutdown wakes this session through a channel (the ring buffer of a room or a user).
     /// A send-only session reads no channel, so it must wait on the stop token itself.
     pub fn hears_of_stop(&self) -> bool {
-        self.user().is_some_and(|user| !user.rights.only_sends())
+        self.is_open() && !self.waits_for_accounts()
     }
 
     /// Returns whether the session's task must itself wait for changes of the accounts. This is true for send-only
     /// apps, such as bots, because they read no channel. All other sessions are woken through their user's channel.
     pub fn waits_for_accounts(&self) -> bool {
-        self.user().is_some_and(|user| user.rights.only_sends())
+        matches!(self.state, SessionState::Open { only_sends: true, .. })
     }
 
     /// Waits until the accounts have changed since [`Session::check_accounts`] last checked them.
@@ -315,6 +318,7 @@ impl Session {
         });
         self.state = SessionState::Open {
             user: Arc::clone(&user),
+            only_sends: user.rights.only_sends(),
             _counted: self.shared.metrics.joined(),
         };
         user
