@@ -1,6 +1,6 @@
 //! The switcher, a panel in which the user finds rooms, people, actions and commands by typing a few letters. The list
-//! below its input line is built from the open rooms, the known people, the rooms that the node lists, and the tables
-//! of keys and commands.
+//! below its input line is built from the open rooms, the known people, the node's room list, the key bindings and the
+//! slash commands.
 //!
 //! Typing rebuilds the list, but arriving messages do not, so that the selected entry stays in place.
 
@@ -201,7 +201,8 @@ fn open_target(state: &mut State, target: &EntryTarget, line: &str) -> Outcome {
     }
 }
 
-/// Returns the arguments in `line`, if it begins with the slash command `name`, or an alias of it, and a space.
+/// Returns the arguments in `line`, if `line` has the form `/COMMAND ARGUMENTS` and COMMAND is `name` or one of its
+/// aliases.
 fn arguments<'a>(line: &'a str, name: &str) -> Option<&'a str> {
     let (typed, arguments) = line.strip_prefix('/')?.split_once(char::is_whitespace)?;
     let is_it = commands::find(typed)?.names[0] == name;

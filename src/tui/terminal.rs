@@ -30,7 +30,7 @@ const WRITE_BYTES: usize = 64 * 1024;
 const MOUSE_ON: &str = "\x1b[?1000h\x1b[?1006h";
 const MOUSE_OFF: &str = "\x1b[?1006l\x1b[?1000l";
 
-/// These sequences save the window's title and restore it at the end, on terminals that support them.
+/// These escape sequences save the window's title at startup and restore it on exit, on terminals that support them.
 const TITLE_PUSH: &str = "\x1b[22;2t";
 const TITLE_POP: &str = "\x1b[23;2t";
 
@@ -134,7 +134,7 @@ fn set_up(mouse: bool) -> io::Result<()> {
 }
 
 impl Guard {
-    /// Sets up the terminal again after the program was stopped and continued.
+    /// Sets up the terminal again after the program was suspended and resumed.
     ///
     /// # Errors
     /// If the terminal rejects the setup.

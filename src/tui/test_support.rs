@@ -67,7 +67,7 @@ pub fn message(n: u64, from: &str, text: &str) -> Message {
     }
 }
 
-/// A client of the user alice, with its state and the effects that the test has not taken yet.
+/// The user alice's client: its state, and the effects that it has produced and the test has not consumed yet.
 pub struct TestClient {
     pub state: State,
     effects: Vec<Effect>,
@@ -186,7 +186,7 @@ impl TestClient {
         self.client_event(ClientEvent::CaughtUp { room });
     }
 
-    /// Receives the response to joining the lobby again when nothing was missed.
+    /// Receives the response to rejoining the lobby. The client has missed no messages.
     pub fn rejoin_lobby(&mut self, since: VersionVector) {
         let room = Room {
             re: None,
@@ -244,8 +244,8 @@ impl TestClient {
         self.receive_frame(ServerFrame::NewMessage(message));
     }
 
-    /// Acknowledges this user's message with this nonce, as if two nodes had stored it. The message becomes number `n`
-    /// of the lobby, and this number determines its time.
+    /// Acknowledges alice's message with the given nonce, as if two nodes had stored it. The message gets the timestamp
+    /// of the lobby's message number `n`.
     pub fn acknowledge(&mut self, nonce: &Nonce, n: u64) {
         self.acknowledge_in("lobby", nonce, n);
     }
@@ -300,8 +300,8 @@ impl TestClient {
 
     /// Lets this many seconds pass.
     pub fn wait(&mut self, seconds: i64) {
-        // Advance the clock by at most ten seconds at once. After a long step, the client would assume that the machine
-        // had slept.
+        // Advance the clock by at most ten seconds at once. After a larger jump of the clock, the client would assume
+        // that the machine had slept.
         let until = self.state.now.0 + seconds * 1_000_000;
         while self.state.now.0 < until {
             let next = until.min(self.state.now.0 + 10_000_000);
@@ -327,7 +327,7 @@ impl TestClient {
         frames.collect()
     }
 
-    /// Returns the id of the latest request that `wanted` accepts.
+    /// Returns the id of the latest request that matches the predicate `wanted`.
     pub fn request_id(&mut self, wanted: impl Fn(&ClientFrame) -> bool) -> Option<Re> {
         self.take_effects()
             .into_iter()
@@ -338,7 +338,7 @@ impl TestClient {
             })
     }
 
-    /// Returns the history requests since the effects were last taken, with their ids.
+    /// Consumes the pending effects, and returns the history requests among them, with their ids.
     pub fn history_requests(&mut self) -> Vec<(i64, HistoryRange)> {
         let asked = self
             .take_effects()

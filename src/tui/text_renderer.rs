@@ -23,7 +23,7 @@ pub struct TextRenderer<'a> {
     pub theme: Theme,
     /// The style of text without markup.
     pub base: Style,
-    /// The signed-in user, whose mentions are highlighted. `None` turns this highlighting off.
+    /// The signed-in user. Mentions of this user are highlighted. `None` turns this highlighting off.
     pub me: Option<&'a Me>,
     /// Returns whether a room with this name exists. Only then is `#name` highlighted in a text.
     pub is_room: &'a dyn Fn(&str) -> bool,
@@ -106,15 +106,15 @@ impl TextRenderer<'_> {
         for StyledText { text, style: look } in pieces {
             let style = self.style(text, *look, base);
             match look.kind {
-                // Without colours, only backticks set inline code apart.
+                // Without colours, inline code needs backticks to differ from normal text.
                 TextKind::Code if !self.theme.colour => {
                     styled.push((Cow::Owned(format!("`{text}`")), style));
                 }
                 TextKind::Text => self.push_mentions(text, style, &mut styled),
                 TextKind::Mention => {
-                    // `text` begins with a mention, such as `@ann`. In languages without spaces between words, further
-                    // words may follow, as in `@annさん`. Those words get the style of normal text. If the mention names
-                    // the signed-in user, `push_mentions` highlights it.
+                    // `text` begins with a mention, such as `@ann`. In languages without spaces between words, `text`
+                    // may continue after the name, as in `@annさん`. That remainder gets the style of normal text. If the
+                    // mention names the signed-in user, `push_mentions` highlights it.
                     let is_me = self.me.is_some_and(|me| !me.mentions_in(text).is_empty());
                     let name = if is_me { "" } else { name_prefix(text) };
                     let rest = self.style(

@@ -15,8 +15,8 @@ pub enum Ground {
     Dark,
     /// Dark text on white, whatever the terminal's own colours are.
     Light,
-    /// The terminal's default text and background colours. The client does not know them, so its other colours must be
-    /// readable on both light and dark backgrounds.
+    /// The terminal's default text and background colours. The client cannot tell what these are, so the rest of the
+    /// palette must be readable on both light and dark backgrounds.
     #[default]
     Terminal,
 }
@@ -128,7 +128,7 @@ impl Ground {
     /// Parses `dark`, `light` or `terminal`.
     ///
     /// # Errors
-    /// If the text is none of them. The message lists them.
+    /// If the text is anything else. The error message lists the valid values.
     pub fn parse(text: &str) -> Result<Ground, String> {
         let named = |ground: &Ground| ground.to_string() == text.trim().to_lowercase();
         let found = Ground::ALL.into_iter().find(named);
@@ -262,7 +262,8 @@ impl Theme {
         }
     }
 
-    /// Returns the colour of a user's name, which is the same everywhere and after every start.
+    /// Returns the colour of a user's name. The colour is derived from the user id, so it is stable across rooms and
+    /// restarts.
     pub fn name(self, uid: &Uid) -> Style {
         // The hash function is FNV-1a.
         let hash = uid.as_str().bytes().fold(0x811c_9dc5_u32, |hash, byte| {
@@ -277,8 +278,8 @@ impl Theme {
 mod tests {
     use super::*;
 
-    /// The default sixteen colours of xterm, VGA, GNOME, Windows and macOS, on which the client's colours must be
-    /// readable. The Linux console uses the colours of VGA, and PuTTY uses nearly the same.
+    /// The default 16-colour palettes of xterm, VGA, GNOME, Windows and macOS. The client's themes must be readable
+    /// with each of them. The Linux console uses the colours of VGA, and PuTTY uses nearly the same.
     #[rustfmt::skip]
     const TERMINALS: [[u32; 16]; 5] = [
         [0x000000, 0xcd0000, 0x00cd00, 0xcdcd00, 0x0000ee, 0xcd00cd, 0x00cdcd, 0xe5e5e5,

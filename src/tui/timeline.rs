@@ -2,8 +2,8 @@
 //! client loads older and newer pages as the user scrolls.
 //!
 //! Invariant: the timeline holds each message once, by its id. Messages are sorted by timestamp and then by origin, the
-//! id of the log in which a node first stored them. It does not matter how often a message arrives, in which order, and
-//! whether it comes alone or in a page of the history.
+//! id of the log in which a node first stored them. This holds even if messages arrive repeatedly or out of order,
+//! whether singly or in pages of the history.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -21,8 +21,8 @@ mod posts;
 /// the scroll position. They load again when the user scrolls there.
 pub const WINDOW_ITEMS_MAX: usize = 2000;
 
-/// If pages have only messages of ignored users, the client loads further pages. After this many ignored messages, it
-/// stops until the user scrolls.
+/// Maximum number of ignored messages to skip automatically. The client keeps loading pages while they contain only
+/// messages of ignored users. At this limit, it stops until the user scrolls.
 const SKIPPED_MAX: usize = 5_000;
 
 /// The sort key of an entry in the timeline. Entries are sorted by timestamp, then by `origin`, the id of the log in
@@ -72,7 +72,7 @@ pub struct Note {
     pub is_error: bool,
 }
 
-/// Whether the history goes on beyond the oldest or the newest loaded message.
+/// Whether the history continues beyond the oldest or the newest loaded message.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum HistoryEdge {
     /// All messages in this direction are loaded.
@@ -100,7 +100,7 @@ pub enum InsertResult {
     New,
     /// The message was loaded already. Its content or position may have changed.
     Known,
-    /// The message is older or newer than the loaded ones, and will load with its page.
+    /// The message lies outside the loaded range. It appears once the client loads the page that contains it.
     Outside,
 }
 
@@ -119,8 +119,8 @@ pub struct Timeline {
     /// Whether ignored messages were dropped. If the user stops ignoring their authors, the client must load these
     /// messages again.
     has_dropped_ignored: bool,
-    /// The live buffer's cursor at the moment when the client requested the older or the newer page. The page may lack
-    /// the changes after that cursor, so the timeline applies them once it has inserted the page.
+    /// The live buffer's cursor when the client requested the older page, and likewise for the newer page. A page may
+    /// lack the live messages and updates after its cursor, so the timeline replays them after inserting the page.
     older_requested: u64,
     newer_requested: u64,
 }
@@ -182,8 +182,8 @@ impl Timeline {
         })
     }
 
-    /// Hides the messages of these users, and shows the messages of all others. Returns false if some of the messages
-    /// to show were dropped earlier, so that the caller must load them again.
+    /// Hides the messages of these users, and shows the messages of all others. Returns false if the caller must reload
+    /// the messages, because those of a formerly ignored user may have been dropped.
     pub fn ignore(&mut self, ignored: &IgnoredUsers) -> bool {
         let is_whole = !self.has_dropped_ignored || self.ignored.is_subset(ignored);
         self.ignored.clone_from(ignored);
@@ -292,8 +292,8 @@ impl Timeline {
         };
     }
 
-    /// Drops the items farthest from the scroll position `reader` until at most [`WINDOW_ITEMS_MAX`] are left. Without
-    /// `reader`, drops the oldest items.
+    /// Drops the items farthest from the scroll position `reader` until at most [`WINDOW_ITEMS_MAX`] are left. If
+    /// `reader` is `None`, drops the oldest items.
     pub fn trim(&mut self, reader: Option<&ItemPosition>) {
         self.drop_ignored();
         let surplus = self.items.len().saturating_sub(WINDOW_ITEMS_MAX);

@@ -21,7 +21,7 @@ use crate::protocol::names::PRIVATE_PREFIX;
 use crate::protocol::server::Message;
 use crate::protocol::{MessageId, Ts, Uid};
 
-/// Consecutive messages of one author show the name only once, unless this many microseconds lie between them.
+/// Consecutive messages of one author show the name only once, unless they are at least this many microseconds apart.
 const SAME_AUTHOR_US: i64 = 300_000_000;
 
 /// Maximum number of names to show with a reaction.
@@ -72,8 +72,8 @@ impl<'a> TimelineView<'a> {
         }
     }
 
-    /// Renders a message or a notice. `before` is the item above it, which determines separators and whether the
-    /// author's name appears. The `topmost` item always shows the name.
+    /// Renders a message or a notice. `before` is the preceding item. It determines whether separators and the author's
+    /// name appear. If `topmost` is true, the name always appears.
     pub fn item_rows(
         &self,
         before: Option<(&ItemPosition, &Item)>,
@@ -376,8 +376,8 @@ impl<'a> TimelineView<'a> {
     }
 }
 
-/// Joins names as in `ana, bo and cy`. If there are more than `named_max` + 1, names the first `named_max` and counts
-/// the others, as in `ana, bo and 2 others`.
+/// Joins names as in `ana, bo and cy`. A list of more than `named_max + 1` names is cut after `named_max` names, as in
+/// `ana, bo and 2 others`.
 fn join_names(names: &[String], named_max: usize) -> String {
     match names {
         [] => String::new(),

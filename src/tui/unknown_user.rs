@@ -8,9 +8,9 @@ use super::outbox;
 use super::state::State;
 use crate::private_file::OnDisk;
 
-/// Closes a conversation whose user the node does not know, and moves its unsent text to the composer of the room that
-/// was shown before. Returns `None` and does nothing if the conversation has other messages or a draft, or if that
-/// composer is not empty.
+/// Closes a direct conversation after the node has reported that the recipient does not exist. Moves the unsent text to
+/// the composer of the previously shown room. Returns `None` and does nothing if that composer is not empty, or if the
+/// conversation has other messages or a draft.
 pub fn close_conversation(state: &mut State, room: &str) -> Option<Vec<Effect>> {
     let at = state.index_of(room)?;
     let closing = &state.rooms[at];

@@ -1,8 +1,8 @@
 //! Counts of unread messages and mentions.
 //!
-//! The timeline marks each loaded message that is part of the count. So if the message is deleted, the client can
-//! reduce the count. Unread messages that are not loaded stay in the count until the user reads the room. The user's
-//! own messages never count.
+//! Each loaded message has a flag that says whether it is counted, so that deleting the message can reduce the count.
+//! Unread messages that are not loaded stay in the count until the user reads the room. The user's own messages never
+//! count.
 
 use std::collections::HashSet;
 
@@ -82,7 +82,7 @@ pub fn count_initial(state: &mut State, at: usize, ids: &[MessageId]) {
             add(room, id, false);
         }
     }
-    // Remember mentions even if the user is reading the room: some may stand above the visible rows.
+    // Remember mentions even if the user is reading the room, because some may be above the visible rows.
     for (id, _) in unread.iter().filter(|(_, meant)| *meant) {
         unseen_mentions::add(state, at, id);
     }
@@ -138,17 +138,17 @@ pub fn uncount_ignored(room: &mut Room, me: Option<&Me>, ignored: &IgnoredUsers)
     for id in &gone {
         uncount_removed(room, id);
     }
-    // The timeline shows a line with the word "new" above the message `first_unread`. If this message is hidden now,
-    // move the line. `uncount_removed` moves it only for messages that count as unread, and none do while the user
-    // reads the room.
+    // Move the "new" divider (`first_unread`) if the message below it is now hidden. `uncount_removed` is not enough:
+    // it skips messages that are marked as read, and the divider stays above such messages while the user views the
+    // room.
     let is_gone = |id| room.first_unread.as_ref() == room.timeline.position(id);
     if room.first_unread.is_some() && gone.iter().any(is_gone) {
         room.first_unread = first_unread::first(room, me);
     }
 }
 
-/// Marks the visible mentions as seen. If the view is at the newest message, also marks everything else in the shown
-/// room as read, except mentions that have not been visible yet.
+/// Marks the visible mentions as seen. If the view is scrolled to the newest message, also marks everything else in the
+/// shown room as read, except mentions that have not been visible yet.
 pub fn mark_seen(state: &mut State, to_newest: bool) {
     let Some(room) = state.room() else { return };
     if unseen_mentions::in_room(state, &room.name).next().is_some()

@@ -1,6 +1,6 @@
 //! Messages that mention the user and that the user has not seen yet. The client remembers these mentions even after it
-//! unloads the messages, leaves the room or restarts. It tracks none in direct conversations, because every message
-//! there is for the user.
+//! unloads the messages, leaves the room or restarts. Mentions in direct conversations are not tracked, because every
+//! message there is for the user.
 
 use serde::{Deserialize, Serialize};
 

@@ -118,10 +118,10 @@ fn tick(state: &mut State, now: Ts) -> Vec<Effect> {
     effects
 }
 
-/// Runs before a key is handled. A key that does not edit the composer may hide the shown room, so the room is marked
-/// as read first. Such a key also cancels a pending jump to a message that is still loading, so that the view does not
-/// move later. A key that edits the composer cancels only a jump to [`Destination::NewestMessage`], because that jump
-/// selects a message, and further keys would then act on the message instead of typing.
+/// Runs before a key is handled. For a key that does not edit the composer: marks the shown room as read, because the
+/// key may hide the room. Also cancels any pending jump to a message, so that the view does not move later. For an
+/// editing key: cancels only a jump to [`Destination::NewestMessage`]. That jump would select a message, and the
+/// following keys would act on the message instead of typing text.
 fn before_key(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
     let writes = is_writing(state, state.keys.action(key));
     if !writes || state.destination == Some(Destination::NewestMessage) {
@@ -167,7 +167,7 @@ fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
         Overlay::None => match (action, typed(key)) {
             (Some(action), _) => perform(state, action),
             (None, Some('/')) if refused.is_some_and(|line| line == state.composer().text()) => {
-                // A slash starts another command in place of the failed one.
+                // The composer still holds a failed command. Typing a slash replaces it with a new command.
                 state.composer_mut().set_text("/");
                 Vec::new()
             }
@@ -248,8 +248,8 @@ fn press_at_lost_room(state: &mut State, action: Option<Action>) -> Vec<Effect> 
     Vec::new()
 }
 
-/// Closes the panel with the link of a new sign-in code or invitation. The panel opens when the node answers, and the
-/// user may be typing at that moment. So a typed character goes into the composer.
+/// Handles a key in the panel that shows a sign-in or invitation link. Every key closes the panel. A typed character
+/// goes into the composer, because the node's answer may have opened the panel while the user was typing.
 fn press_at_link(state: &mut State, key: &KeyEvent, action: Option<Action>) -> Vec<Effect> {
     let Overlay::Link(link) = std::mem::take(&mut state.overlay) else {
         return Vec::new();
@@ -286,7 +286,7 @@ fn submit_name(state: &mut State) -> Vec<Effect> {
             password: None,
         })];
     }
-    // In the composer, `/nick NAME` signs in under another name, so people type it here too.
+    // In the composer, `/nick NAME` signs in under another name, so people type that command into the name prompt too.
     let name = text.trim();
     let name = name.strip_prefix("/nick ").unwrap_or(name);
     match UserName::parse(name.trim()) {

@@ -101,8 +101,8 @@ pub(super) fn user_renamed(state: &mut State, renamed: &Renamed) -> Vec<Effect> 
     }
     if mine && let Some(me) = &mut state.me {
         if me.member {
-            // The former name stays reserved for the user, and others still use it. So a message with that name must
-            // still count as a mention.
+            // The former name stays reserved for the user, and other people may still address the user by it. So that
+            // name must still count as a mention.
             me.keywords = me.keywords.iter().chain([from]).cloned().collect();
         }
         me.name.clone_from(to);
@@ -115,8 +115,8 @@ pub(super) fn user_renamed(state: &mut State, renamed: &Renamed) -> Vec<Effect> 
     Vec::new()
 }
 
-/// Returns the reason for a new name such as `bob-2`: two users had the same name, and a node has added a number.
-/// Returns an empty text for any other new name.
+/// Returns an explanation for a rename such as `bob` to `bob-2`, by which a node resolves a name collision. Returns an
+/// empty string for any other rename.
 fn rename_reason(from: &str, to: &str) -> &'static str {
     let number = to
         .strip_prefix(from)

@@ -15,8 +15,7 @@ use super::timeline_view::{NAME_SPAN, TimelineView};
 /// another page.
 pub const AHEAD_ITEMS: usize = 60;
 
-/// An item of the timeline with its context. The parts are the item above it (if there is one), the position of this
-/// item, and this item itself.
+/// A timeline item with its context: `(preceding item if any, position, item)`.
 pub(super) type ItemContext<'a> = (
     Option<(&'a ItemPosition, &'a Item)>,
     &'a ItemPosition,
@@ -63,7 +62,8 @@ impl<'a> TimelineView<'a> {
         }
     }
 
-    /// Returns the scroll position at which the last `hidden` rows of the room are below the bottom of the view.
+    /// Returns the scroll position at which the room's last rows are below the bottom of the view. `hidden` is the
+    /// number of those rows.
     pub(super) fn position_before_end(&self, hidden: usize, height: usize) -> ScrollPosition {
         let pending = self.pending_rows().len();
         match (hidden + height).checked_sub(pending) {
@@ -72,8 +72,8 @@ impl<'a> TimelineView<'a> {
         }
     }
 
-    /// Returns the scroll position that lies `rows` rows above the item at position `from`. If `from` is `None`, counts
-    /// from the end of the timeline.
+    /// Returns the scroll position that lies the given number of rows above a starting item. `from` is that item's
+    /// position, or `None` to start at the end of the timeline.
     fn position_above(
         &self,
         from: Option<&ItemPosition>,

@@ -25,8 +25,9 @@ impl Glyph {
     }
 }
 
-/// Wraps `pieces` into rows of at most `cells_max` cells: at newlines, else at spaces, else next to a wide character,
-/// else within a word. Returns at least one row. Also sanitizes the text.
+/// Wraps `pieces` into rows of at most `cells_max` cells. Breaks at every newline. Breaks a long line at a space or
+/// next to a wide character if possible, and otherwise within a word. Returns at least one row. Also sanitizes the
+/// text.
 pub fn wrap(pieces: &[(&str, Style)], cells_max: usize) -> Vec<Line<'static>> {
     // A wide character needs two cells, however narrow the screen is.
     let cells_max = cells_max.max(2);
@@ -90,7 +91,7 @@ fn break_rows(glyphs: &[Glyph], cells_max: usize, rows: &mut Vec<Line<'static>>)
             rows.push(to_line(&glyphs[start..]));
             return;
         }
-        // Drop the spaces where a row ends.
+        // Drop the spaces on both sides of the line break.
         let row = &glyphs[start..end];
         let kept = row.iter().rposition(|glyph| !glyph.is_space());
         rows.push(to_line(&row[..kept.map_or(row.len(), |last| last + 1)]));

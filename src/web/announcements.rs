@@ -1,6 +1,6 @@
-//! Tells the linked node about the web bridge (the chat's web server) itself: when its certificate expires, and at
-//! which address people open the page. Older nodes do not understand these announcements, so the web bridge sends only
-//! those that the node has asked for.
+//! Tells the linked node about the web bridge (the chat's web server) itself: when its certificate expires, and the
+//! page's public URL. Older nodes do not understand these announcements, so the web bridge sends only those that the
+//! node has asked for.
 
 use tokio::sync::watch;
 
@@ -9,14 +9,14 @@ use super::tls::Tls;
 use crate::protocol::bridge::{Ready, ToNode};
 use crate::protocol::public_url::PublicUrl;
 
-/// The data about itself that the web bridge sends to the node while they are linked.
+/// Tracks what the web bridge has to tell the linked node: the certificate's expiry and the page's public URL.
 pub struct Announcements {
     /// The web bridge's certificate, if the node accepts reports of its expiry.
     certificate: Option<Tls>,
     /// The expiry time that the web bridge last sent to the node, in seconds since the epoch.
     told_expiry: Option<i64>,
-    /// The address at which people open the page, if the node wants to know it. The receiver's `has_changed` stays true
-    /// until the web bridge has sent the address to the node.
+    /// The page's public URL, if the node has asked for it. The receiver's `has_changed` stays true until the web
+    /// bridge has sent the URL to the node.
     public_url: Option<watch::Receiver<Option<PublicUrl>>>,
 }
 
@@ -36,8 +36,8 @@ impl Announcements {
         }
     }
 
-    /// Returns the announcements that have not been sent to the node yet, as lines of the link's protocol. After a
-    /// renewal of the certificate, this includes the new expiry.
+    /// Returns the announcements that have not been sent to the node yet, encoded for the link. After a renewal of the
+    /// certificate, this includes the new expiry.
     pub fn take_lines(&mut self) -> Vec<u8> {
         let mut lines = Vec::new();
         if let Some(expires) = self.certificate.as_ref().map(Tls::expires)
@@ -79,7 +79,7 @@ mod tests {
         assert_eq!(to_newer.take_lines(), b"u1 https://chat.example/\n");
         assert!(to_newer.take_lines().is_empty());
 
-        // The web bridge moves to another node, which does not know the address yet.
+        // The web bridge moves to another node, which does not know the public URL yet.
         let mut to_next = Announcements::new(&app, &newer);
         assert_eq!(to_next.take_lines(), b"u1 https://chat.example/\n");
         let older = ready(r#"{"type":"bridge_ready","node":"n1","mac":"00"}"#);

@@ -50,7 +50,7 @@ impl Assets {
         Assets(DIST_FILES.iter().map(|f| (f.path, Asset::new(f))).collect())
     }
 
-    /// Returns the file at `path`, if it exists. `/` is the page.
+    /// Returns the file at `path`, if it exists. `/` means `index.html`.
     pub fn get(&self, path: &str, asked: &HeaderMap) -> Option<Response<Body>> {
         let path = match path.trim_start_matches('/') {
             "" => "index.html",

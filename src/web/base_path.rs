@@ -1,6 +1,7 @@
-//! The path below which a proxy serves the page: `https://example.org/chat/`. This code does no I/O.
+//! The path prefix under which a proxy serves the page, such as `/chat/` in `https://example.org/chat/`. This code does
+//! no I/O.
 //!
-//! The page requests everything relative to its own address. If the proxy strips the path prefix from requests, the web
+//! The page requests everything relative to its own URL. If the proxy strips the path prefix from requests, the web
 //! bridge needs no setting. Otherwise the operator sets `--base-path`, and the web bridge strips the prefix itself.
 
 use std::fmt;
@@ -57,8 +58,8 @@ impl BasePath {
     }
 }
 
-/// Returns `uri` without the base path and without extra leading slashes, or `None` if it has neither. Extra slashes
-/// come from a proxy that replaces `/chat` by `/`, and so turns `/chat/ws` into `//ws`.
+/// Strips the base path and extra leading slashes from `uri`. Returns `None` if there is nothing to strip. Extra
+/// slashes come from a proxy that replaces `/chat` by `/`, and so turns `/chat/ws` into `//ws`.
 pub fn internal_uri(base: Option<&BasePath>, uri: &Uri) -> Option<Uri> {
     let path = uri.path();
     let inner = base.and_then(|base| base.strip(path)).unwrap_or(path);

@@ -54,7 +54,7 @@ pub async fn read_up_to(
     let text = decode_text(decompressed(bytes_max, headers, bytes.into())?)?;
     let is_json = text.trim_start().starts_with(['{', '[']);
     match media_type(headers).as_str() {
-        // With `-d`, curl sends this type by default, even for JSON.
+        // `curl -d` sends this `Content-Type` by default, even for JSON.
         "application/x-www-form-urlencoded" if !is_json && text.contains('=') => {
             form_to_json(&text)
         }
@@ -96,7 +96,7 @@ fn decompressed(
     let codings: Vec<String> = lists
         .flat_map(|list| list.to_str().unwrap_or("unreadable").split(','))
         .map(|coding| coding.trim().to_ascii_lowercase())
-        // Some clients send `Content-Encoding: utf-8`, which is no compression.
+        // Some clients send `Content-Encoding: utf-8`, which names a charset and not a compression.
         .filter(|coding| !["", "identity", "utf-8"].contains(&coding.as_str()))
         .collect();
     let packed = bytes.as_slice();
@@ -181,8 +181,8 @@ fn form_to_json(form: &str) -> Result<String, HttpError> {
     let mut fields = Map::new();
     let said_so = form.to_ascii_lowercase().contains("%ef%bf%bd") || form.contains('\u{fffd}');
     for (key, value) in form_urlencoded::parse(form.trim_end_matches(['\r', '\n']).as_bytes()) {
-        // The parser replaces invalid UTF-8 by U+FFFD. So this character means an error, unless the client itself sent
-        // it.
+        // The parser replaces invalid UTF-8 by U+FFFD. So U+FFFD indicates invalid input, unless the form already
+        // contained that character.
         if value.contains('\u{fffd}') && !said_so {
             let message = format!("\"{key}\" is not UTF-8");
             return Err(HttpError::new(ErrorCode::NotUtf8, message));
@@ -311,7 +311,7 @@ mod tests {
         let text = "a&b c é\n";
         let same = serde_json::json!({"name": "cron", "room": "ops", "text": text, "plain": true});
         assert_eq!(call, same);
-        // `curl -d` sends JSON with the `Content-Type` of a form too.
+        // `curl -d` uses the `Content-Type` of a form even for JSON.
         assert_eq!(read(CALL).await.as_deref(), Ok(CALL));
         assert_eq!(read("text=a&text=b").await, Err(StatusCode::BAD_REQUEST));
         assert_eq!(read("text=%ff").await, Err(StatusCode::BAD_REQUEST));

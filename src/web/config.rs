@@ -10,10 +10,11 @@ use super::tls::Tls;
 use crate::listen::VANISHED_AFTER;
 use crate::protocol::cluster_secret::Secret;
 
-/// The required settings of a web bridge. [`crate::cli`] builds them from options, environment variables and files.
+/// The required settings of a web bridge. [`crate::cli`] builds them from command-line options, environment variables
+/// and files such as the secret file.
 #[derive(Clone, Debug)]
 pub struct Config {
-    /// The address for browsers. Port 0 means any free port.
+    /// The address on which the web bridge listens for browsers. Port 0 means any free port.
     pub listen: SocketAddr,
     /// The addresses (`host:port`) at which the cluster's nodes accept clients. The web bridge uses the first one that
     /// it can reach.
@@ -32,7 +33,8 @@ pub struct Config {
 pub struct Options {
     /// Proxies whose `X-Forwarded-For` and `Forwarded` headers are trusted.
     pub trusted_proxies: Vec<IpNet>,
-    /// The path below which a proxy serves the page. Set only if the proxy leaves this path in the requests.
+    /// The path prefix under which a proxy serves the page. Set only if the proxy does not strip the prefix from
+    /// requests.
     pub base_path: Option<BasePath>,
     /// The node addresses that the web bridge discovered in earlier runs. `Some`, even if empty, turns on the discovery
     /// of the cluster's other nodes. With `None`, the web bridge uses only [`Config::nodes`].
@@ -43,7 +45,7 @@ pub struct Options {
 /// Timeouts that the operator cannot configure. Tests shorten them.
 #[derive(Clone, Copy, Debug)]
 pub struct Tuning {
-    /// The session of a client without a WebSocket, which polls with `GET /poll`, ends this long after its last poll.
+    /// How long a poll session lasts after its last `GET /poll`. Clients without a WebSocket use such sessions.
     pub poll_session_idle: Duration,
     /// How often a browser gets a ping, so that no proxy or router drops an idle connection.
     pub ping_every: Duration,
@@ -53,8 +55,7 @@ pub struct Tuning {
     pub body: Duration,
     /// How long the TLS handshake of a connection may take.
     pub handshake: Duration,
-    /// How long a browser's machine may give no sign of life (such as an answer to a TCP keepalive) before its
-    /// connection ends.
+    /// How long a browser's machine may stay silent, even to TCP keepalives, before its connection is dropped.
     pub vanished_after: Duration,
     /// How long a client may take after connecting to send its first request.
     pub first_request: Duration,

@@ -35,7 +35,7 @@ const CONNECTION_AGE_MAX: Duration = Duration::from_secs(20);
 const ANSWER_BYTES_MAX: u64 = 4096;
 
 /// The known state of the nodes. Configured nodes are in it from the start. A discovered node is added only after its
-/// first response to a probe, because the web bridge cannot reach every address that a node reports.
+/// first response to a probe, because some discovered addresses may be unreachable from the web bridge.
 #[derive(Debug)]
 pub struct Health(Mutex<Vec<NodeHealth>>);
 
@@ -215,8 +215,8 @@ async fn probe_loop(app: &App, address: &str) {
     }
 }
 
-/// Handles a node at `address` that cannot write to its disk. If the web bridge is linked to it and another node is
-/// healthy, moves the link, because users on the failing node get no new messages.
+/// Handles a node at `address` that cannot write to its disk. Users on such a node get no new messages. So if the web
+/// bridge is linked to it and another node is healthy, the web bridge switches nodes.
 fn leave_failing_node(app: &App, address: &str) {
     let linked = matches!(&*app.switchboard.link.borrow(), LinkState::Up { address: to, .. } if to == address);
     if linked && app.health.nodes().iter().any(NodeHealth::is_healthy) {

@@ -1,5 +1,5 @@
-//! Errors over HTTP. The body is an `error` frame (a JSON object of the chat's protocol), and the HTTP status fits its
-//! error code. Tools that expect the answers of Slack get plain text instead.
+//! Errors over HTTP. The body is an `error` frame (a JSON object of the chat's protocol), and its error code determines
+//! the HTTP status. Webhook senders, which expect Slack-style responses, get plain text instead.
 
 use std::time::Duration;
 
@@ -11,7 +11,7 @@ use serde::Deserialize;
 use crate::protocol::server::ErrorFrame;
 use crate::protocol::{ErrorCode, Refusal, ServerFrame};
 
-/// The time after which a tool should repeat a request that a node could not handle.
+/// The delay after which a webhook's sender should retry a request that a node could not handle.
 const HOOK_RETRY_AFTER: Duration = Duration::from_secs(5);
 
 /// The error response to an HTTP request.
@@ -60,8 +60,8 @@ impl HttpError {
 }
 
 impl HttpError {
-    /// Returns the error as plain text, for tools that expect the answers of Slack. If the tool should repeat the
-    /// request, the status is 503 with `Retry-After`, because most tools repeat a request only after this status.
+    /// Returns the error as plain text, for webhook senders, which expect Slack-style responses. A temporary error gets
+    /// status 503 with `Retry-After`, because most senders retry only on 503.
     pub fn into_text_response(mut self) -> Response<Body> {
         let message = match ServerFrame::decode(&self.frame) {
             Ok(ServerFrame::Error(error)) => {
@@ -178,7 +178,7 @@ mod tests {
         );
     }
 
-    /// Checks that the table of statuses in `docs/PROTOCOL.md` lists every code in the row of its status.
+    /// Checks that the table of statuses in `docs/PROTOCOL.md` lists every error code under the right HTTP status.
     #[test]
     fn the_http_statuses_match_the_protocol_page() {
         let page = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/PROTOCOL.md");

@@ -1,5 +1,5 @@
 //! The link to a node: finds a reachable node, proves that the web bridge knows the cluster's secret, transfers the
-//! frames of all browsers, and changes to another node when this one is lost.
+//! frames of all browsers, and fails over to another node when the linked node is lost.
 //!
 //! A killed node resets the connection, which the web bridge notices at once. A silent node counts as lost after five
 //! seconds.
@@ -31,7 +31,8 @@ use crate::starttls::{self, cluster_fingerprint};
 /// tries the next node.
 const OPEN_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// The pause before the web bridge tries all nodes again, if none accepted the link. It doubles up to the maximum.
+/// The delay before the web bridge tries all nodes again, if none accepted the link. It doubles after each failed
+/// round, up to the maximum.
 const RETRY_DELAY_MIN: Duration = Duration::from_millis(50);
 const RETRY_DELAY_MAX: Duration = Duration::from_secs(1);
 
@@ -69,8 +70,8 @@ struct OpenLink {
     /// Whether the node can send the stats of all nodes.
     figures: bool,
     /// Whether the web bridge may mark browsers' sessions as secure on this link. The node accepts passwords only from
-    /// secure sessions. False if the node is too old to understand the mark, or if the link itself could be
-    /// eavesdropped on.
+    /// secure sessions. False if the node is too old to support this flag, or if the link itself could be eavesdropped
+    /// on.
     secure: bool,
     /// Whether the chat is closed, so that no new guests can join.
     is_closed: bool,
@@ -205,8 +206,8 @@ async fn open(app: &App, address: &str, secret: &Secret) -> Result<OpenLink, Ope
     let mut random = [0; 16];
     getrandom::fill(&mut random).map_err(io::Error::other)?;
     // Guards against a TLS downgrade. If the node is on another machine and no offer of TLS has arrived, the web bridge
-    // adds `TLS_MARK` to its name. A node that did offer TLS then knows that an attacker has removed the offer. A
-    // connection within this machine never has the mark, even if its port is forwarded to another machine.
+    // adds `TLS_MARK` to its name. A node that did offer TLS then knows that an attacker has removed the offer. A local
+    // connection never gets `TLS_MARK`, even if the local port is a tunnel to another machine.
     let mark = if is_private { "" } else { TLS_MARK };
     let name = format!("web-{}{ROOMS_MARK}{ACCESS_MARK}{mark}", std::process::id());
     let hello = Hello::new(&name, LinkNonce::new(random));
@@ -228,17 +229,17 @@ async fn open(app: &App, address: &str, secret: &Secret) -> Result<OpenLink, Ope
     })
 }
 
-/// A connection to a node before the handshake of the web bridge.
+/// A connection to a node, before the handshake in which both sides prove that they know the cluster's secret.
 struct Connection {
     reader: Reader,
     writer: Writer,
-    /// Whether the connection is inside TLS or within this machine, so that nobody can read it on the way.
+    /// Whether the connection uses TLS or stays within this machine, so that nobody can eavesdrop on it.
     is_private: bool,
     /// Whether the chat is closed, so that no new guests can join.
     is_closed: bool,
 }
 
-/// Connects to a node, and changes to TLS if the node offers it and is on another machine.
+/// Connects to a node, and upgrades to TLS if the node offers it and is on another machine.
 async fn connect(address: &str, secret: &Secret) -> Result<Connection, OpenError> {
     let mut stream = dial::connect(address).await?;
     stream.set_nodelay(true)?;
@@ -281,7 +282,7 @@ async fn write_json(to: &mut Writer, line: &impl serde::Serialize) -> io::Result
     write_all(to, &bytes).await
 }
 
-/// Writes bytes, and waits until the socket has all of them; inside TLS, some could otherwise stay in a buffer.
+/// Writes the bytes and flushes them. Without the flush, some could stay in the TLS buffer.
 async fn write_all(to: &mut Writer, bytes: &[u8]) -> io::Result<()> {
     to.write_all(bytes).await?;
     to.flush().await
@@ -307,7 +308,7 @@ async fn read_handshake_line(from: &mut Reader) -> io::Result<String> {
     Ok(line)
 }
 
-/// Transfers lines both ways until the link is lost, or until `stop`.
+/// Transfers the link's protocol lines in both directions until the link is lost or `stop` is cancelled.
 async fn transfer_lines(
     switchboard: &Switchboard,
     open: OpenLink,

@@ -1,5 +1,5 @@
-//! The web bridge to browsers: it serves the page, WebSockets and plain HTTP, and carries all sessions over one link to
-//! a node.
+//! The web bridge connects browsers to the nodes. It serves the page, WebSockets and plain HTTP, and carries all
+//! sessions over one link to a node.
 //!
 //! - [`server`] accepts connections, [`tls`] adds https, [`router`] has the routes, [`origin_guard`] checks origins.
 //! - [`trusted_proxies`] finds the client behind a proxy. [`base_path`] removes the proxy's path from requests.
@@ -71,8 +71,8 @@ pub struct Bridge {
     pub address: SocketAddr,
     tls: Option<Tls>,
     app: Arc<App>,
-    /// Ends the web bridge's connection to its node, and background tasks such as the search for other nodes. It is
-    /// cancelled after the browsers were told that the web bridge stops.
+    /// Ends the web bridge's connection to its node, and background tasks such as the search for other nodes. The token
+    /// is cancelled only after the browsers have been told about the shutdown.
     stop_link: CancellationToken,
     /// The tasks that belong to no single browser, such as the one that keeps the link to a node.
     own_tasks: TaskTracker,
@@ -174,8 +174,8 @@ impl Bridge {
         format!("{scheme}://{}", dial::dialable_address(self.address))
     }
 
-    /// Tells the nodes the address at which people open the page, so that terminals can show a link to the page with
-    /// each sign-in code and invitation.
+    /// Tells the nodes the page's public URL, so that terminals can show a link to the page with each sign-in code and
+    /// invitation.
     pub fn announce(&self, page: PublicUrl) {
         self.app.public_url.send_replace(Some(page));
         self.app.switchboard.output_ready.notify_one();
@@ -186,7 +186,8 @@ impl Bridge {
         self.app.nodes.subscribe_cluster()
     }
 
-    /// Tells the browsers that the web bridge stops, waits until they have received this, and ends all tasks.
+    /// Tells the browsers that the web bridge is shutting down, waits until they have received the notice, and ends all
+    /// tasks.
     pub async fn stop(self) {
         self.app.stop.cancel();
         self.app.switchboard.end_all();

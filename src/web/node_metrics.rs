@@ -133,7 +133,8 @@ const PEER_METRICS: &[PeerMetric] = &[
 pub fn register(all: &mut Registry, stats: &Stats) {
     let all = all.sub_registry_with_prefix("chat_node");
     let up = Family::<OneLabel, IntGauge>::default();
-    // Two nodes should never have the same name. If they do, a node that is up is written last, so its value wins.
+    // Two nodes should never have the same name. If they do, the one that is up should win, so the nodes that are up
+    // are written last.
     let (is_up, is_down): (Vec<_>, Vec<_>) = stats.nodes.iter().partition(|node| node.up);
     for node in is_down.into_iter().chain(is_up) {
         let value = i64::from(node.up);
@@ -259,7 +260,7 @@ fn node_label(node: &str) -> OneLabel {
     [("node", clean_name(node))]
 }
 
-/// Cleans a name for use as a label, because another node could send line breaks in it.
+/// Sanitizes a name for use as a label, because a name that comes from a node could contain line breaks.
 fn clean_name(text: &str) -> String {
     clean(text, false)
 }

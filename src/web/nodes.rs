@@ -1,5 +1,5 @@
-//! The cluster's nodes: those from the configuration, and others that the linked node reports. One configured
-//! address is therefore enough for the web bridge to change nodes when the linked one is lost.
+//! The cluster's nodes: those from the configuration, and others that the linked node reports. One configured address
+//! is therefore enough for the web bridge to fail over when the linked node is lost.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -70,9 +70,9 @@ impl Nodes {
         self.cluster.subscribe()
     }
 
-    /// Updates the address lists from the stats `told`, which came from the node at the address `from`. `known` maps
-    /// node names to addresses that the web bridge has already reached. A known address replaces the reported one, so
-    /// that no node is listed under two addresses.
+    /// Updates the address lists from a node's stats (`told`). `from` is that node's address. `known` maps node names
+    /// to addresses that the web bridge has already reached. A known address replaces the reported one, so that no node
+    /// is listed under two addresses.
     fn update_from_stats(&self, from: &str, told: &Stats, known: &[(String, String)]) {
         let is_here = is_loopback(from);
         let others = told.nodes.iter().filter_map(|node| {
@@ -196,7 +196,7 @@ mod tests {
         ];
         nodes.update_from_stats(&named[0], &told("n1", &all), &[]);
         assert_eq!(nodes.all(), ["node-1.example:9001", "10.0.0.2:9001"]);
-        // n2 reports n1 by its IP address, and the web bridge knows it by its host name.
+        // n2 reports n1's IP address, but the web bridge already has n1 under its host name.
         let known = [("n1".to_owned(), named[0].clone())];
         nodes.update_from_stats("10.0.0.2:9001", &told("n2", &all), &known);
         assert_eq!(nodes.all(), ["node-1.example:9001", "10.0.0.2:9001"]);

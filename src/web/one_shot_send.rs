@@ -17,8 +17,8 @@ use super::trusted_proxies::{AddressSource, Caller};
 use crate::protocol::markdown::verbatim;
 use crate::protocol::{ErrorCode, NameKey, Nonce, Refusal, ServerFrame, UserName};
 
-/// How long calls with the same name and from the same address count as the same user. A script that repeats a call
-/// after a lost response does so within minutes.
+/// How long requests with the same sender name and IP address count as the same user. A script retries within minutes
+/// after a lost response.
 const USER_CACHE_TTL: Duration = Duration::from_secs(600);
 
 /// Maximum number of users in the cache.
@@ -27,7 +27,8 @@ const CACHED_USERS_MAX: usize = 10_000;
 /// The body of a `POST /send` that sends a single message without a session.
 #[derive(Deserialize)]
 struct OneShotSend {
-    /// The sender's name. It is not needed if the request has the token of an app, a script that has its own name.
+    /// The sender's name. It is not needed if the request has the token of an app (a bot user), because an app already
+    /// has a name.
     #[serde(default)]
     name: Option<String>,
     room: String,
@@ -44,10 +45,10 @@ struct OneShotSend {
     plain: bool,
 }
 
-/// The users of recent one-shot messages, each of which came in a single `POST /send` without a session. For ten
-/// minutes, calls with the same name from the same address are the same user. So a script can repeat a message with its
-/// nonce, and nobody sees it twice. An entry may be dropped at any time: the next call is then a new user, who can have
-/// the same name, because nodes do not reserve the names of one-shot senders.
+/// Caches the senders of recent one-shot messages, so that a script can retry with the same nonce without creating a
+/// duplicate. For ten minutes, requests with the same sender name and IP address count as the same user. Dropping an
+/// entry early is safe: the next request creates a new user. That user can have the same name, because nodes do not
+/// reserve the names of one-shot senders.
 #[derive(Debug, Default)]
 pub struct OneShotUsers(Mutex<HashMap<UserKey, CachedUser>>);
 
@@ -56,8 +57,8 @@ pub struct OneShotUsers(Mutex<HashMap<UserKey, CachedUser>>);
 struct UserKey {
     address: IpAddr,
     name: NameKey,
-    /// The nonce of a call that requests a token. Only a repetition of the same call gets the same token. Otherwise
-    /// another script with the same name could get it, and edit this script's messages.
+    /// The request's nonce, if the request asks for a token. It is part of the key so that only a retry gets the same
+    /// token. Otherwise another script with the same name could get the token, and edit this script's messages.
     token_for: Option<Nonce>,
 }
 
@@ -143,8 +144,8 @@ async fn open_user(
         let join = json!({"type": "user_join", "name": call.name, "token": token, "brief": true});
         return error_to_result(ask_first(session, &join.to_string()).await?);
     }
-    // If a proxy hides the client's address, many machines seem to have the same one. So such calls bypass the cache,
-    // and each gets a new user.
+    // If a proxy hides the client's address, many machines appear to share the proxy's address. So such requests bypass
+    // the cache, and each gets a new user.
     let address = (caller.address_source != AddressSource::Unknown).then_some(caller.address);
     let nonce = call.nonce.as_deref().map(Nonce::parse);
     let token_for = nonce.and_then(Result::ok).filter(|_| call.token.is_some());
@@ -192,8 +193,8 @@ impl OneShotUsers {
         (known.expires_at > Instant::now()).then(|| known.token.clone())
     }
 
-    /// Remembers the user for later calls, by the token in the `session` frame. Does not remember a user who got
-    /// another name than the requested one.
+    /// Remembers the user for later calls, by the token in the `session` frame. Does nothing if the node has assigned a
+    /// different name than the requested one.
     fn remember(&self, key: Option<UserKey>, name: &UserName, session: &str) {
         let (Some(key), Ok(ServerFrame::Session(session))) = (key, ServerFrame::decode(session))
         else {

@@ -10,7 +10,8 @@ use std::net::{IpAddr, SocketAddr};
 #[derive(Clone, Debug)]
 pub struct OriginGuard {
     listen: IpAddr,
-    /// Whether the web bridge itself speaks https. If so, a page over plain http cannot be the web bridge's own page.
+    /// Whether the web bridge itself speaks https. If so, an `http://` origin cannot belong to the page that the web
+    /// bridge serves.
     is_https: bool,
     origins: Vec<Origin>,
 }
@@ -46,8 +47,8 @@ impl OriginGuard {
     }
 
     /// Returns whether the web bridge answers requests for this `Host`. It accepts loopback names and addresses, its
-    /// listen address and the hosts of allowed origins. If other machines can connect, it accepts any IP address,
-    /// because DNS rebinding needs a host name.
+    /// listen address and the hosts of allowed origins. If it listens on a non-loopback address, it also accepts any IP
+    /// address as `Host`. That is safe because DNS rebinding needs a host name.
     pub fn allows_host(&self, host: &str) -> bool {
         let (name, _) = split_port(host);
         let name = name.trim_end_matches('.').to_ascii_lowercase();
@@ -66,7 +67,8 @@ impl OriginGuard {
     ///
     /// An `http://` origin counts as the web bridge's own page only if browsers reach the web bridge over plain http.
     /// `is_https` is the browser's scheme as a trusted proxy has reported it; if it is `None`, the web bridge's own
-    /// scheme applies. An `https://` origin can be its own page in either case, because a proxy may terminate TLS.
+    /// scheme applies. An `https://` origin can count as the web bridge's page under either scheme, because a proxy may
+    /// terminate TLS.
     pub fn allows_origin(&self, origin: &str, host: &str, is_https: Option<bool>) -> bool {
         let Some(origin) = Origin::parse(origin) else {
             return false;

@@ -63,8 +63,8 @@ struct LastPoll {
 /// Marks a poll as waiting until the value is dropped. The poll's session cannot expire meanwhile.
 struct WaitingPoll<'a>(&'a PollSession);
 
-/// The query of a poll: the number of the last frame that the client has received, and how long to wait for the next
-/// one.
+/// A poll's query parameters: the sequence number of the last frame that the client has received, and how long to wait
+/// for the next frame.
 #[derive(Debug, PartialEq, Eq)]
 struct PollQuery {
     after: u64,

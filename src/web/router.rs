@@ -45,9 +45,9 @@ const OPENER_POLICY: (HeaderName, &str) = (
     "same-origin",
 );
 
-/// Browsers send this header only over https and to localhost. Elsewhere they ignore [`OPENER_POLICY`] and print a
-/// warning, so only requests with this header get the policy. The web bridge cannot decide this by its own scheme,
-/// because a proxy may add https.
+/// The web bridge sends [`OPENER_POLICY`] only if the request has this header. Browsers send the header only in a
+/// secure context (https or localhost); in any other context they ignore the policy and print a warning. The web
+/// bridge's own scheme would be no reliable test, because a proxy may terminate TLS.
 const SEC_FETCH_DEST: HeaderName = HeaderName::from_static("sec-fetch-dest");
 
 /// How long a browser may cache the result of a preflight request, in seconds.
@@ -106,7 +106,7 @@ fn not_found_message(path: &str) -> String {
             "{nothing}: the page is of another version than this bridge; load it again"
         );
     }
-    // The first folder of the path: `chat` for `/chat` and for `/chat/ws`.
+    // The first segment of the path: `chat` for `/chat` and for `/chat/ws`.
     let folder = path.split('/').nth(1).unwrap_or_default();
     match folder.parse::<BasePath>() {
         Ok(base) if !folder.contains('.') => format!(
@@ -138,7 +138,8 @@ async fn check_request(
         Ok(()) => next.run(request).await,
     };
     if has_password && answer.status() == StatusCode::UNAUTHORIZED {
-        // With 401, the browser would discard the proxy's password as wrong, and ask for it again.
+        // Answer 403 instead. On 401, the browser would discard its password for the proxy as wrong, and prompt for it
+        // again.
         *answer.status_mut() = StatusCode::FORBIDDEN;
         answer.headers_mut().remove(header::WWW_AUTHENTICATE);
     }
@@ -191,7 +192,8 @@ fn loggable_path(path: &str) -> &str {
     }
 }
 
-/// Returns an error if the web bridge does not serve the requested `Host`, or if a foreign page tries to write.
+/// Returns an error if the web bridge does not serve the requested `Host`, or if a `POST` or WebSocket request comes
+/// from an origin that is not allowed.
 fn check_access(app: &App, request: &Request) -> Result<(), HttpError> {
     let host = request_host(request)?;
     if !host.is_none_or(|host| app.guard.allows_host(host)) {
@@ -260,7 +262,7 @@ fn preflight(allowed: bool) -> Response<Body> {
     (StatusCode::NO_CONTENT, headers).into_response()
 }
 
-/// Returns a response with `{"frames":[…]}`. For a poll, it also has `next`, the number of the last frame.
+/// Returns a response with `{"frames":[…]}`. For a poll, it also has `next`, the sequence number of the last frame.
 pub fn frames_response<'a>(
     frames: impl Iterator<Item = &'a str>,
     next: Option<u64>,

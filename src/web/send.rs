@@ -100,7 +100,7 @@ async fn handle_frames(
                     single_result(answers)
                 };
             }
-            // An unknown session is no error here. `user_join` and one-shot messages need none, and the token in
+            // An unknown session is no error here. `user_join` and one-shot messages need no session, and the token in
             // `Authorization` may be meant for a proxy.
             Err(_) if first_kind == "user_join" || first_kind.is_empty() => {}
             Err(over) => return Err(over),
@@ -114,8 +114,8 @@ async fn handle_frames(
             answers.extend(ask_all(&polled.session, &asked[1..]).await?);
             Ok(answers)
         }
-        // These requests need no signed-in user. A ticket is a secret for one purpose, such as an invitation. A client
-        // that is not signed in can ask what a ticket is for, but the node refuses to create one for it.
+        // These requests need no signed-in user. A ticket is a single-purpose secret, such as an invitation code.
+        // Without signing in, a client can look up a ticket but cannot create one.
         "ping" | "stats" | "ticket" => {
             let session = open_session(app, caller)?;
             let answers = ask_all(&session, &asked).await;

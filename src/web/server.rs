@@ -108,7 +108,8 @@ where
             }
         })
     };
-    // The deadline for headers starts with the previous response, so it also limits the idle time of a connection.
+    // The timeout for reading headers starts after the previous response, so it also limits the idle time of a
+    // connection.
     let connection = http1::Builder::new()
         .timer(TokioTimer::new())
         .header_read_timeout(app.tuning.idle)

@@ -1,6 +1,7 @@
 //! https: loads the certificate, and accepts TLS connections.
 //!
-//! The files can be reloaded at any time. Open connections keep their certificate, and invalid files are rejected.
+//! The certificate and key files can be reloaded at any time. Open connections keep their certificate, and invalid
+//! files are rejected.
 
 mod chain;
 mod error;
@@ -36,8 +37,8 @@ const PLAIN_HTTP_RESPONSE: &[u8] = b"HTTP/1.1 400 Bad Request\r\n\
     Content-Type: text/plain; charset=utf-8\r\nContent-Length: 52\r\nConnection: close\r\n\r\n\
     this port speaks https: ask again with https://HOST\n";
 
-/// Limits on time and bytes for rejecting a plain HTTP client. The web bridge reads the client's request before it
-/// closes, because closing a socket with unread data would discard the response.
+/// Time and byte limits for draining the request of a rejected plain HTTP client. The web bridge drains the request
+/// because closing a socket with unread data would discard the error response.
 const PLAIN_HTTP_TIMEOUT: Duration = Duration::from_secs(1);
 const PLAIN_HTTP_BYTES_MAX: u64 = 64 * 1024;
 

@@ -37,19 +37,19 @@ pub struct Caller {
     pub address_source: AddressSource,
     /// Whether the browser speaks https with the proxy, if the proxy reports it.
     pub is_https: Option<bool>,
-    /// Whether `Origin` names an https page. The browser itself sets this header, so this is also known behind a proxy
-    /// that reports nothing. The flag only decides whether the client may send passwords, so a client that forges the
-    /// header endangers only its own password.
+    /// Whether `Origin` names an https page. The browser itself sets `Origin`, so the flag works even behind a proxy
+    /// that adds no forwarding headers. The flag only decides whether the client may send passwords, so a client that
+    /// forges the header endangers only its own password.
     pub from_https_page: bool,
     /// Whether `Host` names the client's own machine, for example as `localhost`. Plain http counts as secure only
-    /// within one machine. A loopback address alone does not prove that: a program on the web bridge's machine may
-    /// forward connections from other machines.
+    /// within one machine. A loopback address alone does not prove that the client is local: a program on the web
+    /// bridge's machine may forward connections from other machines.
     pub asks_for_localhost: bool,
     pub browser: Option<BrowserName>,
 }
 
 impl Caller {
-    /// Returns whether the caller's connection is secure, so that nobody can read it on the way. `speaks_tls` tells
+    /// Returns whether the caller's connection is secure, so that nobody can eavesdrop on it. `speaks_tls` tells
     /// whether the web bridge itself speaks https.
     pub fn is_secure(&self, speaks_tls: bool) -> bool {
         let is_direct = self.address_source == AddressSource::Connection;
@@ -63,7 +63,7 @@ impl Caller {
 /// How the address of a [`Caller`] is known.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AddressSource {
-    /// It is the address of the connection.
+    /// It is the peer address of the TCP connection.
     Connection,
     /// A trusted proxy reported it.
     Proxy,
@@ -164,8 +164,8 @@ fn asks_for_localhost(headers: &HeaderMap) -> bool {
     })
 }
 
-/// Returns whether the proxy next to the web bridge received the request over https. Returns `None` if the proxy does
-/// not report it.
+/// Returns whether the last proxy in the chain received the request over https. Returns `None` if the headers do not
+/// report the scheme.
 fn is_https(headers: &HeaderMap) -> Option<bool> {
     let told = header_entries(headers, &FORWARDED_PROTO, |entry| Some(entry.to_owned()));
     let told = told.into_iter().next_back().or_else(|| {
@@ -204,7 +204,7 @@ fn parameter<'a>(element: &'a str, name: &str) -> Option<&'a str> {
     })
 }
 
-/// Splits the text on the separator `at`, except within quotes. Leaves out empty parts.
+/// Splits the text at each separator that is not within quotes. Leaves out empty parts.
 fn split_unquoted(text: &str, at: char) -> Vec<&str> {
     let mut quoted = false;
     let parts = text.split(|c: char| {
@@ -322,7 +322,8 @@ mod tests {
             &[("x-forwarded-for", "unknown")],
             &[("x-forwarded-for", "192.0.2.7, what")],
             &[("forwarded", "for=_hidden")],
-            // The client may have forged `Forwarded`, so it is no fallback for an unusable `X-Forwarded-For`.
+            // The client may have forged `Forwarded`, so the web bridge ignores it even if `X-Forwarded-For` is
+            // unusable.
             &[
                 ("forwarded", "for=192.0.2.8"),
                 ("x-forwarded-for", "unknown"),

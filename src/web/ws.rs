@@ -38,12 +38,12 @@ const GREETING_TIMEOUT: Duration = Duration::from_secs(1);
 /// which grows only for longer messages.
 const READ_BYTES: usize = 1024;
 
-/// The web bridge collects waiting frames until they have this many bytes, and writes them together. So the last frame
-/// may exceed this limit.
+/// The web bridge collects waiting frames until they have this many bytes, and writes them together. The last frame may
+/// take the total over this limit.
 const WRITE_BYTES: usize = 16 * 1024;
 
-/// Maximum number of bytes of a message that the web bridge reads. A message above `LINE_BYTES_MAX` gets an error. One
-/// above this limit ends the connection, because only an attacker would send it.
+/// Maximum size of an incoming WebSocket message in bytes. A larger message ends the connection, because only an
+/// attacker would send it. A message that exceeds only the lower `LINE_BYTES_MAX` just gets an error.
 const MESSAGE_BYTES_MAX: usize = 1024 * 1024;
 
 /// How long a browser may take to confirm the end of the connection.
@@ -77,7 +77,8 @@ pub async fn upgrade(
     };
     session.set_browser(caller.browser);
     if app.stop.is_cancelled() {
-        // The web bridge has already told all other sessions that it stops, and this one opened too late for that.
+        // This session opened after the web bridge had sent its shutdown notice to all sessions, so send the notice
+        // now.
         let message = "the bridge is being stopped";
         session.outbox.end(CloseReason::ShuttingDown, message);
     }

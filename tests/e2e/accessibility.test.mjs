@@ -38,16 +38,16 @@ after(async () => {
 const article = (page, text) => page.locator("article", { hasText: text });
 
 /**
- * Asserts that the page follows all `RULES` in the light theme, and in the dark theme the rules about colour contrast.
- * While a dialog is open, checks only the dialog, because the page behind it was checked before.
+ * Checks all `RULES` in the light theme, and only colour contrast in the dark theme. While a dialog is open, checks
+ * only the dialog, because the page behind it was checked before.
  */
 async function assert_accessible(page, where) {
   const has_dialog = (await page.locator(DIALOG).count()) > 0;
   for (const colorScheme of ["light", "dark"]) {
     await page.emulateMedia({ colorScheme, reducedMotion: "reduce" });
     await page.waitForFunction((theme) => document.documentElement.dataset.theme === theme, colorScheme);
-    // By default, axe opens a second page for each check, and that takes most of the time. Its legacy mode does not.
-    // The only drawback is that it skips cross-origin iframes, and the page has none.
+    // By default, axe opens a second page for each check, and that takes most of the time. Legacy mode avoids the
+    // second page. Its only drawback is that it skips cross-origin iframes, and the page has none.
     const axe = new AxeBuilder({ page }).setLegacyMode();
     if (has_dialog) axe.include(DIALOG);
     // The dark theme differs only in its colours, so it needs only the check of their contrast.

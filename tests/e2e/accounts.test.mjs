@@ -488,8 +488,8 @@ test("an owner removes somebody, lets them in again, and appoints an administrat
   await decisions.first().getByText("paula made quentin an administrator").waitFor();
   await decisions.getByText("“<b>advertising</b>”").waitFor();
   await member.keyboard.press("Escape");
-  // Paula is an owner. Quentin is an administrator and the other user is a guest, so these two may not mute or remove
-  // her. Their menus for paula contain only one item.
+  // Paula is an owner. Neither the administrator quentin nor the guest may mute or remove her, so their menus for paula
+  // offer only "Ignore".
   const open_menu = async (page) => {
     const row = page.getByRole("list", { name: "People" }).getByRole("listitem").filter({ hasText: "paula" });
     await row.hover();
@@ -530,7 +530,8 @@ test("an owner closes the chat on the page, keeps one guest, and opens it again"
     await shows(owner, ["still here"]);
     await dialog.getByRole("button", { name: "Open the chat" }).click();
     await dialog.getByText("everybody who finds it gets in").waitFor();
-    // Closing the chat signed this guest out. Now that it is open again, a reload signs the guest in as the same user.
+    // Closing the chat signed this guest out. Now that the chat is open again, a reload signs the guest in as the same
+    // user.
     await other.reload();
     await is(other, "online");
     await other.getByRole("button", { name: "ulla: your account" }).waitFor();

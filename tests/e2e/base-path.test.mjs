@@ -57,14 +57,14 @@ test("the page works below a path and requests nothing outside of it", async () 
   const sockets = [];
   const bob = await context.newPage();
   bob.on("websocket", (socket) => sockets.push(socket.url()));
-  // The address without its trailing slash leads to the same page.
+  // The URL without its trailing slash leads to the same page.
   await bob.goto(`${url.slice(0, -1)}#ops`);
   await bob.getByRole("textbox", { name: "Your name" }).fill("bob");
   await bob.getByRole("button", { name: "Join" }).click();
   await say(bob, "from below");
   await alice.locator("article", { hasText: "from below" }).waitFor();
   // The sign-in page also opens a WebSocket, to learn whether the chat is closed. All WebSockets must go to the same
-  // address below `/chat/`.
+  // URL under `/chat/`.
   assert.deepEqual([...new Set(sockets)], [`${url.replace("http", "ws")}ws`]);
   const outside = asked.filter((address) => !`${address}/`.startsWith(url));
   assert.deepEqual(outside, []);

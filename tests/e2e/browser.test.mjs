@@ -286,7 +286,7 @@ test("hostile messages from other users are shown as plain text", async () => {
   await enter(page, "hostile");
   const seen = [];
   page.on("dialog", (dialog) => seen.push(dialog.message()));
-  // The page may load these addresses at any time. The test records requests to any other address as faults.
+  // The page may load these URLs at any time. A request to any other URL fails the test.
   const own = [`${url.replace("http", "ws")}ws`, `${url}ws`, `${url}favicon.svg`, `${url}favicon-unread.svg`, `${url}manifest.webmanifest`];
   // On a busy machine, the page may fall back to polling, and then loads the module for that from `assets/`.
   const is_own = (address) => own.includes(address) || address.startsWith(`${url}assets/`);

@@ -1,5 +1,5 @@
-// Tests that an owner who has closed the chat can get from the "Who gets in" dialog to a link that lets a signed-out
-// guest back in.
+// Tests how an owner readmits a guest who was signed out when the chat was closed: the "Who gets in" dialog leads to a
+// link for that guest.
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";

@@ -1,4 +1,4 @@
-//! Nonces: ids that let nodes recognize a message that the client sends again.
+//! Nonces: ids that let nodes recognize a resent message as a duplicate.
 
 use crate::protocol::{Nonce, Ts};
 

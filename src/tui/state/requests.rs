@@ -34,12 +34,13 @@ pub enum PendingRequest {
     },
     /// Sets a new password.
     Password,
-    /// Makes a request about accounts or people, such as an invitation. The shown room displays the answer.
+    /// Makes a request about accounts or people, such as an invitation. The answer appears in the room that is on the
+    /// screen.
     Account,
     /// Changes the user's name. If the name belongs to a member (a user with a password), the client offers to sign in
     /// as that member.
     Nick(UserName),
-    /// After a guest has signed in as another user, asks the node to give that user the guest's direct conversations.
+    /// Asks the node to transfer a guest account's direct conversations to the account that the guest has switched to.
     FormerUser,
     /// Subscribes to the nodes' statistics.
     Stats,
@@ -57,9 +58,9 @@ pub enum RoomRequest {
     /// Requests the loaded messages again after the client has moved to another node, which may have different edits
     /// and reactions.
     Refresh,
-    /// Requests the page of history that ends with message `id`, because the user jumps to this message. Messages that
-    /// arrive after the request may be missing in the page. `mark` is the count of live messages at the time of the
-    /// request, so the client can tell which ones came later and add them.
+    /// Requests the page of history that ends with message `id`, because the user jumps to this message. The page may
+    /// lack messages that arrive after the request. To add them, the client needs `mark`: the cursor of the timeline's
+    /// live buffer at the time of the request.
     Around { id: MessageId, mark: u64 },
     /// Adds somebody to the room that the user has just created.
     AddMember,
@@ -67,8 +68,8 @@ pub enum RoomRequest {
     Who,
     /// Requests the list of users in a private room that the client has just joined, to learn the room's members.
     Members,
-    /// Requests the newest message of this user for the command `/whois`. The result appears in the room where the user
-    /// typed the command.
+    /// Requests the newest message by NAME for `/whois NAME`. The result appears in the room where the command was
+    /// typed.
     Whois(UserName),
     /// Requests the list of rooms, to show it in the room where the user typed the command.
     Rooms,
@@ -111,8 +112,7 @@ fn is_room_request(asked: &PendingRequest, what: &RoomRequest) -> bool {
 }
 
 impl State {
-    /// Sends a frame whose response the client does not need, such as `typing`. So the client does not remember its
-    /// purpose.
+    /// Sends a frame that needs no response, such as `typing`. Does not track it as a pending request.
     pub fn send_frame(&mut self, frame: ClientFrame) -> Effect {
         let re = self.next_request_id;
         self.next_request_id += 1;
@@ -139,8 +139,8 @@ impl State {
         }
     }
 
-    /// Returns whether an event is about a room that this user has left. Such events still arrive if the node, or this
-    /// client's network task, sent them before it handled the request to leave.
+    /// Returns whether an event is about a room that the user is leaving. Such events still arrive until both the
+    /// client's network task and the node have handled the request to leave.
     pub fn is_for_left_room(&self, event: &ClientEvent) -> bool {
         let mut asked = self.requests.values();
         if !asked.any(|asked| is_room_request(asked, &RoomRequest::Leaving)) {
@@ -154,15 +154,15 @@ impl State {
         })
     }
 
-    /// Returns whether the client has told the node how far the user has read this room, and the node has not confirmed
-    /// it yet. If a list of rooms arrives before the confirmation, its unread count is outdated.
+    /// Returns whether the client has sent a read marker for this room that the node has not confirmed yet. A room list
+    /// that arrives before the confirmation has an outdated unread count for the room.
     pub fn has_pending_read(&self, room: &str) -> bool {
         let read = RoomRequest::Read.in_room(room);
         self.requests.values().any(|asked| *asked == read)
     }
 
-    /// Drops the requests about a closed room. Otherwise, if the user reopened the room, a late page would not join up
-    /// with the newly loaded messages.
+    /// Drops the requests about a closed room. Otherwise, if the user reopened the room, a late page of history might
+    /// not be contiguous with the newly loaded messages.
     pub fn drop_room_requests(&mut self, closed: &str) {
         self.requests.retain(|_, asked| match asked {
             PendingRequest::InRoom { room, about } => {
@@ -182,7 +182,7 @@ impl State {
     }
 
     /// Drops a room's pending requests for older or newer pages. Call this when discarding the room's loaded messages,
-    /// because those pages would continue them.
+    /// because those pages are contiguous only with the discarded messages.
     pub fn drop_page_requests(&mut self, of: &str) {
         self.requests.retain(|_, asked| match asked {
             PendingRequest::InRoom { room, about } => {

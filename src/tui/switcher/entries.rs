@@ -34,7 +34,7 @@ pub struct Entry {
 /// The place or action that an entry leads to.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum EntryTarget {
-    /// A room or conversation that is in the client's list.
+    /// A room or conversation that is already open in the client.
     Open(String),
     Person(String),
     /// A direct conversation with a user whose `name` now belongs to somebody else.
@@ -75,7 +75,7 @@ pub(super) fn find_entries(state: &State, line: &str, others: &[RoomInfo]) -> Ve
         let (called, others): (Vec<Entry>, Vec<Entry>) = slash_commands()
             .into_iter()
             .partition(|entry| is_typed_command(entry, wanted));
-        // A command that is typed in full, by any of its names, comes first.
+        // A command comes first if the user has typed its full name or alias.
         found.splice(0..0, called);
         all.extend(others);
         found.extend(rank_matches(all, &query));
@@ -124,8 +124,8 @@ fn open_rooms(state: &State) -> Vec<Entry> {
     entries.collect()
 }
 
-/// Returns the people with whom the user has no open direct conversation. They come from the lists of people in the
-/// open rooms and from the user's earlier conversations.
+/// Returns the people with whom the user has no open direct conversation. The candidates are the people in the open
+/// rooms and the user's earlier conversation partners.
 fn people(state: &State, others: &[RoomInfo]) -> Vec<Entry> {
     let is_open = |name: &str| {
         let mut open = state
@@ -206,8 +206,8 @@ fn other_rooms(state: &State, others: &[RoomInfo]) -> Vec<Entry> {
 }
 
 /// Returns an entry for a room or person that the client does not know, so that the user can go there anyway. Returns
-/// `None` if `wanted` is not a valid name, or if `found` already has an entry with that name. For a name without `#` or
-/// `@`, any entry in `found` is enough to return `None`.
+/// `None` if `wanted` is not a valid name, or if `found` already has an entry with that name. A name without the prefix
+/// `#` or `@` gets an entry only if `found` is empty.
 fn unlisted_entry(wanted: &str, found: &[Entry]) -> Option<Entry> {
     let wanted = wanted.trim_end();
     let known = |title: &str| found.iter().any(|entry| entry.label == title);
@@ -230,7 +230,7 @@ fn unlisted_entry(wanted: &str, found: &[Entry]) -> Option<Entry> {
     })
 }
 
-/// Returns the actions of the key table, except those that edit the current text.
+/// Returns the actions from the table of key bindings, except those that edit the text being typed.
 fn actions(state: &State) -> Vec<Entry> {
     let listed = state.keys.labelled().filter(|(binding, _)| {
         let wanted = match binding.section {

@@ -106,8 +106,8 @@ fn a_space_typed_after_a_completion_is_not_doubled() {
         assert_eq!(line(&alice), written, "{typed:?}, Tab, {then:?}");
         clear_line(&mut alice);
     }
-    // Completing a name adds a space, so the composer drops a space that the user types directly after it. It keeps the
-    // space if the user has moved the cursor in between.
+    // Completing a name adds a space, so the composer drops a space that the user types directly after it. The typed
+    // space stays if the user has moved the cursor since the completion.
     alice.type_text("ask bo");
     press_tab(&mut alice);
     alice.press(KeyCode::Left);
@@ -436,7 +436,7 @@ fn mentions_are_counted_separately_from_other_unread_messages() {
             .to_owned()
     };
     assert_eq!(row(&alice, "1 #lobby"), "1 #lobby       !2 5");
-    // In another session, the user reads some of these messages, among them one of the two mentions.
+    // On another device, the user reads some of these messages, among them one of the two mentions.
     alice.receive_frame(ServerFrame::Read(crate::protocol::server::ReadMoved {
         room: "lobby".to_owned(),
         since: [(origin(), 4)].into_iter().collect(),

@@ -1,5 +1,5 @@
-//! Tests direct conversations: which user each one is with, also after a user was renamed or another user has taken the
-//! name.
+//! Tests that each direct conversation stays with the right partner, even after the partner is renamed or somebody else
+//! takes the partner's name.
 
 use crossterm::event::KeyCode;
 
@@ -155,7 +155,7 @@ fn a_name_typed_in_another_case_leads_to_the_same_conversation() {
 #[test]
 fn a_name_with_look_alike_letters_leads_to_the_same_conversation() {
     let mut alice = in_lobby();
-    // The second letter of this name is a Cyrillic one that looks like `a`. The node treats the name as `dave`.
+    // The second letter of this name is the Cyrillic lookalike of `a`. The node treats the name as `dave`.
     alice.submit("/msg d\u{430}ve hi");
     let nonce = alice.pending_messages(1)[0].nonce.clone();
     alice.acknowledge_in("@dave", &nonce, 3);
@@ -319,8 +319,8 @@ fn a_new_user_with_a_reused_name_gets_a_separate_conversation() {
         screen.contains("this is a different @dave than before") && !screen.contains("line 1"),
         "{screen}"
     );
-    // The user who first had the name dave returns, and gets the name back. The conversation with the second dave is
-    // then labelled with his user id, as `@=ID`.
+    // The user who first had the name dave returns, and gets the name back. So the conversation with the second dave is
+    // now labelled `@=ID`, where ID is the second dave's user id.
     alice.receive_message(direct_message("@dave", 3, "dave", &uid("dave")));
     assert_eq!(names(&alice), ["lobby", "@dave", "@=anotherbob"]);
 }
@@ -388,7 +388,7 @@ fn a_conversation_follows_a_user_who_is_renamed() {
             to: "bob-2".to_owned(),
         })
     };
-    // The conversation keeps its name when another user, who was also called bob, gets a new name.
+    // Renaming a different user who was also called bob does not rename the conversation.
     alice.receive_frame(renamed(other_bob()));
     assert_eq!(names(&alice), ["lobby", "@bob"]);
     alice.receive_frame(renamed(uid("bob")));

@@ -1,6 +1,7 @@
 //! Tests that the user may type before the node has responded to earlier input. Everything that the user types must
 //! take effect as intended and in order, or the client must say why it does not. The test runs the state machines of
-//! the interface and of the connection together with a fake node, and delays the traffic between them at random.
+//! the client's user interface and of its connection together with a fake node, and delays the traffic between them at
+//! random.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -29,8 +30,7 @@ enum Step {
     /// connection and node.
     Deliver(Queue),
     BobSays(&'static str),
-    /// Makes the node refuse the client's next request that changes something, such as a new message, with a temporary
-    /// error.
+    /// Makes the node refuse the client's next write request, such as a new message, with a temporary error.
     NodeBusy,
     Disconnect,
     Wait,
@@ -51,7 +51,7 @@ const QUEUES: [Queue; 4] = [
     Queue::Events,
 ];
 
-/// The lines that the user types. In each line, a different number replaces `N`.
+/// The lines that the user types. `N` is a placeholder for a unique number.
 const LINES: &[&str] = &[
     "text N",
     "text N",
@@ -281,8 +281,8 @@ impl Simulation {
         }
     }
 
-    /// Delivers all waiting traffic without further faults. Then shows each room, because the client loads the missed
-    /// messages of a room only when the user opens it.
+    /// Delivers all waiting traffic without injecting further faults. Then switches to each room, because the client
+    /// loads the missed messages of a room only when the user opens it.
     fn settle(&mut self) {
         self.node.is_busy = false;
         self.advance_idle(200);

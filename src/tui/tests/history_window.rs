@@ -1,6 +1,6 @@
-//! The terminal client holds only a part of a room's history, the window. These tests delay the node's pages while the
-//! user scrolls, jumps and ignores somebody. In the end no message may be missing within the window, and the client
-//! must know whether there are older or newer ones.
+//! Tests the window: the part of a room's history that the terminal client has loaded. The tests delay the node's
+//! history responses while the user scrolls, jumps and ignores somebody. In the end the window must have no gaps, and
+//! the client must know whether older or newer messages exist.
 
 use std::collections::VecDeque;
 
@@ -50,7 +50,7 @@ fn step() -> impl Strategy<Value = Step> {
     ]
 }
 
-/// A request for history, with the number of messages (`log`) that the node had at the time of the request.
+/// A request for history. `log` is the number of messages that the node had at the time of the request.
 struct HistoryRequest {
     re: i64,
     range: HistoryRange,
@@ -72,8 +72,8 @@ impl Simulation {
         Simulation::with(messages, &[])
     }
 
-    /// Starts with this many messages. Those at the positions `carols`, counted from 1, are from Carol, the others from
-    /// Bob.
+    /// Starts with this many messages. `carols` lists the 1-based positions of Carol's messages. Bob has written the
+    /// rest.
     fn with(messages: usize, carols: &[u64]) -> Simulation {
         let mut world = Simulation {
             alice: TestClient::new(80, 24),
@@ -200,8 +200,8 @@ impl Simulation {
         let mut held: Vec<&MessageId> = held.map(|m| &m.id).collect();
         held.reverse();
         let mut all: Vec<&Message> = self.log.iter().filter(is_shown).collect();
-        // If thousands of messages in a row are from ignored users, the client loads no further page until the user
-        // scrolls on. Until then, it may hold no message that it can show.
+        // After thousands of consecutive messages from ignored users, the client stops loading pages until the user
+        // scrolls. Until then, it is acceptable that the timeline has no visible message.
         if all.is_empty() || (held.is_empty() && timeline.has_skipped_many()) {
             return Ok(());
         }

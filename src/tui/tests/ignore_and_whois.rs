@@ -371,8 +371,8 @@ fn whoami_tells_how_the_connection_is_protected() {
         "{}",
         alice.screen()
     );
-    // The connection ends with a long error text. It does not fit into the status line, so only `/whoami` shows all of
-    // it.
+    // The connection ends with a long error text. The status line is too short for it, so only `/whoami` shows the
+    // whole text.
     alice.client_event(ClientEvent::Offline {
         reason: format!("the key has changed: {}", "10.0.0.1:9001 shows ".repeat(8)),
         retry_in: Duration::from_secs(3),

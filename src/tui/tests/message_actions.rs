@@ -21,7 +21,7 @@ fn a_reply_shows_the_answered_message_while_writing_and_after_sending() {
     assert!(alice.state.selection.is_none());
     alice.type_text(" yes");
     assert_snapshot!("a_reply", alice.screen());
-    // Esc turns the reply into a new message, and keeps the text.
+    // Esc turns the reply into an ordinary message, and keeps the text.
     alice.press(KeyCode::Esc);
     assert!(alice.screen().contains("> well, yes"), "{}", alice.screen());
     assert!(!alice.screen().contains("↱ bob"));
@@ -160,8 +160,8 @@ fn choosing_ones_own_reaction_again_removes_it() {
     assert_snapshot!("reactions_on_a_narrow_screen", alice.screen());
     keys(&mut alice, "4");
     assert_eq!(sent_reaction(&mut alice), ("🎉".to_owned(), false));
-    // A reaction that only other users have added also gets a number key in the picker, so that the user can add it
-    // too.
+    // The picker also assigns number keys to the reactions that other people have put on the message, so that alice can
+    // add the same ones.
     select(&mut alice);
     keys(&mut alice, "+9");
     assert_eq!(sent_reaction(&mut alice), ("🫠".to_owned(), true));

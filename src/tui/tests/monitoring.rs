@@ -1,4 +1,4 @@
-//! Tests the monitoring pane: its screens, and how it reports nodes that come and go.
+//! Tests the monitoring pane: its screens, and how it reports nodes that go down and come up.
 
 use crossterm::event::KeyCode;
 use insta::assert_snapshot;

@@ -1,4 +1,4 @@
-//! Tests how the user changes between rooms, and what the screen shows when the connection moves to another node.
+//! Tests how the user switches between rooms, and what the screen shows when the connection moves to another node.
 
 use crossterm::event::KeyCode;
 
@@ -96,7 +96,7 @@ fn keys_switch_rooms_by_number_by_step_and_to_unread_ones() {
     say(&mut alice, 1, "room-3", "something");
     say(&mut alice, 2, "room-7", "alice: you are asked");
     say(&mut alice, 3, "room-2", "something");
-    // Alt+A goes to the unread rooms that mention the user first, and then to the others in the order of the list.
+    // Alt+A first visits the rooms with unread mentions, and then the other unread rooms in list order.
     for expected in ["room-7", "room-2", "room-3"] {
         alice.alt(KeyCode::Char('a'));
         assert_eq!(alice.state.room().unwrap().name, expected);

@@ -339,8 +339,8 @@ fn the_user_learns_once_that_a_lost_password_was_replaced_and_can_undo_it() {
     let replaced = r#"{"type":"password_replaced","until":1764404800000000}"#;
     let mut alice = TestClient::new(80, 20);
     alice.online("n1");
-    // On every connection, the node says that another device has replaced the user's lost password. The client must
-    // show this only once, even if the notice arrives before the room is loaded.
+    // On every connection, the node sends a notice that the user's lost password was reset from another device. The
+    // client must show the notice exactly once, even if it arrives before the room is loaded.
     for _ in 0..2 {
         alice.receive_frame(ServerFrame::decode(replaced).unwrap());
         alice.enter_lobby(Vec::new(), false);

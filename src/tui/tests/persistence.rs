@@ -116,7 +116,7 @@ fn unsent_changes_of_another_user_are_dropped_at_the_start() {
     );
 }
 
-/// Restarts the client of the same user with the drafts that it has saved.
+/// Restarts alice's client with its saved drafts.
 fn restart(alice: &mut TestClient, rooms: &[&str]) -> TestClient {
     let drafts = drafts::collect(&mut alice.state);
     // Converts the drafts to JSON and back, because the client saves them in a JSON file.
@@ -267,8 +267,8 @@ fn unsent_messages_of_an_earlier_run_are_sent_before_new_ones() {
         })
         .collect();
     assert_eq!(texts, ["first", "tea", "second", "third"]);
-    // After a lost connection the client's connection task resends the messages, so the interface must not send them
-    // too.
+    // After a lost connection the client's connection task resends the messages, so the user interface must not resend
+    // them as well.
     next.offline();
     next.online("n1");
     assert_eq!(next.sent_writes(), []);

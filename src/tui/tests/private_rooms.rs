@@ -76,8 +76,8 @@ fn nothing_stays_on_the_screen_of_a_room_that_the_user_was_taken_out_of() {
         screen.contains("you are not in &leads any more"),
         "{screen}"
     );
-    // The user has not noticed that the room is gone, and goes on typing. The client must not send this text to the
-    // other room that it shows now.
+    // The user has not noticed that the private room is gone, and goes on typing. The client now shows another room,
+    // and must not send the text there.
     for line in [" that nobody else may read", "and another line"] {
         alice.submit(line);
         assert!(alice.sent_writes().is_empty());
@@ -116,7 +116,7 @@ fn people_are_added_to_a_private_room_only_once_it_was_created() {
         added.collect::<Vec<String>>()
     };
     assert_eq!(added(&mut alice), [""; 0]);
-    // The user was in another room with the name `&leads` before, so the node gives the new room the name `&leads-2`.
+    // The user was once in a different room called `&leads`, so the node names the new room `&leads-2`.
     let ServerFrame::Room(created) = room_frame("&leads-2") else {
         unreachable!()
     };
@@ -231,7 +231,7 @@ fn a_private_room_shows_who_becomes_a_member_and_who_is_none_any_more() {
     let mut alice = client_in_private_room();
     let screen = alice.screen();
     assert!(!screen.contains("member now"), "{screen}");
-    // A new member can come online after the node sends the new list of members (carol), or before (dora).
+    // The frames can arrive in either order: carol comes online after the member list that adds her, and dora before.
     alice.receive_frame(members(None, &["alice", "carol"]));
     alice.receive_frame(joined("&leads", "carol"));
     alice.receive_frame(joined("&leads", "dora"));

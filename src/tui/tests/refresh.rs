@@ -96,7 +96,8 @@ fn rereading_messages_moves_nothing_on_the_screen_and_counts_none_as_unread() {
     let before = alice.message_rows();
     let (re, ..) = history_requests(&mut alice)[0];
     // This page also contains message 60, which the client has missed. The reload skips that message, because the node
-    // sends missed messages separately. Only when they arrive does the client show them and count them as unread.
+    // sends missed messages separately. The client shows message 60 and counts it as unread only after that separate
+    // delivery.
     answer(&mut alice, re, numbered(0..61), false);
     assert_eq!(alice.message_rows(), before);
     let room = &alice.state.rooms[0];

@@ -1,5 +1,5 @@
-//! If a user mistypes the name of a room, the node creates a new one. The client says so, and `/remove` removes the
-//! room.
+//! Tests `/remove`. If a user joins a room under a mistyped name, the node creates that room. The client reports the
+//! creation, and `/remove` removes the room again.
 
 use crossterm::event::KeyCode;
 

@@ -16,7 +16,7 @@ fn numbered(range: std::ops::Range<u64>) -> Vec<Message> {
         .collect()
 }
 
-/// Answers a request for history with the right page of `all`, as a node would.
+/// Answers a request for history as a node would. `all` is the room's complete history.
 fn answer(alice: &mut TestClient, all: &[Message], re: i64, range: &HistoryRange) {
     let limit = 150;
     let (messages, more): (Vec<Message>, bool) = match range {
@@ -168,8 +168,8 @@ fn the_wheel_scrolls_three_rows_and_comes_back_to_the_end() {
     let end = alice.message_rows();
     alice.wheel(MouseEventKind::ScrollUp);
     let up = alice.message_rows();
-    // All rows have moved down by three. The comparison omits the former top row: it showed the author's name only
-    // because it was at the top of the screen.
+    // The content has moved down by three rows. The comparison omits the former top row: it showed the author's name
+    // only because it was at the top of the screen.
     assert_eq!(up[4..], end[1..end.len() - 3]);
     alice.wheel(MouseEventKind::ScrollDown);
     assert_eq!(alice.message_rows(), end);

@@ -165,7 +165,7 @@ fn pressing_enter_on_a_search_result_shows_the_message_in_its_room() {
     assert!(screen.contains("line 498.") && screen.contains("line 505."));
     assert!(screen.contains("▸") && !screen.contains("line 999."));
 
-    // While the user reads old messages, the client does not show new ones. The End key goes to them.
+    // While the user reads old messages, a new message does not appear on the screen. The End key jumps to it.
     alice.receive_message(message(1000, "carol", "news"));
     assert!(alice.screen().contains("1 new ↓"), "{}", alice.screen());
     alice.press(KeyCode::F(3));

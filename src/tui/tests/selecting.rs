@@ -202,7 +202,7 @@ fn new_and_older_messages_do_not_move_the_selected_one() {
     keys(&mut alice, "kk");
     has_row_starting(&alice, "line 157.");
     let before = alice.message_rows();
-    // This message arrives late and belongs above the selected one, which must stay where it is.
+    // This message arrives late and is inserted above the selected message, which must not move on the screen.
     let mut late = message(130, "bob", "late");
     late.id = message(131, "dave", "").id;
     alice.receive_message(late);
@@ -212,7 +212,7 @@ fn new_and_older_messages_do_not_move_the_selected_one() {
     }
     assert_eq!(alice.message_rows(), before);
     assert!(alice.screen().contains("40 new ↓"), "{}", alice.screen());
-    // The client loads older messages and inserts them above the selected one, which must stay where it is.
+    // The client loads older messages and inserts them above the selected message, which must not move on the screen.
     keys(&mut alice, "g");
     has_row_starting(&alice, "line 100.");
     let asked = alice.history_requests();

@@ -121,8 +121,8 @@ fn an_unsent_message_is_saved_and_sent_after_the_next_start() {
     assert_eq!(sent_texts(&frames), ["keep me"]);
     assert!(next.screen().contains("keep me … sending"));
 
-    // If another user wrote the saved message, the client does not resend it automatically, because it would appear
-    // under the name of the user who is signed in now.
+    // Mallory wrote the saved message, but alice is signed in now. The client does not resend the message
+    // automatically, because it would appear under alice's name.
     let mut other = TestClient::new(160, 24);
     other.state.outbox = kept;
     other.state.outbox[0].uid = Some(uid("mallory"));

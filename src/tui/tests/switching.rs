@@ -140,7 +140,7 @@ fn the_switcher_filters_while_typing_and_enter_opens_the_entry() {
     alice.type_text("erik");
     alice.press(KeyCode::Enter);
     assert_eq!(shown_room(&alice), "@Érik");
-    // The switcher also opens a room that the user has not joined yet, and joins it.
+    // Choosing a room that the user has not joined yet joins that room.
     alice.ctrl('k');
     receive_rooms(&mut alice);
     alice.type_text("#gar");

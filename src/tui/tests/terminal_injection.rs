@@ -1,4 +1,4 @@
-//! Tests texts that try to control the terminal, in every field that the client shows.
+//! Tests that no field that the client shows lets an attacker inject escape sequences into the terminal.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -452,7 +452,7 @@ fn a_new_command_replaces_a_refused_one_in_the_input_line() {
     assert!(alice.screen().contains("> /jion ops"));
     alice.type_text("/join ops");
     assert_eq!(alice.state.composer().text(), "/join ops");
-    // Text that does not begin with a slash is added to the refused command, so that the user can correct it.
+    // If the next typed character is not a slash, the refused command stays in the input line for correction.
     alice.ctrl('u');
     alice.submit("/topci a");
     alice.type_text("b/c");

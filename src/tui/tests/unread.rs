@@ -308,8 +308,8 @@ fn a_reaction_to_an_old_message_does_not_make_it_unread() {
     receive_rooms(&mut alice, re, 1, 9);
     let re = reconnect(&mut alice);
     receive_rooms(&mut alice, re, 0, 9);
-    // The node sends this old message again because of its new reaction. The client has no other messages loaded, so it
-    // cannot compare timestamps with them to see that the message is old.
+    // The node sends this old message again because of its new reaction. The client cannot tell from the timestamp that
+    // the message is old, because it has no other loaded messages to compare with.
     let mut liked = from_dave(2);
     liked.reactions = [("👍".to_owned(), vec!["dave".to_owned()])].into();
     receive_missed(&mut alice, vec![liked]);

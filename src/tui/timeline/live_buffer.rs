@@ -1,15 +1,16 @@
 //! Buffers the messages and updates that a node pushes live, because a page of history that arrives later may lack
 //! them.
 //!
-//! A node makes a page at some moment between the request and the response. A live message that arrives meanwhile may
-//! be missing in the page, and cannot be shown before the page has loaded. So the timeline keeps the message in this
-//! buffer, and inserts it after the page.
+//! A node reads a page at some moment between the request and the response. A live message that arrives while the
+//! request is pending may be missing from the page, and cannot be shown before the page has loaded. So the timeline
+//! keeps the message in this buffer, and inserts it after the page.
 
 use std::collections::VecDeque;
 
 use crate::protocol::server::{Message, MessageUpdate};
 
-/// Maximum number of changes to keep. If more arrive while a page loads, the client requests the page again.
+/// Maximum number of live messages and updates to keep. If more arrive while a page loads, the client requests the page
+/// again.
 pub const LIVE_BUFFER_MAX: usize = 300;
 
 /// A message, or an update of one, that the node has pushed live and not as part of a page.
@@ -19,7 +20,8 @@ pub enum LiveChange {
     Update(Box<MessageUpdate>),
 }
 
-/// The latest changes that the node has pushed live. The timeline adds them to pages that arrive later and lack them.
+/// The latest messages and updates that the node has pushed live. The timeline adds them to pages that arrive later and
+/// lack them.
 #[derive(Clone, Debug, Default)]
 pub struct LiveBuffer {
     recent: VecDeque<LiveChange>,
@@ -28,7 +30,8 @@ pub struct LiveBuffer {
 }
 
 impl LiveBuffer {
-    /// Returns a number that marks this moment. [`since`](LiveBuffer::since) returns the changes after it.
+    /// Returns a cursor at the current end of the buffer. Pass it to [`since`](LiveBuffer::since) to get the changes
+    /// added later.
     pub fn cursor(&self) -> u64 {
         self.total
     }

@@ -12,9 +12,9 @@ const BRIEF_VISIT_US: i64 = 10_000_000;
 const BRIEF_VISIT_ITEMS_MAX: usize = 10;
 
 impl Timeline {
-    /// Records that somebody joined or left. If the newest item is already such a notice, adds the name to it. If that
-    /// notice has the opposite event for the same user, the two cancel out and the name is removed. A brief visit
-    /// leaves no notice, for example when a script joins only to send a message.
+    /// Records that somebody joined or left. If the newest item is already a notice of joins and leaves, adds the name
+    /// to it. If that notice has the opposite event for the same user, the two cancel out and the name is removed. A
+    /// brief visit leaves no notice, for example when a script joins only to send a message.
     pub fn add_presence(&mut self, now: Ts, name: &str, came: bool) {
         if self.newer != HistoryEdge::End || (!came && self.remove_brief_join(now, name)) {
             return;
@@ -42,8 +42,8 @@ impl Timeline {
         }
     }
 
-    /// Removes a user from the newest notice of users who joined and left. The caller adds a note instead, which says
-    /// that this user has become a member of the private room, or is not a member any more.
+    /// Removes a name from the newest item, if that item is a notice of joins and leaves. The caller instead adds a
+    /// note that the named user was added to the private room or removed from it.
     pub fn remove_from_presence(&mut self, name: &str) {
         let mut shown = self
             .items

@@ -1,4 +1,4 @@
-//! Pages of the history, and the changes that arrive between request and response.
+//! Inserts pages of the history, together with the live messages and updates that arrived while a page was loading.
 
 use std::collections::HashSet;
 
@@ -29,8 +29,8 @@ impl Timeline {
     }
 
     /// Inserts the newest page, which the client requested when no messages were loaded. Messages may have arrived live
-    /// in the meantime. Removes those that are older than the page, because the history between them and the page is
-    /// not loaded.
+    /// in the meantime. If such a message is older than the page, removes it, because there may be a gap between it and
+    /// the page.
     pub fn insert_newest(&mut self, page: Vec<Message>, more: bool) {
         let begin = page.first().map(position_of);
         self.insert_older(page, more);
@@ -51,15 +51,15 @@ impl Timeline {
         }
     }
 
-    /// Returns a number that marks this moment. The client calls this when it requests a page that will replace the
-    /// loaded messages, and later passes the number to [`replace_window`](Timeline::replace_window).
+    /// Returns the live buffer's current cursor. The client calls this when it requests a page that will replace the
+    /// loaded messages, and later passes the cursor to [`replace_window`](Timeline::replace_window).
     pub fn live_cursor(&self) -> u64 {
         self.outside.cursor()
     }
 
-    /// Replaces the loaded messages with a page. `mark` is the number that [`live_cursor`](Timeline::live_cursor)
-    /// returned when the client requested the page. Returns false if too many changes have arrived since then, and the
-    /// client must request the page again.
+    /// Replaces the loaded messages with a page. `mark` is the cursor that [`live_cursor`](Timeline::live_cursor)
+    /// returned when the client requested the page. Returns false if the live buffer has overflowed since then. The
+    /// client must then request the page again.
     pub fn replace_window(&mut self, page: Vec<Message>, more: bool, mark: u64) -> bool {
         let Some(lives) = self.outside.since(mark) else {
             return false;

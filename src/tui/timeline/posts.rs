@@ -1,4 +1,4 @@
-//! Messages of the timeline, and their changes.
+//! Inserts messages into the timeline, and applies edits, deletions and reactions to them.
 
 use super::live_buffer::LiveChange;
 use super::{HistoryEdge, InsertResult, Item, Post, Timeline, position_of};
@@ -8,8 +8,8 @@ use crate::protocol::server::{Message, MessageUpdate};
 impl Timeline {
     /// Inserts a message that has just arrived, or that the client had missed while it was offline. If the message lies
     /// outside the loaded part of the history, inserting it could leave a gap, so it goes to the live buffer instead.
-    /// Even a loaded message can move outside: if several nodes have accepted it, its earliest timestamp wins, and the
-    /// copy with that timestamp may arrive last.
+    /// This can even happen to a loaded message. If several nodes have accepted it, the earliest timestamp wins, so a
+    /// late copy can move the message before the loaded part.
     pub fn insert_live(&mut self, message: Message) -> InsertResult {
         let known = self.positions.contains_key(&message.id);
         let is_newest = self

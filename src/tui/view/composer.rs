@@ -12,7 +12,7 @@ use crate::tui::layout::PROMPT_CELLS;
 use crate::tui::sanitize::{pad, truncate, width};
 use crate::tui::state::State;
 
-/// The composer shows a counter of the remaining characters once the text is this close to the maximum length.
+/// The composer shows a counter of the remaining characters once this many or fewer are left.
 const CHARS_LEFT_SHOWN_FROM: usize = 300;
 
 /// Draws the composer, or only the rows around the cursor if the text does not fit. Returns the cursor's position on
@@ -64,7 +64,7 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) -> Option<Position> 
     Some(Position::new(x.min(area.right().saturating_sub(1)), y))
 }
 
-/// Draws the message that the text replies to or edits, and the key that cancels the reply or edit.
+/// Draws the message that the user is replying to or editing, and a hint that names the key for cancelling.
 pub fn draw_context(state: &State, area: Rect, buffer: &mut Buffer) {
     let Some(room) = state.room() else { return };
     let theme = state.theme;

@@ -39,8 +39,8 @@ pub fn draw(state: &State, link: &NewLink, screen: Rect, buffer: &mut Buffer) {
             && picture.rows().saturating_add(url_rows) <= inner_height
     });
     let picture_rows = picture.as_ref().map_or(0, QrPicture::rows);
-    // On a small screen, the panel cuts off the beginning of the text, because the link is at its end. The user can
-    // read the whole text in the room.
+    // On a small screen, cut off the beginning of the text, so that the link at its end stays visible. The room's
+    // timeline has the whole text.
     let mut text = rows_of(&link.text);
     let text_rows_max = usize::from(inner_height - picture_rows);
     text.drain(..text.len().saturating_sub(text_rows_max));

@@ -78,8 +78,7 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
     if rows.is_empty() {
         return draw_empty(empty_reason(state, room), state, area, buffer);
     }
-    // If the messages do not fill the area, the newest one stands at the bottom, and the rows above the oldest are
-    // free.
+    // If the messages do not fill the area, align them at the bottom, and leave the top rows empty.
     let free = match room.scroll {
         ScrollPosition::Newest => height.saturating_sub(rows.len()),
         ScrollPosition::At { .. } => 0,
@@ -124,13 +123,13 @@ fn draw_empty(text: &str, state: &State, area: Rect, buffer: &mut Buffer) {
 }
 
 /// Draws the line below the messages. Its left part shows the completions that Tab cycles through, the details of the
-/// selected message, or who is typing. Its right part shows the number of messages further down.
+/// selected message, or who is typing. Its right part shows the number of messages below the visible ones.
 pub fn draw_notice(state: &State, area: Rect, buffer: &mut Buffer) {
     let theme = state.theme;
     let cells = usize::from(area.width);
     let key = state.keys.first(Action::NewestOrEnd);
-    // While a message is selected, the scroll position is fixed even if the newest message is visible. So during a
-    // selection, show the hint about messages below only if new ones have arrived.
+    // Selecting a message pins the scroll position, so the room counts as scrolled up even if the newest message is
+    // visible. So during a selection, show the hint about messages below only if new ones have arrived.
     let room = state.room();
     let further = room.filter(|room| state.selection.is_none() || room.new_below > 0);
     let below = further.map_or(String::new(), |room| {

@@ -92,8 +92,9 @@ fn draw_lines(lines: impl IntoIterator<Item = Line<'static>>, area: Rect, buffer
     }
 }
 
-/// Draws a line as far as it fits. ratatui's own method puts a letter and its spacing vowel sign, as in Hindi `का`,
-/// into one cell although they take two. It may then leave the sign on the screen when other text replaces them.
+/// Draws a line as far as it fits. Use this instead of ratatui's method, which puts a letter with a spacing vowel sign,
+/// such as Hindi `का`, into one cell although the pair takes two. The vowel sign can then stay on the screen after a
+/// redraw.
 fn draw_line(line: &Line<'_>, row: Rect, buffer: &mut Buffer) {
     let row = row.intersection(buffer.area);
     if row.is_empty() {

@@ -71,8 +71,8 @@ pub fn draw_password(
     draw_prompt(state, titles, &prompt.why, typed, screen, buffer)
 }
 
-/// Draws a prompt with the explanation `why` above the input line. The parameters `send` and `interrupt` are the labels
-/// for the keys Enter and Ctrl+C. `cursor_cell` is the cursor's position in the text `typed`.
+/// Draws a prompt with the explanation `why` above the input line. The parameters `send` and `interrupt` describe what
+/// Enter and Ctrl+C do. `cursor_cell` is the cursor's position in the text `typed`.
 fn draw_prompt(
     state: &State,
     (title, send, interrupt): (&str, &str, &str),

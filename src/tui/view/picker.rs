@@ -10,8 +10,8 @@ use crate::tui::picker::Picker;
 use crate::tui::sanitize::truncate;
 use crate::tui::state::State;
 
-/// Draws the input line, with a `hint` behind the typed text, and the visible entries, one in each row. Returns the
-/// cursor's position on the screen.
+/// Draws the input line and the visible entries, one per row. `hint` appears after the typed text. Returns the cursor's
+/// position on the screen.
 pub fn draw<'a, T>(
     state: &State,
     picker: &'a Picker<T>,

@@ -1,4 +1,4 @@
-//! The reaction picker: a list of emoji, and an input line for a name.
+//! The reaction picker: a list of emoji, and an input line for an emoji's name.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::Position;

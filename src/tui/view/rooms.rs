@@ -10,7 +10,7 @@ use crate::tui::room::{Membership, Room, total_attention};
 use crate::tui::sanitize::{pad, width};
 use crate::tui::state::State;
 
-/// The highest number of unread messages that is shown; more are "99+".
+/// The highest number of unread messages that is shown; a higher count appears as "99+".
 const COUNTED_MAX: u32 = 99;
 
 /// Marks a room with an unsent draft.

@@ -62,8 +62,8 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
 }
 
 /// Selects the parts that fit on the line. `words` has alternative texts about the connection, the longest first. If
-/// space is short, drops the user's name before it tries a shorter text. The message to the user, `word`, is never
-/// shortened.
+/// space is short, drops the user's name before it tries a shorter text. `word` is a temporary notice for the user, and
+/// is never shortened.
 fn fit_parts<'a>(
     words: Vec<Span<'a>>,
     name: Option<Span<'a>>,
@@ -76,7 +76,7 @@ fn fit_parts<'a>(
         cells + width(SEPARATOR) * parts.len().saturating_sub(1) <= room
     };
     let shortest = words.last().cloned();
-    // To make space for a message to the user, the text about the connection may be left out. The symbol at the
+    // To make space for the notice in `word`, the text about the connection may be left out. The symbol at the
     // beginning of the line still shows the connection's state.
     let silent = word.is_some().then_some(None);
     let words = words.into_iter().map(Some).chain(silent);
@@ -121,7 +121,7 @@ fn fit_words(text: &str, cells: usize) -> String {
     }
 }
 
-/// Returns a sign for the state of the connection, and texts that describe it, from the longest to the shortest. The
+/// Returns a symbol for the state of the connection, and texts that describe it, from the longest to the shortest. The
 /// caller shows the longest text that fits.
 fn connection_text(state: &State) -> (&'static str, Vec<String>, Style) {
     let theme = state.theme;
@@ -168,8 +168,8 @@ fn connection_text(state: &State) -> (&'static str, Vec<String>, Style) {
             }
             // Some reasons have details after a colon. If there is little space, show the reason without them.
             if let Some((short, _)) = reason.split_once(": ") {
-                // The texts in the first half of `words` have the whole reason, and those in the second half have none.
-                // So the text with the short reason belongs in the middle.
+                // The texts in the first half of `words` include the full reason, and those in the second half omit it.
+                // So the text with the shortened reason belongs in the middle.
                 let middle = words.len() / 2;
                 words.insert(middle, format!("{what}: {short}; /whoami says more"));
             }
@@ -182,8 +182,8 @@ fn connection_text(state: &State) -> (&'static str, Vec<String>, Style) {
     }
 }
 
-/// Returns two counts of the user's unsent messages, edits and other changes in all rooms: those that wait for an
-/// acknowledgement, and those that a node has refused.
+/// Counts the user's unsent messages, edits and other writes in all rooms. Returns how many await an acknowledgement,
+/// and how many a node has refused.
 fn unsent_counts(state: &State) -> (usize, usize) {
     let failed = state.outbox.iter().filter(|own| own.failed.is_some());
     let failed = failed.count();

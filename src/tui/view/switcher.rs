@@ -15,10 +15,10 @@ use crate::tui::sanitize::{grapheme_width, truncate, width};
 use crate::tui::state::State;
 use crate::tui::switcher::{Entry, Switcher};
 
-/// The minimum width of the names in cells, so that the notes behind them are aligned.
+/// The minimum width of the names in cells, so that the descriptions to their right are aligned.
 const LABEL_CELLS: usize = 22;
 
-/// The smallest width in cells at which the list also shows notes.
+/// The smallest width in cells at which the list also shows the entries' descriptions.
 const NOTES_FROM_CELLS: usize = 50;
 
 /// Draws the switcher; returns the cursor's position on the screen.

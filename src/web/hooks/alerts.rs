@@ -1,6 +1,6 @@
-//! Alerts of Prometheus' Alertmanager (version 4 of its webhook) and of Grafana, whose format is similar. A group of
-//! alerts becomes one message. The web bridge edits this message when the group gets further alerts or when alerts are
-//! resolved.
+//! Converts alerts from Prometheus' Alertmanager (webhook version 4) and from Grafana, whose format is similar. A group
+//! of alerts becomes one message. The web bridge edits this message when the group gets further alerts or when alerts
+//! are resolved.
 
 use std::fmt::Write;
 
@@ -76,7 +76,7 @@ fn group_name(json: &Value) -> String {
     }
 }
 
-/// Returns what an alert says, where it happens, and a link to its graph.
+/// Formats an alert as one line: its summary, its severity, instance and job, and a link to its graph.
 fn alert_line(alert: &Value, is_over: bool) -> String {
     let summary = ["summary", "description", "message"]
         .iter()
@@ -103,8 +103,7 @@ fn alert_line(alert: &Value, is_over: bool) -> String {
     }
 }
 
-/// Escapes the text, so that Markdown shows it unchanged. Web addresses are not escaped, because backslashes would
-/// break them.
+/// Escapes the text, so that Markdown shows it unchanged. URLs are not escaped, because backslashes would break them.
 pub(super) fn plain(text: &str) -> String {
     let mut result = String::with_capacity(text.len());
     for word in text.split_inclusive(char::is_whitespace) {

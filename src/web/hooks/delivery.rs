@@ -1,7 +1,7 @@
 //! Posts the notices from webhooks to a room. Each webhook belongs to an app, a bot user with its own token. The token
 //! is part of the webhook's URL.
 //!
-//! A tool repeats a request if it has received no answer. This module then sends the message with the same nonce again,
+//! A webhook's sender retries a request that got no response. This module then resends the message with the same nonce,
 //! so the nodes store it only once.
 
 use std::collections::HashMap;
@@ -32,7 +32,7 @@ const REQUEST_IDS: [&str; 4] = [
 ];
 
 /// Some tools send no request id. If such a tool sends the same body again within this time, the second request counts
-/// as a repetition.
+/// as a retry.
 const REPEATED_WITHIN: Duration = Duration::from_secs(60);
 
 /// How long the web bridge remembers an incident and its text after the last report about it. Alertmanager repeats the
@@ -42,8 +42,8 @@ const INCIDENT_KEPT: Duration = Duration::from_secs(7 * 24 * 3600);
 /// Maximum number of remembered requests and incidents. At the limit, the entry that expires first is dropped.
 const REMEMBERED_MAX: usize = 10_000;
 
-/// If the node acknowledges an incident's message with a timestamp older than this, in microseconds, the message came
-/// from an earlier request. Its text may then be outdated and need an edit.
+/// An age in microseconds. If the node's acknowledgement shows that an incident's message is older than this, an
+/// earlier request has created the message. Its text may then be outdated and need an edit.
 const EARLIER_US: i64 = 5_000_000;
 
 /// Recent requests and open incidents, each with the nonce of its message. The web bridge forgets them when it stops.
@@ -54,8 +54,8 @@ pub struct HookMemory(Mutex<HashMap<blake3::Hash, Remembered>>);
 
 #[derive(Clone, Debug)]
 struct Remembered {
-    /// Either the nonce of the message that the web bridge has sent for a request or an incident, or the present text
-    /// of an incident's message.
+    /// For the key of a request or an incident: the nonce of its message. For the key of an incident's message: the
+    /// message's current text.
     value: String,
     until: Instant,
 }
@@ -214,12 +214,13 @@ impl Hook<'_> {
                 "the node gave no answer",
             ));
         };
-        // If the node already had this message, `send` did not change its text, so the message needs an edit. After a
-        // restart of the web bridge, `is_new` is true even for such a message, and only its old timestamp reveals it.
+        // If the node already had this message, `send` did not change its text, so the message needs an edit. `is_new`
+        // alone cannot detect this case, because a restart of the web bridge forgets all incidents. So also check the
+        // message's age.
         let now = jiff::Timestamp::now().as_microsecond();
         if !is_new || now - ts.0 > EARLIER_US {
-            // The nonce is random and not derived from the text. An incident can return to an earlier text, and nodes
-            // would ignore that edit because they have already seen its nonce.
+            // Use a random nonce. With a nonce derived from the text, nodes would ignore an edit back to an earlier
+            // text as a duplicate.
             let change = &self.random_nonce()[..NONCE_CHARS];
             let edit =
                 json!({"type": "edit", "room": self.room, "id": id, "text": text, "nonce": change});

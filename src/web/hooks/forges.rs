@@ -1,5 +1,5 @@
-//! Converts events of GitHub and GitLab to messages: a push with its list of commits, and other events as a line with a
-//! link.
+//! Converts GitHub and GitLab events to messages. A push becomes a list of commits, and other events become a line with
+//! a link.
 
 use std::fmt::Write;
 

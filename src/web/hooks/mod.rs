@@ -57,7 +57,7 @@ impl Notice {
     }
 }
 
-/// Handles `POST /hook/TOKEN`. The answers are plain text, as Slack's are: `ok`, or what is wrong.
+/// Handles `POST /hook/TOKEN`. Like Slack, it responds in plain text: `ok`, or an error message.
 pub async fn receive(
     State(app): State<Arc<App>>,
     Path(token): Path<String>,
@@ -114,7 +114,7 @@ fn elements<'a>(json: &'a Value, pointer: &str) -> &'a [Value] {
     array.map_or(&[], Vec::as_slice)
 }
 
-/// Returns a Markdown link, or only the label if there is no web address.
+/// Returns a Markdown link, or only the label if `address` is not an http or https URL.
 fn link(label: &str, address: &str) -> String {
     let is_web = address.starts_with("https://") || address.starts_with("http://");
     match is_web && !label.is_empty() {

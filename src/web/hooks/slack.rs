@@ -1,5 +1,5 @@
-//! Messages in the format of Slack's incoming webhooks, which Mattermost and many other tools use too: a text,
-//! attachments and blocks. This module leaves out everything that is not text, such as buttons without an address.
+//! Converts the `text`, `attachments` and `blocks` of Slack's incoming webhooks to Markdown. Mattermost and many other
+//! tools use this format too. Elements that cannot become text or a link, such as buttons without a URL, are left out.
 
 use serde_json::Value;
 
@@ -176,8 +176,8 @@ fn markdown(text: &str) -> String {
         if at > 0 {
             result.push('`');
         }
-        // Code stands between backticks, so every second part is code. This is also true for a block between three
-        // backticks: they add two empty parts on each side of the code.
+        // After the split at backticks, the parts with odd indexes are code. This also holds for a code block, because
+        // each triple backtick adds two empty parts.
         match at % 2 == 0 {
             true => result.push_str(&with_emoji(&with_marks(&with_references(part)))),
             false => result.push_str(&unescaped(part)),

@@ -1,6 +1,6 @@
-//! The logic of the switchboard, which connects the browsers' sessions with the node. It decides which session gets a
-//! line, what is sent again when the node is lost, and how requests are answered without a node. It has no sockets and
-//! no clock of its own.
+//! The logic of the switchboard, which connects the browsers' sessions with the node. It decides which sessions get
+//! each frame from the node, what is resent when the node is lost, and how requests are answered without a node. It has
+//! no sockets and no clock of its own.
 //!
 //! Invariant: a browser never gets an event twice. If the web bridge has dropped events for a slow browser, the browser
 //! gets a `gap` frame instead.
@@ -21,8 +21,8 @@ use crate::protocol::server::{CloseReason, ErrorFrame, Pong};
 use crate::protocol::{ClientFrame, ErrorCode, Refusal, RoomName, ServerFrame, Ts, VersionVector};
 use crate::web::browser_name::BrowserName;
 
-/// How long a request waits for a node before the web bridge answers `unavailable`. Changing to another node takes less
-/// than a second, and the restart of a crashed node a little more.
+/// How long a request waits for a node before the web bridge answers `unavailable`. Failing over to another node takes
+/// less than a second, and the restart of a crashed node a little more.
 pub const REQUEST_TIMEOUT: Duration = Duration::from_secs(4);
 
 /// The retry delay in an `unavailable` error, in milliseconds.
@@ -418,8 +418,8 @@ impl Core {
             ids.retain(|id| !joining(&id));
             ids.sort_unstable();
             let groups = std::iter::once((ids, &room.held));
-            // Members that had just joined have not received the same events as the others, so each of them gets its
-            // own `Resume` line.
+            // A member that has just joined may lag behind the rest of the room, so each such member gets a separate
+            // `Resume` line.
             let own = room.member_held.iter().filter(|(id, _)| !joining(id));
             for (ids, held) in groups.chain(own.map(|(id, held)| (vec![*id], held))) {
                 if !ids.is_empty() {
@@ -493,8 +493,8 @@ fn with_re(frame: &str, client_re: Option<&str>) -> Frame {
     }
 }
 
-/// The frame for all sessions when no node can be reached. It is no `error` frame, because clients could take that for
-/// the answer to a request.
+/// The frame for all sessions when no node can be reached. It is not an `error` frame, because clients could mistake an
+/// `error` for the answer to a request.
 pub const NO_NODE_FRAME: &str = r#"{"type":"no_node"}"#;
 
 /// Returns the answer to requests while no node is up.

@@ -8,8 +8,8 @@
 use serde::{Deserialize, Deserializer};
 use serde_json::value::RawValue;
 
-/// The fields to edit. A JSON `null` is parsed as `Some` and a missing field as `None`, because the first must be
-/// replaced and the second added.
+/// The fields to edit. A JSON `null` is parsed as `Some` and a missing field as `None`, because a `null` must be
+/// replaced, whereas a missing field must be added.
 #[derive(Deserialize)]
 struct Fields<'a> {
     #[serde(borrow, default, deserialize_with = "deserialize_present")]
@@ -100,8 +100,8 @@ pub fn without_token(frame: &str) -> String {
     json
 }
 
-/// Returns the frame without the field `re`. `value` is the range of the field's value in the frame. Its key and one
-/// comma disappear too.
+/// Returns the frame without the field `re`: removes the key, the value and one comma. `value` is the byte range of the
+/// field's value in the frame.
 fn remove_re(frame: &str, value: std::ops::Range<usize>) -> String {
     let key = frame[..value.start].rfind("\"re\"").unwrap_or(value.start);
     let (before, after) = (&frame[..key], &frame[value.end..]);

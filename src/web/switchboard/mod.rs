@@ -52,7 +52,7 @@ pub struct Switchboard {
 pub enum LinkState {
     /// No node can be reached.
     Down,
-    /// Nodes can be reached, but reject this web bridge, because it has another secret than their cluster.
+    /// Nodes can be reached, but reject this web bridge, because its secret differs from the cluster's.
     Refused,
     Up {
         /// The node's name.

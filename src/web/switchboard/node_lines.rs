@@ -201,7 +201,7 @@ impl Core {
             if SIGNED_OUT.iter().any(|start| frame.starts_with(start)) {
                 session.outbox.discard_waiting();
             }
-            // A frame that answers no request may be dropped if the outbox is full, except for these two kinds.
+            // A full outbox may drop frames that are not responses, except `disconnect` and `gap`.
             if [r#"{"type":"disconnect""#, r#"{"type":"gap""#]
                 .iter()
                 .any(|kind| frame.starts_with(kind))
@@ -293,7 +293,7 @@ impl Room {
         }
     }
 
-    /// Drops a member's own version vector once the member has all events that the others have.
+    /// Drops a member's separate version vector once the member has caught up with the room's shared vector.
     fn drop_equal_held(&mut self, id: SessionId) {
         let level = self
             .member_held
@@ -320,7 +320,8 @@ impl Room {
 }
 
 /// Updates the session from the node's answer, so that the web bridge can later reopen it on another node. If the
-/// session has entered a room, returns this room, and the version vector that says which of its events the session has.
+/// session has entered a room, returns this room, and the version vector of the room's events that the session has
+/// received.
 fn record_answer(
     session: &mut Session,
     asked: &InFlight,

@@ -4,9 +4,9 @@
 //! events of rooms, and remembers these rooms. When the outbox has space again, a `gap` frame tells the browser from
 //! where to request `history`. Frames that nodes do not store (typing, presence) are dropped without a `gap`.
 //!
-//! Each frame has a number, counted from 1. A WebSocket removes frames as it takes them. A poll only reads them, and
-//! the next poll confirms their receipt with its query parameter `after`. The newest confirmed frames stay for a while,
-//! so that a client can request them again.
+//! Each frame has a sequence number, counted from 1. A WebSocket removes frames as it takes them. A poll only reads
+//! them, and the next poll confirms their receipt with its query parameter `after`. The newest confirmed frames stay
+//! for a while, so that a client can request them again.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -20,8 +20,8 @@ use crate::protocol::{ServerFrame, VersionVector};
 /// An encoded frame. All browsers that get it share one allocation.
 pub type Frame = Arc<str>;
 
-/// Maximum number of frames that wait for one browser. Browsers share the lines of a room, so most frames cost only a
-/// pointer of 16 bytes.
+/// Maximum number of frames that wait for one browser. All browsers in a room share each encoded frame, so most frames
+/// cost only a pointer of 16 bytes.
 pub const FRAMES_MAX: usize = 4096;
 
 /// Maximum number of bytes that wait for one browser. Beyond that, the outbox drops events of rooms.
@@ -57,7 +57,7 @@ pub struct Outbox {
 #[derive(Debug, Default)]
 struct OutboxState {
     frames: VecDeque<Frame>,
-    /// The number of the last frame that the outbox has removed. The first one in `frames` has the next number.
+    /// The sequence number of the last frame that the outbox has removed. So `frames[0]` has the number `removed + 1`.
     removed: u64,
     /// The number of frames at the front of `frames` whose receipt the client has confirmed with a poll. They stay for
     /// a while, because the client may request them again.
@@ -84,7 +84,7 @@ pub struct Taken {
 #[derive(Debug, PartialEq)]
 pub struct Polled {
     pub frames: Vec<Frame>,
-    /// The number of the last frame, which the client sends as `after` in its next poll.
+    /// The sequence number of the last frame, which the client sends as `after` in its next poll.
     pub next: u64,
     pub ended: bool,
 }
@@ -260,7 +260,7 @@ impl Outbox {
         state.last_poll
     }
 
-    /// Returns whether a newer poll has started than this one.
+    /// Returns whether another poll has started since the given one.
     pub fn is_superseded(&self, poll: u64) -> bool {
         self.lock().last_poll != poll
     }
@@ -298,8 +298,8 @@ impl OutboxState {
         Some(frame)
     }
 
-    /// Records that the client has received all frames up to number `place`, which must exist. Removes the oldest
-    /// received frames if there are too many of them.
+    /// Records that the client has received all frames up to the sequence number `place`. A frame with this number must
+    /// exist. Removes the oldest received frames if there are too many of them.
     fn confirm(&mut self, place: u64) {
         while self.removed + (self.confirmed as u64) < place {
             let bytes = self.frames[self.confirmed].len();
@@ -373,7 +373,7 @@ mod tests {
         }
         let tail = &texts(&all)[FRAMES_MAX..];
         assert_eq!(tail.len(), 3, "{tail:?}");
-        // When the outbox has space again, it adds the `gap` frames behind the frames that still wait.
+        // When the outbox has space again, it adds the `gap` frames after the frames that still wait.
         assert!(tail.contains(&"answer"), "{tail:?}");
         let gap = format!(r#"{{"type":"gap","room":"lobby","since":{{"n1-a":{full}}}}}"#);
         assert!(tail.contains(&gap.as_str()), "{tail:?}");

@@ -24,7 +24,7 @@ pub const IN_FLIGHT_BYTES_MAX: usize = 256 * 1024;
 #[derive(Debug)]
 pub struct Session {
     pub address: IpAddr,
-    /// Whether the browser's connection is secure, so that nobody can read it on the way.
+    /// Whether the browser's connection is secure, so that nobody can eavesdrop on it.
     pub secure: bool,
     pub browser: Option<BrowserName>,
     pub outbox: Arc<Outbox>,
@@ -38,7 +38,7 @@ pub struct Session {
     pub direct_held: VersionVector,
     pub in_flight: VecDeque<InFlight>,
     pub away: bool,
-    /// The `stats` request to which the node sends new answers at intervals.
+    /// The session's subscription to periodic `stats` answers from the node.
     pub stats: Option<Box<StatsSubscription>>,
 }
 
@@ -96,7 +96,7 @@ pub enum ReplyTarget {
     Outbox,
     /// The HTTP request that waits for the answer.
     HttpRequest(oneshot::Sender<Frame>),
-    /// None, because nobody waits for the answer.
+    /// The answer is discarded, because nobody waits for it.
     Discard,
 }
 
@@ -133,8 +133,8 @@ impl Session {
             && !self.outbox.is_congested()
     }
 
-    /// Records a request until it is answered. If half of [`IN_FLIGHT_MAX`] is reached, first forgets the requests that
-    /// expect no answer, such as `typing`.
+    /// Records a request until it is answered. If the number of recorded requests has reached half of
+    /// [`IN_FLIGHT_MAX`], first forgets the requests that expect no answer, such as `typing`.
     pub fn add_request(&mut self, asked: InFlight) {
         if self.in_flight.len() >= IN_FLIGHT_MAX / 2 {
             self.in_flight

@@ -14,7 +14,8 @@ use x509_parser::x509::X509Name;
 /// A certificate causes a warning if it expires within this number of seconds: two weeks.
 const EXPIRY_WARNING_S: i64 = 14 * 86_400;
 
-/// A certificate that is valid for less than six weeks causes the warning only in the last third of its lifetime.
+/// A certificate whose total lifetime is under six weeks causes the expiry warning only in the last third of its
+/// lifetime.
 const EXPIRY_WARNING_DIVISOR: i64 = 3;
 
 /// The server's certificate and those of its issuers, each signed by the next one.
@@ -176,7 +177,7 @@ fn has_host_name(certificate: &X509Certificate) -> bool {
     })
 }
 
-/// Returns the common name, or the whole name if it has none.
+/// Returns the common name (CN), or the whole distinguished name if there is no CN.
 fn common_name(name: &X509Name) -> String {
     let mut common = name.iter_common_name();
     let common = common.next().and_then(|name| name.as_str().ok());

@@ -30,8 +30,8 @@ pub enum TlsError {
     NotItsKey { certificate: PathBuf, key: PathBuf },
 }
 
-/// The content of a file that should have a certificate or key, but has something else. If the content can be converted,
-/// the message tells the user how.
+/// Describes what a file contains instead of the expected certificate or key. If the content can be converted, the
+/// message tells the user how.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum FileContent {
     #[error("the file is empty")]

@@ -95,7 +95,7 @@ fn binary_content(file: &[u8]) -> Option<FileContent> {
                 _ => FileContent::DerKey,
             })
         }
-        // Keys of elliptic curves are short, so their length has only one byte.
+        // Elliptic-curve keys are short, so their DER length field is a single byte.
         [DER_SEQUENCE, length, 0x02, 0x01, ..] if usize::from(*length) + 2 == file.len() => {
             Some(FileContent::DerKey)
         }

@@ -14,8 +14,8 @@ pub struct TlsConnection(pub TlsStream<TcpStream>);
 
 impl Drop for TlsConnection {
     fn drop(&mut self) {
-        // Tries only once to send `close_notify`, because `drop` cannot wait. The message is small, so a socket that
-        // does not accept it belongs to a client that has stopped reading.
+        // Tries only once to send `close_notify`, because `drop` cannot wait. The message is so small that the write
+        // blocks only if the client has stopped reading.
         let mut context = Context::from_waker(Waker::noop());
         let _ = Pin::new(&mut self.0).poll_shutdown(&mut context);
     }

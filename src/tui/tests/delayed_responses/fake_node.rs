@@ -23,8 +23,7 @@ pub struct FakeNode {
     pub members: BTreeSet<String>,
     /// The frames that the client receives next, in order.
     pub outgoing: std::collections::VecDeque<ServerFrame>,
-    /// Whether the node refuses the client's next request that changes something, such as a new message, with a
-    /// temporary error.
+    /// Whether the node refuses the client's next write request, such as a new message, with a temporary error.
     pub is_busy: bool,
     seq: Seq,
     done: BTreeMap<Nonce, Done>,
@@ -34,7 +33,7 @@ pub struct FakeNode {
 pub struct RoomLog {
     pub topic: String,
     pub messages: Vec<Message>,
-    /// The ids of changed messages, by the sequence number of the change.
+    /// Maps the sequence number of each edit, deletion or reaction to the id of the affected message.
     changed: BTreeMap<Seq, MessageId>,
     read: VersionVector,
 }
@@ -233,7 +232,7 @@ impl FakeNode {
         self.respond(ServerFrame::Rooms(RoomList { re, rooms }));
     }
 
-    /// Stores a message, an edit or another change only once, even if the client sends it several times.
+    /// Handles a write request, such as a message or an edit. Applies it only once, even if the client resends it.
     fn handle_change(&mut self, re: Option<Re>, frame: ClientFrame) {
         let (room, nonce) = match &frame {
             ClientFrame::Send { room, nonce, .. }
@@ -457,7 +456,7 @@ impl RoomLog {
         u32::try_from(unread.count()).unwrap()
     }
 
-    /// Returns the texts of this user's messages, except deleted ones.
+    /// Returns the texts of the given user's messages, except deleted ones.
     pub fn texts_by(&self, who: &Uid) -> Vec<&str> {
         let messages = self.messages.iter().filter(|message| message.uid == *who);
         messages

@@ -79,7 +79,7 @@ impl DetailLines {
         }
         let Some(figures) = &node.figures else { return };
         let uptime = format::duration(figures.uptime_s);
-        // The time of the node's last statistics, which is long ago for a node that is down.
+        // The time of the node's last statistics. For a node that is down, this can be long ago.
         let told = node
             .samples
             .back()

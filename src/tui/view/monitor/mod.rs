@@ -22,7 +22,7 @@ use crate::tui::state::{ConnectionState, State};
 use crate::tui::theme::Theme;
 use crate::tui::wrap::wrap;
 
-/// If no update comes for this many microseconds, the pane marks its data as old.
+/// If no update comes for this many microseconds, the pane marks its data as stale.
 const STALE_AFTER_US: i64 = 3_500_000;
 
 /// The regions of the screen. A region without space is empty.
@@ -92,7 +92,7 @@ fn pane_layout(screen: Rect, alarms: usize, status: u16) -> PaneLayout {
 /// Returns in one line why there are no statistics.
 fn missing_reason(state: &State) -> Option<String> {
     if state.monitor.cluster().updated_at.is_some() {
-        // Keep showing the last statistics, even if they came before a reconnect. The pane marks them as old.
+        // Keep showing the last statistics, even if they came before a reconnect. The pane marks them as stale.
         return None;
     }
     if state.is_online() && state.me.as_ref().is_some_and(|me| !me.admin) {
@@ -114,7 +114,7 @@ fn missing_reason(state: &State) -> Option<String> {
 /// and links. On a narrower screen, the hint only says "list".
 const LISTS_NAMED_FROM_CELLS: u16 = 110;
 
-/// Draws the cluster in one line: how many nodes are up, and their load.
+/// Draws a one-line summary of the cluster: how many nodes are up, and their load.
 fn header(state: &State, alarms: &[Alarm], area: Rect, buffer: &mut Buffer) {
     let theme = state.theme;
     let cluster = state.monitor.cluster();
@@ -200,7 +200,7 @@ fn body(state: &State, area: Rect, buffer: &mut Buffer) {
         List::Nodes => List::Events,
         other => other,
     };
-    // If there are few events, the nodes get the remaining rows.
+    // If there are few events, the table of nodes gets the rows that the event list does not need.
     let events = u16::try_from(monitor.cluster().events.len()).unwrap_or(u16::MAX);
     let wanted = match second {
         List::Events => events.saturating_add(1).max(2),

@@ -14,8 +14,7 @@ use crate::tui::theme::Theme;
 /// Maximum number of cells of a sparkline.
 pub const SPARK_CELLS_MAX: usize = 150;
 
-/// The widths, in cells, of the node's name to the left of the sparklines and of the peak value to the right of each
-/// one.
+/// Column widths in cells: the node's name at the start of a row, and the peak value after each sparkline.
 const NODE_NAME_CELLS: usize = 9;
 const PEAK_CELLS: usize = 12;
 
@@ -34,7 +33,7 @@ pub fn draw_totals(theme: Theme, cluster: &Cluster, area: Rect, buffer: &mut Buf
     crate::tui::view::draw_lines(lines, area, buffer);
 }
 
-/// Returns a line such as `title ▁▂▃ max 12`. The sparkline shows the last minutes and takes the width that is left.
+/// Returns a line such as `title ▁▂▃ max 12`. The sparkline shows the last minutes and fills the remaining width.
 fn spark_line(
     theme: Theme,
     title: &str,

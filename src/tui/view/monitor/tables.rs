@@ -164,7 +164,7 @@ impl<T> TableView<'_, T> {
     fn visible_columns(&self, cells: usize, longest: usize) -> (Vec<usize>, usize) {
         let least = self.columns.first().map_or(0, |first| first.cells);
         let mut first = least.max(longest.min(cells / 4));
-        // Count a space before the first column, and one behind each column.
+        // Count a space before the first column, and one after each column.
         let mut used = 2 + first;
         let mut shown = vec![0];
         for (at, column) in self.columns.iter().enumerate().skip(1) {
@@ -179,7 +179,7 @@ impl<T> TableView<'_, T> {
             let last = shown.pop().map_or(0, |last| self.columns[last].cells);
             let cells_of_sorted = self.columns[sorted].cells;
             used = used - last + cells_of_sorted;
-            // The sorted column may be wider than the one that it replaces. If so, the first column becomes narrower.
+            // The sort column may be wider than the column that it replaces. If so, the first column becomes narrower.
             first = first.saturating_sub(used.saturating_sub(cells));
             shown.push(sorted);
         }
