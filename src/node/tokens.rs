@@ -15,11 +15,12 @@ use crate::protocol::names::UserName;
 use crate::protocol::presence::UserRecord;
 use crate::protocol::{ErrorCode, Refusal, Ts, Uid};
 
-/// Microseconds for which a token is valid after it was issued, or after its user was last seen.
+/// A token's lifetime in microseconds. It counts from when the token was issued or its user was last online, whichever
+/// is later.
 pub const TOKEN_VALID_US: i64 = 30 * 24 * 3600 * 1_000_000;
 
-/// Maximum bytes of a token. The longest one, with a name of 32 characters of four bytes, has about
-/// 400.
+/// Maximum length of a token in bytes. The longest real token, whose user name has 32 four-byte characters, is about
+/// 400 bytes long.
 pub const TOKEN_BYTES_MAX: usize = 1024;
 
 /// The version of the payload's format.
@@ -28,12 +29,12 @@ const VERSION: u32 = 1;
 #[derive(Clone)]
 pub struct Tokens {
     key: [u8; 32],
-    /// The key from the cluster's earlier secret. While the configuration still contains that secret, tokens that were
-    /// issued with it are valid.
+    /// The key derived from the cluster's previous secret. Tokens signed with this key stay valid as long as the
+    /// configuration contains that secret.
     former_key: Option<[u8; 32]>,
 }
 
-/// The user to whom a token was issued, with the name at that time.
+/// The user to whom a token was issued, with the name that the user had when it was issued.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TokenUser {
     pub uid: Uid,
@@ -41,8 +42,8 @@ pub struct TokenUser {
     /// The time at which the user claimed the name. If two users have the same name, the earlier claim wins.
     pub claimed_at: Ts,
     pub issued_at: Ts,
-    /// Two timestamps: when the device signed in, and when the password that it used had been set. A node needs them to
-    /// tell whether the device has been signed out since. Renewing a token keeps both.
+    /// Two timestamps: when the device signed in, and when the user had set the password that was valid at that
+    /// sign-in. A node uses them to check whether the device has since been signed out. Renewing a token keeps both.
     pub sign_in: DeviceSignIn,
 }
 
@@ -53,12 +54,11 @@ struct Payload {
     name: UserName,
     claimed: Ts,
     issued: Ts,
-    /// The time at which the device signed in. Tokens of older nodes do not contain this time, so the time at which the
-    /// token was issued takes its place.
+    /// When the device signed in. Absent from tokens of older versions, for which `issued` is used instead.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     signed_in: Option<Ts>,
-    /// The time at which the user set the password that was valid at the sign-in. Tokens of older nodes do not contain
-    /// this time, so the time of the sign-in takes its place.
+    /// When the user set the password that was valid at the sign-in. Absent from tokens of older versions, for which
+    /// the sign-in time is used instead.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     password: Option<Ts>,
 }
@@ -246,8 +246,8 @@ mod tests {
                 let mut bytes = token.clone().into_bytes();
                 bytes[at] ^= 1 << bit;
                 let changed = String::from_utf8(bytes).unwrap();
-                // The last character has spare bits that encode nothing. The token is refused even if only one of these
-                // bits has changed.
+                // The last base64 character has spare bits that encode nothing. The token is refused even if the change
+                // affects only those bits.
                 let read = tokens().check(&changed, Ts(0), never);
                 assert!(read.is_err(), "{changed}");
             }

@@ -1,4 +1,4 @@
-//! Removes rooms that were created and never used, mostly because of a typing error.
+//! Removes rooms that were created and never used. Most of them come from a mistyped room name.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -13,13 +13,13 @@ use crate::protocol::{RoomKey, RoomName};
 /// been unused for a whole period.
 const CHECKS: u32 = 12;
 
-/// The rooms that have no events and no users. Each has the time at which the node first found it in this state.
+/// Maps each room without events and users to the time at which the node first found it empty.
 #[derive(Debug, Default)]
 struct UnusedRooms(HashMap<RoomName, Instant>);
 
 impl UnusedRooms {
-    /// Replaces the tracked rooms with those in `empty`, which currently have no events and no users. Returns the rooms
-    /// that have been tracked for at least the duration `kept`.
+    /// Replaces the tracked rooms with `empty`, the rooms that currently have no events and no users. Returns the rooms
+    /// that have been empty for too long. `kept` is the time limit.
     fn update(&mut self, empty: Vec<RoomName>, kept: Duration, now: Instant) -> Vec<RoomName> {
         let since = |room: RoomName| {
             let since = self.0.get(&room).copied().unwrap_or(now);

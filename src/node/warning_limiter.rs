@@ -1,5 +1,5 @@
-//! Limits log warnings that a stranger could cause again and again: the log gets at most one warning a minute about
-//! each address or node.
+//! Rate-limits warnings that a remote party can trigger repeatedly: the node logs at most one warning per minute for
+//! each IP address or node.
 
 use std::collections::HashMap;
 use std::sync::Mutex;
@@ -11,7 +11,8 @@ use crate::listen::counted_address;
 /// Time between two warnings about the same address or node.
 const WARN_EVERY: Duration = Duration::from_secs(60);
 
-/// Maximum addresses and nodes that are remembered; at this limit, the log gets no warnings about further ones.
+/// Maximum number of IP addresses and nodes that are tracked. At this limit, warnings about further ones are
+/// suppressed.
 const WARNED_MAX: usize = 1024;
 
 /// The addresses and nodes about which the log got a warning in the last minute.
@@ -19,8 +20,8 @@ const WARNED_MAX: usize = 1024;
 pub struct Warnings(Mutex<HashMap<String, Instant>>);
 
 impl Warnings {
-    /// Returns true if the log got no warning about `whom`, an address or a node, in the last minute. The caller then
-    /// logs one.
+    /// Returns whether the caller should log a warning: true if none was logged in the last minute about the same IP
+    /// address or node (`whom`).
     pub fn should_warn(&self, whom: &str) -> bool {
         let address = whom.parse().map(counted_address);
         let whom = address.map_or_else(|_| whom.to_owned(), |address| address.to_string());

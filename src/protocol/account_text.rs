@@ -31,7 +31,7 @@ pub fn lines(answer: &AccountAnswer, time: impl Fn(Ts) -> String) -> Vec<String>
             "this chat is closed now, and you may stay: choose a password, so that you can come in on another device"
                 .to_owned(),
         ],
-        // The user has inherited this direct conversation from an earlier guest account. It needs no notice.
+        // This direct conversation belonged to the user's earlier guest account. Opening it needs no notice.
         AccountAnswer::Joined { room } if room.starts_with('@') => Vec::new(),
         AccountAnswer::Joined { room } => {
             vec![format!("you have joined {room} on another device")]
@@ -91,7 +91,7 @@ pub fn lines(answer: &AccountAnswer, time: impl Fn(Ts) -> String) -> Vec<String>
     }
 }
 
-/// Shows the user the new token of an app (a script with its own name), and how scripts and other tools use it.
+/// Returns the lines that show a new token of an app (bot), and explain how scripts and other tools use the token.
 fn app_lines(name: &str, token: &str, url: Option<&str>) -> Vec<String> {
     vec![
         format!("{token} is the token of {name}; nobody can see it again"),
@@ -139,7 +139,8 @@ fn audit_lines(entries: &[AuditEntry], more: bool, time: &impl Fn(Ts) -> String)
     lines
 }
 
-/// Lists the people who are in an open room or, if the room has been made private, the people who can still read it.
+/// For an open room, lists the people who are in it now. For a room that was just made private, lists the people who
+/// can still read it.
 fn room_access_lines(
     room: &str,
     access: Access,
@@ -281,8 +282,8 @@ fn person_lines(people: &[PersonInfo], time: impl Fn(Ts) -> String) -> Vec<Strin
     people.iter().map(line).collect()
 }
 
-/// Returns the webhook URL through which other tools post messages as an app (a script with its own name). Returns
-/// `url` if the node has provided it, and otherwise a URL with a placeholder for the chat's web address.
+/// Returns the webhook URL through which other tools post messages as an app (bot). This is `url` if the node has
+/// provided one. Otherwise the result has a placeholder where the chat's public URL belongs.
 pub fn hook_address(token: &str, url: Option<&str>) -> String {
     url.map_or_else(
         || format!("ADDRESS-OF-THE-PAGE/hook/{token}"),

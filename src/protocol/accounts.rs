@@ -18,9 +18,10 @@ pub use super::ticket_code::{TICKET_CHARS, TicketCode};
 #[serde(tag = "type", rename_all = "snake_case")]
 #[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
 pub enum AccountRequest {
-    /// Gives the user a new password. The first password makes a guest a member, whose name is reserved. Signs out the
-    /// user's other devices. `old` is required if the user already has a password. A user who has lost the password may
-    /// leave `old` out on a device that has been signed in for at least a day; the other devices then stay signed in.
+    /// Sets the user's password, and signs out the user's other devices. A guest who sets a password becomes a member,
+    /// and the name is reserved. `old` is the current password, and is required if there is one. The exception is a
+    /// lost password: a device that has been signed in for at least a day may omit `old`, and the other devices then
+    /// stay signed in.
     Password {
         #[cfg_attr(test, ts(type = "string"))]
         new: Password,
@@ -28,7 +29,7 @@ pub enum AccountRequest {
         #[cfg_attr(test, ts(optional, as = "Option<String>"))]
         old: Option<Password>,
     },
-    /// Undoes a reset of a lost password that was made on another device, and restores the former password.
+    /// Restores the former password after another device has reset it as lost.
     #[serde(rename = "password")]
     UndoPassword {
         /// Always true. The field distinguishes this request from the one that sets a password.
@@ -67,8 +68,9 @@ pub enum AccountRequest {
         #[cfg_attr(test, ts(optional, as = "Option<bool>"))]
         others: bool,
     },
-    /// Links the user to a guest account that the same person used earlier. `token` is that guest's session token. The
-    /// user may then read the guest's direct conversations, and people who write to the guest are told the user's name.
+    /// Links the signed-in account to a guest account that the same person used earlier. `token` is the guest account's
+    /// session token. The signed-in account can then read the guest account's direct conversations, and people who
+    /// write to the guest account are told the signed-in account's name.
     FormerUser {
         #[cfg_attr(test, ts(type = "string"))]
         token: SessionToken,
@@ -119,7 +121,7 @@ pub enum AccountRequest {
         #[cfg_attr(test, ts(type = "string"))]
         room: RoomRef,
         user: UserRef,
-        /// `false` takes the user out of the room. All members may do this to themselves.
+        /// `false` removes the user from the room. Every member may remove themselves.
         on: bool,
         #[serde(skip_serializing_if = "std::ops::Not::not")]
         #[cfg_attr(test, ts(optional, as = "Option<bool>"))]
@@ -137,8 +139,8 @@ pub enum AccountRequest {
         #[cfg_attr(test, ts(optional, as = "Option<Vec<UserRef>>"))]
         keep: Vec<UserRef>,
     },
-    /// Forbids `user` to write for `minutes` minutes. The mute applies to `room` or, if that is `None`, to the whole
-    /// chat. A value of 0 minutes lifts an earlier mute.
+    /// Forbids `user` to write for the given number of minutes; 0 lifts an earlier mute. The mute applies to `room`, or
+    /// to the whole chat if `room` is `None`.
     Mute {
         user: UserRef,
         minutes: u32,
@@ -149,8 +151,8 @@ pub enum AccountRequest {
         #[cfg_attr(test, ts(optional, as = "Option<String>"))]
         why: String,
     },
-    /// Removes a node that will not return from the list of known nodes, so that upgrades and removals of users do not
-    /// wait for it any more. This request requires shell access to a node's machine.
+    /// Forgets a node that is permanently gone, so that upgrades and removals of users no longer wait for it. This
+    /// request requires shell access to a node's machine.
     Forget { node: String },
     /// Lists the decisions about people, such as new ranks and removals, the newest first.
     Audit {
@@ -158,7 +160,7 @@ pub enum AccountRequest {
         before: Option<Ts>,
         #[serde(skip_serializing_if = "Option::is_none")]
         limit: Option<usize>,
-        /// If set, the list has the decisions of this private room's managers.
+        /// If set, lists the decisions made by the managers of this private room.
         #[serde(skip_serializing_if = "Option::is_none")]
         #[cfg_attr(test, ts(type = "string", optional))]
         room: Option<RoomRef>,
@@ -202,7 +204,7 @@ pub enum NewTicket {
     Password { user: UserRef },
 }
 
-/// Whether the chat admits strangers.
+/// Whether anybody may sign in, or only members and invited people.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[cfg_attr(test, derive(ts_rs::TS))]
@@ -220,8 +222,8 @@ impl Access {
     }
 }
 
-/// A user in a request: by name, or by id as `=k7q2m4`. An id still means the same user after somebody else has taken
-/// the name.
+/// A reference to a user in a request: a name, or `=` and an id, as in `=k7q2m4`. An id keeps referring to the same
+/// user even if the name passes to somebody else.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(type = "string"))]
 pub enum UserRef {
@@ -260,7 +262,7 @@ impl Serialize for UserRef {
     }
 }
 
-/// The prefix of every token of an app (a script with its own name). Session tokens never begin with it.
+/// The prefix of every token for an app (bot). Session tokens never begin with it.
 pub const APP_TOKEN_PREFIX: &str = "app-";
 
 /// An answer to a request about people, or a notice about the user's account or rooms.
@@ -269,7 +271,7 @@ pub const APP_TOKEN_PREFIX: &str = "app-";
 #[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
 pub enum AccountAnswer {
     Ticket(TicketInfo),
-    /// Tells the user's devices that the user has another rank.
+    /// Tells the user's devices that the user's rank has changed.
     Rank {
         rank: Rank,
     },
@@ -293,7 +295,8 @@ pub enum AccountAnswer {
     Joined {
         room: String,
     },
-    /// Tells a guest that the chat was closed, and that the guest may stay but should choose a password.
+    /// Tells a guest that the chat now admits only members and invited people. This guest may stay, but should choose a
+    /// password.
     Kept,
     /// Tells a user that somebody has muted them (they may read, but not write), or that this has ended.
     Muted {
@@ -321,8 +324,8 @@ pub enum AccountAnswer {
         /// The conversation in which the user should write from now on.
         write_to: String,
     },
-    /// Tells a user's devices that another device has set a new password because the old one was lost. Devices that
-    /// were signed in before can undo this until the given time.
+    /// Tells a user's devices that another device has reset the password as lost. Devices that were signed in before
+    /// the reset can undo it until the given time.
     PasswordReplaced {
         until: Ts,
     },
@@ -336,7 +339,7 @@ pub enum AccountAnswer {
         #[serde(skip_serializing_if = "Option::is_none", default)]
         re: Option<Re>,
         devices: Vec<DeviceInfo>,
-        /// If another device has replaced a lost password, the last moment at which this device can undo that.
+        /// If another device has reset the password as lost, the deadline for undoing the reset from this device.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         undo_until: Option<Ts>,
     },
@@ -356,14 +359,14 @@ pub enum AccountAnswer {
         re: Option<Re>,
         people: Vec<PersonInfo>,
     },
-    /// Confirms that a user was removed from the chat, or may come back.
+    /// Confirms that a user was removed (banned) from the chat, or that the ban was lifted.
     Removed {
         #[serde(skip_serializing_if = "Option::is_none", default)]
         re: Option<Re>,
         user: String,
-        /// `false` if the user may come back.
+        /// `false` if the ban was lifted.
         removed: bool,
-        /// Whether the chat is open, so that the user can come back under another name.
+        /// Whether the chat is open to everybody. If so, the removed user can come back under another name.
         open: bool,
         /// The user's apps (bots or scripts) that can still send messages. The removal revokes only the tokens of apps
         /// that can also read rooms.
@@ -380,8 +383,8 @@ pub enum AccountAnswer {
         #[serde(skip_serializing_if = "Option::is_none", default)]
         room: Option<String>,
         access: Access,
-        /// If the chat is open, the guests who were online in the last 30 days. If it is closed, the guests who may
-        /// stay signed in. For a room, the people in it.
+        /// For an open chat: the guests who were online in the last 30 days. For a closed chat: the guests who may stay
+        /// signed in. For a room: the people in it.
         keep: Vec<PersonInfo>,
         nodes: Vec<UnconfirmedNode>,
     },
@@ -394,8 +397,8 @@ pub enum AccountAnswer {
     },
 }
 
-/// A ticket: a code for signing in, or an invitation. Only the answer to the request that created the ticket contains
-/// `ticket` and `url`.
+/// A ticket: a code for signing in, or an invitation. The fields `ticket` and `url` are set only in the answer that
+/// reports a newly created ticket.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
 pub struct TicketInfo {
@@ -409,10 +412,10 @@ pub struct TicketInfo {
     pub id: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub ticket: Option<String>,
-    /// A link to the chat's web page that contains the ticket. Absent if the nodes do not know the page's public URL.
+    /// A link that opens the chat's web page with this ticket. Absent if the nodes do not know the page's public URL.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub url: Option<String>,
-    /// The user whom the ticket signs in, or who has sent the invitation.
+    /// For a sign-in or password code: the user whom it signs in. For an invitation: the user who created it.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub user: Option<String>,
     pub expires: Ts,
@@ -426,7 +429,7 @@ pub struct DeviceInfo {
     pub device: String,
     /// The client and the machine, such as `Firefox on Linux`.
     pub name: String,
-    /// The address from which the device was last connected.
+    /// The IP address from which the device last connected.
     pub address: String,
     pub seen: Ts,
     /// When the device signed in.
@@ -454,8 +457,8 @@ pub struct PersonInfo {
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     #[cfg_attr(test, ts(optional, as = "Option<bool>"))]
     pub app: bool,
-    /// Whether the user is a script that signs in with a name alone. If the chat were closed, the script would need an
-    /// app token.
+    /// Whether the user is a script that signs in with only a name. Once the chat is closed to strangers, such a script
+    /// needs an app token.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     #[cfg_attr(test, ts(optional, as = "Option<bool>"))]
     pub script: bool,
@@ -466,8 +469,8 @@ pub struct PersonInfo {
     pub seen: Ts,
 }
 
-/// A node that was connected in the last 30 days, and has not confirmed yet that it knows a decision, such as the
-/// removal of a user.
+/// A node that has not yet confirmed receiving a decision, such as the removal of a user. Only nodes that were
+/// connected in the last 30 days are listed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub struct UnconfirmedNode {
@@ -483,7 +486,7 @@ pub struct AuditEntry {
     pub ts: Ts,
     /// The name of the user who decided; `null` if the decision was made from a shell on a node's machine.
     pub by: Option<String>,
-    /// The decision, in the words of the request: `rank administrator`, `remove`, `access closed`.
+    /// The decision in the protocol's terms, such as `rank administrator`, `remove` or `access closed`.
     pub did: String,
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub user: Option<String>,

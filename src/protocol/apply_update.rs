@@ -3,7 +3,8 @@
 use super::server::{Message, MessageUpdate};
 
 impl Message {
-    /// Applies a change, unless the message already shows a later one. A deletion is final.
+    /// Applies an edit, a deletion or a new list of reactions. Ignores an edit that is older than the current text. A
+    /// deletion is final.
     pub fn apply(&mut self, update: &MessageUpdate) {
         if update.deleted {
             self.mark_deleted();

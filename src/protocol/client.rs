@@ -9,7 +9,7 @@ use super::ids::{MessageId, Nonce, Ts, VersionVector};
 use super::names::{RoomRef, UserName};
 use super::text::Text;
 
-/// The id that a client gives to a request (the field `re`). Each direct answer carries the same id.
+/// The id that a client gives to a request (the field `re`). The response to the request carries the same id.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(untagged)]
 #[cfg_attr(test, derive(ts_rs::TS))]
@@ -49,8 +49,7 @@ pub enum Claim {
         #[serde(skip_serializing_if = "Option::is_none")]
         password: Option<String>,
     },
-    /// Signs in with a token from an earlier session, as that session's user. A `name` replaces the user's earlier
-    /// name.
+    /// Signs in with a token from an earlier session, as that session's user. If `name` is set, the user is renamed.
     Token {
         token: String,
         #[serde(
@@ -102,8 +101,8 @@ fn serialize_optional_name<S: Serializer>(
 #[serde(tag = "type", rename_all = "snake_case")]
 #[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
 pub enum ClientFrame {
-    /// Opens the session. `admin` is the node's administrator token. A `brief` session is for a script that sends
-    /// something and leaves: the user appears in no list, and the name stays free for others.
+    /// Opens the session. `admin` is the node's administrator token. `brief` is for a script that sends something and
+    /// disconnects: the user then appears in no user list, and the name stays free for others.
     UserJoin {
         #[serde(flatten)]
         claim: Claim,
@@ -127,8 +126,7 @@ pub enum ClientFrame {
     Leave {
         room: RoomRef,
     },
-    /// Removes a room, so that no list of rooms shows it. This is possible only if nobody else is in it and it has no
-    /// messages.
+    /// Removes a room, so that room lists no longer show it. The room must have no messages and no other users.
     RemoveRoom {
         room: RoomRef,
     },
@@ -189,7 +187,7 @@ pub enum ClientFrame {
         room: RoomRef,
         on: bool,
     },
-    /// Says that the user has read all events of the room that `since` covers.
+    /// Marks as read the room's events that the version vector `since` covers.
     Read {
         room: RoomRef,
         since: VersionVector,
@@ -249,8 +247,8 @@ impl HistoryRange {
 }
 
 impl ClientFrame {
-    /// Returns whether the frame writes an event to the log. Nodes limit the rate of writes and of other requests
-    /// separately.
+    /// Returns whether the frame writes an event to the log. Nodes have one rate limit for such writes, and another for
+    /// all other requests.
     pub fn is_write(&self) -> bool {
         matches!(
             self,

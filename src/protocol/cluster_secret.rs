@@ -1,5 +1,6 @@
-//! The cluster's secret and the keys derived from it. Everybody who knows the secret counts as a node or a web bridge
-//! (`chat-web`) of the cluster. Each use has its own key, so that nothing signed for one use is valid for another.
+//! The cluster's secret and the keys derived from it. Any process that knows the secret is trusted as a node or a web
+//! bridge (`chat-web`) of the cluster. Each purpose has a separate key, so that a signature for one purpose is not
+//! valid for another.
 
 use std::fmt;
 
@@ -15,8 +16,8 @@ pub struct Secret {
 }
 
 impl Secret {
-    /// Creates the secret from the content of a file or variable, and ignores white space around it. Returns
-    /// `None` if it is shorter than 32 bytes.
+    /// Creates the secret from the content of a file or environment variable, with surrounding whitespace trimmed.
+    /// Returns `None` if the secret is shorter than 32 bytes.
     pub fn new(bytes: &[u8]) -> Option<Secret> {
         let trimmed = bytes.trim_ascii();
         // A random secret may begin or end with a byte that looks like white space. So a binary secret is left
@@ -50,7 +51,7 @@ impl Secret {
         self.derive("chat 2026 session token v1")
     }
 
-    /// Returns the key with which nodes hash the codes of tickets (codes for signing in, and invitations).
+    /// Returns the key with which nodes hash tickets (sign-in codes and invitations).
     pub fn ticket_key(&self) -> [u8; 32] {
         self.derive("chat 2026 ticket v1")
     }
@@ -72,7 +73,7 @@ impl Secret {
         self.derive("chat 2026 client port v1")
     }
 
-    /// Returns the key that authenticates the UDP datagrams of nodes with an old version.
+    /// Returns the key that authenticates UDP gossip, which only nodes of old versions still use.
     pub fn gossip_key(&self) -> [u8; 32] {
         self.derive("chat 2026 gossip v1")
     }
@@ -116,7 +117,7 @@ mod tests {
         (random[0], random[31]) = (b'\t', b'\n');
         let secret = Secret::new(&random).unwrap();
         assert_eq!(*secret.bytes, random);
-        // A secret that stays long enough is trimmed even if it is binary, because existing clusters derived their keys
+        // A binary secret is still trimmed if at least 32 bytes remain, because existing clusters derived their keys
         // from the trimmed bytes.
         let longer = [&b"\n"[..], &[0xd2; 40]].concat();
         assert_eq!(*Secret::new(&longer).unwrap().bytes, [0xd2; 40]);

@@ -1,5 +1,5 @@
-//! Dates in search queries, such as `before:2026-11-01`. A node reads them as days in UTC, but a user means days in
-//! their own time zone. So the client converts them to microseconds before it sends the query.
+//! Dates in search queries, such as `before:2026-11-01`. A node would interpret such a date in UTC, but the user means
+//! the local time zone. So the client converts dates to Unix microseconds before it sends the query.
 //!
 //! `tests/cases/search-dates.json` lists the rules as a table. The web page's tests use the same table.
 
@@ -24,7 +24,7 @@ const SEARCH_TS_MAX: i64 = (1 << 53) - 1;
 /// user's time zone, and `now` the present time. A date is `2026-11-01`, `2026-1-5`, `today` or `yesterday`; a time of
 /// day may follow it after a space or a `T`.
 ///
-/// Quoted phrases stay as they are. Invalid times stay too, so that the node can report what is wrong with them.
+/// Quoted phrases stay unchanged. So do invalid dates and times, so that the node can report what is wrong with them.
 pub fn in_microseconds(query: &str, zone: &TimeZone, now: Ts) -> String {
     let mut told = String::with_capacity(query.len());
     let mut rest = query;
@@ -169,8 +169,8 @@ pub fn parse_time(text: &str, zone: &TimeZone, now: Ts) -> Option<Ts> {
         "yesterday" => today(zone, now)?.yesterday().ok()?,
         day => parse_date(day)?,
     };
-    // When summer time begins, clocks skip an hour: a time in that hour becomes one hour later. When summer time ends,
-    // an hour occurs twice: a time in that hour means the first of the two.
+    // A time in the hour that is skipped when daylight saving time begins is moved one hour later. A time in the hour
+    // that repeats when daylight saving time ends means its first occurrence.
     let at = zone.to_timestamp(DateTime::from_parts(date, time));
     // Only the last hours of the year 9999 are beyond the range of a timestamp. They become the greatest time that a
     // query can contain.

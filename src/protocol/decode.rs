@@ -12,11 +12,11 @@ use super::limits::{JSON_DEPTH_MAX, RE_BYTES_MAX};
 use super::names::RoomRef;
 use super::text::{Text, device_name, parse_emoji, parse_topic};
 
-/// A rejected line: the reason, and the request id for the answer if it could be read.
+/// A rejected line: its request id, if that could be parsed, and the reason for the rejection.
 pub type Rejected = (Option<Re>, Refusal);
 
-/// The latest time that a client can send, in microseconds: the greatest integer that every JSON reader holds exactly.
-/// `decode` replaces later times by this one, since a client may send any great number to mean "no limit".
+/// The latest time that a client can send, in microseconds: the greatest integer that every JSON parser represents
+/// exactly. `decode` clamps later times to this value, because a client may send any large number to mean "no limit".
 const TS_MAX_US: i64 = (1 << 53) - 1;
 
 /// The fields of all frame types, with their values still unparsed. This is one flat struct, because serde would parse
@@ -108,7 +108,7 @@ struct RawFrame<'a> {
     node: Field<'a>,
 }
 
-/// A field's JSON text from the line. A missing field counts as `null`.
+/// The raw JSON text of one field in the line. A missing field is treated like `null`.
 type Field<'a> = Option<&'a RawValue>;
 
 /// Parses one line.
@@ -389,7 +389,7 @@ fn shortened(text: &str) -> String {
     text.chars().take(64).collect()
 }
 
-/// Returns whether arrays and objects have more than `max` levels. Brackets in strings do not count.
+/// Returns whether arrays and objects are nested more than `max` levels deep. Brackets in strings do not count.
 fn depth_exceeds(line: &str, max: usize) -> bool {
     let (mut depth, mut in_string, mut escaped) = (0usize, false, false);
     for byte in line.bytes() {

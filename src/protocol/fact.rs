@@ -1,9 +1,9 @@
 //! Facts: decisions about people, such as a new password, a rank or a removal. Every node stores all of them, beside
 //! the log of events. Clients never see them, because they contain password hashes.
 //!
-//! Each fact lists the facts that its node already had when it made this one. From these lists, every node can tell
-//! which of two facts is the later one, even if the nodes' clocks are wrong. If neither list contains the other fact,
-//! two nodes decided without knowing of each other: the facts are concurrent.
+//! Each fact records which other facts were stored on its node when it was made. So every node can tell which of two
+//! facts came later, even if the nodes' clocks are wrong. If neither fact records the other, two nodes decided without
+//! knowing of each other: the facts are concurrent.
 
 use serde::{Deserialize, Serialize};
 
@@ -14,22 +14,21 @@ use super::names::{RoomName, UserName};
 /// One decision about a person or the chat, such as a new rank. It never changes after it was made.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Fact {
-    /// Identifies the node that made this decision, by the id of its event log. The decision itself is stored outside
-    /// that log.
+    /// The node that made this decision, identified by the id of its event log. Decisions only share this id with the
+    /// log; they are not stored in it.
     pub origin: Origin,
-    /// The number of this decision among all decisions of that node, counted from 1 without gaps. The node numbers its
-    /// events separately.
+    /// The sequence number of this decision on its node, counted from 1 without gaps. Events have a separate sequence.
     pub seq: Seq,
-    /// The time of the decision. It is always later than the times of all decisions that the node already had (`knew`).
+    /// The time of the decision. It is always later than the time of every decision that `knew` covers.
     pub ts: Ts,
-    /// The decisions that the node already had when it made this one: for each origin, the `seq` of the last decision.
+    /// The decisions that were stored on the node when it made this one: for each origin, the highest `seq`.
     #[serde(default, skip_serializing_if = "VersionVector::is_empty")]
     pub knew: VersionVector,
     pub by: Author,
     /// A reason, in the author's words.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub why: String,
-    /// The changes that this decision makes, all in one step.
+    /// The changes that this decision makes. They take effect atomically.
     pub changes: Vec<Change>,
 }
 
@@ -52,7 +51,7 @@ pub enum Author {
 #[serde(rename_all = "snake_case")]
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub enum Rank {
-    /// Anybody with a name.
+    /// A user with a name but no password.
     #[default]
     Guest,
     /// A user with a password. Nobody else can take the user's name.
@@ -75,21 +74,20 @@ pub enum Change {
     Password {
         uid: Uid,
         hash: PasswordHash,
-        /// Set if the user reset a lost password on a device that was still signed in. The value is that device's
-        /// sign-in time, which identifies the device. The user's other devices stay signed in. The time identifies the
-        /// device. The user's other devices stay signed in.
+        /// Set if the user reset a lost password from a device that was still signed in. The value is that device's
+        /// sign-in time, which serves as its id. After such a reset, the user's other devices stay signed in.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         replaces_lost_on: Option<Ts>,
     },
-    /// The user undoes the reset of a lost password. `device` identifies the device that made the reset, by its sign-in
-    /// time. The passwords chosen on that device become void, and the former password is valid again. That device is
+    /// The user undoes the reset of a lost password, so the former password is valid again. `device` is the sign-in
+    /// time (the id) of the device that made the reset. All passwords chosen on that device become void. That device is
     /// signed out, as is every device that signed in with a void password.
     PasswordUndone { uid: Uid, device: Ts },
     /// The user has this name from now on. The name is reserved for as long as the user has a password.
     Name { uid: Uid, name: UserName },
     /// The user has this rank from now on. A user without a password is always a guest, whatever this change says.
     Rank { uid: Uid, rank: Rank },
-    /// The user is removed from the chat, or may come back.
+    /// The user is banned from the chat or, if `removed` is false, the ban is lifted.
     Removed { uid: Uid, removed: bool },
     /// The chat is closed to strangers, or open again. Guests in `kept` stay signed in.
     Access {
@@ -109,8 +107,8 @@ pub enum Change {
     /// The user has used the ticket (a code or an invitation) to sign in on a device. The `ts` of the enclosing
     /// [`Fact`] is the time of the sign-in.
     TicketUsed { id: TicketId, uid: Uid },
-    /// The user is an app: a program that belongs to the user who made this decision. `token` is the id of the token
-    /// with which the app signs in. If it is `None`, the app cannot sign in.
+    /// The user `uid` is an app (bot), which belongs to the author of this decision. `token` is the id of the token
+    /// with which the app signs in. If `token` is `None`, the app cannot sign in.
     App {
         uid: Uid,
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -138,8 +136,8 @@ pub enum Change {
     /// The room was open to everybody, and is private from now on. Other changes in the same decision name the people
     /// who stay in the room.
     RoomClosed { room: RoomName },
-    /// Somebody has deleted another user's message. This change only records it in the list of decisions; an event in
-    /// the log deletes the message.
+    /// Records for the audit log that somebody has deleted another user's message. The deletion itself is a separate
+    /// event in the event log.
     MessageDeleted { id: MessageId, room: RoomName },
     /// The user may not write until this time: in `room`, or in the whole chat if `room` is `None`.
     Muted {
@@ -148,8 +146,8 @@ pub enum Change {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         room: Option<RoomName>,
     },
-    /// The guest `uid` has become the user `successor`: the same person now signs in as that other user. If somebody
-    /// has signed in as the guest again, `successor` is `None`, and the two are separate users once more.
+    /// Links the guest account `uid` to the account `successor`, which the same person uses now. `successor: None`
+    /// removes the link, after somebody has signed in to the guest account again.
     Successor {
         uid: Uid,
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -159,7 +157,7 @@ pub enum Change {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         name: Option<UserName>,
     },
-    /// A kind of change that only newer versions know. This node stores it and passes it on.
+    /// A kind of change that was added in a newer version. This node stores it and passes it on to other nodes.
     #[serde(untagged)]
     Unknown(serde_json::Value),
 }
@@ -180,7 +178,7 @@ pub enum RoomRole {
 #[serde(transparent)]
 pub struct TicketId(pub String);
 
-/// A hash of the token of an app (a script with its own name), keyed with the cluster's secret.
+/// A hash of the token with which an app (bot) signs in. The hash is keyed with the cluster's secret.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct TokenId(pub String);
@@ -236,8 +234,7 @@ impl Change {
         }
     }
 
-    /// If the change replaces a lost password, returns the user, and the sign-in time of the device on which the user
-    /// chose the new password.
+    /// If the change resets a lost password, returns the user and the sign-in time of the device that made the reset.
     pub fn replaced_lost_password(&self) -> Option<(&Uid, Ts)> {
         match self {
             Change::Password {
@@ -251,8 +248,8 @@ impl Change {
 }
 
 impl Fact {
-    /// Returns whether the node that made this decision already had the decision `other`. If this is false in both
-    /// directions, two nodes decided without knowing of each other.
+    /// Returns whether the decision `other` was already stored on the node that made this one. If neither decision knew
+    /// the other, they are concurrent.
     pub fn knew(&self, other: &Fact) -> bool {
         if self.origin == other.origin {
             return other.seq < self.seq;
@@ -265,8 +262,8 @@ impl Fact {
         !is_same && !self.knew(other) && !other.knew(self)
     }
 
-    /// Returns the key by which all nodes sort decisions. A decision sorts after every decision that its node had at
-    /// the time of making it.
+    /// Returns the key by which all nodes sort decisions. A decision sorts after every decision that its node had
+    /// stored before making it.
     pub fn position(&self) -> (Ts, &Origin, Seq) {
         (self.ts, &self.origin, self.seq)
     }

@@ -14,8 +14,8 @@ use super::server::{CloseReason, Role, ServerFrame};
 const CLIENT: &str = include_str!("../../tests/golden/client.jsonl");
 const SERVER: &str = include_str!("../../tests/golden/server.jsonl");
 
-/// Creates a function that returns the name of a value's enum variant, and a list of all these names. If the macro's
-/// arguments lack a variant, the code does not compile.
+/// Defines a function that returns the name of a value's enum variant, and a list of all variant names. The macro call
+/// must list every variant, or it does not compile.
 macro_rules! named {
     ($name:ident, $all:ident, $type:ident: $($variant:ident),+ $(,)?) => {
         fn $name(value: &$type) -> &'static str {

@@ -19,9 +19,9 @@ use super::limits::{NONCE_BYTES_MAX, SINCE_ORIGINS_MAX};
 pub struct Ts(pub i64);
 
 impl Ts {
-    /// Returns whether this time is less than `span_us` microseconds before `now`. A time after `now` means that the
-    /// clock has been set back, and gives false. Otherwise a caller that waits for the span to pass would also have to
-    /// wait for the clock to catch up.
+    /// Returns whether this time lies within the last `span_us` microseconds before `now`. Returns false for a time
+    /// after `now`, which means that the clock was set back. If that case returned true, a caller that waits for the
+    /// span to pass would also have to wait for the clock to catch up.
     pub fn is_within(self, span_us: i64, now: Ts) -> bool {
         (0..span_us).contains(&(now.0.saturating_sub(self.0)))
     }
@@ -149,8 +149,8 @@ impl MessageId {
     }
 }
 
-/// Tells which events a node or a client has. It maps each log (`Origin`) to a `Seq`: the holder has all events of that
-/// log up to this number, without gaps.
+/// Says which events a node or a client has. It maps each log (`Origin`) to a sequence number, and covers all events of
+/// that log up to this number.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(type = "Record<string, number>"))]
@@ -161,7 +161,8 @@ impl VersionVector {
         VersionVector::default()
     }
 
-    /// Returns the number of the last event of the log `origin`; 0 if the vector does not name this log.
+    /// Returns the highest sequence number that the vector covers in the log `origin`; 0 if it has no entry for this
+    /// log.
     pub fn get(&self, origin: &Origin) -> Seq {
         self.0.get(origin).copied().unwrap_or(0)
     }
@@ -206,8 +207,8 @@ impl VersionVector {
         self.0.is_empty()
     }
 
-    /// Checks a version vector from a client. Refuses more than [`SINCE_ORIGINS_MAX`] logs and numbers of 2^53 or more,
-    /// because no real cluster reaches these limits.
+    /// Checks a version vector from a client. Refuses it if it has more than [`SINCE_ORIGINS_MAX`] entries, or a
+    /// sequence number of 2^53 or more. No real cluster reaches these limits.
     pub fn check(self) -> Result<VersionVector, Refusal> {
         self.check_up_to(SINCE_ORIGINS_MAX)
     }

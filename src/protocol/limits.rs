@@ -5,8 +5,8 @@ use serde::{Deserialize, Serialize};
 /// The version of the protocol. A server announces it in its first frame, `connect`.
 pub const PROTOCOL_VERSION: u32 = 1;
 
-/// Greatest length of a client's line in bytes, without its line end. The longest text fits even if JSON escapes each
-/// of its characters.
+/// Greatest length of a client's line in bytes, without its line end. The longest chat message fits even if JSON
+/// escapes each of its characters.
 pub const LINE_BYTES_MAX: usize = 64 * 1024;
 
 /// Greatest length of a line that a server sends, in bytes.
@@ -73,9 +73,9 @@ pub const SESSION_ROOMS_MAX: usize = 200;
 /// Greatest number of users that a `room` frame lists. If a room has more, the answer to `who` lists them all.
 pub const ROOM_USERS_LISTED: usize = 100;
 
-/// How many microseconds an event's timestamp may be ahead of a node's clock and still affect the node's timestamps. To
-/// keep events in order, a node stamps each new event later than all events that it has. In doing so it ignores
-/// timestamps beyond this limit, which probably come from a wrong clock.
+/// How far, in microseconds, an event's timestamp may be ahead of the local clock and still be trusted. To keep events
+/// in order, a node gives each new event a later timestamp than all events that it has stored. It makes an exception
+/// for events that are further ahead than this limit, because they probably come from a wrong clock.
 pub const CLOCK_AHEAD_MAX_US: i64 = 10_000_000;
 
 /// A node marks a message as late if the message arrives more than this many microseconds after its time `ts`, and the

@@ -75,7 +75,7 @@ impl LineBuffer {
         None
     }
 
-    /// Returns whether the buffer has no state, as at the start of a connection.
+    /// Returns whether the buffer holds neither a partial line nor any telnet state.
     pub fn is_idle(&self) -> bool {
         self.line.is_empty() && !self.too_long && self.telnet.is_idle()
     }
@@ -86,13 +86,13 @@ impl LineBuffer {
         self.telnet.take_timing_marks()
     }
 
-    /// Returns the answers to a telnet client's options, as bytes to send.
+    /// Takes the pending replies to a telnet client's option negotiation, as bytes to send.
     pub fn take_option_answers(&mut self) -> Vec<u8> {
         self.telnet.take_answers()
     }
 
     fn push(&mut self, byte: u8) {
-        // The buffer keeps one byte more than the limit, for the `\r` of a line of full length.
+        // The buffer allows one byte beyond the limit, so that a line of maximum length can still end with `\r`.
         if self.line.len() > self.bytes_max as usize {
             self.too_long = true;
         } else if !self.too_long {

@@ -1,5 +1,5 @@
-//! Prepares texts for messages, which clients show as Markdown. Program output keeps its layout. A text that is too
-//! long for one message becomes several, each of which is complete Markdown.
+//! Prepares texts for messages, which clients render as Markdown. Program output keeps its layout. A text that is too
+//! long for one message is split into several messages, each of which is valid Markdown by itself.
 
 use super::limits::TEXT_CHARS_MAX;
 use super::printed::printed;
@@ -37,7 +37,8 @@ fn is_shown_as_written(text: &str) -> bool {
         && !has_inline_markup(text)
 }
 
-/// Returns whether spaces align parts of the line. Double spaces after the end of a sentence do not count.
+/// Returns whether the line uses runs of spaces to align columns. Double spaces after the end of a sentence do not
+/// count.
 fn has_aligned_columns(line: &str) -> bool {
     let ends_sentence = |before: &str| before.ends_with(['.', '!', '?', ':', ';', ',']);
     let mut gaps = line.match_indices("  ");
@@ -53,8 +54,8 @@ fn begins_block(line: &str) -> bool {
         || (behind_number.len() < line.len() && behind_number.starts_with(". "))
 }
 
-/// Returns whether the line has bold, italics, strikethrough, code, links with a text, or backslashes that
-/// would vanish.
+/// Returns whether the line has inline Markdown: bold, italics, strikethrough, code, `[text](url)` links, or backslash
+/// escapes.
 fn has_inline_markup(line: &str) -> bool {
     let marks = ['*', '_', '~', '`', '['];
     let vanishes = |(at, _): (usize, &str)| line[at + 1..].starts_with(marks);
@@ -99,8 +100,8 @@ pub fn code(text: &str) -> Option<&str> {
     (last == fence.closing() && fence.quotes.is_empty() && !ends_before).then_some(code)
 }
 
-/// Returns the text as one message. If it is too long, splits it at line ends into several messages; a code block that
-/// is split ends in one message and begins again in the next. A text without visible characters gives no message.
+/// Converts a text to one message or, if it is too long, to several that are split at line ends. A code block that
+/// spans a split is closed in one message and reopened in the next. A text without visible characters gives no message.
 pub fn messages(text: &str) -> Vec<Text> {
     let text = text.trim_end();
     if text.chars().count() <= TEXT_CHARS_MAX {
@@ -108,8 +109,8 @@ pub fn messages(text: &str) -> Vec<Text> {
     }
     let lines: Vec<&str> = text.split('\n').collect();
     let mut parts = MessageSplitter::default();
-    // The length in backticks of the shortest opening fence so far that is never closed. A later fence of at least this
-    // length cannot be closed either, so the loop skips the search for its end.
+    // The number of backticks in the shortest unclosed fence so far. A later fence with at least as many backticks
+    // cannot be closed either, so the loop does not search for its end.
     let mut unclosed = usize::MAX;
     let mut at = 0;
     while at < lines.len() {
@@ -156,8 +157,8 @@ impl<'a> Fence<'a> {
         })
     }
 
-    /// Returns the number of lines up to the end of the code block, or `None` if it has no end. The backticks at the
-    /// end may stand on the last line of code.
+    /// Returns the number of lines up to and including the closing fence, or `None` if the code block is never closed.
+    /// The closing fence may be at the end of the last line of code.
     fn block_length(&self, lines: &[&str]) -> Option<usize> {
         let quoted = lines
             .iter()
@@ -170,7 +171,7 @@ impl<'a> Fence<'a> {
         format!("{}{}{}", self.quotes, self.indent, "`".repeat(self.ticks))
     }
 
-    /// Returns the line that begins the rest of a split code block in the next message.
+    /// Returns the opening fence that reopens a split code block in the next message.
     fn opening(&self) -> String {
         let language = self.info.trim();
         let of_language = |c: char| c.is_ascii_alphanumeric() || "_+#.-".contains(c);

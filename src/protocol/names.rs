@@ -29,7 +29,7 @@ pub const FIRST_ROOM: &str = "lobby";
 /// The first character of a private room's label, such as `&leads`.
 pub const PRIVATE_PREFIX: char = '&';
 
-/// The visible name of a user: letters with their marks, digits, `_`, `-`, `.`, all in normalized form.
+/// The visible name of a user, in normalized form. It may contain letters, combining marks, digits, `_`, `-` and `.`.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(type = "string"))]
 pub struct UserName(Arc<str>);
@@ -52,14 +52,14 @@ pub enum RoomRef {
     Room(RoomName),
     /// `@bob`: the direct conversation with the user who currently has that name.
     Direct(UserName),
-    /// `@=k7q2m4`: the direct conversation with that user, whatever the current name.
+    /// `@=k7q2m4`: the direct conversation with the user who has this id, whatever the user's current name.
     DirectUid(Uid),
     /// `&leads`: the private room that the user knows by this label.
     Private(RoomName),
 }
 
-/// A room, as the log names it: `lobby` or, for a direct conversation, `@` and both users' ids. The smaller id comes
-/// first, so that each conversation has only one key.
+/// The key of a room in the event log. For a room, this is its name, such as `lobby`. For a direct conversation, it is
+/// `@` and both users' ids, with the smaller id first so that each conversation has only one key.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum RoomKey {
     Room(RoomName),
@@ -109,8 +109,8 @@ impl UserName {
         let folded: String = self.0.nfkc().flat_map(char::to_lowercase).collect();
         let skeleton: String = unicode_security::skeleton(&folded).collect();
         let key = skeleton.nfkc().flat_map(char::to_lowercase);
-        // The key has no joiners (invisible characters that change how letters join), because a reader easily confuses
-        // two words that differ only in these.
+        // Drop zero-width joiners and non-joiners, because a reader easily confuses two names that differ only in
+        // these.
         let key: String = key.filter(|c| !matches!(*c, JOINER | NON_JOINER)).collect();
         // The key often equals the name. Sharing one allocation then saves memory.
         if *self.0 == *key {
@@ -137,7 +137,7 @@ impl UserName {
         let tail = format!("-{number}");
         let kept = NAME_CHARS_MAX - tail.len();
         let kept: String = self.0.chars().take(kept).collect();
-        // Shortening may leave a joiner at the end, where it has no letter to join.
+        // Truncation may leave a zero-width joiner at the end, where it has no letter to join.
         let kept = kept.trim_end_matches([JOINER, NON_JOINER]);
         UserName(format!("{kept}{tail}").into())
     }
@@ -155,8 +155,8 @@ impl RoomName {
     }
 
     fn parse_unicode(text: &str) -> Result<RoomName, Refusal> {
-        // This converts the text to lower case as a whole and not letter by letter, because a Greek small sigma has
-        // another form at the end of a word.
+        // Lowercase the whole string, not each character: the Greek small sigma has a different form at the end of a
+        // word.
         let name = letters::normalize(&letters::normalize(text).to_lowercase());
         match name_error(&name, text, ROOM_CHARS_MAX) {
             None => Ok(RoomName(name.into())),
@@ -185,8 +185,8 @@ impl RoomName {
         RoomName(format!("{self}{PRIVATE_PREFIX}{label}").into())
     }
 
-    /// Splits a name from [`RoomName::with_label`] into the room's name in the log and the label for the room's
-    /// members, which begins with `&`. The label of a room that is not private is its name.
+    /// Splits a name from [`RoomName::with_label`] into two parts: the room's name in the log, and the label that
+    /// members see, such as `&leads`. For a room that is not private, both parts are the room's name.
     pub(crate) fn split_label(&self) -> (RoomName, &str) {
         match self.0.rfind(PRIVATE_PREFIX).filter(|at| *at > 0) {
             Some(at) => (RoomName(self.0[..at].into()), &self.0[at..]),
@@ -341,7 +341,7 @@ fn is_plain_ascii(name: &str, chars_max: usize) -> bool {
 }
 
 /// Parses the stored form of a name that is not ASCII. The rules are weaker than for new names: names that earlier
-/// versions accepted stay valid, even if they have marks that this version rejects.
+/// versions accepted stay valid, even if they have combining marks that this version rejects.
 fn parse_legacy(stored: &str, chars_max: usize) -> Option<String> {
     if stored.is_ascii() {
         return None;
@@ -360,8 +360,8 @@ fn parse_legacy(stored: &str, chars_max: usize) -> Option<String> {
     is_name.then_some(name)
 }
 
-/// Returns the name that users see. The log contains names in an encoded form (`stored`), so that older versions can
-/// read them.
+/// Decodes a stored name into the name that users see. The log stores names in an encoded form, so that older versions
+/// can read them.
 pub(crate) fn name_from_stored(stored: &str) -> String {
     stored_encoding::decode(stored).unwrap_or_else(|| stored.to_owned())
 }
@@ -392,8 +392,8 @@ fn name_error(name: &str, typed: &str, chars_max: usize) -> Option<String> {
     }
 }
 
-/// Describes an invalid character of a name, so that the user can identify it. Shows the character itself if it is
-/// visible, and its code point.
+/// Describes an invalid character of a name, so that the user can identify it. The description has the code point, and
+/// also the character itself if it is visible.
 fn describe_char(c: char) -> String {
     let number = u32::from(c);
     match c {

@@ -1,4 +1,4 @@
-//! The protocol between nodes on the peer port: JSON frames, each with its length before it.
+//! The protocol between nodes on the peer port: length-prefixed JSON frames.
 //!
 //! A node ignores frames of unknown types and unknown fields, so that nodes of different versions can work in
 //! one cluster during an upgrade.
@@ -21,12 +21,13 @@ use super::presence::{PresenceChanges, PresencePlace, PresenceSnapshot};
 use super::soft::SoftPage;
 use super::stats::NodeFigures;
 
-/// The version of this protocol that `Hello` names. It rises only if nodes of two versions could not work together, and
-/// not for new frames or fields.
+/// The protocol version that a node sends in `Hello`. Increase it only for an incompatible change, not for new frames
+/// or fields.
 pub const PEER_PROTOCOL: u32 = 1;
 
-/// The version that a node names in `Hello` once it has facts (decisions about accounts and ranks). Nodes that cannot
-/// store facts refuse this version, and report it to their administrator. All other nodes accept both versions.
+/// The protocol version that a node sends in `Hello` once it has stored a fact (a decision about an account or rank).
+/// Nodes that are too old to store facts refuse this version, and report the refusal to their administrator. Newer
+/// nodes accept both versions.
 pub const PEER_PROTOCOL_WITH_FACTS: u32 = 2;
 
 /// Greatest length of a frame in bytes, without its length field. A frame with events is at most half as long.
@@ -54,7 +55,7 @@ pub enum PeerFrame {
     /// The sender is shutting down cleanly, so other nodes must not report it as missing afterwards.
     Leaving {},
     /// Tells which events the sender has stored. Each side sends this when a connection opens, and then every few
-    /// seconds. If the sender lacks events, the receiver may push them, or the sender pulls them.
+    /// seconds. If the sender lacks events, either the receiver pushes them or the sender pulls them.
     Vector {
         held: VersionVector,
         /// The origins (log ids) of the nodes to which the sender is connected. The sender gets their new events
@@ -76,7 +77,8 @@ pub enum PeerFrame {
         after: Seq,
         limit: u32,
     },
-    /// Answers `Pull` with consecutive events. `held` is the number of the last event of this log that the sender has.
+    /// Answers `Pull` with consecutive events. `held` is the highest `seq` that the sender has stored of the log
+    /// `origin`.
     Range {
         origin: Origin,
         after: Seq,
@@ -86,25 +88,25 @@ pub enum PeerFrame {
     },
     /// A hash over part of a log, from the sender's copy. The receiver compares it with its own copy to find damage.
     Piece(Piece),
-    /// A heartbeat. It carries the numbers of the sender's latest changes to presence (who is online) and to soft state
-    /// (rooms, users and read markers), so that the receiver notices if it has missed any.
+    /// A heartbeat. It carries the sender's latest revision numbers for presence (who is online) and for soft state
+    /// (rooms, users and read markers), so that the receiver notices if it has missed a change.
     Beat {
         presence: PresencePlace,
         soft: u64,
-        /// The facts (decisions about accounts and ranks) that the sender has: for each node's log, the number of the
-        /// last one.
+        /// The facts (decisions about accounts and ranks) that the sender has stored: the highest `seq` for each
+        /// origin.
         #[serde(default, skip_serializing_if = "VersionVector::is_empty")]
         facts: VersionVector,
-        /// The address at which people open the page of the web bridges (`chat-web`) that are connected to the sender.
-        /// The receiver ignores an address that it cannot parse.
+        /// The public URL of the chat's web page, as reported by the web bridges (`chat-web`) that are connected to the
+        /// sender. The receiver ignores a URL that it cannot parse.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         public_url: Option<String>,
     },
     /// Requests the facts (decisions about accounts and ranks) that the sender lacks. `held` is the version vector of
     /// the facts that the sender already has.
     FactsAsk { held: VersionVector },
-    /// Answers `FactsAsk` with facts (decisions about accounts and ranks). They are in an order in which the receiver
-    /// can add them one by one.
+    /// Answers `FactsAsk` with facts (decisions about accounts and ranks). Each fact comes after those that it depends
+    /// on, so the receiver can add them one by one.
     Facts {
         facts: Vec<Arc<Fact>>,
         /// True if the sender has further facts that the receiver lacks. The receiver should then ask again.
@@ -116,8 +118,8 @@ pub enum PeerFrame {
     PresenceAll(PresenceSnapshot),
     /// Reports who came online, left, entered a room or changed their name on the sending node.
     Presence(PresenceChanges),
-    /// Requests the rows of soft state (rooms, users and read markers) that changed on the receiving node after its
-    /// change number `since`.
+    /// Requests the rows of soft state (rooms, users and read markers) that changed on the receiving node after
+    /// revision `since`.
     SoftAsk { since: u64 },
     /// Answers `SoftAsk` with the rows that have changed.
     Soft(SoftPage),
@@ -191,8 +193,8 @@ pub struct Hello {
     /// The address at which the node accepts other nodes. If its IP is unspecified (`0.0.0.0`), the receiver takes the
     /// IP from which the connection comes.
     pub peer_address: String,
-    /// The dialing node numbers its connections. If it dials the same node twice, only the connection with the higher
-    /// number stays.
+    /// The sequence number that the dialing node gave to this connection. If a node dials the same peer twice, only the
+    /// connection with the higher number is kept.
     pub dial: u64,
     /// The node's raw wall clock, without the usual correction to the median of all nodes, so that the nodes can
     /// compare their clocks.
@@ -259,8 +261,8 @@ fn is_unknown(object: &BTreeMap<String, IgnoredAny>) -> bool {
             .all(|key| !FRAME_TYPES.contains(&key.as_str()))
 }
 
-/// Returns an upper limit for the bytes of `event` in a frame. JSON writes control characters as six bytes (`\u0007`),
-/// so a text can grow.
+/// Returns an upper bound for the size of `event` in a frame, in bytes. The bound allows for JSON escaping, which turns
+/// a control character into six bytes (`\u0007`).
 pub fn event_bytes_max(event: &Event) -> usize {
     /// Bytes for everything but the text: names, ids and numbers at their greatest length.
     const OVERHEAD_BYTES: usize = 1024;

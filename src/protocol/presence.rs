@@ -1,16 +1,16 @@
 //! Presence: the online users and their rooms, as nodes report them to each other. Client connections never carry these
 //! types.
 //!
-//! Each node numbers its changes from 1 after every start. A node that has missed a change of another node requests a
-//! snapshot: the list of all users on that node. So presence repairs itself, and no node has to store it.
+//! Each node numbers its presence changes from 1 after every start. If a peer sees a gap in these numbers, it requests
+//! a snapshot: the list of all users on that node. So presence repairs itself, and never has to be stored on disk.
 
 use serde::{Deserialize, Serialize};
 
 use super::ids::{Ts, Uid};
 use super::names::{RoomName, UserName};
 
-/// The part of a user's state that others see. If two nodes disagree about a user, the more recently set name wins, as
-/// does the more recently set away state, so that all nodes end with the same state.
+/// The part of a user's state that others see: the name and the away flag. If two nodes disagree, the most recently set
+/// value of each field wins, so that all nodes converge.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Face {
     pub uid: Uid,
@@ -36,7 +36,8 @@ impl Face {
         }
     }
 
-    /// Copies from `other` each value that is later than the one here. Returns whether anything changed.
+    /// Takes the name and the away state from `other`, each only if it was set more recently than in `self`. Returns
+    /// whether anything changed.
     pub fn merge(&mut self, other: &Face) -> bool {
         let mut changed = false;
         if (other.named_at, &other.name) > (self.named_at, &self.name) {
@@ -53,11 +54,11 @@ impl Face {
     }
 }
 
-/// The number of the last change that a node has reported about its online users. From this number, other nodes see
-/// whether they have missed a change.
+/// The sequence number of the last change that a node has reported about its online users. Other nodes use it to detect
+/// a missed change.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PresencePlace {
-    /// The reporting node's random number for this run, which differs after each start.
+    /// A random number that the reporting node draws at each start.
     pub incarnation: u64,
     /// The number of the last batch of changes, counted from 1 after each start.
     pub number: u64,
@@ -66,7 +67,7 @@ pub struct PresencePlace {
 /// The users with sessions on one node. A long list comes in several parts.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PresenceSnapshot {
-    /// The number of the last change that the snapshot contains.
+    /// The sequence number of the last change that the snapshot includes.
     pub place: PresencePlace,
     pub users: Vec<PresentUser>,
     /// Whether more parts follow. They come on the same connection, before any further change.
@@ -91,12 +92,11 @@ pub struct PresenceChanges {
     pub changes: Vec<PresenceChange>,
 }
 
-/// One change that a node reports about its online users. If a user opens a second session on the same node, this is
-/// not a change.
+/// One change that a node reports about its online users. A user's second session on the same node is not reported.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "change", rename_all = "snake_case")]
 pub enum PresenceChange {
-    /// A user without a session on this node has opened one, or a user's name or away state has changed.
+    /// A user has opened their first session on this node, or a user's name or away state has changed.
     Here {
         #[serde(flatten)]
         face: Face,
@@ -132,7 +132,7 @@ pub enum LeaveReason {
 }
 
 impl LeaveReason {
-    /// Returns the reason's text in `user_leave` frames.
+    /// Returns the string that stands for this reason in `user_leave` frames.
     pub fn as_str(self) -> &'static str {
         match self {
             LeaveReason::Quit => "quit",
@@ -162,7 +162,8 @@ pub struct UserRecord {
 }
 
 impl UserRecord {
-    /// Copies from `other` each value that is later than the one here. Returns whether anything changed.
+    /// Takes the name and `last_seen` from `other`, each only if it is more recent than in `self`. Returns whether
+    /// anything changed.
     pub fn merge(&mut self, other: &UserRecord) -> bool {
         let mut changed = false;
         if (other.claimed_at, &other.name) > (self.claimed_at, &self.name) {

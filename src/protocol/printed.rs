@@ -14,8 +14,8 @@ const COLUMN_MAX: usize = 500;
 /// Columns between two tab stops.
 const TAB_COLUMNS: usize = 8;
 
-/// Returns the lines that a terminal shows after printing the text. Tabs and lines without control characters stay as
-/// they are.
+/// Returns the lines that a terminal shows after printing the text. Tabs are kept, and a line without other control
+/// characters stays unchanged.
 pub fn printed(text: &str) -> Cow<'_, str> {
     let acts = |c: char| c.is_control() && !matches!(c, '\n' | '\t');
     if !text.contains(acts) {
@@ -97,7 +97,7 @@ impl ScreenRow {
     fn put(&mut self, c: char) {
         let width = c.width().unwrap_or(0);
         if width == 0 {
-            // A character without width belongs to the letter before it.
+            // A zero-width character, such as a combining accent, attaches to the letter before it.
             let until = self.cursor.min(self.columns.len());
             let mut before = self.columns[..until].iter_mut().rev();
             if let Some(letter) = before.find(|column| !column.is_empty()) {

@@ -1,4 +1,4 @@
-//! The address at which people open the page of a web bridge (`chat-web`, the server between browsers and nodes).
+//! The public URL of the chat's web page, which a web bridge (`chat-web`) serves.
 
 use std::fmt;
 use std::str::FromStr;
@@ -7,14 +7,14 @@ use url::Url;
 
 use super::accounts::TicketCode;
 
-/// Greatest length of a public address in bytes. A QR code with a longer link has more rows than a terminal.
+/// Greatest length of a public URL in bytes. The QR code for a longer link would be too tall for a terminal.
 const PUBLIC_URL_BYTES_MAX: usize = 200;
 
-/// The public address of the page, such as `https://chat.example/`. It ends with a slash.
+/// The public URL of the chat's web page, such as `https://chat.example/`. It ends with a slash.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PublicUrl(Url);
 
-/// The error for a text that is not the address of a page.
+/// The error for a string that is not a valid URL for the chat's web page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error(
     "that is no address of a page: it is like https://chat.example/ or http://10.0.0.1:8080/chat/"
@@ -22,8 +22,8 @@ pub struct PublicUrl(Url);
 pub struct BadPublicUrl;
 
 impl PublicUrl {
-    /// Returns the scheme, the host, and the port if it is not the usual one, as browsers send them in the HTTP header
-    /// `Origin`.
+    /// Returns the URL's origin as browsers send it in the HTTP header `Origin`: the scheme, the host, and the port
+    /// unless it is the default.
     pub fn origin(&self) -> String {
         self.0.origin().ascii_serialization()
     }
@@ -40,8 +40,8 @@ impl PublicUrl {
         format!("{self}hook/{token}")
     }
 
-    /// Chooses one of several addresses: https before http, then the first in the alphabet. So all nodes choose the
-    /// same one, whatever the order in which they have learned the addresses.
+    /// Chooses one of several URLs: https before http, then the alphabetically first. So all nodes choose the same URL,
+    /// whatever the order in which they have learned them.
     pub fn choose(urls: impl IntoIterator<Item = PublicUrl>) -> Option<PublicUrl> {
         let urls = urls.into_iter();
         urls.min_by_key(|url| (url.0.scheme() != "https", url.to_string()))
@@ -51,12 +51,12 @@ impl PublicUrl {
 impl FromStr for PublicUrl {
     type Err = BadPublicUrl;
 
-    /// Parses an address as people copy it from a browser: the part from `?` or `#` on is left out.
+    /// Parses a URL that may have been copied from a browser's address bar. Drops the query and the fragment.
     fn from_str(text: &str) -> Result<PublicUrl, BadPublicUrl> {
         let mut url = Url::parse(text).map_err(|_| BadPublicUrl)?;
         url.set_query(None);
         url.set_fragment(None);
-        // Without the slash, a browser would look for the page's files in the folder above.
+        // Without a trailing slash, a browser would resolve the page's relative URLs against the parent path.
         if !url.path().ends_with('/') {
             url.set_path(&format!("{}/", url.path()));
         }

@@ -31,7 +31,7 @@ pub enum ServerFrame {
     UserJoin(UserJoined),
     /// A user has left the room: none of the user's sessions is in it any more.
     UserLeave(UserLeft),
-    /// The users who entered and left a large room since the last `user_list_update`; or, in the answer to `who`, all
+    /// For a large room: the users who entered and left since the last `user_list_update`. In the answer to `who`: all
     /// users in the room.
     UserListUpdate(UserListUpdate),
     /// A user went away or came back.
@@ -118,13 +118,12 @@ pub struct Session {
     /// A token that opens a session of the same user on any node.
     pub token: String,
     pub node: String,
-    /// If the client signed in with an invitation, these are the invitation's rooms, and the client joins them. If the
-    /// client is an app (a script with its own name), these are the rooms to which it may send.
+    /// For a user who signed in with an invitation: the invitation's rooms, which the client then joins. For an app
+    /// (bot): the rooms to which it may send.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[cfg_attr(test, ts(optional, as = "Option<Vec<String>>"))]
     pub rooms: Vec<RoomRef>,
-    /// The user's name before the current one, if it is still reserved: other people may still use it to mention the
-    /// user.
+    /// The user's previous name, if it is still reserved. Other people can still mention the user by that name.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub former: Option<String>,
     /// HTTP only: the value for `Authorization: Bearer` in later requests.
@@ -174,8 +173,8 @@ pub struct Room {
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[cfg_attr(test, ts(optional, as = "Option<Vec<MessageUpdate>>"))]
     pub updates: Vec<MessageUpdate>,
-    /// Whether the room has further messages: older ones or, if the request had a `since`, newer ones. The client gets
-    /// them with `history`.
+    /// Whether the room has more messages than this answer contains: older ones by default, newer ones if the request
+    /// had a `since`. The client fetches them with `history`.
     pub more: bool,
     /// Tells which events the client has after this answer. When the client joins the room again, it sends this as
     /// `since`, and gets only what it has missed.
@@ -246,7 +245,7 @@ pub struct UserListUpdate {
     pub re: Option<Re>,
     pub room: String,
     pub total: u32,
-    /// Users who have entered the room since the last `user_list_update`, or have another name or away state.
+    /// Users who have entered the room, or changed their name or away state, since the last `user_list_update`.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[cfg_attr(test, ts(optional, as = "Option<Vec<UserInfo>>"))]
     pub joined: Vec<UserInfo>,
@@ -324,8 +323,8 @@ pub struct RoomInfo {
     #[serde(skip_serializing_if = "is_false", default)]
     #[cfg_attr(test, ts(optional, as = "Option<bool>"))]
     pub own: bool,
-    /// For a direct conversation whose `room` contains the other user's id instead of a name: that user's most recent
-    /// name. Absent otherwise.
+    /// Set only for a direct conversation whose `room` has the form `@=<id>`: the most recent name of the user with
+    /// that id.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub user: Option<String>,
 }
@@ -394,7 +393,8 @@ pub struct Message {
     pub late: bool,
 }
 
-/// A change of a message. `ts`, `origin` and `seq` are the position of the change itself.
+/// An edit, a deletion or a change of reactions. `ts`, `origin` and `seq` are the position of this update, not of the
+/// message.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
 pub struct MessageUpdate {
@@ -480,7 +480,7 @@ pub struct Results {
     pub messages: Vec<Message>,
     /// Whether older messages match too. The client requests them with `before` and the last message's `ts`.
     pub more: bool,
-    /// `false` while the node is still indexing its log, so that a later search may find more.
+    /// `false` while the node is still indexing its log. A later search may then find more matches.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub indexed: Option<bool>,
 }
@@ -501,7 +501,7 @@ pub struct Pong {
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub struct Disconnect {
     pub reason: CloseReason,
-    /// A sentence for a person.
+    /// A human-readable explanation.
     pub message: String,
 }
 
@@ -525,7 +525,7 @@ pub struct ErrorFrame {
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub re: Option<Re>,
     pub code: ErrorCode,
-    /// A sentence for a person.
+    /// A human-readable explanation.
     pub message: String,
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub retry_after_ms: Option<u64>,

@@ -1,5 +1,5 @@
-//! Soft state: rooms, users and read markers, which nodes store beside the event log and exchange. Nodes merge their
-//! versions of each row; the order and the number of merges do not matter.
+//! Soft state: rooms, users and read markers, which nodes store and exchange outside the event log. Nodes merge their
+//! versions of each row; merging is commutative and idempotent.
 //!
 //! Soft state is not in the event log, because that log keeps every event and would grow whenever somebody reads a
 //! room.
@@ -13,10 +13,10 @@ use super::ids::{Origin, Seq, Ts, Uid};
 use super::names::{RoomKey, RoomName};
 use super::presence::UserRecord;
 
-/// The id of a user who does not exist. This user's read marker in a room is a counter that rises when the room is
-/// removed and when it is created again, so an odd number means that the room is removed. Older nodes take it for an
-/// ordinary read marker, so they store it and pass it on. No real user has this id, because real ids have 12
-/// characters.
+/// The id of a dummy user, whose read marker in a room stores the room's removal count. The count rises when the room
+/// is removed and when it is created again, so an odd count means that the room is removed. Nodes of older versions
+/// treat the count as an ordinary read marker, so they still replicate it. No real user has this id, because real ids
+/// have 12 characters.
 pub static REMOVALS_READER: LazyLock<Uid> = LazyLock::new(|| constant(Uid::parse("nobody")));
 
 /// A dummy origin (log id) that no node uses. A read marker with this origin is not a reading position: its `seq`
@@ -45,13 +45,13 @@ pub enum SoftRow {
         origin: Origin,
         seq: Seq,
     },
-    /// A device of a member, which is a user with a password. Nodes of older versions, which have no members, do not
-    /// know this kind of row.
+    /// A device on which a member (a user with a password) has signed in. Versions from before members were introduced
+    /// do not recognize this kind of row.
     Device(DeviceRecord),
 }
 
-/// For how many microseconds a sign-in counts as new. If this node learns of a sign-in on another node within this
-/// time, it notifies the user's other devices.
+/// A sign-in counts as new for this many microseconds. If this node learns of a new sign-in on another node, it
+/// notifies the user's other devices.
 const NEW_FOR_US: i64 = 600 * 1_000_000;
 
 /// A device on which a member has signed in. If two nodes have different records of a device, the one with the later
@@ -62,7 +62,7 @@ pub struct DeviceRecord {
     /// When the device signed in, which distinguishes it from the user's other devices.
     pub signed_in_at: Ts,
     pub last_seen: Ts,
-    /// The address from which the device was last connected.
+    /// The IP address from which the device last connected.
     pub address: String,
     /// The client's description of the device, such as `Firefox on Linux`.
     pub name: String,
@@ -144,8 +144,7 @@ fn constant<T>(parsed: Result<T, Refusal>) -> T {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SoftPage {
     pub rows: Vec<SoftRow>,
-    /// The number of the page's last change. The sending node numbers its changes, and the next request names this
-    /// number as `since`.
+    /// The sending node's revision number of the last row on this page. The next request passes it as `since`.
     pub rev: u64,
     /// Whether the sending node has further rows after `rev`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]

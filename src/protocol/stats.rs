@@ -19,7 +19,8 @@ pub struct Stats {
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[cfg_attr(test, ts(optional, as = "Option<Vec<String>>"))]
     pub without_tls: Vec<String>,
-    /// Full statistics, for administrators only: those of the node that answers, or of all nodes that it can reach.
+    /// Full statistics, for administrators only. Depending on the request, they cover the answering node or all nodes
+    /// that it can reach.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[cfg_attr(test, ts(optional, as = "Option<Vec<NodeFigures>>"))]
     pub figures: Vec<NodeFigures>,
@@ -32,11 +33,12 @@ pub struct NodeInfo {
     /// The address at which the node accepts clients.
     pub address: String,
     pub up: bool,
-    /// Microseconds that the node took to answer the last health check. Only in the response of `chat-web` to
-    /// `/health`.
+    /// Microseconds that the node took to answer the last health check. Set only in `chat-web`'s response to `GET
+    /// /health`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub rtt_us: Option<u64>,
-    /// Seconds since the answering node lost its connection to this node. Only in `stats`, for a node that is down.
+    /// Seconds since the answering node lost its connection to the node described here. Set only in a `stats` frame,
+    /// and only if that node is down.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub down_s: Option<u64>,
 }
@@ -70,17 +72,17 @@ pub struct NodeFigures {
     /// Events in the log.
     pub events: u64,
     pub peers: Vec<PeerFigures>,
-    /// Connections and frames of other nodes that the node has rejected since the start.
+    /// Number of connections and frames that the node has rejected on its peer port since it started.
     pub links_refused: u64,
     /// Always 0 in this version. Only nodes up to commit f7203ad count rejected datagrams here.
     pub datagrams_refused: u64,
-    /// Problems that a person should look at, in words.
+    /// Human-readable descriptions of problems that need an operator's attention.
     pub alarms: Vec<String>,
     /// The node's program and version.
     pub server: String,
     /// Messages committed on this node since the start, including those of other nodes.
     pub messages: u64,
-    /// Lines passed to sessions since the start: a message to 50 sessions counts as 50.
+    /// Frames passed to sessions since the start: a message to 50 sessions counts as 50.
     pub deliveries: u64,
     /// Counts, since the start, the messages that reached this node late, after newer messages of the same room.
     pub late: u64,
@@ -88,14 +90,13 @@ pub struct NodeFigures {
     pub merged: u64,
     /// Requests answered with an error since the start.
     pub refused: u64,
-    /// Counts, since the start, the requests over the rate limit plus the connections over the limit per IP address.
+    /// Number of rate-limited requests, plus connections refused by the limit per IP address, since the start.
     pub throttled: u64,
     /// Requests and writes since the start that failed because of a bug or a disk error.
     pub faults: u64,
     /// How often since the start a session fell behind the events in memory, and had to read them from the log on disk.
     pub replays: u64,
-    /// How often since the start a session got a `gap` frame instead of the events that it missed, because they were
-    /// too many.
+    /// Number of `gap` frames sent since the start. A session gets one if it has missed too many events to replay.
     pub gaps: u64,
     /// Transactions of the store that failed since the start.
     pub commits_failed: u64,
@@ -150,8 +151,8 @@ pub struct PeerFigures {
     pub lag_events: u64,
     /// The other node's wall clock minus ours, in microseconds.
     pub clock_offset_us: i64,
-    /// Equal to `up` in this version. Only nodes up to commit f7203ad report here whether the other node's datagrams
-    /// arrive.
+    /// Equal to `up` in this version. In versions up to commit f7203ad, it says whether UDP datagrams from the other
+    /// node arrive.
     #[serde(default)]
     pub heard: bool,
     /// The other node's program and version.

@@ -1,6 +1,5 @@
-//! Reads the events of one or more rooms that a client has missed, in order of time. Events with the same time are
-//! sorted by origin, the name under which one store numbers its events. A version vector says which events the client
-//! already has.
+//! Reads the events that a client has missed in one or more rooms, in order of time. A version vector says which events
+//! the client already has. Events with the same time are sorted by origin (the name of the store that wrote them).
 
 use std::cmp::Reverse;
 use std::collections::{BinaryHeap, VecDeque};
@@ -31,7 +30,7 @@ pub(super) struct MissedEvent {
 }
 
 impl MissedEvent {
-    /// Returns which part of a message the event changes, or `None` if the event is a new message or a topic.
+    /// Returns whether the event is an edit, a deletion or a reaction; `None` for a new message or a topic.
     pub(super) fn update_kind(&self) -> Option<UpdateKind> {
         match self.kind {
             kind::EDIT => Some(UpdateKind::Edit),
@@ -47,11 +46,11 @@ pub(super) enum VisibleChange {
     Nothing,
     /// The position of the message that the event creates or changes.
     Message(MessagePosition),
-    /// A change of a message that this node does not have, or that the client receives only later.
+    /// An edit, deletion or reaction whose message has not reached this node yet, or reaches the client only later.
     OrphanUpdate(MessageUpdate),
 }
 
-/// The missed events of one room in one origin (the log of one store): those with `from < seq <= to`.
+/// The events of one room and one origin that the client has missed: those with `from < seq <= to`.
 struct OriginStream {
     rid: Rid,
     oid: Oid,
@@ -61,8 +60,7 @@ struct OriginStream {
     buffered: VecDeque<MissedEvent>,
 }
 
-/// Reads the events that a client has missed in some rooms, in order of time. Events with the same time are sorted by
-/// origin, the log of one store.
+/// Reads the events that a client has missed in some rooms, sorted by time and then by origin.
 pub(super) struct MissedEvents<'a> {
     reader: &'a Reader,
     since: &'a VersionVector,
@@ -74,8 +72,8 @@ pub(super) struct MissedEvents<'a> {
 }
 
 impl<'a> MissedEvents<'a> {
-    /// Prepares to read the rooms' events that are in `up_to` and not in `since`. A room that does not exist has no
-    /// events.
+    /// Prepares to read the rooms' events that the version vector `up_to` covers and `since` does not. A room that does
+    /// not exist has no events.
     pub(super) fn open(
         reader: &'a Reader,
         rooms: &[RoomKey],
@@ -213,8 +211,8 @@ impl<'a> MissedEvents<'a> {
         Ok(self.since.covers(&origin, seq) || self.up_to.covers(&origin, seq))
     }
 
-    /// Returns what users see of an update if this node does not have the message, or if the client receives the
-    /// message only later.
+    /// Returns the visible effect of an edit, deletion or reaction whose message has not reached this node yet, or
+    /// reaches the client only later.
     fn orphan_update(
         &self,
         event: &MissedEvent,

@@ -26,7 +26,8 @@ const EVENTS_SCANNED_MAX: usize = 4 * 1024;
 pub struct SincePage {
     /// The messages, oldest first. A page may have none even if more pages follow.
     pub messages: Vec<Message>,
-    /// Changes that have reached this node before their messages. The client may have these messages from another node.
+    /// Edits and deletions that reached this node before the messages that they change. The client may have received
+    /// those messages from another node.
     pub updates: Vec<MessageUpdate>,
     /// The version vector of the events that the client has after this page. The next call continues from here.
     pub since: VersionVector,
@@ -38,8 +39,8 @@ impl Reader {
     /// several together. The page ends after `limit` messages (200 at most) or about 256 KiB. A message that changed
     /// several times appears only once, on the page that covers its last change.
     ///
-    /// If this node does not have a changed message yet, the page contains only the change, in `updates`. Such a change
-    /// counts towards the limit. After the last page, the client has all events up to `up_to`.
+    /// If an edit or deletion has reached this node before its message, the page lists it in `updates`, where it counts
+    /// towards `limit`. After the last page, the client has all events that `up_to` covers.
     pub fn since(
         &self,
         rooms: &(impl AsRef<[RoomKey]> + ?Sized),
@@ -54,8 +55,8 @@ impl Reader {
         };
         let mut bytes = 0;
         let mut looked_at = 0;
-        // For each message, the position of the last missed event that concerns it. Only this event adds the message to
-        // a page, so that the message comes only once.
+        // Maps each message to the position of the last missed event that created or changed it. The loop adds a
+        // message to the page only at that event, so that the client gets each message once.
         let mut last_places = HashMap::new();
         let mut missed = MissedEvents::open(self, rooms.as_ref(), since, up_to)?;
         while let Some((_, event)) = missed.peek() {
@@ -137,9 +138,9 @@ impl Reader {
             if missed(changed.last_update)? && self.is_in_room(changed.last_update, standing.rid)? {
                 places.push(changed.last_update);
             } else {
-                // The message's last update does not qualify: the client already has it, will receive it live, or the
-                // update names another room. The client may still have missed earlier updates, so all updates are
-                // checked.
+                // The message's last update is not a missed event of this room: the client already has it or will
+                // receive it live, or it names another room. The client may still have missed an earlier update, so
+                // check them all.
                 places.extend(self.updates_of(&format!("{uid}.{nonce}"), standing.rid)?);
             }
         }

@@ -1,13 +1,13 @@
 //! Stores the events of all nodes in an SQLite database, which is called the log. An event is a message, an edit, a
-//! deletion, a reaction or a room's new topic. Each store numbers the events of its own node's users: `seq` is 1, 2, 3
-//! and so on. Every store counts from 1, so an event is identified by its `seq` and the store's unique name, the
-//! *origin*.
+//! deletion, a reaction or a room's new topic. Each node has one store, which numbers the events written on that node:
+//! `seq` is 1, 2, 3 and so on. Every store counts from 1, so an event is identified by its `seq` and the store's unique
+//! name, the *origin*.
 //!
 //! The store owns the data folder and the only thread that writes to the log. It acknowledges an event and shows it to
 //! users only once the event is on disk. The events of this node and of its peers (the other nodes) come out of one
 //! stream, in the order of their commits. Peers, but never users, may get this node's events before the commit, so that
-//! their disks write in parallel with the local disk. The store never reads the network. It does not decide who may be
-//! in a room, only who may change a message.
+//! their disks write in parallel with the local disk. The store never reads the network. It checks who may edit or
+//! delete a message, but not who may be in a room.
 //!
 //! # Interface
 //!
@@ -139,10 +139,10 @@ enum PendingState {
 pub struct Slot(mpsc::OwnedPermit<WriteRequest>);
 
 impl Store {
-    /// Opens the log (the database of events) in the folder `dir`, and creates both if they do not exist. `node` is the
-    /// node's name, which becomes the prefix of the store's origin (the name under which it numbers its events).
-    /// `marks` is the folder for a file that records which of this node's events other nodes may already have received
-    /// (see the module `high_water_mark`). This folder is normally [`MARKS`].
+    /// Opens the event log in the folder `dir`, and creates the folder and the log if they do not exist. `node` is the
+    /// node's name, which becomes the prefix of the store's origin. `marks` is the folder of the high-water mark,
+    /// normally [`MARKS`]. The mark records the last local event that peers may have received (see the module
+    /// `high_water_mark`).
     ///
     /// # Errors
     /// `InUse`, `NotWritable`, `Newer`, `NotALog`, `SqliteTooOld`, `Unavailable`: the text of each error is for the
@@ -191,8 +191,8 @@ impl Store {
         Ok((store, Commits(committed)))
     }
 
-    /// Puts the new event into the writer's queue at once, before anybody awaits the result. So events are stored in
-    /// the order of the calls.
+    /// Puts the new event into the writer's queue during this call, not when the returned future is awaited. So events
+    /// are stored in the order of the calls.
     ///
     /// The errors of the returned future are `Busy`, `Unavailable` and `Closed`. A change of a message can also fail
     /// with `NoSuchMessage` (the message is not on this node, is in another room, or is deleted) or `Forbidden`
@@ -239,9 +239,8 @@ impl Store {
             .await
     }
 
-    /// Stores events from a peer. The store accepts an event only if its `seq` directly follows the last stored event
-    /// of the same origin (the log of one store), and skips all other events. The result contains the last stored `seq`
-    /// of each origin, so that the peer can continue after it.
+    /// Stores events from a peer. The store skips an event unless its `seq` directly follows the last stored `seq` of
+    /// its origin. The result contains the last stored `seq` of each origin, so that the peer can continue from there.
     ///
     /// # Errors
     /// `Unavailable`, `Closed`: none of the events is stored then.
@@ -296,9 +295,9 @@ impl Store {
         stored.await.map(|_| ())
     }
 
-    /// Stores a fact (a decision about a user) that this node has made. Returns false, and stores nothing, if another
-    /// fact already has the same number, or if the store has begun to number its facts under a new name (origin) since
-    /// the fact was made. The caller must then make the fact again.
+    /// Stores a fact that this node has made, such as the removal of a user. Returns false and stores nothing in two
+    /// cases: the fact's `seq` is already taken, or the store's origin has changed since the fact was made. The caller
+    /// must then make the fact again.
     ///
     /// # Errors
     /// `Unavailable`, `Closed`.
@@ -308,8 +307,8 @@ impl Store {
     }
 
     /// Gives this store a new random origin, the name under which it numbers its events. The next event gets `seq` 1,
-    /// and the old events stay. Call this when a peer has events that this store wrote and then lost. Under the old
-    /// origin, new events would get the numbers of the lost ones.
+    /// and the old events stay. Call this when a peer has events that this store wrote and then lost, so that new
+    /// events do not reuse the ids of the lost ones.
     ///
     /// # Errors
     /// `Unavailable`, `Closed`.
@@ -371,8 +370,8 @@ impl Store {
         let permit = searching.permit().await;
         let find = searching.finder();
         let read = self.read(move |log| {
-            // The permit limits the number of searches. The closure holds it, because the search continues even if the
-            // caller drops this future.
+            // The permit limits the number of concurrent searches. It moves into the closure, because the search keeps
+            // running even if the caller drops this future.
             let _permit = permit;
             find(log, &query, &scope, limit)
         });
@@ -390,8 +389,8 @@ impl Store {
         lock(&self.shared.held).clone()
     }
 
-    /// Returns the time of the last event that this node wrote under its current origin (the name under which its store
-    /// numbers events); 0 for none.
+    /// Returns the time of the last event that this node wrote under its current origin, or 0 if there is no such
+    /// event.
     pub fn last_written(&self) -> Ts {
         Ts(self.shared.last_written.load(Ordering::Acquire))
     }
@@ -458,8 +457,8 @@ impl Store {
 }
 
 impl Slot {
-    /// Puts the new event into the reserved place in the writer's queue. So the result is never `Busy`, in contrast to
-    /// [`Store::submit`].
+    /// Puts the new event into the reserved place in the writer's queue. Unlike [`Store::submit`], this never fails
+    /// with `Busy`.
     pub fn submit(self, event: NewEvent) -> PendingReceipt {
         let (reply, answer) = oneshot::channel();
         self.0

@@ -11,15 +11,14 @@ use super::interner::{Interner, Oid};
 use crate::node::injected_faults::{InjectedFault, is_injected};
 use crate::protocol::{Origin, Seq};
 
-/// Number of random characters at the end of an origin, the name under which a store numbers its events. Each character
-/// stands for five random bits.
+/// Number of random base32 characters at the end of an origin's name. Each character encodes five bits.
 const RANDOM_CHARS: usize = 8;
 const BASE32: &[u8; 32] = b"abcdefghijklmnopqrstuvwxyz234567";
 
 /// Returns the store's origin, the name under which it numbers its events. Creates a new origin if the log may have
-/// lost events or facts, which is possible in three cases: the file's `identity` differs from the stored one, the
-/// high-water `mark` is missing, or the log ends before the mark. The mark records the last event and fact that peers
-/// may have received.
+/// lost events or facts that peers have received. There are three signs of such a loss: the database file's `identity`
+/// differs from the one recorded in it, the high-water `mark` is missing, or the log ends before the event or fact that
+/// the mark records.
 pub(super) fn load_or_create(
     conn: &Connection,
     names: &Interner,
@@ -60,7 +59,7 @@ pub(super) fn load_or_create(
     }
 }
 
-/// Reads the store's origin, the name under which it numbers its events, from the log's file.
+/// Reads the store's current origin from the database.
 pub(super) fn load(
     conn: &Connection,
     names: &Interner,
@@ -72,7 +71,7 @@ pub(super) fn load(
     Ok(Some((names.oid_or_new(conn, &origin)?, origin)))
 }
 
-/// Creates a new origin, the name under which the store numbers its events, and writes it to the log's file.
+/// Creates a new origin for the store, and writes it to the database.
 pub(super) fn create(
     conn: &Connection,
     names: &Interner,

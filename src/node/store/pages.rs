@@ -25,9 +25,9 @@ enum Direction {
 }
 
 impl Reader {
-    /// Returns the newest messages. A page ends after `limit` messages (200 at most) or about 256 KiB, but includes all
-    /// messages with the same time as the last one. A page contains only messages that the version vector `up_to`
-    /// covers. The same rules apply to all functions here that return a page.
+    /// Returns the newest messages that the version vector `up_to` covers. A page ends after `limit` messages (200 at
+    /// most) or about 256 KiB, but never between two messages with the same time. `limit` and `up_to` mean the same in
+    /// all methods that return a [`Page`].
     pub fn newest(
         &self,
         rooms: &(impl AsRef<[RoomKey]> + ?Sized),
@@ -136,15 +136,15 @@ impl Reader {
     }
 }
 
-/// Merges the pages of several rooms, which were all read from the same time in the same direction.
+/// Merges the pages of several rooms. All pages must have the same start time and direction.
 fn merge(pages: Vec<Page>, direction: Direction, limit: usize) -> Page {
     // A sort key that grows in the reading direction.
     let distance = |message: &Message| match direction {
         Direction::Before(_) => -message.ts.0,
         Direction::After(_) => message.ts.0,
     };
-    // A page with `more` ends before its room's messages do. The merged page must stop at the nearest end of such a
-    // page, or it would skip messages of that room.
+    // If a room's page has `more` set, that room has messages beyond the page's end. The merged page must stop at the
+    // first such end in the reading direction, or it would skip those messages.
     let ends = pages.iter().filter(|page| page.more);
     let ends = ends.filter_map(|page| page.messages.iter().map(distance).max());
     let end = ends.min().unwrap_or(i64::MAX);

@@ -39,7 +39,7 @@ pub struct RoomSummary {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Topic {
     pub topic: String,
-    /// The name that the user who set the topic had at that time.
+    /// The user who set the topic, by the name that they had at that time.
     pub user: String,
     pub place: Place,
 }
@@ -137,8 +137,8 @@ impl Reader {
         self.rooms_and(|_| false)
     }
 
-    /// Returns all existing rooms, plus the removed rooms for which `used` returns true because users are still in
-    /// them. The result is sorted by name and excludes direct conversations.
+    /// Returns all existing rooms, plus the removed rooms that still have users in them. The callback `used` says
+    /// whether a room has users. The result is sorted by name and excludes direct conversations.
     pub fn rooms_and(
         &self,
         used: impl Fn(&RoomKey) -> bool,
@@ -285,7 +285,7 @@ impl Reader {
     }
 
     /// Returns a hash of the events of `origin` with `after < seq <= up_to`. The hash is the same on every node that
-    /// holds the same events. If events are missing or unreadable, returns a text that differs from every hash.
+    /// holds the same events. If events are missing or unreadable, returns a string that equals no valid hash.
     pub fn hash(&self, origin: &Origin, after: Seq, up_to: Seq) -> Result<String, StoreError> {
         let count = usize::try_from(up_to.saturating_sub(after)).unwrap_or(usize::MAX);
         let events = match self.events_after(origin, after, count, usize::MAX) {
@@ -304,13 +304,13 @@ impl Reader {
         Ok(hasher.finalize().to_hex().to_string())
     }
 
-    /// Counts the messages of the room after the user's read marker `read`, and stops at `max`. Messages after the
-    /// version vector `up_to` do not count. If several nodes accepted the same message, the message counts once for
-    /// each node, so the number may be slightly too high after a network partition.
+    /// Counts the room's messages that a user has not read, up to `max`. `read` is the user's read marker. Only
+    /// messages that the version vector `up_to` covers are counted. A message that several nodes accepted counts once
+    /// for each node, so the count may be slightly too high after a network partition.
     ///
-    /// In a direct conversation, the count excludes deleted messages and the messages of the user, whose id is passed
-    /// as `by`. In a room, it includes both, so that SQLite only has to scan an index. Counting must be fast, because
-    /// each new connection asks for the unread counts of many rooms.
+    /// In a direct conversation, the count excludes deleted messages and the user's own (`by` is the user's id). In a
+    /// room, it includes both kinds, so that SQLite only has to scan an index. Counting must be fast, because each new
+    /// connection asks for the unread counts of many rooms.
     pub fn unread(
         &self,
         room: &RoomKey,

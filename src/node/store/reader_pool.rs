@@ -10,7 +10,7 @@ use super::reader::Reader;
 use super::schema;
 use crate::node::lock::lock;
 
-/// Number of reads that run at once. Each read is short, and further ones would only wait for the same disk.
+/// Maximum number of concurrent reads. A higher limit would not help: reads are short, and all use the same disk.
 const READERS_MAX: usize = 4;
 
 #[derive(Debug)]

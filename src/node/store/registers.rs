@@ -11,7 +11,7 @@ use super::merge::Merge;
 use crate::node::injected_faults::{InjectedFault, is_injected};
 use crate::protocol::{Body, Event, MessageId, RoomKey};
 
-/// The changes of a message: a row of the table `changed`.
+/// The combined effect of a message's edits, deletions and reactions: a row of the table `changed`.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct MessageChanges {
     pub(super) edit: Option<StoredPosition>,
@@ -49,8 +49,9 @@ impl Merge<'_> {
         }
     }
 
-    /// Lets the callback `how` modify the message's row in the table `changed`, and returns the callback's result. Its
-    /// second argument is true if the update at `place` is later than all edits of the message so far.
+    /// Lets the callback `how` modify the message's row in the table `changed`, and returns the callback's result. The
+    /// callback's second argument is true if the update at position `place` is later than every stored edit of the
+    /// message.
     fn change_message(
         &self,
         id: &MessageId,

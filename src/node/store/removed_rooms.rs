@@ -2,8 +2,8 @@
 //!
 //! A room's removal count rises by 1 when the room is removed, and by 1 when it is created again. So the count is odd
 //! while the room is removed. The count is not in the event log: nodes replicate it as the read marker of a dummy user
-//! ([`REMOVALS_READER`]), and the greatest count wins. A room with a message always exists: if somebody wrote in the
-//! room on the other side of a network partition, the message restores the room.
+//! ([`REMOVALS_READER`]), and the greatest count wins. A room with a message exists whatever its count. So if one side
+//! of a network partition removes a room while the other side writes in it, the room comes back.
 
 use std::collections::HashSet;
 

@@ -1,4 +1,4 @@
-//! Returns missed events one by one, for a client that has read the live events too slowly.
+//! Replays events from the log, one by one, for a client that has missed live events because it reads too slowly.
 
 use std::sync::Arc;
 
@@ -12,8 +12,8 @@ use super::registers;
 use crate::protocol::limits::PAGE_BYTES;
 use crate::protocol::{Event, RoomKey, VersionVector};
 
-/// Greatest number of events that one call reads, so that it does not take long. Events that the call skips because
-/// they have no visible effect count too.
+/// Maximum number of events that one call scans, so that the call stays short. This includes events that are skipped
+/// because they have no visible effect.
 const EVENTS_SCANNED_MAX: usize = 4 * 1024;
 
 /// A part of the missed events.
@@ -25,8 +25,8 @@ pub struct Replay {
     pub more: bool,
 }
 
-/// A missed event with its visible effect, after all later edits and deletions. The replay skips events that have no
-/// visible effect.
+/// A missed event and its effect for users. The effect shows the message in its current state, with later edits and
+/// deletions applied. The replay skips events that have no visible effect.
 #[derive(Clone, Debug)]
 pub struct Replayed {
     pub event: Arc<Event>,
@@ -34,9 +34,9 @@ pub struct Replayed {
 }
 
 impl Reader {
-    /// Returns the next part of the room's events that are not in `since`, in order, with the current state of their
-    /// messages. A part has at most `limit` events and about 256 KiB. After the last part, the client has all events up
-    /// to `up_to`.
+    /// Returns the next batch of the room's events that the version vector `since` does not cover, in order, each with
+    /// the current state of its message. A batch has at most `limit` events and about 256 KiB. After the last batch,
+    /// the client has all events that `up_to` covers.
     pub fn replay(
         &self,
         room: &RoomKey,

@@ -24,7 +24,7 @@ pub(super) const FACTS_VERSION: i64 = 3;
 /// Earlier versions of SQLite can corrupt a write-ahead log.
 const SQLITE_VERSION_MIN: i32 = 3_051_003;
 
-/// How long a connection waits until another connection releases a lock. Normally, all locks are released much sooner.
+/// Timeout for a connection that waits for another connection's lock. Locks are normally released much sooner.
 const BUSY_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// How long the writer waits for a lock. The writer waits for readers only to restart the write-ahead log from its
@@ -35,8 +35,8 @@ const WRITER_BUSY_TIMEOUT: Duration = Duration::from_millis(250);
 const WRITER_CACHE_KIB: i64 = 32 * 1024;
 const READER_CACHE_KIB: i64 = 4 * 1024;
 
-/// Number of prepared statements that a connection caches. The store has fewer different statements, so each connection
-/// parses a statement only once.
+/// Capacity of each connection's cache of prepared statements. All SQL statements of the store fit into it, so a
+/// connection parses each statement only once.
 const STATEMENT_CACHE_SIZE: usize = 128;
 
 /// - `meta`: the store's own origin (the name under which it numbers its events), and the identity of the log's file.
@@ -163,9 +163,9 @@ fn open(path: &Path) -> Result<Connection, StoreError> {
     Ok(conn)
 }
 
-/// Upgrades the tables from version 1, which lacks the column `origins.identified`. For each origin (the log of one
-/// store), this column says up to which `seq` the table `identity` has all messages. In version 1, that table always
-/// has all messages, so the column gets the last `seq` of each origin.
+/// Upgrades the tables from version 1 by adding the column `origins.identified`. This column holds the `seq` up to
+/// which the table `identity` lists all messages of an origin. In version 1 that table is always complete, so the
+/// column starts at each origin's last `seq`.
 fn migrate(conn: &Connection) -> Result<(), StoreError> {
     conn.execute_batch(&format!(
         "BEGIN IMMEDIATE;

@@ -19,8 +19,8 @@ use super::schema;
 use crate::protocol::fact::Fact;
 use crate::protocol::{Event, Origin, Ts, VersionVector};
 
-/// The storage of a simulated machine. `dir` is its disk. `marks_dir` stands for an in-memory folder, which a reboot
-/// clears. That folder holds the high-water marks, each of which records a store's last event that other nodes may have
+/// The storage of a simulated machine. `dir` is its disk. `marks_dir` simulates the tmpfs folder that holds the
+/// high-water marks and is cleared by a reboot. A high-water mark records a store's last event that peers may have
 /// received.
 pub(in crate::node) struct SimulatedDisk {
     dir: TempDir,
@@ -37,7 +37,7 @@ pub(in crate::node) struct DiskSnapshot {
     wal: Vec<u8>,
 }
 
-/// The store of a running process.
+/// The store of a simulated process, from its start until it ends.
 pub(in crate::node) struct SimulatedStore {
     log: Log,
     reader: Reader,
@@ -189,8 +189,8 @@ impl SimulatedStore {
         self.log.roll_back();
     }
 
-    /// Returns the number of messages whose position in the log is only in memory, and whether the store is writing
-    /// such positions to their table.
+    /// Returns the number of cached message positions that are not yet flushed to the database, and whether a flush is
+    /// in progress.
     pub(in crate::node) fn unflushed_positions(&self) -> (usize, bool) {
         self.log.message_positions.unflushed()
     }

@@ -1,11 +1,10 @@
 //! Soft state, which nodes exchange beside the log: which rooms exist, who has which name, how far each user has read,
 //! and on which devices members have signed in.
 //!
-//! A row can be merged with other nodes' versions of it in any order and any number of times, with the same result.
-//! Each change of a row gives it the next number `rev` of this store, so that a peer can request all changes since its
-//! last request. A store that was restored from a backup reuses some `rev` numbers, but it also gets a new *origin*,
-//! the name under which it numbers its events. So a peer that sees a new origin requests all rows of that store again,
-//! from `rev` 0.
+//! A row can be merged with other nodes' versions of it in any order and any number of times, with the same result. A
+//! changed row gets the store's next revision number, `rev`, so that a peer can request all changes since its last
+//! request. A store that was restored from a backup reuses some revision numbers, but it also gets a new *origin* (its
+//! unique name). A peer that sees the new origin requests all rows of that store again, from `rev` 0.
 
 use rusqlite::{Connection, OptionalExtension};
 
@@ -17,7 +16,7 @@ use crate::protocol::presence::UserRecord;
 use crate::protocol::soft::{OWN_ROOMS, SoftPage, SoftRow};
 use crate::protocol::{NameKey, Origin, RoomKey, RoomName, Seq, Ts, Uid, UserName, VersionVector};
 
-/// Returns the number `rev` of the last change of soft state: rooms, names, read markers and devices.
+/// Returns the highest revision number (`rev`) in the soft state: rooms, names, read markers and devices.
 pub(super) fn greatest_rev(conn: &Connection) -> Result<i64, StoreError> {
     let of_devices = device_rows::greatest_rev(conn)?;
     let rev = conn.query_row(
@@ -135,8 +134,8 @@ impl Log {
 }
 
 impl Reader {
-    /// Returns the rows of soft state (rooms, names, read markers, devices) that changed after the change with the
-    /// number `rev`, at most `limit` of them.
+    /// Returns at most `limit` rows of soft state (rooms, names, read markers, devices) that changed after revision
+    /// `rev`.
     pub fn soft_since(&self, rev: u64, limit: usize) -> Result<SoftPage, StoreError> {
         let mut found = self.soft_rooms_since(rev, limit)?;
         found.extend(self.soft_users_since(rev, limit)?);
@@ -177,9 +176,9 @@ impl Reader {
         Ok(self.read_marker_and_own(uid, room)?.0)
     }
 
-    /// Returns the user's read marker in the room, and a counter that rises when the user joins or leaves the room.
-    /// While the counter is odd, the room is one of the user's "own rooms", which every device of the user opens
-    /// automatically ([`SoftRow::own_room`]).
+    /// Returns the user's read marker in the room, and the counter of [`SoftRow::own_room`]. The counter becomes odd
+    /// when the user first joins the room, and even when the user leaves it. While it is odd, every device of the user
+    /// opens the room automatically.
     pub fn read_marker_and_own(
         &self,
         uid: &Uid,

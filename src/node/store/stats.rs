@@ -54,8 +54,8 @@ impl Counters {
         }
     }
 
-    /// Counts a committed transaction. `received` holds the arrival time of each of its requests. `written` is the
-    /// number of events that it wrote, and `events` is the log's new total.
+    /// Records a committed transaction. `received` holds the arrival time of each request in the transaction. `written`
+    /// is the number of events in the transaction, and `events` is the number now in the log.
     pub(super) fn record_commit(&self, received: &[Instant], written: u64, events: u64) {
         let now = Instant::now();
         let mut state = lock(&self.state);

@@ -28,17 +28,16 @@ const COPY_AT_PAGES: i64 = 1024;
 /// preallocated 16 MiB file for the pages that are written between two checks of the length.
 const RESTART_AT_PAGES: i64 = 3 * 1024;
 
-/// The writer cannot restart the write-ahead log (overwrite it from its beginning) while another thread copies it into
-/// the database file. The writer then tries again after some more transactions. But once the write-ahead log has this
-/// many pages, the writer waits for that thread.
+/// If the checkpoint thread is copying pages when the write-ahead log is due for a restart, the writer postpones the
+/// restart. Once the write-ahead log has this many pages, the writer instead waits for the thread to finish.
 const WAIT_AT_PAGES: i64 = 2 * RESTART_AT_PAGES;
 
-/// If a reader keeps the writer from restarting the write-ahead log (overwriting it from its beginning), the writer
-/// tries again after this time. Each attempt can delay all writes by 250 ms.
+/// Time until the writer's next attempt to restart the write-ahead log, after a reader has blocked the restart. Each
+/// attempt can delay all writes by 250 ms.
 const RESTART_PAUSE: Duration = Duration::from_secs(1);
 
-/// If the writer could not restart the write-ahead log (overwrite it from its beginning), it tries again after
-/// [`RESTART_PAUSE`], or sooner if the write-ahead log has grown by this many pages (12 MiB).
+/// After a failed restart of the write-ahead log, the writer normally waits for [`RESTART_PAUSE`]. It tries again
+/// sooner if the write-ahead log has grown by this many pages (12 MiB).
 const PAUSE_PAGES_MAX: i64 = 3 * 1024;
 
 /// Size of the write-ahead log's file in bytes. The store extends the file to this size when it opens, because commits
@@ -77,9 +76,9 @@ fn preallocate_wal(log: &Path) {
     }
 }
 
-/// Allocates blocks for the index of a database's write-ahead log, which is a memory-mapped file. If a block is
-/// missing and the disk is full, a write to the index kills the process (SIGBUS). SQLite itself allocates only
-/// one block in each 4 KiB, which is too little on file systems with smaller blocks.
+/// Allocates all disk blocks of the write-ahead log's index, the memory-mapped `-shm` file. On a full disk, a write to
+/// an unallocated block of that file kills the process (SIGBUS). SQLite itself allocates only one block per 4 KiB,
+/// which leaves holes on file systems with smaller blocks.
 ///
 /// This function never closes the file that it opens. When a process closes any descriptor of a file, it loses all its
 /// locks on that file, including those of SQLite. The next program that opens the log would then find no lock, and
@@ -119,12 +118,12 @@ fn fill_with_zeros(file: &File, from: u64, end: u64) -> io::Result<()> {
     file.sync_all()
 }
 
-/// Starts the checkpoints, which copy the write-ahead log into the database file. The writer owns this value.
+/// The writer's handle for starting checkpoints, which copy the write-ahead log into the database file.
 pub(super) struct Checkpointer {
     wake: Option<SyncSender<()>>,
     thread: Option<JoinHandle<()>>,
-    /// The writer's thread and the checkpoint thread hold this lock while they run a checkpoint, so that only one of
-    /// them does.
+    /// Held during a checkpoint, so that the writer's thread and the checkpoint thread never run checkpoints at the
+    /// same time.
     copy_lock: Arc<Mutex<()>>,
     events: u64,
     commits: u32,
@@ -133,8 +132,8 @@ pub(super) struct Checkpointer {
     pause: Option<RestartPause>,
 }
 
-/// A back-off after the writer has failed to restart the write-ahead log (overwrite it from its beginning). It ends at
-/// the time `until`, or earlier if the write-ahead log reaches `at_pages` pages.
+/// A back-off after a failed restart of the write-ahead log. The back-off ends at the time `until`, or earlier if the
+/// write-ahead log reaches `at_pages` pages.
 struct RestartPause {
     until: Instant,
     at_pages: i64,

@@ -1,5 +1,5 @@
-//! The only thread that writes to the log. It runs many waiting requests in one transaction. After the commit, it first
-//! passes the events in order to the publishing task, which shows them to users, and then answers the requests.
+//! The only thread that writes to the log. It batches the queued requests into one transaction. After the commit, it
+//! passes the events in order to the task that publishes them to users, and then answers the requests.
 
 use std::path::Path;
 use std::sync::atomic::{AtomicI64, AtomicU64, Ordering};
@@ -19,16 +19,15 @@ use crate::protocol::fact::Fact;
 use crate::protocol::soft::SoftRow;
 use crate::protocol::{Event, Origin, VersionVector};
 
-/// Number of requests that may wait for the writer. The writer usually handles that many in less than a tenth of a
-/// second.
+/// Capacity of the writer's request queue. The writer usually works through a full queue in less than 100 ms.
 pub(super) const QUEUE_MAX: usize = 8 * 1024;
 
 /// The writer adds no further request to a transaction that has this many events. It never splits a request, so
 /// a transaction can be larger.
 const BATCH_EVENTS_MAX: usize = 1024;
 
-/// Number of committed transactions that may wait for the publishing task, which shows their events to users. If more
-/// are waiting, the writer waits too.
+/// Maximum number of committed transactions that are queued for the task that publishes their events to users. If this
+/// queue is full, the writer blocks.
 pub(super) const COMMITS_WAITING_MAX: usize = 64;
 
 type ReplySender<T> = oneshot::Sender<Result<T, StoreError>>;
@@ -82,8 +81,8 @@ pub(super) struct SharedState {
     pub(super) counters: Counters,
     /// Number of events in the log.
     pub(super) events: AtomicU64,
-    /// The time in microseconds of the last event that this node wrote under its current origin, the name under which
-    /// its store numbers events; 0 for none.
+    /// The time in microseconds of the last event that this node wrote under its current origin, or 0 if there is no
+    /// such event.
     pub(super) last_written: AtomicI64,
 }
 
@@ -113,7 +112,7 @@ struct Batch {
 }
 
 impl Writer {
-    /// Runs until the store is closed or nobody uses it any more.
+    /// Runs until the store is closed or all its handles are dropped.
     pub(super) fn run(mut self) {
         let mut closed = None;
         while closed.is_none() {

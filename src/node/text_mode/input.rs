@@ -1,4 +1,4 @@
-//! Handles what a person types: a name, a text, a command.
+//! Handles the lines that a person types: a user name, a chat message or a command.
 
 use super::line_editing::apply_edits;
 use super::line_parts::{self, write_notice};
@@ -112,7 +112,7 @@ fn run_command(mode: &mut TextMode, line: &str, command: &str, out: &mut Vec<u8>
         ),
         "join" | "j" => join(mode, rest, out),
         "query" => join(mode, &format!("@{}", rest.trim_start_matches('@')), out),
-        // Ignores all words after the room's name, because IRC users add a good-bye there.
+        // Ignores all words after the room's name, because IRC users put a parting message there.
         "leave" | "part" => leave(
             mode,
             rest.split_whitespace().next().unwrap_or_default(),
@@ -163,7 +163,7 @@ pub(super) fn join(mode: &mut TextMode, name: &str, out: &mut Vec<u8>) {
                 limit: Some(JOIN_MESSAGES),
             },
         ),
-        // A direct conversation cannot be joined, so the command shows its latest messages.
+        // Direct conversations have no join request, so `/join @bob` shows the latest messages instead.
         Ok(room @ (RoomRef::Direct(_) | RoomRef::DirectUid(_))) => mode.send_and_wait(
             AwaitedRequest::OpenDirect,
             ClientFrame::History {
@@ -364,7 +364,7 @@ fn show_usage(verb: &str, out: &mut Vec<u8>) {
     }
 }
 
-/// Returns the room that a command names, or the current one.
+/// Parses `name`, the room argument of a command. Returns the current room if `name` is empty.
 fn room_or_current(mode: &TextMode, name: &str, out: &mut Vec<u8>) -> Option<RoomRef> {
     if name.is_empty() {
         if mode.current.is_none() {

@@ -1,6 +1,6 @@
-//! Applies the editing keys in typed lines. Some telnet clients send each key as it is pressed, so the lines contain
-//! keys such as backspace. A terminal usually applies these keys itself and sends the corrected line. But if its
-//! backspace key does not send the erase character that `stty` has set, the key's byte stays in the line.
+//! Applies editing keys, such as backspace, that remain in a typed line. They remain in two cases. Some telnet clients
+//! send each key as it is pressed. And a terminal, which usually sends the corrected line, passes backspace on if that
+//! key does not send the erase character set by `stty`.
 
 use std::borrow::Cow;
 

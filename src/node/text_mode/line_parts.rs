@@ -16,17 +16,15 @@ const LINE_END: &[u8] = b"\r\n";
 /// The beginning of each notice from the server. A message begins with its time instead.
 const NOTICE_PREFIX: &str = "-- ";
 
-/// The indentation of a message's second and later lines. It is as wide as the time before the
-/// first line.
+/// The indentation of a message's continuation lines. It is as wide as the `12:04 ` that begins the first line.
 const INDENT: &str = "      ";
 
 pub(super) fn write_notice(out: &mut Vec<u8>, text: &str) {
     write_line(out, &format!("{NOTICE_PREFIX}{text}"));
 }
 
-/// Writes a line. Removes control characters, so that no text from another user can control the
-/// terminal. If the text has several lines, indents all but the first, so that none looks like
-/// another message.
+/// Writes the text and a line ending. Removes control characters, so that other users cannot send commands to the
+/// terminal. Indents all lines but the first, so that a continuation line cannot pass for a new message.
 pub(super) fn write_line(out: &mut Vec<u8>, text: &str) {
     let cleaned = clean(text, true);
     for (at, part) in cleaned.trim_end_matches('\n').split('\n').enumerate() {

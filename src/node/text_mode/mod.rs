@@ -4,13 +4,13 @@
 //! frames that come back become plain text. It keeps the state that a client program would keep (the name, the current
 //! room, the latest messages), and must never do what a client could not request itself.
 //!
-//! The connection creates a [`TextMode`] when the client's first line does not begin with `{`, as the JSON of a client
-//! program would. Then the connection
+//! The connection creates a [`TextMode`] if the client's first line does not begin with `{`, and so is not a JSON
+//! frame. From then on, the connection
 //!
 //! - handles all requests from [`TextMode::next_request`] before it takes the next line;
-//! - takes no line while [`TextMode::is_waiting`], because the response to the last request decides whether the next
-//!   line is a name or a text, and to which room a text goes;
-//! - passes each line to [`TextMode::typed`], but first any text that [`TextMode::next_held`] returns;
+//! - takes no line while [`TextMode::is_waiting`] is true, because the pending response decides whether the next line
+//!   is a user name or a chat message, and to which room a message goes;
+//! - passes each line to [`TextMode::typed`], after first passing any held-back message from [`TextMode::next_held`];
 //! - passes each frame for the client to [`TextMode::frame`] or, if it is already encoded, to [`TextMode::frame_line`].
 //!
 //! So `printf 'bob\n/join ops\nhello\n' | nc` says hello in `ops`, and only after joining it.
@@ -47,13 +47,13 @@ pub const JOIN_MESSAGES: usize = 20;
 /// Messages that `/history` shows by default.
 pub const HISTORY_MESSAGES: usize = 50;
 
-/// Maximum users that `/who` lists by name. It shows only the number of the remaining ones.
+/// Maximum number of users that `/who` lists by name. Further users are only counted, as in `and 12 more`.
 pub const WHO_USERS_MAX: usize = 200;
 
 #[derive(Debug)]
 pub struct TextMode {
     zone: TimeZone,
-    /// The current time. The connection sets it before it passes a line.
+    /// The current time. The connection updates it before each call of [`TextMode::typed`].
     now: Ts,
     /// The progress of choosing a name, until the person is signed in.
     name_claim: NameClaim,
@@ -67,7 +67,7 @@ pub struct TextMode {
     requests: VecDeque<Request>,
     /// The request whose response must arrive before the next line is handled.
     awaited: Option<AwaitedRequest>,
-    /// The texts that were sent and have no response yet.
+    /// The chat messages that the person has sent and the server has not yet confirmed or refused.
     unanswered: UnansweredTexts,
     /// The latest messages on the screen.
     recent: RecentMessages,
@@ -76,8 +76,8 @@ pub struct TextMode {
     /// The date of the latest line on the screen. If the next message has a different date, text mode prints that date
     /// first.
     last_day: Option<Date>,
-    /// The user who was last renamed, with the new name. If the person shares several rooms with that user, each room
-    /// reports the new name, but the screen shows it only once.
+    /// The id and new name from the last `renamed` frame, to detect repeats. The frame arrives once for each room that
+    /// the person shares with the renamed user, but the screen shows the rename only once.
     last_renamed: Option<(Uid, String)>,
 }
 
@@ -110,8 +110,8 @@ enum AwaitedRequest {
 }
 
 impl TextMode {
-    /// Creates a text mode. `zone` is the time zone of the times on the screen. `now` is the current time: its date
-    /// counts as already shown, so today's messages need no date line.
+    /// Creates a text mode. `zone` is the time zone of the times on the screen. `now` is the current time; text mode
+    /// prints no date line before today's first message, unless it has shown another day in between.
     pub fn new(zone: TimeZone, now: Ts) -> TextMode {
         TextMode {
             last_day: line_parts::date(now, &zone),
@@ -147,9 +147,9 @@ impl TextMode {
         self.name_claim.take_held_text()
     }
 
-    /// If a name was just refused, returns how long the connection should wait for another line. A script sends its
-    /// message right after its name, so text mode reports the refusal only if no line arrives during this pause. A line
-    /// that does arrive is handled, and may start another pause.
+    /// If a user name was just refused, returns how long the connection should wait for another line. Text mode reports
+    /// the refusal only if no line arrives during this pause, because a script sends its chat message right after the
+    /// name. A line that does arrive is handled, and may start another pause.
     pub fn pause(&self) -> Option<Pause> {
         self.name_claim.pause()
     }
@@ -178,8 +178,8 @@ impl TextMode {
         self.name_claim.has_held_text()
     }
 
-    /// Returns whether earlier input is not handled completely: a request waits to be handled, or a text waits until
-    /// the user has a name.
+    /// Returns whether earlier input is still pending: a request is queued, or a chat message is held back until the
+    /// person has a name.
     pub fn has_more(&self) -> bool {
         self.has_requests() || self.has_held()
     }
@@ -236,9 +236,10 @@ impl TextMode {
 /// The id (`re`) of a request whose response must arrive before the next line is handled. The response repeats this id.
 const AWAITED_RE: &str = "asked";
 
-/// The id (`re`) of a text that the person has sent. The response repeats this id, but the next line need not wait for
-/// it.
+/// The request id (`re`) of every chat message that the person sends. The response repeats this id. Text mode handles
+/// the next line without waiting for the response.
 const TEXT_RE: &str = "sent";
 
-/// The id (`re`) of all other requests. Their responses repeat this id, but the next line need not wait for them.
+/// The request id (`re`) of all other requests. The response repeats this id. Text mode handles the next line without
+/// waiting for the response.
 const COMMAND_RE: &str = "command";

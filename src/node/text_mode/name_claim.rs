@@ -1,9 +1,9 @@
 //! Claims a name in text mode, and handles the lines that arrive before the person has one.
 //!
-//! A script sends its name and its text at once: `printf 'cron\nbackup done\n' | nc n1 9001`. If
-//! the name is refused, the next line is still the text, and must not be taken for another name. So
-//! text mode reports the refusal only after a moment of silence. A line that arrives earlier counts
-//! as text. If the name stays taken, text mode sends this text under a similar name that is free.
+//! A script sends its user name and its chat message at once: `printf 'cron\nbackup done\n' | nc n1 9001`. If the name
+//! is refused, the second line must not be mistaken for another name. So text mode reports the refusal only after a
+//! moment without input, and treats a line that arrives before then as a chat message. If the name stays taken, text
+//! mode sends that message under a similar name that is free.
 
 use std::time::Duration;
 
@@ -13,8 +13,8 @@ use crate::protocol::accounts::TicketCode;
 use crate::protocol::names::UserName;
 use crate::protocol::{Claim, ClientFrame};
 
-/// If no line arrives within this time after a name was refused, text mode asks for another name. A
-/// script needs less time between two lines, and a person does not notice the delay.
+/// If no line arrives within this time after a name was refused, text mode asks for another name. A script sends its
+/// next line sooner than that, and a person does not notice the delay.
 const REFUSAL_DELAY: Duration = Duration::from_millis(250);
 
 /// Time between attempts to claim a name that is taken, while text mode holds back a message to send under that name.
@@ -34,7 +34,7 @@ pub(super) struct NameClaim {
     /// The name that was typed last.
     wanted: Option<UserName>,
     refused: Option<NameRefusal>,
-    /// A text that arrived after the line with the name. It waits until the user has a name.
+    /// A chat message that arrived right after a name that was taken. Text mode sends it once the person has a name.
     held: Option<String>,
     tries: u32,
     /// Counts the pauses in which text mode has waited for more input after a refused name. The connection detects a
@@ -48,7 +48,7 @@ pub(super) struct NameClaim {
 enum NameRefusal {
     /// Somebody else has the name. Contains a similar name that is free.
     Taken(UserName),
-    /// The typed text is not a valid name. Contains the reason, until the person has been told.
+    /// The typed line is not a valid name. Contains the reason until text mode has shown it.
     Invalid(Option<String>),
 }
 
@@ -79,7 +79,7 @@ impl NameClaim {
         Some(Pause { number, length })
     }
 
-    /// Returns the name that the person asked for, if it differs from `borne`, the name that the session got.
+    /// Returns the name that the person asked for, if the session got a different one. `borne` is the session's name.
     pub(super) fn denied_name(&self, borne: &str) -> Option<&UserName> {
         self.wanted.as_ref().filter(|name| name.as_str() != borne)
     }
@@ -168,9 +168,9 @@ pub(super) fn handle_failure(mode: &mut TextMode, why: &str, out: &mut Vec<u8>) 
     }
 }
 
-/// Ends the pause that follows a refused name, because no line has arrived during the pause, or because the client can
-/// send nothing more. If a message is held back, claims a name again in order to send it. Otherwise tells the person
-/// why the name was refused.
+/// Ends the pause that follows a refused name. Called when no line has arrived during the pause, or when the client has
+/// closed its side of the connection. If a chat message is held back, makes another attempt to claim a name, so that
+/// the message can be sent. Otherwise tells the person why the name was refused.
 pub(super) fn end_pause(mode: &mut TextMode, out: &mut Vec<u8>) {
     match mode.name_claim.refused.take() {
         Some(NameRefusal::Taken(free)) if mode.name_claim.has_held_text() => {

@@ -1,5 +1,5 @@
-//! The latest messages on the screen. With them, text mode shows a message only once, even if the server sends it
-//! again, and can tell whose message an edit changes.
+//! Remembers the latest messages on the screen. Text mode uses them to skip a message that the server sends again, and
+//! to name the author of an edited message.
 
 use std::collections::{HashMap, VecDeque};
 

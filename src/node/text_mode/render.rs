@@ -109,11 +109,11 @@ fn room_entered(mode: &mut TextMode, room: &Room, out: &mut Vec<u8>) {
     message_block(mode, &room.room, &room.messages, room.more, out);
 }
 
-/// Removes a room that the person may not see any more. If it was the current room, text mode does not switch to
-/// another one by itself, because the next typed lines may still be meant for the lost room.
+/// Forgets a room to which the person has lost access. If it was the current room, text mode does not switch to another
+/// room, because the next typed lines may still be meant for the lost one.
 ///
-/// The argument `now` is the room's new name if the room has become private and the person is a member. If it was the
-/// current room and no response is awaited, this function joins the room under that name and returns true.
+/// `now` is the room's new name, if the room has become private and the person is one of its members. The function then
+/// rejoins the room under that name and returns true, provided that it was the current room and no response is pending.
 fn lose_room(mode: &mut TextMode, room: &str, now: Option<&str>, out: &mut Vec<u8>) -> bool {
     mode.rooms.remove(room);
     if !mode.is_current(room) {

@@ -1,5 +1,5 @@
-//! The texts that were sent and have no response yet. If the server refuses one of them, the notice
-//! to the person quotes it.
+//! Remembers the sent chat messages that have no response yet, so that text mode can quote a message if the server
+//! refuses it.
 
 use std::collections::VecDeque;
 

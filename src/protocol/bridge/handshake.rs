@@ -9,10 +9,9 @@
 //!          "figures":true,"certificate":true,"secure":true,"public_url":true}
 //! ```
 //!
-//! A MAC is BLAKE3 keyed with [`Secret::bridge_key`], over the role of its sender, both nonces and both names. The role
-//! prevents an attacker from sending a side's own MAC back to that side. The nonces prevent an attacker from using an
-//! old MAC again.
-//! The module generates no random numbers: the caller passes in the nonce.
+//! A MAC is BLAKE3 keyed with [`Secret::bridge_key`], over the sender's role (bridge or node), both nonces and both
+//! names. The role prevents an attacker from reflecting a MAC back to its sender. The nonces prevent the replay of an
+//! old MAC. The module generates no random numbers: the caller passes in the nonce.
 
 use std::fmt;
 
@@ -73,20 +72,20 @@ pub struct Auth {
 pub struct Ready {
     pub node: String,
     mac: String,
-    /// Whether the node answers requests for the statistics of all nodes. An older node would close the link after such
-    /// a request.
+    /// Whether the node answers requests for the statistics of all nodes. A node of an older version would close the
+    /// link on receiving such a request.
     #[serde(default)]
     pub figures: bool,
-    /// Whether the node accepts the line with which the web bridge reports when the web bridge's HTTPS certificate
-    /// expires. An older node would close the link after this line.
+    /// Whether the web bridge may report when its HTTPS certificate expires (the `t` line). A node of an older version
+    /// would close the link on receiving that line.
     #[serde(default)]
     pub certificate: bool,
-    /// Whether the node accepts the word `secure` in the line that opens a session. The word means that the browser's
-    /// connection is safe from eavesdropping. An older node would close the link after this word.
+    /// Whether the web bridge may add `secure` to the line that opens a session, to say that the browser's connection
+    /// is safe from eavesdropping. A node of an older version would close the link on receiving that word.
     #[serde(default)]
     pub secure: bool,
-    /// Whether the node accepts the line with which the web bridge reports the public address of its page. An older
-    /// node would close the link after this line.
+    /// Whether the web bridge may report the public URL of its page (the `u` line). A node of an older version would
+    /// close the link on receiving that line.
     #[serde(default)]
     pub public_url: bool,
 }
@@ -152,7 +151,7 @@ impl Ready {
 fn mac(secret: &Secret, role: &str, hello: &Hello, theirs: LinkNonce, node: &str) -> blake3::Hash {
     let mut hasher = blake3::Hasher::new_keyed(&secret.bridge_key());
     hasher.update(&hello.version.to_le_bytes());
-    // The length before each part makes the input unambiguous: "ab" and "c" give other bytes than "a" and "bc".
+    // A length prefix before each part makes the input unambiguous: ("ab", "c") hashes differently from ("a", "bc").
     for part in [
         role.as_bytes(),
         &hello.nonce.0,

@@ -37,8 +37,8 @@
 //!   f1 {frame}                   the answer to `f1`: a `stats` frame with the statistics of all nodes
 //! ```
 //!
-//! A `{frame}` is one JSON object without line ends. A `{vector}` is a version vector: a JSON object with the number of
-//! the last known event of each log. Parsing never panics, whatever the input.
+//! A `{frame}` is one JSON object without line ends. A `{vector}` is a version vector: a JSON object that maps each log
+//! to the `seq` of its last known event. Parsing never panics, whatever the input.
 
 use std::fmt::Write as _;
 use std::net::IpAddr;
@@ -52,8 +52,8 @@ pub type SessionId = u32;
 /// The number that stands for a room on the link between a web bridge and a node.
 pub type Handle = u32;
 
-/// The position of an event: the log that contains it, and its number there. The web bridge notes which events each
-/// session has, so that another node can continue after them.
+/// The position of an event: the id of its log, and its sequence number in that log. The web bridge tracks which events
+/// each session has received, so that another node can resume from there after a failover.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct EventPosition {
     pub origin: Origin,
@@ -376,7 +376,7 @@ fn after_space(rest: &str) -> Option<&str> {
     rest.strip_prefix(' ')
 }
 
-/// Parses a number that has only digits; `parse` alone would accept a sign.
+/// Parses a number that consists only of digits. `str::parse` alone would also accept a leading `+`.
 fn digits(text: &str) -> Option<u32> {
     let only = !text.is_empty() && text.bytes().all(|b| b.is_ascii_digit());
     only.then(|| text.parse().ok()).flatten()
@@ -386,7 +386,7 @@ fn ids(list: &str) -> Option<Vec<SessionId>> {
     list.split(',').map(digits).collect()
 }
 
-/// Returns `first` and the ids in `more`, which is `,8,9` or empty.
+/// Returns a list of session ids: `first`, then the ids in the string `more`, which is empty or looks like `,8,9`.
 fn parse_ids_after(first: SessionId, more: &str) -> Option<Vec<SessionId>> {
     let mut all = vec![first];
     match more.strip_prefix(',') {

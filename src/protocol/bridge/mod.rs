@@ -1,9 +1,8 @@
 //! The link between a web bridge (`chat-web`, which serves browsers) and a node: one connection to the node's client
 //! port that carries the sessions of all browsers. In the [`handshake`] both sides prove that they know the cluster's
-//! secret. Each of the [`lines`] after the handshake names the sessions or the room for which the line is meant.
+//! secret. After that, they exchange [`lines`], which are addressed to sessions or to a room.
 //!
-//! The node sends each line for a room only once over the link, however many of the web bridge's sessions are in the
-//! room.
+//! The node sends a room's frame over the link only once, however many of the web bridge's sessions are in the room.
 
 pub mod handshake;
 pub mod lines;
@@ -13,8 +12,8 @@ pub use lines::{EventPosition, Handle, SessionId, ToBridge, ToNode};
 
 use super::limits::SERVER_LINE_BYTES_MAX;
 
-/// Greatest length in bytes of a line on the link, in either direction: the longest frame, with the numbers of the
-/// sessions that get it.
+/// Greatest length in bytes of a line on the link, in either direction: the longest frame plus the ids of the sessions
+/// that receive it.
 pub const LINK_LINE_BYTES_MAX: usize = SERVER_LINE_BYTES_MAX + 64 * 1024;
 
 /// Greatest number of browser sessions on one link between a web bridge and a node.

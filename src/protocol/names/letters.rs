@@ -1,14 +1,14 @@
-//! The characters that names may contain: the letters of all scripts, and their marks (accents and vowel signs).
+//! The characters that names may contain: the letters of all scripts, and combining marks (accents and vowel signs).
 
 use unicode_normalization::UnicodeNormalization;
 use unicode_normalization::char::{canonical_combining_class, is_combining_mark};
 use unicode_script::{Script, UnicodeScript};
 use unicode_security::GeneralSecurityProfile;
 
-/// An invisible character that keeps two letters from joining (Persian), or a letter from changing its shape (Hindi).
+/// The zero-width non-joiner. It keeps two letters from joining (Persian), or a letter from changing its shape (Hindi).
 pub(super) const NON_JOINER: char = '\u{200c}';
 
-/// An invisible character that combines two letters into one shape (Sinhala, Hindi, Bengali).
+/// The zero-width joiner. It combines two letters into one shape (Sinhala, Hindi, Bengali).
 pub(super) const JOINER: char = '\u{200d}';
 
 /// Separates the syllables of a Tibetan word.
@@ -19,29 +19,29 @@ const TSHEG: char = '\u{f0b}';
 const THAI_AM: char = '\u{e33}';
 const LAO_AM: char = '\u{eb3}';
 
-/// Greatest number of marks on one letter. More of them would run into the lines above and below.
+/// Greatest number of combining marks on one letter. More marks would overlap the lines above and below.
 const MARKS_MAX: usize = 3;
 
-/// Greatest number of marks on one Burmese or Tibetan letter. This is more than for other letters, because parts of
-/// these letters count as marks too.
+/// Greatest number of combining marks on one Burmese or Tibetan letter. The limit is higher than for other scripts,
+/// because Unicode encodes parts of these letters as combining marks too.
 const STACKED_MAX: usize = 5;
 
 /// Greatest number of accents above one letter. A nasal vowel with a tone has two.
 const ACCENTS_MAX: usize = 2;
 
-/// Two of Unicode's canonical combining classes: that of the virama, the sign that removes a letter's vowel, and that
-/// of accents above a letter.
+/// Two of Unicode's canonical combining classes: 9 for a virama (the mark that removes a letter's vowel), and 230 for
+/// accents above a letter.
 const VIRAMA: u8 = 9;
 const ABOVE: u8 = 230;
 
-/// Returns whether the character can be part of a name when scanning a text, for example to find the end of a mention.
-/// The rules for valid names are stricter.
+/// Returns whether the character can occur in a name. This loose check is for scanning text, for example to find the
+/// end of an `@mention`. The rules for valid names are stricter.
 pub fn is_name_char(c: char) -> bool {
     matches!(c, '_' | '-' | '.') || is_letter(c)
 }
 
-/// Returns whether the character is a letter or digit, or part of one: a mark, or a sign that occurs only
-/// within words.
+/// Returns whether the character can be part of a word: a letter, a digit, a combining mark, a zero-width joiner or
+/// non-joiner, or the Tibetan syllable separator.
 pub fn is_letter(c: char) -> bool {
     if c.is_ascii() {
         return c.is_ascii_alphanumeric();
@@ -49,13 +49,14 @@ pub fn is_letter(c: char) -> bool {
     c.is_alphanumeric() || matches!(c, JOINER | NON_JOINER | TSHEG) || is_mark(c)
 }
 
-/// Returns whether the character is a mark on letters, such as an accent. Marks that change the look of an emoji do not
-/// count.
+/// Returns whether the character is a combining mark for letters, such as an accent. Combining marks for emoji and
+/// symbols do not count.
 fn is_mark(c: char) -> bool {
     is_combining_mark(c) && !matches!(c, '\u{fe00}'..='\u{fe0f}' | '\u{20d0}'..='\u{20ff}')
 }
 
-/// Returns the text with normal letters in place of their special forms, such as full-width ones.
+/// Normalizes the text (NFKC, with a few exceptions), so that special forms such as full-width letters become ordinary
+/// letters.
 pub(super) fn normalize(text: &str) -> String {
     let mut plain: String = text.nfkc().collect();
     for (apart, letter) in [("\u{e4d}\u{e32}", THAI_AM), ("\u{ecd}\u{eb2}", LAO_AM)] {
@@ -77,7 +78,7 @@ pub(super) fn is_allowed(c: char) -> bool {
     c.is_alphanumeric() && c.identifier_allowed()
 }
 
-/// Returns whether the character is a mark that a name may contain only after a letter.
+/// Returns whether a name may contain the character only after a letter, as is the case for most combining marks.
 pub(super) fn is_extra_mark(c: char) -> bool {
     let is_mark = is_combining_mark(c) && c.identifier_allowed();
     !is_allowed(c) && (is_mark || matches!(c, TSHEG | THAI_AM | LAO_AM))
@@ -86,7 +87,7 @@ pub(super) fn is_extra_mark(c: char) -> bool {
 /// Returns the first character that a name may not contain at all, or not at its position.
 pub(super) fn first_invalid(name: &str) -> Option<char> {
     let chars: Vec<char> = name.chars().collect();
-    // The index of the letter that the following marks belong to.
+    // The index of the current base letter, to which the following combining marks attach.
     let mut letter = None;
     for (at, &c) in chars.iter().enumerate() {
         let marks = letter.map(|from: usize| &chars[from..at]);
@@ -111,7 +112,8 @@ pub(super) fn first_invalid(name: &str) -> Option<char> {
     None
 }
 
-/// Returns whether a letter, the first character of the slice, can take a further mark.
+/// Returns whether `mark` may be added to a letter. `letter_and_marks` is the letter, followed by the combining marks
+/// that it already has.
 fn accepts_mark(letter_and_marks: &[char], mark: char) -> bool {
     let (letter, marks) = (letter_and_marks[0], &letter_and_marks[1..]);
     let most = match letter.script() {
@@ -120,8 +122,8 @@ fn accepts_mark(letter_and_marks: &[char], mark: char) -> bool {
     };
     let class = canonical_combining_class(mark);
     let most_of_class = match class {
-        // Unicode does not say where on a letter the marks of these classes are, so only the limit for all marks
-        // applies.
+        // These combining classes do not say where a mark sits on the letter, so only the limit on the total number of
+        // marks applies.
         0..=VIRAMA => most,
         ABOVE => ACCENTS_MAX,
         _ => 1,
@@ -133,8 +135,8 @@ fn accepts_mark(letter_and_marks: &[char], mark: char) -> bool {
         && marks.iter().filter(of_class).count() < most_of_class
 }
 
-/// Returns whether the mark and the letter belong to the same script. Korean has no marks, so a Korean letter always
-/// gives false.
+/// Returns whether the combining mark and the letter belong to the same script. Always false for a Korean letter,
+/// because Korean names need no combining marks.
 pub(super) fn is_mark_of(letter: char, mark: char) -> bool {
     let european = [Script::Latin, Script::Greek, Script::Cyrillic];
     match mark {
@@ -149,8 +151,8 @@ fn are_of_one_script(one: char, other: char) -> bool {
     !both.is_empty() && !matches!(one.script(), Script::Common | Script::Inherited)
 }
 
-/// Returns whether a joiner changes the look of its neighbours (Unicode TR 31, section 2.3). Names may contain a joiner
-/// only where it has this effect, because it is invisible elsewhere.
+/// Returns whether a zero-width joiner or non-joiner changes the look of its neighbours (Unicode TR 31, section 2.3).
+/// Names may contain these characters only where they do, because elsewhere they are invisible.
 fn joins(before: &[char], joiner: char, after: Option<char>) -> bool {
     let is_virama = |c: &char| canonical_combining_class(*c) == VIRAMA;
     let Some(previous) = before.last() else {

@@ -1,8 +1,8 @@
 //! The encoding of names in the log and between nodes.
 //!
 //! Version 0.1.0 cannot read all names that this version allows. It rejects a frame or a row of the log if a name
-//! contains a joiner (an invisible character between letters), or a mark that Unicode does not count among the letters,
-//! such as most tone marks.
+//! contains a zero-width joiner or non-joiner, or a combining mark that Unicode does not class as alphabetic, such as
+//! most tone marks.
 //!
 //! Old nodes must keep working beside newer ones, and must be able to read the data that newer ones write. So this
 //! module replaces each of these characters with a Korean syllable that would never occur at that position in a real
@@ -15,15 +15,16 @@ use unicode_script::{Script, UnicodeScript};
 
 use super::letters::{JOINER, NON_JOINER, is_extra_mark, is_mark_of};
 
-/// The distance between the code point of a mark and that of the Korean syllable that replaces it in the log. Accents
-/// on Latin letters become syllables that Korean does not use, so a name with both Latin and Korean letters stays
-/// unambiguous.
+/// The offset from the code point of a combining mark to that of the Korean syllable that replaces it in the log. With
+/// this offset, Latin accents map to syllables that Korean does not use, so a name with both Latin and Korean letters
+/// stays unambiguous.
 const SYLLABLE_OFFSET: u32 = 0xbd04;
 
 const NON_JOINER_STORED: char = '\u{c002}';
 const JOINER_STORED: char = '\u{c003}';
 
-/// The range of marks that Korean syllables replace in the log: from the first accent to the last Khmer sign.
+/// The range of combining marks that are replaced by Korean syllables in the log: from the first accent to the last
+/// Khmer mark.
 const FIRST_MARK: u32 = 0x300;
 const LAST_MARK: u32 = 0x17d3;
 
@@ -58,7 +59,8 @@ pub(super) fn decode(stored: &str) -> Option<String> {
         return None;
     }
     let mut name = String::with_capacity(stored.len());
-    // The letter before the current character. A syllable becomes a mark again only if the mark can follow this letter.
+    // The last letter before the current character. A syllable is decoded to a combining mark only if that mark may
+    // follow this letter.
     let mut letter = None;
     for c in stored.chars() {
         let reads = |mark: &char| match *mark {

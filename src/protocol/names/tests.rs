@@ -198,8 +198,8 @@ fn names_stored_by_older_nodes_are_kept_unchanged() {
         assert_eq!(UserName::from_stored(text).unwrap().as_str(), text);
         assert_eq!(UserName::from_stored(text).unwrap().stored(), text);
     }
-    // Earlier versions made this name from capital letters, with the wrong sigma at the end. Users must still be able
-    // to enter the room by this name.
+    // Earlier versions lowercased this name wrongly: it should end with the final sigma `ς`. Users must still be able
+    // to enter the room by the wrong name.
     let room = RoomName::from_stored("χρήστησ").unwrap();
     assert_eq!(RoomName::parse(room.as_str()).unwrap(), room);
 }

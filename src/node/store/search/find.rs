@@ -1,6 +1,6 @@
-//! Runs a search. The index finds the messages, newest first, and the log provides their current state. Each
-//! message must match in that state too, so the results are right even if the index does not know the newest
-//! edits and deletions yet.
+//! Runs a search. The index finds candidate messages, newest first. Each candidate is then read from the log and
+//! checked against the query again, so that a message that no longer matches is dropped even if its edit or deletion is
+//! not indexed yet.
 
 use std::collections::HashSet;
 
@@ -21,10 +21,10 @@ use crate::node::store::reader::Reader;
 use crate::protocol::limits::{HISTORY_MAX, PAGE_BYTES};
 use crate::protocol::server::Message;
 
-/// A search for a prefix such as `dep*` first looks up the words that begin with the prefix. Up to this many words, the
-/// search joins them with `OR`, and SQLite returns the newest matches at once. With more words, it uses a prefix query,
-/// for which SQLite first collects the messages of all the words. That is still fast enough, because each word of such
-/// a large set occurs in few messages.
+/// Maximum number of words to which a prefix such as `dep*` is expanded (`deploy OR depth OR …`). For an expanded
+/// query, SQLite returns the newest matches at once. If more words begin with the prefix, the search uses SQLite's
+/// prefix query, which first collects all matches. That is still fast enough, because each word of such a large set
+/// occurs in few messages.
 const PREFIX_WORDS_MAX: usize = 64;
 
 /// Returns the newest messages in `scope` that match the query, up to `limit`. The limits of a history page
@@ -156,8 +156,8 @@ fn any_of(phrases: impl Iterator<Item = String>) -> String {
     format!("({})", phrases.collect::<Vec<_>>().join(" OR "))
 }
 
-/// Returns the message at this position of the log. Returns `None` if the message is deleted, or if an earlier copy
-/// that another node accepted has replaced it.
+/// Returns the message at this position of the log. Returns `None` if the message is deleted, or if it is a duplicate:
+/// another node accepted the same message earlier.
 fn current_message(log: &Reader, place: (Oid, i64)) -> Result<Option<(Rid, Message)>, StoreError> {
     let mut select = log.conn().prepare_cached(&format!(
         "SELECT {MESSAGE_COLUMNS} FROM events e

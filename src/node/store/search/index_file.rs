@@ -55,8 +55,8 @@ CREATE TABLE progress (
 CREATE TABLE rooms (rid INTEGER PRIMARY KEY, key TEXT NOT NULL);
 ";
 
-/// Number of messages with exactly the same time that the index can hold. A node never gives two events the same time.
-/// So the index lacks space only if more than 1,024 nodes write in the same microsecond.
+/// Maximum number of messages with the same timestamp that the index can hold. A node never gives two events the same
+/// timestamp, so the limit is exceeded only if more than 1,024 nodes write in the same microsecond.
 pub(super) const IDS_PER_TS: i64 = 1024;
 
 /// The latest time in microseconds that the index distinguishes: the greatest integer that every JSON parser can
@@ -106,7 +106,8 @@ impl From<io::Error> for IndexError {
     }
 }
 
-/// Returns the smallest `rowid` for messages with this time. [`IDS_PER_TS`] row ids belong to each time.
+/// Returns the smallest `rowid` for messages with the timestamp `ts`. Each timestamp has a range of [`IDS_PER_TS`] row
+/// ids.
 pub(super) fn first_id_at(ts: i64) -> i64 {
     ts.clamp(0, TS_MAX) * IDS_PER_TS
 }
@@ -127,7 +128,7 @@ pub(super) fn open_writer(path: &Path, log: &Reader) -> Result<Connection, Index
 fn try_open(path: &Path, log: &Reader) -> Result<Connection, IndexError> {
     create_if_missing(path)?;
     let conn = open(path, WRITER_CACHE_KIB)?;
-    // Reading these numbers fails if the file is not a database. So this comes before everything that changes the file.
+    // Reading these pragmas fails if the file is not a database, so read them before anything modifies the file.
     let number = |name: &str| conn.pragma_query_value(None, name, |row| row.get::<_, i64>(0));
     let (version, application) = (number("user_version")?, number("application_id")?);
     let tables: i64 = conn.query_row("SELECT count(*) FROM sqlite_schema", [], |row| row.get(0))?;
@@ -200,9 +201,8 @@ pub(super) fn progress(conn: &Connection) -> Result<BTreeMap<Oid, i64>, IndexErr
     Ok(rows.collect::<Result<_, _>>()?)
 }
 
-/// Returns whether the index was made from this log, with the same numbers for rooms and for origins. An origin is the
-/// name under which one store numbers its events. Logged events never change, so it is enough to compare the last
-/// indexed event of each origin.
+/// Returns whether the index was built from this log, and uses the same numeric ids for rooms and origins as the log.
+/// Logged events never change, so of each origin's events only the last indexed one needs to be compared.
 fn matches_log(conn: &Connection, log: &Reader) -> Result<bool, IndexError> {
     let mut select = conn.prepare("SELECT oid, name, seq, ts, uid, nonce FROM progress")?;
     let mut rows = select.query([])?;

@@ -1,8 +1,7 @@
-//! Updates the search index from the event log, a limited number of events at a time. Each step reads a snapshot of the
-//! log and writes one transaction to the index. The transaction also records the last indexed event of each origin (the
-//! name under which one store numbers its events). If an event writes or changes a message, the indexer reads the
-//! current state of the message from the log. So the order of events does not matter, and indexing an event twice does
-//! no harm.
+//! Updates the search index from the event log in batches. Each batch reads one snapshot of the log and writes one
+//! transaction to the index. The transaction also records the last indexed event of each origin. For an event that
+//! creates or changes a message, the indexer indexes the message's current state. So the order of events does not
+//! matter, and indexing an event twice does no harm.
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
@@ -41,8 +40,8 @@ pub(super) struct Index {
 /// The data that the index stores for a message.
 struct Doc {
     rid: Rid,
-    /// Artificial words that stand for the author, the room, and the participants of a direct conversation. With them,
-    /// a search finds only the messages of certain people or rooms.
+    /// Artificial words that stand for the author, the room, and the participants of a direct conversation. A search
+    /// adds such words to its query to filter by person or room.
     tags: Vec<String>,
     words: Vec<String>,
 }
@@ -59,8 +58,8 @@ struct Batch {
     origins: Vec<OriginProgress>,
 }
 
-/// The last indexed event of one origin, as the index records it. If the log lacks this event at the next start, the
-/// index was built from a different log, and the node rebuilds it.
+/// The last indexed event of one origin, as the index records it. The indexer looks for this event in the log when it
+/// opens the index. If the event is missing, the index was built from a different log and is rebuilt.
 struct OriginProgress {
     oid: Oid,
     origin: Origin,

@@ -129,7 +129,7 @@ struct IdleConnections {
 }
 
 impl SearchService {
-    /// Starts to index the log at `log` into a file in `dir`.
+    /// Starts the indexing thread. `log` is the path of the event log, and `dir` is the folder for the index file.
     pub(super) fn start(
         dir: &Path,
         log: &Path,
@@ -339,8 +339,8 @@ impl SearchState {
             });
         found.map_err(|fault| match fault {
             IndexError::Log(error) => error,
-            // These errors do not trigger a rebuild, because the indexing thread may be replacing the file right now.
-            // If the problem persists, that thread runs into it too.
+            // These errors do not trigger a rebuild, because their cause may be that the indexing thread is replacing
+            // the file right now. If the problem persists, the indexing thread gets the error too.
             IndexError::Unavailable(why) | IndexError::Unexpected(why) => StoreError::NoSearch(why),
             IndexError::Damaged(why) => {
                 if lock(&self.idle).generation == generation {

@@ -23,8 +23,8 @@ pub struct Query {
 }
 
 impl Query {
-    /// Lets the search also find messages that the wanted authors wrote under their former names. `former` returns the
-    /// former name for a current one.
+    /// Adds the former name of each author in the `from:` filter, so that the search also finds their older messages.
+    /// The callback `former` maps a current name to the former one.
     pub fn add_former_names(&mut self, former: impl Fn(&NameKey) -> Option<NameKey>) {
         let names: Vec<NameKey> = self.from.iter().filter_map(former).collect();
         self.from.extend(names);
@@ -55,8 +55,8 @@ enum Filter {
     After,
 }
 
-/// In `before:` and `after:`, a number of at least this value is a time in microseconds. A smaller number is a date,
-/// such as 20261101. So a search cannot use microseconds for a time in the first days of 1970.
+/// The smallest number that `before:` and `after:` read as a Unix time in microseconds. They read a smaller number as a
+/// date, such as 20261101. So a time in the first days of 1970 cannot be given in microseconds.
 const TS_MIN: i64 = 1_000_000_000_000;
 
 /// The filters that users can type. `in:` means the same as `room:`, because users know `in:` from most other chat
@@ -133,7 +133,7 @@ impl Query {
         Ok(())
     }
 
-    /// Returns whether a message contains all words and phrases of the query. `text` has the words of the message.
+    /// Returns whether a message contains all words and phrases of the query. `text` is the message, split into words.
     pub(super) fn matches(&self, text: &[String]) -> bool {
         self.terms.iter().all(|term| term.is_in(text))
     }
@@ -154,7 +154,7 @@ impl Term {
     }
 }
 
-/// Splits the query at spaces outside quotes. If a quote is not closed, it ends with the query.
+/// Splits the query at spaces outside quotes. An unclosed quote extends to the end of the query.
 fn split_parts(text: &str) -> Vec<QueryPart> {
     let mut pieces = Vec::new();
     // Curly quotes count as straight ones, because some keyboards insert them automatically.

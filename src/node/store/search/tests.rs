@@ -398,7 +398,7 @@ async fn an_index_that_is_missing_damaged_or_of_another_log_is_made_anew() {
         node = node.restart("n1", |dir| wreck(&index(dir))).await;
         assert_eq!(node.find("words").await, ["old words"], "wreck {n}");
     }
-    // Replaces the index with that of another log, in which the same numbers stand for other messages and rooms.
+    // Replaces the index with one built from another log, which uses the same ids for different messages and rooms.
     let mut other = SearchTestStore::start("n1");
     other.send("other words").await;
     assert_eq!(other.find("words").await, ["other words"]);

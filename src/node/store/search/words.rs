@@ -8,8 +8,7 @@
 use unicode_normalization::UnicodeNormalization;
 use unicode_normalization::char::is_combining_mark;
 
-/// If a word is longer than this many characters, the index ignores the rest. Natural languages hardly have longer
-/// words.
+/// The index stores only this many characters of a word. Longer words are rare in natural languages.
 const WORD_CHARS_MAX: usize = 64;
 
 /// The index stores the author, the room and the participants of a conversation as artificial words, called
@@ -89,8 +88,8 @@ fn is_pictograph(c: char) -> bool {
     matches!(c, '\u{2190}'..='\u{2bff}' | '\u{1f000}'..='\u{1fbef}') && !c.is_alphanumeric()
 }
 
-/// Returns the artificial word (tag) that stands for the author of a message in the index. `key` is the author's name
-/// in the form in which names are compared.
+/// Returns the artificial word (tag) that stands for the author of a message in the index. `key` is the author's
+/// normalized name (a `NameKey`).
 pub(super) fn writer_tag(key: &str) -> String {
     tag('f', key)
 }

@@ -159,7 +159,7 @@ async fn the_write_ahead_log_stays_bounded_while_somebody_reads_all_the_time() {
     done.store(true, std::sync::atomic::Ordering::Relaxed);
     assert!(reading.await.unwrap() > 0);
     let figures = store.figures();
-    // If the write-ahead log were never overwritten from its beginning, it would be longer than the database.
+    // The write-ahead log would be longer than the database if SQLite never restarted it from the beginning.
     assert!(figures.file_bytes > 100 * 1024 * 1024, "{figures:?}");
     assert!(
         figures.wal_bytes < figures.file_bytes / 4 * 3,

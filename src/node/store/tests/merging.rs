@@ -25,8 +25,7 @@ pub(super) fn event(node: u8, seq: u64, ts: i64, by: &str, nonce: &str, body: Bo
 }
 
 impl TestStore {
-    /// Stores events of other nodes. Returns for each event what it changes for users, such as a new message, or
-    /// nothing.
+    /// Stores events of other nodes. Returns what users see of each event: for example a new message, or nothing.
     async fn ingest(&mut self, events: Vec<Arc<Event>>) -> Vec<Outcome> {
         self.committed();
         self.store.ingest(events).await.unwrap();
@@ -149,8 +148,8 @@ async fn edits_and_reactions_wait_for_their_message_to_arrive() {
         ])
         .await;
     // The message itself has not reached this node. Clients get the edit, because they may have the message from
-    // another node. They do not get the reaction, because an update always lists all reactions to a message, and this
-    // node's list may be incomplete.
+    // another node. They do not get the reaction: a reaction is sent as the full list of the message's reactions, and
+    // this node's list may be incomplete.
     let [Outcome::Early(update), Outcome::Hidden] = shown.as_slice() else {
         panic!("{shown:?}")
     };
@@ -432,8 +431,8 @@ fn logs(acts: &[Action]) -> Vec<Vec<Arc<Event>>> {
         let (seq, nonce) = (log.len() as u64 + 1, act.nonce.to_string());
         let mut event = event(act.node, seq, ts, user(act.by), &nonce, body);
         if act.gap == 3 && act.what < 2 {
-            // Sometimes a client uses a nonce (the id that it gives to a write) again in another room. The store must
-            // treat both as the same write.
+            // Sometimes a client reuses the nonce (client-chosen id) of an earlier write in another room. The store
+            // must treat the two writes as one.
             Arc::make_mut(&mut event).room = RoomKey::Room(RoomName::parse("ops").unwrap());
         }
         log.push(event);
@@ -441,7 +440,8 @@ fn logs(acts: &[Action]) -> Vec<Vec<Arc<Event>>> {
     logs
 }
 
-/// Mixes the events of all logs into one list, with repetitions. The events of each log stay in order.
+/// Interleaves the events of all logs into one list, in which some events occur more than once. The events of each log
+/// stay in order.
 pub(super) fn interleaved(
     logs: &[Vec<Arc<Event>>],
     picks: &[prop::sample::Index],

@@ -180,8 +180,8 @@ struct Peers {
 }
 
 impl Peers {
-    /// Returns message `n` as another node accepted it, earlier or later than this node. `here` is the message's time
-    /// on this node.
+    /// Returns another node's copy of message `n`. The copy's timestamp is before or after `here`, the timestamp of the
+    /// local copy.
     fn event(&mut self, n: usize, here: Ts, earlier: bool) -> Arc<Event> {
         let (origin, seq) = if earlier {
             ("n2-earlier", &mut self.earlier)

@@ -154,7 +154,7 @@ fn deletion_body(id: &MessageId) -> Body {
     Body::Delete { id: id.clone() }
 }
 
-/// Returns a new event of the user `by` in the lobby.
+/// Returns a new event in the lobby. `by` is the id of its author.
 fn new_event(by: &str, nonce: &str, body: Body) -> NewEvent {
     NewEvent {
         room: lobby(),

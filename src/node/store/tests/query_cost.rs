@@ -35,8 +35,7 @@ async fn store_with_long_room() -> TestStore {
     node
 }
 
-/// Returns how many steps SQLite's virtual machine takes for the messages that a client gets when it joins a
-/// room.
+/// Returns how many steps SQLite's virtual machine takes to read the messages that a client gets when it joins a room.
 fn join_cost(node: &TestStore, room: &str) -> i32 {
     let room = RoomKey::Room(RoomName::parse(room).unwrap());
     let held = node.store.held();
@@ -130,8 +129,7 @@ async fn each_sql_statement_is_planned_only_once_for_all_values() {
     }
 }
 
-/// Full scans that query plans may contain: those of the table `origins`, which is short, and those of sources that are
-/// not tables.
+/// Full scans that query plans may contain: scans of the short table `origins`, of constant rows and of subqueries.
 const ALLOWED_SCANS: &[&str] = &["SCAN o", "SCAN origins", "CONSTANT ROW", "SCAN (subquery"];
 
 /// Returns the SQL statements in the store's source files.

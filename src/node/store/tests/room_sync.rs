@@ -28,8 +28,8 @@ fn apply_committed(held: &mut MessagesById, committed: &[Committed]) {
     }
 }
 
-/// Returns the events that three nodes write for these random actions of users. The same nonce always stands for the
-/// same event, and each node writes an event at most once.
+/// Returns the events that three nodes write for these random actions of users. Events with the same author and nonce
+/// always have the same content, and each node writes an event at most once.
 fn logs(acts: &[Action]) -> Vec<Vec<Arc<Event>>> {
     let mut logs: Vec<Vec<Arc<Event>>> = vec![vec![], vec![], vec![]];
     let user = |first: bool| if first { ALICE } else { BOB };
@@ -131,8 +131,9 @@ proptest! {
             node.store.ingest(all[..cuts[0]].to_vec()).await.unwrap();
             apply_committed(&mut live, &node.committed());
             node.follow(&mut pages, &mut since, limit, &node.store.held());
-            // A node stores events a moment before it publishes them to clients. The client `joined` joins in that
-            // moment: only the events up to `shown` are published, but the store already has later ones.
+            // A node stores events a moment before it publishes them to clients. The client `joined` enters the room
+            // between these two steps: only the events up to `shown` are published, but the store already has later
+            // ones.
             node.store.ingest(all[cuts[0]..cuts[1]].to_vec()).await.unwrap();
             apply_committed(&mut live, &node.committed());
             let shown = node.store.held();

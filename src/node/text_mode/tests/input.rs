@@ -82,7 +82,7 @@ fn a_message_after_a_taken_name_is_sent_under_the_suggested_name() {
     script.receive_error("asked", ErrorCode::NameTaken, "taken", Some("cron-2"));
     script.type_line("finished");
     assert!(script.mode.is_waiting(), "the next lines wait too");
-    // Text mode tries the taken name ten times, because the session that has it may end soon.
+    // Text mode makes ten attempts to claim the taken name, because the session that holds the name may end soon.
     for _ in 1..10 {
         script.end_pause();
         assert_eq!(script.requested_name(), "cron");

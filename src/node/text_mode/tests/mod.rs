@@ -30,7 +30,7 @@ impl TestTerminal {
         }
     }
 
-    /// Returns a terminal with Alice in the lobby, where Bob is too, and nothing on the screen.
+    /// Returns Alice's terminal, with an empty screen. Alice and Bob are both in the lobby.
     fn in_lobby() -> TestTerminal {
         let mut person = TestTerminal::new();
         person.type_line("alice");
@@ -55,7 +55,7 @@ impl TestTerminal {
         self.mode.pause_is_over(&mut self.out);
     }
 
-    /// Returns the name that was requested since the last call.
+    /// Returns the user name that text mode has tried to claim since the last call.
     fn requested_name(&mut self) -> String {
         match &self.requests()[..] {
             [
