@@ -1,15 +1,15 @@
-// Fails if the page's first load is too large. Usage: `node budget.mjs [FOLDER]`. FOLDER holds the output of
+// Fails if the page's initial bundle is too large. Usage: `node budget.mjs [FOLDER]`. FOLDER holds the output of
 // `npm run build`.
 //
-// The first load consists of index.html's scripts, styles and preloads, and of every module that these scripts import
-// statically. Dynamic imports do not count.
+// The initial bundle consists of index.html's scripts, styles and preloads, and of every module that these scripts
+// import statically. Dynamic imports do not count.
 
 import { readFileSync } from "node:fs";
 import { posix } from "node:path";
 import { brotliCompressSync } from "node:zlib";
 
 const KIB = 1024;
-/** The largest allowed first load, in bytes after Brotli compression, as the browser receives them. */
+/** The maximum size of the initial bundle, in bytes after Brotli compression, as the browser receives it. */
 const BUDGET = { js: 40 * KIB, css: 10 * KIB };
 
 const folder = process.argv[2] ?? new URL("dist", import.meta.url).pathname;

@@ -45,7 +45,7 @@ test("the keyboard completes names and emoji, and the composer keeps the focus",
   await box.pressSequentially(":rocket:");
   await until("a closed name becomes its emoji", async () => (await box.inputValue()) === "done 🎉 🚀 ");
 
-  // Escape closes the list of suggestions and keeps the typed text. Then Enter sends this text.
+  // Escape closes the list of suggestions and keeps the typed text. Enter then sends the text as typed.
   await box.fill("");
   await box.pressSequentially("@al");
   await list.waitFor();
@@ -67,8 +67,8 @@ test("Enter sends the text as typed, and completes only an unfinished room name"
   const texts = ["fixed in #3", "it returns :ok", "git push origin :dev", "pass :key", "see #demo1"];
   for (const text of texts) {
     await box.pressSequentially(text);
-    // Here the emoji suggestions are visible, because the page has loaded the emoji table by now. Enter must still send
-    // the text as typed.
+    // Enter must send the text as typed even while emoji suggestions are visible. They appear for ":key", because the
+    // page has loaded the emoji table by then.
     if (text.includes("key")) await page.getByRole("listbox", { name: "Emoji" }).waitFor();
     await page.keyboard.press("Enter");
     await article(page, text).waitFor();
@@ -150,8 +150,7 @@ test("Enter sends a message, but not with Shift or in an input method", async ()
   assert.equal(await box.inputValue(), "にほん");
   assert.equal((await messages(page)).length, 2);
 
-  // While the user composes characters with an input method, Enter must also not set the topic or choose a room in the
-  // switcher.
+  // Enter during input method (IME) composition must not set the topic or choose a room in the room switcher either.
   const choose = (field) =>
     field.evaluate((element) => element.dispatchEvent(new KeyboardEvent("keydown", { key: "Enter", keyCode: 229, bubbles: true, cancelable: true })));
   await page.getByRole("button", { name: "Set a topic" }).click();
@@ -207,8 +206,7 @@ test("Enter on an on-screen keyboard begins a line, and buttons are large enough
   await bar.getByRole("button", { name: "Keep" }).waitFor();
   await within();
   assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 320);
-  // A physical keyboard sets `KeyboardEvent.code`. The page recognizes the keyboard by that, and Enter sends the
-  // message.
+  // A physical keyboard sets `KeyboardEvent.code`. When `code` is set, Enter sends the message.
   await box.fill("by a real keyboard");
   await box.press("Enter");
   await article(page, "by a real keyboard").waitFor();
@@ -270,8 +268,8 @@ test("the character count warns near the limit; longer texts go as several messa
 
   const lines = Array.from({ length: 300 }, (_, n) => `${n} is the *number* of this line`);
   await box.fill(["```", ...lines, "```"].join("\n"));
-  // The text is too long for one message. The first Enter only moves the focus to a button that offers to send it as
-  // several messages. The second Enter presses this button.
+  // The text is too long for one message, so the first Enter only focuses the button "Send as 3 messages". The second
+  // Enter presses this button.
   await page.keyboard.press("Enter");
   const send_parts = page.getByRole("button", { name: "Send as 3 messages" });
   await until("the button has the focus", () => has_focus(send_parts));

@@ -12,9 +12,9 @@ const PEOPLE = 500;
 const WRITERS = 10;
 const MESSAGES = 1000;
 const SECONDS = 10;
-/** The longest processor time that one task of the page's main thread may take. */
+/** The maximum CPU time of one task on the page's main thread. */
 const FRAME_MS_MAX = 50;
-/** The largest allowed growth of the page's memory after the messages, measured after garbage collection. */
+/** How much the page's memory may grow while the messages arrive, measured after garbage collection. */
 const GROWTH_MIB_MAX = 2;
 
 let space, browser, node, web;
@@ -50,8 +50,8 @@ after(async () => {
 let stored = 0;
 
 /**
- * Connects a user to the lobby. Unless `writes` is set, the client stops reading its socket after the join, because the
- * test does not need what it receives.
+ * Connects a user to the lobby. If `writes` is false, the client stops reading its socket after the join, because the
+ * test does not need this client's incoming frames.
  */
 function person(name, { writes = false } = {}) {
   const [host, port] = node.ready.nodes[0].listen.split(":");
@@ -112,8 +112,8 @@ async function held(devtools) {
 }
 
 /**
- * Returns the processor times of the page's main-thread tasks in a trace, in ms, longest first. Elapsed time would
- * include the time in which other programs of the machine keep a task waiting.
+ * Returns the CPU time of each main-thread task in a trace of the page, in ms, longest first. Wall-clock time is
+ * unsuitable, because it grows when other programs use the CPU.
  */
 function tasks_of(trace) {
   const thread = ({ pid, tid }) => `${pid} ${tid}`;
@@ -153,16 +153,17 @@ test("1,000 messages in ten seconds cause no slow frames and no memory leak", as
         nonce: `${n}`,
       });
   };
-  // Ten connections write at the same time, so the order of their messages is unknown. This function waits until the
-  // node has stored all of them. Then it sends one more message and waits until the page shows it.
+  // Waits until the page has received all messages. Ten connections send at the same time, so it is unknown which
+  // message comes last. The function therefore waits until the node has stored them all, sends one more message, and
+  // waits until the page shows that message.
   const last = async () => {
     await until("all is stored", () => stored === n);
     const text = `that was number ${n++}`;
     people[0].say({ type: "send", room: "lobby", text });
     await page.locator("article", { hasText: text }).waitFor();
   };
-  // Sends 1,000 messages before the measurement. The page keeps only the newest 600, so its memory use has then reached
-  // its maximum.
+  // Warms up with 1,000 messages, so that the page's memory use has reached its maximum before the measurement: the
+  // page keeps only the newest 600 messages.
   for (let i = 0; i < 20; i++) {
     post(50);
     await new Promise((resolve) => setTimeout(resolve, 100));

@@ -28,7 +28,7 @@ after(async () => {
 });
 
 /**
- * Opens the page with the size of a phone, and records everything that the page must not do, such as a request to
+ * Opens the page in a phone-sized viewport, and records everything that the page must not do, such as a request to
  * another server.
  */
 async function victim() {
@@ -61,7 +61,9 @@ const message = (over) => {
   return { type: "new_message", room: "lobby", id: `mallory.${nonce}`, from: "mallory", uid: "mallory", ts: Date.now() * 1000 + seq, origin: "n1-a", seq, nonce, text: "x", ...over };
 };
 
-/** Sends a valid message and waits until the page shows it. Then the page has also handled all earlier frames. */
+/**
+ * Sends a valid message and waits until the page shows it. This proves that the page has handled all earlier frames.
+ */
 async function settle(page) {
   const text = `good ${seq}`;
   server.say(message({ text }));

@@ -53,7 +53,7 @@ test("users chat over https, and a new certificate interrupts no connection", as
   const alice = await join_as(browser, `${url}#safe`, "alice", secure);
   const online = alice.getByRole("status", { name: "Connection" }).and(alice.locator('[data-state="online"]'));
   await online.waitFor();
-  // The page must be a secure context, because browsers offer some features only there.
+  // The page must be a secure context, because browsers offer some features only in secure contexts.
   assert.equal(await alice.evaluate(() => isSecureContext && location.protocol === "https:"), true);
   let sockets = 0;
   alice.on("websocket", () => sockets++);

@@ -13,11 +13,11 @@ import { terminals } from "./support/tmux.mjs";
 
 const MESSAGES = 200_000;
 const ROUNDS = 30;
-/** The time to open the large room may be at most this many times the time to open the empty one. */
+/** The maximum ratio of the large room's opening time to the empty room's. */
 const RATIO_MAX = 1.5;
 /**
- * The times in a browser vary by about this much from run to run, because browsers render in frames. The browser test
- * adds this tolerance to its time limit.
+ * The tolerance that the browser test adds to its time limit. Browsers render in frames, so their timings vary by about
+ * this much from run to run.
  */
 const HALF_A_FRAME_MS = 8;
 
@@ -62,8 +62,8 @@ async function series(open) {
 }
 
 /**
- * Asserts that the large room takes at most `RATIO_MAX` times as long to open as the empty one, with an additional
- * tolerance of `unnoticed` ms.
+ * Asserts that the large room opens within `RATIO_MAX` times the empty room's opening time, plus a tolerance.
+ * `unnoticed` is that tolerance, in ms.
  */
 async function as_fast_as_empty(what, open, unnoticed = 0) {
   const [large, empty] = await series(open);
@@ -159,7 +159,7 @@ test("in the browser, a room with 200,000 messages opens as fast as an empty one
           const watch = new MutationObserver(() => {
             if (!there()) return;
             watch.disconnect();
-            // Reading a height makes the browser finish the layout, which belongs to the measured time.
+            // Forces a layout, so that the measured time includes the layout.
             document.querySelector("[role=log]").getBoundingClientRect();
             resolve(performance.now() - begin);
           });

@@ -1,4 +1,4 @@
-// Checks the page's Lighthouse scores. Lighthouse loads the page under the conditions of a phone.
+// Checks the page's Lighthouse scores. Lighthouse loads the page as an emulated phone.
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
@@ -40,7 +40,7 @@ test("the page gets high Lighthouse scores", { timeout: 240_000 }, async () => {
   for (let tried = 0; tried < TRIES && best < PERFORMANCE_MIN; tried++) {
     const options = { port, output: "json", logLevel: "error", onlyCategories: ["accessibility", "best-practices", "performance"] };
     const { lhr } = await lighthouse(`http://${web.ready.web}/`, options);
-    // Lighthouse sometimes misses the start of the page load, reports that and asks for another run.
+    // Lighthouse sometimes misses the start of the page load. Its error then says to run it again.
     if (lhr.runtimeError?.code === "NO_NAVSTART") continue;
     assert.equal(lhr.runtimeError, undefined);
     const score = (name) => Math.round(lhr.categories[name].score * 100);

@@ -39,7 +39,7 @@ async function open(t, script, { fed = false } = {}) {
   await page.evaluate(() => {
     const view = document.querySelector("[role=log]");
     const frame = () => new Promise(requestAnimationFrame);
-    // Resolves when the layout of the next animation frame is final. It uses a new `ResizeObserver`, which runs after
+    // Resolves when the layout of the next animation frame is final. A newly created `ResizeObserver` runs last, after
     // the page's observers have corrected the layout.
     const painted = () =>
       new Promise((resolve) => {
@@ -62,8 +62,8 @@ const numbers = (page) =>
   page.evaluate(() => list.articles().map((one) => Number(one.dataset.messageId.slice(1))));
 
 /**
- * Scrolls up in steps of `px` pixels to the first message. Returns how far messages jumped, how many rows the page
- * contained, and how long the frames took.
+ * Scrolls up to the oldest message, `px` pixels at a time. Returns the largest unwanted shift of a message, the largest
+ * number of rendered rows, and the durations of the animation frames.
  */
 const scroll_back = (page, px) =>
   page.evaluate(async (px) => {
@@ -254,8 +254,8 @@ test("the keyboard moves between messages, and scrolling does not lose the focus
   await page.keyboard.press("ArrowDown");
   const here = first + 1;
   assert.equal(await focused(), here);
-  // The document contains only the rows near the view, and also the focused message, however far away the reader
-  // scrolls.
+  // The page renders only the rows near the viewport. The focused message is an exception: it stays in the DOM however
+  // far the reader scrolls.
   for (const step of [9000, 9000, -30_000, 15_000]) {
     await page.evaluate((step) => (list.view.scrollTop += step), step);
     await page.waitForTimeout(250);
@@ -280,7 +280,8 @@ test("clicking a quote shows the quoted message; separators mark days and new me
   await quote.click();
   await page.locator(`article[data-message-id="m1700"]`).waitFor();
   assert.equal(await page.evaluate(() => document.activeElement.dataset.messageId), "m1700");
-  // The times of the 2,000 messages span eleven hours, which may include a midnight. Each date must appear only once.
+  // The times of the 2,000 messages span eleven hours, which may include a midnight. Each date may have only one
+  // separator.
   const days = await page.getByRole("separator").allInnerTexts();
   assert.equal(new Set(days).size, days.length);
   server.post({ uid: "other", from: "other" });

@@ -98,7 +98,7 @@ test("the keyboard can add any emoji as a reaction, which shows its users", asyn
   await row.getByRole("button", { name: "🚀 2: you and olga" }).click();
   await row.getByRole("button", { name: "🚀 1: olga" }).waitFor();
 
-  // In the emoji picker, the arrow keys move the focus, and Escape closes the picker without a reaction.
+  // In the emoji picker, the arrow keys move the focus, and Escape closes the picker without adding a reaction.
   await row.getByRole("button", { name: "Add a reaction" }).click();
   await until("the search has the focus", () => has_focus(search));
   await page.keyboard.press("ArrowDown");

@@ -63,7 +63,7 @@ test("Alt with the arrow keys switches rooms, and Ctrl+/ lists the shortcuts", a
   await page.keyboard.press("Escape");
   await until("the keys are gone", async () => (await page.getByRole("dialog").count()) === 0);
   // Some keyboard layouts have `-` where the US layout has `/`. The page must not treat Ctrl+minus as its Ctrl+/
-  // shortcut, because the browser uses it to zoom out.
+  // shortcut, because Ctrl+minus zooms the browser out.
   const kept = await page.evaluate(() => {
     const press = (init) => !document.body.dispatchEvent(new KeyboardEvent("keydown", { ctrlKey: true, bubbles: true, cancelable: true, ...init }));
     return { minus: press({ key: "-", code: "Slash" }), cyrillic_k: press({ key: "л", code: "KeyK" }) };
@@ -137,7 +137,7 @@ test("text typed while the room switcher loads is not sent to the room", async (
   await page.context().close();
 });
 
-/** Answers the page's `search` requests with `answer`; all other frames go to the real bridge. */
+/** Answers the page's `search` requests with `answer`; all other frames go to the real web bridge. */
 async function with_search(page, answer) {
   await page.routeWebSocket(/\/ws$/, (socket) => {
     const server = socket.connectToServer();

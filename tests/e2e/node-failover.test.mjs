@@ -97,8 +97,8 @@ const AFTER_A_KILL_MS = 1000;
 const AFTER_SILENCE_MS = 10_000;
 
 /**
- * The time limit for a polling browser whose connection to the web bridge hangs. It is longer, because the browser may
- * first try other connections that it has kept open, and these hang too.
+ * The time limit for a polling page to recover when its connection to the web bridge hangs. This limit is longer than
+ * the two above, because the browser may first try its other keep-alive connections, which hang too.
  */
 const POLLING_ANOTHER_WAY_MS = 20_000;
 
@@ -154,8 +154,8 @@ async function lose_a_node(name, search, lose) {
 }
 
 /**
- * Stops all data on the connection from the page to the web bridge without closing it; new connections work. Returns
- * the time until the page shows a new message, in ms.
+ * Makes the page's open connections to the web bridge drop all data without closing; new connections still work.
+ * Returns the time until the page shows a new message, in ms.
  */
 async function lose_the_way(name, search) {
   const n1 = await node(name);

@@ -80,7 +80,7 @@ test("over plain http, two tabs use separate connections and stay in sync", { sk
   await enter(second, "elsewhere");
 
   // A message that the user reads in one tab counts as read in the other tab. Over plain http, the tabs have separate
-  // connections, so the server tells the other tab.
+  // connections, so the other tab learns the read marker from the server.
   for (const page of [first, second]) await room_link(page, "elsewhere").click();
   await say(bob, "not read yet");
   for (const page of [first, second]) await room_link(page, /plain.*1/).waitFor();

@@ -104,8 +104,8 @@ test("somebody who is taken out of a private room keeps only what they had not s
   await command(dora, "/expel emil");
   await dora.getByRole("dialog").getByRole("button", { name: "Take emil out" }).click();
   await emil.getByText("You are not in &plans any more. What you had not sent there is kept.").waitFor();
-  // Emil was removed from the room while he was typing. The page opens no other room by itself, because he would then
-  // type the rest of his text there.
+  // Emil was removed from the room while he was typing. The page must not switch to another room, because he would type
+  // the rest of his text into the wrong room.
   await emil.getByText("No room is open.").waitFor();
   assert.equal(await composer(emil).count(), 0);
   assert.equal(await emil.getByText("a secret").count(), 0);
@@ -203,7 +203,7 @@ test("an administrator deletes a message and mutes its author, who is told until
   await say(jan, "even more watches");
   await jan.getByTestId("note").getByText(/^You are muted until .*\d:\d\d/).waitFor();
 
-  // The page keeps jan's message, so jan can send it when the owner has unmuted him.
+  // The page keeps the refused message, so jan can resend it after the owner has unmuted him.
   await command(owner, "/unmute jan");
   await owner.getByText("jan can write again.").waitFor();
   await article(jan, "even more watches").getByRole("button", { name: "Retry" }).click();

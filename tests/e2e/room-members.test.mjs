@@ -1,5 +1,5 @@
-// Tests how the page shows the members of a private room: who comes and goes, who is a member, and who is mentioned but
-// cannot read the room.
+// Tests how the page shows the members of a private room: their online status, changes of membership, and the hint that
+// a mentioned user cannot read the room.
 
 import { after, before, test } from "node:test";
 

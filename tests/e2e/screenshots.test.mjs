@@ -1,6 +1,6 @@
-// Takes screenshots of the page for a person to review after changes. They show each part of the page in light and
-// dark, and on screens of several sizes. The test writes them to `pictures/` in cargo's target folder. The test itself
-// checks only that nothing extends beyond the view and that the page logs no errors.
+// Takes screenshots of the page for manual review. They show each part of the page in the light and the dark theme, and
+// on screens of several sizes. The test writes them to `pictures/` in cargo's target folder. The test itself checks
+// only that nothing overflows the viewport and that the page logs no errors.
 
 import assert from "node:assert/strict";
 import { mkdirSync } from "node:fs";
@@ -56,7 +56,7 @@ async function morning(mia) {
   return [ann, ben, direct];
 }
 
-/** Returns the visible elements that extend beyond the view. */
+/** Returns the visible elements that overflow the viewport. */
 const outside = (page) =>
   page.evaluate(() => {
     const wide = document.documentElement.clientWidth;

@@ -1,5 +1,5 @@
-// Tests the main scenario with the real programs: a terminal, a browser and telnet in one room, on two nodes of which
-// one is killed.
+// Tests the main scenario with the real programs: a terminal, a browser and telnet share one room on two nodes. The
+// test kills one of the nodes.
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";

@@ -80,7 +80,7 @@ async function another(page, search = "") {
   return tab;
 }
 
-/** Opens the page with the room in its address, and logs in as `name`. */
+/** Opens the page with the room in its URL, and logs in as `name`. */
 async function in_room(name, room, options) {
   const page = await join_as(browser, `${url}#${room}`, name, options);
   await page.getByRole("heading", { name: room }).waitFor();
@@ -101,7 +101,7 @@ test("two tabs of one browser are one user and show the same messages", async ()
   await say(bob, "from bob");
   for (const page of [first, second, bob])
     await shows(page, ["from the second", "from the first", "from bob"]);
-  // Two tabs are one user: the list shows the user once, and closing a tab does not count as leaving.
+  // Both tabs belong to one user: the list of people shows this user once, and closing a tab does not count as leaving.
   assert.equal(
     await bob.getByRole("list", { name: "People" }).getByText("ann").count(),
     1,
@@ -129,8 +129,8 @@ test("closing tabs while all of them send loses and repeats no message", async (
     const texts = await Promise.all(
       pages.map(async (page, i) => {
         const text = `round ${round} tab ${i}`;
-        // Sets the text in one step instead of typing it. All tabs write at the same time here, so another tab's draft
-        // could replace the text between two key presses.
+        // Sets the text in one step instead of typing it. Tabs share their draft and all write at the same time here,
+        // so another tab could replace the text between two key presses.
         await composer(page).evaluate((area, text) => {
           area.value = text;
           area.dispatchEvent(new InputEvent("input", { bubbles: true }));

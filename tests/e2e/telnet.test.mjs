@@ -1,6 +1,6 @@
-// Tests that users of telnet can write characters such as “. Debian's telnet checks only seven bits of each typed byte,
-// until the node asks it for 8-bit data. So telnet at first mistakes the last byte of “ (0x9C) for its command key
-// Ctrl+\ (0x1C), and the line arrives damaged.
+// Tests that users of telnet can write characters such as “. Until the node asks for 8-bit data, Debian's telnet
+// ignores the highest bit of each typed byte when it looks for its command keys. So it mistakes the last byte of “
+// (0x9C) for Ctrl+\ (0x1C), and the first such line arrives damaged.
 
 import { after, before, test } from "node:test";
 

@@ -1,6 +1,6 @@
-// Tests two terminals and a browser in one room. First the node of the terminals is killed. Then one user resizes a
-// terminal while reading in it. The other user pastes a long text, and quits while no node has accepted the last
-// message.
+// Tests two terminals and a browser in one room. First the node that serves the terminals is killed. Then Ann resizes
+// her terminal while she reads older messages. Ben pastes a long text, and later quits before any node has accepted his
+// last message.
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
@@ -66,8 +66,8 @@ test("a killed node, a resize and a quit lose and repeat no message", async () =
   await ann.shows("two, from the browser");
   await ben.shows("two, from the browser");
 
-  // After their node is killed, both terminals move to the other node, report it, and deliver the messages written
-  // meanwhile.
+  // After their node is killed, both terminals switch to the other node, show a notice about the switch, and deliver
+  // the messages written meanwhile.
   await n1.kill();
   ben.type("three, into the outage");
   ben.press("Enter");
@@ -104,7 +104,8 @@ test("a killed node, a resize and a quit lose and repeat no message", async () =
   await page_shows("pasted 29");
   await until("the paste is stored as one", () => stored(n2.listen).filter((text) => text === pasted).length === 1);
 
-  // No node is running, so Ben's message waits. He quits, and when he returns, the client sends it once.
+  // No node is running, so Ben's message stays queued. He quits. At its next start, the client sends the message
+  // exactly once.
   await n2.kill();
   await ben.shows("connection lost");
   ben.say("four, said to nobody");

@@ -1,5 +1,5 @@
 // Tests how the page reaches the server: by WebSocket, by polling where WebSockets are blocked, and by WebSocket again
-// later. (reconnect.test.mjs covers interruptions, and node-failover.test.mjs lost nodes.)
+// later. (reconnect.test.mjs covers interruptions, and node-failover.test.mjs covers node failures.)
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
@@ -32,7 +32,7 @@ const bridge = (listen) =>
 
 const state = (page) => connection(page).getAttribute("data-state");
 
-/** Lets WebSockets through the proxy, and checks that the page uses one. Then blocks them again. */
+/** Lets WebSockets through the proxy, and checks that the page uses one. Then blocks WebSockets again. */
 async function pass_and_refuse(office, page, other) {
   office.sockets = "pass";
   await is(page, "online", 45_000);
@@ -71,8 +71,8 @@ test("?transport=poll in the address makes the page poll without trying WebSocke
   await is(page, "polling");
   await say(page, "as asked");
   await shows(page, ["as asked"]);
-  // Without `?transport=poll`, a polling page tries a WebSocket after two seconds. This page must never try one, so the
-  // test waits longer than that.
+  // Without `?transport=poll`, a polling page tries a WebSocket after two seconds. With the parameter, the page must
+  // never try one, so the test waits more than two seconds.
   await new Promise((resolve) => setTimeout(resolve, 4000));
   assert.equal(await state(page), "polling");
   assert.equal(office.tried, 0);
@@ -92,7 +92,7 @@ test("reconnection attempts slow down, and the user can retry at once", async ()
   await new Promise((resolve) => setTimeout(resolve, 6000));
   const tries = office.tried - before;
   // The page waits longer after each failed attempt to connect. With a fixed pause of 100 ms, there would be dozens of
-  // tries.
+  // attempts.
   assert.ok(tries >= 2 && tries <= 12, `${tries} tries`);
   Object.assign(office, { sockets: "pass", requests: "pass" });
   await page

@@ -31,8 +31,8 @@ pub struct InjectedFault {
     pub fault: Fault,
     pub begun: Instant,
     pub healed: Instant,
-    /// The earliest time, from `begun` on, at which clients could reach a healthy node. It equals `begun` unless the
-    /// fault affected all nodes. The test does not count a client's wait before this time as an error.
+    /// The time from which clients could reach a healthy node: `begun`, or later if the fault affected all nodes. A
+    /// client's wait before this time does not count as an error.
     pub reachable: Instant,
 }
 

@@ -17,7 +17,8 @@ use crate::writer::ROOMS;
 
 /// Once all faults have healed, the nodes must hold the same events within this time.
 const CONVERGE_MAX: Duration = Duration::from_secs(10);
-/// After [`CONVERGE_MAX`] the test has failed. It keeps waiting up to this limit, to report how long convergence takes.
+/// The longest wait for convergence. The test fails after [`CONVERGE_MAX`] already, but waits longer so that it can
+/// report how long convergence took.
 const GIVE_UP_AFTER: Duration = Duration::from_secs(25);
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 const PAGE_SIZE: usize = 200;
@@ -27,9 +28,8 @@ pub struct Auditor {
     users: Vec<User>,
 }
 
-/// Waits until all nodes hold the same events. Returns their version vector, which contains the last event number of
-/// each node's log, and the time that the nodes took. The time is None if the nodes still differ after
-/// [`GIVE_UP_AFTER`].
+/// Waits until all nodes hold the same events. Returns their version vector and the duration of the wait. The duration
+/// is None if the nodes still differ after [`GIVE_UP_AFTER`].
 pub async fn converge(world: &Cluster) -> Result<(VersionVector, Option<Duration>)> {
     let mut auditor = Auditor::new();
     let begun = Instant::now();

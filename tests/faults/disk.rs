@@ -1,8 +1,8 @@
-//! A node's disk: an ext4 file system in a file, so that the test can cut its power.
+//! A node's disk: an ext4 file system in an image file, so that the test can simulate power cuts.
 //!
-//! Data that the node has not flushed stays in memory and does not reach the file. A copy of the file therefore has the
-//! same content as the disk after a power cut: everything that was written to the disk, and nothing that was still
-//! pending. (The model does not include disks that lose data after confirming the write.)
+//! Data that the node has not flushed stays in memory and does not reach the image file. A copy of the image file
+//! therefore has the same content as the disk after a power cut: everything that was written to the disk, and nothing
+//! that was still pending. (The model does not include disks that lose data after confirming the write.)
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -12,8 +12,8 @@ use tokio::time::{Instant, sleep};
 
 use crate::shell;
 
-/// The base size of a disk, to which the space for messages is added. The base holds the write-ahead log, indices and
-/// the file system's metadata.
+/// The size of a disk without the space for messages. It has room for the write-ahead log, indices and the file
+/// system's metadata.
 const DISK_BYTES: u64 = 256 * 1024 * 1024;
 /// A generous estimate of the disk space that one write operation of a client uses.
 const WRITE_BYTES: u64 = 4 * 1024;
@@ -62,9 +62,9 @@ impl Disk {
         shell::run_line(&format!("umount {}", path_str(&self.mounted_at))).map(|_| ())
     }
 
-    /// Copies the disk of a suspended node as a power cut would leave it. If the kernel wrote to the disk during the
-    /// copy, the copy could contain a later write but lack an earlier one, which cannot happen in a real power cut. So
-    /// this function repeats the copy until the kernel writes nothing during it.
+    /// Copies the disk of a suspended node, in the state in which a power cut would leave the disk. Retries if the
+    /// kernel writes to the disk during the copy: such a copy could contain a later write but lack an earlier one,
+    /// which cannot happen in a real power cut.
     pub async fn copy_at_power_cut(&self, to: &str) -> Result<PathBuf> {
         let copy = self.image.with_extension(to);
         let deadline = Instant::now() + FLUSH_DEADLINE;

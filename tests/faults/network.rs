@@ -1,6 +1,6 @@
 //! The network of a fault test. Each node has its own network namespace, and a virtual bridge connects the nodes with
-//! each other and with the clients. This bridge lies in the test's own network namespace, so its addresses cannot
-//! conflict with those of the machine or of another test.
+//! each other and with the clients. The bridge is in the test's network namespace, so its addresses cannot conflict
+//! with those of the host or of another test.
 
 use std::io::Write as _;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
@@ -48,7 +48,7 @@ pub fn node_name(node: usize) -> String {
 
 pub fn create(nodes: usize) -> Result<()> {
     // `ip netns` keeps a file for each namespace in this folder. The run mounts an empty folder over it, so that the
-    // machine's own folder stays unchanged.
+    // host's folder stays unchanged.
     std::fs::create_dir_all("/run/netns")?;
     shell::run_line("mount -t tmpfs tmpfs /run/netns")?;
     shell::run_line("ip link set lo up")?;

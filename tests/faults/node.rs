@@ -12,7 +12,7 @@ use tokio::time::{Instant, sleep, timeout};
 use crate::disk::Disk;
 use crate::network;
 
-/// The time limit for a node's start, and for its end after a request to stop.
+/// The time limit for a node to start, and to exit after SIGTERM.
 const DEADLINE: Duration = Duration::from_secs(15);
 const POLL_INTERVAL: Duration = Duration::from_millis(2);
 
@@ -21,7 +21,8 @@ const POLL_INTERVAL: Duration = Duration::from_millis(2);
 pub struct Setup {
     pub folder: PathBuf,
     pub secret: PathBuf,
-    /// A library that each node loads first. It sets the node's clock or, in the self-test, makes fsync do nothing.
+    /// The library in each node's `LD_PRELOAD`. It shifts the node's clock or, in the self-test, makes fsync do
+    /// nothing.
     pub preload: PathBuf,
     pub nodes: usize,
 }
@@ -118,7 +119,7 @@ impl Node {
         Ok(())
     }
 
-    /// Asks the node to stop, and waits until it has ended.
+    /// Sends SIGTERM to the node, and waits until it has exited.
     pub async fn stop(&mut self) -> Result<()> {
         self.signal("TERM")?;
         if let Some(mut child) = self.child.take() {
@@ -169,7 +170,7 @@ impl Node {
         crate::shell::run_line(&format!("kill -{name} {pid}")).map(|_| ())
     }
 
-    /// Returns the node's process id; `nsenter` replaces itself by the node, so the id stays the same.
+    /// Returns the node's process id. The child process starts as `nsenter`, which execs the node and so keeps the id.
     fn pid(&self) -> Option<u32> {
         self.child.as_ref().map(Child::id)
     }

@@ -35,7 +35,7 @@ pub struct Options {
     #[arg(long, value_name = "N", default_value_t = 0)]
     pub power_cuts: u32,
 
-    /// Write operations a second, over all writers
+    /// Write operations per second, in total for all writers
     #[arg(long, value_name = "N", default_value_t = 200,
           value_parser = clap::value_parser!(u32).range(1..=5_000))]
     pub rate: u32,

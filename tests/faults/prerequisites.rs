@@ -28,7 +28,7 @@ pub struct PreloadLibraries {
     pub eatmydata: PathBuf,
 }
 
-/// Returns the names of the tools, libraries and rights that the machine lacks.
+/// Returns the names of the tools, libraries and privileges that the machine lacks.
 pub fn missing() -> Vec<String> {
     let mut missing = Vec::new();
     let root = output("id", &["-u"]).is_some_and(|uid| uid.trim() == "0");

@@ -14,8 +14,8 @@ use crate::network;
 /// The private room's name in the events that nodes store, and in requests. Nodes show it to members as `&random`.
 pub const PRIVATE_ROOM: &str = "random";
 
-/// Signs all members in at the first node, so that their users exist there, and makes the room private to them. `data`
-/// is the first node's data folder.
+/// Makes the room private, with these members. Signs them in at the first node beforehand, so that the node knows them.
+/// `data` is the first node's data folder.
 pub async fn close(data: &Path, members: impl Iterator<Item = &mut User>) -> Result<()> {
     let mut keep = Vec::new();
     for member in members {
@@ -37,8 +37,8 @@ pub async fn close(data: &Path, members: impl Iterator<Item = &mut User>) -> Res
     Ok(())
 }
 
-/// Replaces `&random`, the name under which members see the private room, with `random`, its name in stored events. The
-/// checks can then compare frames with stored events directly.
+/// Replaces the room name `&random` with `random`, so that the checks can compare frames with stored events directly.
+/// Members see the name with `&`, but stored events have no `&`.
 pub fn with_own_name(line: &str) -> String {
     line.replace(r#""room":"&random""#, r#""room":"random""#)
 }

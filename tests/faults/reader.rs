@@ -25,7 +25,7 @@ const PING: Duration = Duration::from_millis(500);
 /// the node send several pages.
 const PAGE_SIZES: [usize; 3] = [200, 30, 5];
 const PAUSE: Duration = Duration::from_millis(20);
-/// How long a reader stays disconnected after it has left a working node, like a sleeping laptop, in milliseconds.
+/// How long a reader stays disconnected after it has left a working node, in ms. This simulates a sleeping laptop.
 const AWAY_MS: (u64, u64) = (0, 2_000);
 /// How long a reader stays on a node that does not fail, in milliseconds.
 const STAY_MS: (u64, u64) = (2_000, 9_000);
@@ -37,8 +37,8 @@ pub struct Reader {
     nodes: usize,
     node: usize,
     page: usize,
-    /// A line for each join, with the time, the node and the reader's version vector (the last event number that the
-    /// reader holds of each node's log). The run saves these lines in a file.
+    /// One line for each `join` request, with the time, the node and the reader's version vector. The run saves these
+    /// lines in a file.
     pub trace: Vec<String>,
     pub views: Vec<RoomView>,
 }

@@ -24,9 +24,9 @@ use crate::rng::Rng;
 use crate::stall_check;
 use crate::writer::{WRITERS, Writer};
 
-/// In the self-test, the nodes' fsync does nothing. After this time, in milliseconds, the self-test cuts their power
-/// and expects lost messages. The time must stay below 30 s, because Linux flushes data to the disk after 30 s even
-/// without an fsync.
+/// How long the writers run before the self-test cuts the power, in milliseconds. The self-test disables the nodes'
+/// fsync and expects lost messages. So this time must stay below 30 s, because after 30 s Linux flushes data to the
+/// disk even without an fsync.
 const SELF_TEST_WRITES_MS: u64 = 4_000;
 
 /// Runs a complete test and returns whether all checks passed.
@@ -170,9 +170,8 @@ async fn converge_and_check(
     Ok(record.violations_by_kind().is_empty())
 }
 
-/// Checks that each reader has received all events that its version vector includes. (A version vector contains, for
-/// each node's log, the number of the last event that the reader holds.) Then each reader loads the remaining events,
-/// and the function checks that the reader shows the same messages as the nodes.
+/// Checks that no reader lacks an event that its version vector claims to cover. Then lets each reader load the
+/// remaining events, and checks that the reader shows the same messages as the nodes.
 async fn check_readers(
     world: &mut Cluster,
     readers: &mut [Reader],

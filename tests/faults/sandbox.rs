@@ -15,10 +15,10 @@ use tokio::time::{Instant, timeout_at};
 
 use crate::options::Options;
 
-/// How long a run may take in addition to the time for faults: to create disks, start nodes and make the final checks.
-/// A run that takes longer is killed.
+/// The time that a run may take beyond `--duration`, to create disks, start nodes and run the final checks. A run that
+/// takes longer is killed.
 const OVERHEAD: Duration = Duration::from_secs(120);
-/// How much longer a run may take for each requested power cut of all nodes.
+/// The extra time that a run may take for each power cut that `--power-cuts` requests.
 const BLACKOUT_TIME: Duration = Duration::from_secs(15);
 /// The pause between two checks whether a process has ended.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
@@ -66,7 +66,7 @@ fn start_inside(options: &Options, seed: u64, folder: &Path) -> Result<Child> {
     if options.self_test {
         command.arg("--self-test");
     }
-    // When this process ends, the pipe closes. The process inside the sandbox notices that and ends too.
+    // The process inside the sandbox exits when its stdin closes. So this pipe ends it when the outer process ends.
     command.stdin(Stdio::piped());
     command.spawn().context("starting unshare")
 }

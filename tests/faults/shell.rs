@@ -1,4 +1,4 @@
-//! Runs other programs and waits for their end.
+//! Runs other programs and waits for them to exit.
 
 use std::ffi::OsStr;
 use std::process::{Command, Stdio};

@@ -25,7 +25,7 @@ const REMEMBERED: usize = 40;
 const PAUSE: Duration = Duration::from_millis(50);
 /// How many times a writer retries an edit, a deletion or a reaction after the error `no_such_message`.
 const REFUSALS_MAX: usize = 4;
-/// When the test tells the writers to stop, they give up operations that are older than this.
+/// When the test tells the writers to stop, they stop retrying operations that are older than this.
 const GIVE_UP: Duration = Duration::from_secs(5);
 
 pub struct Writer {
@@ -36,11 +36,11 @@ pub struct Writer {
     nodes: usize,
     node: usize,
     connection: Option<Connection>,
-    /// The newest event time that the writer knows in each room. The writer's requests contain this time as `after`,
-    /// and the node must give the new event a later time.
+    /// The newest timestamp that the writer has seen in each room. The writer sends it in the `after` field of its
+    /// requests, and the node must give the new event a later timestamp.
     newest: BTreeMap<String, i64>,
-    /// Recent messages, as pairs of room and message id: in `own` those of this writer, to edit or delete them later;
-    /// in `others` those of other users, to react to them.
+    /// Recent messages, as pairs of room and message id. `own` holds this writer's messages, which it may edit or
+    /// delete. `others` holds other users' messages, to which it may react.
     own: VecDeque<(String, String)>,
     others: VecDeque<(String, String)>,
     written: u64,
@@ -63,7 +63,7 @@ impl Writer {
         }
     }
 
-    /// Sends an operation every `pace`, until the run tells the writers to stop.
+    /// Sends operations at intervals of `pace`, until the run tells the writers to stop.
     pub async fn run(mut self, pace: Duration) {
         let quiet = self.recorder.stop_writers.subscribe();
         let mut next = Instant::now();
@@ -142,8 +142,8 @@ impl Writer {
                     let code = answer["code"].as_str().unwrap_or_default().to_owned();
                     match code.as_str() {
                         "unavailable" => self.next_node(),
-                        // Either the node has not received the message yet, or an earlier attempt of this request has
-                        // deleted it.
+                        // Either the target message has not reached this node yet, or this request is a deletion whose
+                        // earlier attempt succeeded.
                         "no_such_message" if refusals < REFUSALS_MAX => refusals += 1,
                         "no_such_message" => return self.recorder.add_answer(self.index),
                         _ => {
@@ -213,7 +213,8 @@ impl Writer {
         self.recorder.add_answer(self.index);
     }
 
-    /// Updates the room's newest event time from a frame. If the frame is another user's message, also remembers it.
+    /// Updates the room's newest timestamp from a frame. If the frame is another user's message, adds the message to
+    /// `others`.
     fn handle_frame(&mut self, frame: &Value) {
         let (Some(room), Some(ts)) = (frame["room"].as_str(), frame["ts"].as_i64()) else {
             return;

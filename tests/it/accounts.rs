@@ -1,5 +1,5 @@
-//! Tests users with a password (members). They sign in as the same user on every device and node, and nobody else can
-//! take their names.
+//! Tests members, the users who have a password. A member has the same account on every device and node, and nobody
+//! else can take a member's name.
 
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
@@ -131,7 +131,8 @@ async fn guessing_gets_slower_and_locks_nobody_out() {
     let node = TestNode::start().await;
     let mut alice = node.user("alice").await;
     let token = choose_password(&mut alice, PASSWORD).await["token"].clone();
-    // Records ten wrong passwords directly, because the node would pause after each wrong sign-in.
+    // Records ten failed sign-ins directly in the node. Real attempts would be slow, because the node pauses after
+    // each.
     let name = UserName::parse("alice").unwrap().key();
     for _ in 0..10 {
         node.node.shared().begin_sign_in(&name).unwrap();
@@ -145,8 +146,7 @@ async fn guessing_gets_slower_and_locks_nobody_out() {
     assert!(refused["retry_after_ms"].as_u64().unwrap() <= 1_001);
     let mut phone = node.connect().await;
     phone.user_join(json!({"token": token})).await;
-    // The delay also affects the thief's attempt with another name on a new connection, because it applies to the
-    // thief's IP address.
+    // The delay applies to the thief's IP address. So it also slows an attempt with another name on a new connection.
     let mut thief = node.connect().await;
     let refused = sign_in(&mut thief, "bob", "a wrong guess").await;
     assert_eq!(refused["code"], "bad_password");
@@ -183,7 +183,7 @@ async fn another_password_needs_the_current_one_and_a_repeated_request_is_answer
 #[tokio::test]
 async fn another_device_undoes_that_a_lost_password_was_replaced() {
     const TWO_DAYS_US: i64 = 2 * 24 * 3600 * 1_000_000;
-    // The node's clock is two days slow until the restart. So Alice's devices seem to have signed in two days ago.
+    // To make Alice's sign-ins look two days old, the node's clock runs two days behind until the restart.
     let tuning = Tuning {
         clock_error_us: -TWO_DAYS_US,
         ..Tuning::default()
@@ -294,8 +294,8 @@ async fn passwords_travel_only_where_nobody_can_read_them() {
     browser.user_join(json!({"name": "bob"})).await;
     assert_eq!(browser.request(frame).await["code"], "forbidden");
     // Over this insecure connection, a guest may request a sign-in code for another device: the code gives no more
-    // access than the guest's token, which the connection carries anyway. A member may not, because an eavesdropper
-    // could use the code to sign in to the member's account.
+    // access than the guest's token, which the connection carries anyway. The node refuses the same request from a
+    // member, because an eavesdropper could use the code to sign in to the member's account.
     let code = json!({"type": "ticket", "for": "device"});
     assert_eq!(browser.request(code.clone()).await["type"], "ticket");
     let mut browser = Browser::try_connect(proxied.address, &headers)
@@ -351,7 +351,7 @@ async fn a_password_has_to_wait_until_every_node_can_store_it() {
     let data = node.node.shared().config.data.clone();
     let now = node.node.shared().now().0;
     let stopped = node.stop().await;
-    // Pretends that a node whose version is too old to store passwords was last seen in the cluster an hour ago.
+    // Pretends that the cluster has a node n3, last seen an hour ago, whose version is too old to store passwords.
     let seen = json!({"n3": {"seen": now - 3_600_000_000_i64, "facts": false}});
     std::fs::write(data.join("nodes.json"), seen.to_string()).unwrap();
     let node = stopped.start(&[]).await;
@@ -396,7 +396,7 @@ async fn while_many_sign_in_with_wrong_passwords_messages_do_not_wait_and_phones
     for stranger in 2..2 + STRANGERS {
         let (address, answered) = (node.node.listen, answered.clone());
         tokio::spawn(async move {
-            // Each stranger uses a different address. Otherwise the pause after one wrong password would delay the
+            // Each stranger uses a different IP address. Otherwise the pause after one wrong password would delay the
             // sign-in attempts of all other strangers.
             let socket = TcpSocket::new_v4().unwrap();
             socket
@@ -418,7 +418,7 @@ async fn while_many_sign_in_with_wrong_passwords_messages_do_not_wait_and_phones
     let mut phone = node.connect().await;
     let session = phone.user_join(json!({"token": token})).await;
     assert_eq!(session["uid"], alice.uid());
-    // Messages did not have to wait for the password checks: most of these checks are still running.
+    // Some password checks must still be running. This proves that the messages did not have to wait for the checks.
     let mut checked = 1;
     while answers.try_recv().is_ok() {
         checked += 1;

@@ -1,4 +1,4 @@
-//! Tests apps: users for scripts, which members create and which sign in with a token.
+//! Tests apps. An app is an account that a member creates for scripts; the scripts sign in with the app's token.
 
 use serde_json::{Value, json};
 

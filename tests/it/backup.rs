@@ -83,7 +83,7 @@ fn after_everything_is_lost_a_new_node_begins_with_the_backup() {
     let found = newest(&space, &address);
     let texts: Vec<&str> = found.iter().map(|(_, text)| text.as_str()).collect();
     assert_eq!(texts, ["the old machine", "the new machine"]);
-    // The backup has also restored the secret, so the saved token still belongs to the same user.
+    // The restore includes the cluster's secret, so the client's saved token still identifies the same user.
     assert_eq!(found[0].0, found[1].0);
     node.stop();
 }

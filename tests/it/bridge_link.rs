@@ -81,9 +81,9 @@ impl Link {
 
 #[tokio::test]
 async fn a_bridge_that_saw_no_offer_of_tls_is_refused_because_every_node_makes_one() {
-    // `+tls` at the end of the name says that the web bridge wanted TLS, but saw no offer of TLS from the node. Every
-    // node makes this offer, so a man in the middle must have removed it. The node therefore refuses the web bridge,
-    // even on this loopback connection.
+    // The suffix `+tls` in the web bridge's name tells the node that the web bridge wanted TLS, but saw no offer of TLS
+    // from the node. Every node makes this offer, so a man in the middle must have removed it. The node therefore
+    // refuses the web bridge, even on this loopback connection.
     let node = TestNode::start().await;
     let (_, refused) = Link::open_as(&node, b's', "web-test+tls").await;
     assert!(refused["message"].to_string().contains("TLS"), "{refused}");
@@ -100,7 +100,7 @@ async fn a_bridge_without_the_secret_is_refused() {
     );
     assert_eq!(link.next_line().await, None);
 
-    // The node also refuses a proof that does not match its challenge.
+    // The node also refuses a `bridge_auth` frame whose MAC does not match the node's challenge.
     let mut link = Link::connect(&node).await;
     let hello = Hello::new("web-test", LinkNonce::new([7; 16]));
     link.send(&serde_json::to_string(&hello).unwrap()).await;
@@ -289,8 +289,8 @@ async fn a_node_stops_although_a_bridge_reads_none_of_its_responses() {
         talker.say("lobby", &"x".repeat(3900)).await;
     }
     let (mut link, _) = Link::open(&node, b's').await;
-    // The responses take 16 MB. The buffers of the socket and of the node hold less, so the node has to wait for the
-    // bridge.
+    // The responses total 16 MB, more than the buffers of the socket and the node hold. So the node's writes block,
+    // because this web bridge does not read.
     for id in 1..=40 {
         link.send(&format!("o{id} 192.0.2.{id}")).await;
         link.send(&format!(

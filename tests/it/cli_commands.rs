@@ -36,7 +36,7 @@ fn piped_output_is_sent_as_one_message_in_a_code_block() {
     let json = space
         .run("chat", &[&tail[..], &["--json"]].concat())
         .assert_success();
-    // `chat send` has put the table into a block of code, so that every client keeps its columns.
+    // `chat send` has put the table into a code block, so that its columns stay aligned in every client.
     let block = "```\nFilesystem  Size\n/dev/vda    252G\n\ttmpfs 12G\n```";
     assert_eq!(texts(&json), [block]);
     let shown = space.run("chat", &tail).assert_success();

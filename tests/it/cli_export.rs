@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use crate::programs::Workspace;
 
-/// The number of messages that the test sends. It is larger than the number that a node returns in one response.
+/// The number of messages that the test sends. They do not fit into one history page.
 const MESSAGES: usize = 450;
 
 #[test]
@@ -14,8 +14,8 @@ fn an_export_has_every_message_once_and_shows_text_as_text() {
     let space = Workspace::new();
     let node = space.node("n1", &[]);
     let address = node.address();
-    // The client splits this text into messages of up to 4,000 characters, so a few calls are enough to send many
-    // messages.
+    // `chat send` splits its input into messages of up to 4,000 characters. So each of these long lines becomes one
+    // message, and a few calls send all of them.
     let long_line = "x".repeat(3_990);
     let lines: Vec<String> = (0..MESSAGES)
         .map(|n| format!("{n:04} {long_line}"))

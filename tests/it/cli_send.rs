@@ -1,5 +1,5 @@
-//! Tests `chat send` in cron jobs and pipes: how it turns their output into messages, as which user it sends them, and
-//! how it reports errors.
+//! Tests `chat send` in cron jobs and pipes: how it turns its input into messages, which user it sends as, and how it
+//! reports errors.
 
 use std::fs::{self, File};
 use std::io::Write;

@@ -109,7 +109,8 @@ async fn a_changed_secret_signs_nobody_out_while_the_nodes_name_the_former_one()
 }
 
 /// Acts as a node that serves one session over TLS, and returns after sending its `stats` response. That response lists
-/// a second node at the address `listed`. If `without_tls` is true, it marks the second node as too old to offer TLS.
+/// a second node, whose address is `listed`. If `without_tls` is true, the response marks the second node as too old to
+/// offer TLS.
 async fn serve_once(listener: TcpListener, listed: String, without_tls: bool) {
     let mut stream = listener.accept().await.unwrap().0;
     let key = key(b's');

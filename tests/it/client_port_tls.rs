@@ -60,8 +60,8 @@ async fn clients_inside_tls_and_in_plain_text_share_a_port_and_a_room() {
     alice.user_join(json!({"name": "alice"})).await;
     alice.join("lobby").await;
     let mut bob = node.user_in("bob", "lobby").await;
-    // These messages are together larger than a TLS record. The test later requests them again in pages that are larger
-    // than the sockets' buffers.
+    // Together, these messages are larger than a TLS record. The test later fetches them in history pages that are
+    // larger than the sockets' buffers.
     let long = "ü".repeat(4000);
     for number in 0..30 {
         bob.say("lobby", &format!("{number}")).await;
@@ -202,8 +202,8 @@ async fn nobody_on_the_way_reads_the_link_of_a_bridge() {
     assert!(relay.has_read("\u{16}\u{3}") && !relay.has_read("between us"));
     bridge.stop().await;
 
-    // The relay removes the node's offer of TLS, as an attacker between the two machines could. The node notices this
-    // and refuses the web bridge's link.
+    // The relay removes the node's offer of TLS, as an attacker between the two machines could. The node detects the
+    // tampering and refuses the web bridge's link.
     let tampered = Relay::start(machine.here, node.node.listen).await;
     tampered.hide_tls(true);
     let bridge = bridge_to(&[tampered.address]).await;

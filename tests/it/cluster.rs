@@ -1,4 +1,4 @@
-//! Starts several nodes in one process, which are linked over real TCP, and tests them.
+//! Starts several nodes in one process, links them over real TCP, and tests them.
 
 use std::net::SocketAddr;
 use std::path::PathBuf;

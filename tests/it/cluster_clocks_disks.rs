@@ -120,8 +120,9 @@ fn now_us() -> i64 {
     since.as_micros() as i64
 }
 
-/// Starts three nodes, one of them with a clock that is off by `error_us`. Checks that messages still have the right
-/// time and order, and that both the node with the wrong clock and another node raise an alarm about it.
+/// Starts three nodes, one of them with a clock that is off by `error_us`. Checks that messages still have correct
+/// timestamps and the correct order. Also checks that this node and another node both raise an alarm about the wrong
+/// clock.
 async fn check_wrong_clock(error_us: i64) {
     let machines = [
         Machine::new("n1"),

@@ -1,5 +1,5 @@
-//! Tests a new node that joins a busy cluster. Also tests what happens when a node's peer port, on which it accepts
-//! other nodes, receives invalid data or is already in use.
+//! Tests a new node that joins a busy cluster. Also tests a peer port that receives invalid data or is already in use.
+//! The peer port is the port on which a node accepts other nodes.
 
 use serde_json::json;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};

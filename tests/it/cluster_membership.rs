@@ -132,7 +132,7 @@ async fn a_node_whose_clock_is_a_day_wrong_can_join_the_cluster() {
         })
     })
     .await;
-    // After a restart of n1, the two nodes with wrong clocks accept it again.
+    // After a restart of n1, the two nodes with wrong clocks accept n1 again.
     let one = one.stop().await.start(&[&three]).await;
     wait_linked(&[&one, &two, &three]).await;
     for member in [one, two, three] {

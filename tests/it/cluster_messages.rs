@@ -1,4 +1,4 @@
-//! Tests that messages and their changes reach all nodes.
+//! Tests that messages, edits, deletions and reactions reach all nodes.
 
 use chat::protocol::{RoomKey, RoomName};
 use serde_json::json;
@@ -111,7 +111,7 @@ async fn edits_deletions_reactions_and_topics_reach_the_other_node() {
         .next_where("a reaction", |f| f["reactions"].is_object())
         .await;
     assert_eq!(update["reactions"], json!({"👍": ["bob"]}));
-    // Only the author can change a message, on every node.
+    // Every node lets only the author edit a message.
     let edit = json!({"type": "edit", "room": "lobby", "id": id, "text": "mine now"});
     assert_eq!(bob.error_code(edit).await, "forbidden");
     alice

@@ -1,5 +1,5 @@
-//! Tests programs outside the cluster that connect to the port on which a node accepts other nodes. They must change
-//! nothing, and the node counts their attempts.
+//! Tests programs that connect to a node's peer port but do not belong to the cluster. They must not change the node's
+//! state, and the node must count their connection attempts.
 
 use serde_json::{Value, json};
 

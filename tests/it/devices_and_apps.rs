@@ -1,5 +1,5 @@
-//! Tests that members see the devices on which they are signed in, and can sign them out. Also tests apps: an app is a
-//! user for scripts, which sign in with the app's token.
+//! Tests that members see the devices on which they are signed in, and can sign these devices out. Also tests apps. An
+//! app is an account for scripts; the scripts sign in with the app's token.
 
 use serde_json::{Value, json};
 
@@ -109,7 +109,7 @@ async fn signing_out_ends_this_device_or_all_others_and_costs_no_name() {
     node.stop().await;
 }
 
-/// Creates an app (a user for scripts), and returns the token with which scripts sign in.
+/// Creates an app (an account for scripts), and returns the token with which scripts sign in.
 async fn app(maker: &mut Client, name: &str, read: bool) -> Value {
     let wanted = json!({"type": "app", "name": name, "rooms": ["ops"], "read": read});
     let made = maker.request(wanted).await;

@@ -1,5 +1,5 @@
-//! Tests time limits of minutes and days. The tests cannot wait that long, so they write users with old times into the
-//! node's store.
+//! Tests time limits of minutes and days. The tests cannot wait that long, so they write users with old timestamps into
+//! the node's store.
 
 use chat::node::store::SoftRow;
 use chat::protocol::presence::UserRecord;
@@ -11,7 +11,7 @@ use crate::support::{Client, TestNode};
 const SECOND: i64 = 1_000_000;
 const DAY: i64 = 24 * 3600 * SECOND;
 
-/// Returns a user with this name who was last seen `ago` microseconds before the present.
+/// Returns a user record with this name. `ago` is the time since the user was last seen, in microseconds.
 fn user(node: &TestNode, name: &str, ago: i64) -> UserRecord {
     let then = Ts(node.node.shared().now().0 - ago);
     UserRecord {
@@ -61,7 +61,7 @@ async fn a_token_expires_30_days_after_its_last_use() {
     );
     assert_ne!(session["token"], token(&node, &due), "a fresh one");
 
-    // A token that is older than 30 days is still valid if its user has logged in since then with a newer one.
+    // A token that is older than 30 days is still valid if its user has meanwhile logged in with a newer token.
     let mut long_ago = users[0].clone();
     long_ago.last_seen = Ts(long_ago.last_seen.0 - 20 * DAY);
     let mut again = node.connect().await;

@@ -213,7 +213,7 @@ fn the_checker_reports_messages_of_one_sender_in_swapped_order() {
         (message("second"), position(10, "n2-b", 1)),
     ]);
     assert_eq!(story.violation_kinds(), ["reordered"]);
-    // `after` is the newest event time that the sender knows. The checks accept the reordered messages if `after` was
+    // `after` is the newest timestamp that the sender has seen. The checks accept the reordered messages if `after` was
     // so far ahead of the clock that the node may have ignored it.
     story.ops[1].after = NOW + 3_600_000_000;
     assert_eq!(story.violation_kinds(), [""; 0]);
@@ -292,6 +292,6 @@ fn time_without_any_reachable_node_does_not_count_as_waiting() {
     let wait = |windows: &[FaultWindow]| stalls::longest_stalls(&answers, windows, second(11))[0];
     assert_eq!(wait(&[window(2, 4, 2)]), (second(7), 0));
     assert_eq!(wait(&[window(2, 7, 7)]), (second(2), 0));
-    // During the second fault no node was available for three seconds, which do not count as waiting.
+    // During the second fault no node was available for three seconds. The writer's wait excludes these seconds.
     assert_eq!(wait(&[window(2, 4, 2), window(5, 8, 8)]), (second(4), 0));
 }

@@ -25,7 +25,7 @@ impl TestReader {
         reading
     }
 
-    /// Joins the room on another node, which sends this response.
+    /// Simulates joining the room on another node. The arguments are the fields of that node's response.
     fn merge(&mut self, messages: &[Value], since: Value, more: bool) {
         self.room_view.begin_session();
         self.page("room", messages, since, more);

@@ -1,5 +1,5 @@
-//! Tests a guest who later signs in as another user on the same device. That user can read the guest's direct
-//! conversations, until somebody signs in as the guest again.
+//! Tests a person who first chats as a guest and later signs in to another account on the same device. That account can
+//! read the guest's direct conversations, until somebody signs in as the guest again.
 
 use serde_json::{Value, json};
 use tokio::task::spawn_blocking;
@@ -9,8 +9,8 @@ use crate::programs::Workspace;
 use crate::support::{Client, TestNode, texts};
 use crate::tui_support::{HomeDir, Terminal};
 
-/// Signs the user of `laptop` in on a new device with a sign-in code. The new device then claims that this user is the
-/// same person as the guest whose token is `guest`.
+/// Signs in on a new device with a sign-in code from `laptop`. Then sends `former_user`, which claims that the
+/// signed-in user was formerly a guest. `guest` is that guest's token.
 async fn sign_in_with_code(node: &ClusterNode, laptop: &mut Client, guest: &Value) -> Client {
     let code = laptop
         .request(json!({"type": "ticket", "for": "device"}))
@@ -92,7 +92,7 @@ async fn alice_finds_the_conversations_that_she_had_as_alice_2_and_can_go_back()
     let directs: Vec<&Value> = directs.filter(|room| room["private"] == true).collect();
     assert_eq!((directs.len(), &directs[0]["room"]), (1, &json!("@bob")));
 
-    // Bob still writes to `@alice-2`, the name that he knows, and the node tells him the new name.
+    // Bob still writes to the guest's name, `@alice-2`, and the node tells him to write to `@alice` instead.
     let sent = bob.say("@alice-2", "found it").await;
     assert_eq!(sent["room"], "@alice-2");
     let told = bob.next("successor").await;
@@ -168,7 +168,7 @@ async fn a_copied_token_takes_nothing_away_from_the_guests_owner() {
         .await;
     let mut thief = node.user("mallory").await;
     assert_eq!(claim(&mut thief, &token).await["type"], "ok");
-    // The thief claims, with a copied token, to be the same person as carol. This has no effect while carol is online.
+    // The thief has used a copy of carol's token to claim to be carol. The claim has no effect while carol is online.
     bob.say("@carol", "for carol alone").await;
     assert!(
         bob.drain_frames()
@@ -179,7 +179,7 @@ async fn a_copied_token_takes_nothing_away_from_the_guests_owner() {
     assert_eq!(texts(&history(&mut thief, "@bob").await), [""; 0]);
     assert!(thief.drain_frames().await.is_empty());
 
-    // When carol signs in again, the thief's claim to be carol ends for good.
+    // When carol signs in again, the thief's claim to be carol is cancelled permanently.
     drop(owner);
     let mut owner = node.connect().await;
     owner.user_join(json!({"token": token})).await;
@@ -281,7 +281,7 @@ async fn a_terminal_becomes_the_user_of_another_device_and_the_guest_again() {
     .await;
     phone.wait_for_text("have you found it?");
 
-    // After a restart, the client still knows that the user was the guest alice-2 before, and can switch back.
+    // After a restart, the client still remembers the former guest account alice-2, and can switch back to it.
     phone.say("/quit");
     phone.wait_exit();
     let mut phone = Terminal::start(&home, "alice-2", &at, (100, 30));

@@ -59,7 +59,7 @@ async fn a_pong_tells_the_nodes_time_in_microseconds_since_1970() {
     let before = now();
     let pong = nobody.request(json!({"type": "ping"})).await;
     let time = pong["time"].as_i64().unwrap();
-    // The node has its own clock, which may differ slightly from the system clock. The test allows a second.
+    // The node has its own clock, which may differ slightly from the system clock. The test tolerates one second.
     let apart = 1_000_000;
     assert!((before - apart..=now() + apart).contains(&time), "{pong}");
     node.stop().await;

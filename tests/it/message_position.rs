@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use crate::cluster::{cut_link, history, linked_pair, wait_same_history};
 use crate::support::Client;
 
-/// Returns the position (time, origin and number) that each frame about this message gives it, in the order of arrival.
+/// Returns this message's position (`ts`, `origin`, `seq`) from each frame about the message, in the order of arrival.
 fn positions(frames: &[Value], id: &Value) -> Vec<Value> {
     let shown = frames.iter();
     let shown = shown.filter(|f| f["type"] == "new_message" && f["id"] == *id);
@@ -78,8 +78,8 @@ async fn a_message_over_5_s_late_behind_newer_messages_is_marked_late() {
     alice.say("quiet", "behind nothing").await;
     alice.say("lobby", "from before").await;
     bob.say("lobby", "meanwhile").await;
-    // A message is marked late only after five seconds. The test waits that long, because it cannot advance the nodes'
-    // clocks.
+    // A node marks a message as `late` only if it arrives with a delay of over five seconds. The test waits that long,
+    // because it cannot advance the nodes' clocks.
     tokio::time::sleep(Duration::from_millis(5_100)).await;
     one.node.mesh().unwrap().mend("n2");
 
@@ -95,7 +95,8 @@ async fn a_message_over_5_s_late_behind_newer_messages_is_marked_late() {
         .next_where("the newer one", |f| f["text"] == "meanwhile")
         .await;
     assert_eq!(newer.get("late"), None, "it is old, and the newest");
-    // Each node marks only the messages that it received late, but the positions are the same on both.
+    // The `late` flags differ, because each node marks only the messages that it received late. The positions are the
+    // same on both nodes.
     let here = history(&mut bob, "lobby").await;
     let there = history(&mut alice, "lobby").await;
     let marks = |messages: &[Value]| {

@@ -1,5 +1,5 @@
-//! Tests that messages are stored once and in order, can be changed, and can be read back. A client gives each message
-//! an id, its nonce, by which the node recognizes a message that the client sends again.
+//! Tests that messages are stored once and in order, can be edited and deleted, and can be read back. A client gives
+//! each message an id, its nonce, by which the node recognizes a message that the client sends again.
 
 use serde_json::{Value, json};
 
@@ -76,8 +76,8 @@ async fn a_message_gets_a_later_time_than_anything_the_client_has_seen() {
         .as_i64()
         .unwrap();
     assert!(third > second, "times rise with seq");
-    // `after` is the time of the newest message that the client knows, and the new message must get a later time. But
-    // the node ignores `after` if it is more than ten seconds ahead of the node's clock.
+    // `after` is the newest timestamp that the client has seen, and the new message must get a later timestamp. But the
+    // node ignores `after` if it is more than ten seconds ahead of the node's clock.
     let mut frame = send("four", "4");
     frame["after"] = json!(first + 3_600_000_000_i64);
     assert!(alice.request(frame).await["ts"].as_i64().unwrap() < first + 60_000_000);
@@ -100,7 +100,7 @@ async fn a_thousand_messages_in_one_write_are_acknowledged_and_shown_in_order() 
         assert_eq!(alice.next("sent").await["re"], n);
         assert_eq!(bob.next("new_message").await["text"], format!("m{n}"));
     }
-    // The node answers the `history` request only after it has stored all messages that this client sent before it.
+    // The node answers the `history` request only after it has stored all earlier messages of this client.
     let page = alice.next_where("history", |f| f["re"] == "last").await;
     assert_eq!(texts(&page), ["m999"]);
 }

@@ -1,4 +1,4 @@
-//! Tests `/metrics` of a web bridge, which contains its own counters and the metrics of all nodes.
+//! Tests `/metrics` of a web bridge, which contains the web bridge's counters and the metrics of all nodes.
 
 use std::collections::BTreeSet;
 use std::path::Path;

@@ -94,8 +94,8 @@ async fn hanging_up_after_a_wrong_code_does_not_skip_the_pause() {
     thief.send(guess).await;
     drop(thief);
     let waits = async {
-        // The thief has sent a wrong sign-in code. Once the node has checked it, the node delays every code lookup from
-        // the thief's IP address, which the phone shares. The check may not have happened yet, so the phone repeats its
+        // After the node has checked the thief's wrong sign-in code, it delays every code lookup from the thief's IP
+        // address. The phone has the same address. The node may not have checked the code yet, so the phone repeats its
         // lookup until an answer is delayed.
         let mut begun = Instant::now();
         while begun.elapsed() < Duration::from_millis(300) {
@@ -269,8 +269,7 @@ async fn a_removed_person_is_out_on_every_node_and_can_be_let_in_again() {
         (&json!("anna"), &json!("remove"), &json!("spam"))
     );
     let take_back = json!({"type": "remove", "user": "bob", "on": false});
-    // The first node learns bob's name up to a second after he has signed in on the other node, so the test repeats the
-    // request.
+    // Retries the request: bob signed in on the second node, and his name may take a second to reach the first node.
     wait_until("the first node knows who bob was", async || {
         admin.request(take_back.clone()).await["type"] == "removed"
     })
@@ -381,8 +380,8 @@ fn table_of_rights() -> Vec<(Value, [bool; 4])> {
     ]
 }
 
-/// Starts a node and returns one client of each rank: gus, mia, adam and olga. Also creates three users whom these
-/// clients try to manage.
+/// Starts a node and returns one client of each rank: gus, mia, adam and olga. Also creates three more users, as
+/// targets of these clients' moderation requests.
 async fn node_with_all_ranks() -> (TestNode, [Client; 4]) {
     let node = TestNode::start().await;
     let clients = [

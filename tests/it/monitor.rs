@@ -72,7 +72,7 @@ fn a_user_without_administrator_rights_gets_one_clear_error_line() {
     let space = Workspace::new();
     let node = space.node("n1", &[]);
     let address = node.address();
-    // Runs the client as a user who cannot read the node's administrator token.
+    // Runs the client as if by an OS user who cannot read the node's administrator token.
     let space = Workspace::new();
     let ended = space.run("chat-tui", &["--node", &address, "--monitor", "--once"]);
     ended.assert_error(1, &["n1", "administrators"]);
@@ -117,8 +117,9 @@ fn the_monitoring_pane_shows_a_killed_node_and_one_key_returns_to_chat() {
     terminal.wait_for_text("still here ✓");
 }
 
-/// Starts a fake node that treats everybody as an administrator. It answers the `stats` requests with these responses
-/// in turn, and repeats the last one. Returns the node's address and the number of `stats` requests.
+/// Starts a fake node that treats everybody as an administrator. It answers each `stats` request with the next entry of
+/// `answers`, and repeats the last entry when none is left. Returns the node's address and the number of `stats`
+/// requests.
 fn fake_node(answers: &'static [&'static str]) -> (String, Arc<AtomicUsize>) {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let address = listener.local_addr().unwrap().to_string();
@@ -147,8 +148,7 @@ fn answer(mut stream: TcpStream, answers: &[&str], asked: &AtomicUsize) -> Optio
                 let at = asked.fetch_add(1, Ordering::SeqCst);
                 let answer = answers[at.min(answers.len() - 1)];
                 if answer == STATS {
-                    // Sends the statistics once more, as a node does regularly for a client that has subscribed to
-                    // them.
+                    // Sends an extra `stats` frame, like the periodic ones that a node sends to a subscribed client.
                     writeln!(stream, "{STATS}").ok()?;
                 }
                 serde_json::from_str(answer).ok()?

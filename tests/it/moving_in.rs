@@ -1,5 +1,5 @@
-//! Tests that nobody loses anything when a team upgrades the nodes of an open chat, chooses passwords, and then closes
-//! the chat to strangers.
+//! Tests that nobody loses anything when a team migrates a chat that is open to everybody. The team upgrades the nodes,
+//! its people choose passwords, and then it closes the chat to strangers.
 
 use std::path::Path;
 

@@ -86,7 +86,7 @@ async fn measure_failover(fault: Fault) -> Delays {
     crowd.terminal.say(OWN);
     crowd.terminal.wait_for_text("of the terminal ✓");
     speaker.next_where(OWN, |f| f["text"] == OWN).await;
-    // Alt+E begins an edit of the latest message. The test completes and sends the edit only during the outage.
+    // Alt+E begins an edit of the latest message. The test leaves the edit open, and sends it later, during the outage.
     crowd.terminal.press("\x1be");
     crowd.terminal.wait_for_text("✎ of the terminal");
 

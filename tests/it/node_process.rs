@@ -148,7 +148,7 @@ async fn nonces(client: &mut Client) -> Vec<String> {
     }
 }
 
-/// Opens the database, as an operator does with `sqlite3` or a backup, and counts its tables.
+/// Opens the node's database from outside, as `sqlite3` or a backup program would, and counts its tables.
 fn count_tables(file: &Path) -> rusqlite::Result<i64> {
     let count = "SELECT count(*) FROM sqlite_schema";
     rusqlite::Connection::open(file)?.query_row(count, [], |row| row.get(0))
@@ -231,7 +231,8 @@ async fn connections_reset_during_a_response_leave_no_open_sockets_or_users() {
             .set_linger(Some(Duration::ZERO))
             .unwrap();
         stream.write_all(lines.as_bytes()).await.unwrap();
-        // The loop then drops the stream. This resets the connection while the node is still handling its messages.
+        // The stream is dropped after this pause. That resets the connection while the node is still handling the
+        // messages.
         tokio::time::sleep(Duration::from_micros(500)).await;
     }
     let gone = timeout(DEADLINE, async {
@@ -287,8 +288,8 @@ async fn an_idle_session_inside_tls_takes_at_most_6_kib_more() {
     let node = Process::start(folder.path(), "");
     let mut idle = Vec::new();
     let mut bytes = Vec::new();
-    // The first round is a warm-up. Its sessions reuse memory that the node freed after starting, so its result is too
-    // low.
+    // The first round is a warm-up. Its sessions reuse memory that the node freed after starting, so this round
+    // measures too few bytes.
     for secured in [false, true, false] {
         let before = resident_bytes(&node);
         for _ in 0..SESSIONS {

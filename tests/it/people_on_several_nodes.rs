@@ -124,7 +124,7 @@ async fn a_node_from_an_old_backup_lets_in_who_may_come_back_and_nobody_who_was_
         people["people"].as_array().unwrap().len() == 2
     })
     .await;
-    // The backup contains this removal, but not the later decisions about bob and carol.
+    // Removes bob before the backup is made. The later decisions about bob and carol will be missing from the backup.
     let remove = |name: &str, on: bool| json!({"type": "remove", "user": name, "on": on});
     at_shell(data(&one), remove("bob", true)).await;
     wait_agreed(&[&one, &two]).await;
@@ -142,7 +142,7 @@ async fn a_node_from_an_old_backup_lets_in_who_may_come_back_and_nobody_who_was_
     copy_folder(backup.path(), &stopped.data());
 
     // The backup is older than the decisions to remove carol and to let bob come back. The restored node must receive
-    // these from the other node before it lets anybody sign in.
+    // both decisions from the other node before it lets anybody sign in.
     let two = stopped.start(&[&one]).await;
     let refused = sign_in(&two, json!({"token": carol["token"]})).await;
     assert_eq!(refused["code"], "forbidden", "{refused}");

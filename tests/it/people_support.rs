@@ -1,5 +1,5 @@
-//! Contains functions that the tests about people share. They create users with a rank, and start nodes on which
-//! everything before a restart seems to have happened long ago.
+//! Contains functions that the tests about people share. They create users with a rank, and start nodes with a clock in
+//! the past, so that the tests can simulate the passing of time.
 
 use std::path::Path;
 
@@ -15,8 +15,8 @@ pub const MINUTE_US: i64 = 60 * 1_000_000;
 pub const DAY_US: i64 = 24 * 60 * MINUTE_US;
 pub const LEADS: &str = "&leads";
 
-/// Starts a node whose clock is `by_us` microseconds behind until the node restarts. After the restart, everything that
-/// happened before it appears that much older.
+/// Simulates the passing of time: starts a node whose clock is `by_us` microseconds behind. A restart corrects the
+/// clock, so everything that happened before the restart then appears that much older.
 pub async fn node_in_the_past(by_us: i64) -> TestNode {
     let tuning = Tuning {
         clock_error_us: -by_us,

@@ -121,7 +121,7 @@ async fn a_user_who_moves_from_a_stopping_node_is_not_shown_leaving() {
     assert_eq!(session["uid"], alice.session["uid"]);
     let room = moved.join("lobby").await;
     assert_eq!(room["total"], 3, "nobody is missed yet");
-    // Carol does not return, so the node announces within 15 seconds that she has left.
+    // Carol does not return, so within 15 seconds the node announces that she has left.
     let left = bob.next("user_leave").await;
     assert_eq!(
         (&left["uid"], &left["reason"], &left["total"]),

@@ -172,9 +172,9 @@ async fn after_a_partition_nobody_reads_what_was_said_since_they_were_taken_out(
     bob.request(json!({"type": "join", "room": LEADS})).await;
 
     cut_link(&one, &two).await;
-    // Records an unrelated decision whose long reason fills a whole frame between the nodes. Bob's removal from the
-    // room then needs a later frame, so messages written after the removal could overtake it. Bob must not see those
-    // messages.
+    // Bob must not see messages written after his removal from the room, even if they could overtake the removal on the
+    // way to his node. To delay the removal, the test first records an unrelated decision whose `reason` fills a whole
+    // frame between the nodes. The removal then has to travel in a later frame.
     let reason = "x".repeat(1024 * 1024);
     let removed = Change::Removed {
         uid: Uid::parse("mallory").unwrap(),
@@ -334,8 +334,8 @@ const WITHOUT_ROOM: &[&str] = &[
     "user_join",
 ];
 
-/// Returns one request of each type that takes a room. The caller adds the field `room`. `id` is the id of a message in
-/// the room.
+/// Returns one request of each type that has a `room` field; the caller fills in that field. `id` is the id of a
+/// message in the room.
 fn requests_about_a_room(id: &Value) -> Vec<Value> {
     vec![
         json!({"type": "join"}),

@@ -31,7 +31,7 @@ impl Workspace {
         self.folder.path().join(name)
     }
 
-    /// Returns a command that uses only the settings and data in this workspace, not those of the user who runs the
+    /// Returns a command that uses only the settings and data in this workspace, not those of the OS user who runs the
     /// test.
     pub fn command(&self, program: &str, arguments: &[&str]) -> Command {
         let path = match program {
@@ -54,7 +54,7 @@ impl Workspace {
         command
     }
 
-    /// Runs a program to its end.
+    /// Runs a program and waits for it to exit.
     pub fn run(&self, program: &str, arguments: &[&str]) -> ProgramOutput {
         ProgramOutput::from_output(&self.command(program, arguments).output().unwrap())
     }
@@ -179,7 +179,7 @@ impl RunningProgram {
         }
     }
 
-    /// Returns the client address of the program's first node.
+    /// Returns the address on which the program's first node accepts clients.
     pub fn address(&self) -> String {
         self.ready["nodes"][0]["listen"]
             .as_str()
@@ -191,7 +191,7 @@ impl RunningProgram {
         self.ready["nodes"][0]["peer"].as_str().unwrap().to_owned()
     }
 
-    /// Sends SIGTERM to the program, as an operator does, and waits for its end.
+    /// Sends SIGTERM to the program, as an operator does, and waits for it to exit.
     pub fn stop(mut self) -> ExitStatus {
         self.signal("-TERM");
         self.wait()

@@ -1,5 +1,5 @@
-//! Tests the public address of the page, which nodes learn from the web bridge. With this address, terminals can show
-//! links beside sign-in codes and invitations.
+//! Tests the public URL of the page, which nodes learn from the web bridge. With this URL, terminals can show links
+//! beside sign-in codes and invitations.
 
 use chat::node::Node;
 use chat::web::Bridge;
@@ -21,7 +21,7 @@ async fn new_code(client: &mut Client) -> Value {
     answer
 }
 
-/// Starts a web bridge that announces this address.
+/// Starts a web bridge that announces this public URL to its node.
 async fn bridge_at(node: &Node, page: &str) -> Bridge {
     let bridge = bridge_to(&[node.listen]).await;
     bridge.announce(page.parse().unwrap());
@@ -101,8 +101,8 @@ async fn terminals_telnet_and_shells_show_the_link() {
     };
     timeout(DEADLINE, shown).await.unwrap();
 
-    // The web bridge automatically accepts its public address in the `Host` header; no extra command-line option is
-    // needed.
+    // The web bridge automatically accepts the host name of its public URL in the `Host` header; no extra command-line
+    // option is needed.
     let web = bridge.ready["web"].as_str().unwrap().parse().unwrap();
     let host = [("Host", "chat.example")];
     assert_eq!(request(web, "GET /", &host, "").await.status, 200);

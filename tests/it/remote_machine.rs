@@ -1,5 +1,5 @@
-//! Simulates a second machine, and a relay on the way to it. Connections between machines have rules that do not apply
-//! within one machine: they need TLS, for example.
+//! Simulates a second machine, and a relay between two machines. Connections between machines have stricter rules than
+//! local ones: for example, they need TLS.
 
 use std::fs::File;
 use std::net::{IpAddr, SocketAddr};
@@ -13,10 +13,10 @@ use tokio::net::{TcpListener, TcpStream};
 
 use crate::support::DEADLINE;
 
-/// A simulated second machine. It is a network namespace, which a virtual cable connects with this machine.
+/// A simulated second machine. It is a network namespace, connected to this machine by a veth pair.
 pub struct RemoteMachine {
     name: String,
-    /// This machine's address on the cable.
+    /// The IP address of this machine's end of the veth pair.
     pub here: IpAddr,
 }
 
@@ -30,8 +30,8 @@ impl RemoteMachine {
         }
         let number = getrandom::u32().unwrap();
         let [_, _, third, fourth] = number.to_be_bytes();
-        // RFC 2544 reserves 198.18.0.0/15 for tests, so these addresses belong to no real machine. Each cable has four
-        // of them.
+        // RFC 2544 reserves 198.18.0.0/15 for tests, so these addresses belong to no real machine. Each simulated
+        // machine gets a /30 subnet.
         let address = |host: u8| IpAddr::from([198, 19, third, (fourth & !3) | host]);
         let machine = RemoteMachine {
             name: format!("chat-it-{number:08x}"),

@@ -1,5 +1,5 @@
-//! Tests clients that were away and resume with `since`, which contains the number of the last event that they have
-//! from each node's log. They must receive every missed message once.
+//! Tests clients that reconnect and send `since`: for each node's log, the highest sequence number that the client has
+//! received. The clients must receive every missed message exactly once.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -25,8 +25,8 @@ async fn send_many(client: &mut Client, from: usize, count: usize) -> Vec<Value>
     sent
 }
 
-/// Joins with `since`, which says which events the client has, and reads the missed messages page by page. Returns them
-/// in the order of arrival, and the new value of `since`.
+/// Joins the lobby and reads, page by page, the messages that `since` does not cover. Returns these messages in the
+/// order of arrival, and the new value of `since`.
 async fn catch_up(client: &mut Client, since: &Value, limit: usize) -> (Vec<Value>, Value) {
     let join = json!({"type": "join", "room": "lobby", "since": since, "limit": limit});
     let mut page = client.request(join).await;
@@ -121,7 +121,7 @@ impl ResumingReader {
                 self.assert_next(message);
             }
             // If loading the missed messages took several pages, a message that was sent meanwhile may arrive twice: in
-            // a page and in a separate frame. With a single page, no message may arrive twice.
+            // a page and as a live frame. With a single page, no message may arrive twice.
             let paged = got.len() >= 200;
             self.since = held;
             for _ in 0..50 {
@@ -286,14 +286,15 @@ async fn a_page_of_missed_messages_is_never_older_than_the_live_frames_before_it
         let sent = alice.say("lobby", "a slip of the tongue").await;
         let delete = json!({"type": "delete", "room": "lobby", "id": sent["id"]});
         let page = json!({"type": request, "room": "lobby", "since": since});
-        // Bob asks a little later in each round, so that in some rounds the deletion reaches him before the page.
+        // Bob's request has a different delay in each round, so that in some rounds the deletion reaches him before the
+        // page.
         let bob_asks = async {
             tokio::time::sleep(Duration::from_micros(100 * (round as u64 % 20))).await;
             bob.send(page).await;
         };
         tokio::join!(alice.send(delete), bob_asks);
         // A client ignores the deletion of a message that it does not have. So a history page that arrives after the
-        // deletion must not contain the deleted text.
+        // deletion must not contain the deleted text, or the client would keep showing it.
         let mut is_deleted = false;
         let page = loop {
             let frame = bob.next_any().await.unwrap();

@@ -85,7 +85,7 @@ async fn search_covers_only_the_users_own_rooms_and_conversations() {
         ["secret of two", "secret of the den"]
     );
 
-    // Each user sees the conversation under the other's name.
+    // Alice sees the conversation as `@bob`, and bob sees it as `@alice`.
     for (client, room) in [(&mut alice, "@bob"), (&mut bob, "@alice")] {
         for frame in [
             json!({"type": "search", "query": "secret", "room": room}),
@@ -109,8 +109,8 @@ async fn search_covers_only_the_users_own_rooms_and_conversations() {
             .extend(frame.as_object().unwrap().clone());
         assert_eq!(carol.error_code(asked).await, code, "{frame}");
     }
-    // Carol cannot even name the conversation of alice and bob. For her, `@alice` is her own conversation with alice,
-    // which is empty.
+    // Carol has no way to refer to the conversation between alice and bob. For her, `@alice` means her own conversation
+    // with alice, which is empty.
     let found = carol
         .request(json!({"type": "search", "query": "secret", "room": "@alice"}))
         .await;

@@ -17,8 +17,8 @@ fn a_secret_file_saved_by_notepad_is_read_correctly() {
     std::fs::write(&plain, format!("{SECRET}\n")).unwrap();
     let notepad = space.path("notepad");
     std::fs::write(&notepad, format!("\u{feff}{SECRET}\r\n")).unwrap();
-    // `chat send` logs in to both nodes with the same token. The second node accepts the token, and so keeps the user
-    // id, only if it has read the same secret from its file.
+    // `chat send` logs in to both nodes with the same token. The user id stays the same only if the second node accepts
+    // the token, which proves that both nodes read the same secret from their files.
     let uid = |secret, name| {
         let node = space.node(name, &["--secret-file", path_str(secret)]);
         let at = ["--node", &node.address(), "--room", "ops"];

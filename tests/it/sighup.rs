@@ -44,7 +44,7 @@ fn a_server_goes_on_when_its_terminal_is_closed() {
         let mut child = pty.slave.spawn_command(command).unwrap();
         drop(pty.slave);
         let ready = ready_line(pty.master.try_clone_reader().unwrap());
-        // This closes the last handle of the terminal, which makes the kernel send SIGHUP.
+        // This closes the last handle of the pseudo-terminal, which makes the kernel send SIGHUP.
         drop(pty.master);
         let pid = child.process_id().unwrap().to_string();
         let signal = |name: &str| {
@@ -53,8 +53,7 @@ fn a_server_goes_on_when_its_terminal_is_closed() {
                 .status();
             assert!(kill.unwrap().success(), "{program} is gone");
         };
-        // The program cannot print anything about this signal, because its terminal is closed. It must still keep
-        // running.
+        // The program must survive another SIGHUP, although it cannot log the signal to its closed terminal.
         signal("-HUP");
         let address = ready["web"]
             .as_str()

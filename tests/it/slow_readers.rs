@@ -5,7 +5,7 @@ use socket2::SockRef;
 
 use crate::support::{Client, TestNode};
 
-/// Opens a session in the lobby. Its receive buffer is small, so that the node soon cannot send it anything more.
+/// Opens a session in the lobby. The socket's receive buffer is small, so that the node's writes soon block.
 async fn slow_reader(node: &TestNode, name: &str) -> Client {
     let socket = tokio::net::TcpSocket::new_v4().unwrap();
     SockRef::from(&socket)
@@ -71,8 +71,8 @@ async fn a_slow_reader_catches_up_from_the_log() {
     let mut alice = node.user_in("alice", "lobby").await;
     let mut slow = slow_reader(&node, "slow").await;
     let mut quick = node.user_in("quick", "lobby").await;
-    // These messages are far more than the room's buffer in memory and the socket buffers hold, so the node must read
-    // them from its disk for the slow client.
+    // These messages overflow both the room's in-memory buffer and the socket buffers. So the node must serve the slow
+    // client from its disk.
     let mut sent = send_many(&mut alice, 0, 1100, 3900).await;
     let carol = node.user_in("carol", "lobby").await;
     sent.extend(send_many(&mut alice, 1100, 1100, 3900).await);
@@ -202,7 +202,7 @@ async fn a_client_that_does_not_read_its_responses_delays_no_other_client() {
         "{}\n",
         json!({"type": "history", "room": "lobby", "limit": 100})
     );
-    // The node sends the 200 pages of 300 KB as slowly as the client reads them.
+    // Requests 200 history pages of 300 KB each. The node sends them only as fast as the client reads.
     greedy.write(ask.repeat(200).as_bytes()).await;
     assert_eq!(alice.request(json!({"type": "ping"})).await["type"], "pong");
     for _ in 0..200 {

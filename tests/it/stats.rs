@@ -168,7 +168,8 @@ async fn statistics_are_sent_repeatedly_until_the_client_ends_them() {
     for _ in 0..4 {
         assert_eq!(alice.next("stats").await["re"], "s");
     }
-    // The first statistics come at once and the next ones every 250 ms, even if the client asks for shorter intervals.
+    // The node sends the first `stats` frame at once and then one every 250 ms, even if the client asks for a shorter
+    // interval.
     assert!(began.elapsed() >= Duration::from_millis(3 * 250));
     alice.request(json!({"type": "stats", "every": 0})).await;
     alice.drain_frames().await;

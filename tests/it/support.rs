@@ -54,7 +54,8 @@ impl TestNode {
         .await
     }
 
-    /// Starts a node with the limits and timeouts in `tuning`, and with a configuration that `change` has adapted.
+    /// Starts a node with the limits and timeouts in `tuning`. The callback `change` can modify the configuration
+    /// first.
     pub async fn start_with(change: impl FnOnce(&mut Config), tuning: Tuning) -> TestNode {
         let folder = tempfile::tempdir().unwrap();
         let mut config = config(&folder);
@@ -102,7 +103,8 @@ impl TestNode {
 }
 
 /// Returns a free address for a node that will restart on it. The port is below the system's range of ephemeral ports.
-/// Otherwise another test, or a client that tries to reach the stopped node, could occupy the port.
+/// Otherwise another test, or a client that tries to reach the stopped node, could get this port while the node is
+/// down.
 pub fn reusable_address() -> SocketAddr {
     loop {
         let port = 10_000 + getrandom::u32().unwrap() % 22_000;

@@ -1,4 +1,4 @@
-//! Tests terminals and scripts that reach the chat through the web bridge, at the https address that browsers use.
+//! Tests terminals and scripts that reach the chat through the web bridge, at the https URL that browsers use.
 
 use serde_json::{Value, json};
 
@@ -37,7 +37,7 @@ impl PublicChat {
         }
     }
 
-    /// Returns the https address that users enter.
+    /// Returns the https URL that users enter.
     fn address(&self) -> String {
         let listen = self.bridge.ready["web"].as_str().unwrap();
         format!("https://localhost:{}", listen.rsplit(':').next().unwrap())
@@ -104,8 +104,8 @@ async fn a_link_with_a_code_signs_in_at_the_start() {
     new_device.say("/whoami");
     new_device.wait_for_text("you are zoe");
 
-    // If another user is already signed in on the device, a link with a sign-in code does not replace that user at
-    // once. The client first shows which user the code belongs to.
+    // A link with a sign-in code does not switch accounts at once if the device is signed in to a different account.
+    // The client first shows which account the code belongs to.
     let home = HomeDir::new();
     let mut guest = start(&home, &address);
     guest.wait_for_text("connected to n1");

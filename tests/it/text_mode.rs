@@ -79,7 +79,7 @@ impl TextClient {
         panic!("the end came before {beginning:?}, after {before:#?}")
     }
 
-    /// Returns the next message without its time.
+    /// Returns the next message without its timestamp.
     async fn next_message(&mut self) -> String {
         loop {
             let line = self
@@ -156,7 +156,8 @@ async fn a_person_at_telnet_and_a_client_talk_in_the_lobby() {
 async fn telnet_commands_within_the_text_are_ignored_and_options_refused() {
     let node = TestNode::start().await;
     let mut alice = TextClient::connect(node.node.listen).await;
-    // Telnet commands within the name: DO suppress-go-ahead, WILL terminal-type, and a window size.
+    // Sends the name `alice` with telnet commands mixed in: DO suppress-go-ahead, WILL terminal-type, and a window
+    // size.
     alice
         .send_bytes(b"\xff\xfd\x03\xff\xfb\x18al\xff\xfa\x1f\x00\x50\x00\x18\xff\xf0ice\r\n")
         .await;
@@ -443,8 +444,8 @@ async fn a_telnet_user_has_more_time_to_log_in_than_a_program() {
     let mut person = TextClient::connect(node.node.listen).await;
     person.type_line("/help").await;
     person.read_until("-- /quit").await;
-    // This silent connection reaches the login timeout. The telnet user connected earlier, but gets more time because
-    // they have typed a command.
+    // Opens a second connection that sends nothing, and waits until its login times out. The telnet user connected even
+    // earlier, but gets more time because they have typed a command.
     let silent = node.connect().await.read_to_end().await;
     assert_eq!(silent.last().unwrap()["code"], "not_joined");
     person.type_line("bob").await;

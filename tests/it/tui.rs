@@ -60,8 +60,8 @@ async fn a_client_whose_node_stops_moves_on_and_repeats_no_message() {
     alice.wait_for_text("before 2 ✓");
     first.stop().await;
     alice.say("right after");
-    // The client shows a notice that it has moved to n2, but a key press removes that notice. In that case the screen
-    // shows only "connected to n2".
+    // The client shows a notice that it has switched to n2. The key presses above may have dismissed that notice
+    // already, so the test also accepts "connected to n2".
     alice.wait_until("the other node", |screen| {
         screen.contains("moved from n1 to n2") || screen.contains("connected to n2")
     });
@@ -208,8 +208,8 @@ async fn the_typing_notice_disappears_after_six_seconds() {
     alice.wait_for_text("bob is writing …");
     // Bob sends no message and does not report that he has stopped typing, so only a timeout removes the notice.
     alice.wait_until("the end of it", |screen| !screen.contains("is writing"));
-    // The timeout is six seconds. The client checks the time only a few times a second, so the test allows half a
-    // second less.
+    // The timeout is six seconds. The test requires only 5.5, because the client reads its clock only a few times a
+    // second.
     assert!(
         began.elapsed() >= Duration::from_millis(5_500),
         "{:?}",

@@ -65,7 +65,7 @@ async fn the_keyboard_works_again_after_a_paste_without_an_end_marker() {
     let mut alice = Terminal::start(&home, "alice", &[node.node.listen], (80, 24));
     alice.wait_for_text("connected to n1");
     alice.press("\x1b[200~pasted and ");
-    // The terminal has sent no mark for the end of the paste, so the client ends the paste after a timeout.
+    // The end marker of the bracketed paste is missing, so the client ends the paste after a timeout.
     alice.wait_for_text("> pasted and");
     alice.say("typed");
     alice.wait_for_text("pasted and typed ✓");

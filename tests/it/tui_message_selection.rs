@@ -69,7 +69,7 @@ async fn a_message_is_answered_reacted_to_copied_edited_and_deleted_by_single_ke
 async fn single_keys_resend_or_discard_a_failed_message() {
     let node = TestNode::start().await;
     let home = HomeDir::new();
-    // Saves two unsent messages of another user who had the name alice.
+    // Saves two unsent messages under the name alice, but with a different user id.
     let folder = home.path().join("state/chat/unsent");
     std::fs::create_dir_all(&folder).unwrap();
     let kept = |nonce: &str, text: &str| {

@@ -69,7 +69,7 @@ async fn drafts_are_restored_after_a_quit_a_signal_or_a_crash() {
     alice.wait_for_text("│#lobby");
     alice.press("half a sen");
     alice.wait_for_text("> half a sen");
-    // The client saves the draft after a moment, not only when it ends.
+    // The client saves the draft shortly after the typing, not only when it exits.
     let drafts = home.path().join("state/chat/drafts/alice");
     let until = Instant::now() + DEADLINE;
     while !std::fs::read_to_string(&drafts).is_ok_and(|kept| kept.contains("half a sen")) {
@@ -86,7 +86,7 @@ async fn drafts_are_restored_after_a_quit_a_signal_or_a_crash() {
         alice.wait_for_text("> half a sen");
         alice.wait_for_text("✎");
     }
-    // Two clients of the same user save separate drafts, and neither deletes those of the other.
+    // Two clients of the same user save separate drafts, and neither client deletes the other's drafts.
     let mut second = Terminal::start(&home, "alice", &at, SCREEN);
     second.wait_for_text("> half a sen");
     second.press(CLEAR_LINE);
@@ -167,7 +167,8 @@ async fn the_users_own_messages_do_not_count_as_unread_after_a_restart() {
     alice.wait_for_text("#lobby  2 here");
     node.stop().await;
     alice.wait_for_text("connection lost");
-    // The node is down, so the client sends this message only after its next start. By then it shows another room.
+    // The node is down, so the client sends this message only after its next start. By then the client shows another
+    // room.
     alice.say("/msg bob well");
     alice.wait_for_text("1 waiting");
     alice.press("\x1b1");
@@ -216,8 +217,8 @@ async fn messages_visible_when_the_client_quits_count_as_read() {
     alice.wait_for_text("2 here");
     alice.say("/msg bob psst");
     alice.wait_for_text("psst ✓");
-    // The client tells the node at most once a second how far alice has read. So when it quits, the node does not know
-    // yet that she has read the second message.
+    // The client sends alice's read marker at most once a second. So when she quits, the client has not yet reported
+    // that she has read the second message.
     for text in ["one", "two"] {
         bob.say("@alice", text).await;
         alice.wait_for_text(text);

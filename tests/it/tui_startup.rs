@@ -71,8 +71,8 @@ fn files(folder: &Path) -> Vec<PathBuf> {
         .collect()
 }
 
-/// Returns whether the default ports are free. If a node already listens on one of them, the client would connect to
-/// that node.
+/// Returns whether the default ports are free. The tests need that, because the client would connect to any node that
+/// listens on one of these ports.
 fn usual_ports_are_free() -> bool {
     let nobody = |port: u16| TcpStream::connect(("127.0.0.1", port)).is_err();
     [9001, 9002].into_iter().all(nobody)
@@ -90,13 +90,14 @@ fn the_client_finds_a_local_node_and_its_administrator_token_without_arguments()
     let mut alice = Terminal::run(&home, &[], SCREEN, &user);
     alice.wait_for_text("connected to n7");
     alice.wait_for_text("· alice");
-    // F2 opens the monitor pane, but only for administrators. This proves that the client has found the node's
+    // F2 opens the monitor pane, but only for administrators. So if the pane opens, the client has found the node's
     // administrator token in the non-default data folder.
     alice.press(F2);
     alice.wait_for_text("1 up");
     alice.press("\x11");
     assert!(alice.wait_exit().success());
-    // A running node has a file in this folder, in which clients find its address. It deletes the file when it stops.
+    // A running node writes a file into this folder, from which clients learn its address. The node deletes the file
+    // when it stops.
     let told = home.path().join("state/chat/nodes");
     assert_eq!(files(&told).len(), 1);
     assert!(node.stop().success());

@@ -12,10 +12,10 @@ use tempfile::TempDir;
 
 use crate::support::DEADLINE;
 
-/// Maximum number of pieces of output that are buffered until the test reads them.
+/// Maximum number of output chunks that are buffered until the test reads them.
 const PIECES_MAX: usize = 1024;
 
-/// When the client has printed nothing for this long, it has handled the last key.
+/// When the client has printed nothing for this long, the tests assume that it has handled the last key.
 const KEY_PAUSE: Duration = Duration::from_millis(50);
 
 /// `chat-tui` on a separate pseudo-terminal.
@@ -150,7 +150,7 @@ impl Terminal {
         }
     }
 
-    /// Waits until the client has handled the last key, and so prints nothing more.
+    /// Waits until the client stops printing, which means that it has handled the last key.
     pub fn wait_idle(&mut self) {
         while let Ok(piece) = self.output.recv_timeout(KEY_PAUSE) {
             self.process_output(&piece);

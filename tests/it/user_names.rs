@@ -143,7 +143,7 @@ async fn a_direct_conversation_is_with_the_user_and_not_with_the_name() {
         .await;
     assert_eq!(page["room"], "@robert");
 
-    // Another user takes the free name, and sees nothing of the old conversation.
+    // Another user takes the name bob, which is free now, and sees nothing of the old conversation.
     let mut other = node.user("bob").await;
     let page = other
         .request(json!({"type": "history", "room": "@alice"}))

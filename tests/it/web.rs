@@ -123,8 +123,8 @@ async fn a_new_poll_ends_the_older_poll_of_the_same_session() {
     let (node, bridge) = node_and_bridge().await;
     let bob = PollSession::open(bridge.address, "bob").await;
     let mut older = std::pin::pin!(bob.poll(0, 30));
-    // The newer poll ends the older one only if the web bridge receives the older one first. Nothing guarantees this
-    // order, so the test repeats the newer poll.
+    // A second poll of a session makes the web bridge answer the waiting first poll. But the two requests may arrive in
+    // the wrong order, so the test repeats the second poll until the first has its answer.
     let answered = timeout(DEADLINE / 2, async {
         loop {
             tokio::select! {
@@ -152,8 +152,8 @@ async fn a_script_can_send_by_http_after_the_bridge_and_node_restart() {
     post(bridge.address, call("after the restart"))
         .await
         .frames();
-    // Each web bridge creates its own user for the script. So the two web bridges send the script's messages from two
-    // users with the same name.
+    // Each web bridge creates a separate user for the script. So the messages below come from two different users, both
+    // named "cron".
     let other = bridge_to(&[node.node.listen]).await;
     let calls = ["at", "the", "same", "time"].map(call);
     let [one, two, three, four] = calls;

@@ -1,4 +1,4 @@
-//! Tests the web bridge behind a proxy: how it learns the client's address, and the page's address and path.
+//! Tests the web bridge behind a proxy: how it learns the client's IP address, and the page's URL and path.
 
 use chat::node::Tuning;
 use chat::web::{Bridge, Options};
@@ -9,7 +9,7 @@ use crate::web_support::{
     Browser, Response, bridge_behind_proxy, bridge_to, bridge_with_options, get, request,
 };
 
-/// Sends a message with a single request, in which `from` is the client's address as a proxy would report it.
+/// Sends a message with a single HTTP request. `from` is the client's IP address, as a proxy would report it.
 async fn send_from(bridge: &Bridge, from: &str) -> Value {
     let call = json!({"name": "cron", "room": "ops", "text": "done", "nonce": "run-1"});
     let headers = [("X-Forwarded-For", from)];
@@ -32,8 +32,8 @@ async fn machines_behind_a_proxy_can_use_the_same_name_and_nonce() {
     assert_ne!(send_from(&aware, "192.0.2.2").await, first);
     let again = send_from(&aware, "192.0.2.1").await;
     assert_eq!(again, first, "the same machine has asked again");
-    // The proxy appends the client's address to `X-Forwarded-For`, and the client may have made up the addresses before
-    // it. So for the web bridge, this request comes from 192.0.2.3.
+    // The proxy appends the client's address to `X-Forwarded-For`, and the client may have forged the earlier entries.
+    // So the web bridge takes the last entry, 192.0.2.3, as the client's address.
     let made_up = send_from(&aware, "192.0.2.1, 192.0.2.3").await;
     assert_ne!(made_up, first);
     unaware.stop().await;

@@ -144,8 +144,8 @@ async fn send_numbered(browser: &mut Browser, tag: &str, from: usize, to: usize)
     }
 }
 
-/// Asserts that the browser received every message, and no event twice. A message that two nodes accepted is two
-/// events, so it may arrive twice with different positions.
+/// Asserts that the browser received every message, and no event twice. If two nodes accepted the same message, each
+/// created an event for it. Such a message may arrive twice, with different positions.
 async fn assert_each_once(browser: &mut Browser, expected: usize, last: &[&str]) {
     let mut messages = Vec::new();
     while !last

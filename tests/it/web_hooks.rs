@@ -1,5 +1,5 @@
-//! Tests incoming webhooks: other tools post to `/hook/TOKEN`, and their messages appear in the room of an app (a user
-//! with its own token).
+//! Tests incoming webhooks: other tools post to `/hook/TOKEN`, and their messages appear in the room of an app (an
+//! account for scripts).
 
 use std::net::SocketAddr;
 

@@ -13,7 +13,7 @@ use crate::web_support::{
     PollSession, bridge_with_tuning, get, node_and_bridge, parse_response, request, send_raw,
 };
 
-/// The header with a user's password for a proxy in front of the web bridge. The web bridge receives this header too.
+/// The header with which a user authenticates to a proxy. The proxy forwards this header to the web bridge.
 const PROXY_CREDENTIALS: (&str, &str) = ("Authorization", "Basic YWxpY2U6c2VjcmV0");
 
 #[tokio::test]
@@ -24,7 +24,7 @@ async fn the_bridge_ignores_a_password_meant_for_a_proxy() {
     let sent = request(address, "POST /send", &[PROXY_CREDENTIALS], &call).await;
     assert_eq!(sent.frames()[1]["type"], "sent");
 
-    // The page names its session in the header `Chat-Session`, which does not conflict with the proxy's password.
+    // The page sends its session id in the header `Chat-Session`, which leaves `Authorization` free for the proxy.
     let join = json!({"type": "user_join", "name": "alice"}).to_string();
     let session = request(address, "POST /send", &[PROXY_CREDENTIALS], &join)
         .await

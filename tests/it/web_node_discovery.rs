@@ -48,8 +48,8 @@ async fn a_bridge_given_one_node_finds_the_others_and_survives_its_loss() {
     alice.say("lobby", "still here").await;
     web.stop();
 
-    // The web bridge has saved the address of n2, so it finds that node after a restart, although the configured n1 is
-    // down.
+    // The web bridge has saved the address of n2, so after a restart it connects to n2, although its configured node n1
+    // is down.
     let web = bridge(&space, &named);
     let mut bob = Browser::connect(address(&web)).await;
     assert_eq!(bob.user_join(json!({"name": "bob"})).await["node"], "n2");

@@ -59,8 +59,8 @@ impl Kind {
         block.unwrap().split("```").next().unwrap()
     }
 
-    /// Returns a complete configuration file for the proxy. Its main part is the example in docs/PROXIES.md, changed to
-    /// listen on `at` and to forward to `bridge`. The surrounding settings shorten the timeouts.
+    /// Returns a complete configuration file for the proxy. Its main part is the example in docs/PROXIES.md, with `at`
+    /// as the listen address and `bridge` as the upstream address. The surrounding settings shorten the timeouts.
     fn configuration(
         self,
         heading: &str,
@@ -191,8 +191,8 @@ impl Drop for Proxy {
     }
 }
 
-/// Returns an address with a free port. The port is outside the system's range for outgoing connections. Otherwise such
-/// a connection could occupy the port before the proxy starts.
+/// Returns an address with a free port. The port is outside the system's range of ephemeral ports. Otherwise an
+/// outgoing connection could occupy the port before the proxy starts.
 fn free_address() -> SocketAddr {
     loop {
         let mut random = [0; 2];
@@ -236,8 +236,8 @@ async fn assert_stays_connected(proxy: &Proxy, folder: &str) {
     assert_eq!(pong["type"], "pong");
 }
 
-/// Checks that the web bridge distinguishes two machines whose scripts send a message with the same name and nonce (the
-/// sender's id for the message). If one machine repeats its request, no second message may appear.
+/// Checks that the web bridge tells two machines apart. Scripts on both machines send a message with the same name and
+/// the same nonce, and both messages must appear. If one machine repeats its request, no further message may appear.
 async fn assert_clients_distinct(proxy: &Proxy, folder: &str) {
     let name = format!("{}-cron", proxy.kind.name());
     let call = json!({"name": name, "room": "ops", "text": "done", "nonce": "run-1"});

@@ -73,15 +73,15 @@ async fn a_script_gets_a_token_only_if_it_asks_for_a_token() {
     let unasked = post(bridge.address, call(json!({}))).await;
     let first = unasked.frames()[1]["id"].clone();
     assert_eq!(token(unasked), "");
-    // A script that sends an empty token gets a new user and this user's token, which it can send with later requests.
-    // It does not get the user "cron" from the request above, because that request may come from somebody else's
-    // script.
+    // An empty token asks for a new user. The response contains that user's token, for the script's later requests. The
+    // web bridge must not hand out the token of the user "cron" from the request above, because that request may have
+    // come from somebody else's script.
     let answer = post(bridge.address, call(json!({"token": ""}))).await;
     let asked_id = answer.frames()[1]["id"].clone();
     let asked = token(answer);
     assert_ne!(asked, "");
     assert_ne!(asked_id, first);
-    // The script repeats the request, because the answer was lost.
+    // Simulates a script that repeats its request because the answer was lost.
     let again = post(bridge.address, call(json!({"token": ""}))).await;
     assert_eq!(again.frames()[1]["id"], asked_id);
     // A second web bridge has never seen this script, but recognises its user by the token.

@@ -113,8 +113,8 @@ async fn a_rate_limited_client_gets_a_retry_after_header() {
     let say = json!({"type": "send", "room": "lobby", "text": "x"});
     let limited = async {
         loop {
-            // Ten messages in one request soon reach the rate limit. But the HTTP status shows an error only if the
-            // request contains a single frame. So the next request sends a single message.
+            // The first request sends ten messages, to reach the rate limit quickly. The second sends one, because the
+            // HTTP status reports an error only for a request with a single frame.
             bob.post(Value::Array(vec![say.clone(); 10])).await.frames();
             let answer = bob.post(say.clone()).await;
             if answer.status != 200 {
@@ -204,7 +204,8 @@ async fn an_idle_poll_session_ends_and_its_user_can_resume_by_token() {
     let join = json!({"type": "join", "room": "lobby"});
     let (bob, answers) = PollSession::open_with(bridge.address, "bob", &[join]).await;
     let since = answers[0]["since"].clone();
-    // The web bridge deletes expired sessions only every few seconds, but refuses requests for them at once.
+    // The web bridge deletes expired sessions only every few seconds, but refuses a session's requests as soon as it
+    // expires.
     tokio::time::sleep(idle).await;
     let ended = (401, "bad_token".to_owned());
     assert_eq!(bob.poll(0, 0).await.error(), ended);

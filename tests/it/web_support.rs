@@ -27,12 +27,12 @@ pub async fn bridge_with(nodes: &[SocketAddr], change: impl FnOnce(&mut Config))
     Bridge::start(config).await.unwrap()
 }
 
-/// Starts a web bridge (a web server) with the time limits in `tuning` instead of the usual ones.
+/// Starts a web bridge with the time limits in `tuning` instead of the defaults.
 pub async fn bridge_with_tuning(nodes: &[SocketAddr], tuning: Tuning) -> Bridge {
     Bridge::start_tuned(config(nodes), tuning).await.unwrap()
 }
 
-/// Starts a web bridge (a web server) with the settings in `options`, such as the addresses of trusted proxies.
+/// Starts a web bridge with the settings in `options`, such as the addresses of trusted proxies.
 pub async fn bridge_with_options(nodes: &[SocketAddr], options: Options) -> Bridge {
     Bridge::start_with(config(nodes), options).await.unwrap()
 }
@@ -135,14 +135,15 @@ impl Browser {
         self.try_write(message).await.unwrap();
     }
 
-    /// Waits for a ping from the web bridge (the web server), and drops the frames that arrive before it.
+    /// Waits for a WebSocket ping from the web bridge, and drops the frames that arrive before it.
     pub async fn wait_for_ping(&mut self) {
         let ping =
             async { while !matches!(self.socket.next().await, Some(Ok(Message::Ping(_)))) {} };
         timeout(DEADLINE, ping).await.expect("a ping in time");
     }
 
-    /// Writes a message. This fails if the web bridge closes the connection before it has read the whole message.
+    /// Writes a WebSocket message. This fails if the web bridge closes the connection before it has read the whole
+    /// message.
     pub async fn try_write(&mut self, message: Message) -> Result<(), Error> {
         timeout(DEADLINE, self.socket.send(message)).await.unwrap()
     }
@@ -195,8 +196,8 @@ impl Browser {
         }
     }
 
-    /// Waits for a message with the text `last`. Returns the texts of all messages up to this one, in the order of
-    /// arrival.
+    /// Waits for the message whose text equals `last`. Returns the texts of all messages up to that message, in the
+    /// order of arrival.
     pub async fn texts_until(&mut self, last: &str) -> Vec<String> {
         let mut texts = Vec::new();
         while texts.last().is_none_or(|text| text != last) {
@@ -267,8 +268,8 @@ pub async fn request(
 /// Sends these bytes and reads the response until the end.
 pub async fn send_raw(address: SocketAddr, bytes: &[u8]) -> Response {
     let mut stream = TcpStream::connect(address).await.unwrap();
-    // An error in writing does not matter here: the web bridge (the web server) may respond and close the connection
-    // before it has read everything.
+    // An error in writing does not matter here: the web bridge may respond and close the connection before it has read
+    // everything.
     let _ = stream.write_all(bytes).await;
     read_response(stream).await
 }

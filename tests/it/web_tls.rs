@@ -1,5 +1,5 @@
-//! Tests the web bridge (the web server) over https: the page, WebSockets, and a new certificate while the web bridge
-//! runs.
+//! Tests the web bridge (the web server) over https: the page, WebSockets, and replacing the certificate while the web
+//! bridge runs.
 
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -181,8 +181,8 @@ async fn the_page_and_the_websocket_come_by_https_on_one_port() {
         assert_eq!(next(&mut alice, "new_message").await["text"], long);
     }
     alice.close(None).await.unwrap();
-    // Checks that the web bridge (the web server) answers the close frame, and then sends a TLS `close_notify`.
-    // Otherwise a read would fail.
+    // Checks that the web bridge answers the close frame, and then sends a TLS `close_notify`. If either is missing,
+    // one of these reads fails.
     while let Some(message) = timeout(DEADLINE, alice.next()).await.unwrap() {
         message.unwrap();
     }

@@ -258,7 +258,7 @@ async fn a_browser_that_stops_reading_delays_nobody_and_can_catch_up() {
     let mut quick = Browser::user_in(bridge.address, "quick", "lobby").await;
     let mut talker = node.user_in("talker", "lobby").await;
     // Together, the messages are larger than all socket buffers and the web bridge's queue for one browser. So the web
-    // bridge (the web server) must drop messages for the browser that does not read.
+    // bridge must drop messages for the browser that does not read.
     let long = "x".repeat(3_900);
     let talking = async {
         for begin in (0..MESSAGES).step_by(100) {

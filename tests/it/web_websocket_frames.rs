@@ -1,4 +1,4 @@
-//! Tests WebSocket frames that are written and read by hand on real sockets, to send what no library would send.
+//! Tests the web bridge with hand-encoded WebSocket frames on real sockets, because no library would send such frames.
 
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
@@ -52,15 +52,15 @@ impl RawWebSocket {
         RawWebSocket::request_upgrade_with(address, "Connection: Upgrade", more).await
     }
 
-    /// Requests a WebSocket with the header lines in `connection` instead of `Connection: Upgrade`. Sends the bytes in
-    /// `more` together with the request, before the server has answered.
+    /// Requests a WebSocket. `connection` holds header lines that replace the usual `Connection: Upgrade`. Sends the
+    /// bytes in `more` together with the request, before the server has answered.
     async fn request_upgrade_with(
         address: SocketAddr,
         connection: &str,
         more: &[u8],
     ) -> RawWebSocket {
         let socket = TcpSocket::new_v4().unwrap();
-        // With a small receive buffer, the web bridge (the web server) soon notices a client that does not read.
+        // With a small receive buffer, the web bridge soon notices a client that does not read.
         socket.set_recv_buffer_size(4096).unwrap();
         let stream = socket.connect(address).await.unwrap();
         stream.set_nodelay(true).unwrap();
@@ -152,8 +152,7 @@ async fn frames_are_understood_glued_together_and_byte_by_byte() {
         said.iter().flat_map(text).collect::<Vec<u8>>()
     };
     let mut listener = Browser::user_in(bridge.address, "listener", "lobby").await;
-    // This client sends its first frames together with the request for the WebSocket, before the server has accepted
-    // it.
+    // This client sends its first frames together with the upgrade request, before the server has accepted the upgrade.
     let mut glued = RawWebSocket::request_upgrade(bridge.address, &said_by("alice")).await;
     let mut slow = RawWebSocket::connect(bridge.address).await;
     for byte in said_by("bob") {

@@ -14,7 +14,7 @@ make_system() {
   mv "$machines/new.tar" "$system"
 }
 
-# Starts machine $1, number 1 or 2, with the address 10.77.0.$1.
+# Starts a machine. $1 is its number, 1 or 2, and its IP address is 10.77.0.$1.
 start_machine() {
   local folder=$machines/$1
   mkdir -p "$folder"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Installs the Debian package on two clean machines and uses it as their administrator would. `./test package` makes the
-# package and runs this, as root.
+# Installs the Debian package on two clean machines and uses it as their administrator would. `./test package` builds
+# the package and runs this script as root.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 # shellcheck source=tests/package/machine.sh
@@ -17,7 +17,7 @@ fail() {
   exit 1
 }
 
-# Runs the command in $3 and later arguments on machine $1, and checks that its output contains the text $2.
+# Usage: expect MACHINE TEXT COMMAND... Runs COMMAND on MACHINE, and checks that its output contains TEXT.
 expect() {
   local output
   output=$(on "$1" "${@:3}" 2>&1) || fail "$* ended with $?: $output"

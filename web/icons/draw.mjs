@@ -12,8 +12,8 @@ const icon = readFileSync(here("../public/favicon.svg"), "utf8");
 const maskable = readFileSync(here("maskable.svg"), "utf8");
 
 /**
- * The files to draw: the SVG, the width in pixels, and the file's name. Maskable icons fill the whole square, because
- * each phone crops them to the shape of its icons.
+ * Each entry describes one PNG file: its SVG source, its width in pixels, and its name. Maskable icons fill the whole
+ * square, because each phone crops them to the shape of its icons.
  */
 const pictures = [
   [icon, 192, "icon-192"],

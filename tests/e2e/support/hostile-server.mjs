@@ -243,12 +243,12 @@ export function hostile_texts() {
     "undefined",
   ];
   const all = [...markup, ...links, ...markdown, ...tricks];
-  // Each text occurs alone, within a sentence, and on a line of its own with a quote of it below.
+  // Each text occurs in three forms: alone, inside a sentence, and on a separate line followed by a `>` quote of it.
   const disguises = [(t) => t, (t) => `see ${t} there`, (t) => `x\n${t}\n> ${t}`];
   return disguises.flatMap((disguise) => all.map(disguise)).slice(0, 360);
 }
 
-/** Returns lines that are not frames, and frames with an invalid field. */
+/** Returns invalid protocol input: lines that are not frames at all, and frames with an invalid field. */
 export function hostile_lines() {
   const message = { type: "new_message", room: "lobby", id: "m.x", from: "m", uid: "m", ts: 1e15, origin: "n1-a", seq: 1, nonce: "x", text: "x" };
   const wrong = [undefined, null, 5, -1, 1e308, true, "x", [], [null], {}, { a: {} }];

@@ -50,7 +50,7 @@ export async function sign_out(page) {
 
 /**
  * On a busy machine, a WebSocket may take so long to open that the page closes it and polls instead. The browser then
- * logs this warning, which is no fault of the page.
+ * logs this warning, which does not indicate a bug in the page.
  */
 const LATE_SOCKET = "WebSocket is closed before the connection is established";
 

@@ -22,8 +22,8 @@ export const program = (name) => join(target, process.env.CHAT_E2E_PROFILE ?? "d
 
 /**
  * Returns a free address for a program that will restart on it. The port is below the system's range of ephemeral
- * ports. Otherwise a client that tries to reach the stopped program could get this port as its source port, and could
- * even connect to itself.
+ * ports. Otherwise, while the program is stopped, a reconnecting client could get the same port as its source port, and
+ * could even connect to itself.
  */
 export async function lasting_address() {
   for (;;) {
@@ -61,9 +61,9 @@ export function workspace() {
 }
 
 /**
- * Starts a program, and waits until it is ready to serve. The program then prints a line of JSON, which the result
- * contains as `ready`. The result's `kill` sends SIGKILL and its `stop` sends SIGTERM; both wait for the program to
- * exit. `pause` suspends the program.
+ * Starts a program, and waits until it is ready to serve. In the result, `ready` is the line of JSON that the program
+ * prints when it is ready. `kill` sends SIGKILL and `stop` sends SIGTERM; both wait for the program to exit. `pause`
+ * suspends the program.
  */
 export async function start(name, args, space, { env = {}, deadline_ms = 20_000 } = {}) {
   const folder = join(space.folder, "logs");

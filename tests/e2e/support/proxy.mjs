@@ -1,13 +1,14 @@
-// A proxy in front of a web bridge, as in offices. The test sets whether it forwards or blocks requests and WebSockets.
+// Simulates a corporate proxy in front of a web bridge. The test sets whether the proxy forwards or blocks requests and
+// WebSockets.
 
 import { createServer, request } from "node:http";
 import { connect } from "node:net";
 
 /**
- * Opens a proxy to `address` ("host:port"). The proxy adds the headers in `added` to each request. The test controls it
- * through two fields of the result. `sockets` applies to WebSockets: `pass`, `refuse` (403), `cut` (no response) or
- * `mute` (completes the handshake but forwards nothing after it). `requests` applies to `/send` and `/poll`: `pass` or
- * `refuse` (502).
+ * Opens a proxy to `address` ("host:port"). The proxy adds the headers in `added` to each request. The test controls
+ * the proxy through two fields of the result. `sockets` applies to WebSockets: `pass`, `refuse` (403), `cut` (no
+ * response) or `mute` (completes the handshake but forwards nothing after it). `requests` applies to `/send` and
+ * `/poll`: `pass` or `refuse` (502).
  */
 export async function proxy(address, added = {}) {
   const [host, port] = address.split(":");

@@ -17,9 +17,8 @@ const PACE_US = 20_000_000;
 const ORIGIN = "n1-aaaa2222";
 
 /**
- * Returns functions that generate messages. Message `n` has the text `text(n)`; the fields in `over(n)` are added to it
- * or replace the default ones. The page runs this function too, so the function must not use variables that are defined
- * outside of it.
+ * Returns functions that generate messages. Message `n` has the text `text(n)`, and the fields in `over(n)` extend or
+ * override its default fields. `log_of` also runs inside the page, so it must not use variables from an outer scope.
  */
 function log_of({ begin_us, pace_us, origin, text, over }) {
   const message = (n) => ({
@@ -51,8 +50,8 @@ function log_of({ begin_us, pace_us, origin, text, over }) {
  * Starts a server with one room, the lobby. `users` are the people in the room besides the page's user. `read` is the
  * number of messages that the page's user has read; 0 means that the user has never been in the room. `respond` may
  * return a response that replaces the default one for a frame. The result's `feed` is a script that generates the
- * history inside the page. Without that script, tests of the message list would measure the transfer, because a browser
- * that is busy drawing receives only a hundred kilobytes a second.
+ * history inside the page. Without that script, tests of the message list would measure the network transfer instead of
+ * the list, because a browser that is busy drawing receives only a hundred kilobytes a second.
  */
 export async function scripted({
   messages = 0,

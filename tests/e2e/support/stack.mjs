@@ -20,7 +20,7 @@ export async function stage() {
     browser,
     url: `http://${web.ready.web}/`,
     writer: (name, room) => writer(listen, name, room),
-    /** Runs a `chat` subcommand for managing users on the node's data folder, and returns its JSON output. */
+    /** Runs one of `chat`'s user management subcommands against the node's data folder, and returns its JSON output. */
     people: (...command) =>
       JSON.parse(
         execFileSync(program("chat"), [...command, "--json", "--data", `${space.folder}/n1`], { env: space.env() }),

@@ -77,8 +77,8 @@ function cells(line, style) {
 }
 
 /**
- * Joins neighbouring cells of one style. Wide characters stay separate: a font may draw them with another width, which
- * must not shift the text after them.
+ * Joins neighbouring cells of one style. Double-width characters stay separate, so that a font that draws them wider or
+ * narrower does not shift the text after them.
  */
 function runs(all) {
   const found = [];

@@ -5,7 +5,7 @@ import { randomBytes } from "node:crypto";
 
 import { until } from "./programs.mjs";
 
-/** Starts a separate tmux server, so that the test affects no other session. */
+/** Starts a separate tmux server, so that the test affects no other tmux session. */
 export function terminals(space) {
   const socket = `chat-e2e-${process.pid}-${randomBytes(4).toString("hex")}`;
   const tmux = (...args) =>
@@ -32,7 +32,7 @@ export function terminals(space) {
         tmux("send-keys", "-t", name, "-l", "--", text);
         tmux("send-keys", "-t", name, "Enter");
       },
-      /** Pastes a text in one piece, as terminals do. */
+      /** Pastes a text as a bracketed paste, as terminals do. */
       paste: (text) => {
         tmux("set-buffer", "-b", name, "--", text);
         tmux("paste-buffer", "-p", "-r", "-d", "-b", name, "-t", name);
@@ -43,7 +43,7 @@ export function terminals(space) {
           throw new Error(`${error.message}; it shows:\n${screen()}`);
         }),
       /**
-       * Waits until the screen stops changing, and returns it. During an update, a line may appear twice or not at all.
+       * Waits until the screen stops changing, and returns it. During a redraw, a line may appear twice or not at all.
        */
       settled: async () => {
         let before;
@@ -65,7 +65,7 @@ export function terminals(space) {
       try {
         tmux("kill-server");
       } catch {
-        // The tmux server has already ended with its last window.
+        // The tmux server has already exited, because its last window has closed.
       }
     },
   };

@@ -7,14 +7,15 @@ use super::Violation;
 use super::history::{Action, Event, Message, NodeSnapshot, Op};
 use super::replay;
 
-/// The largest allowed difference between an event's time and the time of its request, in microseconds. Timestamps
-/// received from other nodes may advance a node's clock by ten seconds, and the transfer takes time too.
+/// The largest allowed difference between an event's timestamp and the time of its request, in microseconds. It allows
+/// for network delays, and for a node that has advanced its clock by up to ten seconds to match other nodes'
+/// timestamps.
 const CLOCK_ERROR_MAX_US: i64 = 12_000_000;
 
-/// How far a request's `after` may be ahead of this program's clock before the checks ignore it, in microseconds.
-/// `after` is the newest event time that the sender has seen, and the new event must get a later time. A node ignores
-/// an `after` that is more than ten seconds ahead of its clock. This limit is one second lower, because the node's
-/// clock and this program's clock may differ.
+/// The maximum lead of a request's `after` over this program's clock, in microseconds; the checks ignore later values.
+/// `after` is the newest timestamp that the sender has seen, and the new event must get a later one. Nodes ignore
+/// `after` if it is more than ten seconds ahead. The limit here is one second lower, because a node's clock may differ
+/// from this program's.
 const AHEAD_MAX_US: i64 = 9_000_000;
 
 pub fn check(ops: &[Op], nodes: &[NodeSnapshot]) -> Vec<Violation> {
@@ -232,7 +233,7 @@ fn nodes_agree(one: &NodeSnapshot, other: &NodeSnapshot, found: &mut Vec<Violati
     }
 }
 
-/// Checks that the events of each user in a room have increasing times, in the order in which the user sent them.
+/// Checks that the events of each user in a room have increasing timestamps, in the order in which the user sent them.
 fn senders_keep_their_order(ops: &[Op], node: &NodeSnapshot, found: &mut Vec<Violation>) {
     let shown: HashMap<&str, i64> = node
         .rooms
@@ -264,13 +265,13 @@ fn senders_keep_their_order(ops: &[Op], node: &NodeSnapshot, found: &mut Vec<Vio
     }
 }
 
-/// Returns whether `op.after`, the newest event time that the sender had seen, was so far in the future that the node
+/// Returns whether `op.after`, the newest timestamp that the sender had seen, was so far in the future that the node
 /// may have ignored it.
 pub fn is_too_far_ahead(op: &Op) -> bool {
     op.after > op.requested_us + AHEAD_MAX_US
 }
 
-/// Checks that each event's time is close to the time of its request, although some nodes had a wrong clock.
+/// Checks that each event's timestamp is close to the time of its request, even if some nodes had a wrong clock.
 fn times_are_right(ops: &[Op], found: &mut Vec<Violation>) {
     for op in ops {
         for ack in &op.acks {

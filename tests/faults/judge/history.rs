@@ -6,7 +6,7 @@ use std::fmt;
 
 use serde_json::Value;
 
-/// For each origin (a log that one node writes), the number of the last event that a node or a reader holds.
+/// Maps each origin to the highest sequence number that a node or a reader holds. An origin names one node's event log.
 pub type VersionVector = BTreeMap<String, u64>;
 
 /// An event's position in the order of all events: first by `ts`, then by `origin`, then by `seq`.
@@ -28,18 +28,18 @@ pub enum Action {
     Topic { text: String },
 }
 
-/// One request of a writer. The writer repeats it with the same nonce (its id for the request) until a node
-/// acknowledges it.
+/// One request of a writer. The writer resends the request until a node acknowledges it, always with the same id (the
+/// nonce).
 #[derive(Clone, Debug)]
 pub struct Op {
     pub uid: String,
     pub room: String,
     pub nonce: String,
     pub action: Action,
-    /// The time of the newest event that the writer had seen in the room. The new event must get a later time.
+    /// The newest timestamp that the writer had seen in the room. The new event must get a later timestamp.
     pub after: i64,
-    /// The time of the first attempt, in microseconds. The checks compare the event's timestamp with it. It comes from
-    /// this program's clock, which the injected faults do not affect.
+    /// The time of the first attempt, in microseconds, by this program's clock, which faults do not affect. The checks
+    /// compare the event's timestamp with this time.
     pub requested_us: i64,
     pub acks: Vec<Ack>,
 }
@@ -48,8 +48,8 @@ pub struct Op {
 #[derive(Clone, Debug)]
 pub struct Ack {
     pub node: String,
-    /// The time at which the response arrived, in microseconds. The checks compare the event's timestamp with it. It
-    /// comes from this program's clock, which the injected faults do not affect.
+    /// The time at which the response arrived, in microseconds, by this program's clock, which faults do not affect.
+    /// The checks compare the event's timestamp with this time.
     pub at_us: i64,
     pub position: Position,
     pub copies: u64,

@@ -1,6 +1,6 @@
 //! Checks that must hold for every run of the fault tests, whatever the faults were. The checks are pure functions of
-//! the clients' responses and the nodes' contents. So other tests can give them made-up histories, and prove that the
-//! checks find violations.
+//! the clients' responses and the nodes' contents. So other tests can run the checks on made-up histories, to prove
+//! that the checks find violations.
 //!
 //! - [`history`]: the input of the checks.
 //! - [`room_view`]: checks each frame that a reader receives from a room.

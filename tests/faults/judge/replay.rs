@@ -1,6 +1,5 @@
-//! Computes the messages and topics that result from the events that a node has stored, following section 4 of
-//! `docs/PROTOCOL.md`. This simple implementation shares no code with the product, so the tests miss a bug only if both
-//! implementations have it.
+//! Replays a node's stored events to compute its messages and topics, following section 4 of `docs/PROTOCOL.md`. This
+//! simple implementation shares no code with the product, so the tests miss a bug only if both implementations have it.
 
 use std::collections::BTreeMap;
 
@@ -26,7 +25,7 @@ pub fn replay(log: &[Event]) -> BTreeMap<String, Room> {
             *held = event;
         }
     }
-    // Applies the events in order, so that the latest edit or topic remains.
+    // Applies the events in order, so that the latest edit or topic wins.
     let mut events: Vec<&Event> = standing.into_values().collect();
     events.sort_by(|one, other| one.position.cmp(&other.position));
 

@@ -1,8 +1,8 @@
 //! Checks the frames that one reader receives from one room: a node must not skip, repeat or reorder events.
 //!
-//! The reader is a client according to sections 3 and 4 of `docs/PROTOCOL.md`. It keeps a version vector, which
-//! contains the number of the last event that it has received from each node's log. With this vector it can ask any
-//! node for the events that it has missed. The reader sorts messages by `(ts, origin)`.
+//! The reader is a client that follows sections 3 and 4 of `docs/PROTOCOL.md`. It keeps a version vector: for each
+//! node's log, the highest sequence number received. With this vector the reader can ask any node for the events that
+//! it has missed. The reader sorts messages by `(ts, origin)`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,7 +18,7 @@ use super::history::{
 #[derive(Clone, Debug, Default)]
 pub struct RoomView {
     pub room: String,
-    /// For each node's log, the number of the last event that the reader has received without a gap before it.
+    /// For each node's log, the sequence number up to which the reader has received all events.
     pub held: VersionVector,
     /// Whether the reader still has to load pages of missed events. While this is true, the reader may receive a new
     /// event although it lacks earlier ones.
@@ -26,24 +26,23 @@ pub struct RoomView {
     pub known: BTreeMap<String, KnownMessage>,
     pub counters: Counters,
     session: u32,
-    /// The value of `held` that the reader sent when it joined in this session, to receive only later events.
+    /// The version vector in the reader's `join` request of this session. It asks the node for later events only.
     requested_since: VersionVector,
-    /// For each node's log, the number of the last event that the response to the join includes. The node must not send
-    /// these events again in separate frames.
+    /// For each node's log, the highest sequence number that the `join` response covers. The node must not resend the
+    /// covered events as live frames.
     joined: VersionVector,
-    /// For each node's log, the number of the last event that the `history` responses in this session include. A
-    /// separate frame about one of these events may still arrive after the response. This is allowed.
+    /// For each node's log, the highest sequence number that this session's `history` responses cover. A live frame for
+    /// a covered event may still arrive after the response, which is no violation.
     paged: VersionVector,
-    /// For each node's log, the number of the last event that the reader received in a separate frame in this session.
-    /// The next such event must have a greater number.
+    /// For each node's log, the sequence number of the latest live frame in this session. The log's next live frame
+    /// must have a higher number.
     last_live: VersionVector,
-    /// The value of `held` before the reader began to load pages. If this vector includes a message that the reader
-    /// sees for the first time in a page, a node has skipped that message earlier. The same check against `held` would
-    /// give false alarms: `held` grows with each page, but an edited message arrives only in the later page that
-    /// contains its edit.
+    /// The value of `held` before the reader began to load history pages. It detects skipped messages: the reader must
+    /// already have every message that this vector covers. The current `held` would give false alarms: it grows with
+    /// each page, and may cover an edited message that arrives only in the later page with the edit.
     page_base: VersionVector,
-    /// Events that the reader received in separate frames while it loaded pages, and that no page has contained yet.
-    /// One of the next pages contains them too, so these repetitions are allowed.
+    /// Events that arrived as live frames while the reader was loading history pages, and that no page has covered yet.
+    /// A later page repeats these events, which is no violation.
     early_events: BTreeSet<(String, u64)>,
 }
 
@@ -51,8 +50,8 @@ pub struct RoomView {
 #[derive(Clone, Debug)]
 pub struct KnownMessage {
     pub message: Message,
-    /// The session in which the reader received the message at its current position. Within one session the message
-    /// must not move to a later position, because the earlier position wins if two nodes accept the same message.
+    /// The session in which the reader received the message at its current position. If two nodes accept the same
+    /// message, the earlier position wins. So within one session, the message must not move to a later position.
     session: u32,
 }
 
@@ -61,9 +60,9 @@ pub struct KnownMessage {
 pub struct Counters {
     pub live: u64,
     pub paged: u64,
-    /// Messages that two nodes had accepted at different positions, and that moved to the earlier position.
+    /// How often a message moved to an earlier position, because two nodes had accepted it at different positions.
     pub moves: u64,
-    /// Events that the reader received a second time, because the reader had switched to a node that was behind.
+    /// Events that the reader received a second time, because the reader had switched to a lagging node.
     pub stale_repeats: u64,
     pub gaps: u64,
 }
@@ -90,7 +89,7 @@ impl RoomView {
         self.held.clone()
     }
 
-    /// Updates the state from a frame of this room. Adds the rules that the node broke to `found`.
+    /// Updates the state from a frame of this room. Adds any violations to `found`.
     pub fn apply_frame(&mut self, frame: &Value, found: &mut Vec<Violation>) {
         match frame["type"].as_str() {
             Some("room") => {
@@ -118,7 +117,8 @@ impl RoomView {
         }
     }
 
-    /// Checks and applies a `room` or `history` response, which contains a page of messages and changes.
+    /// Checks and applies a `room` or `history` response, which contains a page of messages, edits, deletions and
+    /// reactions.
     fn apply_page(&mut self, frame: &Value, found: &mut Vec<Violation>) {
         let since = parse_vector(&frame["since"]);
         let mut said = |kind, what: String| {
@@ -182,8 +182,8 @@ impl RoomView {
         }
         merge(&mut self.held, &since);
         self.more = frame["more"].as_bool().unwrap_or(false);
-        // Keeps an event in `early_events` until a page includes it. The node may have read this page from its disk
-        // before it stored the event, and the response to the next join may then repeat the event.
+        // Keeps the early events that no page has covered yet, because the next `join` response may repeat them. This
+        // happens if the node read the current page from its disk before it stored those events.
         let held = &self.held;
         self.early_events
             .retain(|(origin, seq)| !covers(held, origin, *seq));
@@ -221,7 +221,7 @@ impl RoomView {
         self.apply_change(id, frame);
     }
 
-    /// Applies a change to a message, unless the reader does not have the message.
+    /// Applies an edit, a deletion or new reactions to a message, if the reader has the message.
     fn apply_change(&mut self, id: &str, frame: &Value) {
         let Some(known) = self.known.get_mut(id) else {
             return;
@@ -303,7 +303,7 @@ fn delete(shown: &mut Message) {
     shown.reactions.clear();
 }
 
-/// Applies an edit unless a later one is known: a node that is behind may send an older text.
+/// Applies an edit unless the message already has a later edit: a lagging node may send an older text.
 fn edit(shown: &mut Message, text: &str, edited: i64) {
     if !shown.deleted && shown.edited.is_none_or(|before| before <= edited) {
         shown.text = Some(text.to_owned());

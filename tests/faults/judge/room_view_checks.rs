@@ -7,8 +7,7 @@ use super::history::{Message, Position, covers};
 use super::room_view::RoomView;
 
 impl RoomView {
-    /// Checks that the reader has received every message that its version vector includes. (The version vector contains
-    /// the last event number that the reader holds of each node's log.)
+    /// Checks that the reader has received every message that its version vector `held` claims to cover.
     pub fn check_nothing_skipped(&self, standing: &[Message], found: &mut Vec<Violation>) {
         if self.more {
             return;
@@ -40,9 +39,9 @@ impl RoomView {
         }
     }
 
-    /// Checks that the reader, which has loaded everything, sees the same messages as the nodes. Returns the number of
-    /// messages whose reactions differ. Such a difference is allowed: reactions carry no time, so the reader keeps
-    /// those that arrived last, and they may come from a node that had not received the newest ones.
+    /// Checks that a reader that has caught up sees the same messages as the nodes. Returns the number of messages
+    /// whose reactions differ, which is no violation. Reactions have no timestamp, so the reader keeps the list of
+    /// reactions that arrived last, even if a lagging node sent it.
     pub fn check_final_view(&self, standing: &[Message], found: &mut Vec<Violation>) -> usize {
         let mut stale_reactions = 0;
         let mut ids = BTreeSet::new();

@@ -1,4 +1,4 @@
-//! Computes how long writers had to wait for a response because of each fault, although a healthy node was available.
+//! Computes for each fault how long writers waited for a response while a healthy node was available.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -11,8 +11,8 @@ pub const STALL_MAX: Duration = Duration::from_secs(5);
 pub struct FaultWindow {
     pub begun: Duration,
     pub healed: Duration,
-    /// The earliest time, from `begun` on, at which clients could reach a healthy node. It equals `begun` unless the
-    /// fault affected all nodes. The test does not count a client's wait before this time as an error.
+    /// The time from which clients could reach a healthy node: `begun`, or later if the fault affected all nodes. A
+    /// client's wait before this time does not count as an error.
     pub reachable: Duration,
 }
 
@@ -63,7 +63,7 @@ fn longest_in_window(
     longest
 }
 
-/// Returns for how long between `from` and `to` this fault left no node available.
+/// Returns how much of the interval `from..to` had no available node because of this fault.
 fn time_without_node(window: &FaultWindow, from: Duration, to: Duration) -> Duration {
     let to = to.min(window.reachable);
     to.saturating_sub(from.max(window.begun))

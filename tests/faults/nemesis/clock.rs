@@ -20,9 +20,9 @@ pub async fn shift_running(world: &mut Cluster, offset: &str) -> Result<Option<I
     Ok(None)
 }
 
-/// Starts a node with a clock that is up to four seconds wrong. A larger error could break the checks: a reply gets a
-/// later time than the message that it answers only if the clocks of the two nodes differ by less than 10 s. The node
-/// starts without a connection to the other nodes, because it would advance its clock to the timestamps that they send.
+/// Starts a node with a clock that is up to four seconds wrong. With a larger error the checks could fail: a reply is
+/// sure to get a later timestamp than the message that it answers only if the nodes' clocks differ by less than 10 s.
+/// The node starts cut off from the other nodes, because their timestamps would advance its clock.
 pub async fn start_skewed(world: &mut Cluster) -> Result<Option<Instant>> {
     let seconds = world.rng.between(1, 4);
     let sign = ["-", "+"][world.rng.below(2)];

@@ -20,8 +20,8 @@ const HEAL_DEADLINE: Duration = Duration::from_secs(10);
 /// The node must refuse a message within this time after its disk has become full. Before that, it can still store some
 /// messages, because its files contain free blocks.
 const REFUSAL_DEADLINE: Duration = Duration::from_secs(10);
-/// The longest allowed text in characters. With emoji it takes 16 KB, so a few such texts use up the free blocks in the
-/// node's files.
+/// The maximum length of a message, in characters. This many emoji take 16 KB, so a few such messages use up the free
+/// blocks in the node's files.
 const LONG_TEXT_CHARS: usize = 4_000;
 const PACE: Duration = Duration::from_millis(20);
 

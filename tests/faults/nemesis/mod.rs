@@ -1,5 +1,5 @@
-//! Injects the faults one after the other. Each fault is healed before the next begins. The seed determines their
-//! order.
+//! Injects the faults one after the other. Each fault is healed before the next begins. The seed determines the order
+//! of the faults.
 
 mod clock;
 mod disk_full;
@@ -25,7 +25,7 @@ const PAUSE_MS: (u64, u64) = (700, 1_500);
 pub async fn run(world: &mut Cluster, options: &Options) -> Result<()> {
     let over = Instant::now() + Duration::from_secs(options.duration);
     let mut deck: Vec<Fault> = Vec::new();
-    // Spreads the requested power cuts of all nodes evenly over the run.
+    // Spreads the blackouts from `--power-cuts` evenly over the run. A blackout cuts the power of all nodes at once.
     let mut blackouts = options.power_cuts;
     let every = Duration::from_secs(options.duration) / (options.power_cuts + 1);
     let mut next_blackout = Instant::now() + every;
@@ -90,7 +90,7 @@ pub async fn inject(world: &mut Cluster, fault: Fault) -> Result<()> {
     Ok(())
 }
 
-/// Waits until the condition `come` is true. Returns how long that took, or None if the deadline passes first.
+/// Polls the given condition until it is true. Returns how long that took, or None if the deadline passes first.
 async fn wait_for(
     deadline: Duration,
     mut come: impl FnMut() -> Result<bool>,

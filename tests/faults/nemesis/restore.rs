@@ -1,6 +1,6 @@
 //! Replaces a node's data by an old copy. The node must fetch all events that the copy lacks from the other nodes.
 //!
-//! The other nodes must therefore hold these events. So before the restore, the test blocks the node's clients and
+//! This works only if the other nodes hold these events. So before the restore, the test blocks the node's clients and
 //! waits until the other nodes have received all events of this node.
 
 use std::time::Duration;
@@ -16,10 +16,10 @@ use crate::network::{self, NetworkFault};
 use crate::shell;
 use crate::store;
 
-/// The time limit for the other nodes to receive all events of the node whose data the test replaces.
+/// Before a node is restored, the other nodes must receive all its events within this time.
 const SYNC_DEADLINE: Duration = Duration::from_secs(10);
 
-/// After the test has stopped a node, the disks of the other nodes get this time to finish their writes.
+/// After stopping a node, the test waits up to this long for the other nodes to finish writing to their disks.
 const DISK_IDLE_DEADLINE: Duration = Duration::from_secs(2);
 
 /// Restores the data folder, as from a backup. The restored files usually get new inode numbers, from which the node

@@ -12,8 +12,9 @@ use tokio::time::timeout;
 use super::in_memory::{Fault, InMemoryEngine};
 use super::scenarios::{acknowledged_copies, lifecycle, log, nodes, users};
 
-/// A scenario that takes longer has failed: it may wait for an event that a broken engine never delivers. With a
-/// correct engine the slowest scenario waits four seconds, until the users of a lost node disappear.
+/// The time limit after which a scenario counts as failed. Without a limit, a scenario could wait forever for an event
+/// that a broken engine never delivers. With a correct engine the slowest scenario waits four seconds, until the users
+/// of a lost node disappear.
 const TIMEOUT: Duration = Duration::from_secs(8);
 
 type Scenario = Pin<Box<dyn Future<Output = ()>>>;

@@ -98,8 +98,8 @@ impl<G: EngineUnderTest> Cluster<G> {
         self.wait_linked().await;
     }
 
-    /// Tries to start a node with the name or the port of the running node named in `beside`. The engine must refuse
-    /// this. Returns the error message, and the folder and configuration of the refused node.
+    /// Tries to start a node that has the same name or port as a running node, which the engine must refuse. `beside`
+    /// is the running node's name. Returns the error message, and the folder and configuration of the refused node.
     pub async fn start_refused(&self, name: &str, beside: &str) -> (String, RefusedStart) {
         let member = NodeSlot::new();
         let config = member.config(name);
@@ -286,12 +286,13 @@ pub async fn wait_same_history<const N: usize>(
     same.unwrap_or_else(|_| panic!("the histories of {room} never were the same {count}"))
 }
 
-/// Returns the position of a message: its time, its origin (the log that contains it) and its number in this log.
+/// Returns the position of a message: its timestamp, its origin and its sequence number. The origin names the log that
+/// contains the message.
 pub fn position(frame: &Value) -> Value {
     json!([frame["ts"], frame["origin"], frame["seq"]])
 }
 
-/// Waits until the list of users in the room satisfies the predicate `right`. Changes on other nodes take a moment to
+/// Waits until the list of users in the room satisfies the given predicate. Changes on other nodes take a moment to
 /// arrive.
 pub async fn wait_for_users(client: &mut Client, room: &str, right: impl Fn(&[String]) -> bool) {
     let mut names = Vec::new();

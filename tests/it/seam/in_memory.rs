@@ -4,7 +4,7 @@
 //! All nodes of a process use the same engine. It puts each node's updates into the queues of the other nodes. It sends
 //! nothing over a network and keeps no log. A node that has missed updates or has just started polls the other nodes
 //! and reads the missing events from their stores. To test the nodes, the engine delivers some batches of events twice,
-//! and others only after the next batch.
+//! and delivers some batches out of order.
 
 mod fault;
 mod poller;
@@ -24,7 +24,8 @@ pub use self::fault::Fault;
 use self::replicator::InMemoryReplicator;
 use super::harness::EngineUnderTest;
 
-/// Maximum number of updates in a node's queue. The engine drops further updates, and the node finds them by polling.
+/// Maximum number of updates in a node's queue. When the queue is full, the engine drops updates, and the node fetches
+/// them by polling.
 const QUEUE_MAX: usize = 256;
 
 /// An engine for tests that connects the nodes of one process in memory. Clones share the same state.
@@ -36,8 +37,8 @@ struct Shared {
     /// Wakes the tasks that wait until enough nodes have stored an event. They check again whenever a store or a link
     /// has changed.
     store_changed: watch::Sender<()>,
-    /// How often the engine has sent a batch of events to a node. This number determines which batches arrive late or
-    /// twice.
+    /// Counts the batches of events that the engine has sent to nodes. The count determines which batches arrive late
+    /// or twice.
     batches: AtomicU64,
     fault: Option<Fault>,
 }
@@ -94,7 +95,7 @@ impl InMemoryEngine {
         self.0.state.lock().unwrap()
     }
 
-    /// Returns the nodes that have a link with `me`.
+    /// Returns the nodes that are linked with the node named `me`.
     fn reachable_nodes(&self, me: &str) -> Vec<ReachableNode> {
         let state = self.state();
         let others = state
@@ -108,7 +109,8 @@ impl InMemoryEngine {
         others.map(present).collect()
     }
 
-    /// Puts an update into the queues of all nodes that `me` can reach. Never waits, because callers hold locks.
+    /// Puts an update into the queues of all nodes linked with the sender, whose name is `me`. Never blocks, because
+    /// callers hold locks.
     fn broadcast(&self, me: &str, update: &Update) {
         let mut state = self.state();
         let names = state.nodes.keys().filter(|name| state.can_reach(me, name));

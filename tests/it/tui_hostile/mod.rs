@@ -18,8 +18,9 @@ const CTRL_U: &str = "\x15";
 const ESC: &str = "\x1b";
 const ALT_A: &str = "\x1ba";
 
-/// The timestamp of the messages in history pages. It lies in the past, so that they sort above all live messages. The
-/// test waits for the newest message, and a history page that arrives late must not push that message off the screen.
+/// The timestamp of the messages in history pages. It is in the past, so that these messages sort above all live
+/// messages. The test waits for the newest message, and a history page that arrives late must not push that message off
+/// the screen.
 const HISTORY_TS: u64 = 1_700_000_000_000_000;
 
 /// A terminal whose output the test checks for control sequences that the client itself would never send.
@@ -66,8 +67,8 @@ fn message(room: &str, number: &str, from: &str, text: &str) -> Value {
         "ts": NOW, "origin": "n1-4f2a", "seq": 1, "text": text, "nonce": number})
 }
 
-/// Returns a message with the number of the tested payload. When the screen shows this message, the client has handled
-/// everything before it.
+/// Returns a marker message that contains the number of the current step. When the screen shows the marker, the client
+/// has handled all earlier frames.
 fn step_marker(room: &str) -> Value {
     let mut mark = message(
         room,
@@ -77,8 +78,8 @@ fn step_marker(room: &str) -> Value {
     );
     mark["id"] = json!(format!("marker.mark{STEP}"));
     mark["uid"] = json!("marker");
-    // Clients sort messages by time and then by origin (the log that contains them). No other message has this origin,
-    // so this one has a unique position.
+    // Gives the marker a unique position in the list: clients sort messages by timestamp and then by `origin`, and no
+    // other message has this origin.
     mark["origin"] = json!("n9-4f2a");
     mark
 }
@@ -221,13 +222,13 @@ fn run(
 #[test]
 fn control_sequences_in_a_room_do_not_reach_the_terminal() {
     let at = (100, 30);
-    // "2 here" on the screen shows that the user is in the room, and only then does the test begin.
+    // The test begins when the screen shows "2 here", which means that the client has joined the room.
     run(payload_responses, at, "2 here", |step, server, alice| {
         let mut frames = room_events();
         frames.push(step_marker("lobby"));
         server.push(&frames);
         alice.wait_for_text(&format!("step {step}."));
-        // Runs commands that show their responses, and sends a message that the node refuses.
+        // Runs commands whose responses appear on the screen, and sends a message that the node refuses.
         if step % 50 == 7 {
             for line in ["/rooms", "/who", "refused", "/discard"] {
                 alice.say(line);
@@ -237,8 +238,8 @@ fn control_sequences_in_a_room_do_not_reach_the_terminal() {
     });
 }
 
-/// Returns the same responses as `payload_responses`, but an empty list of rooms. Then only the newest conversation is
-/// unread, and Alt+A, which goes to the next unread room, always opens that one.
+/// Returns the same responses as `payload_responses`, but an empty list of rooms. This leaves the newest conversation
+/// as the only unread room. So Alt+A (next unread room) always opens that conversation.
 fn responses_without_rooms(asked: &Value) -> Vec<Value> {
     match asked["type"].as_str() {
         Some("rooms") => vec![json!({"type": "rooms", "rooms": []})],
@@ -363,7 +364,8 @@ fn responses_as_named_node(asked: &Value) -> Vec<Value> {
 fn control_sequences_in_node_names_and_shutdown_messages_do_not_reach_the_terminal() {
     let mut payloads = payloads::all();
     payloads.retain(|payload| payload.valid);
-    // Each payload needs a new connection, for which the test mostly waits. So eight threads run at the same time.
+    // Runs eight threads, because each payload needs a new connection and the test spends most of its time waiting for
+    // the client to reconnect.
     std::thread::scope(|scope| {
         for some in payloads.chunks(payloads.len().div_ceil(8)) {
             scope.spawn(|| moves_from_name_to_name(some));

@@ -8,7 +8,7 @@ use vte::{Params, Parser, Perform};
 pub struct OutputChecker {
     parser: Parser,
     findings: Findings,
-    /// The first bytes of a character whose other bytes have not arrived yet.
+    /// The first bytes of an incomplete UTF-8 character.
     rest: Vec<u8>,
 }
 
@@ -17,12 +17,12 @@ struct Findings {
     foreign: Vec<String>,
 }
 
-/// The private modes that the client sets: cursor, clicks and wheel, focus, pastes, alternate screen, synchronized
-/// output and line wrapping.
+/// The DEC private modes that the client sets: cursor visibility, mouse reporting, focus reporting, bracketed paste,
+/// alternate screen, synchronized output and line wrapping.
 const MODES: [u16; 8] = [25, 1000, 1004, 1006, 1049, 2004, 2026, 7];
 
 impl OutputChecker {
-    /// Checks the output, and returns what the client itself would never send.
+    /// Checks the output, and returns the control sequences that the client itself would never send.
     pub fn check(&mut self, bytes: &[u8]) -> Vec<String> {
         self.rest.extend_from_slice(bytes);
         let whole = match std::str::from_utf8(&self.rest) {

@@ -1,7 +1,8 @@
-//! Strings that try to control a terminal. Their numbers and words are mostly `4242` and `PWN`, which the client itself
-//! never prints.
+//! Strings that try to control a terminal. Their arguments are mostly `4242` and `PWN`, two values that the client
+//! itself never prints.
 
-/// A string that tries to control the terminal. `wire` contains its bytes between the quotes of a JSON string.
+/// A string that tries to control the terminal. `wire` holds the string as it appears in a JSON frame, without the
+/// quotes.
 pub struct Payload {
     pub wire: Vec<u8>,
     /// Whether a frame with these bytes is valid JSON. The client must ignore invalid frames.

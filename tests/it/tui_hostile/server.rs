@@ -16,7 +16,7 @@ pub const PAYLOAD: &str = "@@HERE@@";
 /// The server replaces this placeholder by the number of the step. Each step tests one payload.
 pub const STEP: &str = "@@STEP@@";
 
-/// The server replaces this placeholder by the current time. Each such time is later than the previous one.
+/// The server replaces this placeholder by the current time. The inserted timestamps strictly increase.
 pub const NOW: &str = "@@NOW@@";
 
 /// Returns the responses to a request, with [`PAYLOAD`] as the placeholder for the payload.
@@ -30,7 +30,7 @@ pub struct HostileServer {
 }
 
 struct Shared {
-    /// The connection on which a client has logged in last.
+    /// The connection of the most recent login.
     stream: Option<TcpStream>,
     payload: Vec<u8>,
     valid: bool,
@@ -74,7 +74,7 @@ impl HostileServer {
         HostileServer { addresses, shared }
     }
 
-    /// Sends these last frames on the newest connection and closes it.
+    /// Sends these frames on the newest connection, and then closes the connection.
     pub fn hang_up(&self, last: &[Value]) {
         let mut shared = self.shared.lock().unwrap();
         let lines: Vec<Vec<u8>> = last.iter().map(|frame| shared.encode(frame)).collect();
@@ -150,7 +150,8 @@ fn serve(stream: TcpStream, shared: &Mutex<Shared>) {
             }
             let mut line = shared.encode(&answer);
             if serde_json::from_slice::<Value>(&line).is_err() && !asked["re"].is_null() {
-                // The client ignores this line. Without another answer, it would time out and disconnect.
+                // Adds a valid error response. The client ignores the invalid JSON, and would otherwise time out and
+                // disconnect.
                 let error = json!({"type": "error", "re": asked["re"], "code": "forbidden", "message": "no"});
                 line.extend(shared.encode(&error));
             }

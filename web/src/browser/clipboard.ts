@@ -22,7 +22,8 @@ function copyBySelection(text: string): boolean {
   area.setAttribute("aria-hidden", "true");
   area.style.position = "fixed";
   area.style.opacity = "0";
-  // While a modal dialog is open, the browser selects text only inside the dialog, so the text area must be there.
+  // While a modal dialog is open, the browser selects text only inside the dialog, so the text area must be a child of
+  // the dialog.
   (focused?.closest("dialog") ?? document.body).append(area);
   area.select();
   let done = false;

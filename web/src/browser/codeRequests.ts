@@ -2,15 +2,15 @@
  * Sends requests that contain a sign-in code, such as the code in an invitation. The requests work without signing in
  * first.
  *
- * Each is a separate HTTP request, because another user may be signed in on the page's main connection. That user stays
- * signed in until the person at the browser agrees to switch users.
+ * They go over separate HTTP requests, because the page's main connection may be signed in to a different account. That
+ * account stays signed in until the person at the browser agrees to switch accounts.
  */
 import type { ClientFrame, Frame, ServerFrame } from "../protocol/frames";
 import "../protocol/accountFrames";
 import { parseFrame } from "../protocol/parseFrame";
 import { serverUrl } from "../transport/address";
 
-/** The page gives up a request after this time. The server itself answers within ten seconds. */
+/** The page aborts a request after this time. The server itself answers within ten seconds. */
 const TIMEOUT_MS = 15_000;
 
 type Answer<T extends ServerFrame["type"]> = Frame<T> | Frame<"error">;
@@ -25,13 +25,14 @@ export function redeemCode(
   ticket: string,
   choice: { name?: string; password?: string },
 ): Promise<Answer<"session">> {
-  // `quit` ends this request's connection at once. The page then opens its own connection with the session's token.
+  // `quit` at once ends the session that this request opens. The page then signs in on its main connection with the
+  // returned token.
   return ask("session", [{ type: "user_join", ticket, ...choice }, { type: "quit" }]);
 }
 
 /**
- * Lets a user (`token`) read the direct conversations of a guest (`guestToken`). Both are the same person, who was a
- * guest in this browser before signing in with an account.
+ * Lets an account read the direct conversations of a guest. `token` belongs to the account, and `guestToken` to the
+ * guest. Both are the same person, who chatted as a guest in this browser before signing in to the account.
  */
 export function takeConversations(token: string, guestToken: string): Promise<Answer<"ok">> {
   const request: ClientFrame = { type: "former_user", token: guestToken };
@@ -62,7 +63,7 @@ async function ask<T extends ServerFrame["type"]>(
     const answer = parseFrame(body.frames?.[index] ?? body);
     if (answer?.type === type || answer?.type === "error") return answer as Answer<T>;
   } catch {
-    // The request has failed. The dialog shows the error below to the user.
+    // The request has failed. The function returns the error below, which the dialog shows.
   }
   return { type: "error", code: "unavailable", message: "The server did not answer. Please try again." };
 }

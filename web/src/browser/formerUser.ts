@@ -1,6 +1,6 @@
 /**
- * Remembers the guest account that a person used in this browser before signing in as another user. The browser keeps
- * the guest's token for 30 days, because the server does not accept the token for longer. The page loads this module on
+ * Remembers the guest account that a person used in this browser before signing in to another account. The browser
+ * keeps the guest's token for 30 days, after which the server no longer accepts it. The page loads this module on
  * demand.
  */
 import { NAMESPACE } from "../transport/address";

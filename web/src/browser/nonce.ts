@@ -1,13 +1,13 @@
 /**
- * Creates nonces, the ids that the page gives to its messages and changes. A nonce is a ULID: a time and random
- * characters. The random part comes from `getRandomValues`, because `crypto.randomUUID` does not exist on pages served
- * over plain http.
+ * Creates nonces, the ids that the page gives to its messages, edits, deletions and reactions. A nonce is a ULID: a
+ * timestamp and random characters. The random part comes from `getRandomValues`, because `crypto.randomUUID` does not
+ * exist on pages served over plain http.
  */
 const ALPHABET = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
 
 /**
  * Returns 26 characters: 48 bits of time and 80 random bits. `random` must have at least 16 bytes; the function uses
- * five bits of each.
+ * five bits of each byte.
  */
 export function ulid(nowMs: number, random: Uint8Array): string {
   let timePart = "";

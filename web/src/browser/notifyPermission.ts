@@ -21,8 +21,8 @@ export async function requestPermission(): Promise<NotifySetting> {
 }
 
 /**
- * Tests whether `new Notification` throws, as it does in Chrome on Android. If notifications are already allowed, the
- * test would show an empty notification to the user. In this case, the function skips the test and returns false.
+ * Returns whether `new Notification` throws, as it does in Chrome on Android. If permission is already granted, returns
+ * false without calling the constructor, because the call would show an empty notification.
  */
 function isConstructorForbidden(): boolean {
   if (Notification.permission === "granted") return false;

@@ -179,9 +179,9 @@ function listenToBrowser(dispatch: Dispatch, state: State, tab: string): void {
 }
 
 /**
- * Returns the room that the URL's hash names, such as `#ops` or `#@bob`. If the hash contains a sign-in code instead,
- * as in `#code=K7QF2M4Z`, the function opens the form for that code, and removes the code from the address bar and the
- * browser's history.
+ * Returns the room in the URL's hash, such as `#ops` or `#@bob`. For a hash with a sign-in code, such as
+ * `#code=K7QF2M4Z`, opens the form for that code instead, and removes the code from the address bar and the browser's
+ * history.
  */
 function readHash(dispatch: Dispatch): string | null {
   const { hash, pathname, search } = location;
@@ -198,8 +198,8 @@ function readHash(dispatch: Dispatch): string | null {
 }
 
 /**
- * Opens the form for a sign-in code from a link, such as an invitation. Also saves the code, so that a reload of the
- * page does not lose it.
+ * Opens the form for a sign-in code that came from a link, such as an invitation link. Also saves the code, so that a
+ * reload of the page does not lose it.
  */
 function openCode(dispatch: Dispatch, code: string): void {
   saveCode(code);
@@ -207,7 +207,7 @@ function openCode(dispatch: Dispatch, code: string): void {
 }
 
 /**
- * Focuses the composer. On phones the focus opens the on-screen keyboard, so the function does nothing there unless
+ * Focuses the composer. On phones the focus opens the on-screen keyboard, so on phones the function does nothing unless
  * `evenOnPhones` is true.
  */
 function focusComposer(evenOnPhones = false): void {

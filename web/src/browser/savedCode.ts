@@ -1,6 +1,6 @@
 /**
- * Keeps the sign-in code from an opened link, such as an invitation, until the user has used or declined it. So the
- * user can reload the page without losing the code. Only this tab can read it.
+ * Saves the sign-in code of an opened link, such as an invitation link, so that a reload does not lose the code. The
+ * code stays until the user has used or declined it, and only this tab can read it.
  */
 import { NAMESPACE } from "../transport/address";
 
@@ -20,6 +20,6 @@ export function saveCode(code: string): void {
   try {
     sessionStorage.setItem(KEY, code);
   } catch {
-    // The browser's storage can be full or forbidden. The page then forgets the code at the next reload.
+    // The browser's storage can be full or blocked. The page then forgets the code at the next reload.
   }
 }

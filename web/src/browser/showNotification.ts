@@ -1,4 +1,4 @@
-/** Shows notifications from the page or, where the browser forbids that, from a service worker. */
+/** Shows notifications with `new Notification`, or through a service worker if the browser forbids the constructor. */
 import type { Effect, Action } from "../machine/actionTypes";
 import { serverUrl } from "../transport/address";
 
@@ -6,8 +6,8 @@ type NotifyEffect = Extract<Effect, { type: "notify" }>;
 type Dispatch = (action: Action) => void;
 
 /**
- * Notifications with the same tag alert the user, with a sound or a pop-up, at most once in this time. In between, the
- * browser only replaces the text.
+ * The minimum time between two alerts (a sound or a pop-up) for notifications with the same tag. Within this time, a
+ * new notification silently replaces the previous one.
  */
 const BURST_MS = 20_000;
 
@@ -28,8 +28,8 @@ export function showNotification(effect: NotifyEffect, dispatch: Dispatch): void
       notification.close();
     };
   } catch {
-    // In this browser, only a service worker can show notifications. If the worker fails too, the page changes the
-    // notification setting from "on" to "unavailable".
+    // The constructor throws in browsers in which only a service worker may show notifications. If the worker fails
+    // too, the page changes the notification setting from "on" to "unavailable".
     notifyByWorker(effect, options, dispatch).catch(() =>
       dispatch({ type: "notify_permission_changed", notify: "unavailable" }),
     );

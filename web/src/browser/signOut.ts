@@ -7,7 +7,7 @@ import type { Chat } from "./runtime";
 
 /**
  * Returns whether the user loses something by signing out: guests can lose their name and their direct conversations,
- * and everybody loses unsent texts.
+ * and any user loses unsent texts.
  */
 export function losesBySigningOut({ isMember, outbox, lists }: State): boolean {
   return !isMember || outbox.length + lists.unsent.length > 0;

@@ -1,6 +1,6 @@
 /**
- * Saves the page's settings, drafts and outbox (unsent messages and changes) in local storage. If this storage is
- * missing or full, the page still works, but saves nothing for the next visit.
+ * Saves the page's settings, drafts and outbox (unsent messages, edits, deletions and reactions) in local storage. If
+ * this storage is missing or full, the page still works, but saves nothing for the next visit.
  *
  * Each outbox entry has its own key, so that tabs do not overwrite each other's entries. The browser's `storage` event
  * tells each tab what other tabs write.
@@ -18,8 +18,8 @@ import {
 } from "../machine/state";
 
 /**
- * The prefix of the keys for unsent messages. Earlier versions of the page use the same one, so an upgrade loses no
- * messages.
+ * The prefix of the storage keys of outbox entries. It must match the prefix in earlier versions of the page, or an
+ * upgrade would lose unsent messages.
  */
 const OUTBOX_PREFIX = `${PREFIX}deed.`;
 const DRAFT_PREFIX = `${PREFIX}draft.`;
@@ -125,8 +125,8 @@ function toOutboxChange(nonce: string, oldValue: string | null, value: string | 
 }
 
 /**
- * Returns the sign-in that another tab has saved, or null. A tab saves the token last, so when the token changes, the
- * stored name and uid are already up to date.
+ * Returns the name, uid and token that another tab saved when it signed in, or null. A tab saves the token last, so
+ * when the token changes, the stored name and uid are already up to date.
  */
 function toSignInChange(token: string | null): TabChange | null {
   const [name, uid] = [read(`${PREFIX}name`), read(`${PREFIX}uid`)];
@@ -138,7 +138,7 @@ function write(key: string, value: string | null): void {
     if (value === null) localStorage.removeItem(key);
     else localStorage.setItem(key, value);
   } catch {
-    // The browser's storage can be full or forbidden. The page works without it.
+    // The browser's storage can be full or blocked. The page works without it.
   }
 }
 
@@ -170,8 +170,8 @@ function parseJson<T>(text: string | null, isValid: (value: unknown) => value is
 }
 
 /**
- * Parses a saved outbox entry (an unsent message or change). Entries from old versions of the page lack the field
- * `tab`. It defaults to an empty string, which lets any tab send them.
+ * Parses a saved outbox entry, such as an unsent message. Old versions of the page saved no `tab` field. The field
+ * defaults to an empty string, which lets any tab send the entry.
  */
 function parseOutboxEntry(text: string | null): OutboxEntry | null {
   const entry = parseJson(text, isOutboxEntry);

@@ -27,7 +27,7 @@ export type Action =
       pollOnly: boolean;
       room: string | null;
       /**
-       * The browser's `isSecureContext`. The page relies on this until the server says whether the connection is
+       * The browser's `isSecureContext`. The page uses this value until the server says whether the connection is
        * secure.
        */
       isSecure: boolean;
@@ -87,7 +87,7 @@ export type Action =
   | { type: "jump_requested"; room: string; id: string }
   /** The view has scrolled to the message that `jump_requested` named. */
   | { type: "jump_done"; room: string }
-  // Actions about writing and changing messages.
+  // Actions about sending, editing, deleting and reacting to messages.
   | { type: "draft_changed"; text: string }
   | { type: "submitted"; nonce: string }
   | { type: "reply_started"; id: string }
@@ -106,9 +106,9 @@ export type Action =
   | { type: "overlay"; overlay: Overlay }
   | { type: "copy_requested"; text: string }
   | { type: "copied"; done: boolean }
-  /** Runs `handler`. Modules that are loaded on demand, to keep the page's first download small, use this action. */
+  /** Runs `handler`. Lazily loaded modules use this action, so that their handlers stay out of the initial bundle. */
   | { type: "run_handler"; handler: (context: UpdateContext) => void }
-  /** The code for a part of the page, such as the emoji picker, could not be loaded. */
+  /** A lazily loaded module, such as the emoji picker, could not be loaded. */
   | { type: "deferred_part_failed" }
   | { type: "toast_closed"; id: number };
 
@@ -121,9 +121,9 @@ export type Effect =
   /** Asks the browser which tabs are open. The answer is the action `open_tabs_listed`. */
   | { type: "list_tabs" }
   /**
-   * Saves a value for the next visit and for other tabs. The key `left` holds the room that the user most recently
-   * left, and the time of leaving. The key `used` holds the most recently used tab. The keys must not change, because
-   * older versions of the page use the same ones.
+   * Saves a value for the next visit and for other tabs. The key `left` holds the name of the last room that the user
+   * left, with a timestamp. The key `used` holds the id of the most recently used tab. The keys must not change,
+   * because older versions of the page use the same ones.
    */
   | {
       type: "save_value";

@@ -1,11 +1,11 @@
-//! The faults that the in-memory engine can have. They prove that the tests of engines notice such faults.
+//! Deliberate bugs that can be switched on in the in-memory engine, to prove that the engine tests detect them.
 
 /// A rule for engines that the in-memory engine breaks on purpose.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fault {
     /// Nodes do not fetch missed events from the others' stores.
     ForgetsCatchUp,
-    /// The engine puts events into another log with new numbers, instead of delivering them unchanged.
+    /// The engine puts events into another log with new sequence numbers, instead of delivering them unchanged.
     Renumbers,
     /// A node passes on only the events that it created, not those that it received from other nodes.
     ForwardsOwnOnly,
@@ -28,7 +28,7 @@ pub enum Fault {
     /// Unreachable nodes cause no alarm.
     NoAlarms,
     ForgetsFigures,
-    /// Nodes receive events before older facts (decisions about people), although the facts should arrive first.
+    /// Events overtake older facts, although the facts should arrive first. Facts are decisions about people.
     DeliversFactsLast,
     /// A stopped node stays in the engine's list.
     NeverLeaves,

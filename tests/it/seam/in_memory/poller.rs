@@ -32,8 +32,8 @@ pub(super) struct Poller {
     node: NodeHandle,
     /// The origins (names of the logs) of the nodes that were reachable at the last poll.
     known_origins: BTreeSet<Origin>,
-    /// Maps each other node's origin to the last revision of its soft state (rooms, names and read markers) that this
-    /// node has copied.
+    /// For each other node, keyed by its origin: the revision up to which this node has copied that node's soft state
+    /// (rooms, names and read markers).
     soft: BTreeMap<Origin, u64>,
 }
 
@@ -79,7 +79,8 @@ impl Poller {
                     self.engine.notify_store_changed();
                 }
             }
-            // If an earlier batch of changes is missing, the next poll notices that and fetches all users of the node.
+            // If an earlier presence update is missing, the next poll notices the gap and fetches the sending node's
+            // complete list of users.
             Update::Presence(origin, changes) => {
                 let _missed = self.node.came_and_went(&origin, changes);
             }
@@ -162,9 +163,9 @@ impl Poller {
             .filter(|(origin, seq)| !ours.covers(origin, *seq))
         {
             if *origin == self.node.origin() {
-                // The other node has more events of this node's log than this node itself. So this node's disk was
-                // restored from an old copy. This node must write its next events to a new log, with a new origin,
-                // because the next sequence numbers of the old log are already in use on other nodes.
+                // Our disk was restored from an old copy: the other node holds events from our own log that we lack. So
+                // the next sequence numbers of that log are already in use, and we must write our next events to a new
+                // log, with a new origin.
                 let _ = self.node.begin_new_origin().await;
             }
             self.pull_log(other, origin, ours.get(origin), seq).await;

@@ -16,13 +16,13 @@ use tokio_util::task::TaskTracker;
 use super::poller::Poller;
 use super::{Fault, InMemoryEngine, NodeEntry, Update};
 
-/// The replicator of one node. It holds no handle of the node, so that the node's memory is freed after the stop.
+/// The replicator of one node. It holds no handle of the node, so that the node's memory is freed when the node stops.
 pub(super) struct InMemoryReplicator {
     engine: InMemoryEngine,
     name: String,
     origin: Origin,
     copies_wanted: u32,
-    /// The number of events to which [`Fault::Renumbers`] has given a new number.
+    /// The number of events to which [`Fault::Renumbers`] has given a new sequence number.
     numbered: AtomicU64,
     stop: CancellationToken,
     tasks: TaskTracker,
@@ -50,8 +50,8 @@ impl InMemoryReplicator {
         }
     }
 
-    /// Returns copies of this node's own events with another origin and new numbers, for [`Fault::Renumbers`]. An
-    /// engine that uses a message broker might make this mistake.
+    /// Returns copies of this node's own events with another origin and new sequence numbers, for [`Fault::Renumbers`].
+    /// An engine that uses a message broker might make this mistake.
     fn renumbered(&self, events: &[Committed]) -> Vec<Arc<Event>> {
         let own = events.iter().filter(|committed| committed.local);
         let renumbered = own.map(|committed| {
@@ -79,7 +79,7 @@ impl InMemoryReplicator {
     }
 }
 
-/// Returns how many nodes have the event, including this one, and how many reachable nodes do not.
+/// Returns how many nodes have the event, including this one, and how many reachable nodes lack the event.
 fn count_copies(engine: &InMemoryEngine, me: &str, origin: &Origin, seq: Seq) -> (u32, u32) {
     let present = engine.reachable_nodes(me);
     let has = |node: &NodeHandle| {
@@ -117,7 +117,7 @@ impl Replicator for InMemoryReplicator {
                     if have >= wanted.min(have + may_come) && !waits {
                         return have;
                     }
-                    // The sender exists as long as this engine, so the wait cannot fail.
+                    // The wait cannot fail, because the channel's sender lives as long as this engine.
                     let _ = store_changed.changed().await;
                 }
             };

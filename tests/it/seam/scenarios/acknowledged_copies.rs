@@ -10,8 +10,8 @@ use serde_json::{Value, json};
 use crate::cluster::wait_until;
 use crate::seam::harness::{Cluster, EngineUnderTest, nodes_up};
 
-/// An acknowledgement waits for other nodes to store the message, but only up to [`COPIES_WAIT_MAX`]. The tests allow
-/// this much extra time for a busy machine.
+/// A tolerance for busy machines, added to [`COPIES_WAIT_MAX`]: the longest time that a node delays an acknowledgement
+/// while it waits for other nodes to store the message.
 const SLACK: Duration = Duration::from_millis(1_500);
 
 /// Returns whether the node's store has the acknowledged message.

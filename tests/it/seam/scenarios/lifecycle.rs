@@ -43,7 +43,7 @@ pub async fn an_engine_that_cannot_start_causes_one_clear_error_line(engine: imp
     let cluster = Cluster::start_nodes(engine, &["n1"]).await;
     let (line, left) = cluster.start_refused("n2", "n1").await;
     assert!(line.lines().count() == 1 && line.contains("--"), "{line}");
-    // The refused start has released the folder, and the running node is unaffected.
+    // The refused node has released its data folder, and the running node is unaffected.
     let node = Node::start(left.config.clone()).await.unwrap();
     node.stop().await;
     let mut alice = cluster.user_in("n1", "alice", "lobby").await;

@@ -112,7 +112,7 @@ pub async fn a_node_that_was_cut_off_exchanges_missed_messages_afterwards(
     cluster.heal("n3").await;
     let mut bob = cluster.user_in("n2", "bob", "lobby").await;
     wait_same_history([&mut alice, &mut bob, &mut carol], "lobby", 100).await;
-    // Clients that stayed connected also receive the messages from the other side of the cut.
+    // Clients that stayed connected also receive the messages from the other side of the network partition.
     for (client, text) in [(&mut alice, "there 49"), (&mut carol, "here 49")] {
         client.next_where(text, |frame| frame["text"] == text).await;
     }

@@ -11,8 +11,8 @@ use crate::cluster::wait_until;
 use crate::seam::harness::{Cluster, EngineUnderTest, nodes_up, users_in, wait_for_users};
 use crate::support::Client;
 
-/// The time after which a silent node counts as lost and its users leave; the default is ten seconds. It must be longer
-/// than the two seconds between a node's heartbeats.
+/// The time after which a silent node counts as lost and its users leave; the default is ten seconds. The timeout must
+/// be longer than the two seconds between a node's heartbeats.
 const NODE_TIMEOUT: Duration = Duration::from_secs(4);
 
 pub async fn users_are_visible_on_all_nodes_and_leave_with_their_node(
