@@ -1,9 +1,9 @@
-//! Handles telnet commands among a client's bytes (RFC 854), and negotiates options (RFC 1143).
+//! Parses the telnet commands (RFC 854) in a client's byte stream, and negotiates options (RFC 1143).
 //!
-//! The module refuses all options except timing marks and 8-bit data (RFC 856). It counts requests for timing marks,
-//! which the caller answers. It asks for 8-bit data if a telnet client mistakes non-ASCII characters for its command
-//! keys. For example, Debian's telnet checks only seven bits of each byte, so typing `“` makes it send a break in the
-//! middle of the text.
+//! The module refuses all options except timing marks and 8-bit data (RFC 856). It only counts requests for timing
+//! marks; the caller answers them. It asks for 8-bit data if a telnet client mistakes non-ASCII characters for its
+//! command keys. For example, Debian's telnet checks only seven bits of each byte, so typing `“` makes it send the
+//! telnet command "break" in the middle of the text.
 
 /// The parser translates telnet's commands "erase character" and "erase line" into these control characters.
 pub(super) const ERASE_CHARACTER: u8 = 0x08;
@@ -31,11 +31,11 @@ const TIMING_MARK: u8 = 6;
 /// output until the answer arrives.
 pub const TIMING_MARK_ANSWER: [u8; 3] = [IAC, WILL, TIMING_MARK];
 
-/// Greatest number of requested timing marks that wait for an answer. Further ones get none; a client continues after
-/// the first answer.
+/// Maximum number of unanswered requests for a timing mark. Further requests are dropped, which is harmless: a client
+/// resumes its output after the first answer.
 const TIMING_MARKS_MAX: usize = 16;
 
-/// Greatest number of bytes in answers that wait to be sent. It is enough for a telnet client, which has some 50
+/// Maximum total bytes of the queued answers to option requests. It is enough for a telnet client, which has some 50
 /// options and asks for each once.
 const ANSWERS_BYTES_MAX: usize = 256;
 
@@ -103,8 +103,7 @@ impl Telnet {
         *self == Telnet::default()
     }
 
-    /// Returns whether the server has requested 8-bit data. Some clients end their lines with a bare CR after
-    /// that.
+    /// Returns whether the server has requested 8-bit data. In 8-bit mode, some clients end their lines with a bare CR.
     pub(super) fn is_binary(&self) -> bool {
         self.asked_binary
     }

@@ -47,7 +47,7 @@ pub fn parse_reason(text: &str) -> Result<String, Refusal> {
     parse_line(text, "why", "reason")
 }
 
-/// Checks a text of one line. `field` is its name in the frame, and `what` its name in error messages.
+/// Checks a single-line text. `field` names the frame's field that holds it, and `what` names it in error messages.
 fn parse_line(text: &str, field: &str, what: &str) -> Result<String, Refusal> {
     let line = text.trim();
     if line.chars().count() > TOPIC_CHARS_MAX {
@@ -63,7 +63,8 @@ fn parse_line(text: &str, field: &str, what: &str) -> Result<String, Refusal> {
     Ok(line.to_owned())
 }
 
-/// Returns a device's description without control characters, cut to a length that fits a list.
+/// Returns a device's description without control characters, truncated to `DEVICE_CHARS_MAX` characters to fit in a
+/// list.
 pub fn device_name(text: &str) -> String {
     clean(text, false)
         .trim()
@@ -98,7 +99,7 @@ pub fn act(text: &str) -> String {
 }
 
 /// Returns the text without terminal escape sequences. Removing only their control characters would leave fragments
-/// such as `[31m`. A sequence without an end stays, because removing it would remove all text after it.
+/// such as `[31m`. An unterminated sequence is kept, because removing it would remove all text after it.
 pub fn without_sequences(text: &str) -> Cow<'_, str> {
     let begins = |c: char| {
         matches!(
@@ -152,7 +153,7 @@ pub(super) fn escape_length(text: &str) -> Option<usize> {
     None
 }
 
-/// Makes a text from others safe for a terminal or a log: removes escape sequences, control characters, and marks that
+/// Makes untrusted text safe for a terminal or a log: removes escape sequences, control characters, and marks that
 /// change the text direction. Line ends become spaces unless `lines` is set; a tab becomes a space.
 pub fn clean(text: &str, lines: bool) -> String {
     let mut shown = String::with_capacity(text.len());
@@ -164,7 +165,8 @@ pub fn clean(text: &str, lines: bool) -> String {
             '\t' => shown.push(' '),
             c if ends_line(c) => shown.push(if lines { '\n' } else { ' ' }),
             c if c.is_control() || is_direction_mark(c) => {}
-            // These are invisible tag characters. Those from U+E0020 on stay, because some flag emoji contain them.
+            // Drop invisible Unicode tag characters, but only those below U+E0020, because flag emoji use the higher
+            // ones.
             '\u{e0000}'..='\u{e001f}' => {}
             c => shown.push(c),
         }
@@ -245,7 +247,7 @@ mod tests {
             ("a\u{1b}]8;;http://x\u{1b}\\b\u{9d}0;t\u{9c}c", "abc"),
             ("a\u{1b}P1$q\u{1b}\\b", "ab"),
             ("a\u{1b}OAb", "ab"),
-            // A sequence without an end stays visible. Otherwise it would hide the text after it.
+            // An unterminated sequence stays visible. Removing it would hide the text after it.
             ("a\u{1b}]0;the rest", "a]0;the rest"),
             ("a\u{1b}]0;x\nb\u{7}", "a]0;x b"),
             ("a\u{1b}[31", "a[31"),

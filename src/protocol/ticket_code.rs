@@ -1,4 +1,4 @@
-//! Tickets: codes that sign in another device, let new members in, or let a user choose a new password.
+//! Tickets: codes that sign in another device, admit new members, or let a user choose a new password.
 
 use std::fmt;
 

@@ -1,5 +1,5 @@
-//! Generates the browser's TypeScript types for all frames from the Rust types. The test compares the committed file
-//! with the result; with `CHAT_BLESS=1` it writes the file instead.
+//! Generates the browser's TypeScript types for all frames from the Rust types. The test in this module compares the
+//! generated types with the committed TypeScript file; with `CHAT_BLESS=1` it writes the file instead.
 
 use std::any::TypeId;
 use std::collections::{BTreeMap, HashSet};

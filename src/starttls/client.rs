@@ -32,7 +32,7 @@ static CONFIG: LazyLock<Arc<ClientConfig>> = LazyLock::new(|| {
     Arc::new(config)
 });
 
-/// Returns whether the other end of the connection is on this machine. If so, nobody can read the data on the way, even
+/// Returns whether the other end of the connection is on this machine. If so, nobody can read the data in transit, even
 /// without TLS.
 pub fn is_local(stream: &TcpStream) -> bool {
     let address = stream.peer_addr();
@@ -68,7 +68,7 @@ pub async fn read_greeting(stream: &mut TcpStream) -> io::Result<Vec<u8>> {
     }
 }
 
-/// The public key that a node has shown in the TLS handshake.
+/// The public key that a node has presented in the TLS handshake.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ShownKey {
     pub fingerprint: String,
@@ -77,8 +77,8 @@ pub struct ShownKey {
     pub former: Option<String>,
 }
 
-/// Starts TLS after the greeting. Returns the key that the node has shown; the caller must check this key before it
-/// sends anything.
+/// Starts TLS after the greeting. Returns the public key that the node has presented; the caller must check this key
+/// before it sends anything.
 ///
 /// # Errors
 /// When the handshake fails or the connection ends.

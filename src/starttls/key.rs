@@ -1,4 +1,4 @@
-//! The key pair that all nodes of a cluster show on their client ports.
+//! The key pair that all nodes of a cluster use for TLS on their client ports.
 
 use std::fmt::Write as _;
 use std::sync::Arc;

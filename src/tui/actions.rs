@@ -59,8 +59,8 @@ pub(super) fn perform(state: &mut State, action: Action) -> Vec<Effect> {
 }
 
 /// Handles the Up key, which normally moves the cursor one line up. In an empty composer, it starts editing the user's
-/// last message. Otherwise, on the first line, it recalls the previous line of the input history, unless that would
-/// discard changes to a message that is being edited.
+/// last message. Otherwise, with the cursor on the first line, it recalls the previous entry of the input history,
+/// unless that would discard an unsaved edit of a message.
 fn line_up(state: &mut State) {
     let last_is_stored = !sending::has_pending(state);
     let last_own = sending::last_own(state).ok().filter(|_| last_is_stored);

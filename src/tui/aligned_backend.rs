@@ -14,14 +14,14 @@ use ratatui::buffer::{Buffer, Cell, CellDiffOption};
 use ratatui::layout::{Position, Size};
 use unicode_normalization::char::is_combining_mark;
 
-/// The rows of the last drawn screen that had text whose width terminals measure differently, by row number.
+/// The rows of the last drawn screen that contain text of terminal-dependent width, keyed by row number.
 #[derive(Debug, Default)]
 pub struct AmbiguousRows(BTreeMap<u16, Vec<Cell>>);
 
 impl AmbiguousRows {
-    /// Makes ratatui redraw every cell of a changed row if the row has, or had, text whose width terminals measure
-    /// differently. Ratatui would otherwise write only the changed cells, at positions that may differ from where the
-    /// terminal has drawn the old text.
+    /// Makes ratatui redraw every cell of a changed row if the row has, or had, text of terminal-dependent width.
+    /// Ratatui would otherwise write only the changed cells, at positions that may differ from where the terminal has
+    /// drawn the old text.
     pub fn force_redraw(&mut self, buffer: &mut Buffer) {
         let width = usize::from(buffer.area.width).max(1);
         let before = std::mem::take(&mut self.0);
@@ -75,8 +75,8 @@ impl<W: Write> Backend for AlignedBackend<W> {
                 self.0.draw(cells.drain(..))?;
             }
             if has_ambiguous_width(cell) && uneven_row.replace(y) != Some(y) {
-                // The terminal may draw the rest of the row narrower than expected and leave old text behind it, so
-                // clear the rest first.
+                // The terminal may draw the rest of the row narrower than expected and leave old text at the end, so
+                // clear to the end of the row first.
                 self.0.draw(cells.drain(..))?;
                 queue!(
                     self.0,

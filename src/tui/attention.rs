@@ -75,7 +75,7 @@ pub struct HeldBack {
     /// The room of the message that the notification shows.
     room: String,
     notice: Notice,
-    /// The number of earlier waiting notifications that this one has replaced. Its title shows "(and N more)" for them.
+    /// The number of earlier held-back notifications that this one has replaced. The title shows it as "(and N more)".
     earlier_count: u32,
 }
 

@@ -17,7 +17,7 @@ use crate::protocol::{ClientFrame, MessageId, Nonce, RoomRef};
 /// pending.
 const USUAL_RESPONSE_US: i64 = 500_000;
 
-/// Submits a change in the shown room.
+/// Submits an edit, deletion, reaction or topic change in the shown room.
 ///
 /// # Errors
 /// If no room is shown.
@@ -87,7 +87,7 @@ pub fn acknowledged(state: &mut State, nonce: &Nonce, place: Option<Place>) -> V
     vec![state.save_outbox()]
 }
 
-/// Removes a change that the node has rejected for good, and tells the user.
+/// Removes a change from the outbox after the node has rejected it permanently, and tells the user.
 pub fn refused(state: &mut State, nonce: &Nonce, error: &ErrorFrame) -> Vec<Effect> {
     let Some((room, change)) = remove(state, nonce) else {
         return Vec::new();
@@ -147,7 +147,7 @@ impl Change {
         }
     }
 
-    /// Returns the update that this change makes to a message, if that message is loaded.
+    /// Converts this edit, deletion or reaction into a `MessageUpdate`. Returns `None` if its message is not loaded.
     fn into_update(self, room: &Room, place: Place, me: &str) -> Option<MessageUpdate> {
         let (Change::Edit { id, .. } | Change::Delete { id } | Change::React { id, .. }) = &self
         else {

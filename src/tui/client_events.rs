@@ -61,7 +61,7 @@ pub fn handle(state: &mut State, event: ClientEvent) -> Vec<Effect> {
         ClientEvent::Sent(sent) => sending::sent(state, sent),
         ClientEvent::Done { nonce, place } => changes::acknowledged(state, &nonce, place),
         ClientEvent::PutOff { error, .. } => {
-            // The network client sends the message or change again by itself. A rate limit ends soon, so tell the user
+            // The network client retries the message or change automatically. A rate limit ends soon, so tell the user
             // only about other errors.
             if error.code != ErrorCode::RateLimited {
                 state.flash_news(format!("not stored yet: {}", error.message));
@@ -86,7 +86,7 @@ fn connected(state: &mut State, session: Session, key: Option<String>) -> Vec<Ef
     let renamed = state.me.as_ref().is_some_and(|me| me.name != session.user);
     if state.me.as_ref().is_some_and(|me| me.uid != session.uid) {
         state.is_new_device = true;
-        // The new session belongs to another user, so forget how far the previous user has read.
+        // The new session belongs to another user, so clear the previous user's read markers.
         for room in &mut state.rooms {
             (room.read, room.marker_unconfirmed) = (VersionVector::new(), false);
         }
@@ -140,11 +140,11 @@ fn connected(state: &mut State, session: Session, key: Option<String>) -> Vec<Ef
     }
     state.pinged_at = None;
     // Pending history requests were lost with the old connection. Clear them for direct conversations, so that the
-    // client can repeat them. Those of rooms are cleared when the client has rejoined the room.
+    // client can repeat them. A room's requests are cleared later, when the client has rejoined that room.
     let direct = state.rooms.iter_mut().filter(|room| room.is_direct());
     direct.for_each(incoming::clear_page_requests);
-    // If the user was a guest and has just signed in with a code, `former` has a request that asks the node for the
-    // guest's direct conversations. Send it first, so that the responses to the later requests include these
+    // If the user was a guest and has just signed in with a code, `former` holds a request to move the guest account's
+    // direct conversations to the new account. Send it first, so that the responses to the later requests include these
     // conversations.
     let mut effects = former;
     if first {
@@ -207,8 +207,8 @@ fn name_refused(state: &mut State, name: &UserName, error: ErrorFrame) -> Vec<Ef
     effects
 }
 
-/// Handles the node's refusal to let the user into a room. Closes this room, and shows the reason in the room from
-/// which the user came. If the refused room has messages or unsent text, it stays open and shows the reason itself.
+/// Handles the node's refusal to let the user into a room. Closes the refused room, and shows the reason in the
+/// previously shown room. If the refused room has messages or unsent text, it stays open and shows the reason itself.
 fn join_refused(state: &mut State, room: &RoomRef, error: ErrorFrame) -> Vec<Effect> {
     let now = state.now;
     let Some(at) = state.index_of(&room.to_string()) else {

@@ -102,7 +102,7 @@ const fn command(
 /// The effects of an action, or a text that tells the user why the action failed.
 pub type Outcome = Result<Vec<Effect>, String>;
 
-/// Runs a command. `line` is the typed text without the slash at its beginning.
+/// Runs a command. `line` is the typed text without its leading slash.
 pub fn run(state: &mut State, line: &str) -> Outcome {
     let (name, arguments) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
     match find(name) {

@@ -13,12 +13,12 @@ use crate::protocol::text::clean;
 /// Maximum number of candidates for one word.
 const WORDS_MAX: usize = 50;
 
-/// Replaces the word before the cursor with the next candidate, or with the previous one if `back`.
+/// Replaces the word before the cursor with the next candidate, or with the previous one if `back` is true.
 pub fn complete_next(state: &mut State, back: bool) {
     let completion = match state.completion.take() {
         Some(mut going) => {
-            // Undo the previous candidate before inserting the next one. So a single undo always restores the typed
-            // word, however many candidates the user has seen.
+            // Undo the insertion of the previous candidate before inserting the next one. That way, a single undo
+            // always restores the typed word, however many candidates the user has seen.
             state.composer_mut().undo();
             let count = going.words.len();
             going.selected = (going.selected + if back { count - 1 } else { 1 }) % count;
@@ -118,7 +118,8 @@ fn last_word(before: &str) -> &str {
         .unwrap_or_default()
 }
 
-/// Returns the text after the last `sign` if the sign begins a word, as in `(:tada`, but not in `12:30`.
+/// Returns the text after the last `sign` character, if that character begins a word, as the colon does in `(:tada`,
+/// but not in `12:30`.
 fn strip_sign(word: &str, sign: char) -> Option<&str> {
     let (ahead, name) = word.rsplit_once(sign)?;
     let begins = ahead

@@ -1,8 +1,8 @@
 //! The composer: the text field in which the user writes.
 //!
-//! `ratatui-textarea` holds the text, the cursor and the undo history. It works on single characters, and would split
-//! an emoji that consists of several. So the module `editing` moves the cursor and deletes by whole grapheme clusters,
-//! and the module `rows` wraps the lines.
+//! `ratatui-textarea` holds the text, the cursor and the undo history. It works on single `char`s, and would split an
+//! emoji made of several `char`s. So the module `editing` moves the cursor and deletes by whole grapheme clusters, and
+//! the module `rows` wraps the lines.
 
 use std::cell::RefCell;
 
@@ -21,8 +21,8 @@ mod snapshot;
 pub use self::rows::Layout;
 pub use self::snapshot::ComposerSnapshot;
 
-/// Maximum number of Unicode scalar values in the composer. It is high enough to paste a text that is too long for a
-/// message, and to shorten it by hand.
+/// Maximum number of Unicode scalar values in the composer. It is above the limit of a message, so that the user can
+/// paste an overlong text and then shorten it.
 pub const CHARS_MAX: usize = 20_000;
 
 /// The purpose of the text, which decides what Enter does.
@@ -42,11 +42,11 @@ pub struct Composer {
     /// The user's unsent text, set aside while the composer shows a message to edit or a line of the input history.
     /// [`reset`](Composer::reset) restores it.
     stashed: Option<StashedText>,
-    /// The text of the message to edit, or of the line from the input history, before the user changed it.
+    /// The text as it was loaded into the composer, from a message to edit or from the input history.
     original: String,
-    /// Lets undo treat a replacement as one change, although it has two steps: delete, then insert. The list holds the
-    /// composer's whole text between the two steps of each replacement. If an undo results in one of these texts, the
-    /// composer undoes one more step. `undone_midpoints` does the same for redo.
+    /// Lets undo treat a replacement as one change, although it has two steps: delete, then insert. For each
+    /// replacement, the list holds the composer's intermediate text, after the deletion. If an undo results in one of
+    /// these texts, the composer undoes one more step. `undone_midpoints` does the same for redo.
     replacement_midpoints: Vec<String>,
     undone_midpoints: Vec<String>,
     row_count: RefCell<RowCountCache>,
@@ -159,7 +159,7 @@ impl Composer {
         self.stashed.is_some() && (self.is_empty() || self.is_recalled())
     }
 
-    /// Leaves an edit, or turns a reply into an ordinary message.
+    /// Cancels the edit of a message, or turns a reply into an ordinary message.
     pub fn leave(&mut self) {
         match self.purpose {
             Purpose::New => {}

@@ -1,8 +1,8 @@
 //! Direct conversations: who the other user is, and which label the conversation has.
 //!
-//! The label is the conversation's name in the protocol: `@bob` while the other user has that name, and `@=` with the
-//! user's id after somebody else has taken the name. As soon as the other user's id is known, the conversation belongs
-//! to that id: messages in it go to that user and to nobody else, even if another user takes the name.
+//! The label is the conversation's name in the protocol: `@bob` while the other user is named bob, and `@=` followed by
+//! that user's id after somebody else has taken the name. As soon as the other user's id is known, the conversation
+//! belongs to that id: messages in it go to that user and to nobody else, even if another user takes the name.
 //!
 //! Invariant: no two conversations share a label or a user.
 
@@ -37,8 +37,8 @@ pub fn any_author(state: &State, messages: &[Message]) -> Option<OtherUser> {
     newest_first.find_map(|message| author(state, message))
 }
 
-/// Returns the index of the room or conversation that a node calls `label`, if the client has opened it. `other` is the
-/// other user of the conversation, if the node has named one.
+/// Returns the index of the open room or conversation for a `label` from the node. `other` is the other user of the
+/// conversation, if the node has named one.
 pub fn resolve(state: &mut State, label: &str, other: Option<&OtherUser>) -> Option<usize> {
     if !label.starts_with('@') {
         return state.index_of(label);
@@ -54,9 +54,9 @@ pub fn resolve(state: &mut State, label: &str, other: Option<&OtherUser>) -> Opt
     apply_identity(state, at, label, other)
 }
 
-/// Sets the label and the other user of the conversation at index `at` to those in a node's response. Returns the
-/// conversation's index, which changes if the conversation was open under two labels and is now merged. Returns `None`
-/// if the response names a different user than the one whom the conversation is with.
+/// Applies the label and the other user from a node's response to the conversation at index `at`. Returns the
+/// conversation's index, which changes if two entries for the same conversation are merged. Returns `None` if the
+/// conversation is already bound to a different user id.
 pub fn apply_identity(
     state: &mut State,
     at: usize,
@@ -87,8 +87,8 @@ pub fn apply_identity(
     Some(set_label(state, at, label))
 }
 
-/// Opens the conversation that a node calls `label`, unless it is open. If an older conversation with somebody else
-/// still has this label, the older conversation gets the label `@=uid`, with the user id of that person.
+/// Opens the conversation for a `label` from the node, unless it is open. If an older conversation with a different
+/// person still has this label, the older conversation is relabelled `@=uid`, with that person's id.
 pub fn open(state: &mut State, label: &str, other: Option<&OtherUser>) -> usize {
     if let Some(at) = resolve(state, label, other) {
         return at;
@@ -144,8 +144,8 @@ pub fn open_with(state: &mut State, user: &UserInfo) -> usize {
     open(state, &format!("@{}", user.name), Some(&other))
 }
 
-/// Returns the index of the conversation with this label. If there is none, also accepts a label that looks the same to
-/// a reader, such as `@Bob` for `@bob`.
+/// Returns the index of the conversation with this label. If there is none, also accepts a look-alike label, such as
+/// `@Bob` for `@bob`.
 pub fn find_by_label(state: &State, label: &str) -> Option<usize> {
     let known = state.rooms.iter().position(|room| room.name == label);
     known.or_else(|| {
@@ -158,8 +158,7 @@ pub fn find_by_label(state: &State, label: &str) -> Option<usize> {
     })
 }
 
-/// Returns the index of the room for which the user wrote the message or change with this nonce (a unique id), if no
-/// node has acknowledged it yet.
+/// Returns the index of the room of the unacknowledged outbox entry with this nonce, if there is such an entry.
 pub fn room_awaiting(state: &State, nonce: &Nonce) -> Option<usize> {
     state.index_of(&outbox::find(state, nonce)?.room)
 }
@@ -234,8 +233,8 @@ fn set_label(state: &mut State, at: usize, label: &str) -> usize {
     at
 }
 
-/// The client calls this after each event. If the event has made it necessary, requests the room list, and saves the
-/// outbox (the user's unacknowledged messages and changes).
+/// Saves the outbox if `must_save_outbox` is set, and requests the room list if `needs_room_list` is set. The client
+/// calls this after each event.
 pub fn follow_up(state: &mut State) -> Vec<Effect> {
     let mut effects = Vec::new();
     if std::mem::take(&mut state.must_save_outbox) {
@@ -255,7 +254,7 @@ fn update_outbox(state: &mut State, at: usize) {
     }
 }
 
-/// Changes the label of the conversation to `@=uid`, because another user has the name now.
+/// Relabels the conversation from `@name` to `@=uid`, because the name now belongs to a different person.
 fn release_name(state: &mut State, at: usize) {
     if let Some(uid) = state.rooms[at].with.clone() {
         add_former_name_note(state, at);
@@ -299,7 +298,8 @@ fn rename(state: &mut State, at: usize, label: &str) {
 fn merge(state: &mut State, from: usize, into: usize) -> usize {
     let name = state.rooms[into].name.clone();
     let old = state.rooms[from].name.clone();
-    // Drop the pending history requests of `from`: their pages would not join up with the messages loaded in `into`.
+    // Drop the pending history requests of `from`: their pages would not be contiguous with the messages loaded in
+    // `into`.
     state
         .requests
         .retain(|_, asked| asked.room_mut().is_none_or(|room| *room != old));

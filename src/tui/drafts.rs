@@ -17,7 +17,8 @@ pub struct Draft {
     /// Identifies the draft in the file, where another running client may save a second draft for the same room.
     pub nonce: Nonce,
     pub room: String,
-    /// The other user of the conversation, if known. Only a conversation with that user gets the draft back.
+    /// For a direct conversation: the other user's id, if known. The draft is restored only into a conversation with
+    /// that user.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub with: Option<Uid>,
     pub ts: Ts,
@@ -58,8 +59,8 @@ pub fn collect(state: &mut State) -> Vec<Draft> {
     drafts.split_off(surplus)
 }
 
-/// Restores a room's drafts into its composer. If several clients of this user have saved drafts, puts them one below
-/// the other.
+/// Restores a room's drafts into its composer. If several running clients have each saved a draft for the room, joins
+/// the drafts with line breaks.
 pub fn restore(state: &mut State, at: usize) {
     let Some(room) = state.rooms.get_mut(at) else {
         return;

@@ -1,4 +1,4 @@
-//! Emoji by the names that users type between colons. These are GitHub's names, which the browser page uses too.
+//! Looks up emoji by shortcode, such as `:tada:`. The names are GitHub's, as in the web client.
 
 use unicode_segmentation::UnicodeSegmentation;
 
@@ -65,8 +65,7 @@ pub fn find(typed: &str, most: usize) -> Vec<(&'static str, &'static str)> {
             Some((rank, emoji.as_str(), name))
         })
         .collect();
-    // Emoji that match equally well, and whose names are equally long, stay in the order of the crate `emojis`: faces
-    // first, flags last.
+    // Sort by rank, then by the length of the name. Ties keep the order of the crate `emojis`: faces first, flags last.
     found.sort_by_key(|(rank, _, name)| (*rank, name.len()));
     let best = found.into_iter().take(most);
     best.map(|(_, emoji, name)| (emoji, name)).collect()

@@ -1,7 +1,7 @@
 //! Escape sequences for everything but the screen's content: notifications, the clipboard and the window's title.
 //!
-//! `tmux` and GNU screen pass on only sequences that are wrapped for them. If one runs inside the other, the
-//! sequence is wrapped for the outer one first.
+//! `tmux` and GNU screen forward a sequence to the terminal only if it is wrapped in their passthrough syntax. If one
+//! multiplexer runs inside the other, the sequence is wrapped for the outer one first.
 
 use std::fs;
 use std::io::Write;
@@ -12,11 +12,11 @@ use base64::prelude::BASE64_STANDARD;
 
 use super::event::Notice;
 
-/// Maximum number of bytes that GNU screen passes on to the terminal in one string, delimiters included. It truncates
-/// longer strings.
+/// Maximum number of bytes that GNU screen forwards to the terminal in one passthrough string, delimiters included. It
+/// truncates longer strings.
 const SCREEN_BYTES_MAX: usize = 767;
 
-/// The start and the end of a string that GNU screen passes on to its terminal.
+/// The delimiters of a passthrough string, whose content GNU screen forwards to its terminal.
 const SCREEN_DELIMITERS: (&str, &str) = ("\x1bP", "\x1b\\");
 
 /// A terminal multiplexer between this program and the terminal.
@@ -29,15 +29,15 @@ enum Multiplexer {
 /// The escape sequences that this terminal supports.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Speaks {
-    /// Whether to send notifications as OSC 9 (iTerm2) and as OSC 777 (rxvt). An unknown terminal gets both, because
-    /// terminals ignore sequences that they do not support. A terminal that supports both gets only one, because
-    /// otherwise it would show the notification twice.
+    /// Whether to send notifications as OSC 9 (iTerm2) and as OSC 777 (rxvt). An unknown terminal gets both sequences,
+    /// because terminals ignore those that they do not support. A terminal known to support both gets only one, or it
+    /// would show the notification twice.
     osc_9: bool,
     osc_777: bool,
-    /// Whether the terminal accepts texts for the clipboard, as far as known.
+    /// False if the terminal is known not to let programs write to the clipboard.
     has_clipboard: bool,
-    /// The terminal multiplexers around this program, from the innermost to the outermost. Each passes on only
-    /// sequences that are wrapped for it.
+    /// The terminal multiplexers around this program, from the innermost to the outermost. Each forwards only sequences
+    /// that are wrapped in its passthrough syntax.
     multiplexers: Vec<Multiplexer>,
 }
 
@@ -60,8 +60,8 @@ impl Speaks {
         let knows_777 = is_vte || ["rxvt", "foot"].iter().any(|name| term.starts_with(name));
         let multiplexers =
             detect_multiplexers(&variable("TMUX"), &variable("STY"), &term, ancestors);
-        // A multiplexer hides which terminal is in use. It may be one that supports both OSC 9 and OSC 777 and would
-        // show the notification twice, so send only one of the two.
+        // Inside a multiplexer, the outer terminal is unknown. That terminal may support both OSC 9 and OSC 777 and
+        // would then show the notification twice, so send only one of the two sequences.
         let one_does = !multiplexers.is_empty();
         Speaks {
             osc_9: knows_9 || !knows_777,
@@ -74,15 +74,15 @@ impl Speaks {
         }
     }
 
-    /// Returns whether the terminal draws a joined emoji, an emoji with a skin tone or a flag as one glyph in two
-    /// cells.
+    /// Returns whether the terminal draws a multi-character emoji (a ZWJ sequence, a skin tone or a flag) as one glyph,
+    /// two cells wide.
     pub fn supports_joined_emoji() -> bool {
         Speaks::draws_joined_emoji(|name| std::env::var(name).unwrap_or_default())
     }
 
     fn draws_joined_emoji(variable: impl Fn(&str) -> String) -> bool {
         let (term, program) = (variable("TERM"), variable("TERM_PROGRAM"));
-        // Multiplexers compute the widths of characters themselves, and count a joined emoji differently.
+        // Multiplexers compute the widths of characters themselves, and may not give such an emoji two cells.
         let between = ["TMUX", "STY", "ZELLIJ"];
         let direct = between.iter().all(|name| variable(name).is_empty());
         let terms = ["xterm-kitty", "xterm-ghostty", "foot"];
@@ -92,8 +92,8 @@ impl Speaks {
     }
 
     pub fn notification(&self, notice: &Notice) -> String {
-        // A semicolon in the title would end the title. If the title begins with a number and a semicolon, as in `4;3`,
-        // some terminals would even take the notification for another command.
+        // Replace semicolons in the title, because they separate the fields of the sequence. If the title begins with a
+        // number and a semicolon, as in `4;3`, some terminals would even take the notification for another command.
         let title = notice.title.replace(';', ",");
         let words = &notice.body;
         let mut told = String::new();
@@ -110,7 +110,7 @@ impl Speaks {
         told
     }
 
-    /// Returns whether a copied text reaches a clipboard, as far as known.
+    /// Returns false if the terminal is known not to let programs write to the clipboard.
     pub fn has_clipboard(&self) -> bool {
         self.has_clipboard
     }
@@ -157,8 +157,8 @@ pub fn title(title: &str) -> String {
     format!("\x1b]2;{title}\x1b\\")
 }
 
-/// Returns the multiplexers around this program, the innermost first. If there are two, the environment variables of
-/// both are set, so only the process ids of their servers show which one runs inside the other.
+/// Returns the multiplexers around this program, the innermost first. If `tmux` and GNU screen are nested, both `TMUX`
+/// and `STY` are set. The inner multiplexer is then the one whose server process is an ancestor of this process.
 fn detect_multiplexers(
     tmux: &str,
     screen: &str,
@@ -207,8 +207,8 @@ fn wrap_for(sequence: &str, between: &[Multiplexer]) -> String {
     })
 }
 
-/// Splits a sequence into strings for GNU screen, which passes them on one after the other. Because `ESC \` ends a
-/// string, each `ESC \` of the sequence is split between its two characters.
+/// Splits a sequence into passthrough strings, which GNU screen forwards in order. An `ESC \` inside the sequence would
+/// end the passthrough string early, so its two characters go into separate strings.
 fn split_for_screen(sequence: &str) -> String {
     let (before, behind) = SCREEN_DELIMITERS;
     let most = SCREEN_BYTES_MAX - before.len() - behind.len();

@@ -17,7 +17,7 @@ pub enum Event {
     /// Pasted text, in one piece.
     Paste(String),
     Mouse(MouseEvent),
-    /// The new columns and rows of the terminal.
+    /// The terminal's new size, in columns and rows.
     Resize(u16, u16),
     /// Whether the terminal's window now has the focus.
     Focus(bool),
@@ -29,7 +29,8 @@ pub enum Event {
     },
     /// The machine's new time zone.
     Zone(TimeZone),
-    /// The current time. A tick comes before each input or client event, and several times a second.
+    /// The current time. The runtime sends a tick before each keyboard, mouse or network event, and also several times
+    /// a second.
     Tick(Ts),
 }
 
@@ -57,8 +58,7 @@ pub enum Effect {
     SaveMuted(Vec<RoomRef>),
     /// Save the ignored users for the next start.
     SaveIgnored(Vec<UserName>),
-    /// Save the guest account that the user left when signing in to the current account, so that the user can return to
-    /// it.
+    /// Save the user's previous guest account, so that the user can switch back to it.
     SaveFormerUser(Option<FormerUser>),
     /// Copy this text to the terminal's clipboard. The text is already sanitized.
     Copy(String),
@@ -74,11 +74,11 @@ pub struct Notice {
     pub body: String,
 }
 
-/// A message or change of this user that no node has acknowledged, as the outbox file stores it.
+/// A message or change that the user has submitted and no node has acknowledged, as the outbox file stores it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct OutboxEntry {
-    /// The author. Nodes recognize a message that they already have by its author and its nonce (a unique id). If the
-    /// client resent the message while signed in as another user, nodes would store it a second time.
+    /// The author. Nodes deduplicate messages by author and nonce, so resending this entry from another account would
+    /// store the message a second time.
     pub uid: Option<Uid>,
     /// The room or conversation as the protocol names it, such as `ops` or `@bob`.
     pub room: String,

@@ -8,7 +8,7 @@ use super::timeline::{HistoryEdge, Item, ItemPosition};
 use super::{jump, navigation, unseen_mentions};
 
 /// Scrolls to the first unread message. If older messages that are not loaded may be unread too, loads them page by
-/// page until the first unread message appears or the user moves elsewhere.
+/// page until the first unread message appears or the user navigates away.
 pub fn go(state: &mut State) -> Vec<Effect> {
     let height = navigation::message_rows(state);
     let place = state.room().and_then(|room| room.first_unread.clone());
@@ -50,8 +50,8 @@ fn go_to_mention(state: &mut State) -> Vec<Effect> {
     }
 }
 
-/// Finds the first unread message by the read marker (how far the user has read). A conversation may have no read
-/// marker: then the client knows only the number of unread messages, `count`, and counts back from the newest message.
+/// Finds the first unread message from the room's read marker. For a direct conversation without a read marker, counts
+/// back `count` unread messages from the newest message instead.
 pub fn locate(room: &mut Room, me: Option<&Me>, count: u32) {
     room.read_before = room.read.clone();
     if room.is_direct() && room.read.is_empty() {
@@ -64,7 +64,8 @@ pub fn locate(room: &mut Room, me: Option<&Me>, count: u32) {
 }
 
 /// Finds the first unread message from the number of unread messages alone: counts back from the newest message, or
-/// from `before` if it is given. If too few messages are loaded, the rest of the count stays in `unread_before_window`.
+/// from `before` if it is given. That number is in `unread_before_window`, which afterwards holds how many unread
+/// messages are not loaded yet.
 fn count_back(room: &mut Room, me: Option<&Me>, before: Option<&ItemPosition>) {
     let posts = room.timeline.iter().rev();
     let posts = posts.filter_map(|(place, item)| match item {

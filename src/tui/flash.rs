@@ -11,7 +11,8 @@ const DURATION_US: i64 = 5_000_000;
 /// A flash (a short text on the bottom line) has at most this many rows, even on a large screen.
 const ROWS_MAX: usize = 4;
 
-/// A flash may take one row for every this many rows of the screen, so that a small screen keeps space for messages.
+/// A flash may take at most the screen's height divided by this number, so that a small screen keeps space for
+/// messages.
 const SCREEN_ROWS_PER_ROW: u16 = 3;
 
 /// The width in cells of the connection indicator at the start of the bottom line.
@@ -27,12 +28,12 @@ pub struct Flash {
 /// When a flash (a short text on the bottom line) disappears.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Lifetime {
-    /// The text shows the result of a key. It disappears with the next key, or when its time has passed.
+    /// The text shows the result of a key press. It disappears at the next key press or at its timeout.
     UntilKey,
-    /// The text shows news that no key has caused. It stays for its time, whatever the user types.
+    /// The text reports an event that no key press has caused. It stays until its timeout, whatever the user types.
     Timed,
-    /// The text shows an error in what the user has written in the composer. It has no timer: the next key removes it.
-    /// But keys that edit the composer leave it in place until its time has passed.
+    /// The text shows an error in what the user has written in the composer. Only a key press removes it. Before the
+    /// timeout, key presses that edit the composer's text do not remove it.
     WhileEditing,
 }
 
@@ -75,8 +76,8 @@ pub fn tick(state: &mut State) {
         .take_if(|flash| flash.lifetime != Lifetime::WhileEditing && now >= flash.until);
 }
 
-/// Removes the flash (a short text on the bottom line) if a key or a click ends it. `writes` tells whether the key
-/// edits the text in the composer.
+/// Removes the flash (a short text on the bottom line) after a key press or a click, if its `Lifetime` says so.
+/// `writes` is true if the key edits the text in the composer.
 pub fn key_pressed(state: &mut State, writes: bool) {
     let now = state.now;
     state.flash.take_if(|flash| match flash.lifetime {
@@ -86,14 +87,14 @@ pub fn key_pressed(state: &mut State, writes: bool) {
     });
 }
 
-/// Returns whether the flash (a short text on the bottom line) disappears without a key.
+/// Returns whether the flash (a short text on the bottom line) expires by itself, without a key press.
 pub fn is_timed(state: &State) -> bool {
     let flash = state.flash.as_ref();
     flash.is_some_and(|flash| flash.lifetime != Lifetime::WhileEditing)
 }
 
-/// Wraps the text of the bottom line into rows. The text is the flash or, without one, the reason why the connection
-/// has closed for good. Returns `None` if there is no text, or if it fits on one row.
+/// Wraps the text of the bottom line into rows. That line shows the flash or, if there is no flash, the reason why the
+/// connection has closed permanently. Returns `None` if there is no text, or if it fits on one row.
 pub fn rows(state: &State) -> Option<Vec<String>> {
     let text = match (&state.flash, &state.connection) {
         (Some(flash), _) => flash.text.clone(),
@@ -112,8 +113,7 @@ pub fn rows(state: &State) -> Option<Vec<String>> {
         .map(|line| line.to_string())
         .collect();
     if broken.len() > most {
-        // The text needs more rows than it may have. Put all its remaining words on the last row, where the screen
-        // truncates them.
+        // The text exceeds the row limit. Put all its remaining words on the last row, where the screen truncates them.
         let last = broken.split_off(most - 1).join(" ");
         broken.push(last);
     }

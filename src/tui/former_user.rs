@@ -1,6 +1,6 @@
-//! Switching from a guest account (one without a password) to another account with a sign-in code, for example from
-//! another device. If both accounts belong to the same person, the other account gets the guest's direct conversations,
-//! and the person can switch back to the guest account for 30 days.
+//! Switching from a guest account (one without a password) to another account by means of a sign-in code. If both
+//! accounts belong to the same person, the guest account's direct conversations move to the new account, and the person
+//! can switch back for 30 days.
 
 use std::io;
 use std::path::Path;
@@ -17,12 +17,12 @@ use crate::protocol::server::{ErrorFrame, Session};
 use crate::protocol::{ClientFrame, Ts, UserName};
 use crate::text_file;
 
-/// After this many microseconds (30 days), nodes no longer accept the unused token of a guest, so the user cannot
-/// become the guest again.
+/// How long the user can switch back to a guest account, in microseconds (30 days). Nodes reject a guest's session
+/// token that has not been used for this long.
 const KEPT_US: i64 = 30 * 24 * 3600 * 1_000_000;
 
-/// The user types this word after a sign-in code to say that the guest and the other user are different people. The
-/// guest then keeps the conversations.
+/// The suffix in `/code CODE apart`. It says that the code's account and the current guest account belong to different
+/// people, so the direct conversations stay with the guest account.
 const APART: &str = " apart";
 
 /// The guest account that the user has left for another account, with the token for switching back.
@@ -34,10 +34,11 @@ pub struct FormerUser {
     left_at: Ts,
 }
 
-/// The progress of a change from a guest to another user, or back to the guest.
+/// The state of a switch from a guest account to another account, or back.
 #[derive(Clone, Debug, Default)]
 pub struct FormerUsers {
-    /// The session token of the current account. When a guest switches to another account, it is copied to `leaving`.
+    /// The session token of the current account. When a guest switches to another account, the token is copied to
+    /// `leaving`.
     token: Option<SessionToken>,
     /// The guest account that the user is leaving, while a sign-in with a code is in progress.
     leaving: Option<FormerUser>,
@@ -45,8 +46,8 @@ pub struct FormerUsers {
     saved: Option<FormerUser>,
     /// The name of the guest account, while a switch back to it is in progress.
     returning: Option<UserName>,
-    /// Whether the connection was lost before the node confirmed that the user keeps the guest's direct conversations.
-    /// If so, the client repeats the request.
+    /// Whether the connection was lost before the node answered the request to move the guest account's direct
+    /// conversations. If so, the client repeats the request.
     must_repeat: bool,
 }
 
@@ -73,8 +74,8 @@ pub fn save(path: &Path, guest: Option<&FormerUser>) -> io::Result<()> {
     }
 }
 
-/// Splits the arguments of `/code` into the code and a flag. The flag is true if the present guest is the same person
-/// as the user whom the code signs in.
+/// Splits the arguments of `/code` into the code and a flag. The flag is true unless the arguments end with `apart`,
+/// and means that the current account and the code's account belong to the same person.
 pub fn split_arguments(arguments: &str) -> (&str, bool) {
     match arguments.strip_suffix(APART) {
         Some(code) => (code.trim_end(), false),
@@ -82,8 +83,8 @@ pub fn split_arguments(arguments: &str) -> (&str, bool) {
     }
 }
 
-/// Call this before signing in to another account with a code. If the current account is a guest and both belong to the
-/// same person, remembers the guest, so that its direct conversations can move to the other account.
+/// Remembers the current guest account, so that its direct conversations can move to the next account. Remembers
+/// nothing unless the user is a guest and `is_same_person` is true. Call this before signing in with a code.
 pub fn leave(state: &mut State, is_same_person: bool) {
     state.former.leaving = None;
     if let (Some(me), Some(token)) = (&state.me, &state.former.token)
@@ -97,7 +98,7 @@ pub fn leave(state: &mut State, is_same_person: bool) {
     }
 }
 
-/// Forgets that the guest was about to sign in as another user, because the node has refused the code.
+/// Cancels the pending switch from the guest account to another account, because the node has refused the code.
 pub fn stay(state: &mut State) {
     state.former.leaving = None;
 }
@@ -116,9 +117,9 @@ pub fn explain(state: &State, ticket: &TicketInfo) -> Option<String> {
     })
 }
 
-/// Handles a new session. If a guest has just signed in as another user with a code, tells the node that both are the
-/// same person. Call this before updating `state.me`, because the function compares the new session with the previous
-/// user.
+/// Handles a new session. If a guest has just switched accounts with a code, tells the node that both accounts belong
+/// to the same person. Call this before updating `state.me`, because the function compares the new session with the
+/// previous user.
 pub fn session_opened(state: &mut State, session: &Session) -> Vec<Effect> {
     let is_other = state.me.as_ref().is_some_and(|me| me.uid != session.uid);
     state.former.token = Some(SessionToken(session.token.clone()));
@@ -152,14 +153,13 @@ fn request_conversations(state: &mut State, guest: &FormerUser) -> Effect {
     state.send_request(PendingRequest::FormerUser, request)
 }
 
-/// Handles the loss of the connection before the node has confirmed that the user keeps the guest's direct
-/// conversations. The client repeats the request when it is connected again.
+/// Handles the loss of the connection while the request to move the guest account's direct conversations is unanswered.
+/// The client repeats the request when it is connected again.
 pub fn connection_lost(state: &mut State) {
     state.former.must_repeat = true;
 }
 
-/// Tells users who have just signed in as another user that they keep the direct conversations from their time as a
-/// guest.
+/// Tells the user that the guest account's direct conversations have moved to the new account.
 pub fn accepted(state: &mut State) {
     if let (Some(guest), Some(me)) = (&state.former.saved, &state.me) {
         let (guest, me) = (&guest.name, &me.name);
@@ -180,7 +180,7 @@ pub fn refused(state: &mut State, error: &ErrorFrame) {
 /// Signs in again as the guest that the user was before signing in with a code.
 ///
 /// # Errors
-/// If there was no guest in the last 30 days, or if there is no connection.
+/// If the user has not left a guest account in the last 30 days, or if there is no connection.
 pub fn sign_in_again(state: &mut State) -> Result<Vec<Effect>, String> {
     if !state.is_online() {
         return Err("there is no connection at the moment".to_owned());

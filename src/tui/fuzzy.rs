@@ -1,5 +1,5 @@
-//! Fuzzy search for names by some of their letters in order. Letters that start a word or stand side by side score
-//! higher.
+//! Fuzzy search: a query matches a name if its letters appear in the name in the same order. Letters that are adjacent
+//! or start a word score higher.
 
 use nucleo_matcher::chars::normalize;
 use nucleo_matcher::pattern::{AtomKind, CaseMatching, Normalization, Pattern};

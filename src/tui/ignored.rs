@@ -7,7 +7,8 @@ use std::sync::Arc;
 use super::room::Room;
 use crate::protocol::{NameKey, UserName};
 
-/// The names as the user typed them. Names that look alike, such as `Bob` and `bob`, have the same key.
+/// The ignored names, spelled as the user typed them. Names that look alike, such as `Bob` and `bob`, have the same
+/// key.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct IgnoredUsers(Arc<BTreeMap<NameKey, UserName>>);
 

@@ -25,8 +25,8 @@ pub(super) fn room_entered(state: &mut State, frame: RoomFrame) -> Vec<Effect> {
     room.membership = Membership::Joined;
     room.topic = frame.topic;
     room.people.replace(frame.users, frame.total);
-    // This client's read marker (how far the user has read) may be ahead of the node's: the user may have read messages
-    // while offline, or the previous node could not pass the marker on to this one.
+    // This client's read marker may be ahead of the node's: the user may have read messages while offline, or the
+    // previously connected node may have failed to replicate the marker.
     let untold = !frame.read.includes(&room.read);
     room.read.merge(&frame.read);
     room.has_gap = !room.needs_full_load && frame.more;
@@ -44,15 +44,15 @@ pub(super) fn room_entered(state: &mut State, frame: RoomFrame) -> Vec<Effect> {
         room.to_newest();
         add_first(state, at, frame.messages);
         if is_new {
-            // If the user wanted to enter an existing room and misspelt its name, this note shows the mistake.
+            // If the user wanted to enter an existing room and misspelt its name, this note makes the typo obvious.
             let word = format!("#{} is a new room; /remove takes it away again", frame.room);
             state.rooms[at].timeline.add_note(state.now, word, false);
         }
         responses::show_replaced_password(state);
     } else {
         room.received.merge(&frame.since);
-        // A history request that has failed blocks further ones on the same connection. This is a new connection, so
-        // allow them again.
+        // After a history request has failed, the room sends no further ones on the same connection. This is a new
+        // connection, so allow them again.
         clear_page_requests(room);
         add_missed(state, at, frame.messages, &frame.updates);
     }
@@ -105,13 +105,13 @@ pub(super) fn new_message(state: &mut State, message: Message) -> Vec<Effect> {
     let closed = state.closed_conversations.get(&message.room);
     let is_new = closed.is_none_or(|newest| message.ts > *newest);
     let other = conversation::author(state, &message);
-    // If the user has closed the conversation, any message from the other person reopens it, even an older one, which
-    // may have been delayed. The user's own messages reopen it only if they are newer than the closing, because the
-    // node echoes sent messages, and an echo may arrive after the closing.
+    // Any message from the other person reopens a closed conversation, even an old message, which may have been
+    // delayed. The user's own message reopens it only if it is newer than the messages that were there at the closing,
+    // because the node's echo of an earlier message may arrive late.
     let opens = direct && (is_new || other.is_some()) && !state.ignored.contains(&message.from);
     let at = match other {
-        // This is the user's own message. If it arrives before its acknowledgement, the client may not know what the
-        // node calls the conversation. So find the conversation by the nonce, the id that the client gave the message.
+        // This is the user's own message. If it arrives before its acknowledgement, the client may not know the node's
+        // label for the conversation. So find the conversation by the nonce, the id that the client gave the message.
         None => conversation::room_awaiting(state, &message.nonce)
             .and_then(|at| conversation::apply_identity(state, at, &message.room, None)),
         Some(_) => None,
@@ -186,8 +186,8 @@ fn add_message(state: &mut State, at: usize, message: Message, missed: bool) -> 
     }
     let is_direct = room.is_direct();
     if named && (missed || !reading) {
-        // A missed message may be above the visible rows, so its mention is unseen even if the user is reading the
-        // room.
+        // A message that was missed while offline may be above the visible rows, so record its mention as unseen even
+        // if the user is reading the room.
         unseen_mentions::add(state, at, &id);
     }
     named || is_direct
@@ -211,8 +211,8 @@ pub(super) fn message_update(state: &mut State, update: &MessageUpdate) -> Vec<E
     Vec::new()
 }
 
-/// Applies a page of history: a page with `since` has messages that the client has missed, and any other page is the
-/// response to a request.
+/// Applies a page of history. If its `since` field is set, the page holds messages that the client has missed. Any
+/// other page is the response to a request.
 pub(super) fn history_page(state: &mut State, page: History) -> Vec<Effect> {
     let asked = state.take_request(page.re.as_ref());
     let Some(at) = room_of_page(state, asked.as_ref(), &page) else {
@@ -231,9 +231,9 @@ pub(super) fn history_page(state: &mut State, page: History) -> Vec<Effect> {
     }
 }
 
-/// Returns the room that a page belongs to. If the client requested the page, this is the room of the request, even if
-/// the node spells its name differently. A page of missed messages has no request. If its sender has taken over the
-/// name of somebody with whom a conversation is open, the page opens a separate conversation.
+/// Returns the room that a page belongs to. For a requested page: the room of the request, even if the node spells its
+/// name differently. For a page of missed messages: the room that the page names. If a direct conversation's name has
+/// passed to a different person, that person's messages open a separate conversation.
 fn room_of_page(
     state: &mut State,
     asked: Option<&PendingRequest>,

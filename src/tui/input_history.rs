@@ -45,7 +45,7 @@ impl InputHistory {
         self.browsing.is_some()
     }
 
-    /// Ends browsing, because the user writes another text. The next recall starts at the latest line.
+    /// Stops browsing the history, because the user is typing a new text. The next recall starts at the latest line.
     pub fn stop_browsing(&mut self) {
         self.browsing = None;
     }

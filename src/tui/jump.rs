@@ -54,8 +54,9 @@ fn request_page(state: &mut State, at: usize, id: &MessageId) -> Option<Effect> 
     Some(state.send_request(about, frame))
 }
 
-/// Applies the page of history that ends with the message. The page may lack messages and changes that have arrived
-/// since the request, so the timeline applies those again. `mark` tells the timeline when the request was sent.
+/// Applies the page of history that ends with the message. The page may lack live messages and updates that have
+/// arrived since the request, so the timeline replays them on top of the page. `mark` tells the timeline when the
+/// request was sent.
 pub fn apply_page(
     state: &mut State,
     at: usize,
@@ -102,7 +103,7 @@ fn scroll_into_view(state: &mut State, at: usize, id: &MessageId, place: ItemPos
         let above = isize::try_from(navigation::message_rows(state) / 3).unwrap_or(0);
         navigation::scroll(state, -above);
     }
-    // `jumped_to` marks the message on the screen. Set it last, because the scrolling above clears it if it reaches the
-    // newest message.
+    // `jumped_to` highlights the message. Set the field last, because scrolling to the newest message clears it, and
+    // the code above may scroll that far.
     state.rooms[at].jumped_to = Some(id.clone());
 }

@@ -40,8 +40,8 @@ pub(super) struct Keyboard {
 }
 
 impl Keyboard {
-    /// Makes `crossterm`'s event stream read the filtered input instead of the terminal. The stream must exist before
-    /// this call, because it checks at its creation whether standard input is a terminal.
+    /// Makes `crossterm`'s event stream read the filtered input instead of the terminal. Create the stream before this
+    /// call, because `crossterm` checks at that moment whether standard input is a terminal.
     ///
     /// # Errors
     /// If the system has no descriptors or threads left.
@@ -59,7 +59,7 @@ impl Keyboard {
         }
         let (gone, stopped) = (keyboard.closed.clone(), Arc::clone(&keyboard.stopped));
         let pass_on = move || {
-            // Ignore an error: however the forwarding ends, no more input can arrive.
+            // Ignore the result: with or without an error, no more input can arrive.
             let _ = forward_input(reads, to, &stopped);
             gone.cancel();
         };
@@ -95,8 +95,8 @@ pub(super) fn with_terminal<T>(work: impl FnOnce() -> io::Result<T>) -> io::Resu
     done
 }
 
-/// Makes the terminal standard input again. The panic hook calls this function too, perhaps while a thread holds the
-/// lock, so the function never waits for the lock.
+/// Redirects standard input back to the terminal. The panic hook calls this function too, perhaps while a thread holds
+/// the lock, so the function never waits for the lock.
 pub(super) fn restore_stdin() {
     if let Ok(inputs) = INPUTS.try_lock()
         && let Some(inputs) = &*inputs

@@ -62,11 +62,11 @@ impl Default for Keymap {
 }
 
 impl Keymap {
-    /// Applies these changes to the default bindings. A key that a change binds is removed from its default action in
-    /// the same part of the program.
+    /// Applies the user's rebindings to the default bindings. A rebound key loses its default action in the same
+    /// `KeyContext`.
     ///
     /// # Errors
-    /// If the changes bind one key to two actions, or one action twice.
+    /// If the rebindings bind one key to two actions, or one action twice.
     pub fn rebound(changes: &[Rebinding]) -> Result<Keymap, String> {
         let mut map = Keymap::default();
         for (nth, change) in changes.iter().enumerate() {
@@ -259,8 +259,8 @@ const KEY_NAMES: &[(&str, KeyCode)] = &[
     ("pagedown", KeyCode::PageDown),
 ];
 
-/// Combinations with Ctrl for which terminals send the same bytes as for another key. Users must write that other key
-/// in their settings.
+/// Ctrl combinations that terminals cannot tell from another key: Ctrl+I sends the same byte as Tab. In the settings,
+/// users must write `tab` instead of `ctrl-i`, and so on.
 const INDISTINGUISHABLE: &[(char, &str)] = &[('i', "tab"), ('m', "enter"), ('[', "esc")];
 
 impl Key {
@@ -359,7 +359,7 @@ impl Key {
     }
 }
 
-/// Writes the form for the settings, such as `ctrl-a`, `alt-enter` or `f1`.
+/// Formats the key as it is written in the settings, such as `ctrl-a`, `alt-enter` or `f1`.
 impl fmt::Display for Key {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for (modifier, name) in [

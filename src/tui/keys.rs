@@ -1,5 +1,5 @@
-//! The table of key bindings: actions with their names, default keys and help texts.
-//! [`keymap`](super::keymap) applies the changes from the settings.
+//! The table of key bindings: actions with their names, default keys and help texts. [`keymap`](super::keymap) applies
+//! the user's rebindings from the settings.
 
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 
@@ -24,7 +24,7 @@ pub enum Action {
     PageDown,
     ScrollUp,
     ScrollDown,
-    /// Goes to the newest message. If that is already visible, moves the cursor to the end of the line.
+    /// Goes to the newest message. If that message is already visible, moves the cursor to the end of the line.
     NewestOrEnd,
     Newest,
     FirstUnread,
@@ -41,7 +41,7 @@ pub enum Action {
     Help,
     /// Opens the switcher, which finds rooms, people and commands by a few letters.
     Switcher,
-    /// Switches between the chat and the monitor, a pane with live figures of all nodes.
+    /// Switches between the chat and the monitor, a pane with live statistics of all nodes.
     Monitor,
     /// An action in the monitor, the pane with the nodes' statistics.
     Pane(MonitorAction),
@@ -52,7 +52,7 @@ pub enum Action {
     Redraw,
     /// Closes a dialog, or cancels a reply or an edit.
     Cancel,
-    /// Clears the text. In an empty composer, quits when pressed twice.
+    /// Clears the composer. In an empty composer, quits when pressed twice.
     Interrupt,
     Quit,
 }

@@ -5,8 +5,7 @@ use ratatui::layout::{Margin, Rect};
 /// Maximum number of rows of the composer. It also never takes more than a third of the screen.
 const COMPOSER_ROWS_MAX: u16 = 8;
 
-/// On a screen with at least this many rows, a line above the composer shows the message that the user replies to or
-/// edits.
+/// Minimum screen height, in rows, for the line above the composer that shows the message being replied to or edited.
 const COMPOSER_CONTEXT_FROM_ROWS: u16 = 7;
 
 /// The largest size of the reaction picker in columns and rows.
@@ -34,15 +33,15 @@ pub struct Regions {
     pub people: Rect,
     /// The line with the names of typing users and the number of new messages further down.
     pub notice: Rect,
-    /// The line with the message that the composer's text replies to or edits.
+    /// The line that shows the message being replied to or edited.
     pub composer_context: Rect,
     pub composer: Rect,
     pub status: Rect,
 }
 
-/// Divides a screen of `size` columns and rows. `composer_rows` is the height that the text needs, and `status_rows`
-/// the height of the bottom part. If `aside` is true, a line above the composer shows the message that the text replies
-/// to or edits.
+/// Divides the screen into regions. `size` is (columns, rows), `composer_rows` is the height that the composer's text
+/// needs, and `status_rows` is the height of the status area. If `aside` is true, reserves a line above the composer
+/// for the message being replied to or edited.
 pub fn regions(size: (u16, u16), composer_rows: usize, aside: bool, status_rows: u16) -> Regions {
     let screen = Rect::new(0, 0, size.0, size.1);
     let composer_max = COMPOSER_ROWS_MAX.min((screen.height / 3).max(1));
@@ -97,16 +96,16 @@ pub struct PickerParts {
     pub list: Rect,
 }
 
-/// Maximum number of columns of the message search.
+/// Maximum width of the search dialog, in columns.
 const SEARCH_COLUMNS_MAX: u16 = 120;
 
-/// The smallest width of the screen, in columns, at which the search has a margin at its sides.
+/// The smallest width of the screen, in columns, at which the search dialog has a margin at its sides.
 const SEARCH_MARGIN_FROM_COLUMNS: u16 = 78;
 
 /// The smallest height of the screen, in rows, at which each search result has two rows of text.
 const TALL_RESULTS_FROM_ROWS: u16 = 20;
 
-/// Returns the parts of the search. It covers nearly the whole screen, because results are long.
+/// Returns the parts of the search dialog, which covers nearly the whole screen, because results are long.
 pub fn search(size: (u16, u16)) -> PickerParts {
     let (columns, rows) = size;
     let margin = if columns >= SEARCH_MARGIN_FROM_COLUMNS {

@@ -22,8 +22,7 @@ pub fn open_initial(state: &mut State, rooms: &[RoomRef], shown: Option<&RoomRef
     if let Some(shown) = shown {
         let name = shown.to_string();
         state.active = match shown {
-            // The user may have left this room after it was saved as the last one shown. Then show the first room
-            // instead.
+            // Fall back to the first room if the user has left the saved room in the meantime.
             RoomRef::Room(_) | RoomRef::Private(_) => state.index_of(&name).unwrap_or(0),
             RoomRef::Direct(_) | RoomRef::DirectUid(_) => state.open(&name),
         };
@@ -96,16 +95,16 @@ pub fn open_conversation(state: &mut State, name: &UserName) -> Vec<Effect> {
         }
     });
     if let Some(begun) = state.rooms.get_mut(open) {
-        // The name may have belonged to another user before. Request the room list, which shows whether it did, so that
-        // the client can warn the user.
+        // The name may have belonged to another user before. The room list reveals an earlier conversation with such a
+        // previous owner, so request the list in order to show a warning.
         begun.opened_by_name = true;
         state.needs_room_list = true;
     }
     effects
 }
 
-/// Removes the room from the list. If the screen showed this room, it switches to the room named in `back`, or else to
-/// a neighbour in the list.
+/// Removes the room from the list. If it was the shown room, shows the room named in `back` instead, or else a
+/// neighbour in the list.
 pub fn close(state: &mut State, at: usize, back: Option<&str>) -> (Room, Vec<Effect>) {
     let mut effects: Vec<Effect> = read_marker::before_closing(state, at).into_iter().collect();
     let room = state.rooms.remove(at);
@@ -127,7 +126,7 @@ pub fn close(state: &mut State, at: usize, back: Option<&str>) -> (Room, Vec<Eff
     (room, effects)
 }
 
-/// Returns the room to show after the one at `gone` has closed: the next room, or else the previous one. Chooses a
+/// Returns the room to show after closing the room at index `gone`: the next room, or else the previous one. Chooses a
 /// direct conversation only if no room is left: the user has not asked to see a conversation, and showing it would mark
 /// it as read.
 fn next_active(rooms: &[Room], gone: usize) -> usize {

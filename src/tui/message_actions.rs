@@ -196,7 +196,7 @@ fn edit(state: &mut State) -> Outcome {
         return Ok(effects);
     }
     let id = own_message(state)?;
-    // Load the text into the composer before ending the selection, which may unload this message from the timeline.
+    // Load the text into the composer first, because ending the selection may unload this message from the timeline.
     sending::edit_in_composer(state, id);
     Ok(leave(state))
 }

@@ -45,7 +45,7 @@ pub fn show_room(state: &mut State, at: usize) -> Vec<Effect> {
     effects
 }
 
-/// Moves this many places through the room list, wrapping around, and shows that room.
+/// Shows the room at the given offset from the shown one in the room list, wrapping around.
 pub fn show_adjacent(state: &mut State, by: isize) -> Vec<Effect> {
     let count = isize::try_from(state.rooms.len()).unwrap_or(0);
     if count == 0 {
@@ -67,7 +67,7 @@ pub fn show_previous(state: &mut State) -> Vec<Effect> {
     }
 }
 
-/// Shows the next room with unread messages. Conversations, and rooms with mentions, come first.
+/// Shows the next room with unread messages. Prefers direct conversations and rooms with mentions.
 pub fn show_next_unread(state: &mut State) -> Vec<Effect> {
     let count = state.rooms.len();
     let after = (1..count).map(|by| (state.active + by) % count);
@@ -116,7 +116,7 @@ pub fn flash_if_cut_off(state: &mut State) {
     }
 }
 
-/// If the newest message is visible, lets the room scroll with new messages again.
+/// If the newest message is visible, makes the view follow new messages again.
 pub fn snap_to_newest(state: &mut State) {
     scroll(state, 0);
 }
@@ -230,9 +230,9 @@ pub fn rows_at_top(state: &State) -> Option<usize> {
     timeline_view(state)?.rows_at_top()
 }
 
-/// Keeps the visible text from shifting after older messages have loaded. The top item loses its date heading if the
-/// newly loaded message above it is from the same day, so this function scrolls by the lost rows. `before` is the
-/// item's height in rows before the loading.
+/// Keeps the visible text from shifting after older messages have loaded. If the message now above the top item is from
+/// the same day, the top item loses its date heading, so this function adjusts the scroll position by the lost rows.
+/// The parameter `before` is the item's height in rows before the load.
 pub fn keep_top_row(state: &mut State, before: Option<usize>) {
     let after = rows_at_top(state);
     let gone = match (before, after) {

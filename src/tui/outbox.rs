@@ -1,6 +1,6 @@
-//! The outbox: this user's messages and changes that no node has acknowledged, in the order of writing. The client
-//! sends them, and saves them in a file. Entries that are still unsent when the program ends are sent after the next
-//! start.
+//! The outbox: the user's messages and changes (such as edits and reactions) that no node has acknowledged, oldest
+//! first. The client sends them, and saves them in a file. Entries that are still unsent when the program ends are sent
+//! after the next start.
 
 use super::conversation::{self, OtherUser};
 use super::event::{Change, Effect, OutboxContent, OutboxEntry};
@@ -25,8 +25,8 @@ impl SavedItem for OutboxEntry {
 }
 
 impl OutboxEntry {
-    /// Returns whether this entry is a new message. The other entries are changes, such as an edit, which the screen
-    /// shows at the message that they change.
+    /// Returns whether this entry is a new message. The other entries are changes such as edits, which are shown on the
+    /// affected message instead of as a separate row.
     pub fn is_message(&self) -> bool {
         matches!(self.content, OutboxContent::Message { .. })
     }
@@ -113,8 +113,8 @@ pub fn submit(state: &mut State, what: OutboxContent) -> Result<Vec<Effect>, Str
     Ok(hold_until_first_session(state, effects))
 }
 
-/// Sends failed messages and changes of the shown room again; `wanted` selects them. They keep their nonces (unique
-/// ids), so that no node stores them twice.
+/// Resends the shown room's failed outbox entries for which `wanted` returns true. They keep their nonces, so that no
+/// node stores them twice.
 pub fn resend(state: &mut State, wanted: impl Fn(&OutboxEntry) -> bool) -> Vec<Effect> {
     let room = state.room().map(|room| room.name.clone());
     let uid = state.me.as_ref().map(|me| me.uid.clone());
@@ -122,7 +122,8 @@ pub fn resend(state: &mut State, wanted: impl Fn(&OutboxEntry) -> bool) -> Vec<E
     for own in &mut state.outbox {
         if own.failed.is_some() && Some(&own.room) == room.as_ref() && wanted(own) {
             own.failed = None;
-            // Before the first sign-in of this run, `uid` is `None`, so keep the id that was saved with the entry.
+            // Before the first sign-in of this run, `uid` is `None`, so keep the author's id that was saved with the
+            // entry.
             own.uid = uid.clone().or(own.uid.take());
             effects.extend(own.send_effect());
         }
@@ -135,7 +136,7 @@ pub fn resend(state: &mut State, wanted: impl Fn(&OutboxEntry) -> bool) -> Vec<E
     hold_until_first_session(state, effects)
 }
 
-/// Drops failed messages and changes of the shown room, and tells the user how many. `dropped` selects them.
+/// Drops the shown room's failed outbox entries for which `dropped` returns true, and tells the user how many.
 pub fn discard(state: &mut State, dropped: impl Fn(&OutboxEntry) -> bool) -> Vec<Effect> {
     let Some(room) = state.room().map(|room| room.name.clone()) else {
         return Vec::new();
@@ -152,8 +153,8 @@ pub fn discard(state: &mut State, dropped: impl Fn(&OutboxEntry) -> bool) -> Vec
     vec![state.save_outbox()]
 }
 
-/// If the client has not signed in since its start, removes from `effects` all commands that send messages or changes.
-/// When the client signs in, [`send_all`] sends the whole outbox, so that the entries of earlier runs go first.
+/// Holds back new outbox entries until the first sign-in, by removing their send commands from `effects`. At sign-in,
+/// [`send_all`] sends the whole outbox in order, so that the entries of earlier runs go first.
 fn hold_until_first_session(state: &State, mut effects: Vec<Effect>) -> Vec<Effect> {
     if state.me.is_none() {
         effects.retain(|effect| !matches!(effect, Effect::Net(Command::Write(_))));
@@ -185,11 +186,11 @@ pub fn open_rooms(state: &mut State) -> Vec<Effect> {
     joins
 }
 
-/// Sends all entries in the order of writing. The client calls this when the first session starts.
+/// Sends all entries, oldest first. The client calls this when the first session starts.
 ///
-/// An entry may have been written while another user was signed in. Such a change is dropped. Such a message is marked
-/// as failed, and the user decides whether to send it. It could become a duplicate, because nodes recognize a repeated
-/// message only if it has the same author.
+/// Entries that were written under a different account are not sent. Changes such as edits are dropped. New messages
+/// are marked as failed, so that the user decides whether to resend them: nodes deduplicate only messages of the same
+/// author, so resending could create a duplicate.
 pub fn send_all(state: &mut State) -> Vec<Effect> {
     let mut effects = open_rooms(state);
     let uid = state.me.as_ref().map(|me| me.uid.clone());

@@ -25,10 +25,10 @@ pub struct PasswordPrompt {
     /// The reason for the prompt, or what was wrong with the last password.
     pub why: String,
     typed: String,
-    /// Whether the user has made the typed text readable.
+    /// Whether the user has chosen to show the password instead of dots.
     is_readable: bool,
-    /// False if the prompt has appeared while the user may have been writing a message. The prompt then ignores all
-    /// characters until Enter, so that the message does not become a password.
+    /// False if the prompt has appeared unexpectedly, so that the user may still be typing a message. The prompt then
+    /// ignores all characters until Enter, so that the message does not become a password.
     is_ready: bool,
 }
 
@@ -38,7 +38,7 @@ pub enum Purpose {
     /// To sign in as the member (a user with a password) who has this name. `free` is a similar, unused name to suggest
     /// in case the user is not that member.
     SignIn { name: UserName, free: UserName },
-    /// To protect the name of a new user, who joins with an invitation code (`ticket`).
+    /// To set the first password of a new user, who joins with an invitation code (`ticket`).
     Ticket { ticket: TicketCode, name: UserName },
     /// To change the password: the member types the current one first.
     Current,
@@ -57,7 +57,7 @@ impl PasswordPrompt {
         })
     }
 
-    /// Returns what the screen shows of the typed text in this many columns.
+    /// Returns the password as the screen shows it, as dots or as text, fitted to `columns`.
     pub fn shown(&self, columns: usize) -> String {
         match self.is_readable {
             true => truncate(&sanitize_text(&self.typed, false), columns),
@@ -84,8 +84,8 @@ impl PasswordPrompt {
     }
 }
 
-/// Asks for a password after a node has refused a name, if a password can help. Otherwise returns false, and the caller
-/// must ask for another name.
+/// Asks for a password after a node has refused a user name. Returns false if no password can resolve the refusal; the
+/// caller must then ask for another name.
 pub fn ask_after_refusal(state: &mut State, name: &UserName, error: &ErrorFrame) -> bool {
     let suggested = error.suggestion.as_deref().map(UserName::parse);
     let free = suggested.and_then(Result::ok);
@@ -115,8 +115,8 @@ pub fn ask_after_refusal(state: &mut State, name: &UserName, error: &ErrorFrame)
         state.ask_name(free.as_str(), format!("{}: {NOT_SECURE}", error.message));
         return true;
     }
-    // If another device has signed out this one, the prompt appears while the user may be writing a message. So the
-    // prompt first waits for Enter.
+    // If the user was signed out from another device, the prompt may interrupt the typing of a message. In that case
+    // the prompt ignores characters until Enter.
     let is_ready = error.code != ErrorCode::BadToken || state.me.is_none();
     let why = match error.code {
         _ if !is_ready => format!("{}. Press Enter, and type your password.", error.message),
@@ -137,8 +137,8 @@ pub fn ask_after_refusal(state: &mut State, name: &UserName, error: &ErrorFrame)
     true
 }
 
-/// Returns the code in a line like `/code K7QF2M4Z`, or in a link with a code. The user can type such a line instead of
-/// a name, or instead of the password to sign in.
+/// Returns the code in a line like `/code K7QF2M4Z`, or in a link with a code. The user can type such a line into the
+/// name prompt or the sign-in password prompt.
 pub fn typed_code(line: &str) -> Option<&str> {
     let line = line.trim();
     if line.contains("#code=") {
@@ -149,7 +149,7 @@ pub fn typed_code(line: &str) -> Option<&str> {
 }
 
 /// Signs in with this code. With a code from another device, the user signs in as the user of that device. An
-/// invitation code creates a new user with this name.
+/// invitation code creates a new user called `name`.
 pub fn use_code(state: &mut State, code: &str, name: UserName) -> Vec<Effect> {
     match TicketCode::parse(code) {
         Ok(ticket) => {
@@ -250,7 +250,7 @@ pub fn press(
     Vec::new()
 }
 
-/// Closes the prompt. If the user has no session yet, asks for another name instead.
+/// Closes the prompt. If the user cancels a sign-in and has no other session to return to, opens the name prompt.
 fn cancel(state: &mut State) -> Vec<Effect> {
     let overlay = std::mem::take(&mut state.overlay);
     if let Overlay::Password(prompt) = overlay

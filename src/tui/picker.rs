@@ -31,7 +31,7 @@ pub enum PickerAction {
     Move(isize),
     /// The input has changed.
     Typed,
-    /// The key is for the whole program, not for the list.
+    /// The key has a global action, such as quitting, and this is its effect.
     Program(Effect),
     Nothing,
 }
@@ -97,7 +97,7 @@ impl<T> Picker<T> {
         }
     }
 
-    /// Inserts the first line of a text into the input, as far as it fits.
+    /// Inserts the first line of a text into the input, truncated to the input's length limit.
     pub fn insert(&mut self, text: &str) -> PickerAction {
         let line = text.lines().next().unwrap_or_default();
         self.edit(|input| {

@@ -1,4 +1,4 @@
-//! Handles what nodes report about private rooms: the user was added to one, or is not in a room any more.
+//! Handles what nodes report about private rooms: the user was added to one, or has lost access to a room.
 
 use super::event::Effect;
 use super::room::room_title;
@@ -45,13 +45,13 @@ pub fn invited(state: &mut State, room: &str, by: &str, is_manager: bool) -> Vec
     let text = format!("{by} has added you to {room}");
     state.flash_news(text.clone());
     let effects = open_behind(state, &reference);
-    // The text on the bottom line disappears after some seconds, so also add it to the room.
+    // The flash disappears after a few seconds, so also add its text to the room as a note.
     state.add_note(room, text);
     effects
 }
 
 /// Opens a room that the user has joined on another device, but keeps showing the current room. `room` may also be a
-/// direct conversation that the user has taken over from a guest account on another device.
+/// direct conversation that has moved to this account from the user's guest account on another device.
 pub fn joined_elsewhere(state: &mut State, room: &str) -> Vec<Effect> {
     if let Some(name) = room.strip_prefix('@') {
         if !state.ignored.contains(name) {
@@ -65,7 +65,7 @@ pub fn joined_elsewhere(state: &mut State, room: &str) -> Vec<Effect> {
     }
 }
 
-/// Opens and joins a room, while the user goes on reading the shown one.
+/// Opens and joins a room in the background, without switching to it.
 pub fn open_behind(state: &mut State, room: &RoomRef) -> Vec<Effect> {
     let at = state.open(&room.to_string());
     vec![
@@ -74,8 +74,8 @@ pub fn open_behind(state: &mut State, room: &RoomRef) -> Vec<Effect> {
     ]
 }
 
-/// Moves a room from one place in the room list to another, so that a renamed room stays where it was. Returns its new
-/// place.
+/// Moves a room within the room list, and returns its new index. The caller uses this to keep a renamed room at its old
+/// position.
 fn move_room(state: &mut State, from: usize, to: usize) -> usize {
     let shown = state.room().map(|room| room.name.clone());
     let to = to.min(state.rooms.len() - 1);
@@ -95,8 +95,8 @@ pub fn forget_all(state: &mut State) -> Vec<Effect> {
     effects.collect()
 }
 
-/// Closes a room that the user may not see any more, and drops everything that was loaded of it. If a public room has
-/// become private and the user is one of its members, `now` is the room's new name. The client then opens the room
+/// Closes a room that the user may not see any more, and drops its loaded messages. If a public room has become private
+/// and the user is one of its members, the parameter `now` holds the room's new name. The client then opens the room
 /// under that name and keeps the user's draft.
 pub fn expelled(state: &mut State, room: &str, now: Option<&str>) -> Vec<Effect> {
     let Some(at) = state.index_of(room) else {
@@ -104,7 +104,7 @@ pub fn expelled(state: &mut State, room: &str, now: Option<&str>) -> Vec<Effect>
     };
     let was_shown = at == state.active;
     let (left, mut effects) = membership::close(state, at, None);
-    // Without this command, the client would join the room again on the next connection.
+    // Without `Command::Leave`, the network client would join the room again on the next connection.
     effects.extend(
         left.to_room_ref()
             .map(|room| Effect::Net(Command::Leave { room })),

@@ -31,7 +31,8 @@ pub struct ReactionOption {
     pub name: String,
     /// The number of users who have reacted with this emoji.
     pub count: usize,
-    /// Whether this user has reacted with this emoji. If the user chooses the emoji again, the reaction is removed.
+    /// Whether the signed-in user has reacted with this emoji. If the user chooses the emoji again, the reaction is
+    /// removed.
     pub mine: bool,
 }
 
@@ -131,8 +132,7 @@ impl ReactionPicker {
         (self.are_numbered() && at < self.list.items.len()).then_some(at)
     }
 
-    /// Lists emoji that match the input. Without input, lists the quick reactions and the emoji that the message
-    /// already has.
+    /// Lists emoji that match the input. Without input, lists the quick reactions and the message's existing reactions.
     fn find(&mut self, state: &State) {
         let typed = self.list.input.text();
         let message = state
@@ -221,7 +221,7 @@ fn accept(state: &mut State) -> Vec<Effect> {
     };
     let (id, emoji) = (over.id.clone(), offer.emoji.clone());
     state.overlay = Overlay::None;
-    // React before ending the selection, which may unload this message from the timeline.
+    // React first, because ending the selection may unload this message from the timeline.
     let done = sending::react(state, id, emoji);
     let mut effects = selection::leave(state);
     match done {

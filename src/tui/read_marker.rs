@@ -7,8 +7,8 @@ use super::state::{Overlay, RoomRequest, State};
 use super::unread;
 use crate::protocol::ClientFrame;
 
-/// While the user reads a room in which new messages arrive, the client tells the node at most once in this many
-/// microseconds how far the user has read.
+/// The shortest interval, in microseconds, between two read markers that the client sends while new messages arrive in
+/// the shown room.
 const MARKER_INTERVAL_US: i64 = 1_000_000;
 
 /// Returns whether the user sees the newest messages of the room.
@@ -74,8 +74,8 @@ fn move_marker(state: &mut State) -> Option<Effect> {
     send_marker(state, at)
 }
 
-/// Resends the read markers of direct conversations that the node may lack: those that were not confirmed before the
-/// connection was lost, or all of them if the client has switched nodes (`another` is true).
+/// Resends the read markers of direct conversations after a reconnect. If the client has switched nodes (`another` is
+/// true), resends all of them. Otherwise resends only those that the node had not confirmed.
 pub fn resend_markers(state: &mut State, another: bool) -> Vec<Effect> {
     let untold = |room: &Room| room.marker_unconfirmed || (another && !room.read.is_empty());
     let rooms = state.rooms.iter().enumerate();

@@ -1,4 +1,4 @@
-//! Requests the loaded messages again after the client has moved to another node.
+//! Refetches the loaded messages after the client has switched to another node.
 //!
 //! The previous node may have applied reactions and edits in another order, or may have missed some that the new node
 //! has. The new node does not send these changes by itself, because the client's version vector (`since`) says that the
@@ -21,8 +21,8 @@ pub fn mark_stale(state: &mut State) {
     }
 }
 
-/// Requests one more page of the shown room's loaded messages again, because they may have changed. The pages go from
-/// the newest messages to the oldest.
+/// Requests the next page of the refresh, which refetches the shown room's loaded messages. The pages go from the
+/// newest messages to the oldest.
 pub fn request_page(state: &mut State) -> Vec<Effect> {
     let online = state.is_online();
     let Some(room) = state.room_mut() else {
@@ -55,8 +55,8 @@ pub fn request_page(state: &mut State) -> Vec<Effect> {
     vec![state.send_request(about, frame)]
 }
 
-/// While the client waits for a page of messages, records which of them change, because the page may hold their older
-/// state.
+/// Records that a message has changed while a refresh request is in flight, because the response may hold a stale copy
+/// of that message.
 pub fn message_changed(room: &mut Room, update: &MessageUpdate) {
     if let Refresh::Requested { changed, .. } = &mut room.refresh {
         changed.insert(update.id.clone());
@@ -76,15 +76,15 @@ pub fn apply_page(room: &mut Room, page: History) {
             unread::uncount_removed(room, &id);
         }
     }
-    // Next, request the messages before this page. Stop if there are none, or if the page is empty or reaches no
-    // further back than the last one.
+    // Next, request the messages before this page. Stop if there are none, or if this page made no progress: it is
+    // empty, or no older than the previous page.
     room.refresh = match oldest {
         Some(oldest) if page.more && oldest < before => Refresh::Due(Some(oldest)),
         Some(_) | None => Refresh::NotNeeded,
     };
 }
 
-/// Stops requesting the loaded messages again, because the node has refused the request. The messages stay as they are.
+/// Abandons the refresh, because the node has refused a page request. The messages stay as they are.
 pub fn page_refused(room: &mut Room) {
     room.refresh = Refresh::NotNeeded;
 }

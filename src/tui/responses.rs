@@ -31,7 +31,7 @@ const KNOWN_ROOMS_MAX: usize = 500;
 const RESTORED_ROOMS: usize = 20;
 
 /// Maximum number of direct conversations that the client opens when the user first signs in on a device. It opens the
-/// latest ones.
+/// most recently active ones.
 const RECENT_CONVERSATIONS: usize = 10;
 
 const CONNECTION_LOST: &str = "the connection was lost before the answer came";
@@ -186,8 +186,8 @@ fn is_ignored(state: &State, info: &RoomInfo) -> bool {
     other.is_some_and(|name| state.ignored.contains(name))
 }
 
-/// Shows the people in the room if `/who` requested them. The caller has already updated the list of people in the
-/// room. `members` are the members of a private room.
+/// Prints the list of people in the room, if the user requested it with `/who`. The caller has already stored that
+/// list. `members` is set only for a private room.
 pub fn people_list(
     state: &mut State,
     asked: Option<PendingRequest>,
@@ -282,9 +282,9 @@ pub fn account_answer(state: &mut State, answer: &AccountAnswer) {
     show_account_answer(state, answer);
 }
 
-/// Tells the user once that another device has set a new password because the old one was lost. The node reports this
-/// right after the user has signed in. A note in a room that is not loaded yet would be lost, so the client calls this
-/// function again after it has loaded a room.
+/// Tells the user, only once, that the account's password was reset from another device. The node reports the reset
+/// right after sign-in. A note in a room that is not loaded yet would be lost, so the client calls this function again
+/// after it has loaded a room.
 pub fn show_replaced_password(state: &mut State) {
     let is_loaded = state.room().is_some_and(|room| !room.needs_full_load);
     if let Some(notice) = state.replaced_password.as_mut()
@@ -297,7 +297,7 @@ pub fn show_replaced_password(state: &mut State) {
 }
 
 /// Shows the node's answer to a request about accounts, such as a new sign-in code, as a note in the current room. If
-/// the answer has a link, also opens a panel with the link, unless the user is already writing something else.
+/// the answer has a link, also opens a panel with the link, unless a dialog is open or the composer contains text.
 fn show_account_answer(state: &mut State, answer: &AccountAnswer) {
     let zone = state.zone.clone();
     let time = |ts: Ts| {
@@ -339,7 +339,8 @@ fn room_removed(state: &mut State, room: &str) -> Vec<Effect> {
     }
     let (_, mut effects) = membership::close(state, at, None);
     effects.extend([state.save_outbox(), state.save_rooms()]);
-    // Without this command, the client would join the room again on the next connection, and so create it again.
+    // Without `Command::Leave`, the network client would rejoin the room on the next connection, which would recreate
+    // it.
     effects.push(Effect::Net(Command::Leave { room: name }));
     state.show_flash(format!("#{room} is removed"));
     effects
@@ -435,8 +436,8 @@ fn room_request_failed(
     Vec::new()
 }
 
-/// Handles a request whose response was lost with the connection. Lets the client request pages and send read markers
-/// again. If the user waits for the response, tells the user that it was lost.
+/// Handles a request whose response was lost with the connection. Allows a retry of history requests and read markers.
+/// If the user is waiting for the response, tells the user that it was lost.
 pub fn request_lost(state: &mut State, asked: PendingRequest) {
     match asked {
         PendingRequest::InRoom { room, about } => match (&about, state.find(&room)) {
@@ -483,7 +484,7 @@ fn describe_room(state: &State, room: &RoomInfo) -> String {
         None => room_title(&room.room),
     };
     let mut line = format!("{title}  {} here", room.total);
-    // The node's count includes the user's own messages. So use the client's count if the room is open.
+    // The node's unread count includes the user's own messages, so use the client's count if the room is open.
     let open = state
         .index_of(&room.room)
         .map(|at| state.rooms[at].all_unread());

@@ -1,4 +1,4 @@
-//! A room or direct conversation as this user sees it.
+//! A room or direct conversation as the signed-in user sees it.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
@@ -19,8 +19,8 @@ pub struct Room {
     pub name: String,
     /// The other user of a direct conversation, as soon as the client knows their id. `None` for a room.
     pub with: Option<Uid>,
-    /// Whether the user has opened this conversation by typing the other user's name. The name may have belonged to
-    /// somebody else before. The client checks this when the next room list arrives, and then warns the user.
+    /// Whether the user has opened this conversation by typing the other user's name. If the next room list shows that
+    /// the name used to belong to somebody else, the client warns the user.
     pub opened_by_name: bool,
     /// In a direct conversation, the last known name of the other user.
     pub last_seen_name: Option<String>,
@@ -37,8 +37,8 @@ pub struct Room {
     pub people: People,
     /// The members of a private room, as soon as the client knows them.
     pub members: Option<Vec<MemberInfo>>,
-    /// Members for whom the timeline has shown "is a member now", and who have not been online in the room since. When
-    /// they come online, the timeline shows no join notice for them.
+    /// Members whom the timeline has announced with "is a member now", and who have not come online since. The timeline
+    /// omits their first join notice, which would be redundant.
     pub announced_members: BTreeSet<Uid>,
     pub timeline: Timeline,
     pub refresh: Refresh,
@@ -47,15 +47,15 @@ pub struct Room {
     pub new_below: u32,
     /// The number of unread messages, as far as the client knows.
     pub unread: u32,
-    /// The number of unseen mentions of this user.
+    /// The number of mentions of the signed-in user that have not been on the screen yet.
     pub mentions: u32,
     /// The number of mentions that the user has not seen, although the user has read newer messages. `unread` does not
     /// include them.
     pub passed_mentions: u32,
     /// Whether the user has muted the room: then only mentions count as unread.
     pub muted: bool,
-    /// The node's last unread count covers the messages up to this time. If one of them reaches this client late, the
-    /// client does not count it a second time.
+    /// The node's last unread count includes all messages up to this time. If such a message reaches the client late,
+    /// the client does not count it a second time.
     pub counted_to: Ts,
     /// The first unread message at the time when the user opened the room. The timeline shows a line with the word
     /// "new" above it.
@@ -65,7 +65,8 @@ pub struct Room {
     /// A copy of the read marker (how far the user has read) from the moment when the client looked for `first_unread`.
     /// It still tells which messages were unread at that moment, after `read` has advanced.
     pub read_before: VersionVector,
-    /// The message to which the user has jumped, for example from a search result. The timeline marks it with a sign.
+    /// The message to which the user has jumped, for example from a search result. The timeline shows a marker beside
+    /// it.
     pub jumped_to: Option<MessageId>,
     /// The read marker: how far this user has read the room.
     pub read: VersionVector,
@@ -83,7 +84,7 @@ pub struct Room {
     /// The room from which the user opened this conversation. The client returns there if the node reports that the
     /// other user does not exist.
     pub opened_from: Option<String>,
-    /// When this client last told the others that the user is typing, so that it does not repeat this at every key.
+    /// When this client last sent a typing notice. The client uses this time to throttle the notices.
     pub typing_sent: Option<Ts>,
 }
 
@@ -103,12 +104,13 @@ pub enum Membership {
 pub enum Refresh {
     #[default]
     NotNeeded,
-    /// When the room is shown, the client requests the messages before this time again. `None` stands for all messages.
+    /// The messages older than this time are stale, and are refetched when the room is shown. `None` stands for all
+    /// messages.
     Due(Option<Ts>),
     /// The client has requested a page of the messages before this time.
     Requested {
         before: Ts,
-        /// Messages that have changed since the request. The page may hold their older state.
+        /// Messages that have changed since the request. The response may hold stale copies of them.
         changed: HashSet<MessageId>,
     },
 }
@@ -192,7 +194,7 @@ impl Room {
         }
     }
 
-    /// Returns the number of unread messages that are meant for this user: mentions in a room, and all messages in a
+    /// Returns the number of unread messages that are addressed to the user: mentions in a room, and all messages in a
     /// direct conversation.
     pub fn personal_unread(&self) -> u32 {
         if self.is_direct() {
@@ -214,8 +216,8 @@ impl Room {
         sanitize_text(&title, false)
     }
 
-    /// Returns the room reference for requests. For a direct conversation, it has the other user's id if the client
-    /// knows the id. So if somebody else takes over the name, they do not receive the messages.
+    /// Returns the room reference for requests. For a direct conversation, the reference uses the other user's id if
+    /// that is known, so that messages cannot reach somebody who has taken over the name.
     pub fn to_room_ref(&self) -> Option<RoomRef> {
         let uid = self.with.clone().map(RoomRef::DirectUid);
         uid.or_else(|| RoomRef::parse(&self.name).ok())
@@ -266,7 +268,7 @@ pub fn former_title(name: &str) -> String {
     format!("@{name} (former)")
 }
 
-/// Returns the sum of all rooms' unread counts, and how many of these messages are meant for this user.
+/// Returns the sum of all rooms' unread counts, and how many of these messages are mentions or direct messages.
 pub fn total_attention(rooms: &[Room]) -> (u32, u32) {
     rooms.iter().fold((0, 0), |(calling, urgent), room| {
         let urgent = u32::saturating_add(urgent, room.personal_unread());
@@ -288,7 +290,7 @@ impl People {
         self.list.remove(uid);
     }
 
-    /// Returns the listed people by name, with those who are away last.
+    /// Returns the listed people sorted by name, with those who are away last.
     pub fn sorted(&self) -> Vec<&UserInfo> {
         let mut people: Vec<&UserInfo> = self.list.values().collect();
         people.sort_by_cached_key(|user| (user.away, user.name.to_lowercase(), user.uid.clone()));

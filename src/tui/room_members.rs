@@ -1,4 +1,4 @@
-//! The members of private rooms. Only they can read a room, whether they are online or not.
+//! The members of private rooms. Only members can read a private room, and they stay members while offline.
 
 use std::collections::BTreeSet;
 
@@ -19,8 +19,8 @@ pub fn request(state: &mut State, room: &str) -> Option<Effect> {
     Some(state.send_request(asked, ClientFrame::Who { room: reference }))
 }
 
-/// Stores the list of members that a node has sent. If the client had an earlier list, the room shows who has become a
-/// member and who is not a member any more.
+/// Stores the list of members that a node has sent. If the client had an earlier list, adds notes to the timeline about
+/// new and former members.
 pub fn replace(state: &mut State, room: &str, members: Vec<MemberInfo>) {
     let (now, me) = (state.now, state.me.as_ref().map(|me| me.uid.clone()));
     let Some(room) = state.find(room) else {

@@ -41,14 +41,14 @@ use self::zone::LocalZone;
 /// The interval between two clock ticks.
 const TICK: Duration = Duration::from_millis(250);
 
-/// The shortest interval between two draws during a flood of messages. A key causes a draw at once.
+/// The shortest interval between two draws during a flood of messages. A key press is always drawn at once.
 const DRAW_INTERVAL: Duration = Duration::from_millis(16);
 
 /// The longest time to handle events from the network before keys and the screen get their turn.
 const CLIENT_EVENTS_BUDGET: Duration = Duration::from_millis(8);
 
 /// Maximum number of commands, such as messages to send, that wait here until the network task has space in its own
-/// queue. Many unsent messages from an earlier run can fill that queue at the start.
+/// queue. At startup, the unsent messages of an earlier run can overflow the network task's queue.
 const COMMANDS_MAX: usize = saved_items::LINES_MAX + 1024;
 
 /// Runs until the user quits or a signal ends the program.
@@ -59,7 +59,8 @@ pub async fn run(config: Config) -> Result<(), TerminalError> {
     run_with(config, StartOptions::default()).await
 }
 
-/// Further options for the start of the client. [`Config`] is public, so a new field there would break other programs.
+/// Additional startup options. They are not in [`Config`], because adding a field to that public struct would break
+/// other programs that construct it.
 #[derive(Debug, Default)]
 pub(crate) struct StartOptions {
     /// Whether to open the rooms that the user has joined on other devices while this client was not running.
@@ -260,7 +261,7 @@ impl Runtime {
         self.draw()
     }
 
-    /// Handles the event `first` and the events that wait behind it, until none is left or the time budget is used up.
+    /// Handles the event `first` and the events queued after it, until none is left or the time budget is used up.
     fn handle_client_events(&mut self, first: ClientEvent) {
         let mut next = Some(first);
         let begun = Instant::now();
@@ -294,9 +295,9 @@ impl Runtime {
                     }
                 }
                 Effect::SaveOutbox(unsent) => {
-                    // Save a new message or change at once, so that a crash cannot lose it. A delivered one may stay in
-                    // the file until the next tick: if the client sends it again after a crash, nodes recognize its
-                    // nonce (a unique id) and do not store it twice.
+                    // Save a new message or change at once, so that a crash cannot lose it. Removing an acknowledged
+                    // entry from the file can wait until the next tick: if the client resends the entry after a crash,
+                    // nodes deduplicate it by its nonce.
                     if unsent.iter().all(|unsent| self.unsent.contains(unsent)) {
                         self.outbox_file_is_stale = true;
                     } else {
@@ -382,8 +383,8 @@ impl Runtime {
     }
 }
 
-/// Panics on F12, so that tests can check the terminal after a panic: in this thread if `CHAT_TUI_PANIC` is `here`, in
-/// a task if it is `task`.
+/// Panics on F12, so that tests can check the terminal after a panic. With `CHAT_TUI_PANIC=here` this thread panics;
+/// with `CHAT_TUI_PANIC=task` a spawned task panics.
 #[cfg(debug_assertions)]
 fn panic_if_asked(event: &TerminalEvent) {
     use crossterm::event::KeyCode;

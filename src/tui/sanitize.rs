@@ -1,4 +1,4 @@
-//! Sanitizes text of other users for the screen.
+//! Sanitizes text from other users for the screen.
 //!
 //! Invariant: everything on the screen has passed through [`sanitize_text`]. Its output has no control characters,
 //! escape sequences or direction marks, and takes the same number of cells on every terminal. Sequences that
@@ -18,8 +18,7 @@ use crate::protocol::text::clean;
 /// Maximum number of combining marks on one character. More of them would run into the lines above and below.
 const MARKS_MAX: usize = 3;
 
-/// Maximum number of characters of a joined emoji. The longest one is a kiss between two people with different skin
-/// tones.
+/// Maximum number of characters in an emoji sequence. The longest sequence is the "kiss" emoji with two skin tones.
 const EMOJI_CHARS_MAX: usize = 10;
 
 /// In a text field, a Tab character is shown as these spaces, at any column.
@@ -174,8 +173,8 @@ fn is_spacing(c: char) -> bool {
 pub fn terminal_cells(grapheme: &str) -> impl Iterator<Item = (&str, usize)> {
     let cells_of = |c: char| usize::from(is_spacing(c)) + c.width().unwrap_or(0);
     let cells = grapheme_width(grapheme);
-    // If the sum of the characters' widths is not the width of the cluster, the cluster is an emoji that the terminal
-    // draws as one glyph.
+    // If the characters' widths do not add up to the cluster's width, the cluster is an emoji that the terminal draws
+    // as one glyph.
     let side_by_side = grapheme.chars().map(cells_of).sum::<usize>() == cells;
     let mut rest = grapheme;
     std::iter::from_fn(move || {
@@ -219,10 +218,10 @@ pub fn pad(text: &str, cells: usize) -> String {
     padded
 }
 
-/// Appends the parts of a grapheme cluster whose widths are the same on every terminal.
+/// Appends a grapheme cluster, without the characters whose width differs between terminals.
 fn push_grapheme(shown: &mut String, grapheme: &str) {
-    // Halfwidth sound marks and the medial and final letters of Korean syllables take a cell on some terminals and
-    // none on others. The composed forms have the same width everywhere.
+    // Halfwidth Katakana sound marks and Hangul medial and final jamo take one cell on some terminals and none on
+    // others. Normalize them to the composed forms, which have the same width everywhere.
     let apart = |c: char| matches!(c, '\u{ff9e}' | '\u{ff9f}' | '\u{1160}'..='\u{11ff}');
     let composed: String;
     let grapheme = if grapheme.contains(apart) {
@@ -242,14 +241,14 @@ fn push_grapheme(shown: &mut String, grapheme: &str) {
             '\u{fe00}'..='\u{fe0f}' | '\u{e0100}'..='\u{e01ef}' => false,
             '\u{200d}' if joined_emoji => false,
             '\u{200c}' | '\u{200d}' => !first,
-            // Keep a skin tone only if it stands alone: behind an emoji, it takes two cells on some terminals and none
+            // Keep a skin tone only if it stands alone: after an emoji, it takes two cells on some terminals and none
             // on others.
             '\u{1f3fb}'..='\u{1f3ff}' => first,
             // Drop tag letters, which form the flags of regions, and invisible characters.
             '\u{e0000}'..='\u{e007f}' | '\u{ad}' | '\u{200b}' | '\u{2060}'..='\u{206f}' => false,
             '\u{feff}' | '\u{fff9}'..='\u{fffb}' | '\u{180e}' | '\u{34f}' => false,
             _ if cells > 0 => true,
-            // Drop a mark without a base character, because it would land on the cell before it.
+            // Drop a combining mark without a base character, because the terminal would draw it on the previous cell.
             _ if first => false,
             _ => {
                 marks += 1;
@@ -263,8 +262,8 @@ fn push_grapheme(shown: &mut String, grapheme: &str) {
     }
 }
 
-/// Converts a regional indicator symbol, two of which form a country's flag, to its ASCII letter. Terminals count a
-/// flag as one, two or four cells, but agree on plain letters.
+/// Converts a regional indicator symbol to its ASCII letter. Two such symbols form a country's flag, which terminals
+/// count as one, two or four cells. Plain letters have the same width everywhere.
 fn flag_letter(c: char) -> Option<char> {
     let at = u32::from(c).checked_sub(0x1f1e6).filter(|at| *at < 26)?;
     char::from_u32(u32::from('A') + at)

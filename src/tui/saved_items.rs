@@ -1,8 +1,8 @@
 //! Files in which the client saves drafts, unsent messages and unseen mentions (the items) for the next start. Each
 //! line is an item as a JSON object. Only the owner can read the files.
 //!
-//! Several clients of one user may share a file: each adds and removes only its own items. Unreadable lines move
-//! to another file and are never overwritten.
+//! Several clients of one user may share a file: each adds and removes only its own items. Lines that cannot be parsed
+//! are moved to a separate file, so that they are not lost.
 
 use std::collections::HashSet;
 use std::fs::{self, File, OpenOptions};
@@ -27,8 +27,7 @@ pub trait SavedItem: Serialize + DeserializeOwned {
     /// Returns the unique key of the item.
     fn key(&self) -> &str;
 
-    /// Returns whether this program could have written the item. If not, somebody has edited the file, or it is
-    /// damaged.
+    /// Returns whether the item is valid. An invalid item means that the file was edited by hand or is corrupt.
     fn is_valid(&self) -> bool;
 }
 
@@ -38,7 +37,7 @@ pub struct SavedItems<T> {
     path: PathBuf,
     /// The keys of this client's items in the file. The client changes and removes only these items.
     own: HashSet<String>,
-    /// The keys of the items that the file had at the start. If another running client has removed one of them since,
+    /// The keys of the items that were in the file at startup. If another running client has removed one of them since,
     /// this client does not write it again.
     found_at_start: HashSet<String>,
     item_type: PhantomData<T>,
@@ -203,7 +202,7 @@ fn replace_file(path: &Path, content: &str, on_disk: OnDisk) -> io::Result<()> {
     }
 }
 
-/// Returns the path of a related file, `NAME~kind`. The names of saved files contain no `~`, so the two cannot clash.
+/// Returns the path of a related file, `NAME~kind`. It cannot clash with an item file, whose name never contains `~`.
 fn sibling_path(path: &Path, kind: &str) -> PathBuf {
     let name = path.file_name().unwrap_or_default().to_string_lossy();
     path.with_file_name(format!("{name}~{kind}"))
@@ -216,14 +215,14 @@ fn line_count(count: usize) -> String {
     }
 }
 
-/// Keeps other clients away from the file until this lock is dropped. On a system without file locks, the lock does
-/// nothing.
+/// An exclusive lock that keeps other clients from using the file until the lock is dropped. On a system without file
+/// locks, the lock does nothing.
 struct Lock {
     _folder: Option<File>,
 }
 
 impl Lock {
-    /// Locks the folder of the file, and creates it if necessary.
+    /// Locks the folder of the file, and creates the folder if necessary.
     fn acquire(path: &Path) -> io::Result<Lock> {
         let folder = path.parent().unwrap_or(path);
         private_file::create_private_dir(folder)?;
@@ -317,8 +316,8 @@ mod tests {
             other.save_shared(all, OnDisk::Later).unwrap();
             assert_eq!(open(&path).1, [more]);
         }
-        // Another client removes `c` from the file. The client that wrote `c` still has it, so its next save restores
-        // it.
+        // Another client removes `c` from the file. The client that wrote `c` still holds it in memory, and writes `c`
+        // back at the next save.
         let (mut third, _) = open(&path);
         third.save_shared(Vec::new(), OnDisk::Later).unwrap();
         other.save_shared(vec![thing("c")], OnDisk::Now).unwrap();

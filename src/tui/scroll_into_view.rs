@@ -72,8 +72,8 @@ impl TimelineView<'_> {
         Some(self.position_ending_at(place, height - rows))
     }
 
-    /// Returns the scroll position that shows a message of this user that no node has acknowledged. `seen` holds the
-    /// messages of the visible rows.
+    /// Returns the scroll position that shows the pending (unacknowledged) message with this nonce. `seen` holds the
+    /// message of each visible row.
     fn position_for_pending(
         &self,
         nonce: &Nonce,
@@ -85,8 +85,7 @@ impl TimelineView<'_> {
             |row: &&Row| matches!(&row.target, Some(MessageTarget::Pending(own)) if own == nonce);
         let own = rows.iter().filter(is_it).count();
         let below = rows.iter().rev().take_while(|row| !is_it(row)).count();
-        // If the message is above the visible rows, scroll until it is at the top of the view, else until it is at the
-        // bottom.
+        // Scroll a message that is above the visible rows to the top of the view, and any other message to the bottom.
         let later = &rows[rows.len() - below..];
         let is_above = seen.iter().flatten().next().is_some_and(|first| {
             let is_first = |row: &Row| row.target.as_ref() == Some(first);

@@ -20,7 +20,8 @@ use crate::protocol::{ClientFrame, Ts};
 /// The number of results that the client requests at once.
 const PAGE_SIZE: usize = 30;
 
-/// Maximum number of results in the list. A user who has scrolled through that many will try other words.
+/// Maximum number of results in the list. A user who has scrolled this far is more likely to refine the query than to
+/// read on.
 const FOUND_MAX: usize = 1000;
 
 /// The number of results to keep loaded below the selected one, so that the user can scroll down without waiting.

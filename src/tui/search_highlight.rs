@@ -10,7 +10,7 @@ use super::sanitize::sanitize_text;
 /// Words with these prefixes are filters, not words to search for.
 const FILTER_PREFIXES: [&str; 5] = ["from:", "room:", "in:", "before:", "after:"];
 
-/// If the start of a long text is cut off, this many characters remain before the first match.
+/// The number of characters of context to keep before the first match, when the start of a long text is cut off.
 const LEADING_CHARS: usize = 12;
 
 /// Returns the words of a query in lower case and without accents. A quoted phrase counts as one word, and a trailing
@@ -18,7 +18,7 @@ const LEADING_CHARS: usize = 12;
 pub fn query_words(query: &str) -> Vec<String> {
     let query = query.replace(['“', '”', '„'], "\"");
     let mut words = Vec::new();
-    // The text is split at the quotation marks, so every second piece stood between two of them.
+    // The text is split at the quotation marks, so the pieces at odd indices are quoted phrases.
     for (at, piece) in query.split('"').enumerate() {
         if at % 2 == 1 {
             words.push(folded(piece.trim()));
@@ -35,8 +35,8 @@ pub fn query_words(query: &str) -> Vec<String> {
     words
 }
 
-/// Returns the text on one line as pieces, each with a flag for a match. If the first match would lie beyond
-/// `chars_max`, the text starts shortly before it.
+/// Joins the text into one line and splits it into pieces, each with a flag that is true for a match. If the first
+/// match would lie beyond `chars_max`, drops the start of the text up to shortly before that match.
 pub fn highlight(text: &str, words: &[String], chars_max: usize) -> Vec<(String, bool)> {
     let line = text.split_whitespace().collect::<Vec<_>>().join(" ");
     let line = sanitize_text(&line, false);
@@ -94,8 +94,8 @@ fn match_length(folds: &[String], word: &str) -> Option<usize> {
     rest.is_empty().then_some(folds.len())
 }
 
-/// Returns whether a word may start between these two characters. Some scripts have no spaces, so a word may start at
-/// any character.
+/// Returns whether a word may start between these two characters. In scripts without spaces, such as Chinese or Thai, a
+/// word may start at any character.
 fn begins_word(before: &str, after: &str) -> bool {
     let last = before.chars().next_back();
     let unspaced = after.chars().next().is_some_and(|c| {

@@ -20,8 +20,8 @@ pub use self::targets::{MessageTarget, SelectedMessage};
 use self::targets::{find_selected, is_above};
 pub(super) use self::targets::{is_selectable, targets_above, targets_below};
 
-/// The shortest time, in microseconds, between two checks that the selected message is still visible. It limits only
-/// the checks after incoming messages and clock ticks, so that a flood of messages stays cheap.
+/// The shortest time, in microseconds, between two checks that the selected message is still visible. The limit keeps a
+/// flood of messages cheap. It applies only to checks after incoming messages and clock ticks.
 const CHECK_INTERVAL_US: i64 = 200_000;
 
 const LEAVE: Action = Action::Message(MessageAction::Leave);
@@ -33,8 +33,8 @@ pub struct Selection {
     checked_at: Ts,
     /// Whether the user has pressed the delete key once. Pressed again, it deletes the message.
     pub confirms_delete: bool,
-    /// The position at which the view was pinned for the selection, so that new messages do not scroll it. If the view
-    /// is still at this position when the selection ends, it follows new messages again.
+    /// The position at which the view was pinned for the selection, so that new messages do not scroll it. If the
+    /// position is unchanged when the selection ends, the view follows new messages again.
     held_position: Option<ScrollPosition>,
 }
 
@@ -66,8 +66,7 @@ pub fn rows(state: &State) -> Vec<Option<MessageTarget>> {
         return Vec::new();
     };
     let targets = sheet.visible_targets(height);
-    // If the messages do not fill the area, the newest one stands at the bottom, and the rows above the oldest are
-    // free.
+    // If the messages do not fill the area, they are aligned to the bottom, and the rows above them are blank.
     let free = match sheet.room.scroll {
         ScrollPosition::Newest => height.saturating_sub(targets.len()),
         ScrollPosition::At { .. } => 0,
@@ -75,8 +74,8 @@ pub fn rows(state: &State) -> Vec<Option<MessageTarget>> {
     std::iter::repeat_n(None, free).chain(targets).collect()
 }
 
-/// Ends the selection, so that keys write text again. If the view followed new messages before the selection, and the
-/// user has not scrolled since, the view follows new messages again.
+/// Ends the selection, so that key presses go to the composer again. If the view followed new messages before the
+/// selection, and the user has not scrolled since, the view follows new messages again.
 pub fn leave(state: &mut State) -> Vec<Effect> {
     let Some(selection) = state.selection.take() else {
         return Vec::new();

@@ -23,8 +23,8 @@ const PARTS_MAX: usize = 10;
 /// While the user keeps typing, the client repeats the typing notice after this many microseconds.
 const TYPING_INTERVAL_US: i64 = 3_000_000;
 
-/// Handles Enter: sends the composer's text or runs its command. If that fails, the text stays and the user sees the
-/// reason.
+/// Handles Enter: sends the composer's text or runs its command. If that fails, the text stays in the composer and the
+/// user sees the reason.
 pub fn submit(state: &mut State) -> Vec<Effect> {
     let room = state.room().map(|room| room.name.clone());
     let composer = state.composer_mut();
@@ -48,9 +48,10 @@ pub fn submit(state: &mut State) -> Vec<Effect> {
         composer.leave();
         return Vec::new();
     }
-    // Take the text out first, because a command may leave the room or load another text into the composer.
+    // Take the text out of the composer first, because a command may leave the room or load another text into the
+    // composer.
     let previous = composer.take();
-    // Remove the text on the bottom line of the screen, which is about the previous input.
+    // Clear the flash (the notice on the bottom line), because it refers to the previous input.
     state.flash = None;
     let outcome = match purpose {
         Purpose::New => send_or_run(state, &text, None),
@@ -130,7 +131,7 @@ pub fn edit(state: &mut State, id: MessageId, text: &str) -> Outcome {
     changes::submit(state, Change::Edit { id, text })
 }
 
-/// Deletes a message for good.
+/// Deletes a message permanently.
 pub fn delete(state: &mut State, id: MessageId) -> Outcome {
     changes::submit(state, Change::Delete { id })
 }
@@ -174,8 +175,8 @@ pub fn newest_first(state: &State) -> Result<impl Iterator<Item = &Message>, Str
     }))
 }
 
-/// Checks that the user's last message in the shown room is stored, because the user can change a message only after a
-/// node has acknowledged it.
+/// Checks that a node has acknowledged all of the user's messages in the shown room. Until then, the user cannot edit,
+/// delete or react to the last one.
 ///
 /// # Errors
 /// If a message in the shown room has no acknowledgement yet.
@@ -257,7 +258,8 @@ pub fn sent(state: &mut State, sent: Sent) -> Vec<Effect> {
     vec![state.save_outbox()]
 }
 
-/// Marks a message as failed, or drops a change, after the node has rejected it for good.
+/// Handles the node's permanent rejection of an outbox entry. A new message stays in the outbox, marked as failed. An
+/// edit, deletion, reaction or topic change is dropped.
 pub fn failed(state: &mut State, nonce: &Nonce, error: ErrorFrame) -> Vec<Effect> {
     let mut unsent = state.outbox.iter_mut();
     let Some(own) = unsent.find(|own| own.nonce == *nonce && own.is_message()) else {
@@ -287,7 +289,7 @@ pub fn send_typing(state: &mut State) -> Vec<Effect> {
     let due = room
         .typing_sent
         .is_none_or(|sent| now.0 - sent.0 >= TYPING_INTERVAL_US);
-    // Send no notice before the join, because the user is not in the room yet.
+    // Send no typing notice until the node has confirmed that the user has joined the room.
     let is_in = room.is_direct() || room.membership == Membership::Joined;
     if !online || !is_in || !writes || command || !due || room.composer.is_empty() {
         return Vec::new();

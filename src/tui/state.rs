@@ -41,7 +41,7 @@ pub use self::me::Me;
 pub use self::nonces::Nonces;
 pub use self::requests::{PendingRequest, RoomRequest};
 
-/// The notice that another device has set a new password because the old one was lost.
+/// The notice that the user's password was reset from another device, without the old password.
 #[derive(Clone, Debug)]
 pub struct PasswordNotice {
     /// Until this time, the user can restore the old password with `/password undo`.
@@ -58,7 +58,8 @@ pub struct State {
     /// The ids of the user's devices, in the order in which `/devices` last numbered them. `/signout` takes such a
     /// number.
     pub devices: Vec<String>,
-    /// Set if another device has set a new password because the old one was lost. The client then tells the user.
+    /// Set if the user's password was reset from another device, without the old password. The client then tells the
+    /// user.
     pub replaced_password: Option<PasswordNotice>,
     pub theme: Theme,
     pub keys: Keymap,
@@ -92,8 +93,7 @@ pub struct State {
     pub selection: Option<Selection>,
     pub overlay: Overlay,
     pub monitor: Monitor,
-    /// The message to scroll to as soon as the node has sent it. `None` if there is none, or if the user has moved
-    /// elsewhere since.
+    /// The message to scroll to as soon as it is loaded. Navigating elsewhere resets this to `None`.
     pub destination: Option<Destination>,
     pub search: Search,
     /// The hours without bell and notifications.
@@ -106,21 +106,21 @@ pub struct State {
     pub plain: bool,
     /// Whether the timeline hides who joins and leaves.
     pub hides_joins: bool,
-    /// Words that count as a mention of this user, just as the user's name does.
+    /// A message that contains one of these words counts as a mention of the user.
     pub highlight_words: Arc<[String]>,
     /// When the bell last rang, so that many messages at once ring it only once.
     pub rang_at: Option<Ts>,
     pub deferred_notices: Option<HeldBack>,
     pub key_pressed_at: Option<Ts>,
-    /// When the user pressed the first key since the drafts were last saved. Two seconds later, the client saves them
+    /// The time of the first key press since the drafts were last saved. Two seconds later, the client saves the drafts
     /// again.
     pub draft_changed_at: Option<Ts>,
     /// The window's title.
     pub title: String,
     /// The short message to the user on the bottom line of the screen.
     pub flash: Option<Flash>,
-    /// The command line that has just failed and is still in the composer. If the next key is a slash, a new command
-    /// replaces it. Any other key resets this field.
+    /// The command line that has just failed and is still in the composer. If the next key is a slash, the client
+    /// clears the line to start a new command. Any other key resets this field.
     pub refused_command: Option<String>,
     /// The target of a command that waits for confirmation by a second Enter: the private room to leave for good, or
     /// the person whose messages to delete.
@@ -129,16 +129,16 @@ pub struct State {
     pub people_to_add: Vec<UserRef>,
     /// The user's rights in the chat.
     pub rank: Rank,
-    /// Names under which the user has had a conversation, and which now belong to somebody else. `/msg` asks for
-    /// confirmation before it sends a text to such a name.
+    /// Former names of the user's conversation partners that now belong to somebody else. `/msg` asks for confirmation
+    /// before it sends a text to such a name.
     pub reused_names: Vec<String>,
     /// Whether the connection to the node is safe from eavesdroppers. Only then does the client send passwords.
     pub is_secure: bool,
     /// The password that the user has just chosen. Some users type it a second time into the composer, and the client
     /// must not send it as a message.
     pub chosen_password: Option<Password>,
-    /// Whether the user has not signed in on this device before. If so, the client opens the rooms that the user has
-    /// read on other devices as soon as it has the list of rooms, and then sets this to false.
+    /// True at the user's first sign-in on this device. When the room list arrives, the client opens the rooms that the
+    /// user has read on other devices, and resets this flag.
     pub is_new_device: bool,
     /// Whether to open all rooms that the user has joined on any device. The client does so as soon as it has the list
     /// of rooms, and then sets this to false.
@@ -166,7 +166,7 @@ pub struct State {
     pub known_rooms: Vec<String>,
     /// Requests that the node has not answered yet, by their id.
     pub requests: HashMap<i64, PendingRequest>,
-    /// This user's messages and changes that no node has acknowledged, in the order of writing.
+    /// This user's messages and changes that no node has acknowledged, oldest first.
     pub outbox: Vec<OutboxEntry>,
     /// Saved drafts of rooms that the client has not opened yet. When it opens a room, the draft moves into the room's
     /// composer.
@@ -187,7 +187,7 @@ pub struct State {
     /// Read markers (how far the user has read) of conversations that the user has closed while offline. The client
     /// sends them when it is connected again.
     pub pending_markers: Vec<ClientFrame>,
-    /// When the client last told a node how far the user has read, so that it does not do this for every new message.
+    /// When the client last sent a read marker. The client uses this time to avoid sending one for every new message.
     pub marker_sent_at: Option<Ts>,
     pub nonces: Nonces,
     next_request_id: i64,
@@ -237,9 +237,9 @@ pub enum Overlay {
     None,
     /// The help, scrolled down to this row.
     Help { row: usize },
-    /// The notice that the user may no longer see the shown room. The client drops what the user types while the notice
-    /// is open, so that the text does not go to another room. Enter closes the notice. If the user has typed something
-    /// (`typed`), it takes a second Enter.
+    /// The notice that the user has lost access to the shown room. The client drops what the user types while the
+    /// notice is open, so that the text does not go to another room. Enter closes the notice. If the user has typed
+    /// something (`typed`), closing needs a second Enter.
     LostRoom { text: String, typed: bool },
     /// The link with a new sign-in code or invitation.
     Link(Box<NewLink>),
@@ -408,7 +408,7 @@ impl State {
         })
     }
 
-    /// Returns the user with this name if the client knows them from one of its rooms.
+    /// Returns the user with this name, if that user is listed as online in one of the open rooms.
     pub fn user_called(&self, name: &UserName) -> Option<&UserInfo> {
         let rooms = self.rooms.iter();
         by_name(
@@ -425,8 +425,8 @@ impl State {
         self.me.as_ref().is_some_and(|me| me.uid == *uid)
     }
 
-    /// Returns whether the user can change the message. Messages from the user's earlier guest account are shown as the
-    /// user's own, but nodes let only that guest account change them.
+    /// Returns whether the user can edit the message. Messages from the user's earlier guest account are shown as the
+    /// user's own, but nodes let only that guest account edit them.
     pub fn can_edit(&self, message: &Message) -> bool {
         self.is_me(&message.id.uid())
     }
@@ -442,8 +442,8 @@ impl State {
         }
     }
 
-    /// Shows the result of a command as a note in the room of the command. If the room is closed or its newest messages
-    /// are not loaded, shows the result on the bottom line instead.
+    /// Shows the result of a command as a note in the room where the command was typed. If the room is closed or its
+    /// newest messages are not loaded, shows the result on the bottom line instead.
     pub fn add_note(&mut self, room: &str, text: impl Into<String>) {
         let now = self.now;
         match self.find(room) {
@@ -487,7 +487,7 @@ impl State {
     }
 }
 
-/// Returns whether two user names look the same to a reader.
+/// Returns whether two user names count as the same, ignoring case and look-alike letters.
 pub fn same_name(one: &str, other: &str) -> bool {
     match (UserName::parse(one), UserName::parse(other)) {
         (Ok(one), Ok(other)) => one.key() == other.key(),

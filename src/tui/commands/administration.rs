@@ -32,8 +32,8 @@ pub(super) fn code(state: &mut State, arguments: &str) -> Outcome {
             password: None,
         })]);
     }
-    // Using a code ends the current session, so have the node check the code first. `state.ticket` is set only after
-    // the node has confirmed that the code is valid.
+    // Signing in with the code would end the current session, so first only ask the node whether the code is valid. If
+    // it is, the response sets `state.ticket`, so that a second `/code CODE` signs in.
     state.looked_up = Some(ticket.clone());
     ask(state, AccountRequest::TicketLookup { ticket })
 }
@@ -144,8 +144,8 @@ pub(super) fn people(state: &mut State, _: &str) -> Outcome {
     ask(state, AccountRequest::People)
 }
 
-/// Requests the audit log of administrative actions, such as new ranks and removals. In a private room, requests only
-/// the actions of the room's managers.
+/// Requests the audit log of administrative actions, such as rank changes and removals of users. In a private room,
+/// requests only the actions of the room's managers.
 pub(super) fn audit(state: &mut State, _: &str) -> Outcome {
     let (before, limit) = (None, None);
     let room = state.room().and_then(|room| room.to_room_ref());
@@ -198,9 +198,8 @@ pub(super) fn access(state: &mut State, arguments: &str) -> Outcome {
     ask(state, AccountRequest::Access { access, keep })
 }
 
-/// Splits off the first word, which names a user. If the client knows this user from one of its rooms, returns the
-/// user's id instead of the name, so that the command reaches the right person even if somebody else takes the name at
-/// this moment.
+/// Splits off the first word, which names a user. If that user is listed in an open room, returns the user's id instead
+/// of the name. The command then reaches the right person even if the name changes hands meanwhile.
 pub(super) fn parse_user(state: &State, arguments: &str) -> Result<(UserRef, String), String> {
     let (name, rest) = arguments
         .split_once(char::is_whitespace)

@@ -51,8 +51,8 @@ pub(super) fn delete(state: &mut State, arguments: &str) -> Outcome {
     sending::delete(state, id)
 }
 
-/// Handles `/delete NAME`: deletes all loaded messages of this person in the shown room, after the user has confirmed
-/// with a second Enter. If several people have had this name, deletes the messages of the one who wrote last.
+/// Handles `/delete NAME`: deletes all loaded messages by NAME in the shown room, after the user has confirmed with a
+/// second Enter. If several people have had this name, deletes only the messages of the person who wrote most recently.
 fn delete_all_of(state: &mut State, name: &str) -> Outcome {
     let name = name.trim_start_matches('@');
     let messages: Vec<&Message> = sending::newest_first(state)?.collect();

@@ -11,7 +11,7 @@ use crate::tui::timeline::HistoryEdge;
 use crate::tui::{selection, unread};
 
 /// Shows what is known about a user. The time of that user's last message comes from the node; the shared rooms come
-/// from this client's lists of people.
+/// from the lists of people in this client's open rooms.
 pub(super) fn whois(state: &mut State, arguments: &str) -> Outcome {
     let Some(name) = parse_name(arguments)? else {
         return reject("who? /whois NAME");
@@ -138,8 +138,8 @@ pub(super) fn ignore(state: &mut State, arguments: &str) -> Outcome {
         .iter()
         .for_each(|room| state.drop_page_requests(room));
     let mut effects = selection::leave(state);
-    // The client does not open conversations with ignored users. So when somebody is no longer ignored, request the
-    // room list: its response opens the conversation with that person if it has unread messages.
+    // The client does not open conversations with ignored users. So request the room list when a person is no longer
+    // ignored. If that person has sent unread direct messages, the response opens the conversation.
     state.needs_room_list |= !ignored;
     state.show_flash(if ignored {
         format!("messages of {name} are hidden; /ignore {name} shows them again")

@@ -30,8 +30,8 @@ pub(super) fn add(state: &mut State, arguments: &str) -> Outcome {
     change_members(state, arguments, true, false)
 }
 
-/// Takes people out of the shown private room. If one of the names is the user's own, the user leaves the room for good,
-/// but only after a second Enter.
+/// Removes the named people from the shown private room. Users who name themselves leave the room permanently, so they
+/// must confirm with a second Enter.
 pub(super) fn expel(state: &mut State, arguments: &str) -> Outcome {
     let is_me = |me: &Me| {
         let mut names = arguments.split_whitespace();
@@ -93,8 +93,8 @@ pub(super) fn private(state: &mut State, arguments: &str) -> Outcome {
     ask(state, AccountRequest::CloseRoom { room, close, keep })
 }
 
-/// Forbids a user to write for some minutes. In a private room, this applies to that room only, otherwise to the whole
-/// chat.
+/// Forbids a user to write for a given number of minutes. If a private room is shown, this applies to that room only;
+/// otherwise it applies to the whole chat.
 pub(super) fn silence(state: &mut State, arguments: &str) -> Outcome {
     let (user, rest) = parse_user(state, arguments)?;
     let (minutes, why) = rest.split_once(char::is_whitespace).unwrap_or((&rest, ""));

@@ -89,7 +89,8 @@ pub(super) fn message(state: &mut State, arguments: &str) -> Outcome {
     };
     let is_reused = |former: &String| same_name(former, name.trim_start_matches('@'));
     if !text.is_empty() && !is_open && state.reused_names.iter().any(is_reused) {
-        // The user may mean the person who had this name before, so do not send the text yet.
+        // The name now belongs to a different person. The user may mean its previous owner, so do not send the text
+        // yet.
         state.composer_mut().set_text(text);
         state.show_flash(format!(
             "{name} is another person than before: Enter sends your text"

@@ -160,14 +160,14 @@ impl Composer {
         }
     }
 
-    /// Deletes characters after the cursor without changing the text that a yank inserts.
+    /// Deletes characters after the cursor without overwriting the yank buffer.
     pub(super) fn delete_chars(&mut self, chars: usize) {
         let killed = self.area.yank_text();
         self.area.delete_str(chars);
         self.area.set_yank_text(killed);
     }
 
-    /// Moves the cursor to a character of a line, or to the start of the grapheme that contains it. The cursor
+    /// Moves the cursor to the start of the grapheme that contains character `col` of line `row`. The built-in cursor
     /// movements of `ratatui-textarea` count screen cells, and get stuck before zero-width characters.
     pub(super) fn go_to(&mut self, row: usize, col: usize) {
         let col = grapheme_boundary(&self.area.lines()[row], col);

@@ -1,5 +1,5 @@
-//! Snapshots of the composer's text. The client restores the text at the next start, or when the user has finished an
-//! edit that had replaced the text in the composer.
+//! Snapshots of the composer's text. The client restores unsent text after a restart, and after the user has finished
+//! editing a sent message.
 
 use serde::{Deserialize, Serialize};
 
@@ -27,7 +27,7 @@ impl StashedText {
 pub struct ComposerSnapshot {
     text: String,
     purpose: Purpose,
-    /// The text of the edited message, or of the line from the input history, before the user changed it.
+    /// The text as it was loaded into the composer, from a message to edit or from the input history.
     #[serde(default)]
     original: String,
     /// The unsent text that was in the composer before the edit or the line from the input history replaced it.
@@ -68,8 +68,8 @@ impl Composer {
             before,
         } = written;
         match (&self.purpose, purpose) {
-            // The composer can edit only one message at a time, so the snapshot's text has to wait. It appears after
-            // the current edit.
+            // The composer is busy with the edit of a message, so stash the snapshot's text. The text appears when that
+            // edit ends.
             (Purpose::Edit(_), _) => {
                 let kept = self.stashed.get_or_insert_default();
                 for text in before.map(|before| before.text).into_iter().chain([text]) {

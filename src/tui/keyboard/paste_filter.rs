@@ -14,8 +14,8 @@ const PASTE_END: &[u8] = b"\x1b[201~";
 /// A paste ends after this time without input, even if its end marker has not arrived.
 pub const PASTE_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// A single key that arrives at least this long after the previous input counts as typed, so it does not prolong a
-/// paste.
+/// A single key that arrives at least this long after the previous input counts as typed, not pasted, so it does not
+/// restart the paste timeout.
 const TYPED_PAUSE: Duration = Duration::from_millis(150);
 
 /// Typed input arrives in pieces of fewer bytes than this, even on a busy machine, or when an input method sends a
@@ -46,7 +46,7 @@ enum PasteState {
 }
 
 impl PasteFilter {
-    /// Returns when the present paste times out. At that time, the caller has to call
+    /// Returns the time at which the current paste times out. At that time, the caller has to call
     /// [`end_timed_out`](PasteFilter::end_timed_out).
     pub fn deadline(&self) -> Option<Instant> {
         match self.state {
@@ -78,7 +78,7 @@ impl PasteFilter {
                 Vec::new()
             }
             PasteState::TimedOut if is_paste_rest(bytes) => self.filter_rest(bytes, now),
-            // Drop the terminal's reports of clicks and of the window's focus, because they are not part of the pasted
+            // Drop the escape sequences for mouse clicks and focus changes, because they are not part of the pasted
             // text.
             PasteState::Pasting(_) if is_alone && is_terminal_report(bytes) => Vec::new(),
             PasteState::TimedOut | PasteState::Typing | PasteState::Pasting(_) => {
@@ -144,7 +144,7 @@ fn partial_char_len(bytes: &[u8]) -> usize {
     if needs_more { rest.len() } else { 0 }
 }
 
-/// Returns whether a single key sends these bytes: one character, or one escape sequence.
+/// Returns whether these bytes can come from a single key press: one character, or one escape sequence.
 fn is_one_key(bytes: &[u8]) -> bool {
     let is_sequence = bytes.starts_with(b"\x1b") && bytes.len() <= KEY_BYTES_MAX;
     is_sequence || is_terminal_report(bytes) || {

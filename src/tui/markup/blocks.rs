@@ -7,7 +7,7 @@ use super::inline::{Inline, parse_inline};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Block {
     Paragraph(Vec<Inline>),
-    /// `language` is the word behind the opening fence (three or more backticks), or empty.
+    /// `language` is the word after the opening fence (three or more backticks), or empty.
     Code {
         language: String,
         text: String,
@@ -23,7 +23,7 @@ pub struct ListItem {
     pub blocks: Vec<Block>,
 }
 
-/// Maximum depth of quotes and lists inside each other. Deeper ones stay text.
+/// Maximum nesting depth of quotes and lists. Deeper ones are shown as plain text.
 const DEPTH_MAX: usize = 4;
 
 /// Maximum number of spaces and tabs before a code fence. This allows for the indent of a list item.
@@ -68,11 +68,11 @@ fn parse_lines(lines: &[&str], depth: usize) -> Vec<Block> {
     let mut found = Vec::new();
     // The lines of the current paragraph.
     let mut plain: Vec<&str> = Vec::new();
-    // The length of an opening fence for which the parser found no closing fence. Longer fences have none either, so
-    // the parser does not search again.
+    // The number of backticks of the shortest opening fence that was never closed. A fence of this length or more
+    // cannot be closed either, so the parser does not search for its end.
     let mut unclosed = usize::MAX;
-    // The end of the last run of lines that have only quote markers. The parser does not look for a quote or a list in
-    // these lines again.
+    // The index just after the last run of lines that contain only `>` markers. The parser does not look for a quote or
+    // a list in these lines again.
     let mut bare = 0;
     let mut at = 0;
     while at < lines.len() {
@@ -157,7 +157,7 @@ impl Fence<'_> {
         })
     }
 
-    /// Returns whether the text behind the fence is a single word, as names of languages are.
+    /// Returns whether the text after the fence is a single word, as names of languages are.
     fn is_language(&self) -> bool {
         let word = self.info.trim();
         word.chars().count() <= LANGUAGE_CHARS_MAX
@@ -222,7 +222,7 @@ fn parse_quote(lines: &[&str], at: usize, depth: usize) -> QuoteMatch {
     QuoteMatch::Found(Block::Quote(parse_lines(&inner, depth + 1)), end)
 }
 
-/// Returns the text behind a quote marker. The marker needs a space: `>_<` and `>>> import x` are not quotes.
+/// Returns the text after a quote marker. A space must follow the `>`: `>_<` and `>>> import x` are not quotes.
 fn strip_quote_marker(line: &str) -> Option<&str> {
     let rest = line.trim_start_matches(' ');
     let rest = rest
@@ -258,7 +258,8 @@ impl ListMarker<'_> {
             return None;
         };
         let text = behind.trim_start_matches([' ', '\t']);
-        // A line of only dashes and stars, such as `* * *`, is decoration, and a marker without a space begins no item.
+        // A line of only dashes and stars, such as `* * *`, is not a list item. Neither is a marker with no space after
+        // it.
         let drawn = text.trim_matches(['-', '*', ' ', '\t']).is_empty();
         let begins = text.len() < behind.len() && !text.starts_with(char::is_whitespace);
         (indent <= INDENT_MAX && begins && !drawn).then_some(ListMarker {
@@ -286,7 +287,7 @@ fn parse_list(lines: &[&str], at: usize, depth: usize) -> Option<(Block, usize)>
             let text = line.trim_start_matches([' ', '\t']);
             let spaces = indent_width(&line[..line.len() - text.len()]);
             let is_blank = text.chars().next().is_none_or(char::is_whitespace);
-            // A whole list may be indented by 2 or 3 spaces. In such a list, a marker at this indent or deeper begins
+            // If the current item is itself indented by 2 or 3 spaces, a marker with the same or a deeper indent begins
             // the next item, not a nested list.
             let sibling =
                 bullet.indent >= 2 && spaces >= bullet.indent && ListMarker::parse(line).is_some();

@@ -8,8 +8,8 @@ use std::sync::Arc;
 use super::display_blocks::{TextBlock, parse_parts, plain_text};
 use super::is_plain;
 
-/// Maximum number of texts in each of the cache's two maps (recently used texts, and older ones). No screen shows that
-/// many.
+/// Maximum number of texts in each of the cache's two maps (recently used texts, and older ones). This is more than fit
+/// on any screen.
 const TEXTS_MAX: usize = 200;
 
 /// Maximum total bytes of the texts in each of the cache's two maps (recently used texts, and older ones).

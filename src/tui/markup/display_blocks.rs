@@ -44,9 +44,9 @@ pub enum TextKind {
     Text,
     Code,
     Link,
-    /// The address of a link.
+    /// The URL of a link.
     Address,
-    /// The host of a link that leads elsewhere than its label suggests.
+    /// The real host of a link whose label suggests a different destination.
     Warning,
     Mention,
     Room,
@@ -198,8 +198,8 @@ fn flatten(inlines: Vec<Inline>, look: TextStyle, pieces: &mut Vec<StyledText>) 
     }
 }
 
-/// Appends a link's label. If the address differs from the label, also appends the address, because a terminal cannot
-/// show it on hover as a browser does.
+/// Appends a link's label. If the URL differs from the label, also appends the URL, because a terminal cannot show it
+/// on hover as a browser does.
 fn link_pieces(link: Link, look: TextStyle, pieces: &mut Vec<StyledText>) {
     let from = pieces.len();
     let what = TextKind::Link;
@@ -228,8 +228,8 @@ fn link_pieces(link: Link, look: TextStyle, pieces: &mut Vec<StyledText>) {
     }
 }
 
-/// Returns whether the address begins with exactly this host after `https://` or the like. If it does not, the caller
-/// shows the host separately, because readers could be misled about where the link leads.
+/// Returns whether exactly this host follows the URL's scheme, such as `https://`. If not, the caller shows the host
+/// separately, because readers could be misled about where the link leads.
 fn shows_host(address: &str, host: &str) -> bool {
     let lower = address.to_lowercase();
     let from = lower

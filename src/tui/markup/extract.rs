@@ -1,10 +1,10 @@
-//! Extracts the addresses that a text links to, for copying: terminals cannot open an address that wraps into several
-//! rows. Also extracts the text outside of links and code.
+//! Extracts the URLs of a text's links, so that the user can copy them: terminals cannot open a URL that wraps over
+//! several rows. Also extracts the text outside of links and code.
 
 use super::blocks::{Block, parse_blocks};
 use super::inline::Inline;
 
-/// Returns the addresses of all links in the order of the text, each once.
+/// Returns the URLs of all links, in order of appearance and without duplicates.
 pub fn link_addresses(text: &str) -> Vec<String> {
     let mut found = Vec::new();
     if !super::is_plain(text) {

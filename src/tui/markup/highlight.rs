@@ -16,7 +16,7 @@ thread_local! {
     static HIGHLIGHTERS: RefCell<HashMap<&'static str, Highlighter>> = RefCell::default();
 }
 
-/// The kinds of tokens that the client distinguishes. The browser's page uses the same kinds.
+/// The kinds of tokens that the client distinguishes. The web client uses the same kinds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TokenKind {
     Plain,
@@ -33,7 +33,7 @@ pub enum TokenKind {
 /// Lines of code, each split into tokens.
 pub type Tokens = Vec<Vec<(TokenKind, String)>>;
 
-/// The names of languages that people write behind a code fence, and `synoptic`'s name of each language.
+/// Maps the language names that people write after a code fence to `synoptic`'s name for the language.
 const LANGUAGES: &[(&[&str], &str)] = &[
     (&["rust", "rs"], "rs"),
     (&["python", "python3", "py"], "py"),
@@ -88,8 +88,8 @@ pub fn highlight(language: &str, code: &str) -> Tokens {
                 Some(highlighter) => highlighter,
                 None => from_extension(extension, 1)?,
             };
-            // The highlighter is taken out of the cache for this call, so that a panic cannot leave a damaged one
-            // there.
+            // The highlighter is taken out of the cache for this call, so that a panic cannot leave a corrupt
+            // highlighter in the cache.
             let (highlighter, tokens) = tokenize(highlighter, &lines);
             kept.insert(extension, highlighter);
             Some(tokens)

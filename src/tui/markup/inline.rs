@@ -1,9 +1,9 @@
-//! Inline Markdown: bold, italics, strikethrough, code, links, mentions and rooms. The rules are those of the browser's
-//! page, so that the terminal and the browser show the same.
+//! Inline Markdown: bold, italics, strikethrough, code, links, mentions and rooms. The rules match the web client's, so
+//! that a message looks the same in the terminal and in the browser.
 //!
-//! The parser makes one pass over the text. Of each kind of delimiter, such as `**`, at most one is open at a time. If
-//! the same delimiter opens again, the earlier one stays text. So the parser never searches back, and markup is nested
-//! at most as deep as there are kinds of delimiters.
+//! The parser makes one pass over the text. At most one delimiter of each kind, such as `**`, is open at a time. If the
+//! same kind opens again, the earlier delimiter remains literal text. So the parser never searches back, and markup is
+//! nested at most as deep as there are kinds of delimiters.
 
 use std::collections::HashMap;
 
@@ -34,13 +34,13 @@ pub enum Mark {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Link {
     pub label: Vec<Inline>,
-    /// The address as written in the text.
+    /// The URL as written in the text.
     pub address: String,
     /// The host that the link leads to, if the label does not show it.
     pub host: Option<String>,
 }
 
-/// A delimiter that opens and closes markup. `__` is not one: `__init__` is more often a name than bold text.
+/// A delimiter that opens and closes markup. `__` is not one: `__init__` is more often an identifier than bold text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Delimiter {
     Stars,
@@ -68,7 +68,7 @@ impl Delimiter {
     }
 
     /// Returns the delimiters in a run of equal characters: `***` consists of `**` and `*`. Other runs, such as
-    /// `*****`, are decoration and have none.
+    /// `*****`, are decoration and contain no delimiters.
     fn from_run(c: char, length: usize) -> &'static [Delimiter] {
         match (c, length) {
             ('~', 2) => &[Delimiter::Tildes],
@@ -201,7 +201,8 @@ impl<'a> InlineParser<'a> {
         }
     }
 
-    /// Parses a backslash. It disappears only where it escapes a delimiter: in paths and in `¯\_(ツ)_/¯` it stays.
+    /// Parses a backslash. Removes it only where it escapes a delimiter, so paths and `¯\_(ツ)_/¯` keep their
+    /// backslashes.
     fn parse_escape(&mut self) -> bool {
         let at = self.at;
         let Some(c) = self
@@ -282,8 +283,7 @@ impl<'a> InlineParser<'a> {
         if is_spaced(self.char_before(self.at)) {
             return false;
         }
-        // If an underscore has opened italics, an underscore at the end of the address closes them and is not part of
-        // the address.
+        // Inside `_italics_`, an underscore at the end of the URL is the closing delimiter, not part of the URL.
         let within = self.find_open(Delimiter::Underscore).is_some();
         let Some(found) = links::parse_bare_link(self.text, self.at, within) else {
             return false;
@@ -406,12 +406,12 @@ impl<'a> InlineParser<'a> {
         };
         let children = self.out.split_off(from + 1);
         self.out[from] = Inline::Marked(sign.mark(), children);
-        // Delimiters that were opened within this markup and not closed stay text.
+        // Unclosed delimiters inside this markup remain literal text.
         self.open.retain(|open| open.output_index < from);
         true
     }
 
-    /// Returns whether the run of delimiters from `from` to `to` can open or close markup.
+    /// Returns whether the run of delimiters at `from..to` can open or close markup.
     fn flanks(&self, from: usize, to: usize, before: char) -> Flanks {
         let after = self.peek(to).unwrap_or(' ');
         // `_(` is the arm of the shrug emoticon, and does not open italics.
@@ -503,8 +503,8 @@ fn run_length(text: &[char], at: usize) -> usize {
     text[at..].iter().take_while(|other| **other == c).count()
 }
 
-/// Returns whether `c` is a letter of a writing system with spaces between words. Within such a word, no markup and no
-/// address begins.
+/// Returns whether `c` is a letter of a writing system with spaces between words. In these scripts, markup and URLs
+/// cannot begin in the middle of a word.
 fn is_spaced(c: char) -> bool {
     is_letter(c) && !is_unspaced(c)
 }

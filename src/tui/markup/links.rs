@@ -1,5 +1,5 @@
-//! Links to http, https and mail addresses. If a link leads elsewhere than its label says, the client also shows the
-//! host. Addresses are parsed as browsers parse them, because browsers open them.
+//! Parses http, https and mailto links. If a link's label hides its real destination, the client also shows the host.
+//! URLs are parsed as browsers parse them, because browsers open them.
 
 use std::collections::HashMap;
 
@@ -11,33 +11,34 @@ use super::mention_match::is_unspaced;
 /// Characters that often follow a link without belonging to it.
 const TRAILING: &str = ".,;:!?…*~";
 
-/// Maximum number of nested parentheses in an address; Wikipedia's addresses have one.
+/// Maximum number of nested parentheses in a URL; Wikipedia's URLs need one level.
 const PARENS_MAX: usize = 4;
 
-/// Maximum number of characters of a host that are shown. The end is kept, because it tells who owns the host.
+/// Maximum number of characters of a host that are shown. A longer host is cut at the start, because its end tells who
+/// owns it.
 const HOST_CHARS_MAX: usize = 60;
 
 pub struct ParsedLink {
     pub address: String,
     /// The host that the link leads to, if the label does not show it.
     pub host: Option<String>,
-    /// The index where the text continues behind the link.
+    /// The index of the first character after the link.
     pub end: usize,
 }
 
-/// The destination of an address.
+/// The destination of a URL.
 #[derive(Debug, PartialEq, Eq)]
 enum LinkTarget {
-    /// The host, followed by its port if this is not the default port of the scheme. The second value is the default
-    /// port, such as `:443`.
+    /// The first field is the host, with its port unless that is the scheme's default. The second field is the scheme's
+    /// default port, such as `:443`.
     Web(String, &'static str),
     Mail(String),
 }
 
-/// Parses an address that stands in the text without Markdown.
+/// Parses a bare URL, one without Markdown link syntax.
 pub fn parse_bare_link(text: &[char], at: usize, within_underscores: bool) -> Option<ParsedLink> {
     let rest = &text[at..];
-    // Quickly reject most words that begin with `h` but are no address.
+    // Quickly reject most words that begin with `h` but are not URLs.
     if !matches!(
         rest,
         [
@@ -65,7 +66,8 @@ pub fn parse_bare_link(text: &[char], at: usize, within_underscores: bool) -> Op
 }
 
 /// Returns whether a link ends before the character `c`: at a space, a quotation mark, or non-Latin punctuation such as
-/// `。`, which may follow a link without a space. An apostrophe stays within a word: `Duff's_device`.
+/// `。`, which may follow a link without a space. An apostrophe inside a word, as in `Duff's_device`, does not end the
+/// link.
 fn ends_link(c: char, next: Option<char>) -> bool {
     match c {
         '\'' | '’' => !next.is_some_and(|c| c.is_alphanumeric() || "_%(".contains(c)),
@@ -102,7 +104,7 @@ fn trim_unspaced_words(link: &[char]) -> &[char] {
     &link[..(1..link.len()).find(is_grammar).unwrap_or(link.len())]
 }
 
-/// Parses `[text](address)`, where the brackets of the text stand at `open` and `close`.
+/// Parses `[text](address)`, given the indices of its `[` (`open`) and its `]` (`close`).
 pub fn parse_marked_link(text: &[char], open: usize, close: usize) -> Option<ParsedLink> {
     let label: String = text[open + 1..close].iter().collect();
     if text.get(close + 1) != Some(&'(') || label.trim().is_empty() {
@@ -119,7 +121,7 @@ pub fn parse_marked_link(text: &[char], open: usize, close: usize) -> Option<Par
     })
 }
 
-/// Returns the index of the closing parenthesis behind an address, or `None` if the address has a character that is not
+/// Returns the index of the closing parenthesis after a URL, or `None` if the URL contains a character that is not
 /// allowed.
 fn end_of_address(text: &[char], from: usize) -> Option<usize> {
     let mut depth = 0;
@@ -192,8 +194,8 @@ fn parse_address(address: &str) -> Option<LinkTarget> {
     Some(LinkTarget::Web(format!("{}{port}", url.host_str()?), usual))
 }
 
-/// Returns the host that a link leads to, unless the label begins with exactly this host. So readers notice when a
-/// label shows another host, uses lookalike letters of other scripts, or hides the host as in
+/// Returns the host that a link leads to, unless the label begins with exactly this host. Showing the host exposes a
+/// label that names another host, uses lookalike letters of other scripts, or hides the host as in
 /// `https://bank.test@evil.test`.
 fn hidden_host(label: &str, target: &LinkTarget) -> Option<String> {
     let said = label.trim().to_lowercase();

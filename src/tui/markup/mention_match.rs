@@ -1,5 +1,5 @@
-//! Finds where a text mentions somebody: by name, with or without an `@`, as a separate word. The browser's page uses
-//! the same rule (`findMentions.ts`).
+//! Finds where a text mentions somebody: by name, with or without an `@`, as a separate word. The web client uses the
+//! same rule (`findMentions.ts`).
 
 use std::ops::Range;
 
@@ -24,7 +24,7 @@ const UNSPACED_SCRIPTS: [Script; 8] = [
 ];
 
 /// Returns the byte ranges of a text that mention `name`, including the `@`. The text must not contain code or links,
-/// because a name in them is no mention.
+/// because a name inside them is not a mention.
 pub fn mentions_in(text: &str, name: &str) -> Vec<Range<usize>> {
     let mut found = Vec::new();
     let mut at = 0;
@@ -57,8 +57,8 @@ fn name_end(text: &str, name: &str) -> Option<usize> {
     (!name.is_empty()).then(|| text.len() - rest.as_str().len())
 }
 
-/// Returns the letter in lower case, without differences that only some languages make: the Turkish `İ` and `ı` become
-/// `i`, and the Greek `ς` at the end of a word becomes `σ`.
+/// Returns the letter in lower case, with language-specific variants merged: the Turkish `İ` and `ı` become `i`, and
+/// the Greek `ς` at the end of a word becomes `σ`.
 fn fold_case(c: char) -> impl Iterator<Item = char> {
     let plain = match c {
         'İ' | 'ı' => 'i',
@@ -69,13 +69,13 @@ fn fold_case(c: char) -> impl Iterator<Item = char> {
 }
 
 /// Returns whether a name at this place begins a word. `before` yields the characters before it, the nearest first, and
-/// `signed` tells whether the name has an `@`.
+/// `signed` is true if the name is prefixed with `@`.
 pub fn is_mention_start(
     before: impl Iterator<Item = char> + Clone,
     signed: bool,
     first: char,
 ) -> bool {
-    // Skip underscores, which may mark italics. The character before them decides.
+    // Skip underscores, which may mark italics. The character before them decides whether a word begins here.
     let mut before = before.take(CONTEXT_CHARS_MAX).skip_while(|c| *c == '_');
     match before.clone().next() {
         None => true,
@@ -86,8 +86,8 @@ pub fn is_mention_start(
     }
 }
 
-/// Returns whether the characters before a name, the nearest first, are a path or an address: `ann/bob` names two
-/// users, `/home/ann` and `example.com/ann` name none.
+/// Returns whether the characters before a name, the nearest first, are part of a path or URL. `ann/bob` mentions two
+/// users, but `/home/ann` and `example.com/ann` mention nobody.
 fn is_path(before: &mut dyn Iterator<Item = char>) -> bool {
     let apart = |c: char| c.is_whitespace() || "()[]{}<>\"'`,;!?*|=".contains(c);
     let path: Vec<char> = before.take_while(|c| !apart(*c)).collect();
@@ -109,8 +109,8 @@ fn is_mention_end(text: &str, end: usize, signed: bool) -> bool {
     !is_letter(next) || (is_unspaced(next) && !is_combining_mark(next) && (signed || !goes_on()))
 }
 
-/// Returns the mention at the start of `run`, which is an `@` with the text behind it. The name ends where another
-/// script begins, as in `@annさん`.
+/// Returns the mention at the start of `run`, which is an `@` and the text after it. The name ends where another script
+/// begins, as in `@annさん`.
 pub fn name_prefix(run: &str) -> &str {
     let mut before = None;
     for (at, c) in run.char_indices().skip(1) {
@@ -140,7 +140,7 @@ fn is_one_script(one: char, other: char) -> bool {
 
 fn is_in_script(c: char, script: Script) -> bool {
     let scripts = c.script_extension();
-    // Characters such as digits belong to every script. Exclude them by requiring that the character is not also Latin.
+    // Unicode assigns characters such as digits to every script, including Latin. The test for Latin filters them out.
     scripts.contains_script(script) && !scripts.contains_script(Script::Latin)
 }
 

@@ -1,5 +1,5 @@
-//! The Markdown of messages. The rules are those of the browser's page, so that the terminal and the browser show the
-//! same. Text without markup stays as it was typed, line breaks included.
+//! The Markdown of messages. The rules match the web client's, so that a message looks the same in the terminal and in
+//! the browser. Text without markup stays as it was typed, line breaks included.
 //!
 //! Invariants: the parser reads each line once for each level of nesting, and the number of levels is bounded, so the
 //! time is linear in the length of the text. Each text is parsed once, and not each time that the client draws the
@@ -29,7 +29,7 @@ pub use mention_match::{mentions_in, name_prefix};
 
 use crate::protocol::limits::TEXT_CHARS_MAX;
 
-/// Maximum number of bytes of a text to parse. A longer text breaks the protocol, and is shown as it is.
+/// Maximum number of bytes of a text to parse. A longer text violates the protocol's limit, and is shown unparsed.
 const BYTES_MAX: usize = TEXT_CHARS_MAX * 4;
 
 /// Returns true if a text can be shown without parsing, as most texts can. This check is quick but not exact: it may

@@ -8,7 +8,7 @@ use super::cache::MarkupCache;
 use super::inline::{Inline, Mark};
 use super::{BlockBody, TokenKind, link_addresses, name_prefix, parse_parts};
 
-/// Outlines the parsed tree in few characters, so that tests are easy to read.
+/// Renders the parse tree in a compact notation, so that tests are easy to read.
 fn outline(text: &str) -> String {
     let shown: Vec<String> = parse_blocks(text).iter().map(outline_block).collect();
     shown.join(" ¶ ")

@@ -1,4 +1,5 @@
-//! Problems that need attention: those that nodes report, and those that their statistics show.
+//! Problems that need attention: alarms that nodes report, and alarms that the client derives from the nodes'
+//! statistics.
 
 use super::cluster::{Cluster, MonitoredNode, NodeState};
 use super::events::is_missing_link_alarm;
@@ -18,8 +19,8 @@ pub const COMMIT_P99_WARNING_US: u64 = 100_000;
 /// appears. Users notice longer delays.
 pub const DELIVERY_P99_WARNING_US: u64 = 250_000;
 
-/// A warning appears if more than this number of a node's events (messages and other changes) still wait for another
-/// node's confirmation.
+/// A warning appears if a peer lags behind a node by more than this many replicated events (messages and other
+/// changes).
 pub const LAG_WARNING: u64 = 1_000;
 
 /// A warning appears if more than this number of requests wait for the thread that writes to a node's disk.
@@ -138,7 +139,7 @@ fn missing_links(cluster: &Cluster, node: &MonitoredNode, add: &mut impl FnMut(L
     }
 }
 
-/// Adds an alarm for each linked bridge (a web server of the chat) whose https certificate has expired or expires soon.
+/// Adds an alarm for each connected web bridge whose https certificate has expired or expires soon.
 fn expiring_certificates(
     cluster: &Cluster,
     node: &MonitoredNode,

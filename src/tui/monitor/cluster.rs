@@ -22,7 +22,7 @@ pub const NODES_MAX: usize = 64;
 const ROOMS_MAX: usize = 200;
 
 /// If no statistics have arrived for this many microseconds, the client deletes the older samples before it adds new
-/// ones. The charts could not show the gap.
+/// ones, because the charts cannot show a gap.
 const HISTORY_GAP_US: i64 = 90_000_000;
 
 /// For this many seconds after its start, the reporting node may not have discovered all other nodes. During that time,
@@ -45,7 +45,7 @@ pub struct Cluster {
     pub events: VecDeque<ClusterEvent>,
     /// The statistics of all nodes together, one entry for each update.
     pub totals: VecDeque<Totals>,
-    /// The rooms with the most messages in the last minute, by name.
+    /// The rooms with the most messages in the last minute, keyed by name.
     pub rooms: BTreeMap<String, MonitoredRoom>,
     /// Nodes that were down and have returned, but have not yet exchanged all missed messages and changes with the
     /// other nodes.
@@ -69,7 +69,7 @@ pub struct MonitoredRoom {
     pub users: u32,
     /// The number of messages in the last minute, for each node.
     pub by_node: BTreeMap<String, u64>,
-    /// For each of the last updates, the number of messages in the minute before it.
+    /// The history of the room's messages per minute, with one sample for each recent update.
     pub samples: VecDeque<u64>,
 }
 
@@ -131,7 +131,7 @@ impl Cluster {
         }
     }
 
-    /// Updates one node. `down` holds the names of the nodes that were down at the previous update, and of those that
+    /// Updates one node. `down` is a pair of sets: the nodes that were down at the previous update, and the nodes that
     /// are down now. Alarms about missing links to these nodes are not recorded as events.
     fn update_node(
         &mut self,
@@ -200,9 +200,9 @@ impl Cluster {
         }
     }
 
-    /// Handles nodes that are missing in the latest update. There are three reasons: the node was shut down normally;
-    /// it was down for so long that the other nodes forgot it; or the node that sends the updates has just started and
-    /// does not know it yet.
+    /// Handles nodes that are missing from the latest update. A node can be missing for three reasons: it was shut down
+    /// normally; it was down for so long that the other nodes forgot it; or the reporting node has just started and has
+    /// not discovered it yet.
     fn update_unlisted(
         &mut self,
         now: Ts,
@@ -278,7 +278,7 @@ impl Cluster {
     }
 }
 
-/// Keeps one node of each name, preferably one that is up, because the monitor tells nodes apart by their names. If
+/// Deduplicates nodes by name, preferring a node that is up, because the monitor tells nodes apart by their names. If
 /// several nodes have the same name, an alarm says so.
 fn unique_by_name(nodes: Vec<NodeInfo>) -> BTreeMap<String, NodeInfo> {
     let mut named: BTreeMap<String, NodeInfo> = BTreeMap::new();

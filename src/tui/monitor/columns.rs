@@ -54,7 +54,7 @@ const fn never<T>(_: &T) -> bool {
     false
 }
 
-/// All columns of the nodes, the most important first, because a narrow screen shows only the first ones.
+/// All columns of the table of nodes, the most important first, because a narrow screen shows only the first ones.
 #[rustfmt::skip]
 pub const NODES: &[Column<MonitoredNode>] = &[
     Column { title: "NODE", cells: 8, text: |r| r.name.clone(), value: None, is_warning: never },
@@ -101,7 +101,7 @@ pub const LINKS: &[Column<LinkRow>] = &[
     Column { title: "QUEUE", cells: 5, text: |r| format::count(r.peer.queued.into()), value: Some(|r| f64::from(r.peer.queued)), is_warning: never },
 ];
 
-/// Returns `words` if the link is up. If it is down, returns a dash, because the last numbers are old.
+/// Returns `words` if the link is up. If it is down, returns a dash, because the link's last statistics are stale.
 fn link_text(row: &LinkRow, words: String) -> String {
     if row.peer.up { words } else { "–".to_owned() }
 }
@@ -158,7 +158,7 @@ pub fn room_rows(cluster: &Cluster, by: Sort) -> Vec<RoomRow> {
     rows
 }
 
-/// Returns the links of all nodes that are up, each as seen from both sides.
+/// Returns the links of all nodes that are up. A link between two such nodes has two rows, one for each end.
 pub fn link_rows(cluster: &Cluster, by: Sort) -> Vec<LinkRow> {
     let mut rows = Vec::new();
     for node in cluster.nodes_up() {

@@ -11,20 +11,20 @@ use crate::protocol::stats::{NodeFigures, NodeInfo, PeerFigures};
 /// Maximum number of events that are kept.
 pub const EVENTS_MAX: usize = 500;
 
-/// When the monitor looks for new alarms, it compares only this many characters of each alarm, and only `ALARMS_MAX`
-/// alarms per node.
+/// To detect new alarms, the monitor compares only the first `ALARM_CHARS_MAX` characters of each alarm, and only
+/// `ALARMS_MAX` alarms per node.
 const ALARM_CHARS_MAX: usize = 300;
 const ALARMS_MAX: usize = 32;
 
 /// A node that was down has caught up once no node lags behind another by more than this many messages and changes. The
-/// limit is not zero, because on a busy cluster some are always in transit.
+/// limit is not zero, because a busy cluster always has some messages in transit.
 const CAUGHT_UP_LAG_MAX: u64 = 64;
 
 /// An entry in the monitoring pane's list of events.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ClusterEvent {
-    /// The number of the event, counted from 1. The JSON output for scripts uses the number to print only new events;
-    /// `at` is not reliable for this, because it goes back when somebody sets the clock back.
+    /// The number of the event, counted from 1. The JSON output uses the number to print only new events. The timestamp
+    /// `at` would be unreliable for that, because the system clock can be set back.
     pub number: u64,
     pub at: Ts,
     pub node: String,
@@ -53,7 +53,7 @@ pub enum ClusterEventKind {
     },
     Alarm(String),
     AlarmCleared(String),
-    /// The client now gets the cluster's statistics from the node that this event is about. `from` is the previous
+    /// This node has become the client's source of the cluster's statistics. The field `from` names the previous
     /// source.
     SourceChanged {
         from: String,

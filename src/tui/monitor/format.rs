@@ -1,4 +1,4 @@
-//! Formats numbers in few characters.
+//! Formats numbers compactly.
 
 use jiff::tz::TimeZone;
 
@@ -77,7 +77,7 @@ pub fn clock(at: Ts, zone: &TimeZone) -> String {
 }
 
 /// Draws a sparkline of `cells` characters, with the newest value at the right. The whole width stands for `span`
-/// values. Where several values share a character, it shows the largest, so that no peak is lost.
+/// values. A character that covers several values shows the largest, so that no peak is lost.
 pub fn sparkline(
     values: impl DoubleEndedIterator<Item = f64>,
     span: usize,

@@ -1,6 +1,6 @@
 //! The monitoring pane: its state and its keys. In reading order: [`cluster`] (the nodes' statistics over the last
 //! minutes), [`events`] (found by comparing updates), [`alarms`], [`columns`] (the tables), [`report`] and [`json`]
-//! (the same for scripts). [`view`](super::view) draws the pane.
+//! (text and JSON output for scripts). [`view`](super::view) draws the pane.
 //!
 //! This module is pure: it receives statistics and keys, and never reads a clock.
 
@@ -46,7 +46,7 @@ pub struct Monitor {
     retry_at: Option<Ts>,
     /// The latest statistics, whether the pane shows them or not.
     live: Cluster,
-    /// While the pane is paused, the statistics that it shows. They are from the moment of the pause.
+    /// The snapshot of the statistics that the pane shows while it is paused.
     paused: Option<Box<Cluster>>,
     pub list: List,
     pub nodes: Table,
@@ -55,7 +55,7 @@ pub struct Monitor {
     /// The number of events that the user has scrolled past, counted from the newest one.
     pub events_row: usize,
     pub detail: Option<Detail>,
-    /// The number of rows of the details that the user has scrolled past.
+    /// The scroll offset of the details view, in rows.
     pub detail_row: usize,
 }
 
@@ -88,8 +88,7 @@ impl List {
     }
 }
 
-/// A table's order, and its selected row. The row is stored by name, so that it stays selected while rows change
-/// places.
+/// A table's sort order and selected row. The row is stored by name, so that it stays selected when rows are reordered.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Table {
     pub sort: Sort,
@@ -286,14 +285,15 @@ pub fn update_subscription(state: &mut State) -> Option<Effect> {
     Some(effect)
 }
 
-/// Forgets the subscription when the connection is lost, so that the client subscribes again at the next node.
+/// Forgets the subscription when the connection is lost, so that the client subscribes again after reconnecting.
 pub fn connection_lost(state: &mut State) {
     state.monitor.subscription = None;
     state.monitor.retry_at = None;
 }
 
-/// Handles a refusal to send statistics. After a temporary error, the client subscribes again when the node allows it,
-/// but at least a second later. After any other error, it does not subscribe again over this connection.
+/// Handles a refusal to send statistics. After a temporary error, the client subscribes again after the error's
+/// `retry_after_ms`, but waits at least a second. After any other error, it does not subscribe again over this
+/// connection.
 pub fn stats_refused(state: &mut State, error: &ErrorFrame) {
     let wait_ms = error.retry_after_ms.unwrap_or(0).max(UPDATE_INTERVAL_MS);
     let wait_us = i64::try_from(wait_ms.saturating_mul(1_000)).unwrap_or(i64::MAX);
@@ -313,8 +313,8 @@ pub fn update_stats(state: &mut State, stats: Stats) -> Vec<Effect> {
     Vec::new()
 }
 
-/// Handles a key while the monitoring pane is shown. If the key is not for the pane, returns the key's action, so that
-/// the caller performs it.
+/// Handles a key while the monitoring pane is shown. If the key is bound to a global action rather than to one of the
+/// pane, returns that action for the caller to perform.
 pub fn press(state: &mut State, key: &KeyEvent) -> Option<Action> {
     let action = state.keys.pane_action(key)?;
     let Action::Pane(pane) = action else {

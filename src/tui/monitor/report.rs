@@ -11,7 +11,8 @@ use crate::tui::sanitize::{pad, sanitize_text, width};
 /// Maximum number of rooms that are printed.
 const ROOMS_MAX: usize = 20;
 
-/// Returns the statistics and alarms of the nodes as text, without control characters that could change the terminal.
+/// Returns the statistics and alarms of the nodes as text, without control characters, which a terminal would
+/// interpret.
 pub fn text_report(cluster: &Cluster, zone: &TimeZone) -> String {
     let at = cluster
         .updated_at

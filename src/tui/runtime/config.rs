@@ -17,7 +17,7 @@ use crate::tui::theme::Ground;
 /// A callback that saves the token of a session, so that the next start signs in as the same user.
 pub type KeepSession = Box<dyn FnMut(&Session) -> io::Result<()> + Send>;
 
-/// A callback that saves a list of rooms for the next start: those that the user has joined, or has muted.
+/// A callback that saves a list of rooms for the next start: either the joined rooms or the muted rooms.
 pub type KeepRooms = Box<dyn FnMut(&[RoomRef]) -> io::Result<()> + Send>;
 
 /// A callback that saves the list of ignored users for the next start.
@@ -39,7 +39,7 @@ impl KeptFiles {
         self.beside_drafts("mentions")
     }
 
-    /// Returns the path of the file that remembers the guest account which the user left by signing in with a code.
+    /// Returns the path of the file that stores the user's previous guest account, for switching back to it.
     pub fn former_user(&self) -> PathBuf {
         self.beside_drafts("former")
     }
@@ -57,14 +57,15 @@ pub type KeepQuiet = Box<dyn FnMut(Option<Quiet>) -> io::Result<()> + Send>;
 pub struct Config {
     /// Addresses of nodes, `host:port`, tried in this order.
     pub nodes: Vec<String>,
-    /// Looks for other nodes when none of `nodes` responds; `None` if the user named the nodes.
+    /// Looks for other nodes when none of `nodes` responds; `None` if the user has specified the nodes explicitly.
     pub seek: Option<Box<dyn Seek>>,
     /// The user name with which the client signs in.
     pub name: UserName,
     /// The token of an earlier session, to continue as the same user.
     pub token: Option<String>,
     /// Administrator tokens of the nodes whose data folder this program can read. Each token makes the user an
-    /// administrator at its node. Each key is a node's address and name, as in `127.0.0.1:9001 n1`, or its name alone.
+    /// administrator at its node. The map's keys are a node's address and name, as in `127.0.0.1:9001 n1`, or its name
+    /// alone.
     pub admin: BTreeMap<String, String>,
     /// The rooms and conversations to open at the start.
     pub rooms: Vec<RoomRef>,
@@ -83,7 +84,7 @@ pub struct Config {
     pub quiet: Option<Quiet>,
     /// Called when the quiet hours have changed, to save them for the next start.
     pub keep_quiet: KeepQuiet,
-    /// Muted rooms, in which only mentions ask for the user's attention.
+    /// Muted rooms, in which only mentions count as unread.
     pub muted: BTreeSet<String>,
     /// Called when the muted rooms have changed, to save them for the next start.
     pub keep_muted: KeepRooms,
@@ -91,7 +92,7 @@ pub struct Config {
     pub ignored: Vec<UserName>,
     /// Called when the ignored users have changed, to save them for the next start.
     pub keep_ignored: KeepPeople,
-    /// Words that count as mentions of this user, as the user's name does.
+    /// Highlight words: a message that contains one counts as a mention of the user.
     pub words: Vec<String>,
     /// Shows texts as they were typed, without Markdown.
     pub plain: bool,

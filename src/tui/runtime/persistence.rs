@@ -40,8 +40,8 @@ impl Runtime {
         }
     }
 
-    /// Saves the drafts and the unseen mentions. This call blocks the screen, so while the user types, callers pass
-    /// `OnDisk::Later` to avoid waiting for the disk.
+    /// Saves the drafts and the unseen mentions. This call blocks the UI, so while the user is typing, callers pass
+    /// `OnDisk::Later` to skip the flush to disk.
     pub(super) fn save_drafts(&mut self, on_disk: OnDisk) {
         let drafts = drafts::collect(&mut self.state);
         let kept = self.drafts.save_shared(drafts, on_disk);
@@ -53,8 +53,8 @@ impl Runtime {
         self.report_save_error("which mentions are unread", kept);
     }
 
-    /// Saves everything at the end of the program, however it ends: read markers, unsent messages, drafts and the shown
-    /// room.
+    /// Saves everything when the program exits, whether normally or with an error: read markers, unsent messages,
+    /// drafts and the shown room.
     ///
     /// # Errors
     /// Returns what could not be saved, and why, so that the caller can report it after the screen has closed.

@@ -14,7 +14,7 @@ pub struct Me {
     pub name: String,
     pub uid: Uid,
     pub away: bool,
-    /// Whether the user has a password.
+    /// Whether the user is a member, that is, has a password. If not, the user is a guest.
     pub member: bool,
     /// Whether the session may see the nodes' statistics.
     pub admin: bool,
@@ -49,8 +49,8 @@ impl Me {
     }
 
     fn is_mentioned_in_text(&self, text: &str) -> bool {
-        // Search the raw text first. Most texts have no match, which saves parsing their Markdown to exclude code and
-        // links.
+        // Search the raw text first, because most texts have no match. Only a text with a match needs its Markdown
+        // parsed, to exclude mentions inside code and links.
         !self.mentions_in(text).is_empty()
             && prose(&sanitize_text(text, true))
                 .iter()

@@ -93,8 +93,8 @@ impl MonitoredNode {
         push_sample(&mut self.samples, sample);
     }
 
-    /// Returns the CPU use over the last ten updates. The time between two updates is too short to distinguish a low
-    /// CPU use from none.
+    /// Returns the CPU use over the last ten updates. A single update interval would be too short to tell low CPU use
+    /// from zero.
     pub fn cpu_percent(&self) -> Option<f64> {
         let last = self.samples.back()?;
         let newest = self.samples.iter().rev().take(11);
@@ -108,8 +108,8 @@ impl MonitoredNode {
         (passed_us >= CPU_FROM_US).then(|| used_ms * 1e5 / passed_us as f64)
     }
 
-    /// Returns how much a counter rose in the last minute, or since the monitoring began. After a restart of the node,
-    /// its counters start from zero; this function takes that into account.
+    /// Returns how much a counter rose in the last minute, or since monitoring began if that is more recent. Allows for
+    /// a restart of the node, which resets its counters to zero.
     pub fn increase_last_minute(&self, of: fn(&Sample) -> u64) -> u64 {
         let Some(last) = self.samples.back() else {
             return 0;
@@ -136,7 +136,7 @@ impl MonitoredNode {
         (passed_us >= 30_000_000).then(|| (grown * 3.6e9 / passed_us as f64) as i64)
     }
 
-    /// Returns the largest value that `of` returns for the node's links that are up.
+    /// Applies the function `of` to each of the node's links that is up, and returns the largest result.
     pub fn worst_link<T: Ord + Default>(
         &self,
         of: impl Fn(&crate::protocol::stats::PeerFigures) -> T,
