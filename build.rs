@@ -1,6 +1,6 @@
-//! Compresses the files of the chat's web page at build time. The best compression is slow: if the web server
-//! compressed the files at each start, its start would take much longer. The repository holds only the uncompressed
-//! files, because different versions of a compressor write different output.
+//! Compresses the files of the chat's web page at build time. The highest compression level is slow, so compressing at
+//! run time would make the web server start much more slowly. The compressed files are not checked in, because
+//! different versions of a compressor write different output.
 //!
 //! This script writes `assets.rs`, a list of `File { path, plain, brotli, gzip }`, into cargo's `OUT_DIR`.
 

@@ -102,7 +102,7 @@ try {
   alice.resize(wide.columns, wide.rows);
   alice.press("F2");
   await alice.shows("EVENTS");
-  // Sends messages for this many seconds, at a rate that rises and falls, so that the picture's graphs show a curve.
+  // Sends messages at a rate that rises and falls, so that the graphs in the picture show a curve.
   const waves = async (seconds) => {
     for (let tenth = 0; tenth < seconds * 10; tenth++) {
       const count = Math.round(8 + 7 * Math.sin(tenth / 18));

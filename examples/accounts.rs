@@ -51,15 +51,15 @@ const MESSAGE_PAUSE: Duration = Duration::from_millis(20);
 /// The example compares an open room with a private room. Each has this number of people.
 const ROOM_PEOPLE: usize = 100;
 
-/// The first manager of the private room adds the users whose index is below this limit, and a second manager adds the
-/// rest. It takes two managers, because the node lets one user change members only about 100 times a day.
+/// Two managers fill the private room, because the node allows one user only about 100 membership changes a day. The
+/// first manager adds the users whose index is below this number, and the second adds the rest.
 const ADDED_BY_ONE: usize = 60;
 
 /// In each repetition of the comparison, the open room and the private room each get this many messages.
 const ROOM_MESSAGES: usize = 2_000;
 
-/// In each repetition of the comparison, a user sends this many requests about a private room of other people, and as
-/// many about a room that does not exist.
+/// In each repetition, a non-member sends this many requests about a private room, and the same number about a room
+/// that does not exist.
 const QUESTIONS: u32 = 4_000;
 
 /// The number of repetitions of each comparison. Each repetition measures both sides, for example an open and a private
@@ -91,7 +91,7 @@ async fn measure_sessions(folder: &Path) -> Result<(), BoxError> {
 /// Returns how much memory one idle session takes in the node, in KiB.
 async fn session_kib(folder: &Path, name: &str, inside_tls: bool) -> Result<f64, BoxError> {
     let node = Node::start(folder, name)?;
-    // The first 100 sessions do not count, because the node also fills its caches during them.
+    // The first 100 sessions are a warm-up in which the node fills its caches, so the measurement leaves them out.
     let mut sessions = Vec::new();
     let mut before = 0;
     for number in 0..IDLE_SESSIONS + 100 {
@@ -402,7 +402,7 @@ impl Node {
         })
     }
 
-    /// Returns the memory that only this process uses, in KiB.
+    /// Returns the anonymous memory of the node's process (`Pss_Anon`), in KiB.
     fn memory_kib(&self) -> Result<i64, BoxError> {
         let rollup = std::fs::read_to_string(format!("/proc/{}/smaps_rollup", self.child.id()))?;
         let line = rollup.lines().find(|line| line.starts_with("Pss_Anon:"));
@@ -428,7 +428,7 @@ impl Drop for Node {
     }
 }
 
-/// Returns the path of a program that was built together with this one.
+/// Returns the path of the binary `name` from the same build as this example.
 fn sibling_program(name: &str) -> Result<PathBuf, BoxError> {
     let own = std::env::current_exe()?;
     let target = own.ancestors().nth(2).ok_or("no target folder")?;

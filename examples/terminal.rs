@@ -6,8 +6,8 @@
 //!
 //! The example fills one room of a node with MESSAGES messages (default: 1,000,000). Then it measures the following,
 //! and prints each result beside its target:
-//! - the time from the program's start to its first screen and to the newest message,
-//! - the time from a key press to its letter on the screen while 1,000 messages a second arrive,
+//! - how soon after its start the client draws its first screen, and how soon it shows the newest message,
+//! - the time from a key press until the letter appears on the screen, while 1,000 messages a second arrive,
 //! - the time from pressing Page Up or Page Down until the screen has scrolled, in a room of 100 messages and one of
 //!   100,000,
 //! - the client's memory at its start and after 100,000 messages have arrived,
@@ -46,7 +46,7 @@ const MANY_MESSAGES: usize = 100_000;
 
 /// Length of each measurement of the node's processor time.
 const CPU_SAMPLE: Duration = Duration::from_secs(10);
-/// Number of processor-time measurements with an open monitoring pane, and as many without.
+/// The node's processor time is measured this many times with the monitoring pane open, and equally often without it.
 const CPU_SAMPLES: usize = 8;
 /// Messages a second during the measurements of processor time.
 const LIGHT_TRAFFIC: u32 = 100;
@@ -102,7 +102,7 @@ fn measure(folder: &Path, count: usize) -> Result<(), BoxError> {
     measure_pane(folder, &node)
 }
 
-/// Measures the time from the program's start to its first screen and to the newest message.
+/// Measures how soon after its start the client draws its first screen, and how soon it shows the newest message.
 fn measure_startup(folder: &Path, node: &Node, count: usize) -> Result<(), BoxError> {
     let newest = format!("message {} of", count - 1);
     let (mut first, mut full) = (Vec::new(), Vec::new());
@@ -121,7 +121,7 @@ fn measure_startup(folder: &Path, node: &Node, count: usize) -> Result<(), BoxEr
     Ok(())
 }
 
-/// Measures the time from a key press to its letter on the screen while many messages arrive.
+/// Measures the time from a key press until the letter appears on the screen, while many messages arrive.
 fn measure_keys(folder: &Path, node: &Node) -> Result<(), BoxError> {
     let mut client = Terminal::start(folder, node, "lobby")?;
     client.wait_until(|screen| screen.contains("of a long log"))?;
@@ -253,7 +253,7 @@ fn print_times(what: &str, times: &mut [Duration], wanted: &str) {
     );
 }
 
-/// Returns the path of a program that was built together with this one.
+/// Returns the path of the binary `name` from the same build as this example.
 fn sibling_program(name: &str) -> Result<PathBuf, BoxError> {
     let own = std::env::current_exe()?;
     let target = own.ancestors().nth(2).ok_or("no target folder")?;
@@ -300,7 +300,7 @@ impl Node {
         Ok(spent.as_secs_f64() / began.elapsed().as_secs_f64() * 100.0)
     }
 
-    /// Waits until the node has indexed all messages for the search. From then on, it uses almost no processor time.
+    /// Waits until the node uses almost no processor time, which shows that it has finished building the search index.
     fn wait_indexed(&self) -> Result<(), BoxError> {
         let until = Instant::now() + INDEX_DEADLINE;
         loop {
@@ -501,8 +501,8 @@ impl Terminal {
         Ok(())
     }
 
-    /// Returns the client's resident memory in MiB, first with shared pages counted in full (RSS), then with each
-    /// shared page divided by the number of processes that use it (PSS).
+    /// Returns the client's RSS and PSS in MiB. RSS counts shared pages in full; PSS divides them among the processes
+    /// that share them.
     fn memory(&self) -> Result<(f64, f64), BoxError> {
         let pid = self.child.process_id().ok_or("no process")?;
         let text = fs::read_to_string(format!("/proc/{pid}/smaps_rollup"))?;

@@ -133,8 +133,8 @@ const HIDDEN_FROM_ENGINES: &[&str] = &[
     "node::stats",
 ];
 
-/// The only file of the node that may use `src/node/cluster` from outside. The file contains `Node::start`, which picks
-/// that module as the default way to link nodes.
+/// The only file in `src/node` that may use the `cluster` module without being part of it. The file contains
+/// `Node::start`, which picks `cluster` as the default replication engine.
 const DEFAULT_ENGINE_FILE: &str = "src/node/mod.rs";
 
 /// Names that must not occur in `src/protocol`, because that module does no I/O and reads no clock.
@@ -146,7 +146,8 @@ const BANNED_IN_PROTOCOL: &[&str] = &[
     "Instant::now",
 ];
 
-/// Tests in `src/protocol` that may read files, because they compare files of the repository with the code.
+/// Test files that are exempt from the ban on file I/O in `src/protocol`, because they check that files in the
+/// repository match the code.
 const PROTOCOL_FILE_TESTS: &[&str] = &[
     "src/protocol/docs_tests.rs",
     "src/protocol/golden_tests.rs",
@@ -168,8 +169,8 @@ fn every_function_named_in_the_architecture_page_exists() {
         };
         let code = fs::read_to_string(repository_root().join(folder).join(file)).unwrap();
         let (functions, _) = rest.split_once(" | ").unwrap();
-        // A name in parentheses, such as (`Effect::Send`), is an enum variant that the function before it handles. The
-        // test looks for such a name without `fn` in front.
+        // The table row lists function names. The exception is a name in parentheses, such as (`Effect::Send`): that is
+        // an enum variant, so the test searches the source file for the bare name, without `fn`.
         let names = functions.split('`').collect::<Vec<_>>();
         for name in names.chunks(2).filter_map(|pair| pair.get(1)) {
             let forms =

@@ -1,7 +1,7 @@
 //! A chat server whose nodes replicate all messages, and its clients. The modules in reading order:
 //!
 //! - [`protocol`]: the messages on the wire, as plain data.
-//! - [`listen`]: accepts connections on every port.
+//! - [`listen`]: the accept loop for all listening ports.
 //! - [`starttls`]: TLS between the nodes and their clients.
 //! - [`node`]: the server: store, rooms, presence, cluster.
 //! - [`client`]: the connection of the terminal client and of scripts to a node. If the connection

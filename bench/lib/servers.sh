@@ -1,7 +1,7 @@
 # Functions that start and stop servers; sourced by bench/run.
 #
 # PIDS, ADDRESSES and PEERS map a server's name to its process id, its address for clients and its address for other
-# nodes. The functions kill only processes in PIDS. The caller sets the variables work, bench, generator and programs.
+# nodes. The functions kill only processes in PIDS. The caller must set $work, $bench, $generator and $programs.
 # shellcheck shell=bash disable=SC2154,SC2034
 declare -A PIDS ADDRESSES PEERS
 

@@ -1,5 +1,5 @@
 //! The `chat` program: `chat up` starts a complete chat on this machine, and scripts use commands such as `chat send`.
-//! The executable also contains the other programs: for example, it runs a node if it is called through a link named
+//! The executable also contains the other programs: for example, it runs a node if it is called through a symlink named
 //! `chat-node`.
 
 use std::process::ExitCode;

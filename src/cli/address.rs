@@ -6,11 +6,11 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use unicode_normalization::UnicodeNormalization;
 use url::Url;
 
-/// The default port for clients of a node.
+/// The default port on which a node accepts clients.
 const CLIENT_PORT: u16 = 9001;
 
-/// The ports on which nodes usually accept clients. An `http://` URL normally names a web bridge, but with one of these
-/// ports it names a node, for compatibility with version 0.1.0.
+/// The ports on which nodes usually accept clients. For compatibility with version 0.1.0, an `http://` URL with one of
+/// these ports is read as a node's address. Any other URL points to a web bridge.
 const NODE_PORTS: std::ops::Range<u16> = CLIENT_PORT..9100;
 
 /// The default port for links between nodes.
@@ -29,13 +29,13 @@ struct ParsedAddress {
     port: Option<u16>,
 }
 
-/// Returns the client address of a node as `host:port`. A port alone means this machine.
+/// Parses the address at which a node accepts clients, and returns `host:port`. A port alone means this machine.
 pub(super) fn address(typed: &str) -> Result<String, String> {
     connect_address(typed, CLIENT_PORT)
 }
 
-/// Returns the client address of a node as `host:port`, or the address of a web bridge (the server between browsers and
-/// nodes) as a URL without a slash at its end.
+/// Parses the address of a node or of a web bridge. Returns `host:port` for a node, and a URL without a trailing slash
+/// for a bridge.
 pub(super) fn node_or_bridge_address(typed: &str) -> Result<String, String> {
     let text = typed.trim().trim_matches(QUOTES);
     let scheme = text

@@ -7,13 +7,13 @@ use super::value_parsers;
 use crate::client::query;
 use crate::protocol::text::clean;
 
-/// Prompts for addresses until a node answers at one, and returns that address. An empty line ends the prompt early:
-/// the result is then the last typed address, which the client should keep trying, or `None` if the client should keep
-/// trying its original nodes. `why` lists the original nodes, each with its connection error. `is_usual` is true if
-/// they are the default nodes of `chat up`.
+/// Asks for an address until a node answers there, and returns that address. If the user just presses Enter, returns
+/// the last address typed, so that the client keeps trying it. If the user has typed no address, returns `None`, and
+/// the client keeps trying its original nodes. `why` lists these nodes with their connection errors. `is_usual` is true
+/// if they are the default nodes of `chat up`.
 ///
 /// # Errors
-/// When the input ends.
+/// At the end of the input (EOF).
 pub(super) async fn prompt(
     input: &mut impl BufRead,
     is_usual: bool,

@@ -18,13 +18,14 @@ use crate::nearest_word::nearest;
 use crate::text_file;
 use crate::tui::keymap::{Keymap, Rebinding};
 
-/// The tables that a file may have.
+/// The TOML tables that a configuration file may have.
 pub const TABLES: [&str; 4] = ["chat", "node", "web", "tui"];
 
-/// Options that a configuration file cannot have.
+/// Options that cannot be set in the configuration file.
 const EXCLUDED_OPTIONS: [&str; 5] = ["config", "ready-fd", "check-config", "help", "version"];
 
-/// The option `--keys`. In the file, it may also be a table that maps actions of the terminal client to keys.
+/// The option `--keys`. In the configuration file, it may also be a table that maps actions of the terminal client to
+/// key bindings.
 const KEYS: &str = "keys";
 
 /// An error quotes at most this many characters of a wrong value or line.
@@ -94,8 +95,8 @@ pub(super) fn check_all(path: &Path) -> Result<(), ExitError> {
     Ok(())
 }
 
-/// Returns the error message for a top-level name in the configuration file that is no known table. If an option has
-/// this name, the message says in which table the option belongs.
+/// Returns the error message for an unknown top-level key in the configuration file. If the key is the name of an
+/// option, the message says in which table the option belongs.
 fn unknown_table(name: &str) -> String {
     let homes = Program::ALL.into_iter().filter(|program| {
         let options = program.options();
@@ -281,7 +282,7 @@ fn key_name<'a>(value: &'a DeValue<'_>) -> Result<&'a str, String> {
     }
 }
 
-/// Checks the values with the parsers of the command line.
+/// Validates the values with the same clap parsers that validate the command line.
 fn check_value(command: &Command, key: &str, arg: &Arg, values: &[String]) -> Result<(), String> {
     if option_values::is_flag(arg) {
         return Ok(());

@@ -1,5 +1,5 @@
-//! Merges the settings of a program: an option overrides an environment variable, a variable overrides the file, and
-//! the file overrides the default.
+//! Merges the settings of a program: a command line option overrides an environment variable, which overrides the
+//! configuration file, which overrides the default.
 //!
 //! Each of these sources is a layer. The values of all layers become one command line, and clap parses it. So every
 //! layer has the same names, formats and checks. If values of two layers conflict, only the overriding layer's value is
@@ -42,7 +42,7 @@ enum Layer {
     File,
 }
 
-/// An option with the values that one source (arguments, environment variables or file) gives it.
+/// An option and its values from one source: the command line, the environment or the configuration file.
 #[derive(Debug)]
 struct LayerValue<'a> {
     arg: &'a Arg,
@@ -52,7 +52,8 @@ struct LayerValue<'a> {
 }
 
 impl ConfigLayers {
-    /// Reads the options of `P` from the arguments (the program's name first), the environment variables and the file.
+    /// Reads the options of `P` from `arguments`, the environment variables and the configuration file. `arguments`
+    /// begins with the program's name.
     ///
     /// # Errors
     /// When any of them cannot be read, and for `--help` and `--version`.
@@ -100,8 +101,8 @@ impl ConfigLayers {
         P::try_parse_from(whole).map_err(|error| match self.value_error(&error, &given) {
             Some(stop) => stop,
             None => {
-                // Parses only the typed arguments again, so that the error does not mention options from variables or
-                // the file.
+                // Parses the user's command line again by itself, so that the error does not mention options from the
+                // environment or the configuration file.
                 let own = bare.clone().try_get_matches_from(arguments).err();
                 let own = own.filter(|own| own.kind() == error.kind());
                 usage(own.unwrap_or(error))
@@ -135,7 +136,7 @@ impl ConfigLayers {
             Err(error) => error,
         };
         match error.kind() {
-            // An environment variable or the file may provide the missing option.
+            // An environment variable or the configuration file may provide the missing option.
             ErrorKind::MissingRequiredArgument => {
                 loose.ignore_errors(true).try_get_matches_from(arguments)
             }
@@ -238,7 +239,7 @@ impl ConfigLayers {
         Ok(items.unwrap_or_else(|| new.values.clone()))
     }
 
-    /// Returns the option, variable or key that set a value, for messages.
+    /// Names the option, environment variable or configuration key that set a value, for use in error messages.
     fn source_name(&self, given: &LayerValue<'_>) -> String {
         let long = given.arg.get_long().unwrap_or_default();
         match given.layer {
@@ -334,7 +335,7 @@ fn explain_clap_error(typed: CommandLine<'_>, mut error: clap::Error) -> ExitErr
     ExitError::Usage(Box::new(error))
 }
 
-/// Returns the options that were typed.
+/// Returns the options that the user gave on the command line.
 fn from_arguments<'a>(command: &'a Command, matches: &ArgMatches) -> Vec<LayerValue<'a>> {
     let typed = command.get_arguments().filter(|arg| {
         matches.value_source(arg.get_id().as_str()) == Some(ValueSource::CommandLine)
@@ -385,7 +386,7 @@ fn merged_arguments(
     line
 }
 
-/// Returns true if `new` is the configuration file's `secret-file` and `$CHAT_SECRET_KEY` is set, which overrides it.
+/// Returns true if `new` is the `secret-file` setting from the configuration file, and `$CHAT_SECRET_KEY` overrides it.
 fn is_overridden_by_secret(new: &LayerValue<'_>) -> bool {
     new.layer == Layer::File
         && new.arg.get_id() == "secret_file"
@@ -420,7 +421,8 @@ fn parse_flag(value: &OsStr, variable: &str) -> Result<OsString, ExitError> {
     }
 }
 
-/// Returns the commands whose options a program's table in the file can set: the program itself, or its subcommands.
+/// Returns the subcommands of a program, or the program itself if it has none. The program's table in the configuration
+/// file can set the options of these commands.
 pub(super) fn subcommands(command: &Command) -> Vec<&Command> {
     let parts: Vec<&Command> = command.get_subcommands().collect();
     if parts.is_empty() {

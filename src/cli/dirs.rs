@@ -6,8 +6,8 @@ use directories::ProjectDirs;
 
 use super::exit_error::{ExitError, failure};
 
-/// The data folder of the systemd services, node and web bridge, that the Debian and RPM packages install. Only root
-/// and the OS user that runs the services can read it.
+/// The data folder of the two systemd services (node and web bridge) from the Debian and RPM packages. Only root and
+/// the OS user that runs the services can read it.
 pub(super) const SERVICE_DIR: &str = "/var/lib/chat";
 
 /// The cluster secret of the node that runs as a systemd service. Installing the package creates this file.
@@ -50,8 +50,8 @@ pub(super) fn node_dir(data: Option<&Path>, name: &str) -> Result<PathBuf, ExitE
     }
 }
 
-/// Returns one of the user's XDG folders. A container may run under a user id that has no account, and so no home
-/// folder. In this case, the function falls back to the environment variable that `variable` names.
+/// Returns one of the OS user's XDG folders. Without a home folder, it relies on the environment variable `variable`
+/// alone. That happens in a container that runs under a user id without an account.
 fn xdg_dir(variable: &str, usual: fn(&ProjectDirs) -> PathBuf) -> Option<PathBuf> {
     if let Some(folders) = ProjectDirs::from("", "", "chat") {
         return Some(usual(&folders));

@@ -16,8 +16,7 @@ use crate::protocol::{ClientFrame, HistoryRange, Re, RoomRef, ServerFrame, Ts};
 
 const PROGRAM: &str = "chat export";
 
-/// If a node cannot answer a request yet and does not say how long to wait, the program repeats the request after this
-/// pause.
+/// The delay before retrying a request that a node cannot answer yet, unless the node specifies a delay.
 const RETRY_DELAY: Duration = Duration::from_secs(1);
 
 pub(super) async fn run(args: &Export) -> Result<(), ExitError> {

@@ -1,5 +1,5 @@
-//! Finds and stores the token with which a user signs in at a node. There is one file for each name. All programs of
-//! one person use the same file, so that `chat send` is the same user as an open `chat-tui`.
+//! Finds and stores the token with which a user signs in at a node. Each user name has one token file. All programs of
+//! an OS user share that file, so that `chat send` and a running `chat-tui` sign in as the same chat user.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -25,8 +25,8 @@ pub(super) struct Identity {
     pub(super) name: UserName,
     /// The token of an earlier session.
     pub(super) token: Option<String>,
-    /// The file that stores the token. `None` if the user has no home folder, and for an app (a script with its own
-    /// token).
+    /// The file that stores the token. `None` if the OS user has no home folder, or if the token is a script's app
+    /// token.
     file: Option<PathBuf>,
     /// The file to use if `file` holds the token of another cluster.
     cluster_file: Option<PathBuf>,
@@ -36,8 +36,8 @@ pub(super) struct Identity {
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum TokenStored {
     InPlace,
-    /// The new token went into a separate file. The path is that of the usual file, which keeps the old token because
-    /// another cluster may still accept it.
+    /// The new token went into a separate file, because another cluster may still accept the old token. The `PathBuf`
+    /// is the file with the old token.
     Separately(PathBuf),
 }
 
@@ -94,10 +94,10 @@ impl Identity {
         }
     }
 
-    /// Stores the token that a node has issued. If the file holds a token of a different user id, there are two cases.
-    /// If another program wrote that token meanwhile, the file stays unchanged, so that both programs sign in as the
-    /// same user next time. If the node has rejected that token, the new one goes into a separate file, because another
-    /// cluster may still accept the old one.
+    /// Stores the token that a node has issued. The token file may already hold a token with a different user id. If
+    /// another program has just written that token, the file stays unchanged, so that both programs sign in as the same
+    /// user next time. If instead the node has rejected the stored token, the new token goes into a separate file,
+    /// because another cluster may still accept the stored one.
     ///
     /// # Errors
     /// When the file cannot be written. The program then signs in as a different user at its next start.
@@ -176,8 +176,8 @@ fn is_expired(token: &str) -> bool {
         .is_some_and(|payload| now_us.saturating_sub(payload.issued) > TOKEN_VALID_US)
 }
 
-/// Returns the login name without the characters that the chat does not allow in names. It reads the environment
-/// variables first, and then the password database, because a service or a cron job may not have the variables.
+/// Returns the login name without the characters that the chat does not allow in names. Reads `$USER` and `$LOGNAME`,
+/// and falls back to the passwd database, because a service or a cron job may lack these variables.
 pub(super) fn login_name() -> Option<UserName> {
     let told = ["USER", "LOGNAME"].map(std::env::var).into_iter().flatten();
     first_name(told.chain(std::iter::once_with(system_login).flatten()))
@@ -203,7 +203,7 @@ fn without_domain(login: &str) -> &str {
     name.split_once('@').map_or(name, |(name, _)| name)
 }
 
-/// Returns the name of this process's user in the password database.
+/// Looks up the login name of this process's OS user in the passwd database.
 fn system_login() -> Option<String> {
     let user = nix::unistd::User::from_uid(nix::unistd::getuid());
     user.ok().flatten().map(|user| user.name)
@@ -253,7 +253,8 @@ mod tests {
 
     #[test]
     fn the_login_name_matches_the_output_of_id() {
-        // The program `id` reads the same password database. If the database lacks this user, both find no name.
+        // The program `id` also reads the passwd database. If the OS user is not in it, neither `id` nor our code finds
+        // a name.
         let output = std::process::Command::new("id")
             .arg("-un")
             .output()

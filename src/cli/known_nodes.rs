@@ -1,5 +1,6 @@
 //! Remembers the addresses of the nodes that the OS user's clients have connected to, and of the other nodes in the
-//! same clusters. A client that starts later with one address, or none, can then use any node of the cluster.
+//! same clusters. At a later start, a client can therefore use any node of the cluster, even if the user gives only one
+//! address or none.
 //!
 //! The file has one line per cluster: `[*] [FINGERPRINT] ADDRESS...`. The star marks the default cluster, which
 //! programs use if they are started without an address. The fingerprint of the cluster's secret is present if the
@@ -11,7 +12,7 @@ use super::dirs;
 use crate::client::machine::NODES_MAX;
 use crate::private_file::{self, OnDisk};
 
-/// Maximum number of clusters that are remembered: the default one and those that were added last.
+/// Maximum number of remembered clusters. Above it, the oldest cluster other than the default one is dropped.
 const CLUSTERS_MAX: usize = 32;
 
 /// Maximum number of bytes of the file that are read.
@@ -21,7 +22,7 @@ const DEFAULT_MARKER: &str = "* ";
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct KnownNodes {
-    /// The cluster that was added last comes first. No address belongs to two clusters.
+    /// The clusters, most recently added first. No address belongs to two clusters.
     clusters: Vec<Cluster>,
 }
 
@@ -34,7 +35,7 @@ struct Cluster {
 }
 
 impl KnownNodes {
-    /// Reads the file that earlier starts have written. An unreadable file counts as empty.
+    /// Reads the file of known nodes, which earlier runs have written. An unreadable file counts as empty.
     pub(super) fn read() -> KnownNodes {
         use std::io::Read;
         let mut text = String::new();
@@ -81,7 +82,7 @@ impl KnownNodes {
         self.clusters.iter().map(line).collect()
     }
 
-    /// Returns the nodes of the default cluster, the last used one first.
+    /// Returns the nodes of the default cluster, most recently used first.
     pub(super) fn default_nodes(&self) -> &[String] {
         self.default_cluster()
             .map_or(&[], |system| system.nodes.as_slice())
@@ -115,8 +116,9 @@ impl KnownNodes {
         all
     }
 
-    /// Adds a cluster's list of nodes, as reported by the first node in `told`. Keeps known nodes of the cluster that
-    /// the list lacks, because they may only be down. Removes the listed addresses from all other clusters.
+    /// Adds the nodes of one cluster. `told[0]` is the node that reported the list. A known node of that cluster is
+    /// kept even if it is missing from the list, because it may just be down. The listed addresses are removed from all
+    /// other clusters.
     fn add_nodes(&mut self, told: &[String]) {
         let Some(teller) = told.first() else {
             return;

@@ -39,10 +39,10 @@ const REGISTRY: &str = "nodes";
 /// The file in a node's data folder that has the fingerprint of the cluster's secret.
 const CLUSTER_FILE: &str = "cluster";
 
-/// A node as it registered itself at its start.
+/// A node's record in the registry, which the node wrote when it started.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct LocalNode {
-    /// The address for clients on this machine.
+    /// The address at which clients on this machine can connect to the node.
     pub address: String,
     pub node: String,
     pub data: PathBuf,
@@ -114,7 +114,7 @@ pub(super) fn registered_nodes() -> Vec<LocalNode> {
     folders.flat_map(|folder| read_nodes(&folder)).collect()
 }
 
-/// Explains why a command that manages a node of this machine has found none.
+/// Returns the error message for a management command that has found no node on this machine.
 pub(super) fn no_node_message() -> String {
     let has_service = Path::new(dirs::SERVICE_DIR).exists();
     match (has_service, nix::unistd::geteuid().is_root()) {
@@ -155,10 +155,10 @@ fn read_nodes(folder: &Path) -> Vec<LocalNode> {
     found.into_iter().map(|(_, running)| running).collect()
 }
 
-/// Returns the admin tokens of the OS user's nodes. Each token appears under two kinds of key, such as `n1` and
-/// `127.0.0.1:9001 n1`. The address alone would be unsafe as a key, because another node may listen there later and
-/// must not receive the token. If several nodes share a name, the key `n1` belongs to the node in the default data
-/// folder, or else to the node that registered last.
+/// Returns the admin tokens of the OS user's nodes, keyed by node name (`n1`) and by address plus name
+/// (`127.0.0.1:9001 n1`). The address alone would be unsafe as a map key, because another node may listen there later
+/// and must not receive the token. If several nodes are named `n1`, the entry `n1` holds the token of the node in the
+/// default data folder, or else of the node that registered last.
 pub(super) fn admin_tokens() -> BTreeMap<String, String> {
     let token = |folder: &Path| {
         let token = std::fs::read_to_string(folder.join(ADMIN_TOKEN)).ok()?;
@@ -186,8 +186,8 @@ pub(super) fn admin_tokens() -> BTreeMap<String, String> {
 }
 
 impl LocalNode {
-    /// Returns the addresses at which the node can be reached. Uses only the IP addresses in `here`, which this machine
-    /// has now, because another machine may have taken over an address since the node started.
+    /// Returns the addresses at which the node can be reached. `here` lists this machine's current IP addresses. Any
+    /// other IP address is left out, because another machine may have taken it over since the node started.
     fn addresses(&self, here: &[IpAddr]) -> Vec<SocketAddr> {
         let Ok(told) = self.address.parse::<SocketAddr>() else {
             return Vec::new();

@@ -7,7 +7,7 @@ use tracing_subscriber::fmt::MakeWriter;
 
 use crate::protocol::text::clean;
 
-/// Sends the diagnostic log to standard error, one line without control characters for each entry.
+/// Sends the diagnostic log to standard error. Each entry is one line without control characters.
 pub(super) fn start_log(filter: &str) {
     let filter = EnvFilter::try_new(filter).unwrap_or_default();
     let log = tracing_subscriber::fmt()

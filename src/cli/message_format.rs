@@ -1,5 +1,5 @@
-//! Formats messages as lines, for people and as JSON for programs. Neither form lets control characters in a message
-//! reach the terminal.
+//! Formats messages as text lines for people, or as JSON lines for programs. Neither form lets control characters in a
+//! message reach the terminal.
 
 use std::fmt::Write;
 use std::time::{Duration, Instant};
@@ -90,7 +90,7 @@ pub(super) fn json_line(message: &Message) -> String {
     escape_json(&serde_json::to_string(message).unwrap_or_default()) + "\n"
 }
 
-/// Escapes all characters of the JSON that a terminal would act on.
+/// Escapes the characters in a JSON text that a terminal would interpret instead of displaying them.
 pub(super) fn escape_json(json: &str) -> String {
     let mut line = String::with_capacity(json.len() + 1);
     for c in json.chars() {

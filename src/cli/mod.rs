@@ -71,8 +71,8 @@ pub enum Program {
 impl Program {
     const ALL: [Program; 4] = [Program::Chat, Program::Node, Program::Web, Program::Tui];
 
-    /// Chooses the program by `argv[0]`. The packages install only the executable `chat`; the other programs are links
-    /// to it.
+    /// Chooses the program by `argv[0]`. The packages install only the executable `chat`; the other programs are
+    /// symlinks to it.
     pub fn from_command_name(called: Option<&OsStr>) -> Program {
         let name = called.and_then(|called| Path::new(called).file_name());
         let asked = |program: &Program| name == Some(OsStr::new(program.name()));
@@ -106,7 +106,7 @@ impl Program {
         }
     }
 
-    /// Returns the options without their environment variables.
+    /// Returns the program's clap definition, without the names of the options' environment variables.
     fn options(self) -> clap::Command {
         match self {
             Program::Chat => Chat::command(),
@@ -117,7 +117,7 @@ impl Program {
     }
 }
 
-/// Returns the options of a program with their environment variables.
+/// Returns a program's clap definition, in which each option names its environment variable.
 fn clap_definition(program: Program) -> clap::Command {
     let layers = program.layers();
     match program {

@@ -19,7 +19,8 @@ use crate::tui::monitor::{NOT_ADMIN_TEXT, UPDATE_INTERVAL_MS, json, report};
 
 const PROGRAM: &str = "chat-tui";
 
-/// The number of updates before `--once` prints, because the CPU use is computed from the difference of two updates.
+/// `--once` waits for this many stats updates before it prints, because the CPU use is computed from the difference
+/// between two updates.
 const ONCE_UPDATES: u32 = 2;
 
 /// If a node has no stats at the moment, the program waits at least this long before it asks again.

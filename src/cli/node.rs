@@ -249,8 +249,9 @@ const COPIES_DEFAULT: u32 = 2;
 /// The default rate limit of a session, in messages per second.
 const RATE_DEFAULT: u32 = 5;
 
-/// Returns the default peer port. If the client port is 0 (any free port), the peer port is any free port too, and the
-/// node does not search for other nodes: tests start nodes in this way, and so do users who avoid the default ports.
+/// Returns the default port for links between nodes. If `client_port` is 0 (any free port), this port is 0 too, and the
+/// node does not scan the default ports for other nodes. Tests use port 0, and so do users who want to avoid the
+/// default ports.
 fn default_peer_port(client_port: u16) -> PeerPort {
     let search = client_port != 0;
     let port = if search { PEER_PORT } else { 0 };
@@ -260,8 +261,8 @@ fn default_peer_port(client_port: u16) -> PeerPort {
     }
 }
 
-/// Returns n1 for 9001, n2 for 9002, … n99 for 9099, and for other ports a name with the whole port, such as n7000. For
-/// port 0, it uses the node's position in the list: n1, n2, …
+/// Names a node after its port: n1 for 9001, n2 for 9002, … n99 for 9099. Any other port appears in full, as in n7000.
+/// Nodes with port 0 are numbered by `index`: n1, n2, …
 fn default_name(port: u16, index: usize) -> String {
     match port {
         0 => format!("n{}", index + 1),
@@ -288,7 +289,7 @@ pub(super) fn client_port_request(config: &Config, option: &'static str) -> Port
 }
 
 /// Returns the address at which the node accepts other nodes, so that the program can check whether its port is free.
-/// Returns `None` if there is no such address, or if the node may choose another port.
+/// Returns `None` if the node has no peer port, or if it may fall back to another port.
 fn peer_port_request(config: &Config) -> Option<PortRequest> {
     let peer = config.peer.filter(|peer| !peer.search)?;
     Some(PortRequest {

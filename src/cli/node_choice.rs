@@ -1,8 +1,8 @@
 //! Chooses the nodes that a client connects to: the nodes given with `--node`, else those of the last session, else
 //! this machine's nodes on any port. If none of them answers, the client tries the other nodes of their cluster.
 //!
-//! Nodes of different clusters may run on one machine. A client therefore leaves a node that it has found by searching
-//! if that node does not accept the user's token. A user who has never connected has no token, and stays.
+//! Nodes of different clusters may run on one machine. So if a node that the client has found by searching rejects the
+//! user's token, the client disconnects from it. The client of a first-time user has no token, and stays connected.
 
 use std::collections::BTreeSet;
 use std::io;
@@ -23,7 +23,7 @@ use crate::text_file;
 use crate::web::config::NODES_DEFAULT;
 
 /// To find out which nodes are running, a program waits at most this long for their greetings. If no greeting arrives
-/// in time, the terminal UI starts anyway and shows that it is waiting.
+/// in time, the terminal UI starts anyway and shows that it is waiting for a node.
 const GREETING_TIMEOUT: Duration = Duration::from_millis(300);
 
 /// A client remembers the data folders of at most this many nodes on this machine. By its folder, the client recognizes
@@ -110,8 +110,8 @@ pub(super) async fn choose_nodes(named: &[String]) -> StartNodes {
     StartNodes::new(nodes, false, true)
 }
 
-/// Returns the nodes that a web bridge (a server for browsers) tries first, and those that it tries if none of them
-/// answers. A node of the wrong cluster does no harm here, because it refuses a bridge that lacks its cluster's secret.
+/// Returns two lists of nodes for a web bridge: the nodes to try first, and the fallbacks. A node of the wrong cluster
+/// does no harm here, because it refuses a bridge that lacks its cluster's secret.
 pub(super) fn bridge_nodes(named: &[String]) -> (Vec<String>, Vec<String>) {
     let first = if named.is_empty() {
         default_nodes()
@@ -147,7 +147,7 @@ fn default_nodes() -> Vec<String> {
     NODES_DEFAULT.map(str::to_owned).to_vec()
 }
 
-/// Returns the address of a node that an earlier version of the programs saved at its first start.
+/// Reads the node address from the file `address`, which earlier versions wrote at their first start.
 fn legacy_address() -> Option<String> {
     let file = dirs::state_dir().ok()?.join("address");
     let text = text_file::read(&file).ok()?;
@@ -184,9 +184,9 @@ pub(super) struct Search {
     /// Whether the search also returns the admin tokens of the OS user's nodes.
     pub(super) admin: bool,
     reached: Option<String>,
-    /// The cluster fingerprints and the data folders of the local nodes that the client has reached. A fingerprint
-    /// identifies the other local nodes of the same cluster. A node of an earlier version registers no fingerprint, but
-    /// its data folder identifies that node even after its port has changed.
+    /// The cluster fingerprints and the data folders of the local nodes that the client has connected to. A local node
+    /// belongs to the client's cluster if its fingerprint or its data folder is listed here. The data folder serves for
+    /// nodes of earlier versions: they register no fingerprint, and their port may change.
     clusters: BTreeSet<String>,
     data_folders: BTreeSet<PathBuf>,
 }
@@ -297,7 +297,7 @@ async fn first_reachable(addresses: Vec<String>) -> Option<String> {
     answers.into_iter().flatten().next()
 }
 
-/// Checks at all addresses at the same time whether a node answers.
+/// Probes all addresses concurrently, to find out whether any node answers.
 async fn probe_any(addresses: &[String]) -> Reachable {
     let greet = |address: &String| {
         let address = address.clone();

@@ -22,7 +22,7 @@ pub(super) fn is_list(arg: &Arg) -> bool {
     matches!(arg.get_action(), ArgAction::Append)
 }
 
-/// Splits the values into single items. Returns `None` if nothing has to change.
+/// Splits the values into single items. Returns `None` if the caller should keep the values as they are.
 pub(super) fn split_list(arg: &Arg, written: &[&str]) -> Option<Vec<String>> {
     if !is_list(arg) {
         return None;

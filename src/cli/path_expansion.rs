@@ -1,5 +1,5 @@
-//! Expands paths that no shell has expanded: from the settings file, from a service's variables, or from quoted
-//! arguments.
+//! Expands paths that no shell has expanded: from the configuration file, from a service's environment variables, or
+//! from quoted arguments.
 
 use std::ffi::{OsStr, OsString};
 use std::path::{Path, PathBuf};
@@ -8,7 +8,8 @@ use std::path::{Path, PathBuf};
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct ExpandedPath {
     pub path: PathBuf,
-    /// The result of the expansion, if `path` is the literal path instead because that exists.
+    /// The expanded path that was not used. Set only if the literal path exists, in which case `path` is the literal
+    /// path.
     pub shadowed: Option<PathBuf>,
 }
 

@@ -17,7 +17,7 @@ use crate::protocol::text::clean;
 /// there. It waits at most this long for the response.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// Maximum number of bytes to read from the response of the program on a taken port.
+/// Maximum number of response bytes to read when probing a port that another program has taken.
 const RESPONSE_BYTES_MAX: u64 = 16 * 1024;
 
 /// The service that uses a port.
@@ -37,7 +37,7 @@ pub(super) struct PortRequest {
 }
 
 /// Checks that all addresses are free by binding and releasing them. If another program takes a port after this check,
-/// the real bind reports it.
+/// the server's own bind reports the error later.
 ///
 /// # Errors
 /// For the first address that is not free. The error has the line to show to the user.

@@ -32,7 +32,7 @@ pub(super) struct ScriptClient {
     /// True if the session may have any user name, because the command only reads or an app token determines the name.
     pub accepts_any_name: bool,
     events: mpsc::Receiver<ClientEvent>,
-    /// The addresses at which no node answered before the first session opened, with the reasons.
+    /// The failed connection attempts before the first session: each address with its error.
     unreachable: Vec<(String, String)>,
     /// The address to which the client is connecting.
     current_address: String,
@@ -198,7 +198,7 @@ impl ScriptClient {
         Ok(event)
     }
 
-    /// Returns whether the room exists, without joining it, because a join would create it.
+    /// Returns whether the room exists. Does not join the room, because joining a missing room would create it.
     pub(super) async fn room_exists(&mut self, room: &RoomRef) -> Result<bool, ExitError> {
         let question = ClientFrame::History {
             room: room.clone(),

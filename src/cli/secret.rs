@@ -14,8 +14,9 @@ use crate::text_file;
 pub const SECRET_VARIABLE: &str = "CHAT_SECRET_KEY";
 
 /// Takes the secret from `file`, else from `$CHAT_SECRET_KEY`, else uses the generated secret that the OS user's
-/// programs share. The generated secret exists only on this machine, so it is not used if `far` is set. `far` is the
-/// first option that names another machine, such as `--node 10.0.0.5:9001`.
+/// programs share. `far` is the first command line option that points to another machine, such as
+/// `--node 10.0.0.5:9001`. If there is such an option, the generated secret is not used, because the other machine does
+/// not have it.
 ///
 /// # Errors
 /// When the secret is too short, cannot be read or created, or is missing although other machines take part.
@@ -60,8 +61,8 @@ fn read(path: &Path) -> Result<Secret, ExitError> {
     Ok(secret)
 }
 
-/// Parses a secret. A text gives the same secret in UTF-8 and UTF-16, and with any line end. Binary content is taken
-/// unchanged.
+/// Parses a secret. For text, neither the encoding (UTF-8 or UTF-16) nor the line ending affects the result. Binary
+/// content is used unchanged.
 fn parse(bytes: &[u8], place: &str) -> Result<Secret, String> {
     let text = text_file::decode(bytes).ok();
     let is_typed = |text: &String| !text.contains(|c: char| c.is_control() && !c.is_whitespace());

@@ -116,8 +116,8 @@ async fn wait_until_stored(
     }
 }
 
-/// Prints the recipient's new name if the node reports that the recipient was a guest and now signs in as another user.
-/// The recipient still gets the message.
+/// Prints the recipient's new name if the message was addressed to a guest who has since moved to another account. The
+/// recipient still gets the message.
 fn report_successor(frame: &ServerFrame) {
     if let ServerFrame::Account(answer @ AccountAnswer::Successor { .. }) = frame {
         for line in account_text::lines(answer, |_| String::new()) {
@@ -126,8 +126,8 @@ fn report_successor(frame: &ServerFrame) {
     }
 }
 
-/// Returns the error for a message that was not acknowledged in time. Prefers a node's reason for refusing the message
-/// to the reason for a lost connection, because a refusal says more.
+/// Returns the error for a message that was not acknowledged in time. If a node has refused the message, the error
+/// quotes that refusal, which is more informative than a connection error.
 fn timeout_error(course: &SendProgress) -> ExitError {
     let reason = course
         .last_error

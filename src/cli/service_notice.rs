@@ -5,7 +5,7 @@ use sd_notify::NotifyState;
 
 use super::ready_notice::ServingInfo;
 
-/// Reports that the program serves. `systemctl status` shows the addresses.
+/// Tells systemd that the program is ready. `systemctl status` shows the addresses.
 pub(super) fn ready(serving: &ServingInfo) {
     let nodes = serving
         .nodes

@@ -1,4 +1,4 @@
-//! `chat status`: prints the nodes of the cluster as one of them reports them.
+//! `chat status`: asks a node for the state of all nodes in the cluster, and prints it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;
@@ -30,7 +30,8 @@ pub(super) async fn run(args: &Status) -> Result<(), ExitError> {
     let Some(mut stats) = answer else {
         return Err(address_prompt::unreachable_error(&silent));
     };
-    // Reports a silent address as down only if `--node` named it, because a default address may never have had a node.
+    // An address that did not answer is reported as down only if the user gave it with `--node`. At a default address,
+    // a node may never have run.
     silent.retain(|(node, _)| args.node.contains(node));
     mark_unreachable(&mut stats, &silent);
     let text = if args.json {

@@ -17,7 +17,7 @@ use crate::tui::monitor::{NOT_ADMIN_TEXT, UPDATE_INTERVAL_MS};
 
 const PROGRAM: &str = "chat status";
 
-/// Pause between two tries to reach a node.
+/// Pause between two attempts to connect to a node.
 const RETRY_DELAY: Duration = Duration::from_millis(500);
 
 /// The node reports the state of all nodes once a second. The program waits until this many reports in a row say that
@@ -25,10 +25,10 @@ const RETRY_DELAY: Duration = Duration::from_millis(500);
 /// all other nodes in its first second.
 const COMPLETE_UPDATES: u32 = 3;
 
-/// Waits until all nodes are up and have all messages, and prints meanwhile what is missing.
+/// Waits until all nodes are up and have all messages, and meanwhile prints what it is waiting for.
 ///
 /// # Errors
-/// When the nodes do not accept this user as their administrator, or a signal arrives.
+/// When the nodes do not grant the OS user administrator rights, or a signal arrives.
 pub(super) async fn wait(args: &Status) -> Result<(), ExitError> {
     wait_for_node(args).await;
     let person = Person {
@@ -70,7 +70,7 @@ pub(super) async fn wait(args: &Status) -> Result<(), ExitError> {
     Ok(())
 }
 
-/// Waits until a node answers, because the node on this machine may be starting again.
+/// Waits until a node answers, because the node on this machine may be restarting.
 async fn wait_for_node(args: &Status) {
     let nodes = node_choice::choose_nodes(&args.node).await.all_nodes();
     let mut is_told = false;

@@ -7,8 +7,8 @@ use encoding_rs::{Encoding, UTF_8};
 use super::exit_error::{ExitError, failure};
 use crate::text_file;
 
-/// Maximum number of bytes read from standard input. This is enough for 100 messages of 4,000 letters, the maximum
-/// length of a message.
+/// Maximum number of bytes read from standard input. This is enough for 100 messages of the maximum length, 4,000
+/// letters each.
 const BYTES_MAX: u64 = 400_000;
 
 /// Reads all of standard input. `encoding` is the encoding that the user named, if any.
@@ -28,8 +28,8 @@ pub(super) fn read(encoding: Option<&'static Encoding>) -> Result<String, ExitEr
     decode(&bytes, encoding, locale_encoding()).map_err(failure)
 }
 
-/// Decodes the bytes with the named encoding, else as Unicode if they look like it, else with the encoding of the
-/// locale.
+/// Decodes the bytes with the encoding from `--encoding`. Without that option, decodes them as UTF-8 or UTF-16 if they
+/// look like either, and otherwise with the locale's encoding.
 fn decode(
     bytes: &[u8],
     named: Option<&'static Encoding>,

@@ -92,8 +92,8 @@ impl Outage {
     }
 }
 
-/// Returns the newest `lines` messages, oldest first, and the live messages that arrived meanwhile. Sets `name` to the
-/// room's name in the node's answer, because a room is renamed when it becomes private.
+/// Returns the last `lines` messages in chronological order, and the live messages that arrived while these were
+/// loading. Updates `name` from the node's answer, because the room has a new name if it has become private.
 async fn load_backlog(
     script: &mut ScriptClient,
     lines: usize,

@@ -1,5 +1,5 @@
-//! Decides which messages `chat tail` prints: each message once, and also the messages that arrived while the client
-//! had no connection to a node.
+//! Makes `chat tail` print each message exactly once, including the messages that were sent while the client was
+//! disconnected.
 
 use std::collections::{HashSet, VecDeque};
 
@@ -7,8 +7,8 @@ use crate::client::ResumePoint;
 use crate::protocol::MessageId;
 use crate::protocol::server::{Gap, History, Message, MessageUpdate, Room};
 
-/// Maximum number of ids of printed messages that are remembered. A node sends a message again if its position in the
-/// room changes, and `chat tail` must not print it twice.
+/// The ids of this many printed messages are remembered. A node sends a message again if its position in the room
+/// changes, and `chat tail` must not print it twice.
 const RECENT_IDS_MAX: usize = 65_536;
 
 /// Maximum number of new messages that are held back while the client fetches earlier ones, which must be printed

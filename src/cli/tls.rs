@@ -1,5 +1,5 @@
-//! Loads the TLS certificate and key of the web bridge (the server for browsers) at the start and at each SIGHUP.
-//! `--tls-cert` and `--tls-key` name the files.
+//! Loads the web bridge's TLS certificate and key at startup and at each SIGHUP. `--tls-cert` and `--tls-key` name the
+//! files.
 
 use tokio::signal::unix::{SignalKind, signal};
 use tokio_util::sync::CancellationToken;
@@ -43,7 +43,7 @@ pub(super) fn reload_on_hangup(
     let hangup = signal(SignalKind::hangup());
     let mut hangup = hangup.map_err(|error| failure(format!("no signals: {error}")))?;
     let (tls, stop) = (tls.cloned(), stop.clone());
-    // The task ends when `stop` is cancelled, and needs no awaiting.
+    // Nothing has to await this task. It ends when `stop` is cancelled.
     tokio::spawn(async move {
         loop {
             tokio::select! {

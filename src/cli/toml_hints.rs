@@ -97,7 +97,7 @@ fn correct_line(line: &str) -> Option<(&'static str, String)> {
     Some((why, format!("{key} = {value}")))
 }
 
-/// Returns the characters outside of plain quotation marks.
+/// Returns the characters of the line that are not inside `"…"` or `'…'`.
 fn outside_quotes(line: &str) -> impl Iterator<Item = char> {
     let mut open = None;
     line.chars().filter(move |c| match open {

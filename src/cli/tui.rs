@@ -51,8 +51,8 @@ pub(super) async fn run(args: &Tui, ticket: Option<TicketCode>) -> Result<(), Ex
     let muted_file = state.join("muted").join(key.as_str());
     let ignored_file = state.join("ignored").join(key.as_str());
     let mut keeper = identity.clone();
-    // On saving, a room that is in `before` but is not open counts as left, and is removed from the file. With
-    // `--room`, only the named rooms are opened, so `before` must not contain the other saved rooms.
+    // With `--room`, the client opens only the named rooms, but the other saved rooms must stay in `rooms_file`. So
+    // they are taken out of `before`: saving removes each room from the file that is in `before` but not open.
     let mut before = read_rooms(&rooms_file);
     before.retain(|room| args.room.is_empty() || args.room.contains(room));
     let muted = read_rooms(&muted_file);
@@ -172,8 +172,8 @@ fn list_saver<T: Clone + PartialEq + Display>(
     }
 }
 
-/// Applies this client's changes, from `before` to `now`, to the saved list `there`. Another client of the same
-/// user may have added and removed other items.
+/// Does a three-way merge: applies the difference between `before` and `now` to `there`, the list on disk. This keeps
+/// the changes that another client of the same user has made to that list.
 fn merge_changes<T: Clone + PartialEq>(there: Vec<T>, before: &[T], now: &[T]) -> Vec<T> {
     let mut all = there;
     all.retain(|item| !before.contains(item) || now.contains(item));

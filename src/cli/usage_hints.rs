@@ -88,8 +88,8 @@ impl CommandLine<'_> {
     fn unexpected_word(&self, word: &str) -> Option<String> {
         match (self.program, self.subcommand) {
             (Program::Chat, Some("send")) => {
-                // clap may take a misspelt option for the message's text, and the option's value for an unexpected
-                // word. So this first looks for a misspelt option.
+                // Looks for a misspelt option first. clap may parse such an option as the message text, and then report
+                // the option's value as the unexpected word.
                 let options = self
                     .arguments
                     .iter()

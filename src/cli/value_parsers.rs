@@ -10,14 +10,15 @@ use crate::protocol::accounts::UserRef;
 use crate::protocol::dates::parse_time;
 use crate::protocol::{RoomName, RoomRef, Ts, is_name_char};
 
-/// Maximum number of characters of a node's name. Names must be short, because each event contains the id of the event
-/// log that it belongs to, and that id begins with the node's name.
+/// Maximum number of characters of a node's name. The name must be short because every event contains it, as the prefix
+/// of the event's log id.
 const NODE_NAME_CHARS_MAX: usize = 32;
 
-/// As a node's name, this placeholder stands for the host name, so that all machines can use the same settings file.
+/// A node with this placeholder as its name is named after the host, so that all machines can use the same
+/// configuration file.
 const HOST_NAME: &str = "$HOSTNAME";
 
-/// Parses a port of 127.0.0.1 to listen on; 0 means any free port.
+/// Parses a port number for listening on 127.0.0.1; 0 means any free port.
 pub(super) fn port(text: &str) -> Result<u16, String> {
     match listen_address(text.trim().trim_start_matches(':')) {
         Ok(socket) if socket.ip() == Ipv4Addr::LOCALHOST => Ok(socket.port()),

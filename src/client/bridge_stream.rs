@@ -1,9 +1,9 @@
 //! The connection to a node through a web bridge (`chat-web`), the server that connects browsers with nodes. Browsers
 //! and terminals can then use the same public https address.
 //!
-//! The web bridge speaks the nodes' protocol over a WebSocket, with one line in each WebSocket message. This module
-//! converts these messages to a plain stream of bytes and back, so that the rest of the client works as if it were
-//! connected to a node.
+//! The web bridge speaks the nodes' line-based protocol over a WebSocket, with one line in each WebSocket message. This
+//! module converts these messages to a plain stream of bytes and back, so that the rest of the client works as if it
+//! were connected to a node.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -27,7 +27,7 @@ use url::Url;
 use super::node_stream::NodeStream;
 use crate::{dial, starttls};
 
-/// Maximum number of bytes that wait between the WebSocket and the client, in each direction.
+/// Size in bytes of the buffer between the WebSocket and the rest of the client, in each direction.
 const BUFFER_BYTES: usize = 64 * 1024;
 
 /// The file with the certificate authorities that this program trusts in place of the system's.

@@ -28,10 +28,10 @@ use crate::protocol::{ClientFrame, Nonce, Request, RoomRef, ServerFrame, Ts};
 use crate::starttls;
 use keys::SeenKeys;
 
-/// Maximum number of commands that wait for the client's task.
+/// Capacity of the channel that carries commands to the client's task.
 const COMMANDS_MAX: usize = 256;
 
-/// Maximum number of events that wait until the program that uses the client reads them.
+/// Capacity of the channel that carries events from the client's task to the application.
 const EVENTS_MAX: usize = 1024;
 
 /// Bytes to read from the socket at a time.
@@ -44,15 +44,15 @@ const WRITE_TIMEOUT: Duration = Duration::from_millis(SILENCE_MS + PROBE_TIMEOUT
 /// Maximum time for sending `quit` and waiting until the node closes the connection.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// The client compares the wall clock with the monotonic clock at least this often. A difference shows that the
-/// computer has slept, so that the connection may be dead.
+/// The client compares the wall clock with the monotonic clock at least this often. If the wall clock has jumped ahead,
+/// the computer has been asleep, and the connection may be dead.
 const TICK_MAX: Duration = Duration::from_secs(1);
 
 /// Starts clients. Each client keeps a connection to a node, in a task of its own.
 #[derive(Debug)]
 pub struct Client;
 
-/// The error if a client accepts no command: too many wait already, or the client has ended.
+/// The client cannot accept a command, because its command queue is full or the client has ended.
 #[derive(Debug, thiserror::Error)]
 #[error("the connection is busy or closed")]
 pub struct Busy;
@@ -135,9 +135,9 @@ impl Handle {
         self.commands.try_send(command).map_err(|_| Busy)
     }
 
-    /// Sends a request that writes an event: send, edit, delete, react or topic. Returns the request's unique nonce,
-    /// and first adds one if the frame has none. The result arrives as [`ClientEvent::Sent`], `Done` or `Failed` with
-    /// the same nonce.
+    /// Sends a request that writes an event: send, edit, delete, react or topic. Gives the frame a nonce (a unique id)
+    /// if it has none, and returns the nonce. The result arrives as [`ClientEvent::Sent`], `Done` or `Failed` with the
+    /// same nonce.
     ///
     /// # Errors
     /// If too many commands wait already, or the client has ended.
@@ -281,7 +281,7 @@ impl ClientTask {
                 break;
             }
         }
-        // The task still sends the commands that arrived just before the stop.
+        // Before it exits, the task handles the commands that are still queued.
         for _ in 0..COMMANDS_MAX {
             let Ok(command) = commands.try_recv() else {
                 break;
@@ -344,8 +344,8 @@ impl ClientTask {
             };
             match &mut frame {
                 Some(ServerFrame::Stats(stats)) => self.remember_listed_nodes(stats),
-                // With `secure`, the node says that the connection is safe from eavesdropping. An attacker could forge
-                // this flag in plain text, so it stays true only if the client also finds the connection private.
+                // The node sets `secure` if the connection is safe from eavesdropping. Without TLS, an attacker could
+                // forge the flag, so the client keeps it only if the connection really is encrypted or local.
                 Some(ServerFrame::Connect(connect)) => {
                     connect.secure &= self.is_private;
                     self.check_token_issuer(connect);
@@ -435,8 +435,8 @@ impl ClientTask {
         };
         let goodbye = async {
             if self.connection.write(&quit.encode()).await.is_ok() {
-                // The node closes the connection after it has read everything. If the client closed the connection
-                // earlier, the node could lose the last lines.
+                // Waits for the node to close the connection, which it does after reading `quit`. If the client closed
+                // first, the node could miss the client's last frames.
                 while !matches!(self.connection.next_event().await, ConnectionEvent::Lost(_)) {}
             }
         };
@@ -502,7 +502,7 @@ impl Connection {
     }
 }
 
-/// Returns the names of this program and of its machine, such as `chat-tui on kiwi`.
+/// Returns the program name and the host name, such as `chat-tui on kiwi`.
 fn device_name() -> String {
     // Uses `argv[0]` and not the executable's path, because the packages install all programs as links to `chat`.
     let program = std::env::args_os().next();

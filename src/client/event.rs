@@ -25,8 +25,8 @@ pub struct Options {
     /// and name (`127.0.0.1:9001 n1`) or only its name (`n1`). A token stored under only a name is sent to loopback
     /// addresses only. If a node refuses the token, the client opens the session without one.
     pub admin: BTreeMap<String, String>,
-    /// If a node on this machine lists nodes on other machines, ignore them. The monitor and administrators' scripts
-    /// set this, because they have administrator tokens only for the nodes on this machine.
+    /// If a node on this machine lists nodes on other machines, ignore them. `chat-tui --monitor` and administrators'
+    /// scripts set this, because they have administrator tokens only for the nodes on this machine.
     pub stays_here: bool,
 }
 
@@ -40,8 +40,8 @@ pub trait Seek: Send {
     /// Notes the addresses of all nodes in the client's cluster, as one of these nodes has listed them.
     fn learnt(&mut self, _nodes: &[String]) {}
 
-    /// Calls `read` with the TLS keys that nodes have presented in earlier sessions. If `read` changes the keys, this
-    /// function saves them.
+    /// Passes the TLS keys that nodes have presented in earlier sessions to the callback `read`. Saves the keys if the
+    /// callback changes them.
     ///
     /// # Errors
     /// If the keys cannot be read. The client then connects to no node, because it could not notice a changed key.
@@ -54,8 +54,8 @@ pub trait Seek: Send {
     /// if the key is unknown.
     fn token_issued(&mut self, _token: &str, _chat: &str) {}
 
-    /// Returns whether the client may send the token to the cluster `chat`. It may not if another cluster has issued
-    /// the token, because the operator of `chat` could then impersonate the user in that other cluster.
+    /// Returns whether the client may send the token to the cluster `chat`. Returns false for a token that another
+    /// cluster has issued, because the operator of `chat` could use it to impersonate the user there.
     fn may_show_token(&self, _token: &str, _chat: &str) -> bool {
         true
     }
@@ -83,7 +83,7 @@ pub enum Command {
         name: UserName,
         password: Password,
     },
-    /// Sign in with a ticket: a code from another device, or an invitation. Use this after
+    /// Sign in with a ticket: a sign-in code created on another device, or an invitation code. Use this after
     /// [`ClientEvent::NameRefused`], or to replace the open session, which the client then ends. An invitation needs a
     /// password too.
     UseTicket {
@@ -111,10 +111,10 @@ pub enum Command {
     /// Send, edit, delete, react or set a topic. The client keeps the frame until a node has responded, and sends it
     /// again after each reconnect. The frame must have a nonce, the unique id of the request.
     Write(ClientFrame),
-    /// Send a request that writes no event, such as `history`. The response has the same `re`. The client does not send
-    /// the request again after a lost connection. A `leave` frame acts like [`Command::Leave`]: once the client has
-    /// reported the response or [`ClientEvent::Unanswered`], it reports no more frames from the room until the user
-    /// joins it again.
+    /// Send a request that writes no event, such as `history`. The response has the same `re`. The client does not
+    /// resend the request after a lost connection. A `leave` request acts like [`Command::Leave`]: its response, or
+    /// [`ClientEvent::Unanswered`], is the last thing that the client reports about the room until the user joins it
+    /// again.
     Ask {
         re: i64,
         frame: ClientFrame,
@@ -136,8 +136,8 @@ pub enum ClientEvent {
         /// The fingerprint of the key that the node has presented; `None` on a connection without TLS.
         key: Option<String>,
     },
-    /// The node refused this name, and the client waits for [`Command::Name`]. For the error code `name_taken`,
-    /// `error.suggestion` has a free name. If `error.member` is true, the name belongs to a user with a password, and
+    /// The node refused this name, and the client waits for [`Command::Name`]. If the error is `name_taken`,
+    /// `error.suggestion` holds a free name. If `error.member` is true, the name belongs to a user with a password, and
     /// [`Command::SignIn`] is possible too.
     NameRefused { name: UserName, error: ErrorFrame },
     /// The connection is lost or could not be opened. If `retry_in` is zero, the client tries the next node at once.
@@ -237,7 +237,7 @@ pub enum Input {
     Secured(String),
     /// A frame from the server.
     Frame(Box<ServerFrame>),
-    /// A line from the server that this version of the client cannot parse.
+    /// The server has sent a line that this version of the client cannot parse as a frame.
     Noise,
     /// The nodes that the client has found after [`Effect::Seek`].
     Found(Found),
@@ -252,9 +252,9 @@ pub enum Input {
 pub enum Effect {
     /// Close any connection and open one to this address.
     Dial(String),
-    /// Write this line to the node. The bytes include the line break.
+    /// Send this encoded frame to the node. The bytes include the trailing line break.
     Write(Vec<u8>),
-    /// Close the connection or stop opening it.
+    /// Close the connection, or abort the connection attempt.
     HangUp,
     /// Look for nodes; [`Input::Found`] returns the result.
     Seek,

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 /// Maximum number of addresses that the client remembers for one cluster.
 const NODES_MAX: usize = 64;
 
-/// In the file of known keys, this word before an address marks a node whose version offers no TLS.
+/// In the file of known keys, this prefix on an address marks a node that runs a version without TLS.
 const PLAIN: &str = "plain=";
 
 /// The keys of all clusters that the client knows, each with the addresses of its nodes.
@@ -125,9 +125,9 @@ impl KnownKeys {
         }
     }
 
-    /// Records that the node at `address` belongs to the cluster with this key. The node has either presented the key
-    /// itself, or was listed by a node that did. Does nothing if the address is already known with another key, because
-    /// only the user may decide to trust a changed key.
+    /// Records that the node at `address` belongs to the cluster with this key. Either the node has presented the key
+    /// itself, or another node with this key has listed it as a cluster member. Does nothing if the address is already
+    /// known with another key, because only the user may decide to trust a changed key.
     pub fn add(&mut self, key: &str, address: &str, is_plain: bool) {
         if self.find(address).is_some_and(|known| known.key != key) {
             return;

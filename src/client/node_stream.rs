@@ -32,7 +32,7 @@ pub(super) struct Expectations {
     /// The address as the user or another node has given it.
     pub(super) address: String,
     pub(super) keys: KnownKeys,
-    /// The key of the node that the client used before. All nodes of a cluster have one key.
+    /// The TLS key of the node to which the client was last connected. All nodes of a cluster share that key.
     pub(super) cluster_key: Option<String>,
 }
 
@@ -53,8 +53,8 @@ impl NodeStream {
     /// Reads the node's greeting, and upgrades the connection to TLS if the node offers it.
     ///
     /// # Errors
-    /// A [`KeyError`] if the node shows another key than before, or if it offers no TLS although the client knows a key
-    /// for it. Errors of the connection are possible too.
+    /// A [`KeyError`] if the node presents a different key than before, or if it offers no TLS although the client
+    /// knows a key for it. Errors of the connection are possible too.
     pub(super) async fn secure(
         mut stream: TcpStream,
         expected: Expectations,

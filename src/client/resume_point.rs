@@ -6,14 +6,15 @@ use crate::protocol::{Origin, Seq, Ts, VersionVector};
 /// The position up to which the client has reported the events of a room.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct ResumePoint {
-    /// For each event log of the cluster, the number of the last event that the client has reported. The next `join` or
-    /// `history` request continues from here.
+    /// For each event log of the cluster, the sequence number of the last event that the client has reported. The next
+    /// `join` or `history` request continues from here.
     pub since: VersionVector,
     /// True if the client still has to request missed events. Meanwhile, live events do not advance `since`, because
     /// that would skip the missed ones.
     pub more: bool,
-    /// The time of the latest event that the client has seen in the room. The next write sends it as `after`. The node
-    /// then gives the write a later time, so that everybody sees the write below that event.
+    /// The time of the latest event that the client has seen in the room. The client sends this time in the `after`
+    /// field of its next write, such as a message. The node then gives the write a later time, so that everybody sees
+    /// it below that event.
     pub newest: Ts,
 }
 

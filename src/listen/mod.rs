@@ -1,5 +1,6 @@
-//! Accepts connections on every port of nodes and bridges, and sets their socket options. If the process cannot accept
-//! more connections, for example because it has no free file descriptor, this module waits and tries again.
+//! The accept loop that nodes and bridges use for all their ports. It sets the socket options of each new connection.
+//! If the process cannot accept more connections, for example because it has no free file descriptor, this module waits
+//! and tries again.
 //!
 //! This module does not know the protocol of a connection; the caller decides what to do with the connection.
 
@@ -21,8 +22,8 @@ const BACK_OFF_MIN: Duration = Duration::from_millis(10);
 /// Longest pause after a failed `accept`. Each further failure doubles the pause up to this.
 const BACK_OFF_MAX: Duration = Duration::from_secs(1);
 
-/// If the other machine does not respond for this time, the kernel closes the connection. Sending data just before the
-/// timeout restarts the timer, so the kernel may take up to 50 s.
+/// The kernel closes a connection whose peer has not responded for this long. Detection can take up to twice as long
+/// (50 s), because the timer restarts if this process sends data just before the timeout.
 pub const VANISHED_AFTER: Duration = Duration::from_secs(25);
 
 /// Keep-alive probes that the kernel sends before it ends a connection.
@@ -76,10 +77,10 @@ pub async fn accept_for(
     }
 }
 
-/// Makes the kernel end the connection when the other machine has vanished. Keep-alive probes detect this on an idle
-/// connection. `TCP_USER_TIMEOUT` detects this while sent data is unacknowledged, which the kernel would otherwise
-/// resend for a quarter of an hour. A client that sends nothing stays connected. But a client that reads nothing for
-/// `vanished_after` while the buffers are full loses its connection.
+/// Makes the kernel close the connection if the peer is dead. Keep-alive probes cover an idle connection.
+/// `TCP_USER_TIMEOUT` covers a connection with unacknowledged data, which the kernel would otherwise retransmit for 15
+/// minutes. A client that merely sends nothing stays connected. A client that stops reading is disconnected once the
+/// buffers have been full for `vanished_after`.
 fn set_socket_options(stream: &TcpStream, vanished_after: Duration) -> io::Result<()> {
     stream.set_nodelay(true)?;
     let interval = (vanished_after / (KEEP_ALIVE_PROBES + 3)).max(KEEP_ALIVE_MIN);

@@ -26,16 +26,16 @@ use crate::protocol::{
 /// anyway, although other nodes may have newer decisions about people, such as a removal.
 const ALONE_WAIT: Duration = Duration::from_secs(5);
 
-/// A user who was a guest before takes over the guest's direct conversations. The user's devices open at most this many
-/// of them.
+/// When a guest moves to another account, that account inherits the guest's direct conversations. The account's devices
+/// open at most this many of them.
 const CONVERSATIONS_OPENED: usize = 50;
 
-/// Before a user takes over a guest's direct conversations, the node waits at most this long for the guest to go
-/// offline. The second constant is the pause between two checks.
+/// When a guest moves to another account, that account can read the guest's direct conversations only once the guest is
+/// offline. The node waits at most this long for that, and checks every `GUEST_LEAVES_POLL`.
 const GUEST_LEAVES_WITHIN: Duration = Duration::from_secs(30);
 const GUEST_LEAVES_POLL: Duration = Duration::from_millis(250);
 
-/// Pause between two checks whether this node has all decisions about people (facts) that the other nodes have.
+/// How often a starting node checks whether it has caught up with the other nodes' facts (decisions about people).
 const CATCH_UP_POLL: Duration = Duration::from_millis(10);
 
 impl Shared {
@@ -79,8 +79,8 @@ impl Shared {
         deciding.await.unwrap_or_else(|_| Err(stopping()))
     }
 
-    /// Applies new facts (decisions about people), which are already on the disk, to the names and sessions of this
-    /// node.
+    /// Applies new facts (decisions about people) to this node's user names and sessions. The facts are already on
+    /// disk.
     pub fn apply_facts(&self, facts: &[Arc<Fact>]) {
         let changes = facts.iter().flat_map(|fact| &fact.changes);
         let users: HashSet<&Uid> = changes.filter_map(Change::uid).collect();
@@ -116,9 +116,9 @@ impl Shared {
         };
         let mut changes = facts.iter().flat_map(|fact| &fact.changes);
         if changes.any(concerns_others) {
-            // These decisions also affect sessions of other users. Closing the chat to strangers signs out guests.
-            // Making a room private removes the sessions of non-members from it. Removing a person signs out the apps
-            // through which that person could still read. So all connections must check their sessions.
+            // Wakes all connections to recheck their sessions, because these decisions affect more users than they
+            // name. Closing the chat to strangers signs out guests. Making a room private expels non-members. Removing
+            // a person signs out the apps through which that person could still read.
             self.hub.wake_all();
         }
         for uid in users {
@@ -129,8 +129,8 @@ impl Shared {
         }
     }
 
-    /// Sends the new list of members to everybody who reads a private room whose members have changed. For a large
-    /// room, clients request the list when they need it.
+    /// If the members of a private room have changed, sends the new member list to everybody in the room. Skips large
+    /// rooms, whose clients request the list when they need it.
     fn announce_members(&self, facts: &[Arc<Fact>]) {
         let rooms: HashSet<RoomName> = self.accounts.look(|accounts| {
             let changes = facts.iter().flat_map(|fact| &fact.changes);
@@ -183,8 +183,8 @@ impl Shared {
                 let current = |accounts: &Accounts| accounts.muted_until(uid, asked, now);
                 let current = self.accounts.look(current);
                 if until.0 > 0 && current.is_none() {
-                    // The user can still write: the mute expired before this node received it, or its author had lost
-                    // the right to mute. So the user gets no notice.
+                    // Sends no notice, because the mute has no effect: either it expired before this node received it,
+                    // or the moderator had already lost the right to mute.
                     return;
                 }
                 let label = |room: &RoomName| self.room_label(&RoomKey::Room(room.clone()), uid);
@@ -206,8 +206,8 @@ impl Shared {
                     member.is_some_and(|member| member.since == fact.ts)
                 });
                 let manager = !is_new && *role == RoomRole::Manager;
-                // If an open room becomes private while the user is in it, the user gets an `expelled` frame with the
-                // room's new name. So this function sends no invitation.
+                // Sends no invitation to a user who is in an open room when it becomes private. That user learns the
+                // room's new name from an `expelled` frame.
                 let is_closed = |change: &Change| matches!(change, Change::RoomClosed { .. });
                 if fact.changes.iter().any(is_closed)
                     && self
@@ -236,13 +236,14 @@ impl Shared {
         self.notify_user(uid, answer, None);
     }
 
-    /// Tells all devices of `user` to open the most recent direct conversations of `guest`. `user` is the same person
-    /// as `guest` with a new account, and may now read these conversations.
+    /// Handles a person's move from the account `guest` to the account `user`, which may now read the guest's direct
+    /// conversations. Tells all devices of `user` to open the most recent of these conversations.
     fn open_conversations_of(&self, guest: &Uid, user: &Uid) {
         let Some(shared) = self.to_arc() else { return };
         let (guest, user) = (guest.clone(), user.clone());
         self.tasks.spawn(async move {
-            // While somebody is still online as the guest, only the guest may read these conversations.
+            // Waits until the guest account is offline, because the new account may not read its conversations before
+            // that.
             let started = Instant::now();
             while shared.people().presence.is_here(&guest) {
                 if started.elapsed() > GUEST_LEAVES_WITHIN || shared.stop.is_cancelled() {
@@ -267,8 +268,8 @@ impl Shared {
         });
     }
 
-    /// Tells a guest that they need a password to sign in on another device. This concerns the guests who may stay when
-    /// the chat is closed to strangers.
+    /// Tells a guest that they now need a password to sign in on another device. Called for each guest who is allowed
+    /// to stay when the chat is closed to strangers.
     fn ask_for_password(&self, guest: &Uid) {
         let rank = self.accounts.look(|accounts| accounts.rank(guest));
         if rank == Rank::Guest {
@@ -311,8 +312,8 @@ impl Shared {
     pub fn rename_guest(&self, uid: &Uid, name: UserName) {
         let now = self.now();
         let records = self.change_people(|people| {
-            // This node may have no stored name for a guest who has just signed in on another node. So this first
-            // creates the record from the guest's entry in the list of online users.
+            // First creates the guest's name record from the list of online users. This node may lack that record if
+            // the guest has just signed in on another node.
             if let Some(face) = people.presence.face(uid) {
                 let known = UserRecord {
                     uid: uid.clone(),
@@ -370,7 +371,7 @@ impl Shared {
         Ok(())
     }
 
-    /// Counts a guest who chooses a first password, and so becomes a member.
+    /// Rate-limits new members per IP address. Call this when a guest sets a first password, and so becomes a member.
     ///
     /// # Errors
     /// `rate_limited`, if too many guests from this address have done so in the last day.
@@ -385,7 +386,7 @@ impl Shared {
 }
 
 /// Returns whether other nodes may have facts (decisions about people) that this node lacks. While this is true, nobody
-/// can sign in here. `held` names the facts that this node has, and `uptime` is the time since its start.
+/// can sign in here. `held` is the version vector of this node's facts, and `uptime` is the time since its start.
 pub fn lacks_facts(replicator: &dyn Replicator, held: &VersionVector, uptime: Duration) -> bool {
     match replicator.has_facts_of_peers(held) {
         Some(has_all) => !has_all,
@@ -394,11 +395,11 @@ pub fn lacks_facts(replicator: &dyn Replicator, held: &VersionVector, uptime: Du
 }
 
 /// Estimates whether another node has facts (decisions about people) that this node lacks. Call this only while no
-/// linked node has announced its facts.
+/// linked node has said which facts it has.
 fn expects_facts(replicator: &dyn Replicator, held: &VersionVector) -> bool {
     if held.is_empty() {
-        // This node is new, or nobody has decided anything about people yet. Nodes store facts only once all nodes run
-        // a version that supports them. So no facts exist while the cluster has an older node.
+        // This node has no facts: either it is new, or none exist yet. A linked node can have facts only if all nodes
+        // run a version that supports them, because no node stores a fact before that.
         let is_linked = replicator.nodes().iter().any(|node| node.up);
         return is_linked && replicator.nodes_without_facts().is_empty();
     }

@@ -40,15 +40,14 @@ pub enum DecideError {
 /// row.
 const ATTEMPTS_MAX: usize = 3;
 
-/// The functions with which the account store writes facts (decisions about people) to the disk. [`Store`] implements
-/// them. The cluster simulation has a second implementation, so that it can control when each write completes.
+/// The storage interface through which the account store writes facts (decisions about people). [`Store`] implements
+/// it. The cluster simulation has a second implementation, so that it can control when each write completes.
 pub trait FactLog: Sync {
-    /// Returns the name of the event log that this node writes now. Each new fact (a decision about a person) contains
-    /// this name.
+    /// Returns the id of the event log that this node currently writes to. Each new fact contains this id.
     fn origin(&self) -> Origin;
 
-    /// Stores a fact (a decision about a person) that this node has made. Returns false if the node has begun a new
-    /// event log meanwhile: the fact then names the old log, and must be made again.
+    /// Stores a fact that this node has created. Returns false if the node has started a new event log in the meantime.
+    /// The caller must then recreate the fact with the new log's id.
     fn store_own_fact(
         &self,
         fact: Arc<Fact>,
@@ -84,7 +83,8 @@ impl FactLog for Store {
 #[derive(Debug, Default)]
 pub struct AccountStore {
     facts: Mutex<Facts>,
-    /// Counts the changes of accounts. A session checks its user's account again only when this number has changed.
+    /// A revision number that increases whenever any account changes. A session rechecks its user's account only when
+    /// the number has increased.
     changes: AtomicU64,
     /// Wakes the tasks that wait for a change of any account.
     changed: Notify,
@@ -92,7 +92,7 @@ pub struct AccountStore {
     /// before that, because another node may have removed the user meanwhile.
     current: watch::Sender<bool>,
     /// Locked while facts (decisions about people) are written to the disk. Otherwise two new facts could get the same
-    /// number.
+    /// sequence number.
     writing: tokio::sync::Mutex<()>,
 }
 
@@ -113,7 +113,7 @@ impl AccountStore {
         accounts
     }
 
-    /// Calls `look` with the accounts. They are locked until `look` returns.
+    /// Passes the accounts to the callback `look`, and holds their lock until the callback returns.
     pub fn look<T>(&self, look: impl FnOnce(&Accounts) -> T) -> T {
         look(lock(&self.facts).accounts())
     }
@@ -177,21 +177,20 @@ impl AccountStore {
         drop(earlier);
     }
 
-    /// Returns which facts (decisions about people) this node has: for each node's event log, the number of the last
-    /// fact.
+    /// Returns the version vector of this node's facts: the highest sequence number that it has from each event log.
     pub fn held(&self) -> VersionVector {
         lock(&self.facts).held().clone()
     }
 
-    /// Returns at most `limit` facts (decisions about people) for a node that has only the facts in `held`, in the
-    /// order in which that node can add them.
+    /// Returns up to `limit` facts that another node lacks, in an order in which that node can apply them. `held` is
+    /// that node's version vector.
     pub fn missing_from(&self, held: &VersionVector, limit: usize) -> Vec<Arc<Fact>> {
         let facts = lock(&self.facts);
         facts.missing_from(held).take(limit).cloned().collect()
     }
 
-    /// Stores a decision about people as a fact. The caller must not drop this future before its end: the fact could
-    /// then be on the disk, but not in memory.
+    /// Stores a decision about people as a fact. Not cancel-safe: if the caller drops the future early, the fact may be
+    /// on disk but not in memory.
     ///
     /// # Errors
     /// The author was removed or has reached the daily limit of facts, or the store has failed. Nothing has changed
@@ -233,8 +232,8 @@ impl AccountStore {
         if facts.accounts().is_removed(uid) {
             return Err(DecideError::AuthorRemoved);
         }
-        // `successor: None` means that a guest who had moved to another account signs in as the guest again. This needs
-        // no limit, because it undoes an earlier change that the limit has already counted.
+        // A return to a guest account (`successor: None`) is exempt from the daily limit. It only undoes the guest's
+        // earlier move to another account, which the limit has already counted.
         let returns = |change: &Change| {
             matches!(
                 change,
@@ -294,9 +293,8 @@ impl AccountStore {
         Ok(())
     }
 
-    /// Stores facts (decisions about people) of another node, and returns those that are new here. Each fact names the
-    /// earlier facts on which it builds. If one of these is missing here, this function skips the fact, and another
-    /// node will send both later.
+    /// Stores facts received from another node, and returns those that are new here. Skips a fact that depends on an
+    /// earlier fact that this node lacks. Another node will send both facts later.
     ///
     /// # Errors
     /// `Unavailable`, `Closed`. In both cases none of the facts is stored, and the other node must send them again.

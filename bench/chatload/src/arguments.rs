@@ -34,13 +34,13 @@ pub struct Common {
     /// The server's address
     #[arg(long)]
     pub addr: SocketAddr,
-    /// Id of the server's process; repeatable, and the program adds up the costs of all these processes
+    /// PID of the server; repeat it to add up the CPU time and memory of several processes
     #[arg(long)]
     pub pid: Vec<u32>,
     /// Name of the server in the output
     #[arg(long, default_value = "server")]
     pub label: String,
-    /// Connections that are opened at the same time
+    /// Maximum number of connections that are being set up at the same time
     #[arg(long, default_value_t = 128)]
     pub burst: usize,
     /// Seconds to wait until all connections have joined their rooms
@@ -69,7 +69,7 @@ pub struct Fanout {
     /// Number of subscribers; with --rooms, number of all sessions
     #[arg(short = 'n', long, default_value_t = 100)]
     pub subs: usize,
-    /// Number of further connections that only publish; not used with --rooms
+    /// Number of publishers, in addition to the subscribers; not used with --rooms
     #[arg(short, long, default_value_t = 1)]
     pub pubs: usize,
     /// Spread the sessions over this many rooms, each session in several; the first member of each room publishes
@@ -119,7 +119,7 @@ pub struct Idle {
     /// Connections in each room
     #[arg(long, default_value_t = 100, value_parser = clap::value_parser!(u32).range(1..))]
     pub per_room: u32,
-    /// Seconds without messages in which the program measures the server's processor time
+    /// Seconds for which to keep the connections idle while measuring the server's CPU time
     #[arg(long, default_value_t = 3.0)]
     pub hold: f64,
 }

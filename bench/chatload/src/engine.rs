@@ -21,7 +21,7 @@ const READ_BYTES: usize = 256 << 10;
 
 const EVENTS: usize = 2048;
 
-/// A measurement starts only after the server has sent at most this many bytes within [`QUIET_NS`].
+/// The server is quiet if it sends at most this many bytes within [`QUIET_NS`]. A measurement starts only after that.
 const QUIET_BYTES: u64 = 4096;
 
 const QUIET_NS: u64 = SECOND_NS / 2;
@@ -32,7 +32,7 @@ pub const IDLE_NS: u64 = SECOND_NS / 20;
 pub struct Connection {
     stream: TcpStream,
     pub session: Session,
-    /// This connection's index among the receivers of a room. The connection has the same index in each of its rooms.
+    /// This connection's index in a room's list of receivers; the index is the same in all of the connection's rooms.
     /// `None` if the connection only publishes.
     seat: Option<usize>,
     /// The start of a frame whose end has not arrived.
@@ -59,7 +59,7 @@ impl Connection {
     }
 }
 
-/// Returns whether the error only means that the socket is not ready. The poll reports when it becomes ready.
+/// Returns whether the error only means that the socket is not ready. epoll reports when the socket is ready.
 fn waits(error: &io::Error) -> bool {
     matches!(
         error.kind(),
@@ -112,8 +112,8 @@ impl Engine {
     }
 
     /// Opens `total` connections, at most `common.burst` at a time. Waits until all have joined their rooms and the
-    /// server is quiet. Returns the seconds until the last join. The callback `open` maps a connection's index to the
-    /// server's address, the session, and the connection's index among the receivers of its rooms.
+    /// server is quiet. Returns how many seconds it took until all had joined. For each connection number, `open`
+    /// returns the server's address, the session, and the connection's index in its rooms' lists of receivers.
     ///
     /// # Errors
     /// If the server refuses or drops a connection, or the set-up takes too long.
@@ -255,7 +255,7 @@ impl Engine {
                 let used = session.feed(pending, out, &mut sink);
                 pending.drain(..used);
             }
-            // The data did not fill the buffer, so the socket is empty, and the poll reports any further data.
+            // A read that does not fill the buffer has drained the socket. epoll reports when more data arrives.
             if count < self.buffer.len() {
                 break;
             }
@@ -264,8 +264,8 @@ impl Engine {
     }
 }
 
-/// Returns a unique user name made of `run` and `number`. Servers refuse a name that looks like another user's, such as
-/// `b1` and `bl`. So the name encodes each hexadecimal digit as one of 16 letters that do not look alike.
+/// Returns a unique user name made of `run` and `number`. Each hexadecimal digit is written as one of 16 letters that
+/// cannot be confused, because servers refuse a name that looks like another user's (`b1` looks like `bl`).
 pub fn name(run: u32, number: usize) -> String {
     let digits = format!("{:03x}-{number:x}", run & 0xfff);
     let letter = |digit: char| match digit.to_digit(16) {

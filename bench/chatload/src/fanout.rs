@@ -13,8 +13,8 @@ use crate::proto::Session;
 use crate::report::{latency, latency_line, round};
 use crate::track::{PAYLOAD_BYTES_MIN, Tracker};
 
-/// How long the program waits for the next delivery. During a run with `--rate max`, a longer pause fails the run. At
-/// the end of any run, the messages that are still missing after this wait count as lost.
+/// The timeout for the next delivery to a subscriber. With `--rate max`, the run fails if this timeout expires. At the
+/// end of any run, the messages that are still missing when it expires count as lost.
 const STALL_NS: u64 = 5 * SECOND_NS;
 
 /// Measures the fan-out (the delivery of messages to many subscribers) and prints the result. Returns false if a
@@ -132,8 +132,8 @@ impl Publishing<'_> {
         })
     }
 
-    /// Sends messages until each publisher is `--window` messages ahead of the slowest subscriber. Returns how long the
-    /// caller may wait for the subscribers, in nanoseconds.
+    /// Sends messages until each publisher is `--window` messages ahead of the slowest subscriber. Returns the timeout
+    /// for the next turn of the event loop, in nanoseconds.
     fn fill_windows(&mut self, now_ns: u64) -> io::Result<u64> {
         let window = self.options.window;
         for stream in 0..self.layout.streams() {

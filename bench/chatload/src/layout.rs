@@ -26,7 +26,7 @@ pub enum Layout {
 /// The role of one connection.
 pub struct Part {
     pub rooms: Vec<String>,
-    /// This connection's index among the receivers of a room. The connection has the same index in each of its rooms.
+    /// This connection's index in a room's list of receivers; the index is the same in all of the connection's rooms.
     /// `None` if the connection only publishes.
     pub seat: Option<usize>,
 }
@@ -120,8 +120,8 @@ impl Layout {
         }
     }
 
-    /// Returns the index of the connection that publishes `stream`, and the index of the stream's room among the rooms
-    /// of that connection.
+    /// Returns two indexes: of the connection that publishes `stream`, and of the stream's room in that connection's
+    /// list of rooms.
     pub fn speaker(&self, stream: usize) -> (usize, usize) {
         match self {
             Layout::OneRoom { subscribers, .. } => (subscribers + stream, 0),

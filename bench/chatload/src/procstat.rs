@@ -52,7 +52,7 @@ impl Usage {
         }
     }
 
-    /// Returns the processor time that neither the server nor this program used.
+    /// Returns the processor time used by everything except the server and this program, including steal time.
     pub fn others_us(&self) -> u64 {
         let ours = self.server_us + self.generator_us;
         self.machine_us.0.saturating_sub(ours) + self.machine_us.1

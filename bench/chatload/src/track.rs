@@ -10,11 +10,11 @@ use std::ops::Range;
 use hdrhistogram::Histogram;
 use memchr::memmem;
 
-/// The shortest payload in bytes. A payload begins with the mark `@T`. Then follow, in hexadecimal digits, the run's
-/// number, the send time, the stream's number and the message's number.
+/// The minimum payload size in bytes. A payload begins with `@T` and four hexadecimal fields: run number, send time,
+/// stream number and message number.
 pub const PAYLOAD_BYTES_MIN: usize = 2 + 8 + 16 + 4 + 8;
 
-/// The number of streams that fit into the payload's four hexadecimal digits.
+/// Maximum number of streams, because the stream number in a payload has four hexadecimal digits.
 pub const STREAMS_MAX: usize = 1 << 16;
 
 #[derive(Default)]

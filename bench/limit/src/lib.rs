@@ -1,2 +1,3 @@
-//! This library is empty, but cargo refuses a package that has only examples. The program is declared as an example,
-//! because `cargo install --git URL` installs nothing if several packages of a repository have binaries.
+//! This empty library exists because cargo refuses a package that has only examples. `limit` is declared as an example
+//! and not as a binary, because `cargo install --git URL` installs nothing if several packages of a repository have
+//! binaries.

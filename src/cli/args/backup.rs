@@ -12,13 +12,13 @@ pub struct Backup {
     /// The new file; an existing one is not replaced
     #[arg(value_name = "FILE")]
     pub file: PathBuf,
-    /// The node's data folder [default: that of a node of yours on this machine]
+    /// The node's data folder [default: that of a node that you run on this machine]
     #[arg(long, value_name = "DIR")]
     pub data: Option<PathBuf>,
     /// File with the cluster's secret [default: $CHAT_SECRET_KEY, or the generated secret]
     #[arg(long, value_name = "FILE")]
     pub secret_file: Option<PathBuf>,
-    /// Leave out the secret: you keep it elsewhere
+    /// Leave the cluster's secret out of the backup, if you keep it elsewhere
     #[arg(long, conflicts_with = "secret_file")]
     pub without_secret: bool,
     #[command(flatten)]

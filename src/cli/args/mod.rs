@@ -1,8 +1,8 @@
 //! The options of all programs. `--help`, the environment variables, the configuration file and the documentation all
 //! use this definition.
 //!
-//! Every option `--some-thing` of a program also has an environment variable (`CHAT_NODE_SOME_THING`) and a key
-//! (`some-thing` in the table `[node]`). [`config_layers`](super::config_layers) adds them.
+//! Every option `--some-thing` of a program also has an environment variable (`CHAT_NODE_SOME_THING`) and a key in the
+//! configuration file (`some-thing` in the table `[node]`). [`config_layers`](super::config_layers) adds them.
 
 mod backup;
 mod node;
@@ -92,7 +92,7 @@ pub struct Up {
     /// Parent of the nodes' data folders [default: the XDG data folder]
     #[arg(long, value_name = "DIR")]
     pub data: Option<PathBuf>,
-    /// Check options, file, secret and certificate, then exit
+    /// Check the options, configuration file, secret and certificate, then exit
     #[arg(long)]
     pub check_config: bool,
     #[command(flatten)]
@@ -103,13 +103,14 @@ pub struct Up {
 
 /// Print shell completions for the programs' options
 ///
-/// For one session: `source <(chat completions bash)`; the same for zsh; for fish, `chat completions fish | source`.
+/// For the current shell: `source <(chat completions bash)`; the same for zsh; for fish,
+/// `chat completions fish | source`.
 #[derive(Debug, Args)]
 pub struct Completions {
     /// Which shell
     #[arg(value_name = "SHELL")]
     pub shell: clap_complete::Shell,
-    /// Only this program, for a separate file, as zsh and packages need it [default: all]
+    /// Print only this program's completions; zsh and packages need one file per program [default: all]
     #[arg(value_name = "PROGRAM", value_parser = ["chat", "chat-node", "chat-web", "chat-tui"])]
     pub program: Option<String>,
 }
@@ -138,7 +139,7 @@ pub struct Person {
 
 #[derive(Debug, Args)]
 pub struct Ready {
-    /// Write one JSON line with the real addresses to this file descriptor once serving
+    /// When ready to serve, write the bound addresses to this file descriptor as one JSON line
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..1024))]
     pub ready_fd: Option<u32>,
 }

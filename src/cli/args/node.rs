@@ -16,7 +16,7 @@ use crate::cli::value_parsers::{listen_address, node_name, peer_address, port};
     only, one is made.\nExit codes: 0 done, 1 failed, 2 wrong usage."
 )]
 pub struct Node {
-    /// Ports on 127.0.0.1, each a node in this process: n1 for 9001, n2 for 9002, …
+    /// Run one node on each of these ports of 127.0.0.1, all in this process: n1 for 9001, n2 for 9002, …
     #[arg(value_name = "PORT", value_parser = port, conflicts_with_all = ["name", "listen", "peer"])]
     pub ports: Vec<u16>,
     /// The node's name [default: n1 for port 9001, n2 for 9002, …]
@@ -28,7 +28,7 @@ pub struct Node {
     /// Where other nodes connect [default: 127.0.0.1:9999, or the next free port below, down to 9990]
     #[arg(long, value_name = "ADDR:PORT", value_parser = listen_address)]
     pub peer: Option<SocketAddr>,
-    /// The peer address of another node; repeatable
+    /// Join the node that has this --peer address; repeatable
     #[arg(long, value_name = "ADDR:PORT", value_delimiter = ',', value_parser = peer_address)]
     pub join: Vec<String>,
     /// The node's data folder; with several nodes, the parent of their folders [default: in the XDG data folder]
@@ -37,21 +37,21 @@ pub struct Node {
     /// File with the cluster's secret, 32 bytes or more
     #[arg(long, value_name = "FILE")]
     pub secret_file: Option<PathBuf>,
-    /// File with the secret before this one, so that nobody is signed out by the change
+    /// File with the cluster's previous secret, so that changing the secret signs nobody out
     #[arg(long, value_name = "FILE")]
     pub former_secret_file: Option<PathBuf>,
-    /// Nodes, including this one, that store a message on disk before it is acknowledged; if fewer are reachable,
-    /// fewer suffice after a quarter of a second at most
+    /// How many nodes, including this one, store a message on disk before it is acknowledged; if too few are reachable,
+    /// it is acknowledged anyway within a quarter of a second
     #[arg(long, value_name = "COUNT", default_value_t = 2, value_parser = clap::value_parser!(u32).range(1..=7))]
     pub copies: u32,
-    /// Messages a second for a session, in bursts of four times that; 0 removes this limit and those on other
-    /// requests and on connections
+    /// Messages a second for a session, in bursts of four times that; 0 turns off this limit, and also the limits on
+    /// other requests and on connections
     #[arg(long, value_name = "COUNT", default_value_t = 5)]
     pub rate: u32,
     /// Serve GET /metrics for Prometheus at this address: the metrics of all nodes, as this node knows them
     #[arg(long, value_name = "ADDR:PORT", value_parser = listen_address)]
     pub metrics: Option<SocketAddr>,
-    /// Check options, file and secret, then exit
+    /// Check the options, configuration file and secret, then exit
     #[arg(long)]
     pub check_config: bool,
     #[command(flatten)]

@@ -1,4 +1,4 @@
-//! The options of the commands about people, for a shell on a node's machine.
+//! The options of the commands that manage people. An operator runs them on a node's machine.
 
 use std::path::PathBuf;
 
@@ -9,15 +9,15 @@ use crate::cli::value_parsers::{room, room_name, user};
 use crate::protocol::accounts::UserRef;
 use crate::protocol::{RoomName, RoomRef, UserName};
 
-/// The commands about people. They go to a node of this user on this machine, and need no password.
+/// The commands that manage people. They go to a local node that the same OS user runs, and need no password.
 #[derive(Debug, Subcommand)]
 pub enum PeopleCommand {
-    /// List everybody of the last 30 days, and all members
+    /// List all members and apps, and the guests who were online in the last 30 days
     People {
         #[command(flatten)]
         shell: Shell,
     },
-    /// Make somebody an owner, who appoints administrators and closes the chat
+    /// Make somebody an owner, who can appoint administrators and close the chat to strangers
     Owner {
         #[arg(value_parser = user)]
         name: UserRef,
@@ -40,7 +40,7 @@ pub enum PeopleCommand {
         #[command(flatten)]
         shell: Shell,
     },
-    /// Let only people with a password or an invitation in
+    /// Admit only people with a password or an invitation
     Close {
         /// People without a password who may stay
         #[arg(long, value_name = "NAME", value_delimiter = ',', value_parser = user)]
@@ -48,7 +48,7 @@ pub enum PeopleCommand {
         #[command(flatten)]
         shell: Shell,
     },
-    /// Let everybody in who reaches a node
+    /// Admit everybody who can connect to a node
     Open {
         #[command(flatten)]
         shell: Shell,
@@ -67,22 +67,22 @@ pub enum PeopleCommand {
         #[command(flatten)]
         shell: Shell,
     },
-    /// List the codes and invitations that are valid, or end one
+    /// List the valid sign-in codes and invitations, or revoke one
     Codes {
-        /// The id of a code in the list
+        /// Revoke the code or invitation that has this id in the list
         #[arg(long, value_name = "ID")]
         revoke: Option<String>,
         #[command(flatten)]
         shell: Shell,
     },
-    /// Let somebody choose a new password, for example after a lost one
+    /// Let somebody choose a new password, for example if they have lost theirs
     Reset {
         #[arg(value_parser = user)]
         name: UserRef,
         #[command(flatten)]
         shell: Shell,
     },
-    /// Make a token for a script, with which it sends to the given rooms
+    /// Make a token that lets a script send messages to the given rooms
     App {
         /// The name under which the script appears
         #[arg(value_parser = UserName::parse)]
@@ -99,7 +99,7 @@ pub enum PeopleCommand {
         #[command(flatten)]
         shell: Shell,
     },
-    /// Make an address to which Alertmanager, Grafana, GitHub and others can post
+    /// Make a webhook URL to which Alertmanager, Grafana, GitHub and others can post
     Hook {
         /// The name under which the messages appear
         #[arg(value_parser = UserName::parse)]
@@ -110,13 +110,13 @@ pub enum PeopleCommand {
         #[command(flatten)]
         shell: Shell,
     },
-    /// Forget a node that will not return, so that no upgrade and no removal waits for it
+    /// Forget a node that is gone for good, so that upgrades and removals of users no longer wait for it
     Forget {
         node: String,
         #[command(flatten)]
         shell: Shell,
     },
-    /// Show who decided what about people
+    /// Show the audit log: who made which decision about people
     Audit {
         /// Number of entries
         #[arg(short = 'n', long, value_name = "COUNT", default_value_t = 50)]

@@ -57,7 +57,7 @@ pub struct Tail {
     /// Number of messages
     #[arg(short = 'n', long, value_name = "COUNT", default_value_t = 50)]
     pub lines: usize,
-    /// Keep printing new messages, through another node if one is lost
+    /// Keep printing new messages; switch to another node if the current one fails
     #[arg(short = 'f', long)]
     pub follow: bool,
     #[command(flatten)]
@@ -78,16 +78,16 @@ pub struct Status {
     /// Print one JSON object
     #[arg(long)]
     pub json: bool,
-    /// Wait until all nodes are up and have everything; on a machine where you run one
+    /// Wait until all nodes are up and have all messages; works only on a machine where you run a node
     #[arg(long)]
     pub wait: bool,
     #[command(flatten)]
     pub common: Common,
 }
 
-/// Write the messages of rooms, to read them or to take them elsewhere
+/// Export the messages of rooms, to read them or to take them elsewhere
 ///
-/// Without --room, all rooms that you can read, but no direct conversations.
+/// Without --room, exports all rooms that you can read, but no direct conversations.
 #[derive(Debug, Args)]
 pub struct Export {
     #[command(flatten)]

@@ -39,7 +39,7 @@ pub struct Tui {
     /// Leave the mouse to the terminal
     #[arg(long)]
     pub no_mouse: bool,
-    /// Keys for an action, as in [tui.keys] of the file
+    /// Bind keys, like [tui.keys] in the config file
     #[arg(long, value_name = "ACTION=KEY…", value_delimiter = ',', value_parser = Rebinding::parse)]
     pub keys: Vec<Rebinding>,
     /// Colours: dark, light or terminal
@@ -57,7 +57,7 @@ pub struct Tui {
     /// With --monitor: print JSON, one object a second
     #[arg(long, requires = "monitor")]
     pub json: bool,
-    /// Check options and file, then exit
+    /// Check the configuration and exit
     #[arg(long, hide = true)]
     pub check_config: bool,
     #[command(flatten)]

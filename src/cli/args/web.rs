@@ -33,7 +33,7 @@ pub struct Web {
     /// File with the cluster's secret, 32 bytes or more
     #[arg(long, value_name = "FILE")]
     pub secret_file: Option<PathBuf>,
-    /// Check options, file, secret and certificate, then exit
+    /// Check the options, configuration file, secret and certificate, then exit
     #[arg(long)]
     pub check_config: bool,
     #[command(flatten)]
@@ -45,19 +45,19 @@ pub struct Web {
 /// The host names, proxies and path through which people reach the page.
 #[derive(Clone, Debug, Args)]
 pub struct Reached {
-    /// A URL of the page with its host name, or another page that may use the bridge, such as https://chat.example;
-    /// repeatable
+    /// An origin, such as https://chat.example, under which people open the chat's page or another page that may use
+    /// the bridge; repeatable
     #[arg(long, value_name = "URL", value_delimiter = ',', value_parser = origin)]
     pub origin: Vec<String>,
     /// A proxy whose X-Forwarded-For and Forwarded headers are trusted, or a network of them such as 10.0.0.0/8;
     /// repeatable
     #[arg(long, value_name = "ADDRESS", value_delimiter = ',', value_parser = network)]
     pub trusted_proxy: Vec<IpNet>,
-    /// The path below which a proxy serves the page, such as /chat/, if the proxy forwards requests with it
+    /// The path below which a proxy serves the page, such as /chat/; needed if the proxy does not strip this prefix
     #[arg(long, value_name = "PATH")]
     pub base_path: Option<BasePath>,
-    /// The address at which people open the page, such as https://chat.example/: terminals then show links; its host
-    /// needs no --origin
+    /// The URL at which people open the page, such as https://chat.example/, so that terminal clients can show links to
+    /// it; also counts as an --origin
     #[arg(long, value_name = "URL")]
     pub public_url: Option<PublicUrl>,
 }
@@ -78,7 +78,7 @@ impl Reached {
         self.origin.iter().cloned().chain(own).collect()
     }
 
-    /// Tells the nodes the page's address, if there is one.
+    /// Sends the `--public-url` to the nodes, if that option is set.
     pub fn announce(&self, bridge: &Bridge) {
         if let Some(url) = &self.public_url {
             bridge.announce(url.clone());
@@ -86,7 +86,7 @@ impl Reached {
     }
 }
 
-/// Parses one address or a network.
+/// Parses an IP address, or a network such as `10.0.0.0/8`.
 fn network(text: &str) -> Result<IpNet, String> {
     let address = text.parse::<IpAddr>().map(|address| address.to_canonical());
     let network = address.map(IpNet::from).or_else(|_| text.parse::<IpNet>());

@@ -25,8 +25,7 @@ pub(super) struct SeenKeys {
     pub(super) chat: String,
     /// The key of the last node that has opened a session over TLS.
     cluster: Option<String>,
-    /// The known keys, if the client has no [`Seek`](crate::client::Seek) that saves them in a
-    /// file.
+    /// Holds the known keys in memory if the client has no [`Seek`](crate::client::Seek) to save them in a file.
     unsaved: KnownKeys,
     /// The list of nodes that the client saved last, kept so that it does not save an unchanged list again. Each
     /// address has a flag that is true if the node offers no TLS.
@@ -54,7 +53,7 @@ impl ClientTask {
         self.save_keys(|known| known.add(key, &address, false));
     }
 
-    /// Replaces the cluster's former key by a new one that the former key has signed.
+    /// Handles a key rotation: replaces the cluster's old TLS key `former` by `key`, which is signed with the old key.
     pub(super) fn replace_key(&mut self, former: &str, key: &str) {
         if self.keys.cluster.as_deref() == Some(former) {
             self.keys.cluster = Some(key.to_owned());
@@ -63,8 +62,8 @@ impl ClientTask {
         self.save_keys(|known| known.replace(former, key));
     }
 
-    /// Withholds the user's token from the current node if another cluster has issued it. Otherwise this node's
-    /// operator could use the token to impersonate the user in that other cluster.
+    /// Withholds the user's token from the current node if the token was issued by another cluster. Otherwise this
+    /// node's operator could use the token to impersonate the user in that other cluster.
     pub(super) fn check_token_issuer(&mut self, greeting: &Connect) {
         self.keys.chat = self.current_chat(greeting);
         let (Some(seek), Some(token)) = (&self.discovery, self.machine.token()) else {
@@ -96,8 +95,7 @@ impl ClientTask {
         known.filter(|_| read.is_ok()).unwrap_or(address)
     }
 
-    /// Remembers the current key as the key of the user's cluster, because a node with this key has
-    /// opened a session.
+    /// Records the current node's TLS key as the key of the user's cluster. Called once the node has opened a session.
     pub(super) fn confirm_key(&mut self) {
         self.keys.cluster = self.keys.current.clone().or(self.keys.cluster.take());
     }

@@ -39,7 +39,7 @@ impl ScriptedNode {
         self.0.write_all(line.as_bytes()).await.unwrap();
     }
 
-    /// Returns the next line of this type and skips others.
+    /// Returns the client's next frame of the type `kind`, and skips all other frames.
     async fn expect_frame(&mut self, kind: &str) -> Value {
         loop {
             let mut line = String::new();

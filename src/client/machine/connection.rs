@@ -1,8 +1,8 @@
-//! Opens, watches and closes the connection to a node.
+//! Opens, monitors and closes the connection to a node.
 //!
-//! If a node falls silent, its clients are back in their rooms within ten seconds, even if the next node is silent too.
-//! A client sends a ping after three seconds of silence, waits three seconds for the response, and then gives the next
-//! node three seconds before it tries a third one.
+//! If a node stops responding, its clients fail over and rejoin their rooms within ten seconds, even if the second node
+//! that they try is unresponsive too. A client sends a ping after three seconds of silence, waits three seconds for the
+//! response, and then gives the next node three seconds before it tries a third one.
 
 use super::{Machine, Phase, RequestPurpose};
 use crate::client::event::{ClientEvent, Effect, Moment};
@@ -14,25 +14,26 @@ use crate::protocol::{Claim, ClientFrame, ErrorCode, Refusal};
 /// Time limit in milliseconds for opening the socket, and the same limit again for the server's first line.
 pub const DIAL_TIMEOUT_MS: u64 = 3_000;
 
-/// Milliseconds for a node to open the session after its greeting. This is long, because all clients of a failed node
-/// may come at the same time.
+/// Time limit in milliseconds between a node's greeting and the opening of the session. It is long, because all clients
+/// of a failed node may reconnect at the same time.
 pub const OPEN_TIMEOUT_MS: u64 = 5_000;
 
 /// Milliseconds without any data from the node after which the client sends a ping.
 pub const SILENCE_MS: u64 = 3_000;
 
-/// Milliseconds for the response to a ping. This is short, because a client that leaves a node loses nothing, even if
-/// the node was only slow.
+/// Time limit in milliseconds for the response to a ping. It can be short, because switching to another node loses
+/// nothing, even if the first node was only slow.
 pub const PROBE_TIMEOUT_MS: u64 = 3_000;
 
 /// If the wall clock advances this many milliseconds more than the monotonic clock, the computer has been asleep.
 pub const WAKE_STEP_MS: i64 = 2_000;
 
-/// Milliseconds for the response to a ping after the computer has slept. This is shorter than usual, because the
-/// connection is most likely dead.
+/// Time limit in milliseconds for the response to a ping after the computer has slept. It is shorter than usual,
+/// because the connection is most likely dead.
 pub const WAKE_PROBE_TIMEOUT_MS: u64 = 2_000;
 
-/// Milliseconds that the client waits for the response to a request (except a ping) before it leaves the node.
+/// Milliseconds that the client waits for the response to a request (except a ping) before it disconnects from the
+/// node.
 pub const ANSWER_TIMEOUT_MS: u64 = 15_000;
 
 /// Milliseconds after which a connection counts as stable, so that the client forgets earlier failures and retries
@@ -55,7 +56,7 @@ impl Machine {
         }
     }
 
-    /// Returns the time at which the caller must call `update` at the latest, in milliseconds of the monotonic clock.
+    /// Returns the deadline for the next call of `update`, in milliseconds of the monotonic clock.
     pub fn wake_at_ms(&self) -> u64 {
         let due = match &self.phase {
             Phase::Waiting { until_ms } => *until_ms,
@@ -174,14 +175,15 @@ impl Machine {
         self.open_session(connect.node.clone(), 0);
     }
 
-    /// Returns whether this program signs in with the token of an app (a user that is a script). An app never joins as
-    /// a guest (a user without a password).
+    /// Returns whether this program signs in with an app token, which is a token for scripts. Such a program never
+    /// falls back to joining as a guest.
     pub(super) fn is_app(&self) -> bool {
         let token = self.options.token.as_ref();
         token.is_some_and(|token| token.starts_with(APP_TOKEN_PREFIX))
     }
 
-    /// Asks the node for a session (`user_join`), with the user's ticket (a one-time code), token or name.
+    /// Sends `user_join` to open a session. The user is identified by a ticket (a one-time code), else by a token, else
+    /// by name.
     pub(super) fn open_session(&mut self, node: String, suggestions_taken: u32) {
         let admin = self.admin_token_key(&node);
         let admin = admin.and_then(|key| self.options.admin.get(&key).cloned());
@@ -217,7 +219,7 @@ impl Machine {
         );
     }
 
-    /// Returns the map key under which [`Options::admin`](crate::client::Options::admin) holds the node's token:
+    /// Returns the map key under which [`Options::admin`](crate::client::Options::admin) holds the node's admin token:
     /// `ADDRESS NAME` or `NAME`. The key `NAME` matches only a node on this machine, because a remote node may have the
     /// same name.
     pub(super) fn admin_token_key(&self, node: &str) -> Option<String> {
@@ -314,7 +316,7 @@ impl Machine {
         }
     }
 
-    /// Closes the connection and reports its open requests as unanswered.
+    /// Closes the connection and reports its pending requests as unanswered.
     pub(super) fn hang_up(&mut self) {
         self.effects.push(Effect::HangUp);
         let early = std::mem::take(&mut self.queued_requests).into_iter();

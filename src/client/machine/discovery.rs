@@ -12,7 +12,7 @@ use crate::client::event::{Effect, Found};
 #[derive(Debug, Default)]
 pub(super) struct DiscoveryState {
     is_enabled: bool,
-    /// The cluster's nodes as the current node has listed them. `take_learnt` removes the list.
+    /// The addresses of the cluster's nodes, as reported by the current node. `take_learnt` resets this to `None`.
     learned_nodes: Option<Vec<String>>,
     /// The map keys in `Options::admin` whose tokens a node has refused. The client never uses these tokens again.
     pub(super) refused_tokens: BTreeSet<String>,
@@ -25,13 +25,13 @@ impl Machine {
         self
     }
 
-    /// Returns the nodes of the client's cluster if a node has listed them since the last call.
+    /// Returns the addresses of the cluster's nodes if a node has reported them since the last call.
     pub fn take_learnt(&mut self) -> Option<Vec<String>> {
         self.discovery.learned_nodes.take()
     }
 
-    /// Ends the pause between two attempts. At the start of a round through all nodes, the client first searches for
-    /// further nodes; otherwise it connects at once.
+    /// Starts the next connection attempt when the retry delay is over. At the start of a round through all nodes, the
+    /// client first searches for further nodes; otherwise it connects at once.
     pub(super) fn retry_dial(&mut self) {
         if self.discovery.is_enabled && self.nodes.is_new_round() {
             self.phase = Phase::FindingNodes;
@@ -62,8 +62,7 @@ impl Machine {
     }
 
     /// Call this if the user's token is not valid on the current node. If the client found this node by a search, the
-    /// node most likely belongs to another cluster, so the client leaves it. Returns whether the client has left the
-    /// node.
+    /// node most likely belongs to another cluster, so the client disconnects. Returns whether it has disconnected.
     pub(super) fn leave_foreign_node(&mut self) -> bool {
         let stranger = self.discovery.is_enabled && self.nodes.is_discovered();
         if stranger {

@@ -50,11 +50,11 @@ pub struct Machine {
     discovery: DiscoveryState,
     /// Whether the node hides the client's sessions from other users.
     brief: bool,
-    /// The names of this program and its machine, which the node shows in the user's list of devices.
+    /// The program name and the host name, which the node shows in the user's list of devices.
     device: Option<String>,
     /// The password with which to open the next session.
     password: Option<Password>,
-    /// The ticket (a code from another device, or an invitation) with which to open the next session.
+    /// The sign-in code or invitation code with which to open the next session.
     ticket: Option<TicketCode>,
     /// The previous user's name and token, kept while the client tries to sign in as another user. If that fails, the
     /// client signs in with these again.
@@ -62,8 +62,8 @@ pub struct Machine {
     /// Whether the client keeps running after an administrator has removed the user, so that the user can sign in again
     /// ([`Command::StayAfterRemoval`]).
     stays_after_removal: bool,
-    /// The id of the user in the last session. If the next session has another user, the client does not send the
-    /// former user's waiting messages.
+    /// The id of the user in the last session. If the next session belongs to a different user, the client does not
+    /// send the previous user's queued messages.
     uid: Option<Uid>,
     rooms: Rooms,
     outbox: Outbox,
@@ -73,8 +73,8 @@ pub struct Machine {
     /// -1, and the user's requests count up from 1.
     pending_requests: BTreeMap<i64, PendingRequest>,
     last_re: i64,
-    /// The time when the client last left a node because of the node's full disk, in milliseconds. Within the next
-    /// minute, the client leaves no other node for this reason, because all nodes may have a full disk.
+    /// When the client last switched away from a node whose disk was full, in milliseconds. For the next minute, a full
+    /// disk causes no further switch, because the disks of all nodes may be full.
     left_full_node_ms: Option<u64>,
     now: Moment,
     rng: Rng,
@@ -168,7 +168,7 @@ impl Machine {
         self
     }
 
-    /// Describes this program and its machine in the user's list of devices.
+    /// Sets the name under which this client appears in the user's list of devices.
     pub fn on_device(mut self, device: String) -> Machine {
         self.device = Some(device);
         self
@@ -200,8 +200,8 @@ impl Machine {
         self.options.token.as_deref()
     }
 
-    /// Sets whether a cluster other than the current node's has issued the token. If so, the client withholds the token
-    /// from this node. Call this before you pass the node's greeting to [`Machine::update`].
+    /// Marks the token as foreign: issued by a cluster to which the current node does not belong. The client does not
+    /// send a foreign token to the node. Call this before you pass the node's greeting to [`Machine::update`].
     pub fn set_token_foreign(&mut self, is_foreign: bool) {
         self.is_token_foreign = is_foreign;
     }
@@ -309,7 +309,7 @@ impl Machine {
         }
     }
 
-    /// Makes the client ignore the responses to its open requests about this room.
+    /// Makes the client ignore the responses to its pending requests about this room.
     fn ignore_room_responses(&mut self, room: &RoomRef) {
         for awaited in self.pending_requests.values_mut() {
             if matches!(&awaited.purpose, RequestPurpose::Room(asked, _) if asked == room) {
@@ -329,8 +329,8 @@ impl Machine {
         }
     }
 
-    /// Sends the requests that are due: first those to leave and to join rooms, then those that need a joined room,
-    /// because a node accepts messages only from members of the room.
+    /// Sends the requests that are due. `leave` and `join` requests go first, because a node accepts messages only from
+    /// clients that have joined the room.
     fn write_due(&mut self) {
         if !self.is_online() {
             return;
@@ -350,8 +350,7 @@ impl Machine {
         for (re, frame) in due {
             self.write_request(re, RequestPurpose::UserRequest, frame);
         }
-        // This sends at most one write, because the outbox waits for the response to one write before it returns the
-        // next one.
+        // Sends at most one queued write, such as a message, because the outbox allows only one write in flight.
         let (rooms, now_ms) = (&self.rooms, self.now.ms);
         let next = self.outbox.next_due(
             now_ms,

@@ -106,7 +106,8 @@ impl NodeAddresses {
     }
 
     /// Call this when the current node has opened a session. Forgets the other nodes from the last search. If the
-    /// current node itself came from that search, it also replaces `addresses`, because none of those worked.
+    /// current node itself came from that search, its address becomes the only entry in `addresses`, because none of
+    /// the old entries worked.
     pub(super) fn confirm_current(&mut self) {
         if self.is_discovered() {
             self.addresses = vec![self.current().to_owned()];
@@ -122,9 +123,9 @@ impl NodeAddresses {
             || self.current().starts_with("localhost:")
     }
 
-    /// Adds the addresses that the current node has listed, if this machine can reach them. If `here_only` is set and
-    /// the current node is on this machine, adds only loopback addresses. Returns the current address, followed by the
-    /// listed addresses that this function has accepted.
+    /// Adds the addresses of other nodes that the current node has reported, if this machine can reach them. If
+    /// `here_only` is set and the current node is on this machine, adds only loopback addresses. Returns the current
+    /// address, followed by the listed addresses that this function has accepted.
     pub(super) fn learn<'a>(
         &mut self,
         told: impl Iterator<Item = &'a str>,
@@ -153,8 +154,8 @@ impl NodeAddresses {
     }
 }
 
-/// Returns whether this machine can connect to an address that a node has listed. `same_machine` tells whether that
-/// node runs on this machine. If not, its loopback addresses are useless here.
+/// Returns whether this machine can connect to an address that a node has listed. `same_machine` tells whether the
+/// listing node runs on this machine. Loopback addresses from a remote node are useless here.
 pub fn is_reachable(address: &str, same_machine: bool) -> bool {
     address.parse::<SocketAddr>().is_ok_and(|parsed| {
         parsed.port() != 0

@@ -4,15 +4,15 @@ use std::collections::VecDeque;
 
 use crate::protocol::{ClientFrame, Nonce, RoomRef, Ts, Uid, UserName};
 
-/// Greatest number of waiting writes. A person does not reach it even during a long outage, but a script may.
+/// Maximum number of queued writes. A person does not reach this limit even during a long outage, but a script may.
 pub const PENDING_MAX: usize = 1000;
 
 /// Milliseconds before the client repeats a write that the node could not accept, if the node does not say how long to
 /// wait.
 pub const RETRY_WRITE_MS: u64 = 1000;
 
-/// The client moves to another node after this many temporary refusals in a row of a write, or of a request about a
-/// room.
+/// The client switches to another node after this many consecutive temporary refusals. The limit applies to writes and
+/// to requests about a room.
 pub const REFUSALS_MAX: u32 = 3;
 
 /// The user's messages, edits, reactions and so on that no node has acknowledged yet, in the order in which the user
@@ -51,9 +51,9 @@ impl Outbox {
         Ok(())
     }
 
-    /// Returns the oldest write whose room passes `accepts_writes`. Sets the write's field `after` to at least
-    /// `newest(room)`, the time of the latest event that the client has seen there, so that the node orders the write
-    /// after that event.
+    /// Returns the oldest write for whose room `accepts_writes` returns true. `newest(room)` is the time of the latest
+    /// event that the client has seen in that room. The write's `after` field is raised to that time, so that the node
+    /// orders the write after the event.
     pub(super) fn next_due(
         &mut self,
         now_ms: u64,
@@ -119,8 +119,8 @@ impl Outbox {
     }
 
     /// Holds back all writes for `after_ms` milliseconds, because the node has just refused one. Returns false after
-    /// [`REFUSALS_MAX`] refusals in a row: then the client should leave the node. `counts` is false if the node refused
-    /// only because of its rate limit; such refusals are not counted.
+    /// [`REFUSALS_MAX`] refusals in a row: the client should then switch nodes. Pass `counts = false` for a refusal by
+    /// the node's rate limit, which does not count towards that maximum.
     pub(super) fn postpone(&mut self, now_ms: u64, after_ms: u64, counts: bool) -> bool {
         self.in_flight = None;
         self.hold_until_ms = now_ms + after_ms;
@@ -136,8 +136,8 @@ impl Outbox {
         self.refusals = 0;
     }
 
-    /// Removes all writes and returns their nonces. The client calls this when a new session has another user, who must
-    /// not send the former user's writes.
+    /// Removes all writes and returns their nonces. The client calls this when a different user signs in, so that the
+    /// previous user's writes are not sent under the new user's name.
     pub(super) fn take_all(&mut self) -> Vec<Nonce> {
         self.in_flight = None;
         let orphans = std::mem::take(&mut self.pending).into_iter();

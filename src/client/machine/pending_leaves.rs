@@ -1,8 +1,8 @@
 //! Rooms that the client is leaving. Until the node has responded to `leave`, the client ignores the node's frames
 //! about the room and does not join the room again.
 //!
-//! Otherwise a late response to an earlier `join` could bring the client back into the room. And if the client had
-//! joined the room again, a repeated `leave` could remove the client from it.
+//! Otherwise a late response to an earlier `join` could bring the client back into the room. And a retry of the `leave`
+//! could undo a new `join`.
 
 use std::collections::BTreeMap;
 
@@ -22,8 +22,8 @@ struct PendingLeave {
 }
 
 impl PendingLeaves {
-    /// Begins to leave the room. If this replaces an earlier request of the user to leave the room, returns the id of
-    /// the earlier request, which will get no response.
+    /// Begins to leave the room. If the user's earlier `leave` request for this room is still pending, returns the id
+    /// of that request, which will get no response.
     pub(super) fn begin(&mut self, room: RoomRef, re: Option<i64>) -> Option<i64> {
         let due_ms = Some(0);
         let leave = self

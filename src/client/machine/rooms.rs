@@ -13,14 +13,14 @@ use crate::protocol::{ClientFrame, HistoryRange, Origin, RoomRef, Seq, Ts, Uid, 
 /// not say how long to wait.
 pub const RETRY_JOIN_MS: u64 = 1000;
 
-/// A node may not know the other user of a new direct conversation yet. The client then asks for the conversation up to
-/// this many times before it gives up.
+/// Maximum attempts to load a new direct conversation. Retries are needed because the node may not have heard of the
+/// conversation partner yet.
 const PARTNER_REQUESTS_MAX: u32 = 10;
 
 #[derive(Debug, Default)]
 pub(super) struct Rooms {
-    /// The rooms, by the names that the server uses. A direct conversation has the other user's name (`@bob`), or
-    /// `@=uid` after somebody else has taken that name.
+    /// The rooms, keyed by the names that the server uses. The key of a direct conversation is the partner's name
+    /// (`@bob`). If somebody else takes over that name, the key becomes the partner's user id (`@=uid`).
     rooms: BTreeMap<String, RoomState>,
     /// The version vector from the first response to a `join`: for each event log of the cluster, the number of the
     /// last event that the client has. Direct conversations have no `join`, so the client uses this vector as their
@@ -35,8 +35,8 @@ pub(super) struct Rooms {
 #[derive(Debug)]
 struct RoomState {
     room: RoomRef,
-    /// The other user of a direct conversation, if the client knows the user's id. Often it learns the id from the
-    /// user's first message.
+    /// In a direct conversation, the partner's user id, if known. The client often learns it from the partner's first
+    /// message.
     partner: Option<Uid>,
     /// Number of messages to request with the first `join`.
     limit: Option<usize>,
@@ -67,7 +67,7 @@ enum SyncState {
     Live,
 }
 
-/// Whether the client already knew the id of the other user in a direct conversation.
+/// Whether the client already knew the user id of its partner in a direct conversation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum PartnerStatus {
     New,
@@ -108,7 +108,7 @@ impl Rooms {
         self.rooms.insert(key, state);
     }
 
-    /// Removes the room. Returns whether the client knew it.
+    /// Removes the room. Returns false if the client did not have the room.
     pub(super) fn remove(&mut self, room: &RoomRef) -> bool {
         let key = self.key(room);
         key.is_some_and(|key| self.rooms.remove(&key).is_some())
@@ -152,8 +152,8 @@ impl Rooms {
         self.rooms.get_mut(&key)
     }
 
-    /// Makes the client request all rooms again on the next connection. Returns the ids of the user's `leave` requests
-    /// that get no response.
+    /// Marks all rooms to be joined or fetched again on the next connection. Returns the ids of the user's pending
+    /// `leave` requests, which will get no response.
     pub(super) fn connection_lost(&mut self) -> Vec<i64> {
         for state in self.rooms.values_mut() {
             state.sync_state = SyncState::Due(0);
@@ -230,8 +230,8 @@ impl Rooms {
     }
 
     /// Postpones the next request about a room after a refusal. Returns false if the node has refused so often that the
-    /// client should move to another node. `counts` is false if the node refused only because of its rate limit; such
-    /// refusals are not counted.
+    /// client should move to another node. Pass `counts = false` for a refusal by the node's rate limit, which is no
+    /// reason to move.
     pub(super) fn postpone(&mut self, room: &RoomRef, until_ms: u64, counts: bool) -> bool {
         let Some(state) = self.get_mut(room) else {
             return true;
@@ -241,10 +241,10 @@ impl Rooms {
         !counts || state.refusals < REFUSALS_MAX
     }
 
-    /// Schedules a retry of a refused request about a direct conversation that the client has added automatically,
-    /// because the node may not know the other user yet. Returns false if the room is not such a conversation. After
-    /// [`PARTNER_REQUESTS_MAX`] refusals, the client asks again only on the next connection, or when an event arrives
-    /// in the conversation.
+    /// Schedules a retry after the node has refused to load a direct conversation: the node may not have heard of the
+    /// partner yet. Applies only to conversations that the client has added automatically, and returns false for any
+    /// other room. After [`PARTNER_REQUESTS_MAX`] refusals, the client asks again only on the next connection, or when
+    /// an event arrives in the conversation.
     pub(super) fn retry_unrequested(&mut self, room: &RoomRef, until_ms: u64) -> bool {
         let Some(state) = self.get_mut(room).filter(|state| !state.requested_by_user) else {
             return false;
@@ -259,7 +259,8 @@ impl Rooms {
     }
 
     /// Handles the response to a request from [`next_request`](Rooms::next_request). Returns true if the client now has
-    /// all events of the room. If a node announces more events but returns none, the client waits before it asks again.
+    /// all events of the room. If the response says that more events follow but contains none, the client waits before
+    /// it asks again.
     pub(super) fn handle_response(
         &mut self,
         room: &RoomRef,
@@ -310,9 +311,9 @@ impl Rooms {
         let caught_up = !held.more;
         if let (ServerFrame::History(page), Some(uid)) = (answer, state.partner.clone()) {
             self.identify_partner(&page.room, &uid);
-            // The server now names this conversation by the user's id (`@=uid`), because somebody else has taken the
-            // user's name. This adds a conversation with the new owner of the name, who may have written while the
-            // client was offline.
+            // If the server labels the conversation with the partner's id (`@=uid`), somebody else has taken over the
+            // partner's name. That new owner may have written while the client was offline, so the client adds a
+            // conversation with them too.
             if page.room.starts_with("@=") && !self.rooms.contains_key(&key) {
                 self.add_conversation(&key, true);
             }
@@ -397,9 +398,9 @@ impl Rooms {
         self.rooms.insert(room.to_owned(), state);
     }
 
-    /// Notes that the server uses the name `label` (`@bob`) for the direct conversation with the user `uid`. If `rooms`
-    /// holds a conversation with a different user under `label`, moves that conversation to the key `@=ID` of that
-    /// user.
+    /// Records that `label`, such as `@bob`, is the server's name for the direct conversation with the user `uid`. If a
+    /// conversation with a previous owner of that name is stored under `label`, it is rekeyed by that owner's id
+    /// (`@=ID`).
     pub(super) fn identify_partner(&mut self, label: &str, uid: &Uid) -> PartnerStatus {
         let theirs = RoomRef::DirectUid(uid.clone());
         if let Some(key) = self.key(&theirs) {

@@ -13,12 +13,12 @@ use crate::protocol::{ClientFrame, Nonce, Re, Refusal, RoomRef, Uid, UserName};
 /// this number of suggestions in a row, the client asks the user.
 const SUGGESTIONS_MAX: u32 = 5;
 
-/// Milliseconds before the client connects to the next node if a node cannot open the session and does not say how long
-/// to wait.
+/// If a node cannot open a session, the client tries the next node after this many milliseconds, unless the refusal
+/// specifies a delay.
 const RETRY_OPEN_MS: u64 = 1_000;
 
-/// The client changes nodes because of a full disk only once in this time, in milliseconds. If all disks are full,
-/// further changes do not help.
+/// Minimum milliseconds between two switches away from a node whose disk is full. If the disks of all nodes are full,
+/// switching again does not help.
 const FULL_NODE_PAUSE_MS: u64 = 60_000;
 
 impl Machine {
@@ -313,8 +313,9 @@ impl Machine {
         }
     }
 
-    /// If a room has become private while this client was away, the node answers with the room's new name. Returns the
-    /// new name, and emits the `expelled` frame that would have announced the change if the client had been online.
+    /// If a room has become private while this client was away, the node's answer to `join` contains the room's new
+    /// name. Returns that name, and emits the `expelled` frame that would have announced the change if the client had
+    /// been online.
     fn follow_closing(&mut self, asked: &RoomRef, answer: &ServerFrame) -> Option<RoomRef> {
         let (RoomRef::Room(_), ServerFrame::Room(answer)) = (asked, answer) else {
             return None;
@@ -351,8 +352,8 @@ impl Machine {
     }
 
     /// Handles the response to `leave`. If the node could not handle the request yet, the client repeats it later. The
-    /// user gets a response only after the client has left the room, so that no frame from the room follows the
-    /// response.
+    /// client reports a response to its caller only once it has left the room, so that no frame from the room follows
+    /// that response.
     fn handle_leave_response(&mut self, room: &RoomRef, answer: ServerFrame) {
         if let ServerFrame::Error(error) = &answer
             && error.code.is_passing()
@@ -365,8 +366,7 @@ impl Machine {
         }
         if let Some(re) = self.rooms.pending_leaves.finish(room) {
             let re = Some(Re::Number(re));
-            // The node may also have refused the `leave` for good, because the client was not in the room. The user
-            // gets `ok` in that case too.
+            // Reports `ok` even if the node has refused the `leave` because the client was not in the room.
             self.emit_frame(ServerFrame::Ok(Done {
                 re,
                 ..Done::default()

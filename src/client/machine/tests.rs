@@ -13,11 +13,11 @@ mod joining;
 mod removal;
 mod signing_in_again;
 
-/// A client under test, with its clock, and with the lines, events and addresses that it has produced.
+/// A client under test and its clock. Records the client's sent frames, reported events and dialed addresses.
 struct ClientHarness {
     machine: Machine,
     now: Moment,
-    /// Written lines that the test has not read yet.
+    /// Frames that the client has sent and the test has not read yet.
     written: Vec<Value>,
     events: Vec<ClientEvent>,
     dialed: Vec<String>,
@@ -54,8 +54,8 @@ impl ClientHarness {
         harness
     }
 
-    /// Returns a client that is connected to the first node and has the lobby's events up to number 5 of the event log
-    /// `n1-a`. The lists of written lines and reported events are empty.
+    /// Returns a client that is connected to the first node and has joined the lobby. It has received the event log
+    /// `n1-a` up to sequence number 5. The recorded frames and events are cleared.
     fn in_lobby() -> ClientHarness {
         let mut harness = ClientHarness::new(&["127.0.0.1:1", "127.0.0.1:2"]);
         harness.open_session();
@@ -119,7 +119,7 @@ impl ClientHarness {
         self.apply(Input::Tick);
     }
 
-    /// Removes and returns the oldest written line of this type.
+    /// Removes and returns the oldest frame of this type that the client has sent.
     fn take_written(&mut self, kind: &str) -> Value {
         let at = self.written.iter().position(|line| line["type"] == kind);
         let at = at.unwrap_or_else(|| panic!("no {kind} among {:?}", self.written));

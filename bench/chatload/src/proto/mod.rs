@@ -29,7 +29,7 @@ pub enum Event<'a> {
     Ready,
     /// A message that the server delivered. Another run of this program on the same server may have sent it.
     Message(&'a [u8]),
-    /// The server has accepted the oldest unacknowledged message and stored it on `copies` disks.
+    /// An acknowledgement for the oldest message in flight. The server has stored the message on `copies` disks.
     Ack {
         copies: u32,
     },
@@ -105,7 +105,7 @@ impl Session {
         at
     }
 
-    /// Handles the first frame and returns its length, if it is complete.
+    /// Handles the first frame in `data` and returns its length. Returns `None` if the frame is incomplete.
     fn take_frame(
         &mut self,
         data: &[u8],

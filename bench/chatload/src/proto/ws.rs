@@ -22,7 +22,7 @@ impl Session {
         out: &mut Vec<u8>,
         sink: &mut impl FnMut(Event),
     ) -> Option<usize> {
-        // The response to the upgrade request begins with `HTTP`, but no frame begins with an H.
+        // The first byte tells the HTTP upgrade response from a WebSocket frame, because no frame begins with `H`.
         if self.stage == Stage::Opening && data.starts_with(b"H") {
             let end = memmem::find(data, b"\r\n\r\n")? + 4;
             if !data.starts_with(b"HTTP/1.1 101") {
@@ -60,8 +60,8 @@ pub(super) fn upgrade(out: &mut Vec<u8>, path: &str) {
     );
 }
 
-/// Writes a client frame of less than 64 KiB. Clients must mask their frames. This mask consists of zeros, so it
-/// changes no bytes, and costs this program no time.
+/// Writes a client frame of less than 64 KiB. WebSocket clients must mask their frames; an all-zero masking key leaves
+/// the payload unchanged, so masking costs no time.
 pub(super) fn frame(out: &mut Vec<u8>, operation: u8, body: &[u8]) {
     const MASKED: u8 = 0x80;
     out.push(operation);

@@ -69,7 +69,7 @@ fn a_pending_direct_message_reaches_the_recipient_after_a_rename() {
 fn a_new_user_with_a_reused_name_gets_a_separate_conversation() {
     let mut harness = ClientHarness::in_lobby();
     harness.receive(direct_message("@bob", "bbbb", "n2-b", 3, 300));
-    // Another user, who also had the name bob, is renamed. This does not change the conversation with the first bob.
+    // A second user named bob (`cccc`) is renamed. This does not affect the conversation with the first bob (`bbbb`).
     harness.receive(json!({"type": "renamed", "uid": "cccc", "from": "bob", "to": "bob-2"}));
     harness.receive(direct_message("@bob", "cccc", "n2-b", 4, 400));
     // The client requests the history of its conversation with `cccc`, who now has the name bob.
