@@ -2,24 +2,24 @@ import tailwindcss from "@tailwindcss/vite";
 import solid from "vite-plugin-solid";
 import { defineConfig } from "vitest/config";
 
-/** The address of the web server (`chat-web`) to which `npx vite` forwards requests during development. */
+/** The URL of the web server (`chat-web`) to which `npx vite` forwards requests during development. */
 const bridge = process.env.CHAT_WEB ?? "http://127.0.0.1:8080";
 
 export default defineConfig(({ mode }) => ({
   plugins: mode === "test" ? [] : [solid({ hot: false }), tailwindcss()],
-  // The built page refers to its files by relative addresses, because a proxy can serve the page below a path.
+  // The built page uses relative URLs for its assets, because a proxy can serve it under a path such as `/chat/`.
   base: "./",
   build: {
     target: "es2022",
-    // The page's content security policy forbids `data:` scripts and styles, so every asset is a file with a hashed
-    // name.
+    // Never inlines assets, because the page's content security policy forbids `data:` scripts and styles. Every asset
+    // is a file with a hashed name.
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },
     reportCompressedSize: false,
-    // Keeps all that the page loads at first in one file, which compresses better than several.
+    // Keeps the initial bundle in a single file, because one file compresses better than several.
     rolldownOptions: { output: { codeSplitting: { groups: [{ name: "first", tags: ["$initial"] }] } } },
-    // Terser's output is about 5% smaller than that of Vite's default minifier. `budget.mjs` limits the size of the
-    // files that the browser loads first.
+    // Terser's output is about 5% smaller than that of Vite's default minifier. This matters because `budget.mjs`
+    // limits the size of the initial bundle.
     minify: "terser",
     terserOptions: { ecma: 2020, module: true, compress: { passes: 3 } },
   },

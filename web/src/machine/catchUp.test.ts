@@ -172,8 +172,8 @@ describe("catching up with missed events", () => {
 
 describe("after the machine has slept with the page open", () => {
   /**
-   * Returns a client whose user was looking at the lobby when the machine fell asleep, and the time of falling asleep.
-   * The machine has slept for five minutes.
+   * Returns a client whose computer has just woken from five minutes of sleep, and the time at which the sleep began.
+   * The user was looking at the lobby.
    */
   function wakingClient(): { client: TestClient; sleptAt: number } {
     const client = TestClient.inLobby(wireMessages(1, 3));

@@ -1,6 +1,6 @@
 /**
- * Makes the page continue as another user, after a sign-in with a code, an invitation or the token of an earlier
- * session.
+ * Switches the page to another user. This follows a sign-in with a code, with an invitation, or with the token of an
+ * earlier session.
  */
 import type { Frame } from "../protocol/frames";
 import type { Action } from "./actionTypes";
@@ -41,8 +41,8 @@ export function continueWithSession(state: State, session: Frame<"session">, isS
 
 /**
  * Requests the user's direct conversations again, and opens the newest ones. When a guest signs in to another account,
- * that account takes over the guest's conversations. The server lists them only after all tabs of the browser have
- * ended the guest's session, so the page needs this second request.
+ * that account takes over the guest's conversations. The first request can miss them, because the server lists them
+ * only after every tab of the browser has ended the guest's session.
  */
 export const reloadConversations: Action = {
   type: "run_handler",

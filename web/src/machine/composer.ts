@@ -154,8 +154,8 @@ export function toggleReaction(context: UpdateContext, id: string, emoji: string
   const room = currentRoom(context.state);
   const message = room && findMessage(room, id);
   if (!room || !message || message.deleted || message.status !== "sent" || !context.state.me) return;
-  // Also looks at reactions that are still in the outbox, so that a second click undoes the first even before the
-  // server has answered.
+  // Reactions that are still in the outbox count too, so that a second click undoes the first even before the server
+  // has answered.
   const pendingReaction = context.state.outbox.findLast(
     ({ body }) => body.kind === "react" && body.id === id && body.emoji === emoji,
   );

@@ -36,8 +36,8 @@ export function connectionState(connection: Connection): ConnectionState {
 }
 
 /**
- * Returns the milliseconds to wait before retry number `tries` (from 0). The delay doubles each time, and half of it is
- * random so that clients do not reconnect all at once.
+ * Returns the milliseconds to wait before reconnecting; `tries` is 0 for the first retry. The delay doubles with each
+ * retry, and half of it is random so that clients do not all reconnect at once.
  */
 export function backoffMs(tries: number, random: number): number {
   const delayMs = Math.min(BACKOFF_MS_MAX, BACKOFF_MS_MIN * 2 ** Math.min(tries, 16));
@@ -116,8 +116,8 @@ function scheduleReconnect(context: UpdateContext, tries: number): void {
 }
 
 /**
- * Returns whether the transport is a WebSocket although no WebSocket has received anything yet. Some proxies and
- * browser extensions block WebSockets, or let them open but pass no data.
+ * Returns whether the page is trying a WebSocket and has never yet received data over one. Some proxies and browser
+ * extensions block WebSockets, or let them open but pass no data.
  */
 function isUnprovenSocket(connection: Connection): boolean {
   return connection.transport === "ws" && !connection.socketWorked;
@@ -142,7 +142,7 @@ function chooseTransport(connection: Connection): void {
 }
 
 /**
- * Forgets all pending requests, because a lost connection brings no responses. The outbox sends its entries again on
+ * Forgets all pending requests, because their responses are lost with the connection. The outbox resends its entries on
  * the next connection.
  */
 function resetConnection(context: UpdateContext): void {
@@ -169,8 +169,7 @@ export function retryNow(context: UpdateContext): void {
 
 /**
  * Checks the connection when the page becomes visible or the network changes, because the connection may have died
- * unnoticed. If the page is connected, it sends a ping that needs a quick answer. If it is waiting to reconnect, it
- * reconnects at once.
+ * unnoticed. A connected page sends a ping with a short timeout. A page that is waiting to reconnect skips the wait.
  */
 export function checkConnection(context: UpdateContext): void {
   const connection = context.state.connection;
@@ -228,8 +227,8 @@ export function tickConnection(context: UpdateContext): void {
 }
 
 /**
- * Regularly sends a `stats` request, which only a chat node can answer. The page shows "connected" only while it
- * reaches a node. Other frames are not enough, because the web bridge (the web server) sends some even without a node.
+ * Checks regularly that a chat node is reachable, because the page shows "connected" only while one is. The check is a
+ * `stats` request, which only a node can answer; the web bridge (the web server) sends some other frames by itself.
  */
 function checkNode(context: UpdateContext): void {
   const { connection, pendingRequests } = context.state;

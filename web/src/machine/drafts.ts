@@ -2,8 +2,8 @@
 import type { State, Room } from "./state";
 
 /**
- * Returns whether the list of rooms marks the room as one with an unsent text. The open room needs no mark, because its
- * composer shows the text.
+ * Returns whether the room list shows a draft indicator beside the room. The current room needs no indicator, because
+ * its draft is visible in the composer.
  */
 export function showsDraftMark({ current }: State, { name, draft }: Room): boolean {
   const text = draft.editing === null ? draft.text : draft.textBeforeEdit;

@@ -7,8 +7,8 @@ import { filterUnread } from "./unread";
 import type { UpdateContext } from "./updateContext";
 
 /**
- * Jumps to the first unread message. If all loaded messages are unread, older ones may be unread too. Then the page
- * first requests the messages after the read marker, which tells how far the user has read.
+ * Jumps to the first unread message. If all loaded messages are unread, the first unread one may be older than any of
+ * them. To find it, the page requests the messages after the user's read marker.
  */
 export function jumpToFirstUnread(context: UpdateContext, name: string): void {
   const room = findRoom(context.state, name);

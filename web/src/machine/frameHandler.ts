@@ -27,7 +27,7 @@ export function onFrame(context: UpdateContext, frame: ServerFrame): void {
       const request = takeRequest(context, frame.re);
       if (request?.kind !== "join") return;
       if (request.room === frame.room) return onRoom(context, frame, request.resumed);
-      // The room has another name than before: an administrator has made it private while the user was away.
+      // The room's name has changed, because an administrator made the room private while the user was offline.
       return onRenamedRoom(context, request.room, frame, request.resumed);
     }
     case "history": {
@@ -167,9 +167,10 @@ function onError(context: UpdateContext, error: Frame<"error">): void {
     case "other":
       return;
     case undefined:
-      // Three kinds of errors need no toast. An error with `re` answers a request for which the page no longer waits.
-      // `not_in_room` can answer a typing notification that arrived after the user had left the room. Temporary errors
-      // already show in the connection status and beside each unsent message.
+      // Three kinds of errors need no toast:
+      // - An error with a request id (`re`): the page no longer waits for that request.
+      // - `not_in_room`: the server may have received a typing notification after the user left the room.
+      // - Temporary errors: the connection status and each unsent message already show them.
       if (error.re === undefined && error.code !== "not_in_room" && !TRANSIENT_ERRORS.has(error.code))
         context.showToast(error.message, "warn");
   }
@@ -229,9 +230,9 @@ function onDisconnect(context: UpdateContext, frame: Frame<"disconnect">): void 
     closeChat(context, frame.message);
   }
   if (frame.reason === "replaced") {
-    // The user has chosen a new password, or has used another device to sign this one out. If the user chose
-    // the password in another tab of this browser, that tab passes its new token to this tab before this tab
-    // connects again. Otherwise the server refuses the old token, and the page asks for the password.
+    // The session token is no longer valid: the user has changed the password, or has signed this device out from
+    // another device. If the password was changed in another tab of this browser, that tab shares its new token before
+    // the page reconnects. Otherwise the server refuses the old token, and the page asks for the password.
     context.state.isMember = true;
     context.state.signInForm.notice = `${frame.message}. What you wrote is still here.`;
     dropConnection(context);
@@ -239,9 +240,9 @@ function onDisconnect(context: UpdateContext, frame: Frame<"disconnect">): void 
 }
 
 /**
- * Forgets requests that have timed out, and repeats those that load or refresh a room's messages. Two kinds are not
- * repeated here. Requests for older or newer messages are sent again when the user scrolls. After a failed jump to a
- * message, a toast asks the user to try again.
+ * Forgets requests that have timed out, and retries those that load or refresh a room's messages, with two exceptions.
+ * A request for older or newer messages is retried only when the user scrolls. A jump to a message is not retried; a
+ * toast asks the user to try again.
  */
 export function expireRequests(context: UpdateContext): void {
   const { state } = context;

@@ -198,8 +198,8 @@ export function showAround(context: UpdateContext, room: Room, messages: WireMes
 }
 
 /**
- * Applies the live events in `deferred` again, because the response to a request for messages may lack them. While
- * another such request is pending, the events wait.
+ * Applies the live events in `deferred` again, because the response to a request for messages may lack them. Does
+ * nothing while another request for the room's messages is pending.
  */
 export function applyDeferred(context: UpdateContext, room: Room): void {
   if (isLoadingHistory(context, room)) return;

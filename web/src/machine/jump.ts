@@ -1,8 +1,8 @@
 /**
- * Jumps to any message of a room, such as the original of a reply or a search result.
+ * Jumps to any message of a room, such as a search result or the message that a reply quotes.
  *
- * If the message is not loaded, the page requests it together with the messages before it, and these replace the loaded
- * ones.
+ * If the target is not loaded, the page requests it together with the messages before it. The response replaces the
+ * loaded messages.
  */
 import type { Frame } from "../protocol/frames";
 import { PAGE_MESSAGES } from "../protocol/limits";
@@ -22,8 +22,8 @@ export function jumpToMessage(context: UpdateContext, name: string, id: string):
   const room = findRoom(context.state, name);
   if (!room) return;
   if (findMessage(room, id)) {
-    // Opening the room may have requested its newest messages. The response must not replace the loaded messages,
-    // because the user jumps to one of them.
+    // Opening the room may have requested its newest messages. Drops that request, because the response would replace
+    // the loaded messages, including the target of the jump.
     dropRequests(
       context.state,
       (request) => request.kind === "history" && request.room === name && request.mode === "newest",

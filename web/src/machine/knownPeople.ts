@@ -35,8 +35,8 @@ export function knownPeople({ me, rooms }: State): KnownPerson[] {
 }
 
 /**
- * Returns the names of the people with whom the user talks in this room: the authors of the newest messages, if they
- * are in the room now. This leaves out scripts, which send messages without joining the room.
+ * Returns the names of the people with whom the user talks in this room: the recent authors who are in the room now.
+ * Scripts are therefore left out, because they send messages without joining the room.
  */
 export function conversationPartners({ me }: State, { name, timeline, users }: Room): string[] {
   if (isDirect(name)) return name.startsWith("@=") ? [] : [name.slice(1)];

@@ -127,7 +127,7 @@ describe("the former name of a member", () => {
     ] as const) {
       const client = clientInOtherRoom();
       client.receive({ ...(sessionFrame(undefined) as Frame<"session">), guest });
-      // The server sends this frame to everybody in the room, and a second time to the renamed user alone.
+      // The renamed user gets this frame twice: once like everybody in the room, and once directly.
       client.receive(becomeMaria);
       client.receive(becomeMaria);
       client.receive(newMessageFrame(2, { text: "@mia?" }));

@@ -26,7 +26,7 @@ export function mentionsUser(state: State, text = ""): boolean {
   return ownNames(state).some((name) => mentionsName(text, name));
 }
 
-/** Returns whether a message deserves an alert: in a muted room only mentions do. */
+/** Returns whether to alert the user to a message. In a muted room, only mentions cause an alert. */
 export function shouldAlert(state: State, room: Room, { text }: WireMessage): boolean {
   return !state.lists.muted.includes(room.name) || mentionsUser(state, text);
 }

@@ -1,9 +1,9 @@
 /**
  * Merges messages into a room's timeline, which is sorted by time and has no duplicates.
  *
- * The same message can arrive several times: when the server announces it, in a response with loaded messages, and as
- * the answer to sending it. If two server nodes have stored the message, it can arrive with two different times.
- * `mergeMessage` handles all these cases, in any order.
+ * The same message can arrive several times: as a live event, in a history response, and in the acknowledgement to its
+ * sender. If two server nodes have stored the message, it can arrive with two different timestamps. `mergeMessage`
+ * handles all these cases, in any order.
  */
 import type { MessageChange, TimelineItem, Message, Room } from "./state";
 import { comparePositions, isUnsent, isSentMessage, type Timeline } from "./timeline";
@@ -27,9 +27,7 @@ export function replace(room: Room, item: TimelineItem, replacement: TimelineIte
   room.timeline = room.timeline.replaced(item, replacement);
 }
 
-/**
- * The page loads only a part of a room's messages. Returns whether a message with the time `ts` belongs to this part.
- */
+/** Returns whether the timestamp `ts` falls within the window, the part of the room's history that is loaded. */
 export function isInWindow(room: Room, ts: number): boolean {
   if (room.hasOlder) {
     const first = firstSent(room.timeline);
@@ -73,8 +71,8 @@ export function mergeMessages(room: Room, messages: Message[]): void {
 }
 
 /**
- * Finds the timeline's copy of a message by id. An unsent copy does not have the server's id yet, so it is found by its
- * author and its nonce, the id that the page generated for it.
+ * Finds the timeline's copy of a message by id. An unsent copy does not have the server's id yet, so it is matched by
+ * author and nonce. The nonce is the id that the page generated for the message.
  */
 export function findKnown(timeline: Timeline, message: Message): Message | undefined {
   const item = timeline.byId(message.id);
@@ -136,8 +134,8 @@ export function lastSent(timeline: Timeline): Message | undefined {
 }
 
 /**
- * Drops the oldest items until `keepCount` are left, but never splits messages that have the same `ts`. The page
- * requests only messages strictly older than the first loaded one, so it could never reload the dropped part.
+ * Drops the oldest items until `keepCount` are left, but never cuts between messages that have the same `ts`. The page
+ * could not reload such a message, because it requests only messages strictly older than the first loaded one.
  */
 export function trimOldest(room: Room, keepCount: number): void {
   const timeline = room.timeline;
@@ -164,8 +162,8 @@ export function trimNewest(room: Room, keepCount: number): void {
 }
 
 /**
- * Returns a key for the item's row in the view. When the server has stored a message, the message gets another id, but
- * keeps its key. So the view does not render the row again.
+ * Returns a key for the item's row in the view. A message's id changes when the server stores the message, but its key
+ * stays the same, so the view does not recreate the row.
  */
 export function keyOf(item: TimelineItem): string {
   return item.kind === "message" && item.nonce !== "" ? `${item.uid} ${item.nonce}` : item.id;

@@ -445,8 +445,8 @@ describe("own messages", () => {
     client.submitText("hello", "N1");
     const send = client.takeSent().find((frame) => frame.type === "send");
     const refusal = { type: "error", code: "unavailable", message: "no node can be reached" } as const;
-    // The first error names no request (`re`), like an error after a typing notification. The second one is the answer
-    // to the sent message.
+    // The first error has no request id (`re`), as when the server refuses a typing notification. The second error
+    // answers the `send` request.
     client.receive({ ...refusal, retry_after_ms: 1000 });
     client.receive({ ...refusal, re: send?.re ?? 0, retry_after_ms: 1000 });
     expect(client.state.toasts).toEqual([]);

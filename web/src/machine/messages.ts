@@ -161,8 +161,8 @@ export function onTopic(context: UpdateContext, frame: Frame<"topic">): void {
 }
 
 /**
- * Records in `since` that the page has a live event and all events before it. While the page still loads missed events,
- * `since` must not advance, because the page lacks some of the events before the live one.
+ * Advances `since` to a live event, which marks that event and all earlier ones as received. Does nothing while the
+ * page is still loading missed events, because some earlier events are then missing.
  */
 function advanceSince(room: Room, origin: string, seq: number): void {
   if (room.phase === "open" && room.catchUpPages === null) advance(room.since, origin, seq);
@@ -177,8 +177,8 @@ export function deepCopy<T>(value: T): T {
 }
 
 /**
- * Keeps a change that arrives while messages are loading. The page applies the change again afterwards, because the
- * loaded messages may lack it.
+ * Records a live event that arrives while a request for the room's messages is pending. The response may lack the
+ * event, so the page applies the event again after the response.
  */
 function deferWhileLoading(context: UpdateContext, room: Room, change: DeferredChange): void {
   if (!isLoadingHistory(context, room)) return;

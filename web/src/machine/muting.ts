@@ -29,9 +29,9 @@ export function toggleIgnore(context: UpdateContext, name: string): string {
 }
 
 /**
- * Removes false entries from the unseen mentions: messages of ignored people, and messages that contain the user's name
- * only inside another word. The latter get into the list because the page matches names as substrings until the module
- * for whole-word matching has loaded.
+ * Removes false entries from the unseen mentions: messages from ignored people, and messages that contain the user's
+ * name only inside another word. The second kind occurs because the module for whole-word matching loads lazily; until
+ * it has loaded, the page matches names as substrings.
  */
 export function recheckMentions(context: UpdateContext): void {
   const { state } = context;

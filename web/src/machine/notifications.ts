@@ -7,15 +7,15 @@ import { isDirect, isWatched, type Room } from "./state";
 import type { UpdateContext } from "./updateContext";
 
 /**
- * Whether the page shows desktop notifications. `unavailable`: the browser does not support notifications, or does not
- * allow them on a page that another machine serves over plain http. `blocked`: the user has denied permission.
+ * Whether the page shows desktop notifications. `unavailable`: the browser does not support notifications, or forbids
+ * them because the page comes from a remote host over plain http. `blocked`: the user has denied permission.
  */
 export type NotifySetting = "unavailable" | "off" | "on" | "blocked";
 
 /** Maximum number of notifications to show at once: after a long absence there may be many mentions. */
 const NOTIFICATIONS_MAX = 3;
 
-/** Characters of a message to show; desktops truncate longer texts anyway. */
+/** Maximum number of characters of a message in a notification. Desktops truncate longer texts anyway. */
 const BODY_CHARS_MAX = 200;
 
 /**
@@ -47,8 +47,8 @@ export function notifyMessage(context: UpdateContext, room: Room, message: WireM
   if (!isActiveTab(state) || (isWatched(state) && room.name === state.current)) return;
   const text = message.text ?? "";
   if (!isDirect(room.name) && !mentionsUser(state, text)) return;
-  // The browser shows only the newest notification with the same tag. So an author who writes many messages to a room
-  // causes only one notification on the screen.
+  // A notification replaces any earlier one with the same tag. So an author who writes many messages to a room causes
+  // only one notification on the screen.
   const tag = `${message.uid} ${room.name}`;
   const shown = context.effects.filter((effect) => effect.type === "notify");
   const previous = shown.find((effect) => effect.tag === tag);

@@ -1,10 +1,10 @@
 /**
  * The outbox: messages, edits, deletions and reactions that the server has not confirmed yet.
  *
- * The page keeps an entry, even over reloads, until the server has answered it, and sends it again on each new
- * connection. Every attempt uses the same nonce, an id that the page has created, so the server stores the entry only
- * once. For each room, the page sends the next entry only after the answer to the previous one, so that the server
- * stores them in their original order.
+ * The page keeps an entry, even across reloads, until the server has answered it, and resends it on each new
+ * connection. Every attempt uses the same nonce (an id that the page generates), so the server stores the entry only
+ * once. To keep the entries of a room in order, the page sends the next one only after the server has answered the
+ * previous one.
  */
 import type { ClientFrame, ErrorCode, Frame } from "../protocol/frames";
 import { RESPONSE_TIMEOUT_MS } from "../protocol/limits";
@@ -13,7 +13,7 @@ import { findRoom, isDirect, type OutboxEntry, type Message, type State } from "
 import { findMessage, insert, remove, replace } from "./mergeMessages";
 import type { UpdateContext } from "./updateContext";
 
-/** Milliseconds to wait after a transient error that names no delay. */
+/** Milliseconds to wait before retrying after a temporary error, if the error does not specify a delay. */
 export const RETRY_WAIT_MS = 1000;
 
 /** Temporary errors: the same request can succeed later. */
@@ -112,12 +112,12 @@ export function findOutboxEntry(state: State, nonce: string): OutboxEntry | unde
   return state.outbox.find((entry) => entry.nonce === nonce);
 }
 
-/** Removes an outbox entry (a message or a change) after the server has stored it, and sends the next one. */
+/** Removes an outbox entry after the server has stored it, and sends the next entry. */
 export function confirmEntry(context: UpdateContext, nonce: string): void {
   const name = findOutboxEntry(context.state, nonce)?.room;
   const room = name !== undefined && findRoom(context.state, name);
-  // The composer may still show the warning that the user is muted. The server has just stored an entry, so the user
-  // can write again, and the warning disappears.
+  // Clears the composer's warning, which may still say that the user is muted. The server has just accepted an entry,
+  // so the user can write again.
   if (room && room.note?.tone === "warn") room.note = null;
   dropEntry(context, nonce);
 }
@@ -197,15 +197,15 @@ export function discardEntry(context: UpdateContext, nonce: string): void {
 }
 
 /**
- * Marks the unsent messages and changes of this browser's previous user as failed. Otherwise the page would send them
- * under the new user's name without asking.
+ * Marks the outbox entries of this browser's previous user as failed. Otherwise the page would send them under the new
+ * user's name without asking.
  */
 export function failOthersEntries(context: UpdateContext): void {
   const { outbox, me } = context.state;
   for (const entry of outbox) {
     if (entry.uid !== me?.uid && entry.problem === null)
-      // This failure is not saved: the tab that wrote the entry may still be open under the other name, and can send
-      // it.
+      // The failure is not saved to the browser's storage, because the tab that created the entry may still be signed
+      // in as the previous user, and can send the entry.
       setEntryProblem(context, entry, `Not sent: you were here under another name.`);
   }
 }
@@ -245,7 +245,7 @@ function toUnsentMessage(state: State, entry: OutboxEntry): Message {
 
 function updateUnsent(state: State, entry: OutboxEntry, change: Partial<Message>): void {
   const room = findRoom(state, entry.room);
-  // Until the server has told the message's id, the nonce serves as the id.
+  // Until the server has assigned an id to the message, the nonce serves as the id.
   const message = room && findMessage(room, entry.nonce);
   if (room && message && message.status !== "sent") replace(room, message, { ...message, ...change });
 }

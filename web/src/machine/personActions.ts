@@ -1,6 +1,6 @@
 /**
- * Tells what administrators, owners, and the managers of private rooms may do about a person, such as muting or
- * removing them.
+ * Decides which actions, such as muting or removing, an administrator, an owner or a private room's manager may take on
+ * another person.
  */
 import type { PersonInfo, Rank } from "../protocol/generated";
 import { DEFAULT_ROOM } from "./rooms";
@@ -51,15 +51,15 @@ export function isOnlyManager(state: State, room: Room): boolean {
 }
 
 /**
- * Returns whether the user may delete other people's messages in a room. The server also checks that the author has a
- * lower rank.
+ * Returns whether the user may delete other people's messages in a room. The server also checks that the user outranks
+ * the author.
  */
 export function keepsOrder(state: State, room: Room): boolean {
   if (isDirect(room.name)) return false;
   return isPrivate(room.name) ? isManager(state, room) : isAdministrator(state.rank);
 }
 
-/** Returns whether the user may make an open room private. The lobby stays open, because everybody begins there. */
+/** Returns whether the user may make a public room private. The lobby stays public, because everybody starts there. */
 export function canClose({ rank }: State, { name }: Room): boolean {
   return isAdministrator(rank) && !isPrivate(name) && !isDirect(name) && name !== DEFAULT_ROOM;
 }

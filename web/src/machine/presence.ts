@@ -80,8 +80,8 @@ function addPresenceNotice(context: UpdateContext, room: Room, change: PresenceC
     insert(room, {
       kind: "notice",
       id: `notice-${context.state.nextId++}`,
-      // The notice gets the time of the newest message. Equal times are sorted by `origin`, and "~" sorts after the
-      // origins of all messages, so the notice stands below that message.
+      // Places the notice directly below the newest message. The notice gets that message's timestamp; ties are sorted
+      // by `origin`, and "~" sorts after the `origin` of every message.
       ts: room.newestTs,
       origin: "~",
       changes: [change],

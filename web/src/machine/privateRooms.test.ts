@@ -344,7 +344,7 @@ describe("changes of a private room's members", () => {
 });
 
 describe("a text that mentions people who are not in the private room", () => {
-  /** Returns a client that knows bob and carol from the lobby; the members of `&leads` are mia and carol. */
+  /** Returns a client that has seen bob and carol in the lobby. The members of `&leads` are mia and carol. */
   const clientWithMembers = () => {
     const client = addedClient();
     for (const name of ["bob", "carol"])

@@ -1,4 +1,4 @@
-/** Creates private rooms and adds people to them, for the dialogs. */
+/** Finishes the creation of a private room, after the server has answered the dialog's request. */
 import type { Frame } from "../protocol/frames";
 import { saveDraft } from "./composer";
 import { requestPeople } from "./presence";
@@ -7,7 +7,10 @@ import { findOrAddRoom, findRoom } from "./state";
 import { setOverlay } from "./ui";
 import type { UpdateContext } from "./updateContext";
 
-/** Opens a private room that the server has just created, with `draft` in its composer. The user is in it already. */
+/**
+ * Opens a private room that the server has just created, with `draft` in its composer. No `join` request is needed,
+ * because the creator is already in the room.
+ */
 export function openCreatedRoom(context: UpdateContext, frame: Frame<"room">, draft = ""): void {
   const room = findOrAddRoom(context.state, frame.room);
   room.joined = true;

@@ -1,6 +1,6 @@
 /**
- * Handles frames that the server rarely sends, most of which only need a toast. The page loads this code shortly after
- * its first rendering. Until then, the frames wait in `state.rareFrames`.
+ * Handles frames that the server rarely sends, most of which only need a toast. The page loads this module shortly
+ * after its first render. Frames that arrive earlier wait in `state.rareFrames`.
  */
 import type { Frame } from "../protocol/frames";
 import { sanitizeLine } from "../text/sanitize";
@@ -10,7 +10,7 @@ import { findOrAddRoom, isWatched, signedName, type RareFrame } from "./state";
 import { isActiveTab } from "./tabSync";
 import type { UpdateContext } from "./updateContext";
 
-/** Handles the frames that have arrived before this code was loaded, oldest first. */
+/** Handles the frames that arrived before this module was loaded, oldest first. */
 export function handleRareFrames(context: UpdateContext): void {
   for (const frame of context.state.rareFrames.splice(0)) handleRareFrame(context, frame);
 }
@@ -52,8 +52,8 @@ function onInvited(context: UpdateContext, { room: name, by, manager }: Frame<"i
   if (manager)
     return context.showToast(`${by} made you a manager of ${name}: you can add people and take them out.`);
   const room = findOrAddRoom(state, name);
-  // When an administrator makes a room private, the server notifies each remaining member twice. If the room is already
-  // loaded, this frame adds nothing.
+  // Ignores the frame if the room is already loaded. This happens when an administrator makes a room private: the
+  // server then notifies each remaining member twice.
   if (room.phase === "open") return;
   const text = `${by} added you to ${name}.`;
   context.showToast(text);

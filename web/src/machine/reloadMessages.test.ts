@@ -63,8 +63,8 @@ describe("after a move to another node", () => {
     client.dispatch({ type: "scrolled", room: "lobby", following: false });
     moveToOtherNode(client);
     const [request] = historyRequests(client);
-    // A refresh only updates messages that are already loaded, so it skips m4. The page gets m4 with the missed events
-    // instead, and counts it as unread there.
+    // A refresh only updates messages that are already loaded, so it skips m4. The page gets m4 when it requests missed
+    // events, and only then counts m4 as unread.
     client.receive(historyResponse(request, [...wireMessages(1, 3), wireMessage(4)]));
     expect(client.texts()).toEqual(["m1", "m2", "m3"]);
     expect(client.lobby).toMatchObject({ unread: 0, newMessagesBelow: 0, following: false });

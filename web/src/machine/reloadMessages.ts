@@ -36,8 +36,8 @@ export function tickRefresh(context: UpdateContext): void {
 }
 
 /**
- * Requests loaded messages again, the newest first, because most readers look at those. If a reader has loaded a long
- * history, only its newest part is refreshed.
+ * Requests the next batch of a refresh: the loaded messages older than `before`. A refresh starts at the newest
+ * messages, because most readers look at those, and covers at most the last `WINDOW_ITEMS_MAX` timeline items.
  */
 function requestPage(context: UpdateContext, room: Room, before: number): void {
   const oldest = Math.max(0, room.timeline.length - WINDOW_ITEMS_MAX);
@@ -53,7 +53,7 @@ function requestPage(context: UpdateContext, room: Room, before: number): void {
 
 /**
  * Updates the loaded messages from the response to a refresh. Skips messages that are not loaded: the page gets those
- * with the missed events, and counts them as unread there.
+ * when it requests missed events, and only then counts them as unread.
  */
 export function applyRefresh(
   context: UpdateContext,

@@ -2,11 +2,11 @@
  * A room and its contents, as the page holds them.
  *
  * Invariant: a room's `timeline` holds consecutive messages of the room, in order, without gaps or duplicates.
- * `hasOlder` and `hasNewer` tell whether the server has more messages before and after them. The page loads these when
- * the reader scrolls there.
+ * `hasOlder` and `hasNewer` tell whether the server has more messages before and after the timeline. The page loads
+ * those messages when the reader scrolls to them.
  *
- * The objects for messages and people are never changed, only replaced by new ones. They stay outside Solid's reactive
- * store, which would otherwise create a proxy for each of up to 120,000 messages.
+ * The objects for messages and people are immutable: an update replaces the object. They are kept outside Solid's
+ * reactive store, which would otherwise create a proxy for each of up to 120,000 messages.
  */
 import type { UserRef, Vector } from "../protocol/frames";
 import type { MemberInfo } from "../protocol/generated";
@@ -83,8 +83,8 @@ export type RoomPhase = "none" | "loading" | "open";
 export interface Room {
   name: string;
   /**
-   * The name that the partner of a direct conversation last had. It is set only if another user has taken that name
-   * since. In that case, the room's `name` contains the partner's uid.
+   * For a direct conversation whose partner has lost their name to another user: the name that the partner had. The
+   * room's `name` then contains the partner's uid. Null for all other rooms.
    */
   formerName: string | null;
   topic: string;
@@ -108,13 +108,13 @@ export interface Room {
   hasOlder: boolean;
   hasNewer: boolean;
   /**
-   * Live events, which the server sends without a request, that arrived while a request for messages was pending. The
-   * page applies them again after the response, because the response may lack them.
+   * Live events that the server pushed while a request for messages was pending. The page applies them again after the
+   * response, because the response may lack them.
    */
   deferred: DeferredChange[];
   /**
-   * The time (`ts`) of the room's newest message, even if that message is not loaded. The page sends this time with
-   * each message that the user writes, and the server gives that message a later time.
+   * The timestamp of the room's newest message, even if that message is not loaded. The page includes it in every
+   * `send` request, so that the server gives the new message a later timestamp.
    */
   newestTs: number;
 
@@ -130,15 +130,15 @@ export interface Room {
   refreshAt: number | null;
 
   /**
-   * How many times the page has requested missed events since the connection loss; null once it has all of them. While
-   * this is a number, live events do not advance `since`, because the page may still lack events before them.
+   * The number of requests for missed events since the page reconnected, or null once it has caught up. Until it has
+   * caught up, live events do not advance `since`, because earlier events may still be missing.
    */
   catchUpPages: number | null;
 
   readMarker: Vector;
   /**
-   * The read marker tells the server which messages the user has read. `readSentAt` is the time when the page last sent
-   * it, in milliseconds. `isReadPending` tells whether the page must send it again.
+   * `readSentAt`: when the page last sent `readMarker` to the server, in milliseconds. `isReadPending`: whether the
+   * page must send it again. The marker records which messages the user has read.
    */
   readSentAt: number;
   isReadPending: boolean;
@@ -241,8 +241,8 @@ export function signedName(room: string): string {
 }
 
 /**
- * Returns the room's name for display, without the `@` of direct conversations. If somebody else now has the partner's
- * name, "(former)" marks the old conversation.
+ * Returns the room's name for display, without the `@` of direct conversations. Appends "(former)" if another user has
+ * since taken the name of the conversation's partner.
  */
 export function titleOf(room: Room): string {
   if (room.formerName !== null) return `${room.formerName} (former)`;

@@ -47,8 +47,8 @@ function memberProblem({ state }: UpdateContext, room: Room): string | null {
 }
 
 /**
- * Opens the dialog that makes the room private and asks who may stay. If the command names people, only these are
- * selected.
+ * Opens the dialog that makes the room private and asks who may stay. If `argument` lists names, the dialog preselects
+ * only those people.
  */
 export function makePrivate(context: UpdateContext, room: Room, argument: string): ComposerNote | null {
   if (isDirect(room.name)) return warningNote("This is between the two of you.");

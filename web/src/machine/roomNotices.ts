@@ -1,7 +1,4 @@
-/**
- * Handles the server's frames which say that the user has joined a room on another device, or is not in a room any
- * more.
- */
+/** Handles the frames that report that the user has joined a room on another device, or is no longer in a room. */
 import type { Frame } from "../protocol/frames";
 import { saveDraft } from "./composer";
 import { clearMentions, isIgnored, saveList } from "./mentions";
@@ -62,15 +59,15 @@ export function loseRoom(context: UpdateContext, name: string, why: string): voi
   closeRoom(context, name);
 }
 
-/** Returns the new text of the message that the user is editing, or an empty text if it has not changed. */
+/** Returns the new text of the message that the user is editing, or an empty string if the text is unchanged. */
 function editedText(room: Room | undefined): string {
   const { editing = null, text = "" } = room?.draft ?? {};
   return room && editing !== null && findMessage(room, editing)?.text !== text ? text : "";
 }
 
 /**
- * Handles the answer to joining a room that has got another name while the user was away, because an administrator has
- * made it private.
+ * Handles the `join` response for a room that was renamed while the user was offline. A room is renamed when an
+ * administrator makes it private.
  */
 export function onRenamedRoom(
   context: UpdateContext,
@@ -82,11 +79,11 @@ export function onRenamedRoom(
 }
 
 /**
- * Gives a room another name. The page keeps the room's messages and the reader's position, and moves the draft, the
- * unsent messages and the unseen mentions to the new name.
+ * Renames the room `from` to `to`. The page keeps the room's messages and the reader's position, and moves the draft,
+ * the unsent messages and the unseen mentions to the new name.
  *
- * If the page already has a room with the new name, it keeps only one of the two: the renamed room if its messages are
- * loaded, and otherwise the other one. Returns whether it has kept the renamed room.
+ * If the state already contains a room named `to`, only one of the two rooms is kept: the room `from` if its messages
+ * are loaded, otherwise the room `to`. Returns whether the room `from` was kept.
  */
 function renameRoom(context: UpdateContext, from: string, to: string): boolean {
   const { state } = context;

@@ -57,8 +57,8 @@ export function joinRoom(context: UpdateContext, room: Room): void {
     return;
   }
   const resumed = room.phase === "open";
-  // Setting `catchUpPages` to a number stops live events from advancing `since` until all missed events have arrived.
-  // The page requests only the events after `since`, so it would otherwise skip some.
+  // A non-null `catchUpPages` stops live events from advancing `since` until the page has caught up. The page requests
+  // only the events after `since`, so advancing it early would skip missed events.
   if (resumed) room.catchUpPages = 0;
   else room.phase = "loading";
   context.request(
@@ -126,8 +126,8 @@ export function applyMissed(
     const result = mergeMessage(room, fromWire(message), true);
     if (result !== "new" && result !== "outside") continue;
     countUnread(context, room, message);
-    // A mention in a missed message is marked as unseen even if the user is reading the room, because the message can
-    // land above the visible ones.
+    // A mention in a missed message is marked as unseen even if the user is reading the room, because the message may
+    // be inserted above the visible part of the timeline.
     const isOwn = message.uid === context.state.me?.uid;
     if (!isOwn && !isIgnored(context.state, message.from)) addMention(context, room, message);
     notifyMessage(context, room, message);
@@ -146,8 +146,8 @@ export function applyMissed(
 
 /**
  * Counts the messages after the read marker, and puts the "New" line above the first one. If the user has never read
- * the room, there is no marker, and no message is unread. The exception is a private room: all its messages are unread,
- * so that the user notices having been added.
+ * the room, there is no marker, and no message counts as unread. In a private room without a marker, however, all
+ * messages count as unread, so that the user notices being added to the room.
  */
 function setFirstUnread(context: UpdateContext, room: Room, messages: WireMessage[]): void {
   const readMarker = { ...room.readMarker };
@@ -174,8 +174,8 @@ function setFirstUnread(context: UpdateContext, room: Room, messages: WireMessag
 }
 
 /**
- * Opens a room, and joins it if the user is not in it. If the room does not exist, the server creates it. But for an
- * unknown private room, the page opens a dialog that offers to create it.
+ * Opens a room, and joins it if the user is not in it. Joining a public room that does not exist creates it. For a
+ * private room that the page does not know, a dialog asks first whether to create it.
  */
 export function openRoom(context: UpdateContext, name: string): void {
   const state = context.state;
@@ -229,8 +229,8 @@ export function stepRoom(context: UpdateContext, direction: number, unread: bool
 export function leaveRoom(context: UpdateContext, name: string): void {
   const isUp = context.state.connection.phase === "up";
   const room = findRoom(context.state, name);
-  // Sends the read marker now, before its usual delay is over. Otherwise the server would count messages as unread that
-  // the user has just read.
+  // Sends the read marker now, without the usual delay. Otherwise the messages that the user has just read would stay
+  // unread on the server.
   if (isUp && room) sendReadMarker(context, room);
   if (isUp && !isDirect(name)) context.request({ type: "leave", room: name }, { kind: "leave", room: name });
   closeRoom(context, name);
@@ -244,8 +244,8 @@ export function onJoinRefused(context: UpdateContext, name: string, message: str
 
 /** Closes a room in this tab and in the others. */
 export function closeRoom(context: UpdateContext, name: string): void {
-  // Other tabs notice only a change of the saved value. The value contains the time, so it changes even if the user
-  // leaves the same room twice.
+  // The browser notifies other tabs only if the saved value changes. The value includes the time, so that it changes
+  // even if the user leaves the same room twice.
   context.addEffect({ type: "save_value", key: "left", value: `${context.now} ${name}` });
   removeRoom(context, name);
   saveRooms(context);
@@ -279,7 +279,7 @@ export function requestRooms(context: UpdateContext): void {
     context.request({ type: "rooms" }, { kind: "rooms" });
 }
 
-/** Requests the list of rooms again when the user opens it, so that it includes rooms created moments ago. */
+/** Requests the list of rooms again when the user opens that list, so that it includes rooms created moments ago. */
 export function refreshRooms(context: UpdateContext): void {
   const { connection, roomsRequestedAt } = context.state;
   if (connection.phase === "up" && context.now - roomsRequestedAt > ROOMS_FRESH_MS) requestRooms(context);

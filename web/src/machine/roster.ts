@@ -22,7 +22,7 @@ export class Roster implements Iterable<UserRef> {
     return this.users.values();
   }
 
-  /** Returns a roster that adds or replaces the people in `changed` and lacks those in `removedUids`. */
+  /** Returns a copy with the people in `changed` added or replaced, and the people in `removedUids` removed. */
   updated(changed: readonly UserRef[], removedUids: readonly string[]): Roster {
     const byUid = new Map(this.users);
     for (const user of changed) byUid.set(user.uid, user);

@@ -77,7 +77,7 @@ function addResults(context: UpdateContext, frame: Frame<"results">): void {
   const knownIds = new Set(search.results.map((message) => message.id));
   const newResults = frame.messages.filter((message) => !knownIds.has(message.id));
   search.results.push(...newResults);
-  // Without a new result, the next request would be the same as this one, so the search ends.
+  // Stops paging if the response had no new result, because the next request would be identical to the last.
   search.more = frame.more && newResults.length > 0;
   search.partial = frame.indexed === false;
   search.phase = "done";

@@ -46,8 +46,8 @@ function memberWithDraft(): TestClient {
 }
 
 /**
- * Ends the session, as the server does when the user chooses a new password on another device, and opens the
- * next connection.
+ * Ends the session and opens the next connection. The server ends a session in this way when the user changes the
+ * password on another device.
  */
 function replace(client: TestClient): void {
   client.receive({ type: "disconnect", reason: "replaced", message: "you have a new password" });

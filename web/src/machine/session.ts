@@ -87,8 +87,8 @@ export function onSession(context: UpdateContext, frame: Frame<"session">): void
     joinRooms(context);
     for (const room of frame.rooms ?? []) openRoom(context, room);
   } else if (frame.re === undefined) {
-    // The server sends a `session` frame without a request when the session has moved to another chat node. The new
-    // node may have stored different reactions and edits, so the page reloads its messages.
+    // An unsolicited `session` frame means that the session has moved to another chat node. The new node may have
+    // stored different reactions and edits, so the page reloads its messages.
     scheduleRefresh(context);
   }
   flushOutbox(context);
@@ -109,8 +109,8 @@ export function onSessionRefused(
   if (error.code === "bad_token" && refusedToken !== null) {
     // Another tab has saved a new token meanwhile, so this tab signs in with that one.
     if (state.token !== refusedToken) return sendSignIn(context);
-    // Only a member's token is deleted from the browser. The server also refuses a guest's token while the chat is
-    // closed to guests, and accepts it again once the chat reopens.
+    // Deletes the saved token only if the user is a member. A guest's token may become valid again: the server refuses
+    // it while the chat is closed to guests, and accepts it once the chat reopens.
     if (state.isMember) context.addEffect({ type: "forget_token", token: refusedToken });
     state.token = null;
     // A guest can sign in again by name. A member (a user with a password) needs the password for this.
@@ -170,8 +170,8 @@ function waitText(ms: number): string {
 }
 
 /**
- * Marks the user as signed out after the server has ended the session, but keeps their drafts and unsent messages. If
- * `member` is a name, the page asks for that user's password at the next visit.
+ * Marks the user as signed out after the server has ended the session, but keeps their drafts and unsent messages.
+ * `member` is the name whose password the page asks for at the next visit, or null if it should not ask.
  */
 function endUser(context: UpdateContext, member: string | null): void {
   const { state } = context;
@@ -183,7 +183,7 @@ function endUser(context: UpdateContext, member: string | null): void {
   context.addEffect({ type: "save_value", key: "member", value: member });
 }
 
-/** Returns whether the page still holds the rooms and drafts of another user than `uid`. */
+/** Returns whether the page still holds the rooms and drafts of a user other than `uid`. */
 export function isOtherUser({ formerUid }: State, uid: string): boolean {
   return formerUid !== null && formerUid !== uid;
 }
@@ -232,7 +232,7 @@ export function resetUser(state: State): void {
   });
 }
 
-/** Applies the new name of a user, who may be the user of this page. */
+/** Handles the renaming of any user, including the signed-in one. */
 export function onRenamed(context: UpdateContext, frame: Frame<"renamed">): void {
   const state = context.state;
   for (const room of state.rooms) {
@@ -258,7 +258,9 @@ export function onRenamed(context: UpdateContext, frame: Frame<"renamed">): void
   saveRooms(context);
 }
 
-/** Tells the user their new name. After a name conflict, the server has appended a number, as in `mia-2`. */
+/**
+ * Tells the user their new name. A numeric suffix, as in `mia-2`, means that the server has resolved a name conflict.
+ */
 function showNewName(context: UpdateContext, from: string, to: string): void {
   if (to.startsWith(`${from}-`) && Number(to.slice(from.length + 1)) > 1)
     context.showToast(`You are ${to} now: somebody else had the name ${from} first.`, "warn");

@@ -6,8 +6,8 @@ import type { Theme } from "./state";
 import type { UpdateContext } from "./updateContext";
 
 /**
- * Switches to the next theme. After "system" comes the opposite of the system's theme, so that the first click has a
- * visible effect.
+ * Switches to the next theme. From "system", it goes to "light" if the OS theme is dark and to "dark" otherwise, so
+ * that the first click has a visible effect.
  */
 export function cycleTheme(context: UpdateContext, systemDark: boolean): void {
   const order: Theme[] = systemDark ? ["system", "light", "dark"] : ["system", "dark", "light"];

@@ -99,9 +99,9 @@ const COMMANDS: Command[] = [
 ];
 
 /**
- * Commands that the page accepts, but that `/help` does not list. `/help` shows only names that the terminal client has
- * too, and that client has other names for these commands. For the same reason, `/help` omits `/mute NAME MINUTES`,
- * which the function `mute` handles.
+ * Commands that work but are missing from `/help`. `/help` lists only the command names that the page shares with the
+ * terminal client, and the terminal client names these commands differently. For the same reason, `/help` omits
+ * `/mute NAME MINUTES`, which the function `mute` handles.
  */
 const UNLISTED_COMMANDS: Pick<Command, "names" | "run">[] = [
   { names: ["unmute"], run: unmute },
@@ -151,7 +151,7 @@ function message(context: UpdateContext, _room: Room, argument: string, nonce: s
   const [, name = "", text = ""] = /^@?(\S*)\s*([^]*)$/.exec(argument) ?? [];
   if (name === "") return warningNote("To whom? /msg NAME [TEXT]");
   if (isOwnName(context, name)) return warningNote("That is you.");
-  // Finds an existing conversation even if the name is typed in another case.
+  // Matches the name against existing conversations case-insensitively.
   const lowerCaseName = `@${name}`.toLowerCase();
   const existing = context.state.rooms.find((room) => room.name.toLowerCase() === lowerCaseName);
   const roomName = existing?.name ?? `@${name}`;
@@ -236,8 +236,8 @@ function topic(context: UpdateContext, room: Room, argument: string): ComposerNo
 
 /**
  * Opens the dialog for a new password. A password typed after the command is ignored, because only the dialog masks the
- * input. `/password undo` opens the list of devices instead, where a button undoes a password reset made from another
- * device.
+ * input. `/password undo` opens the list of devices instead; there, the user can undo a password reset that was made
+ * from another device.
  */
 function openPasswordDialog(context: UpdateContext, _room: Room, argument: string): null {
   setOverlay(context, { kind: argument === "undo" ? "devices" : "password" });

@@ -1,6 +1,6 @@
 /**
- * The complete state of the page. It is plain data, except that some pending requests contain a callback, `onAnswer`.
- * The views read the state; only the function `update` changes it.
+ * The complete state of the page. It is plain data, except for the `onAnswer` callbacks of some pending requests. The
+ * views read the state; only the function `update` changes it.
  */
 import type { Frame, Limits, ServerFrame, WireMessage } from "../protocol/frames";
 import { DEFAULT_LIMITS } from "../protocol/limits";
@@ -33,13 +33,13 @@ export interface OutboxEntry {
     | { kind: "delete"; id: string }
     | { kind: "react"; id: string; emoji: string; on: boolean };
   /**
-   * Why the entry could not be sent. The entry then waits until the user retries or discards it. The value is null
-   * while the page still tries to send the entry.
+   * Why sending has failed, or null while the page is still trying. A failed entry waits until the user retries or
+   * discards it.
    */
   problem: string | null;
   /**
-   * When the page last sent the entry, in milliseconds; null if it has to send the entry now or later. If no answer
-   * comes in time, the page sends the entry again.
+   * When the page last sent the entry, in milliseconds; null while the entry is waiting to be sent or resent. If no
+   * answer comes in time, the page resends the entry.
    */
   sentAt: number | null;
   /** The earliest time to send the entry again after a temporary error, in milliseconds. */
@@ -63,8 +63,8 @@ export interface Connection {
   phase: ConnectionPhase;
   transport: Transport;
   /**
-   * The number of the current connection. Each event names the connection that it comes from, so that the page can
-   * ignore late events of an older connection.
+   * The serial number of the current connection. Each connection event carries its connection's number, so that the
+   * page can ignore late events from an older connection.
    */
   serial: number;
   /**
@@ -82,8 +82,8 @@ export interface Connection {
   pollOnly: boolean;
   node: string;
   /**
-   * Whether this connection has received any data. If the connection closes without any data, the page counts it as
-   * failed, even if it was open before.
+   * Whether this connection has received any data. A connection that opens but closes again without any data counts as
+   * a failed attempt.
    */
   hasReceived: boolean;
   /** Whether the web bridge (the web server) responds, but reaches no chat node (a server that stores the messages). */
@@ -111,13 +111,11 @@ export interface Connection {
   clockAhead: number;
   /** Whether the browser reports a network. Without a network, the page tells the user at once that it is offline. */
   hasNetwork: boolean;
-  /**
-   * Whether the connection is protected from eavesdroppers. The page sends passwords only over a protected connection.
-   */
+  /** Whether the connection is secure against eavesdropping. The page sends passwords only if it is. */
   isSecure: boolean;
   /** Whether the chat is closed: people can sign in only with a password or an invitation, and not with just a name. */
   isChatClosed: boolean;
-  /** Why the page may not reconnect, in the phase `ended`. */
+  /** In the phase `ended`: the reason why the page must not reconnect. */
   endReason: string;
 }
 
@@ -127,8 +125,8 @@ export interface Connection {
  */
 export type PendingRequest = { sentAt: number } &
   /**
-   * `token` is the token that the request contained. It can differ from the state's current token, because another tab
-   * may have replaced that one meanwhile.
+   * `token` is the token that the page sent in this request. It can differ from `state.token`, which another tab may
+   * have replaced since.
    */
   (
     | { kind: "session"; token: string | null }
@@ -138,9 +136,9 @@ export type PendingRequest = { sentAt: number } &
         room: string;
         mode: "older" | "newer" | "newest" | "missed" | "refresh";
         /**
-         * The time (`ts`) from which the request continues. For `older`, this is the time of the first loaded message,
-         * and for `newer`, that of the last. If the page has dropped that message when the response arrives, it ignores
-         * the response. For `refresh`, the page requests messages before this time.
+         * The timestamp at which the requested range starts or ends. For `older`: that of the first loaded message. For
+         * `newer`: that of the last loaded message. In both cases, the page ignores the response if it has dropped that
+         * message in the meantime. For `refresh`: the page requests the messages before this timestamp.
          */
         boundaryTs: number;
       }
@@ -158,7 +156,7 @@ export type PendingRequest = { sentAt: number } &
 export interface SignInForm {
   /** The text in the name field. */
   name: string;
-  /** The name whose password the form asks for; null while it asks for a name only. */
+  /** The name of the member whose password the form asks for; null while the form asks only for a name. */
   member: string | null;
   /** Why the form asks for the password. */
   notice: string | null;
@@ -211,20 +209,20 @@ export type Overlay =
   /** Lists everybody in the chat whose name or rank contains `filter`. */
   | { kind: "people"; filter: string }
   /**
-   * Explains an action on a person, such as removing them from the chat, and performs it. With `room`, the action mutes
-   * the person only in that private room. When this dialog closes, the page shows the overlay `back` again.
+   * Explains an action on a person, such as removing them from the chat, and performs it. If `room` is set, muting
+   * applies only to that private room. `back` is the overlay to show again when this dialog closes.
    */
   | { kind: "person_action"; action: PersonAction; person: CurrentUser; room?: string; back: Overlay }
   /** Shows whether the chat is open or closed to guests, and lets an owner change this. */
   | { kind: "access" }
   /**
-   * Lists the administrators' decisions about people, such as removing somebody. With `room`, lists the decisions of
-   * the managers of that private room.
+   * Shows the audit log of the administrators' actions, such as removing a user. If `room` is set, shows the actions of
+   * that private room's managers instead.
    */
   | { kind: "audit"; room?: string }
   /**
-   * Creates a private room. `name` and `people` are what the user has already typed, or what the page proposes. `draft`
-   * is the text with which the new room's composer begins.
+   * Creates a private room. `name` and `people` prefill the form, with the user's input or the page's suggestions.
+   * `draft` is the initial text in the new room's composer.
    */
   | { kind: "create_room"; name: string; people: string[]; draft?: string }
   /**
@@ -244,7 +242,7 @@ export type Overlay =
   | { kind: "codes" }
   /** Creates a token with which a script can send messages. */
   | { kind: "app" }
-  /** Asks whether to switch back to the guest account that the same person used in this browser before. */
+  /** Asks the user whether to switch back to the guest account that they previously used in this browser. */
   | { kind: "former_user" }
   /**
    * Signs the user in with a code or an invitation. `code` comes from a link, or is empty if the user still has to type
@@ -254,7 +252,7 @@ export type Overlay =
   /** The emoji picker: for a reaction to `message`, or for the draft if `message` is null. */
   | { kind: "emoji"; message: string | null };
 
-/** Something that the user can do with the members of a private room. `names` are the people whom it concerns. */
+/** A change to the membership of a private room. `names` are the people to add or remove. */
 export type MemberAction = { kind: "add" | "expel"; names: string[] } | { kind: "leave" };
 
 export interface SearchState {
@@ -297,15 +295,15 @@ export interface State {
   /** The user's rank, such as administrator; undefined until the server has sent it. */
   rank: Frame<"session">["rank"];
   /**
-   * After a password reset from another device, the user can undo the reset until a deadline. This is the deadline that
-   * the page has last told the user about, in microseconds, or null. It keeps the page from warning twice.
+   * Prevents a second warning about the same password reset from another device. Holds the deadline for undoing the
+   * reset, in microseconds, that the last warning showed; null if there was no warning.
    */
   undoShown: number | null;
   /** The password that the user has typed. The page keeps it only until the server has answered, and never saves it. */
   password: string | null;
   /**
-   * The id of the user whom the server has signed out, while the page still holds this user's rooms, drafts and unsent
-   * messages. The page must not show these to anybody else.
+   * The uid of the previous user, after the server has signed them out. It stays set while the page still holds that
+   * user's rooms, drafts and unsent messages, which the page must not show to anybody else.
    */
   formerUid: string | null;
   /**
@@ -335,7 +333,7 @@ export interface State {
   sound: boolean;
   notify: NotifySetting;
   lists: Lists;
-  /** Whether the browser shows this page, and not another tab. */
+  /** Whether this tab is visible, as opposed to being in the background. */
   visible: boolean;
   /** Whether the page's window has the keyboard focus. */
   focused: boolean;
@@ -344,8 +342,8 @@ export interface State {
    */
   updatedAt: number;
   /**
-   * The last time span in which the user did not look at the page or the machine slept, in milliseconds. Messages that
-   * were written in this time are new to the user, even if they arrive after the user's return.
+   * The start and end, in milliseconds, of the user's last absence: the page was not watched, or the computer was
+   * asleep. Messages written during the absence are new to the user, even if they arrive after the user's return.
    */
   absence: { from: number; until: number };
   drawer: "none" | "rooms" | "people";

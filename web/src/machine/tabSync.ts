@@ -13,10 +13,7 @@ import { TAB_CHECK_EVERY_MS, DRAFT_SYNC_PAUSE_MS } from "../protocol/limits";
 import { findMessage, remove } from "./mergeMessages";
 import type { UpdateContext } from "./updateContext";
 
-/**
- * When another tab sends a message, this tab checks whether the room already shows the message. To do so, it searches
- * only this many of the newest messages.
- */
+/** How many of a room's newest messages `isRecentlyShown` searches for a message that another tab has sent. */
 const RECENT_MESSAGES = 200;
 
 export type TabChange = Extract<Action, { type: "tab_changed" }>["change"];
@@ -56,7 +53,7 @@ export function onTabChange(context: UpdateContext, change: TabChange): void {
   }
 }
 
-/** Follows a sign-in in another tab by signing in as the same user, unless this tab has a different user. */
+/** Signs this tab in as the user who has just signed in in another tab, unless a different user is signed in here. */
 function onSignedIn(
   context: UpdateContext,
   { name, uid, token }: Extract<TabChange, { kind: "signed_in" }>,
@@ -96,7 +93,7 @@ function onRoomsChanged(context: UpdateContext, names: string[]): void {
   if (state.rooms.some((room) => room.joined && !names.includes(room.name))) saveJoined(context);
 }
 
-/** Takes over another tab's draft, unless the user is typing in this tab. */
+/** Copies another tab's draft into this tab, unless the user is typing in this tab. */
 function onDraftChanged(
   context: UpdateContext,
   { room: name, text }: Extract<TabChange, { kind: "draft" }>,
@@ -118,13 +115,13 @@ function onOutboxEntry(context: UpdateContext, received: OutboxEntry): void {
     state.outbox.push(added);
     if (added.body.kind !== "send") return;
     const room = findRoom(state, added.room);
-    // The server may have delivered the message before this entry arrives. The message must not appear twice.
+    // Avoids showing the message twice: the server may have delivered it before the other tab's entry arrived.
     if (room && !isRecentlyShown(room, added)) showUnsent(state, added);
     // The other tab has sent this text, so it is no longer a draft, even if the user typed it here.
     if (room?.draft.editing === null && room.draft.text === added.body.text) room.draft.text = "";
     return;
   }
-  // This tab is responsible for sending the entry, so the local copy is newer than the received copy and is kept.
+  // Keeps the local copy of an entry that this tab is sending itself, because that copy is the newer one.
   if (known.tab === state.tab && received.tab === state.tab) return;
   known.tab = received.tab;
   known.uid = received.uid;
@@ -141,8 +138,8 @@ function isRecentlyShown({ timeline }: Room, { uid, nonce }: OutboxEntry): boole
 }
 
 /**
- * Removes an outbox entry that another tab has sent or discarded. A sent message stays visible, because the server
- * delivers it to this tab too. But if `failed` is true, the message was not sent, so it disappears.
+ * Removes an outbox entry that another tab has sent or discarded. If `failed` is true, the message was never sent, so
+ * it also disappears from the timeline. Otherwise it stays visible, because the server delivers it to this tab too.
  */
 function onOutboxEntryRemoved(context: UpdateContext, nonce: string, failed: boolean): void {
   const entry = context.state.outbox.find((candidate) => candidate.nonce === nonce);
@@ -156,8 +153,8 @@ function onOutboxEntryRemoved(context: UpdateContext, nonce: string, failed: boo
 
 /**
  * Takes over and sends the outbox entries of closed tabs, once the entries are `graceMs` old. `tabs` lists the ids of
- * the open tabs. It is null if the browser cannot list them, and then all other tabs are treated as closed. If two tabs
- * send the same entry, the server recognizes the nonce and stores the entry only once.
+ * the open tabs. If the browser cannot list tabs, `tabs` is null, and all other tabs are treated as closed. Two tabs
+ * may then send the same entry, but the server recognizes the nonce and stores the entry only once.
  */
 export function adoptOrphanedEntries(context: UpdateContext, tabs: string[] | null, graceMs: number): void {
   const { state } = context;

@@ -53,8 +53,8 @@ export class TestClient {
   }
 
   /**
-   * Receives a frame on the current connection. Handles a `RareFrame` at once too, whereas the real page first has to
-   * load `rareFrames.ts`.
+   * Receives a frame on the current connection. A `RareFrame` is handled immediately, unlike in the real page, which
+   * first has to load `rareFrames.ts`.
    */
   receive(frame: ServerFrame): Effect[] {
     const effects = this.dispatch({ type: "connection_frame", serial: this.state.connection.serial, frame });

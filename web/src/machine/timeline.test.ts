@@ -12,8 +12,8 @@ const message = (n: number, overrides: Partial<Message> = {}): Message => ({
 const ids = (timeline: Timeline): string[] => [...timeline].map((item) => item.id);
 
 /**
- * Starts with a list of `length` rows, applies the splices (removals and insertions) between two timelines as the views
- * do, and returns the new length. Returns null if the timeline no longer knows all of the splices.
+ * Returns the length of a list of `length` rows after applying the splices between the timelines `from` and `to`, as a
+ * view does. Returns null if the timeline has already discarded some of these splices.
  */
 function lengthAfterSplices(length: number, from: Timeline, to: Timeline): number | null {
   const splices = to.splicesSince(from);

@@ -1,9 +1,9 @@
 /**
- * The messages of a room and its notices (who joined or left) in order, with fast access by id and by position.
+ * The ordered list of a room's messages and join/leave notices, with fast access by id and by position.
  *
- * A change modifies the array of items in place, because copying it would be slow. It also returns a new `Timeline`
- * object for the same array, so that Solid notices the change. After that, use the old object only as the argument of
- * `splicesSince`. The items themselves are never changed, only replaced.
+ * A method that changes the timeline modifies the array of items in place, because copying it would be slow. The method
+ * returns a new `Timeline` object for the same array, so that Solid notices the change. After that, use the old object
+ * only as the argument of `splicesSince`. The items themselves are never changed, only replaced.
  */
 import type { TimelineItem, Message } from "./room";
 
@@ -95,8 +95,8 @@ export class Timeline implements Iterable<TimelineItem> {
   }
 
   /**
-   * Finds an unsent message by its author and its nonce, the id that the author's client has given it. Unsent messages
-   * are always at the end, so the search stops at the first sent one.
+   * Finds an unsent message by its author and its client-generated id, the nonce. Unsent messages are always at the
+   * end, so the search runs backwards and stops when it reaches a sent one.
    */
   findUnsent(uid: string, nonce: string): Message | undefined {
     const { items } = this.data;
@@ -108,7 +108,7 @@ export class Timeline implements Iterable<TimelineItem> {
     return undefined;
   }
 
-  /** Inserts new items, which must be sorted. Items that end up side by side are inserted together, which is faster. */
+  /** Inserts new items, which must be sorted. For speed, each run of adjacent new items is inserted in one splice. */
   inserted(added: readonly TimelineItem[]): Timeline {
     const { items, byId } = this.data;
     for (let done = 0; done < added.length;) {
@@ -166,8 +166,8 @@ export class Timeline implements Iterable<TimelineItem> {
   }
 
   /**
-   * Returns the index at which to insert an item. Among items with the same time and origin, it becomes the last one.
-   * Almost all new items belong at the end, so the end is checked first.
+   * Returns the index at which to insert an item, which is after any items with the same time and origin. Almost all
+   * new items belong at the end, so the end is checked first.
    */
   private insertionIndex(item: TimelineItem): number {
     const last = this.data.items.at(-1);
@@ -185,8 +185,8 @@ export class Timeline implements Iterable<TimelineItem> {
   }
 
   /**
-   * Binary search: returns the index of the first item that fails the test. All items before it must pass, and all
-   * after it must fail.
+   * Finds the index of the first item for which `passes` is false, by binary search. `passes` must be true for all
+   * earlier items and false for all later ones.
    */
   private partitionPoint(passes: (item: TimelineItem) => boolean): number {
     let low = 0;

@@ -37,7 +37,7 @@ export function startPage(context: UpdateContext, action: StartAction): void {
   // Without a token, the saved name only prefills the sign-in form, because somebody else may have taken the name.
   if (state.token === null) {
     state.name = null;
-    // Asks the server whether the chat is closed. If so, the sign-in page says how to get in.
+    // Asks the server whether the chat is closed to guests. If so, the sign-in page says how to get in.
     if (!action.pollOnly) context.addEffect({ type: "probe_socket" });
     if (savedState.member === null) return;
     state.formerUid = savedState.uid;

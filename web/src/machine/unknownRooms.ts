@@ -10,8 +10,9 @@ import { hasPendingRequest, type UpdateContext } from "./updateContext";
 const PAUSE_MS = 3000;
 
 /**
- * Requests the list of rooms earlier than usual, because a message mentions a room that is not in the list. Skips
- * numbers such as `#12`, which are rarely rooms, and private rooms, which the server announces to their members anyway.
+ * Requests the list of rooms earlier than usual, because a message mentions a room that is not in the list. Does
+ * nothing for a number such as `#12`, which is rarely a room, or for a private room, which the server announces to its
+ * members anyway.
  */
 export function lookForRoom({ state, now }: UpdateContext, name: string): void {
   const isSoon =

@@ -23,16 +23,16 @@ export function isReadingNewest(context: UpdateContext, room: Room): boolean {
   );
 }
 
-/** Returns whether a message from this time, in microseconds, was written during the user's last absence. */
+/** Returns whether the message timestamp `ts`, in microseconds, falls within the user's last absence. */
 function wasMissed({ absence, connection }: State, ts: number): boolean {
   const ms = ts / 1000 + connection.clockAhead;
   return ms >= absence.from && ms < absence.until;
 }
 
 /**
- * Counts a new message as unread, unless the user sees it, wrote it or ignores its author. A message written during the
- * user's absence can arrive only after their return, once the page has reconnected. Such a message gets the "New" line
- * even if the user sees it.
+ * Counts a new message as unread, unless the user sees it, wrote it or ignores its author. A message that was written
+ * during the user's absence gets the "New" line even if the user sees it arrive. Such a message arrives late when the
+ * page reconnects only after the user's return.
  */
 export function countUnread(context: UpdateContext, room: Room, message: WireMessage): void {
   const { uid, id, ts, from } = message;
@@ -66,8 +66,8 @@ export function filterUnread(
 }
 
 /**
- * Moves the "New" line up if some of the newly loaded `older` messages are unread. `first` is the id of the message
- * that was the oldest before this load. Older messages can be unread only if the line is directly above that message.
+ * Moves the "New" line up if some of the newly loaded `older` messages are unread. That is possible only if the line is
+ * directly above `first`, the id of the oldest message that was already loaded.
  */
 export function moveFirstUnread(
   context: UpdateContext,
@@ -104,7 +104,7 @@ export function onWatchedChanged(context: UpdateContext, key: "visible" | "focus
   if (room) markRead(context, room);
 }
 
-/** Counts the time in which the machine has slept as an absence of the user. */
+/** Detects that the computer has been asleep, and records that period as an absence of the user. */
 export function noticeSleep({ state, now }: UpdateContext): void {
   if (isWatched(state) && now - state.updatedAt > SLEEP_MS)
     state.absence = { from: state.updatedAt, until: now };

@@ -1,16 +1,19 @@
-/** A version vector tells which events the page has: the highest event number `seq` from each server log (`origin`). */
+/**
+ * A version vector records which events the page has received. It maps each server log (`origin`) to the highest
+ * sequence number (`seq`) received from that log.
+ */
 import type { Vector } from "../protocol/frames";
 
 export function covers(vector: Vector, origin: string, seq: number): boolean {
   return (vector[origin] ?? 0) >= seq;
 }
 
-/** Records in `vector` that the page has all events of the server log `origin` up to the number `seq`. */
+/** Records in `vector` that the page has received all events of the server log `origin` up to and including `seq`. */
 export function advance(vector: Vector, origin: string, seq: number): void {
   if (!covers(vector, origin, seq)) vector[origin] = seq;
 }
 
-/** Merges the version vector `other` into `into`. For each server log (`origin`), the higher event number stays. */
+/** Merges the version vector `other` into the vector `into`, keeping the higher sequence number for each origin. */
 export function merge(into: Vector, other: Vector): void {
   for (const origin of Object.keys(other)) advance(into, origin, other[origin] ?? 0);
 }

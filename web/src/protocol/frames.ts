@@ -19,11 +19,11 @@ export type Vector = VersionVector;
 export type UserRef = UserInfo;
 /** A message as the server sends it, with its edits and reactions applied. */
 export type WireMessage = Message;
-/** An edit, a deletion or new reactions of a message. */
+/** A change to a message: an edit, a deletion, or an update of its reactions. */
 export type WireUpdate = MessageUpdate;
 
 export type FrameType = ServerFrame["type"];
 export type Frame<T extends FrameType> = Extract<ServerFrame, { type: T }>;
 
-/** A frame to the server. The response repeats `re`, so that the page can tell which request it answers. */
+/** A frame to the server. `re` is a request id, which the server echoes in its response. */
 export type ClientFrame = GeneratedClientFrame & { re?: Re };

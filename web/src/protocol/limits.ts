@@ -1,11 +1,12 @@
-/** Limits and times of the page. `DEFAULT_LIMITS` apply until the server sends its own in the `connect` frame. */
+/** The page's limits, timeouts and intervals. `DEFAULT_LIMITS` apply until the `connect` frame brings the server's. */
 import type { Limits } from "./frames";
 
 export const DEFAULT_LIMITS: Limits = { line: 65536, text: 4000, name: 32, room: 48, history: 200 };
 
 /**
- * Messages to request when a room is opened: about one screen. The page requests older ones right afterwards. Browsers
- * process responses in kilobyte chunks, with other work in between, so a long response would delay the first messages.
+ * Messages to request when a room is opened: about one screenful. The page requests older ones right afterwards. A
+ * larger first response would delay the first render, because browsers process a response in kilobyte chunks and do
+ * other work in between.
  */
 export const INITIAL_MESSAGES = 20;
 
@@ -19,14 +20,14 @@ export const SEARCH_RESULTS = 20;
 export const CATCH_UP_EVENTS = 200;
 
 /**
- * Maximum random delay before the page reloads its messages after a move to another chat node, which may have stored
- * different reactions. The delay keeps all browsers from sending their requests at once.
+ * Maximum random delay before the page reloads its messages, after its session has moved to another chat node. The
+ * reload is needed because the new node may have different reactions; the delay spreads the browsers' requests.
  */
 export const REFRESH_WITHIN_MS = 2000;
 
 /**
- * How many times to request missed events after a connection loss. If the page still lacks events then, it loads the
- * room's newest messages instead, because these matter more than the events in between.
+ * Maximum number of requests for missed events after a connection loss. If events are still missing after that, the
+ * page skips them and loads the room's newest messages, which matter more.
  */
 export const CATCH_UP_PAGES_MAX = 5;
 
@@ -43,9 +44,9 @@ export const WINDOW_ITEMS_MAX = 600;
 export const WINDOW_ITEMS_KEPT = 450;
 
 /**
- * Maximum number of messages and notices to keep while the reader scrolls back, at about half a kilobyte each. If there
- * are more, the page drops the ones furthest from the reader, until `SCROLLBACK_ITEMS_KEPT` are left. Hardly anybody
- * scrolls that far in a day, and more rows would approach the maximum height that browsers can lay out.
+ * Maximum number of messages and notices to keep while the reader scrolls back; each takes about half a kilobyte of
+ * memory. Beyond that, the page drops the ones furthest from the reader, until `SCROLLBACK_ITEMS_KEPT` are left. Hardly
+ * anybody scrolls that far in a day, and more rows would approach the maximum height that browsers can lay out.
  */
 export const SCROLLBACK_ITEMS_MAX = 120_000;
 export const SCROLLBACK_ITEMS_KEPT = 100_000;
@@ -54,8 +55,8 @@ export const SCROLLBACK_ITEMS_KEPT = 100_000;
 export const BELOW_ITEMS_MAX = 500;
 
 /**
- * Maximum number of live events that the page keeps during a request for messages, to apply them again after the
- * response.
+ * Maximum number of live events to buffer while a request for messages is pending. The page applies them again after
+ * the response.
  */
 export const DEFERRED_MAX = 2000;
 
@@ -95,8 +96,8 @@ export const BACKOFF_MS_MAX = 5000;
 export const SOCKET_FAILURES_MAX = 2;
 
 /**
- * How often the page tries to open a WebSocket while polling. The first try comes sooner, because usually WebSockets
- * are not blocked and the server was only down for a moment.
+ * How often the page tries to open a WebSocket while polling. The first attempt comes sooner, because the usual cause
+ * of the fallback to polling is a short server outage, not a network that blocks WebSockets.
  */
 export const SOCKET_PROBE_EVERY_MS = 30_000;
 export const SOCKET_PROBE_FIRST_MS = 2000;
@@ -107,7 +108,7 @@ export const SOCKET_PROBE_FIRST_MS = 2000;
  */
 export const RESPONSE_TIMEOUT_MS = 8000;
 
-/** The minimum time between typing notifications, and the time after which a user no longer counts as typing. */
+/** The minimum time between two typing notifications, and how long the page shows somebody as typing after one. */
 export const TYPING_EVERY_MS = 3000;
 export const TYPING_TIMEOUT_MS = 6000;
 
@@ -120,12 +121,12 @@ export const ROOMS_EVERY_MS = 20_000;
 export const ROOMS_FRESH_MS = 1000;
 
 /**
- * Time is divided into intervals of this length. Consecutive messages of one author in the same interval share one
- * header, which shows the name and the time.
+ * Consecutive messages by one author share one header (name and time) if their timestamps fall into the same fixed
+ * interval of this length.
  */
 export const MESSAGE_GROUP_US = 5 * 60 * 1_000_000;
 
-/** How long a toast stays. */
+/** How long a toast stays on the screen. */
 export const TOAST_MS = 6000;
 
 /** Maximum number of unseen mentions to keep. */

@@ -39,7 +39,10 @@ export const objectOf =
   <T>(checks: Checks<T>): Check =>
   (value) =>
     isObject(value) && Object.entries<Check>(checks).every(([name, check]) => check(value[name]));
-/** Accepts any keys but removes `__proto__`, which would set the object's prototype when copied. */
+/**
+ * Validates an object with arbitrary keys. Deletes the key `__proto__`, because copying it to another object would set
+ * that object's prototype.
+ */
 const recordOf =
   (check: Check): Check =>
   (value) => {
@@ -98,7 +101,7 @@ const node = objectOf<NodeInfo>({
 type Type = ServerFrame["type"];
 type FieldsOf<T extends Type> = Omit<Extract<ServerFrame, { type: T }>, "type">;
 
-/** Types of answers whose validators are loaded lazily, with the dialogs and panels that request these answers. */
+/** The response frames whose validators are loaded lazily, together with the dialog or panel that needs them. */
 type DeferredType =
   "ticket" | "tickets" | "devices" | "app" | "people" | "removed" | "access" | "audit" | "results";
 type FrameChecks<T extends Type> = { [K in T]: Checks<FieldsOf<K>> };

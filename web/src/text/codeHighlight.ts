@@ -36,7 +36,7 @@ export interface Token {
   text: string;
 }
 
-/** The longest code to highlight; no message is longer. */
+/** The maximum length of a code block to highlight. No message is longer than this. */
 const CODE_CHARS_MAX = 20_000;
 
 const lowlight = createLowlight({

@@ -44,7 +44,7 @@ test("people who change their own part in a private room are named once", () => 
 });
 
 test("a command on a node's machine has no name", () => {
-  // The server sends null for `by` in this case, but the generated type does not allow null.
+  // The cast is needed because the server sends `by: null` here, which the generated type does not allow.
   const nobody = { by: null } as unknown as Partial<AuditEntry>;
   expect(describeDecision(entry("access open", nobody))).toBe(
     "Somebody on the machine of n1 opened the chat",

@@ -2,7 +2,7 @@
 import type { AuditEntry } from "../protocol/generated";
 import { sanitizeLine } from "./sanitize";
 
-/** Returns who decided what, such as `alice removed bob`. */
+/** Returns a sentence for an audit log entry, such as `alice removed bob`. */
 export function describeDecision({ by, did, user = "somebody", node }: AuditEntry): string {
   // `by` is null if the decision was made on the command line of a node's machine, where no chat user is signed in.
   const author = by ?? `Somebody on the machine of ${node.replace(/-[^-]*$/, "")}`;
@@ -39,14 +39,14 @@ function describeChange(did: string, user: string): string | null {
     case "revoke a code":
       return "ended a code or an invitation";
   }
-  // The server always sends the current name of a user. So if this decision gave the user a new name, `user` is usually
-  // that new name already.
+  // In an entry about a rename, `user` usually equals the new name, because the server always sends the user's current
+  // name.
   const name = /^name (.*)$/.exec(did)?.[1];
   if (name === undefined) return null;
   return name === user ? `gave ${user} this name` : `gave ${user} the name ${name}`;
 }
 
-/** Describes a change in a room. `isOwn` is true if `user` made the change to themselves. */
+/** Describes an audit log entry about a room. `isOwn` is true if the acting user and the affected user are the same. */
 function describeRoomChange(did: string, user: string, isOwn: boolean): string | null {
   const [, change, room] = /^(close|mute|end muting)(?: in)?(?: (.*))?$/.exec(did) ?? [];
   const place = room === undefined ? "" : ` in #${room}`;

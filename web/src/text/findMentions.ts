@@ -37,7 +37,7 @@ export function findMentions(text: string, name: string): { from: number; to: nu
 /** Returns the ranges that mention any of the names, in the order of the text and without overlaps. */
 export function findMentionsOf(names: string[], text: string): { from: number; to: number }[] {
   const found = names.flatMap((name) => findMentions(text, name));
-  // Of two ranges that begin at the same place, the longer one counts.
+  // If two ranges begin at the same index, the longer one is kept.
   found.sort((a, b) => a.from - b.from || b.to - a.to);
   let end = 0;
   return found.filter(({ from, to }) => {
@@ -87,8 +87,8 @@ function namePattern(name: string): RegExp {
 }
 
 /**
- * Returns the `@` and the name at the start of `run`, which may continue with other words. The name ends
- * where another script (writing system) begins: `@annさん` contains `@ann`.
+ * Returns the leading `@name` of `run`, a string in which other words may follow the name without a space. The name
+ * ends where a writing system without spaces begins: `@annさん` gives `@ann`.
  */
 export function mentionedName(run: string): string {
   const chars = Array.from(run);

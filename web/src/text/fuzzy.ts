@@ -24,7 +24,7 @@ export function fuzzyScore(query: string, name: string): number {
   return Math.max(1, score - gaps * 15);
 }
 
-/** Returns the matches, best first. Equal scores keep their order. */
+/** Returns the matches, best first. Matches with equal scores keep their order. */
 export function bestMatches<T>(query: string, all: T[], nameOf: (item: T) => string): T[] {
   return all
     .map((item) => ({ item, score: fuzzyScore(query, nameOf(item)) }))

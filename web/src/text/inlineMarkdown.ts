@@ -1,9 +1,10 @@
 /**
  * Parses inline Markdown: bold, italics, strikethrough, code, links, mentions and rooms.
  *
- * The parser reads the text once and never searches for a matching mark. For each kind of mark (`**`, `*`, `_` and
- * `~~`), it remembers only the latest opening mark, and pairs the next closing mark with it. Earlier opening marks
- * remain literal text. Elements cannot nest deeply, because there are only four kinds of marks.
+ * A "mark" is one of the delimiters `**`, `*`, `_` and `~~`. The parser reads the text once and never searches ahead
+ * for a closing mark. For each kind of mark, it remembers only the latest opening one, and pairs the next closing one
+ * with it. Earlier opening marks remain literal text. Elements cannot nest deeply, because there are only four kinds of
+ * marks.
  */
 import { isWordStart } from "./findMentions";
 import { isLetter, isUnspaced, LETTER } from "./letters";
@@ -15,8 +16,8 @@ export type Inline =
   | { kind: "code"; text: string }
   | ({ kind: "link" } & Link)
   /**
-   * `name` is `text` without the `@`. In scripts without spaces between words, both may also contain the words after
-   * the name.
+   * `name` is `text` without the `@`. In writing systems without spaces between words, both fields may also include the
+   * words that follow the mentioned name.
    */
   | { kind: "mention"; text: string; name: string }
   /** `text` includes the `#`. The parser does not know whether the room exists. */
@@ -47,8 +48,8 @@ class InlineParser {
   /** For each opening mark that can still be closed, the position in `text` after the mark. */
   private readonly markStarts = new Map<Mark, number>();
   /**
-   * The characters of the opening marks that a backslash has escaped. A backslash escapes a closing mark only after an
-   * opening mark, as in `\*a\*`. In `logs\*`, there is no opening mark, so the backslash is plain text.
+   * The characters (`*`, `_` or `~`) that have occurred as an escaped opening mark. A backslash escapes a closing mark
+   * only if an opening mark came before, as in `\*a\*`. In `logs\*` there is none, so the backslash is plain text.
    */
   private readonly escapedMarks = new Set<string>();
   private readonly ticks: BacktickRuns;
@@ -109,8 +110,8 @@ class InlineParser {
   }
 
   /**
-   * Removes a backslash only if the backslash escapes a mark. Other backslashes stay, as in Windows paths and in
-   * `¯\_(ツ)_/¯`.
+   * Removes a backslash only if it escapes Markdown syntax, as in `\*a\*`. Other backslashes stay, as in Windows paths
+   * and in `¯\_(ツ)_/¯`.
    */
   private parseEscape(): boolean {
     const { text, at } = this;
@@ -228,8 +229,8 @@ class InlineParser {
   }
 
   /**
-   * Returns whether a mark may close an element inside a word, as in `**Server**s`. A single star may do so only if the
-   * element consists of two or more letters, because `2*3*4` is a product.
+   * Returns whether a mark may close an element inside a word, as in `**Server**s`. A single `*` may do so only if the
+   * enclosed text is two or more letters, so that `2*3*4` stays a multiplication.
    */
   private isPartOfWord(mark: Mark, at: number): boolean {
     if (!this.open.has(mark) || mark === "_") return false;
@@ -241,19 +242,19 @@ class InlineParser {
     if (from === undefined || from === this.output.length - 1) return false;
     const children = this.output.splice(from + 1);
     this.output[from] = { kind: MARKS[mark], children };
-    // Opening marks inside this element that have no closing mark stay text.
+    // Any unclosed opening marks inside the element remain literal text.
     for (const [other, place] of this.open) if (place >= from) this.open.delete(other);
     return true;
   }
 
   /**
-   * Returns what a run of marks such as `**` can do, judged by the characters before and after it: open an element
-   * (bold, italic or struck-through text), close one, or close one in the middle of a word.
+   * Returns whether a run of marks such as `**` can open an element, close one, or close one in the middle of a word.
+   * The answer depends on the characters before and after the run.
    */
   private flanks(from: number, to: number, before: string): Record<"opens" | "closes" | "within", boolean> {
     const after = String.fromCodePoint(this.text.codePointAt(to) ?? 32);
     const char = this.text[from];
-    // The arm `_(` in the emoticon `¯\_(ツ)_/¯` begins no italics.
+    // The `_(` in the emoticon `¯\_(ツ)_/¯` must not start italics.
     const isEmoticonArm = char === "_" && after === "(";
     // A star is literal in wildcards such as `**/cache`, `*.log`, `logs/*` and `*test*.js`, and in the shell variable
     // `$*`.
@@ -344,8 +345,8 @@ function marksOf(char: string, length: number): Mark[] {
 }
 
 /**
- * Returns whether a character is a letter of a script that separates words by spaces. No mark or URL begins inside such
- * a word.
+ * Returns whether a character is a letter of a writing system that separates words by spaces. Neither emphasis nor a
+ * URL can begin directly after such a letter.
  */
 function isSpaced(char: string): boolean {
   return isLetter(char) && !isUnspaced(char);

@@ -1,14 +1,16 @@
-/** Letters of all writing systems, for names and Markdown. The terminal client follows the same rules. */
+/**
+ * Classifies letters of all writing systems, for finding names and parsing Markdown. The terminal client follows the
+ * same rules.
+ */
 
 /**
- * Matches a letter, a digit, a combining mark, or a sign that appears only inside words. Variation selectors and other
- * marks that change an emoji's look do not match.
+ * Matches a letter, a digit, a combining mark, a zero-width joiner or non-joiner, or the Tibetan syllable separator.
+ * Variation selectors and the combining marks that change an emoji's look do not match.
  */
 export const LETTER = "(?![\\ufe00-\\ufe0f\\u20d0-\\u20ff])[\\p{Alpha}\\p{N}\\p{M}\\u200c\\u200d\\u0f0b]";
 
 /**
- * Scripts that write words without spaces between them, or that attach particles which other languages write as
- * separate words.
+ * Writing systems that have no spaces between words, or that attach grammatical particles to a word, as Korean does.
  */
 const UNSPACED = ["Han", "Hira", "Kana", "Hang", "Thai", "Laoo", "Khmr", "Mymr"].map(
   (script) => new RegExp(`\\p{scx=${script}}`, "u"),

@@ -1,6 +1,6 @@
 /**
- * Parses links. Only http, https and mailto addresses become links. If the text of a link does not show the host to
- * which the link leads, the page shows the host after the link.
+ * Parses links. Only http, https and mailto URLs become links. If a link's text does not show the target's host, the
+ * page shows that host after the link.
  */
 import type { Inline } from "./inlineMarkdown";
 import { firstChar, isUnspaced } from "./letters";
@@ -21,16 +21,16 @@ interface FoundLink {
 }
 
 /**
- * Matches a URL. It ends at a space, a quotation mark, or the punctuation of writing systems that have no
- * space after a link. An apostrophe inside a word belongs to the URL, as in `Duff's_device`.
+ * Matches a URL. The URL ends at whitespace, a quotation mark, or non-Latin punctuation such as `。`, which may follow a
+ * link without a space. An apostrophe inside a word belongs to the URL, as in `Duff's_device`.
  */
 const BARE_URL =
   /https?:\/\/(?:[^\s<>"`'’“”„‘«»‹›،؛؟।\u3001-\u3003\u3008-\u301f\uff01-\uff0f\uff1a-\uff20\uff3b-\uff3d\uff5b-\uff65]|['’](?=[\p{L}\p{N}_%(]))+/iuy;
 /** Punctuation that often follows a link without belonging to it. */
 const TRAILING = ".,;:!?…*~";
 /**
- * Matches the scheme and the host of a URL. In scripts without spaces between words, the next word can follow the host
- * directly.
+ * Matches the scheme and the host of a URL. `trimWords` uses it to find where the host ends, because in Chinese or
+ * Japanese the next word can follow without a space.
  */
 const HOST = /^https?:\/\/(?:[^/?#]*\.)?[a-z0-9-]+(?::\d+)?/i;
 const OPENING: Record<string, string> = { ")": "(", "]": "[", "}": "{" };
@@ -48,7 +48,7 @@ export function parseBareLink(text: string, at: number, withinUnderscores: boole
   return { label, href: target.href, host: hiddenHost(label, target), end: at + label.length };
 }
 
-/** Parses `[text](address)`. The text lies between the brackets at `open` and `close`. */
+/** Parses `[text](url)`. `open` and `close` are the indexes of the square brackets. */
 export function parseMarkdownLink(text: string, open: number, close: number): FoundLink | null {
   const label = text.slice(open + 1, close);
   if (text[close + 1] !== "(" || label.trim() === "") return null;
@@ -59,9 +59,9 @@ export function parseMarkdownLink(text: string, open: number, close: number): Fo
 }
 
 /**
- * Removes the words that follow a URL without a space, as is usual in Chinese and Japanese. A Chinese or Japanese
- * letter directly after the host ends the URL. Later in the URL, Hiragana after a Latin letter or a digit is a Japanese
- * particle, and ends the URL too.
+ * Removes the words that follow a URL without a space, as is usual in Chinese and Japanese. The URL ends at a Chinese
+ * or Japanese letter that directly follows the host. It also ends at Hiragana that follows a Latin letter or a digit,
+ * because that is a Japanese grammatical particle.
  */
 function trimWords(link: string): string {
   const host = HOST.exec(link)?.[0] ?? "";
@@ -70,7 +70,7 @@ function trimWords(link: string): string {
   return particleStart > 0 ? link.slice(0, particleStart) : link;
 }
 
-/** Returns the index of the parenthesis that closes an address, or null. */
+/** Returns the index of the `)` that ends the URL in `[text](url)`, or null. */
 function endOfAddress(text: string, from: number): number | null {
   let depth = 0;
   for (let at = from; at < text.length; at++) {
@@ -107,9 +107,8 @@ function parseSafeUrl(address: string): URL | null {
 }
 
 /**
- * Returns the link's real host, or null if the link's text already begins with that host. The page shows the result
- * after the link. This exposes a text that imitates another host, such as `https://bank.test@evil.test` or a name with
- * lookalike letters.
+ * Returns the link's real host, or null if the link's text already begins with that host. The page shows the host after
+ * the link, to expose deceptive link texts such as `https://bank.test@evil.test` or a host name with lookalike letters.
  */
 function hiddenHost(label: string, target: URL): string | null {
   const visibleText = label.trim().toLowerCase();

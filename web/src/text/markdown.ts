@@ -56,11 +56,11 @@ function parseBlocks(lines: string[], depth: number): Block[] {
   /** The lines of the current paragraph. */
   let paragraph: string[] = [];
   /**
-   * The length of the shortest opening fence for which no closing fence was found. A later fence with at least as many
-   * backticks cannot be closed either, so the parser skips that search.
+   * The length of the shortest opening fence that turned out to have no closing fence. A later fence with at least as
+   * many backticks cannot have one either, so the parser does not search for it.
    */
   let unclosedFence = Infinity;
-  /** The lines before this index contain only `>` marks and no text, so no quote begins there. */
+  /** The index after the last run of lines that contained only `>` marks. No quote can begin inside that run. */
   let emptyQuoteEnd = 0;
   const flush = () => {
     const kept = trimBlankLines(paragraph, blocks.length > 0);
@@ -148,7 +148,7 @@ function textBeforeFence(line: string, minLength: number): string | null {
   return trimmed.length - from >= minLength ? trimmed.slice(0, from) : null;
 }
 
-/** Parses a quote. If its lines contain only `>` marks, returns the index of the first line after them. */
+/** Parses a quote. If the lines contain only `>` marks and no text, returns the index of the next line instead. */
 function parseQuote(lines: string[], at: number, depth: number): ParsedBlock | number | undefined {
   let end = at;
   const inner: string[] = [];

@@ -1,6 +1,6 @@
 /**
- * Returns whether a text mentions a name. The whole-word matcher is in `plainText.ts`, which loads shortly after the
- * page starts. Until then, any text that contains the name as a substring is treated as a mention.
+ * Provides `mentionsName`, which tells whether a text mentions a name. It starts out as a substring match. Shortly
+ * after the page starts, `plainText.ts` loads and replaces it with a whole-word match.
  */
 
 type MentionMatcher = (text: string, name: string) => boolean;

@@ -11,11 +11,11 @@ const PATTERNS = [
   // A date or a time at the beginning: `2026-01-31 10:15:02`, `[10:15:02]`, `Jan 31 10:15:02`.
   /^\W?(?:\d{4}-\d\d-\d\d|\d\d:\d\d:\d\d|[A-Z][a-z]{2} [ \d]\d \d\d:\d\d)/,
   /\b(?:ERROR|WARN|WARNING|INFO|DEBUG|TRACE|FATAL)\b/,
-  // A path with at least two folders, but no web address.
+  // A file path with at least two folders. URLs do not match.
   /(?:^|[\s"'=(:])(?:~|\.{1,2})?(?:\/[\w.@+-]+){2,}|\b[A-Z]:\\\w/,
-  // A prompt with a command, or an entry of a stack trace.
+  // A shell or Python prompt followed by a command, or a line of a stack trace.
   /^(?:[$#] |>>> |\S+@\S+[$#] |\s*at \S+[(:]|\s*File ")/,
-  // Columns: a tab, or several spaces that do not follow the end of a sentence.
+  // Text aligned in columns: a tab, or several spaces that do not follow punctuation.
   /\S\t|[^\s.!?:;,] {2,}\S/,
   // The end or the beginning of a line of code.
   /(?:[{};(]|=>)$|^\s*(?:[}\])]|\/\/|#include|import |def |fn |const |let |return )/,

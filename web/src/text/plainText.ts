@@ -1,4 +1,4 @@
-/** Converts Markdown to plain text for one-line excerpts, and provides the exact matcher for mentions. */
+/** Converts Markdown to plain text for one-line excerpts, and provides the whole-word matcher for mentions. */
 import { findMentions } from "./findMentions";
 import { sanitizeText } from "./sanitize";
 import type { Inline } from "./inlineMarkdown";

@@ -1,16 +1,16 @@
 /** Removes characters from other users' texts that would hide something or change how the text around them looks. */
 
 /**
- * Matches control characters (except line feeds and tabs), characters that change the direction of the text,
- * and invisible characters. Joiners, variation selectors and tags do not match, because emoji and some
+ * Matches control characters (except line feeds and tabs), bidirectional formatting characters, and other invisible
+ * characters. Zero-width joiners, variation selectors and Unicode tag characters do not match, because emoji and some
  * writing systems need them.
  */
 const INVISIBLE =
   /(?![\t\n\u180b-\u180d\u200c\u200d\ufe00-\ufe0f\u{e0020}-\u{e01ef}])[\p{Cc}\p{DI}\ufff9-\ufffb]/gu;
 
 /**
- * Matches invisible joiners after characters that never join with the next one, such as Latin letters. If these joiners
- * stayed, somebody could take the name "alice" a second time, with an invisible joiner in it.
+ * Matches zero-width joiners and non-joiners where they have no effect, such as after a Latin letter. If they stayed,
+ * somebody could imitate the name "alice" by putting an invisible joiner into it.
  */
 const IDLE_JOINERS = /(^|[\p{Script=Latin}\p{Script=Greek}\p{Script=Cyrillic}\p{N}\p{P}\s])[\u200c\u200d]+/gu;
 

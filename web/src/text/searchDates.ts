@@ -1,19 +1,19 @@
 /**
- * Converts the days in a search query to the reader's time zone, because the server would read them as days in UTC. The
- * table in `tests/cases/search-dates.json` defines the rule, and the terminal client passes the same cases.
+ * Interprets the dates in a search query in the reader's time zone; the server would interpret them in UTC. The test
+ * cases in `tests/cases/search-dates.json` define the rule, for this page and for the terminal client.
  */
 
 /**
- * The smallest time that the server accepts in a search, in microseconds: 12 January 1970. The server reads smaller
- * numbers as dates such as 20260131.
+ * The smallest timestamp that the server accepts in a search, in microseconds: 12 January 1970. The server takes a
+ * smaller number, such as 20260131, for a calendar date.
  */
 const SEARCH_TS_MIN = 1_000_000_000_000;
 
 const TIME_OF_DAY = String.raw`\d{1,2}(?::\d{1,2}){1,2}`;
 
 /**
- * Matches one part of a query: `before:` or `after:` with its value (a quoted text, a day with a time, or a word), a
- * quoted phrase, or a word.
+ * Matches one token of a query: a quoted phrase, a word, or a `before:` or `after:` filter with its value. The value is
+ * a quoted text, a date followed by a time, or a word.
  */
 const QUERY_PART = new RegExp(
   String.raw`(before:|after:)(?:["“”„]([^"“”„]*)(?:["“”„]|$)|([^\s:"“”„][^\s:]*\s+${TIME_OF_DAY})(?!\S)|(\S*))|["“”„][^"“”„]*(?:["“”„]|$)|[^\s"“”„]+`,
@@ -60,7 +60,7 @@ function parseDateTime(text: string, nowMs: number): number | null {
     const date = now.getDate() - (yesterday ? 1 : 0);
     return new Date(now.getFullYear(), now.getMonth(), date, hour, minute, second).getTime();
   }
-  // Checks in UTC that the day exists, because a zone's clock changes can skip midnight.
+  // Rejects dates such as 30 February. The check uses UTC, because daylight saving time can skip local midnight.
   if (new Date(Date.UTC(year, month - 1, day)).toISOString().slice(5, 10) !== `${pad(month)}-${pad(day)}`)
     return null;
   return new Date(year, month - 1, day, hour, minute, second).getTime();

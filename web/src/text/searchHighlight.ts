@@ -1,4 +1,4 @@
-/** Shortens the messages that a search has found to excerpts, and marks the matching words in them. */
+/** Shortens search results to excerpts, and highlights the matching words. */
 
 export interface Segment {
   text: string;
@@ -11,7 +11,7 @@ const EXCERPT_CHARS_MAX = 280;
 /** How many characters an excerpt of a message keeps before the first match. */
 const LEAD_CHARS = 60;
 
-/** Returns the words of a query. A quoted phrase is one word, and a trailing star is removed. */
+/** Returns the search terms of a query. A quoted phrase is one term, and a trailing `*` is removed. */
 export function searchTerms(query: string): string[] {
   const words: string[] = [];
   for (const match of query.replace(/[“”„]/g, '"').matchAll(/"([^"]*)"|(\S+)/g)) {
@@ -24,7 +24,8 @@ export function searchTerms(query: string): string[] {
 }
 
 /**
- * Matches letters of scripts without spaces between words. In these scripts, the search also finds a part of a word.
+ * Matches letters of writing systems without spaces between words. In these, a search term can also match in the middle
+ * of a word.
  */
 const UNSPACED = /[\p{scx=Han}\p{scx=Hira}\p{scx=Kana}\p{scx=Thai}\p{scx=Laoo}\p{scx=Khmr}\p{scx=Mymr}]/u;
 

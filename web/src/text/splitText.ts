@@ -1,6 +1,6 @@
 /**
- * Splits a text that is too long for one message into several messages, each of which is complete Markdown. The
- * terminal client does the same by the same rules: `messages` in `src/protocol/markdown.rs`.
+ * Splits a text that is too long for one message into several messages, each of which is valid Markdown by itself. The
+ * terminal client follows the same rules, in the function `messages` in `src/protocol/markdown.rs`.
  */
 import { countScalars } from "./countScalars";
 
@@ -22,8 +22,8 @@ export function splitText(text: string, charsMax: number): string[] {
   if (countScalars(trimmed) <= charsMax) return trimmed === "" ? [] : [trimmed];
   const lines = trimmed.split("\n");
   const splitter = new MessageSplitter(charsMax);
-  // The length of the shortest opening fence for which no closing fence was found. A later fence with at least as many
-  // backticks cannot be closed either, so the loop skips that search.
+  // The length of the shortest opening fence that turned out to have no closing fence. A later fence with at least as
+  // many backticks cannot have one either, so the loop does not search for it.
   let unclosed = Infinity;
   for (let at = 0; at < lines.length; at++) {
     const fence = parseFence(lines[at] ?? "");
@@ -43,10 +43,10 @@ export function splitText(text: string, charsMax: number): string[] {
 
 /** The line that begins a code block, parsed by the same rules as in `markdown.ts`. */
 interface Fence {
-  /** The `>` marks of the quotes around the block. */
+  /** The `>` prefix of the block's lines, if the block is inside a Markdown quote. */
   quotes: string;
   ticks: number;
-  /** The lines that begin and end each part of a split block. */
+  /** The opening and closing fence lines, which are repeated in each message when the block is split. */
   opening: string;
   closing: string;
 }
@@ -99,7 +99,7 @@ class MessageSplitter {
   addCode({ quotes, opening, closing }: Fence, block: string[]): void {
     const first = block[0] ?? "";
     const frame = countScalars(opening) + countScalars(closing) + 2;
-    // If the fences are so long that they leave little room for code, this adds the lines as ordinary text.
+    // Treats the block as ordinary text if its fence lines would take more than half of a message.
     if (frame + countScalars(first) > this.charsMax / 2) return block.forEach((line) => this.addLine(line));
     const end = (block.at(-1) ?? "").trimEnd().replace(/`+$/, "");
     const code = block.slice(1, -1);

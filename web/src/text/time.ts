@@ -1,8 +1,8 @@
 /**
- * Formats times for people. `ts` is in microseconds since the epoch, and days are in the reader's time zone.
+ * Formats times for display. `ts` is in microseconds since the epoch, and days are in the reader's time zone.
  *
  * A `DateTimeFormat` keeps the time zone in which it was created, even if the user travels to another one. So the
- * formats in this file use UTC, and receive the local clock time as if it were UTC.
+ * formatters in this file always use UTC, and each time is shifted by the local UTC offset before formatting.
  */
 
 const format = (options: Intl.DateTimeFormatOptions) =>
@@ -16,8 +16,8 @@ const DAY_MS = 86_400_000;
 const MINUTE_MS = 60_000;
 
 /**
- * The latest time that a `Date` can hold. A node with a wrong clock can send later times, and these must not break the
- * page.
+ * The latest time that a `Date` can hold. A server node with a wrong clock can send later timestamps, and these must
+ * not break the page.
  */
 const DATE_MS_MAX = 8_640_000_000_000_000;
 

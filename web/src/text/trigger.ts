@@ -14,8 +14,8 @@ const KINDS = { "@": "mention", "#": "room", "&": "private_room", ":": "emoji" }
 /** How many characters before the caret to search. All names that can be completed are shorter. */
 const BEFORE_CHARS = 60;
 /**
- * Requires two letters after a colon. A colon with fewer letters usually belongs to an emoticon or a time. Requires a
- * character after `&`, because an `&` often stands alone.
+ * Matches a trigger at the end of the text. A colon needs at least two characters after it, because otherwise it
+ * usually belongs to an emoticon or a time. An `&` needs at least one, because it often stands alone.
  */
 const TRIGGER_PATTERN =
   /(?:^|[\s([{"'*_>])(?:([@#]|&(?=\S))([\p{L}\p{N}\p{M}\u200c\u200d\u0f0b_.-]*)|(:)([a-z0-9_+-]{2,})(:?))$/iu;

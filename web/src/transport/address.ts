@@ -1,13 +1,13 @@
 /**
- * The server's address: the folder that contains the page. This is not always the root of the host, because a proxy may
- * serve the chat below a path.
+ * The server's base URL, which is the directory part of the page's URL. It is not always the root of the host, because
+ * a proxy may serve the chat under a path such as `/chat/`.
  */
 const baseUrl = new URL(".", globalThis.location?.href ?? "http://localhost/");
 
 export const serverUrl = (path: string): string => new URL(path, baseUrl).href;
 
 /**
- * Prefix for the names of all values that the page stores in the browser. Chats below other paths of the same host use
- * the same browser storage, so each chat needs its own names.
+ * The prefix for all of the page's keys in the browser's storage. Chats under different paths of the same host share
+ * that storage, so each chat needs its own prefix.
  */
 export const NAMESPACE = baseUrl.pathname === "/" ? "chat." : `chat${baseUrl.pathname}.`;

@@ -5,8 +5,8 @@ import type { ClientFrame } from "../protocol/frames";
 const load = () => import("./polling");
 
 /**
- * Loads the polling module in advance. When it is needed, the network may be bad, or the server may have been upgraded
- * and no longer serve this version of the file.
+ * Loads the polling module in advance. Loading it only when polling is needed could fail: by then the network may be
+ * bad, or an upgraded server may no longer serve this version of the file.
  */
 export function preloadPolling(): void {
   load().catch(() => undefined);

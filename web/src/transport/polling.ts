@@ -1,8 +1,8 @@
 /**
  * A connection over plain HTTP requests, `POST /send` and `GET /poll`, for networks that block WebSockets.
  *
- * Frames are sent in order, one request at a time. A failed poll is repeated from the same position, so a lost response
- * loses no frames.
+ * Frames are sent in order, one request at a time. A failed poll is retried from the same position in the stream of
+ * frames, so no frames are missed if a response is lost.
  */
 import type { ClientFrame, ServerFrame } from "../protocol/frames";
 import { parseFrame } from "../protocol/parseFrame";
@@ -16,8 +16,8 @@ import type { ConnectionEvents, ServerConnection } from "./connection";
 const POLL_WAIT_S = 4;
 const POLL_TIMEOUT_MS = 6_500;
 /**
- * The timeout of a poll that retries a failed one. It can be short, because the server answers a retry at once. It
- * should be short, because the browser may reuse several dead connections in a row, and each costs a full timeout.
+ * The timeout for retrying a failed poll. The server answers a retry at once, so a short timeout is enough. A long one
+ * would hurt: the browser may reuse several dead connections in a row, and each costs a full timeout.
  */
 const RETRY_TIMEOUT_MS = 2_500;
 /** The timeout for `POST /send`, which the server answers within ten seconds. */
@@ -89,7 +89,7 @@ class PollingConnection implements ServerConnection {
     if (this.sending) return;
     this.sending = true;
     while (this.queue.length > 0 && !this.abort.signal.aborted) {
-      // Until there is a session, only the frame that opens it may be sent.
+      // Until there is a session, the sign-in frame must be sent alone.
       const count = this.session === null ? 1 : batchSize(this.queue);
       const batch = this.queue.splice(0, count);
       const answer = await this.request("send", SEND_TIMEOUT_MS, JSON.stringify(batch));
@@ -97,8 +97,8 @@ class PollingConnection implements ServerConnection {
         this.fail();
         break;
       }
-      // If the server refuses the sign-in, it answers with a single error without `re`. The page adds the `re` of the
-      // sign-in frame.
+      // If the server refuses the sign-in, it answers with a single error that has no request id (`re`). The page
+      // copies the id from the sign-in frame into the error.
       this.receive(answer["type"] === "error" ? [{ ...answer, re: batch[0]?.re }] : answer["frames"]);
     }
     this.sending = false;

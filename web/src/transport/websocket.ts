@@ -1,4 +1,4 @@
-/** A connection over a WebSocket, with one frame per message. */
+/** A connection over a WebSocket. Each WebSocket message carries one frame of the chat protocol. */
 import type { ClientFrame, ServerFrame } from "../protocol/frames";
 import { parseFrame } from "../protocol/parseFrame";
 import { serverUrl } from "./address";

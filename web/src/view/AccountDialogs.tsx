@@ -75,8 +75,8 @@ export function AccountDialogs(): JSX.Element {
 function PasswordDialog(): JSX.Element {
   const { state } = useChat();
   const [isAccepted, setAccepted] = createSignal(false);
-  // When the server accepts the password, a guest becomes a member. The dialog must still keep its title and text, so
-  // it reads `isMember` only once.
+  // Reads `isMember` only once, so that the dialog's title and text do not change when the server accepts the password
+  // and the guest becomes a member.
   const hadPassword = state.isMember;
   const name = () => sanitizeLine(state.me?.name ?? "");
   return (
@@ -112,8 +112,8 @@ function PasswordForm(props: { hasPassword: boolean; onAccepted: () => void }): 
   const focus = () => (field("current-password") ?? field("new-password"))?.focus();
   createEffect(() => {
     if (problem() === null) return;
-    // The server's error does not say whether the current or the new password was wrong. So the new password's field
-    // gets the focus if that password is too short, and otherwise the form's first password field does.
+    // The server's error does not say whether the current or the new password was at fault. If the new password is too
+    // short, its field gets the focus; otherwise the form's first password field does.
     const isShort = (field("new-password")?.value.length ?? 0) < PASSWORD_CHARS_MIN;
     isShort ? field("new-password")?.focus() : focus();
   });
@@ -126,7 +126,7 @@ function PasswordForm(props: { hasPassword: boolean; onAccepted: () => void }): 
   };
   return (
     <form ref={form} method="post" class="mt-4 space-y-4" onSubmit={submit}>
-      {/* Password managers save the password under this name. */}
+      {/* This hidden field tells password managers which user name to save with the password. */}
       <input
         class="hidden"
         name="username"

@@ -25,7 +25,7 @@ export function App(props: { chat: Chat }): JSX.Element {
   createEffect(() => {
     const dark = state.theme === "dark" || (state.theme === "system" && systemDark());
     document.documentElement.dataset["theme"] = dark ? "dark" : "light";
-    // Colours the browser's toolbar like the page, because the user may have chosen another theme than the system's.
+    // Sets the colour of the browser's toolbar to match the page, whose theme may differ from the OS theme.
     document
       .querySelectorAll('meta[name="theme-color"]')
       .forEach((meta) => meta.setAttribute("content", dark ? THEME_COLOURS.dark : THEME_COLOURS.light));
@@ -47,9 +47,10 @@ export function App(props: { chat: Chat }): JSX.Element {
     const timer = setTimeout(() => {
       const address = `#${encodeURIComponent(room)}`;
       const { hash } = location;
-      // Changing the URL would cancel a Back or Forward navigation in progress, so the page leaves the URL alone in two
-      // cases. First, the URL already names the room: the user may be pressing Back again. Second, the URL has changed
-      // but `hashchange` has not fired yet: the user is already going to another room.
+      // Writing the URL would cancel a Back or Forward navigation in progress, so the page skips the write in two
+      // cases:
+      // - The URL already names the room. The user may have just pressed Back, and be pressing it again.
+      // - The URL has changed, but `hashchange` has not fired yet. The user is already going to another room.
       if (hash === address || (hash !== "" && hash !== knownHash)) return;
       // A change of room adds a history entry, so that the Back button leads to the previous room. No entry is added
       // for the first room, or if the new URL differs only in letter case.

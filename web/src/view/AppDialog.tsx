@@ -1,4 +1,4 @@
-/** Makes a token with which a script sends messages to a room. */
+/** The dialog that creates a token with which a script can send messages to a room. */
 import { createEffect, createSignal, Show, type JSX } from "solid-js";
 import { copyText } from "../browser/clipboard";
 import { isDirect, isPrivate } from "../machine/state";

@@ -9,7 +9,7 @@ import { formatClock, formatDay } from "./displayTime";
 
 const PAGE_ENTRIES = 50;
 
-/** Shows the administrators' decisions or, with `room`, those of the managers of that private room. */
+/** Shows the administrators' actions. If `room` is set, shows the actions of that private room's managers instead. */
 export function AuditDialog(props: { room: string | undefined }): JSX.Element {
   const { request, problem, isBusy } = useRequests();
   const [entries, setEntries] = createSignal<AuditEntry[]>([]);

@@ -76,8 +76,8 @@ export function ChatPage(): JSX.Element {
               </>
             )}
           </Show>
-          {/* These texts and the toasts have `order-1`, and the composer has `order-2`. So they stand between the
-              messages and the composer, and cover neither. */}
+          {/* The unsent texts and the toasts have the class `order-1`, and the composer has `order-2`. So they appear
+              between the messages and the composer, and cover neither. */}
           {deferredParts()?.UnsentTexts()}
           <div class="sr-only" aria-live="polite">
             {state.announcement}

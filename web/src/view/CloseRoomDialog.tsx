@@ -1,4 +1,4 @@
-/** Lets administrators make an open room private, and choose who stays. */
+/** Lets administrators make a public room private, and choose who stays. */
 import { createSignal, onMount, Show, type JSX } from "solid-js";
 import { hasName } from "../machine/knownPeople";
 import type { Frame } from "../protocol/frames";
@@ -22,11 +22,11 @@ export function CloseRoomDialog(props: { room: string; names: string[] | undefin
   const { request, problem, isBusy } = useRequests();
   const [answer, setAnswer] = createSignal<Frame<"access"> | null>(null);
   const [kept, setKept] = createSignal<string[]>([]);
-  /** The people whom the user has named, but who are not in the room now. They stay too. */
+  /** The names in `props.names` of people who are not in the room now. These people become members too. */
   const [absent, setAbsent] = createSignal<string[]>([]);
   const close = useClose();
   const name = sanitizeLine(props.room);
-  /** The people in the room, without the user, who always stays. */
+  /** The people in the room except the signed-in user, who always stays. */
   const others = (people: Frame<"access">) => people.keep.filter(({ uid }) => uid !== state.me?.uid);
   const load = async () => {
     const people = await request("access", { type: "access", room: props.room });

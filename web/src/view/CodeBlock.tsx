@@ -9,7 +9,7 @@ export function CodeBlock(props: { language: string; text: string }): JSX.Elemen
   const [tokens, setTokens] = createSignal<Token[]>([{ kind: null, text: props.text }]);
   onMount(() => {
     if (props.language === "") return;
-    // If loading fails, the code stays without colours.
+    // If the highlighter fails to load, the block is shown without highlighting.
     import("../text/codeHighlight").then(
       ({ highlightCode: highlight }) => setTokens(highlight(props.language, props.text)),
       () => undefined,

@@ -1,6 +1,6 @@
 /**
  * Signs in with a code. There are three kinds of codes: for adding a device, for an invitation, and for choosing a new
- * password. The form first asks the server for the kind, and redeems the code only after the user has confirmed.
+ * password. The form first asks the server which kind the code is, and redeems it only after the user has confirmed.
  */
 import { createEffect, createSignal, onCleanup, onMount, Show, type JSX } from "solid-js";
 import { lookUpCode, redeemCode, takeConversations } from "../browser/codeRequests";
@@ -31,7 +31,7 @@ const TABS_SIGNED_OUT_MS = 2000;
 
 interface StepProps {
   ticket: Ticket;
-  /** The state of the checkbox "Both are me": whether the current guest and the new user are the same person. */
+  /** The checkbox "Both are me": whether the current guest account and the code's account belong to one person. */
   isSamePerson: boolean;
   setSamePerson: (is: boolean) => void;
   problem: Refusal | null;
@@ -45,9 +45,9 @@ export function CodeForm(): JSX.Element {
   const [ticket, setTicket] = createSignal<Ticket | null>(null);
   const [problem, setProblem] = createSignal<Refusal | null>(null);
   const [isBusy, setBusy] = createSignal(false);
-  // "Both are me" gives the new account the guest's conversations. It is checked by default only for a typed code,
-  // which comes from the user's own other device. A link may come from a stranger, who must not get the conversations
-  // through one careless click.
+  // The checkbox "Both are me" gives the guest's conversations to the account that the code signs in to. It is checked
+  // by default only for a typed code, which the user has read from another of their devices. A code in a link may come
+  // from a stranger, who must not get the conversations through one careless click.
   const isTyped = state.overlay.kind === "code" && state.overlay.code === "";
   const [isSamePerson, setSamePerson] = createSignal(isTyped);
 
@@ -123,7 +123,7 @@ function CodeStep(props: {
   lookUp: (code: string) => void;
 }): JSX.Element {
   let input!: HTMLInputElement;
-  // A code from a link is already in the field. So the field gets no focus, because a phone would open its keyboard.
+  // Focuses the field only if it is empty. A code from a link needs no typing, and a phone would open its keyboard.
   onMount(() => props.code === "" && input.focus());
   createEffect(() => props.problem !== null && input.focus());
   const submit = (event: SubmitEvent) => {
@@ -157,7 +157,7 @@ function CodeStep(props: {
   );
 }
 
-/** Asks whether to sign in here as the user who has made the code on another device. */
+/** Asks whether to sign in on this device to the account that created the code on another device. */
 function DeviceStep(props: StepProps): JSX.Element {
   const { state } = useChat();
   const close = useClose();

@@ -28,7 +28,7 @@ export function Completion(props: CompletionProps): JSX.Element {
   const [emoji, setEmoji] = createSignal<EmojiTable | null>(null);
   createEffect(() => {
     if (props.trigger.kind !== "emoji" || emoji() !== null) return;
-    // If loading fails, the typed text stays as it is.
+    // If the emoji table fails to load, the typed text stays as it is.
     import("../text/emoji").then(
       (table) => setEmoji(() => table),
       () => undefined,
@@ -51,7 +51,7 @@ export function Completion(props: CompletionProps): JSX.Element {
     props.close();
     insertCompletion(area, trigger.from, end, option.text);
   };
-  // A second colon, as in `:heart:`, inserts the emoji without a choice from the list.
+  // Typing the closing colon, as in `:heart:`, inserts the emoji at once; the user need not pick it from the list.
   createEffect(() => {
     const [only] = found();
     if (props.trigger.closed && only) insertOption(only);

@@ -20,8 +20,8 @@ const HEIGHT_PX_MAX = 220;
 const IS_TOUCH_DEVICE = matchMedia("(hover: none) and (pointer: coarse)").matches;
 
 /**
- * Returns whether a key sends the message. On an on-screen keyboard, Enter begins a new line instead, because there is
- * no Shift+Enter and the Send button is near. On-screen keys are recognized by their empty `event.code`.
+ * Returns whether this press of Enter sends the message. On an on-screen keyboard, Enter inserts a line break instead,
+ * because there is no Shift+Enter and the Send button is near. On-screen keys have an empty `event.code`.
  */
 function isSendKey(event: KeyboardEvent): boolean {
   if (event.ctrlKey || event.metaKey) return true;
@@ -99,8 +99,8 @@ export function Composer(props: { room: Room }): JSX.Element {
       area.setSelectionRange(selectionStart, selectionEnd);
   };
   const fitHeight = () => {
-    // The form keeps its height while the field is measured. If it shrank for a moment, the browser would scroll the
-    // messages, and a reader at the end would no longer see the newest.
+    // Keeps the form from shrinking while the field is measured. If it shrank for a moment, the browser would scroll
+    // the message list, and a reader at the bottom would no longer see the newest message.
     form.style.minHeight = `${form.offsetHeight}px`;
     area.style.height = "auto";
     area.style.height = `${Math.min(area.scrollHeight, HEIGHT_PX_MAX)}px`;

@@ -1,6 +1,6 @@
 /**
- * The bars above the composer. They show a command's output, show the message being replied to or edited, offer to
- * format pasted code or to split a long text, and warn of mentioned people who cannot read the room.
+ * The bars above the composer. Two of them show a command's output and the message being replied to or edited. Others
+ * offer to format pasted code or to split a long text, or warn that a mentioned person cannot read the room.
  */
 import { Show, type JSX } from "solid-js";
 import { findMessage } from "../machine/mergeMessages";

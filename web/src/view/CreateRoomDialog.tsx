@@ -60,7 +60,7 @@ export function CreateRoomDialog(props: {
             class="min-w-0 flex-1 rounded-xl bg-transparent py-2.5 pr-3.5 pl-0.5 outline-none"
             placeholder="leads"
             required
-            // A dialog that opens gives the focus to the field with this attribute.
+            // When the dialog opens, it focuses the field that has `autofocus`.
             autofocus={typedName === ""}
             autocapitalize="none"
             autocomplete="off"

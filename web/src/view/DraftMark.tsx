@@ -1,4 +1,4 @@
-/** The mark beside a room in the room list that shows that the room has an unsent draft. */
+/** An indicator in the room list that shows that a room has an unsent draft. */
 import type { JSX } from "solid-js";
 import { showsDraftMark } from "../machine/drafts";
 import type { Room } from "../machine/state";

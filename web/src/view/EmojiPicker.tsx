@@ -141,8 +141,8 @@ function moveInGrid(event: KeyboardEvent, grid: HTMLElement): void {
 }
 
 /**
- * Returns the button to which a key moves the focus. Null means that the focus moves to the search field, and undefined
- * that the key does nothing.
+ * Returns the button to which a key moves the focus. Returns null if the focus moves to the search field, and undefined
+ * if the key does nothing.
  */
 function gridTarget(key: string, all: HTMLElement[], at: number): HTMLElement | null | undefined {
   switch (key) {

@@ -1,6 +1,6 @@
 /**
- * A button that jumps to the first unread message and its "New" line. It appears when a room opens at its end and the
- * line is further up, and stays until the reader has seen the line.
+ * A button that jumps to the "New" line above the first unread message. The button appears when that line is above the
+ * visible messages, and stays until the reader has seen the line.
  */
 import { createEffect, createSignal, on, onCleanup, Show, type Accessor, type JSX } from "solid-js";
 import { jumpToFirstUnread, removeSeenLine } from "../machine/firstUnread";

@@ -8,8 +8,8 @@ export function JumpToNewest(props: { room: Room; focusNewest: () => void }): JS
   const { dispatch } = useChat();
   const shown = () => props.room.phase === "open" && (!props.room.following || props.room.hasNewer);
   let button: HTMLButtonElement | undefined;
-  // `createComputed` runs before Solid removes the button. If the button has the focus, the focus moves to the newest
-  // message.
+  // Moves the focus to the newest message if the button disappears while it has the focus. This uses `createComputed`,
+  // because that runs before Solid removes the button.
   createComputed<boolean>((previousValue) => {
     if (previousValue && !shown() && document.activeElement === button) queueMicrotask(props.focusNewest);
     return shown();

@@ -7,7 +7,7 @@ import { countScalars } from "../text/countScalars";
 import { splitText } from "../text/splitText";
 import { useChat } from "./context";
 
-/** Maximum messages into which the page splits a text, as in the terminal client. */
+/** The maximum number of messages into which the page splits a text. The terminal client has the same limit. */
 const PARTS_MAX = 10;
 
 export function LongTextBar(props: { room: Room }): JSX.Element {
@@ -18,7 +18,8 @@ export function LongTextBar(props: { room: Room }): JSX.Element {
   const parts = createMemo(() => {
     const text = messageTextOf(props.room.draft.text);
     if (!isTooLong() || text === null || props.room.draft.editing !== null) return [];
-    // Splitting a much longer text at every key press would take too long.
+    // Skips a text that is far too long even for `PARTS_MAX` messages, because splitting it at every key press would be
+    // slow.
     const found = text.length > 4 * PARTS_MAX * limit() ? [] : splitText(text, limit());
     return found.length > PARTS_MAX ? [] : found;
   });
@@ -32,8 +33,8 @@ export function LongTextBar(props: { room: Room }): JSX.Element {
   const isOne = () => parts().length === 1;
   const send = () => {
     const texts = parts();
-    // If the page is reloaded before all parts are sent, it sorts the remaining ones by their nonces. So the nonces
-    // must be in the order of the parts.
+    // Sorts the nonces, so that the parts stay in order if the page is reloaded before all are sent. After a reload,
+    // the page orders the remaining parts by nonce.
     const nonces = texts.map(newNonce).sort();
     dispatch({
       type: "run_handler",

@@ -40,8 +40,8 @@ function BlockView(props: { block: Block }): JSX.Element {
 }
 
 /**
- * Renders a list. Numbers and bullets are text, so that users can copy them with their items; `styles.css` positions
- * them.
+ * Renders a list. Numbers and bullets are real text instead of CSS markers, so that users can copy them with the items.
+ * `styles.css` positions them.
  */
 function ListView(props: { items: ListItem[] }): JSX.Element {
   const items = props.items.map(({ number, children: [first, ...rest] }) => (
@@ -120,7 +120,7 @@ function InlineView(props: { piece: Inline }): JSX.Element {
 /** Matches the name of a private room, such as `&leads`. */
 const PRIVATE_ROOM = /(?<![\p{L}\p{N}\p{M}_&])&([\p{L}\p{N}\p{M}_.-]*[\p{L}\p{N}\p{M}_])/gu;
 
-/** Renders a text without Markdown. The names of private rooms become links if the user is a member of these rooms. */
+/** Renders plain text. A private room's name, such as `&leads`, becomes a link if the user is a member of the room. */
 function PlainText(props: { text: string }): JSX.Element {
   if (!props.text.includes("&")) return <TextWithMentions text={props.text} />;
   const pieces: JSX.Element[] = [];
@@ -152,8 +152,8 @@ function OwnName(props: { text: string }): JSX.Element {
 }
 
 /**
- * Renders a mention. `run` begins with the `@`. In scripts without spaces between words, `run` may also contain the
- * words after the name.
+ * Renders a mention. `run` is the `@` and the name. In writing systems without spaces between words, it may also
+ * include the words that follow the name.
  */
 function Mention(props: { run: string }): JSX.Element {
   const { state } = useChat();

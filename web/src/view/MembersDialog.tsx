@@ -1,6 +1,6 @@
 /**
- * Lists the members of a private room. Managers can add people, remove them, and make other members managers. Everybody
- * can leave for good.
+ * Lists the members of a private room. Managers can add people, remove them, and make other members managers. Every
+ * member can give up their membership.
  */
 import { createEffect, createSignal, For, onMount, Show, type JSX } from "solid-js";
 import { hasName, userRef, type KnownPerson } from "../machine/knownPeople";
@@ -22,7 +22,7 @@ export function MembersDialog(props: { overlay: MembersOverlay }): JSX.Element {
   const { state, dispatch } = useChat();
   const { room: name, action } = props.overlay;
   const room = () => findRoom(state, name);
-  // When the user leaves the room or is removed from it, the page no longer has the room, and the dialog closes.
+  // Closes the dialog when the room disappears from the state, because the user has left it or was removed from it.
   createEffect(() => room() ?? dispatch({ type: "overlay", overlay: { kind: "none" } }));
   const isNamed = (member: MemberInfo) => action?.kind === "expel" && hasName(member, action.names[0] ?? "");
   const expelled = room()?.members.find(isNamed);
@@ -50,8 +50,8 @@ function Members(props: {
     dispatch({ type: "run_handler", handler: (context) => requestPeople(context, props.room) });
   onMount(refresh);
   const isMember = ({ uid }: { uid: string | null }) => props.room.members.some((one) => one.uid === uid);
-  // The names that the user has typed are kept here and not in the form, because a question such as "Take bob out?"
-  // replaces the form for a while.
+  // The names that the user has typed are kept here and not in `AddForm`, because a confirmation such as "Take bob
+  // out?" unmounts the form for a while.
   const choice = createPeopleChoice(state, action?.kind === "add" ? action.names : [], isMember);
   // If the dialog opened directly on a confirmation, cancelling that confirmation closes the dialog. Cancelling a later
   // one returns to the member list.
@@ -108,7 +108,7 @@ function Members(props: {
           room={props.room}
           change={change}
           close={(isDone) => {
-            // After the user has left, the dialog closes together with the room.
+            // Nothing to do after the user has left the room: the room disappears, which closes the dialog.
             if (isDone && change.kind === "leave") return;
             if (!isDone && change === firstChange) return closeDialog();
             wasAsked = true;
@@ -169,7 +169,7 @@ function Member(props: {
   );
 }
 
-/** Why somebody could not be added, in this dialog or in the one that created the room. */
+/** A failed attempt to add a person, made either in this dialog or in the dialog that created the room. */
 interface AddFailure {
   person: KnownPerson | undefined;
   problem: string;

@@ -24,7 +24,7 @@ const QUICK_REACTIONS = [
 export function MessageActions(props: { message: Message; own: boolean }): JSX.Element {
   const { state, dispatch } = useChat();
   const room = currentRoom(state);
-  // Only the account that wrote a message may change it, and the message's id contains that account's uid. `props.own`
+  // Only the account that wrote a message may change it, so `isSentBy` checks the uid in the message's id. `props.own`
   // is not enough: it is also true for messages from the user's earlier guest account.
   const isAuthor = () => props.message.status !== "sent" || isSentBy(props.message, state.me);
   const canDelete = () => isAuthor() || (room !== undefined && keepsOrder(state, room));
@@ -33,7 +33,8 @@ export function MessageActions(props: { message: Message; own: boolean }): JSX.E
   const author = () => ({ name: props.message.from, uid: props.message.uid });
   let bar!: HTMLDivElement;
   onMount(() => {
-    // The bar usually lies over the row above. If that row is out of view, the bar moves inside its own row.
+    // The toolbar normally overlaps the previous row. If it would stick out above the visible area, it moves down into
+    // its own row.
     const log = bar.closest('[role="log"]');
     if (log && bar.getBoundingClientRect().top < log.getBoundingClientRect().top) bar.style.top = "0.25rem";
   });
@@ -116,10 +117,7 @@ export function MessageActions(props: { message: Message; own: boolean }): JSX.E
   );
 }
 
-/**
- * Asks for confirmation, because a deletion is final. The focus moves to the confirm button, and Escape keeps the
- * message.
- */
+/** Asks for confirmation, because a deletion is final. The focus moves to the confirm button, and Escape cancels. */
 function ConfirmDelete(props: {
   message: Message;
   own: boolean;
@@ -157,8 +155,8 @@ function ConfirmDelete(props: {
       </button>
       <button
         class="h-8 rounded-lg px-2.5 text-sm hover:bg-hover pointer-coarse:h-11"
-        // Keeps the focus where it is. Safari does not focus a clicked button, so the confirmation would lose the focus
-        // and close before the click.
+        // Keeps the focus where it is. Safari does not focus a button on click, so the confirmation would otherwise
+        // lose the focus and close before the `click` event fires.
         onPointerDown={(event) => event.preventDefault()}
         onClick={cancel}
       >

@@ -32,7 +32,7 @@ export function MessageLog(props: { room: Room }): JSX.Element {
   const [lastFocusedId, setLastFocusedId] = createSignal<string | null>(null);
   const isActive = createSelector(activeId);
   const rendersAll = createStagedRender(() => props.room);
-  /** Whether the actions of a message are visible because of keyboard focus. */
+  /** Whether a message's toolbar is visible because the user has focused the message with the keyboard. */
   let isKeyboardFocus = false;
   let view!: HTMLDivElement;
   let content!: HTMLDivElement;
@@ -116,8 +116,8 @@ export function MessageLog(props: { room: Room }): JSX.Element {
         onPointerOver={(event) => event.pointerType === "mouse" && setActiveId(messageIdOf(event.target))}
         onPointerLeave={(event) => event.pointerType === "mouse" && setActiveId(null)}
         onClick={(event) => {
-          // The click may already have replaced the clicked button with another one. The old button is no longer in the
-          // document, so `messageIdOf` cannot find its message.
+          // Skips a button that its own click handler has already removed from the document, because `messageIdOf`
+          // cannot find the message of such a button.
           if ((event.target as Element).isConnected) setActiveId(messageIdOf(event.target));
         }}
         onFocusIn={(event) => {
@@ -133,7 +133,7 @@ export function MessageLog(props: { room: Room }): JSX.Element {
       >
         <div class="flex min-h-full flex-col justify-end">
           <HistoryStart room={props.room} rendersAll={rendersAll()} />
-          {/* The list renders the rows here: `update` and `draw` in list/virtualList.ts. */}
+          {/* The virtual list puts its rows into this element; see `update` and `draw` in list/virtualList.ts. */}
           <div ref={content} class="mt-2 mb-3" />
         </div>
       </div>
@@ -193,8 +193,8 @@ function newestIndex({ timeline }: Room, isMessage: IsMessage): number {
 }
 
 /**
- * Tells screen readers the position of each message and the number of all messages. The page knows both only if the
- * whole room is loaded.
+ * Tells screen readers the position of each message and the total number of messages. The page knows these numbers only
+ * if the room's whole history is loaded.
  */
 function setArticlePositions(
   room: Room,

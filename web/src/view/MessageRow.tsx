@@ -22,8 +22,8 @@ interface MessageRowProps {
 }
 
 /**
- * Renders a message. Rendering rows takes most of the time when a room opens, so a row has few elements, and none just
- * for layout. Optional parts use plain conditional expressions instead of Solid's `<Show>`, which creates three
+ * Renders a message. Rendering rows is the slowest part of opening a room, so a row has few elements and no wrappers
+ * just for layout. Optional parts use plain conditional expressions instead of Solid's `<Show>`, which creates three
  * reactive computations per use.
  */
 export function MessageRow(props: MessageRowProps): JSX.Element {
@@ -68,7 +68,7 @@ export function MessageRow(props: MessageRowProps): JSX.Element {
   );
 }
 
-/** The author and the time, shown only above the first of several messages in a row from the same author. */
+/** The author and the time. Consecutive messages from the same author share one header, above the first of them. */
 function MessageHeader(props: { message: Message; active: boolean }): JSX.Element {
   const message = () => props.message;
   return (
@@ -131,7 +131,7 @@ function continuesGroup(previous: TimelineItem | undefined, message: Message): b
   );
 }
 
-/** The quoted original of a reply. A click jumps to it, however old it is. */
+/** Quotes the message that a reply answers. A click jumps to that message, however old it is. */
 function ReplyQuote(props: { room: Room; id: string }): JSX.Element {
   const { state, dispatch } = useChat();
   const original = createMemo(() => {

@@ -16,14 +16,14 @@ export function Modal(props: ModalProps): JSX.Element {
   let dialog!: HTMLDialogElement;
   let isRemoved = false;
   const close = () => {
-    // The browser sends the `close` event late. By then, another overlay may have replaced this dialog, and must stay
-    // open.
+    // The browser fires the `close` event asynchronously. By then, another overlay may have replaced this dialog, and
+    // that overlay must stay open.
     if (!isRemoved) dispatch({ type: "overlay", overlay: props.back ?? { kind: "none" } });
   };
   onMount(() => {
     const before = document.activeElement;
-    // The focused button may belong to the action bar of a message, and disappear together with the bar. So the dialog
-    // also remembers the message's id.
+    // Also remembers which message contains the focused element, as a fallback for restoring the focus. A button in a
+    // message's toolbar may be gone by the time the dialog closes.
     const row = before?.closest<HTMLElement>("[data-message-id]")?.dataset["messageId"];
     dialog.showModal();
     onCleanup(() => {
@@ -53,14 +53,14 @@ export function Modal(props: ModalProps): JSX.Element {
 }
 
 /**
- * Returns the focus to the element that had it before. If that element is gone, the message to which it belonged gets
- * the focus, or else the composer.
+ * Moves the focus back to the element that had it before the dialog opened. If that element is gone, focuses the
+ * message that contained it, or else the composer.
  */
 function restoreFocus(before: Element | null, row: string | undefined): void {
   queueMicrotask(() => {
     if (before instanceof HTMLElement && before === document.activeElement) {
-      // Chromium has already returned the focus to this element by itself, but without a caret. In a text field, typing
-      // would then have no effect until the field gets the focus again.
+      // Chromium has already restored the focus to this element, but without a caret, so typing into a text field would
+      // have no effect. Blurring and focusing again brings the caret back.
       before.blur();
       return before.focus({ preventScroll: true });
     }

@@ -241,8 +241,8 @@ export function MoreMenu(props: {
 }
 
 /**
- * Returns the menu's position, as styles in pixels. The menu opens below the button if it fits there, or if there is
- * more space than above the button.
+ * Returns the CSS properties that position the menu. The menu opens below the button if it fits there, or if there is
+ * more space below the button than above it.
  */
 function menuPosition({ top, bottom, left, right }: DOMRect, entryCount: number): Record<string, string> {
   const below = innerHeight - bottom;

@@ -1,4 +1,4 @@
-/** Lets the user take another name, and administrators give one to somebody else. */
+/** Lets users change their own name, and lets administrators rename somebody else. */
 import { createEffect, type JSX } from "solid-js";
 import type { CurrentUser, Overlay } from "../machine/state";
 import { sanitizeLine } from "../text/sanitize";
@@ -36,7 +36,7 @@ export function NameDialog(props: { person?: CurrentUser; back?: Overlay }): JSX
           ref={input}
           id="new-name"
           class="field w-full px-3.5 py-2.5"
-          // A dialog that opens gives the focus to the field with this attribute.
+          // When the dialog opens, it focuses the field that has `autofocus`.
           autofocus
           autocomplete="off"
           autocapitalize="none"

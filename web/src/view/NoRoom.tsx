@@ -1,6 +1,5 @@
 /**
- * Appears in place of a room when no room is open, because the user has left all rooms, or was removed from the open
- * one.
+ * The placeholder that appears when no room is open: the user has left all rooms, or was removed from the current one.
  */
 import type { JSX } from "solid-js";
 import { DEFAULT_ROOM } from "../machine/rooms";

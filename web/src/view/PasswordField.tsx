@@ -31,7 +31,7 @@ export function PasswordField(props: PasswordFieldProps): JSX.Element {
           type={isShown() ? "text" : "password"}
           class="min-w-0 flex-1 rounded-xl bg-transparent py-2.5 pl-3.5 outline-none"
           autocomplete={props.autocomplete}
-          // A dialog that opens gives the focus to the field with this attribute.
+          // When a dialog opens, it focuses the field that has `autofocus`.
           autofocus={props.hasFocus}
           autocapitalize="none"
           spellcheck={false}

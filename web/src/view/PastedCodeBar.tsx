@@ -1,6 +1,6 @@
 /**
- * A small button above the composer after the user has pasted several lines of a log or of code. It puts these lines
- * into a code block, so that no star or underscore in them counts as Markdown.
+ * A small button that appears above the composer after the user has pasted several lines of a log or of code. It wraps
+ * these lines in a code block, so that their `*` and `_` are not parsed as Markdown.
  */
 import { createMemo, createSignal, onCleanup, onMount, Show, type JSX } from "solid-js";
 import type { Room } from "../machine/state";
@@ -18,7 +18,7 @@ export function PastedCodeBar(props: { room: Room }): JSX.Element {
     document.addEventListener("paste", onPaste);
     onCleanup(() => document.removeEventListener("paste", onPaste));
   });
-  /** The index of the pasted lines in the draft, or -1 if they are gone or in a code block already. */
+  /** The position of the pasted text in the draft, or -1 if that text is gone or is already inside a code block. */
   const place = createMemo(() => {
     const { text } = props.room.draft;
     const at = pasted() === "" ? -1 : text.indexOf(pasted());

@@ -10,7 +10,7 @@ import { useChat } from "./context";
 import { deferredParts } from "./loadDeferred";
 import { describeSeen, PersonLine } from "./PersonLine";
 
-/** How many people to show at most. A longer list would not help, because users would need the filter anyway. */
+/** How many people to show at most. Nobody would scroll through a longer list instead of using the filter. */
 const SHOWN_MAX = 100;
 
 export function PeopleDialog(props: { filter: string }): JSX.Element {
@@ -74,8 +74,7 @@ export function PeopleDialog(props: { filter: string }): JSX.Element {
 
 function PersonButton(props: { person: PersonInfo; filter: string }): JSX.Element {
   const { state } = useChat();
-  // The lazily loaded `deferredParts` are available by now, because the user opened this dialog from a menu that is one
-  // of them.
+  // `deferredParts` has loaded by now, because it contains the menu from which the user opened this dialog.
   const PersonMenu = deferredParts()?.PersonMenu;
   if (!PersonMenu || props.person.uid === state.me?.uid) return null;
   return (

@@ -1,4 +1,4 @@
-/** A field for several people. The user types a few letters of each name, and chooses from a list. */
+/** An input for selecting several people. The user types a few letters of each name, and picks from a list. */
 import { createMemo, createSignal, For, Show, type JSX } from "solid-js";
 import { findPeople, hasName, knownPeople, type KnownPerson } from "../machine/knownPeople";
 import type { State } from "../machine/state";
@@ -15,16 +15,13 @@ export interface PeopleChoice {
   setTyped: (text: string) => void;
   /** The people who match what the user has typed. */
   matches: () => KnownPerson[];
-  /**
-   * Returns the chosen people. If the user has typed another name without choosing it from the list, this person is
-   * included.
-   */
+  /** Returns the chosen people, plus the person whose name is typed in the input but not yet picked from the list. */
   all: () => KnownPerson[];
 }
 
 /**
- * Holds the content of a `PeopleField`. The people in `names` are already chosen at the start. The list does not offer
- * people for whom `isExcluded` returns true.
+ * Creates the state of a `PeopleField`. The people in `names` are preselected. The list of suggestions omits people for
+ * whom `isExcluded` returns true.
  */
 export function createPeopleChoice(
   state: State,
@@ -115,7 +112,7 @@ export function PeopleField(props: PeopleFieldProps): JSX.Element {
           aria-activedescendant={choice.matches().length > 0 ? `${props.id}-${picked()}` : undefined}
           aria-describedby={props.describedBy}
           placeholder={choice.chosen().length === 0 ? "A few letters of a name" : ""}
-          // A dialog that opens gives the focus to the field with this attribute.
+          // When a dialog opens, it focuses the field that has `autofocus`.
           autofocus={props.hasFocus}
           autocapitalize="none"
           autocomplete="off"

@@ -17,7 +17,7 @@ import { PersonMenu } from "./PersonMenu";
  * scroll through a long list, so the panel does not render it as a whole.
  */
 const LISTED_STEP = 60;
-/** The distance from the end at which the panel lists more people, in pixels. */
+/** The panel lists more people when the reader scrolls to within this many pixels of the end. */
 const END_NEAR_PX = 600;
 
 export function PeoplePanel(props: { room: Room }): JSX.Element {
@@ -89,7 +89,7 @@ export function PeoplePanel(props: { room: Room }): JSX.Element {
 
 function Person(props: { room: Room; uid: string }): JSX.Element {
   const { state, dispatch } = useChat();
-  // After a person has left the room, their row shows the last known data until it is removed.
+  // When a person leaves the room, their row keeps its last data until Solid removes the row.
   const person = createMemo<UserRef>((previous) => props.room.users.byUid(props.uid) ?? previous, {
     name: "",
     uid: props.uid,

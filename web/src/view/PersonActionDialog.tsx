@@ -27,7 +27,7 @@ interface ActionTexts {
   effect: (name: string, place: string) => string;
   button: string;
   done: (name: string) => string;
-  /** Describes the person's situation on servers that have not received the change yet. */
+  /** Returns what still applies to the person on server nodes that have not received the change yet. */
   pending?: (name: string) => string;
 }
 

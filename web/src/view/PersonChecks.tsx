@@ -4,8 +4,8 @@ import type { PersonInfo } from "../protocol/generated";
 import { describeSeen, PersonLine } from "./PersonLine";
 
 /**
- * People whom the server has seen within this time count as online. This allows for a difference between the clocks of
- * the browser and of the server.
+ * A person counts as online if their last-seen time is at most this old. The tolerance is needed because the browser's
+ * and the server's clocks can differ.
  */
 const CLOCK_ERROR_MS = 10_000;
 

@@ -1,4 +1,4 @@
-/** A person in a list of the administrators' dialogs: the avatar, the name and a short description. */
+/** One row in the lists of people in the administration dialogs: the avatar, the name and a short description. */
 import { Show, type JSX } from "solid-js";
 import type { PersonInfo } from "../protocol/generated";
 import { colourClass, initial } from "../text/colour";

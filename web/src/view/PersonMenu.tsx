@@ -31,8 +31,8 @@ const ACTION_LABELS: Record<PersonAction, string> = {
 interface PersonMenuProps {
   person: CurrentUser;
   /**
-   * The server's data about the person, such as the rank. Without these data, the menu requests them when an
-   * administrator opens it.
+   * The server's details about the person, such as the rank. If omitted, the menu requests them when an administrator
+   * opens it.
    */
   info?: PersonInfo;
   /** The dialog or panel that appears after an action. */
@@ -57,16 +57,16 @@ export function PersonMenu(props: PersonMenuProps): JSX.Element {
       back: props.back ?? { kind: "none" },
     });
   /**
-   * Returns the name of the current room if the user manages this room and the person is an ordinary member of it.
-   * Otherwise returns null.
+   * Returns the name of the current room if the signed-in user manages it and `props.person` is a member but not a
+   * manager. Otherwise returns null.
    */
   const managedRoom = (): string | null => {
     const room = props.info ? undefined : currentRoom(state);
     const member = room?.members.find(({ uid }) => uid === props.person.uid);
     return room && member && !member.manager && isManager(state, room) ? room.name : null;
   };
-  // The administrators' actions are added after the menu has opened. The memo keeps the "ignore" item the same object
-  // across that update. Otherwise its button would be replaced and lose the focus.
+  // The memo keeps the identity of the "ignore" item stable when the administrators' actions are added to the open
+  // menu. Otherwise Solid would recreate the item's button, which would lose the focus.
   const ignoring = createMemo(() => ignoreItem(isIgnored(state, props.person.name), props.person.name));
   const actions = () => {
     const person = props.info ?? found();

@@ -1,4 +1,4 @@
-/** The dialogs for private rooms: creating one, its members, and making an open room private. */
+/** The dialogs for creating a private room, for managing its members, and for making a public room private. */
 import { Match, Switch, type JSX } from "solid-js";
 import { CloseRoomDialog } from "./CloseRoomDialog";
 import { useChat } from "./context";

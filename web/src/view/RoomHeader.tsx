@@ -11,8 +11,8 @@ export function RoomHeader(props: { room: Room }): JSX.Element {
   const { state, dispatch } = useChat();
   const direct = () => isDirect(props.room.name);
   /**
-   * The label of the button that leaves the room. A private room is only closed, like a direct conversation: it opens
-   * again when somebody writes there.
+   * The label of the button that leaves the room. For a private room or a direct conversation it says "Close", because
+   * these open again when somebody writes there.
    */
   const leaving = () =>
     direct() ? "Close conversation" : isPrivate(props.room.name) ? "Close room" : "Leave room";

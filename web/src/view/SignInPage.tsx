@@ -38,8 +38,8 @@ function NameForm(): JSX.Element {
   const isClosed = () => state.connection.isChatClosed;
   const asksPassword = () => state.signInForm.member !== null;
   /**
-   * Whether the form asks for the password of this browser's last user. The form also asks for a password when somebody
-   * types a member's name, but in that case `suggestion` holds a free name to use instead.
+   * Whether the form asks for the password of this browser's last user, and not of a member whose name was just typed.
+   * `suggestion` tells the cases apart: only for a typed name does it hold a free name to use instead.
    */
   const knowsUser = () => asksPassword() && state.signInForm.suggestion === null;
   const passwordInput = () => form.elements.namedItem("password") as HTMLInputElement | null;

@@ -3,7 +3,9 @@ import { For, Show, type JSX } from "solid-js";
 import type { UnconfirmedNode } from "../protocol/generated";
 import { sanitizeLine } from "../text/sanitize";
 
-/** Lists the servers in `nodes`. `effect` tells the user how they behave until they receive the decision. */
+/**
+ * Lists the servers in `nodes`. `effect` is a text that says how these servers behave until they receive the decision.
+ */
 export function UnconfirmedNodes(props: { nodes: UnconfirmedNode[]; effect: string }): JSX.Element {
   return (
     <Show when={props.nodes.length > 0}>

@@ -15,7 +15,7 @@ export const PASSWORD_CHARS_MIN = 10;
 export const MAIN_BUTTON =
   "rounded-xl bg-accent px-4 py-2 font-semibold text-accent-ink hover:opacity-90 disabled:opacity-60 pointer-coarse:min-h-11";
 
-/** The style of buttons for actions that cannot be undone or that exclude somebody. */
+/** The style of buttons for actions that cannot be undone or that take away somebody's access. */
 export const WARNING_BUTTON =
   "rounded-xl bg-bad-soft px-4 py-2 font-semibold text-bad hover:opacity-90 disabled:opacity-60 pointer-coarse:min-h-11";
 
@@ -73,8 +73,8 @@ export function useRequests() {
 }
 
 /**
- * Says why a request has failed. The outer element exists even without a text, because screen readers announce only
- * changes inside an existing element.
+ * Shows why a request has failed. The outer element is rendered even when there is no error, because screen readers
+ * announce only changes inside an element that already exists.
  */
 export function Problem(props: { text: string | null; id?: string }): JSX.Element {
   return (
@@ -119,7 +119,7 @@ export function formatEnd(ts: number): string {
   return day === "Today" ? formatClock(ts) : `${day}, ${formatClock(ts)}`;
 }
 
-/** Says why the server takes no passwords from this page. */
+/** Returns the text that explains why passwords cannot be used on this connection. */
 export function insecureText(): string {
   return location.protocol === "https:"
     ? "The server of this chat does not know passwords yet: it needs an upgrade."
@@ -141,8 +141,8 @@ export function PasswordNotes(props: { problem: string | null }): JSX.Element {
 }
 
 /**
- * Says what the user of this browser loses by signing out. With `keepsConversations`, the direct conversations are not
- * lost, because the next user is the same person and takes them over.
+ * Says what the user loses by signing out. `keepsConversations` omits the warning about direct conversations, for when
+ * the user switches to another of their accounts, which takes the conversations over.
  */
 export function SignOutLosses(props: { keepsConversations?: boolean }): JSX.Element {
   const { state } = useChat();

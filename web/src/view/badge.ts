@@ -1,4 +1,4 @@
-/** Shows unread messages in the tab's icon and on the installed app's icon. */
+/** Shows an unread badge on the tab's icon and on the installed app's icon. */
 
 /** Returns the icon with the number of mentions and direct messages. Above 9 it shows "9+", for lack of space. */
 function badgeIcon(unseenCount: number): string {

@@ -1,4 +1,6 @@
-/** The dialogs that show a new sign-in code: for another device of the user, and for somebody whom the user invites. */
+/**
+ * The dialogs that show a new sign-in code, either for adding another of the user's devices or for inviting somebody.
+ */
 import { createSignal, onCleanup, onMount, Show, type JSX } from "solid-js";
 import { copyText } from "../browser/clipboard";
 import type { NewTicket } from "../protocol/generated";
@@ -11,7 +13,7 @@ import type { QrCode } from "./qrCode";
 const DEVICE_CODE_MINUTES = 10;
 const MINUTE_MS = 60_000;
 
-/** The code stands after the `#`, because browsers do not send this part of a URL to the server. */
+/** Returns the link for a sign-in code. The code is in the URL fragment, which browsers do not send to the server. */
 const linkOf = (code: string) => serverUrl(`#code=${code}`);
 
 /**
@@ -156,7 +158,7 @@ function NewCode(props: {
   );
 }
 
-/** A QR code in black on white, also in the dark theme, because many cameras cannot read white codes on black. */
+/** A QR code. It is black on white even in the dark theme, because many cameras cannot read white on black. */
 function QrPicture(props: { text: string }): JSX.Element {
   const { dispatch } = useChat();
   const [code, setCode] = createSignal<QrCode>();

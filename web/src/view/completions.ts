@@ -42,16 +42,18 @@ export function findCompletions(
   }
 }
 
-/** Returns no options if the user has already typed the only option completely. So Enter sends the message. */
+/** Returns an empty list if the only option is exactly what the user has typed, so that Enter sends the message. */
 function dropExactMatch(trigger: Trigger, options: CompletionOption[]): CompletionOption[] {
   const [only] = options;
   return options.length === 1 && only?.name.toLowerCase() === trigger.query.toLowerCase() ? [] : options;
 }
 
 /**
- * Returns whether Enter inserts the first option instead of sending the message. It does so if the option's name begins
- * with the typed letters, with three exceptions: the typed name is already complete, it is a number such as `#3`, or it
- * follows a colon. A word after a colon is often not an emoji, as in "push :dev".
+ * Returns whether Enter inserts the first option instead of sending the message. Enter inserts it if the option's name
+ * begins with the typed query, except in these cases:
+ * - The query is already a complete name.
+ * - The query has no letters, as in `#3`.
+ * - The query follows a colon. Such a word is often not meant as an emoji, as in "push :dev".
  */
 export function isCompletedByEnter({ kind, query }: Trigger, options: CompletionOption[]): boolean {
   const wanted = foldText(query);
@@ -61,8 +63,8 @@ export function isCompletedByEnter({ kind, query }: Trigger, options: Completion
 }
 
 /**
- * Lists the people in the room first, beginning with those who wrote last. Then come authors who have left the room,
- * and then people from other rooms.
+ * Returns the completions for `@`. The people in the room come first, beginning with the most recent authors. Then come
+ * authors who have left the room, and then people from other rooms.
  */
 function completePeople(state: State, room: Room, query: string): CompletionOption[] {
   const found = new Map<string, CompletionOption>();

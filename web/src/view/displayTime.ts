@@ -1,5 +1,5 @@
 /**
- * Formats times and days for a page that stays open. The views show them anew at midnight and when the machine's time
+ * Formats times and days reactively: views that use these functions update at midnight and when the computer's time
  * zone changes.
  */
 import { createSignal } from "solid-js";

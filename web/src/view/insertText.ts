@@ -1,8 +1,8 @@
 /** Inserts text into the composer at the caret. */
 
 /**
- * Characters that may follow a name directly. A completion inserts the name and a space. If the user then types one of
- * these characters, the character replaces the space.
+ * Characters that replace the space that a completion inserts after a name, if the user types one of them next. For
+ * example, a comma gives `@ann,` and not `@ann ,`.
  */
 const CLOSING = /^[ ,.!?)]$/;
 

@@ -1,4 +1,4 @@
-/** Scrolls to a message that the user has jumped to, such as a reply's original or a search result. */
+/** Scrolls to the target of a jump, such as a search result or the message that a reply quotes. */
 import { createEffect, onCleanup } from "solid-js";
 import type { Room } from "../machine/state";
 
@@ -9,7 +9,7 @@ const FRAMES_MAX = 10;
 
 interface JumpOptions {
   room(): Room;
-  /** Returns false while a room opens and the list renders only its newest messages. */
+  /** Returns false while a room is still opening, when the list renders only the newest messages. */
   ready(): boolean;
   /** Scrolls to the message at this index in the timeline and focuses it. */
   show(index: number): void;

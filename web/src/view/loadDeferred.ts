@@ -14,9 +14,7 @@ const RETRY_MS = 3000;
 const [parts, setParts] = createSignal<Parts | null>(null);
 let isLoading = false;
 
-/**
- * Returns the parts of the page that are loaded after the start (`deferredParts.tsx`), or null while they are loading.
- */
+/** Returns the lazily loaded module `deferredParts.tsx`, or null until it has loaded. */
 export const deferredParts = parts;
 
 export function loadDeferredParts(): void {

@@ -4,13 +4,13 @@
  */
 import { encode } from "uqr";
 
-/** The empty margin that cameras need, in modules. A module is one of the small squares, here with a side of 1. */
+/** The empty margin that cameras need, in modules. A module is one small square of a QR code, and one SVG unit wide. */
 const MARGIN = 4;
 
 export interface QrCode {
   /** The length of a side in modules, with the margins. */
   size: number;
-  /** The dark modules, as the `d` of a path. */
+  /** The dark modules, as the `d` attribute of an SVG `<path>`. */
   path: string;
 }
 

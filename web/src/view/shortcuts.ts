@@ -14,11 +14,11 @@ export function listenForKeys({ state, dispatch }: ViewContext): void {
   const isOverlayLoading = () =>
     state.overlay.kind !== "none" && !document.querySelector("dialog,aside[aria-label=Search]");
   const onKeyDown = (event: KeyboardEvent) => {
-    // While an input method composes text, for example in Japanese, the pressed keys belong to the input method and not
-    // to the page. In Safari, `isComposing` is already false for the last of these keys, but its key code is 229.
+    // Ignores keys while an input method (IME) is composing text, for example in Japanese. In Safari, `isComposing` is
+    // already false for the key that ends the composition, but that key's `keyCode` is 229.
     if (event.isComposing || event.keyCode === 229) return event.stopPropagation();
     const isCommandKey = (event.ctrlKey || event.metaKey) && !event.altKey;
-    // On non-Latin keyboards, shortcuts use the position of the key.
+    // On a non-Latin keyboard layout, shortcuts match the physical key (`event.code`) instead of its character.
     const key = /^[^\0-\x7f]$/.test(event.key)
       ? event.code.replace("Key", "").toLowerCase()
       : event.key.toLowerCase();

@@ -6,8 +6,8 @@ import { createEffect, createSignal, onCleanup, type Accessor } from "solid-js";
 import type { Room } from "../machine/state";
 
 /**
- * The page renders the older messages of a room after the browser has painted the newest ones. In the background,
- * browsers paint nothing, so the page waits this long instead.
+ * The fallback delay before the second step, which normally waits for the browser to paint the newest messages. It is
+ * needed because browsers do not paint background tabs.
  */
 const PAINT_WAIT_MS = 250;
 

@@ -1,6 +1,6 @@
 /**
- * Finds the items of the switcher, the dialog in which the user goes to a room or a person: the user's rooms and
- * conversations, other rooms, people, and the option to create a room.
+ * Finds the items of the switcher, the dialog for going quickly to a room or a person. The items are the user's rooms
+ * and conversations, other rooms, people, and the option to create a room.
  */
 import { isDirect, isPrivate, titleOf, unreadCount, type State } from "../machine/state";
 import { fuzzyScore } from "../text/fuzzy";

@@ -7,7 +7,10 @@
  */
 export class PrefixSums {
   private values: number[] = [];
-  /** The Fenwick tree, indexed from 1: `tree[i]` is the sum of the last `i & -i` of the first `i` numbers. */
+  /**
+   * The Fenwick tree, indexed from 1. `tree[i]` is the sum of `values.slice(i - k, i)`, where `k = i & -i` is the
+   * lowest set bit of `i`. For example, `tree[6]` is `values[4] + values[5]`.
+   */
   private tree: number[] = [0];
 
   get length(): number {

@@ -1,6 +1,6 @@
 /**
- * Decides which rows to render: the rows in view, and some rows above and below. So a reader who scrolls sees no empty
- * space before the list has rendered more rows.
+ * Decides which rows to render: the rows in view, and some rows above and below. The extra rows keep a scrolling reader
+ * from seeing empty space until the next render.
  */
 import type { PrefixSums } from "./prefixSums";
 

@@ -7,7 +7,7 @@ export interface ListSource {
   timeline(): Timeline;
   /** Returns false for messages of ignored people, whose rows stay empty. `RowEntry.previous` skips these messages. */
   isShown(item: TimelineItem): boolean;
-  /** Returns false while a room opens and only its newest messages are rendered. */
+  /** Returns false while a room is still opening, when the list renders only the newest messages. */
   rendersAll(): boolean;
   following(): boolean;
   setFollowing(on: boolean): void;
@@ -39,8 +39,8 @@ export interface VirtualList {
   firstVisibleId: Accessor<string | null>;
   /**
    * Must be called after any change to the room. The first call renders the list at once. Further calls before the next
-   * frame cause only one more rendering, in that frame. Callers must not call `update` while Solid updates the page,
-   * because the list would measure rows that still show their old content.
+   * animation frame are combined into one render in that frame. Do not call `update` during a Solid update, because the
+   * list would measure rows that still show their old content.
    */
   update(): void;
   /** Must be called when the user starts or stops ignoring a person, because this changes the results of `isShown`. */
@@ -50,7 +50,7 @@ export interface VirtualList {
   onScroll(): void;
   /** Scrolls to a message and focuses it. */
   scrollToIndex(index: number, where: "nearest" | "middle"): void;
-  /** Returns the index of the message that is `px` further down than `index`, for the Page Up and Page Down keys. */
+  /** Returns the index of the message that is `px` pixels below the one at `index`. Used for Page Up and Page Down. */
   indexAtOffset(index: number, px: number): number;
   detach(): void;
 }

@@ -8,7 +8,7 @@ import { wireMessage } from "../../machine/testClient";
 import { createVirtualList } from "./virtualList";
 import type { VirtualList } from "./types";
 
-/** The height of the content above the rows, and below them. */
+/** The heights of the content above the rows (`HEAD_PX`) and below them (`FOOT_PX`). */
 const HEAD_PX = 44.5;
 const FOOT_PX = 12;
 const VIEW_PX = 600;

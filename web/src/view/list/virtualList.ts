@@ -2,10 +2,10 @@
  * A virtual list of a room's messages. It renders only the rows around the view, leaves space for the other rows, and
  * keeps the reader's position when content changes above or below.
  *
- * A reader at the end of the list stays at the end. Otherwise the anchor, the first row whose top is in view, keeps its
- * exact position on the screen while rows above it are added, removed or measured. If the reader is not scrolling, the
- * list achieves this by setting `scrollTop`. During a scroll, that would interrupt the movement, so the list instead
- * resizes the space above the rows by `shift` pixels.
+ * A reader at the end of the list stays at the end. For any other position, the list picks an anchor: the first row
+ * whose top is in view. The anchor keeps its exact position on the screen while rows above it are added, removed or
+ * measured. Normally the list achieves this by setting `scrollTop`. While the reader is scrolling, setting `scrollTop`
+ * would interrupt the movement, so the list instead resizes the space above the rows by `shift` pixels.
  */
 import { createSignal, untrack, type Accessor } from "solid-js";
 import type { TimelineItem } from "../../machine/state";
@@ -16,7 +16,7 @@ import { coversViewport, rowsToRender, type Viewport, type RowRange } from "./ro
 import { PrefixSums } from "./prefixSums";
 import type { RowEntry, ListSource, VirtualList, RenderedRows } from "./types";
 
-/** The distance from the end that still counts as the end, in pixels. */
+/** A reader within this many pixels of the end of the list counts as being at the end. */
 const END_SLACK_PX = 48;
 /** The page loads more messages when the view is within this many viewport heights of either end of the list. */
 const LOAD_AHEAD_VIEWS = 2.5;
@@ -64,10 +64,7 @@ export function createVirtualList(source: ListSource): VirtualList {
 
   const isScrollIdle = () => performance.now() - lastScrolledAt >= SCROLL_IDLE_MS;
 
-  /**
-   * Updates the heights and the anchor (the row that keeps its position on the screen) after items have been added to
-   * the timeline or removed.
-   */
+  /** Updates the row heights and the scroll anchor after items have been added to or removed from the timeline. */
   const applySplices = (timeline: Timeline): void => {
     if (timeline === syncedTimeline) return;
     const splices = syncedTimeline && timeline.splicesSince(syncedTimeline);
@@ -155,8 +152,8 @@ export function createVirtualList(source: ListSource): VirtualList {
   const updateSpacing = () => setSpacing(content, rows(), indexes, heights, shift);
 
   /**
-   * Returns the height of what a row shows above its message, such as a date. This height can change, so the list
-   * anchors the top of the message and not the top of the row.
+   * Returns the height of the part of a row above its message, such as a date line. This height can change, so the list
+   * keeps the top of the message in place, and not the top of the row.
    */
   const heightAboveMessage = (index: number): number => {
     const row = rows()[indexes.indexOf(index)];
@@ -235,8 +232,8 @@ export function createVirtualList(source: ListSource): VirtualList {
   };
 
   const loadAhead = (): void => {
-    // Loads nothing if the timeline has changed since the last rendering, because it may already contain enough
-    // messages. The next rendering checks again.
+    // Loads nothing if the timeline has changed since the last render, because the messages that it has gained may be
+    // enough. The next render checks again.
     if (!source.rendersAll() || viewHeight === 0 || source.timeline() !== syncedTimeline) return;
     const { top, height } = viewport();
     const ahead = height * LOAD_AHEAD_VIEWS;
@@ -283,9 +280,9 @@ export function createVirtualList(source: ListSource): VirtualList {
   };
 
   /**
-   * Returns the anchor, the row that keeps its position on the screen, for a scroll position. This is the first row
-   * whose top is in view, or else the row that fills the view. Row 0 is avoided if possible, because its date or author
-   * line can change when the page loads older messages.
+   * Returns the anchor for the scroll position `position`: the first row whose top is in view, or else the row that
+   * fills the view. The anchor must keep its place on the screen. So row 0 is avoided if possible, because its date
+   * line or author line can change when the page loads older messages.
    */
   const anchorAt = (position: number): Anchor => {
     let index = heights.indexAt(position);
