@@ -11,7 +11,7 @@ pub const FILE_NAME: &str = "admin-token";
 
 const TOKEN_BYTES: usize = 32;
 
-/// The administrator's token as text. It is compared in constant time and never shown.
+/// The administrator's token as text. The node compares it in constant time and never prints or logs it.
 pub struct AdminToken(String);
 
 impl AdminToken {

@@ -1,4 +1,4 @@
-//! The busiest rooms, by their messages of the last minute.
+//! Ranks the rooms by their number of messages in the last minute.
 //!
 //! Direct conversations are not counted, because even an administrator must not see who talks with
 //! whom.
@@ -20,7 +20,7 @@ const BUCKET_LENGTH: Duration = Duration::from_secs(10);
 /// write in far fewer rooms within a minute.
 const ROOMS_MAX: usize = 4096;
 
-/// Messages of the last minute, by room.
+/// The number of messages in the last minute, per room.
 #[derive(Debug, Default)]
 pub struct BusyRooms(Mutex<RoomCounts>);
 

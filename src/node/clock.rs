@@ -1,9 +1,9 @@
 //! The node's physical time: the machine's time, protected against jumps and errors.
 //!
-//! At the node's start, this time equals the wall clock. Then it advances with the monotonic clock, and approaches the
-//! wall clock so slowly that a jump of the wall clock, by an hour or a day, causes no wrong dates. The node also
-//! corrects this time to the median of all nodes' clocks, so that one machine's wrong clock neither misdates nor
-//! reorders messages. The hybrid logical clock of the [store](super::store) builds on this time.
+//! At the node's start, this time equals the wall clock. Afterwards it advances with the monotonic clock and is slewed
+//! towards the wall clock, so slowly that a jump of the wall clock by an hour or a day causes no wrong timestamps. The
+//! node also corrects this time to the median of all nodes' clocks, so that one machine's wrong clock neither misdates
+//! nor reorders messages. The hybrid logical clock of the [store](super::store) builds on this time.
 //!
 //! [`Discipline`] calculates the corrections and is pure; [`NodeClock`] reads the machine's clocks.
 
@@ -30,8 +30,8 @@ const PEER_OFFSET_KEPT: Duration = Duration::from_secs(24 * 60 * 60);
 
 /// The node starts a new event log if the last event of its current log is dated more than this many microseconds in
 /// the future. Timestamps in a log always increase, so all later events in that log would be dated in the future too.
-/// Half of this limit can occur normally, because a client may ask for a timestamp up to `CLOCK_AHEAD_MAX_US` in the
-/// future.
+/// In normal operation, an event can be ahead by half of this limit, because a client may ask for a timestamp up to
+/// `CLOCK_AHEAD_MAX_US` in the future.
 pub const OWN_LOG_AHEAD_US: i64 = 2 * CLOCK_AHEAD_MAX_US;
 
 /// Difference between the wall clock and the node's time that causes an alarm, in microseconds.
@@ -64,8 +64,8 @@ impl Discipline {
         self.peer_offsets.insert(node.to_owned(), (offset_us, now));
     }
 
-    /// Corrects the time to the median of all nodes' clocks. With an even number of clocks, it takes the earlier of the
-    /// two middle ones, because a date in the future does more harm than one in the past.
+    /// Corrects the time to the median of all nodes' clocks. With an even number of clocks, the median is the earlier
+    /// of the two middle clocks, because a timestamp in the future does more harm than one in the past.
     pub fn correct(&mut self, now: Moment) {
         self.peer_offsets
             .retain(|_, (_, heard)| now < *heard + PEER_OFFSET_KEPT);

@@ -28,7 +28,7 @@ const REQUEST_BYTES_MAX: u64 = 64 * 1024;
 /// Maximum time for a client to send its request and get the answer.
 const REQUEST_MAX: Duration = Duration::from_secs(10);
 
-/// Opens the socket in the data folder. Replaces the file of an earlier run.
+/// Opens the socket in the data folder. Replaces a socket file that an earlier run has left behind.
 ///
 /// # Errors
 /// The system's error, for example if the folder's path is too long for a socket.
@@ -64,8 +64,9 @@ pub async fn run(shared: Arc<Shared>, listener: UnixListener) {
     }
 }
 
-/// Returns whether the client runs as the same OS user as the node, or as root. The socket file's permissions also keep
-/// other OS users out, but there is a brief gap: [`bind`] can set them only after it has created the socket.
+/// Returns whether the client runs as the same OS user as the node, or as root. The socket file's permissions alone are
+/// not enough: [`bind`] can set them only after it has created the socket, which leaves a brief window for other OS
+/// users.
 fn is_own_user(stream: &UnixStream) -> bool {
     let own = nix::unistd::geteuid().as_raw();
     stream

@@ -1,5 +1,5 @@
-//! The channels that the link to a web bridge (a server for browsers) reads, and the web bridge's sessions in each
-//! channel. A channel carries the lines (JSON frames) of one room, or the lines for one user. This module does no I/O.
+//! Tracks which channels the link to a web bridge subscribes to, and which browser sessions read each channel. A
+//! channel carries the JSON frames for one room or for one user. This module does no I/O.
 
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
@@ -9,21 +9,20 @@ use crate::node::rooms::{ChannelKey, Except, Line, SubscriptionId};
 use crate::protocol::bridge::{EventPosition, Handle, SessionId, ToBridge};
 use crate::protocol::{Origin, RoomName, Seq, Uid, VersionVector};
 
-/// The channels to which a web bridge's link has subscribed. A channel carries the lines of one room, or the lines for
-/// one user.
+/// The channels to which a web bridge's link has subscribed. A channel carries the frames for one room or for one user.
 #[derive(Debug, Default)]
 pub struct BridgedChannels {
     by_slot: HashMap<SubscriptionId, BridgedChannel>,
     /// For each user, the user's sessions on this web bridge.
     by_uid: HashMap<Uid, BTreeSet<SessionId>>,
-    /// Maps the node's own id of each session to the id that the web bridge uses.
+    /// Maps the id that the node gave a session to the id that the web bridge gave it.
     by_session: HashMap<presence::SessionId, SessionId>,
     /// The channels that each session reads: those of its rooms, and its user's personal channel.
     slots_by_session: HashMap<SessionId, BTreeSet<SubscriptionId>>,
     last_handle: Handle,
 }
 
-/// One channel (the lines of a room, or the lines for one user), and the sessions that read it.
+/// One channel, which carries the frames for a room or for a user, and the sessions that read it.
 #[derive(Debug)]
 pub struct BridgedChannel {
     pub key: ChannelKey,
@@ -33,16 +32,16 @@ pub struct BridgedChannel {
     pub ahead: Option<AheadSessions>,
 }
 
-/// The kind of lines that a channel carries.
+/// Says whether a channel belongs to a room or to a user.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ChannelKind {
     Room {
         handle: Handle,
-        /// The room's internal name, which the node and the web bridge use. For a private room, the name that the
-        /// members see is only a part of it.
+        /// The room's internal name, which the node and the web bridge use. For a private room, it joins a random id
+        /// and the name that the members see: `&k7q2m4zt5a3c&leads`.
         name: RoomName,
     },
-    /// Lines for all sessions of one user.
+    /// Frames for all sessions of one user.
     Personal,
 }
 
@@ -55,7 +54,7 @@ pub struct AheadSessions {
 
 impl BridgedChannels {
     /// Adds a channel to which the link has subscribed. A room also gets a handle, a short number that stands for the
-    /// room in the lines to the web bridge.
+    /// room in the frames to the web bridge.
     pub fn insert(&mut self, slot: SubscriptionId, key: ChannelKey) -> &mut BridgedChannel {
         let carries = match &key {
             ChannelKey::Room(name) => self.new_room(name.clone()),
@@ -138,8 +137,8 @@ impl BridgedChannels {
         }
     }
 
-    /// Appends a line of a room, or a line for one user, to the output for the web bridge. Returns how many sessions
-    /// must get this line.
+    /// Appends one frame of the channel `slot` to the output for the web bridge. Returns the number of recipient
+    /// sessions.
     pub fn write(&self, slot: SubscriptionId, line: &Line, to: &mut Vec<u8>) -> usize {
         let (Some(channel), Ok(json)) = (self.get(slot), std::str::from_utf8(&line.bytes)) else {
             return 0;
@@ -162,7 +161,7 @@ impl BridgedChannels {
         )
     }
 
-    /// Returns whether the session `id` must not get a line that is meant for everybody except `except`.
+    /// Returns whether `except` excludes the session `id` from the recipients of a frame.
     pub fn is_excepted(&self, id: SessionId, except: Option<&Except>) -> bool {
         match except {
             None => false,
@@ -239,8 +238,8 @@ impl BridgedChannel {
         }
     }
 
-    /// Tells the web bridge which handle (a short number) stands for the room in the following lines. These lines show
-    /// the events after `held`.
+    /// Tells the web bridge the room's handle, the short number that identifies the room in later frames. Those frames
+    /// carry the room's events after the position `held`.
     pub fn write_handle(&self, held: &VersionVector, to: &mut Vec<u8>) {
         if let ChannelKind::Room { handle, name } = &self.kind {
             let (handle, room, held) = (*handle, name.clone(), held.clone());
@@ -256,7 +255,7 @@ impl BridgedChannel {
     }
 }
 
-/// Converts an event's position to the type that the lines to the web bridge use.
+/// Converts an event's position to the type that the web bridge protocol uses.
 pub fn link_position(place: Option<&(Origin, Seq)>) -> Option<EventPosition> {
     place.map(|(origin, seq)| EventPosition {
         origin: origin.clone(),

@@ -77,8 +77,8 @@ async fn exchange_proofs(
     if !auth.proves(secret, hello, &challenge) {
         return Err(HandshakeError::Refused);
     }
-    // The web bridge appends `TLS_MARK` to its name if it saw no offer of TLS. But this node always offers TLS, so an
-    // attacker in between has stripped the offer and could read everything.
+    // The web bridge appends `TLS_MARK` to its name if it saw no offer of TLS. This node always offers TLS, so the mark
+    // means that a man in the middle has stripped the offer and could read everything.
     if hello.name.ends_with(TLS_MARK) {
         return Err(HandshakeError::TlsRemoved);
     }

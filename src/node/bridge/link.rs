@@ -1,8 +1,8 @@
 //! The event loop of the link to one web bridge (a server for browsers): reads the requests of the web bridge's
 //! sessions, and writes the responses and the new events of rooms.
 //!
-//! Back-pressure: while the socket does not accept the pending output, the loop takes no responses
-//! from the sessions, no lines from the rooms, and no input from the web bridge.
+//! Back-pressure: while the socket does not accept the pending output, the loop takes no responses from the sessions,
+//! no frames from the rooms, and no input from the web bridge.
 
 use std::collections::{HashMap, HashSet, VecDeque};
 use std::future;
@@ -37,17 +37,17 @@ use crate::protocol::stats::Stats;
 /// When this many bytes wait for the socket, the loop adds no more output.
 const OUTPUT_BYTES_HIGH: usize = 1024 * 1024;
 
-/// Maximum bytes of room lines that the loop writes in one round, so that the responses to requests need not wait long.
+/// Maximum bytes of room frames that the loop writes in one iteration, so that responses need not wait long.
 const DRAIN_BYTES: usize = 256 * 1024;
 
 /// Maximum bytes that one read adds to the input.
 const READ_BYTES: usize = 64 * 1024;
 
-/// Maximum number of rooms that the link replays at the same time. A replay reads from the node's event log the lines
-/// that the link has missed because it was too slow.
+/// Maximum number of rooms that the link replays at the same time. In a replay, a link that has fallen behind reads the
+/// missed events from the node's event log.
 const REPLAYS_MAX: usize = 8;
 
-/// Time that the web bridge has to accept the final lines when the node stops.
+/// How long a stopping node waits for the web bridge to read the final frames.
 const FINAL_WRITE_MAX: Duration = Duration::from_secs(1);
 
 pub(super) struct BridgeLink {
@@ -57,16 +57,16 @@ pub(super) struct BridgeLink {
     /// Whether the link is encrypted or does not leave this machine, so that nobody on the network can read it.
     pub(super) is_secure: bool,
     /// Whether the node may tell the web bridge that the chat is closed to strangers. Older bridges do not understand
-    /// this.
+    /// that notice.
     pub(super) knows_access: bool,
     /// Whether the web bridge supports private rooms. Older bridges end the link if they get the name of a private
     /// room.
     pub(super) knows_private_rooms: bool,
-    /// The revision of the accounts against which the sessions were last checked. They need no new check until the
-    /// revision changes.
+    /// The revision of the account data at the last check of the sessions' access rights. The sessions need no new
+    /// check until the revision changes.
     pub(super) accounts_checked: u64,
-    /// The revision of the accounts at the start of this round of the loop. Any further change wakes the loop, which
-    /// then checks whether all sessions may continue.
+    /// The revision of the account data at the start of this loop iteration. A newer revision wakes the loop, which
+    /// then checks the sessions' access rights again.
     pub(super) accounts_seen: u64,
     input: Vec<u8>,
     pub(super) output: Output,
@@ -75,22 +75,22 @@ pub(super) struct BridgeLink {
     /// per-address connection limit with these counts.
     pub(super) addresses: HashMap<IpAddr, usize>,
     pub(super) wake_queue: Arc<WakeQueue>,
-    /// Sessions that enter a room while the link is still reading missed lines of this room from the node's event log.
-    /// The responses to these sessions wait until the link has caught up.
+    /// Sessions that are entering a room in which the link has fallen behind. Their responses wait until the link has
+    /// caught up from the node's event log.
     pub(super) stalled: HashSet<SessionId>,
     pub(super) channels: BridgedChannels,
     pub(super) subscriptions: Subscriptions,
-    /// Channels whose ring buffers have dropped lines before the link could read them. The link will read these lines
-    /// from the node's event log.
+    /// Channels whose ring buffers have dropped frames before the link could read them. The link will read the missed
+    /// events from the node's event log.
     pub(super) behind: VecDeque<SubscriptionId>,
-    /// The rooms (or users) whose missed lines the link is reading from the node's event log now.
+    /// The running replays. Each reads the missed events of one channel from the node's event log.
     pub(super) replays: Vec<LogReplay>,
-    /// Repeated `stats` requests, each with the time at which its next frame is due.
+    /// The sessions that asked for periodic `stats` frames, each with the time at which its next frame is due.
     pub(super) repeated_stats: HashMap<SessionId, (StatsEvery, Instant)>,
     /// The web bridge's pending request for the statistics of all nodes, with the request's number.
     pending_figures: Option<(u32, Later<Stats>)>,
-    /// When the web bridge last showed a sign of life: it sent data, or read from a full output buffer. If this was too
-    /// long ago, the node ends the link.
+    /// When the web bridge last showed a sign of life: it sent data, or it read data while the link's output buffer was
+    /// full. If this was too long ago, the node ends the link.
     last_active: Instant,
     pub(super) is_over: bool,
 }
@@ -108,7 +108,7 @@ enum Wakeup {
     Accounts,
 }
 
-/// Serves an authenticated bridge, which has already sent `input`.
+/// Serves an authenticated bridge. `input` holds the bytes that were already read after the handshake.
 pub(super) async fn run(shared: Arc<Shared>, socket: ClientSocket, input: Vec<u8>, name: &str) {
     let full_name = name.trim_end_matches(TLS_MARK);
     let without_access = full_name.trim_end_matches(ACCESS_MARK);
@@ -179,7 +179,7 @@ impl BridgeLink {
             return false;
         }
         if drained == Drained::Full && self.has_capacity() {
-            // More room lines are pending. Lets other tasks run before the next round.
+            // More room frames are pending. Lets other tasks run before the next round.
             tokio::task::yield_now().await;
             return true;
         }
@@ -266,8 +266,8 @@ impl BridgeLink {
         self.is_over = true;
     }
 
-    /// Writes pending room lines while the output has capacity. If the link was so slow that a room's ring buffer has
-    /// dropped lines, starts to read these lines from the node's event log.
+    /// Writes the rooms' pending frames while the output buffer has space. If a room's ring buffer has dropped frames
+    /// before the link read them, starts a replay from the node's event log.
     fn fill_output(&mut self) -> Drained {
         if !self.has_capacity() {
             return Drained::Full;
@@ -285,8 +285,8 @@ impl BridgeLink {
         drained
     }
 
-    /// Queues a channel whose missed lines must be read from the node's event log. Rooms come before users' personal
-    /// channels, because more users wait for them.
+    /// Queues a channel whose missed events must be read from the node's event log. Rooms come before users' personal
+    /// channels, because more users wait for a room.
     fn queue_replay(&mut self, slot: SubscriptionId) {
         match self.channels.get(slot).and_then(|heard| heard.handle()) {
             Some(_) => self.behind.push_front(slot),
@@ -294,7 +294,7 @@ impl BridgeLink {
         }
     }
 
-    /// Writes about `budget` bytes of pending lines from the rooms.
+    /// Writes about `budget` bytes of pending frames from the rooms.
     pub(super) fn drain(&mut self, budget: usize) -> Drained {
         let (output, heard) = (self.output.buffer(), &self.channels);
         let mut lines = 0;
@@ -403,8 +403,8 @@ async fn next_figures(asked: &mut Option<(u32, Later<Stats>)>) -> (u32, Stats) {
     }
 }
 
-/// Returns the next page of missed lines from the node's event log, with the index of the replay (the task for one
-/// room) that has read it. If `replays` is empty, this future never ends.
+/// Waits until one of `replays` has read a page of missed events from the node's event log. Returns the replay's index
+/// and the page. If `replays` is empty, this future never completes.
 async fn next_page(replays: &mut [LogReplay]) -> (usize, ReplayPage) {
     future::poll_fn(|context| {
         for (at, replay) in replays.iter_mut().enumerate() {

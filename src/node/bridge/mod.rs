@@ -2,8 +2,8 @@
 //! sessions of many browsers.
 //!
 //! Each session has its own user, rights and limits, as if its browser had connected directly. But the link subscribes
-//! to a room only once, however many of its sessions are in the room. Each line (an encoded frame) for the room crosses
-//! the link once, with a list of the sessions that must not get it.
+//! to a room only once, however many of its sessions are in the room. Each frame for the room crosses the link once,
+//! with a list of the sessions that must not get it.
 //!
 //! The node opens sessions only after the web bridge has proved that it knows the cluster's secret.
 //!

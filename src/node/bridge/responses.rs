@@ -14,8 +14,8 @@ use crate::protocol::server::Gap;
 use tokio::time::Instant;
 
 impl BridgeLink {
-    /// Sends a response. If the response enters the session into a room in which the link has fallen behind, the
-    /// response waits until the link has caught up from the node's event log.
+    /// Sends a response. A response that makes the session enter a room is held back if the link has fallen behind in
+    /// that room, until the link has caught up from the node's event log.
     pub(super) fn send_response(&mut self, id: SessionId, answer: Answer) {
         let answer = match self.sessions.get(&id) {
             Some(bridged) => bridged.session.check_entry(answer),
@@ -70,8 +70,8 @@ impl BridgeLink {
         }
     }
 
-    /// Records the session's user after the sign-in. From then on, the session gets no lines that are meant for
-    /// everybody except this user, such as the notice that this user is typing.
+    /// Records the session's user after the sign-in. The link needs the user to filter out frames that are meant for
+    /// everybody else, such as the user's own typing notices.
     fn record_user(&mut self, id: SessionId) {
         if let Some(bridged) = self.sessions.get_mut(&id)
             && bridged.uid.is_none()
@@ -83,8 +83,8 @@ impl BridgeLink {
         }
     }
 
-    /// Subscribes the link to a channel (the ring buffer of a room or a user). If the link is subscribed already, sends
-    /// its pending lines, so that it reaches `entry.cursor`, where the new session starts to read. Returns false if the
+    /// Prepares the link for a new session that starts to read a channel at `entry.cursor`. Subscribes the link to the
+    /// channel or, if it is subscribed already, sends the pending frames to reach that position. Returns false if the
     /// link must first catch up from the node's event log.
     fn subscribe_link(&mut self, entry: &Entry) -> bool {
         let key = &entry.channel.key;
@@ -105,15 +105,14 @@ impl BridgeLink {
             at.is_some_and(|(_, cursor)| cursor.next >= entry.cursor.next)
         };
         if !level(self) && !self.subscriptions.is_behind(slot) {
-            // Needs no limit, because the pending lines are in a ring buffer of limited size.
+            // Needs no limit, because the pending frames are in a ring buffer of limited size.
             self.drain(usize::MAX);
         }
         !self.subscriptions.is_behind(slot) && level(self)
     }
 
-    /// Subscribes the session to a channel (the ring buffer of a room or a user). The link may already have sent lines
-    /// that come after `entry.cursor`, where the session starts to read. It sends these lines again, to this session
-    /// alone.
+    /// Subscribes the session to the channel of a room or a user, starting at `entry.cursor`. If the link is already
+    /// past that position, it sends the frames in between again, to this session alone.
     fn subscribe_session(&mut self, id: SessionId, entry: &Entry) {
         let Some(slot) = self.subscriptions.slot(&entry.channel.key) else {
             return;
@@ -160,8 +159,7 @@ impl BridgeLink {
         if reach == Reach::Behind
             && let Some(room) = channel.key.room_label()
         {
-            // The ring buffer has dropped lines that the session missed, so the client must request
-            // them.
+            // The ring buffer has dropped frames that the session missed, so the client must request them.
             let since = entry.cursor.held.as_ref().clone();
             self.send_frame(id, &ServerFrame::Gap(Gap { room, since }));
         }

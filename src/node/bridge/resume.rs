@@ -16,8 +16,8 @@ use crate::protocol::server::Gap;
 use crate::protocol::{RoomName, ServerFrame, VersionVector};
 
 impl BridgeLink {
-    /// Puts sessions that were in a room on another node into the same room here. All of them have
-    /// the room's events up to `held`.
+    /// Puts sessions that were in a room on another node into the same room here. All of these sessions have already
+    /// received the room's events up to `held`.
     pub(super) fn resume(&mut self, ids: &[SessionId], name: &RoomName, held: VersionVector) {
         let (room, label) = name.split_label();
         for id in ids {
@@ -109,8 +109,8 @@ impl BridgeLink {
             return;
         };
         match &mut heard.ahead {
-            // Merging the version vectors skips nothing that a session needs: all sessions of a user on one web bridge
-            // have received the same lines, so their vectors differ only by events that did not concern the user.
+            // Merging the version vectors loses no event that a session needs. All sessions of a user on one web bridge
+            // have received the same frames, so their vectors differ only by events that did not concern the user.
             Some(ahead) => {
                 Arc::make_mut(&mut ahead.held).merge(&held);
                 ahead.members.insert(id);
@@ -124,7 +124,7 @@ impl BridgeLink {
         }
     }
 
-    /// Sends a page of missed lines, which `self.replays[at]` has read from the node's event log.
+    /// Sends a page of missed events, which `self.replays[at]` has read from the node's event log.
     pub(super) fn send_page(&mut self, at: usize, page: ReplayPage) {
         let Some(slot) = self.replays.get(at).map(|replay| replay.slot()) else {
             return;
@@ -143,8 +143,8 @@ impl BridgeLink {
         self.release_stalled(slot);
     }
 
-    /// Finishes reading the missed lines of a channel (a room, or the lines for one user) from the node's event log.
-    /// The channel's sessions have now received everything up to `held`.
+    /// Finishes a channel's replay from the node's event log. The channel's sessions have now received all events up to
+    /// `held`.
     fn finish_replay(&mut self, slot: SubscriptionId, held: &VersionVector) {
         let Some(heard) = self.channels.get_mut(slot) else {
             return;

@@ -1,5 +1,5 @@
-//! Handles the lines that a web bridge (a server for browsers) sends. Most of them say that a browser's session begins,
-//! sends a frame, or ends.
+//! Handles the lines that a web bridge sends to the node. Most lines report that a browser's session has opened, has
+//! sent a frame, or has closed.
 
 use std::collections::VecDeque;
 use std::net::IpAddr;
@@ -23,7 +23,7 @@ use crate::protocol::{ErrorCode, Refusal, RoomName, ServerFrame, Ts, Uid, Versio
 /// sending a session's frames while 64 of them are unanswered.
 const QUEUED_FRAMES_MAX: usize = 256;
 
-/// Milliseconds after which an address with too many sessions may open one again.
+/// Milliseconds that a client is told to wait before it retries, if its IP address has too many sessions.
 const TOO_MANY_RETRY_MS: u64 = 5_000;
 
 pub(super) struct BridgedSession {
@@ -34,8 +34,8 @@ pub(super) struct BridgedSession {
     wake_handle: WakeHandle,
     /// Frames that have arrived and are not handled yet.
     queued_frames: VecDeque<Box<str>>,
-    /// A response that enters the session into a room. It waits until the link has read the room's missed lines from
-    /// the node's event log.
+    /// A response that makes the session enter a room. It is held back until the link has read the room's missed events
+    /// from the node's event log.
     pub(super) stalled_response: Option<Box<Answer>>,
     /// The session's user, once the client has signed in.
     pub(super) uid: Option<Uid>,
@@ -59,8 +59,8 @@ impl BridgedSession {
         self.queued_frames.clear();
     }
 
-    /// Returns whether a stopping node still has to send responses to this session. A `stalled_response` makes this
-    /// false, because the node does not delay its shutdown to read missed lines from the event log.
+    /// Returns whether a stopping node still has to send responses to this session. Returns false if the session has a
+    /// `stalled_response`, because the node does not delay its shutdown for a replay from the event log.
     pub(super) fn has_responses(&self) -> bool {
         !self.responses.is_empty() && self.stalled_response.is_none()
     }
@@ -91,8 +91,8 @@ impl BridgeLink {
             Some(ToNode::PublicUrl { url, .. }) => match url.parse() {
                 Ok(url) => {
                     self.bridge.set_public_url(url);
-                    // This node sends the address of the web bridge's web page to the other nodes in its next
-                    // heartbeat. This call makes the node send that heartbeat earlier.
+                    // The other nodes learn the web page's URL from this node's next heartbeat. This call makes the
+                    // node send that heartbeat earlier.
                     self.shared.replicator().soft_changed();
                 }
                 Err(error) => {
@@ -132,8 +132,8 @@ impl BridgeLink {
     }
 
     /// Ends the sessions whose devices were signed out, and takes the other sessions out of rooms to which their users
-    /// have lost access. Call it before the link writes lines of the rooms, so that these sessions do not get the
-    /// lines.
+    /// have lost access. Call it before the link writes room frames, so that no session gets frames that it may no
+    /// longer see.
     pub(super) fn check_accounts(&mut self) {
         let revision = self.shared.accounts.revision();
         self.accounts_seen = revision;
@@ -200,7 +200,7 @@ impl BridgeLink {
     }
 
     /// Sends a session's finished responses and handles its queued frames, as long as the link's output buffer has
-    /// room.
+    /// space.
     pub(super) fn process_session(&mut self, id: SessionId) {
         loop {
             let room = self.has_capacity();

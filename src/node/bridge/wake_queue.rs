@@ -1,8 +1,8 @@
 //! The queue of those sessions of a web bridge that may have a response to send. A web bridge is a server through which
 //! browsers connect to this node.
 //!
-//! One link, the connection to the web bridge, waits for the responses of thousands of sessions. Each session has a
-//! waker that puts the session's id into the queue, so that the link polls only the sessions that were woken.
+//! A single task serves the link to the web bridge, and waits for the responses of thousands of sessions. Each session
+//! has a waker that puts the session's id into the queue, so that the link polls only the sessions that were woken.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
@@ -51,7 +51,7 @@ impl WakeQueue {
 
 impl WakeHandle {
     /// Clears the session's `is_queued` flag and returns its waker. Call this before processing the session: while the
-    /// flag is set, a wake-up does not queue the session, and so would get lost.
+    /// flag is set, wake-ups do not queue the session and are lost.
     pub fn arm(&self) -> Waker {
         self.0.is_queued.store(false, Ordering::Release);
         Waker::from(Arc::clone(&self.0))

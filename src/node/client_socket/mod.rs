@@ -1,5 +1,4 @@
-//! The socket of a client, or of a web bridge (a server that connects browsers): plain text, or TLS after the client
-//! has asked for it.
+//! The socket of a client or a web bridge. It starts in plain text, and switches to TLS if the client asks for it.
 //!
 //! A connection in plain text needs no memory for TLS, and an idle TLS connection has no buffers.
 
@@ -110,8 +109,8 @@ impl ClientSocket {
         })
     }
 
-    /// Writes the first bytes of `bytes`, and returns how many the socket has accepted. After `WouldBlock`, the next
-    /// call must begin with the same bytes, because some of them may be encrypted already. More bytes may follow them.
+    /// Writes a prefix of `bytes`, and returns its length. After `WouldBlock`, the next call must begin with the same
+    /// bytes, because some of them may be encrypted already. The caller may append more bytes for that call.
     ///
     /// # Errors
     /// `WouldBlock` if the socket accepts no more bytes at the moment; other errors if the connection is broken.

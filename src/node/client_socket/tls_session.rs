@@ -1,4 +1,4 @@
-//! The TLS session of one connection. It has buffers only while bytes wait in them.
+//! The TLS session of one connection. It frees its buffers whenever they are empty.
 
 use std::io;
 use std::sync::Arc;
@@ -19,7 +19,7 @@ const WRITE_BYTES: usize = 64 * 1024;
 /// 16 KiB at most, and a client's handshake is much shorter.
 const INCOMPLETE_BYTES_MAX: usize = 20 * 1024;
 
-/// Maximum bytes of content in one record, and the bytes that encryption adds to the content.
+/// The maximum plaintext bytes in one TLS record, and the bytes that encryption adds to each record.
 const RECORD_BYTES: usize = 16 * 1024;
 const RECORD_OVERHEAD: usize = 22;
 
@@ -29,8 +29,8 @@ pub(super) struct TlsSession {
     incomplete: Vec<u8>,
     /// Encrypted bytes that wait for the socket.
     encrypted: Vec<u8>,
-    /// How many of the caller's bytes are in `encrypted`. [`TlsSession::try_write`] reports them as written when the
-    /// socket has accepted all of `encrypted`.
+    /// The number of plaintext bytes whose ciphertext is in `encrypted`. [`TlsSession::try_write`] reports them as
+    /// written when the socket has accepted all of `encrypted`.
     pub(super) unreported: usize,
     /// Set after an error. From then on, no more data may be passed to the TLS library.
     has_failed: bool,
@@ -78,8 +78,8 @@ impl TlsSession {
         Ok(outcome)
     }
 
-    /// Encrypts and writes the first bytes of `bytes`, and returns how many the socket has accepted. After
-    /// `WouldBlock`, the next call must begin with the same bytes, because they are encrypted already.
+    /// Encrypts and writes a prefix of `bytes`, and returns its length. After `WouldBlock`, the next call must begin
+    /// with the same bytes, because they are encrypted already.
     pub(super) fn try_write(&mut self, tcp: &TcpStream, bytes: &[u8]) -> io::Result<usize> {
         if self.unreported == 0 {
             let some = &bytes[..bytes.len().min(WRITE_BYTES)];

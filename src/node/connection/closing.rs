@@ -7,8 +7,8 @@ use crate::node::client_socket::{ClientSocket, ReceiveOutcome};
 use crate::protocol::presence::LeaveReason;
 
 impl Connection {
-    /// Returns the reason that the other users in the rooms see when this user leaves. If the session is already
-    /// closed, nobody sees this reason, because the user has already left the rooms.
+    /// Returns the leave reason that the other users in the rooms see when this connection closes. If the session is
+    /// already closed, nobody sees this reason, because the user has already left the rooms.
     fn leave_reason(&self) -> LeaveReason {
         match self.phase {
             _ if self.shared.stop.is_cancelled() => LeaveReason::ShuttingDown,
@@ -19,9 +19,9 @@ impl Connection {
         }
     }
 
-    /// Writes the pending output, and returns the socket for the web bridge's link. Returns `None` if writing fails.
-    /// Also returns `None` if the client has sent anything after its first line, because a real bridge would wait for
-    /// the node's answer.
+    /// Writes the pending output, and returns the socket so that it can become a web bridge's link. Returns `None` if
+    /// writing fails. Also returns `None` if the client has sent anything after its `hello` line, because a real bridge
+    /// waits for the node's answer first.
     pub(super) async fn into_bridge(mut self) -> Option<ClientSocket> {
         let is_ready = self.write_remaining().await && !self.input.has_unhandled();
         is_ready.then_some(self.socket)
@@ -44,7 +44,7 @@ impl Connection {
         let _ = timeout(LINGER, self.drain_input()).await;
     }
 
-    /// Writes the remaining output, and returns whether the client took all of it.
+    /// Writes the remaining output, and returns whether the socket accepted all of it in time.
     pub(super) async fn write_remaining(&mut self) -> bool {
         let written = timeout(FINAL_WRITE_MAX, async {
             self.flush();

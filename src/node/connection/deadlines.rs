@@ -15,8 +15,8 @@ pub(super) struct JoinDeadline {
     at: Instant,
     /// Whether the deadline was already extended for text mode, because a person needs more time to type.
     is_text: bool,
-    /// The sequence number and end time of the current pause. Text mode pauses before it reports that a name was
-    /// refused, to see whether another line follows: a script sends its message right after the name.
+    /// The id and end time of the current pause. After refusing a name, text mode pauses before it reports the refusal.
+    /// A line that arrives during the pause indicates a script, which sends its message right after the name.
     pause: Option<(u32, Instant)>,
 }
 

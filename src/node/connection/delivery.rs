@@ -1,4 +1,4 @@
-//! Delivers responses and the lines of the rooms to the client.
+//! Delivers responses and the rooms' frames to the client.
 
 use futures_util::FutureExt;
 use tokio::time::Instant;
@@ -11,8 +11,9 @@ use crate::node::rooms::{ChannelKey, Drained, Line};
 use crate::node::session::{Answer, Effect};
 
 impl Connection {
-    /// Writes pending room lines while the output has capacity. A slow connection may miss lines, because a room's ring
-    /// buffer keeps only the newest ones. This function then starts to read the missed lines from the store.
+    /// Writes the rooms' pending frames while the output buffer has space. A slow connection may miss frames, because a
+    /// room's ring buffer keeps only the newest ones. This function then starts to read the missed events from the
+    /// store.
     pub(super) fn fill_output(&mut self) -> Drained {
         if !matches!(self.phase, Phase::Open | Phase::Finishing { .. }) {
             return Drained::Empty;
@@ -46,7 +47,7 @@ impl Connection {
         if self.phase == Phase::ClientGone || self.output.write(&mut self.socket).is_err() {
             self.mark_disconnected();
         }
-        // Records one latency for each write: the age of the newest event among the written lines.
+        // Records one latency for each write: the age of the newest event among the written frames.
         if self.output.is_empty()
             && let Some(received_at) = self.newest_received_at.take()
         {
@@ -95,8 +96,8 @@ impl Connection {
         }
     }
 
-    /// Writes the pending lines of a room for which the client has sent a second `join`. These lines are older than the
-    /// response to this `join`, so the client must get them first.
+    /// Writes a room's pending frames when the client joins the same room a second time. These frames are older than
+    /// the response to the second `join`, so the client must get them first.
     fn drain_channel(&mut self, key: &ChannelKey) {
         let (output, mode, session) = (self.output.buffer(), &mut self.mode, &self.session);
         self.subscriptions.drain_channel(key, |line| {
@@ -131,7 +132,7 @@ impl Connection {
         }
     }
 
-    /// Writes a page of lines that the connection had missed, because it was slow, and has now read from the store.
+    /// Writes a page of missed events, which the connection has read from the store after falling behind.
     pub(super) fn send_page(&mut self, page: ReplayPage) {
         let Some(slot) = self.replay.as_ref().map(LogReplay::slot) else {
             return;

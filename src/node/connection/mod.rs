@@ -1,12 +1,12 @@
 //! A client's connection: one task, one socket, one session.
 //!
 //! The connection only moves bytes: the [`Session`](super::session::Session) interprets the client's lines, and the
-//! rooms supply the lines that the client gets. Empty buffers are freed, so a silent client costs only a task and a
+//! rooms supply the frames that the client gets. Empty buffers are freed, so an idle client costs only a task and a
 //! socket.
 //!
-//! Back-pressure: while the socket does not accept the pending output, the connection takes no more
-//! lines from the rooms and reads no request. It also reads no request while too many of the
-//! session's writes are on their way to the disk.
+//! Back-pressure: while the socket does not accept the pending output, the connection takes no more frames from the
+//! rooms and reads no request. It also reads no request while too many of the session's writes are on their way to the
+//! disk.
 //!
 //! Reading order: [`run_loop`], [`client_lines`] (input), [`delivery`] (output), [`deadlines`],
 //! [`closing`].
@@ -38,7 +38,7 @@ use super::text_mode::TextMode;
 use crate::listen::Counted;
 use crate::protocol::bridge::Hello;
 
-/// When this many bytes wait for the socket, the connection takes no more lines from the rooms. A higher limit would
+/// When this many bytes wait for the socket, the connection takes no more frames from the rooms. A higher limit would
 /// gain nothing, because a socket accepts no more bytes than this in one call.
 pub const OUTPUT_BYTES_HIGH: usize = 64 * 1024;
 
@@ -58,13 +58,13 @@ struct Connection {
     session: Session,
     responses: AnswerQueue,
     subscriptions: Subscriptions,
-    /// Reads missed lines of a room from the store. A slow connection misses lines because a room's ring buffer keeps
+    /// Reads missed events of a room from the store. A slow connection misses events because a room's ring buffer keeps
     /// only the newest ones.
     replay: Option<LogReplay>,
-    /// A repeated `stats` request, with the time of its next frame.
+    /// The client's request for periodic `stats` frames, with the time at which the next frame is due.
     repeated_stats: Option<(StatsEvery, Instant)>,
-    /// When the store received the newest event whose line is in `output`. When the line is written, the metrics record
-    /// how much time has passed since then.
+    /// The time at which the store received the newest event in `output`. Once `output` is written to the socket, the
+    /// time since then is recorded as the delivery latency.
     newest_received_at: Option<std::time::Instant>,
     /// The time by which the client must have signed in; `None` once it has done so.
     join_deadline: Option<JoinDeadline>,
@@ -114,8 +114,7 @@ pub fn run(
     async move {
         connection.greet();
         while connection.step().await {}
-        // Boxed, because this future is needed only briefly and would enlarge the task of every
-        // silent connection.
+        // Boxed, because this future is needed only briefly and would enlarge the task of every idle connection.
         Box::pin(finish(connection)).await;
         drop((connected, counted));
     }

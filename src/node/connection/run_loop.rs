@@ -1,4 +1,4 @@
-//! The connection's event loop: does all work that needs no waiting, then waits for the next event.
+//! The connection's event loop: does all work that is ready, then waits for the next event.
 
 use std::future::{self, poll_fn};
 use std::io;
@@ -120,8 +120,8 @@ impl Connection {
         let config = Arc::clone(&self.shared.tls.server);
         let (stop, time) = (self.shared.stop.clone(), self.shared.tuning.hello);
         let handshake = async {
-            // The client may have begun the handshake before it got the whole greeting, which was sent without TLS. So
-            // the rest of the greeting must go out first.
+            // The client may have begun the handshake before it got the whole plain-text greeting. The rest of the
+            // greeting must go out before the node's first TLS bytes.
             self.write_remaining().await;
             let received = self.input.unhandled_mut();
             self.socket.start_tls(config, received).await
@@ -164,9 +164,9 @@ impl Connection {
             page = next_page(&mut self.replay), if room => Wakeup::Page(page),
             _ = poll_fn(|context| stream.poll_write_ready(context)), if !self.output.is_empty() => Wakeup::Writable,
             _ = poll_fn(|context| stream.poll_read_ready(context)), if reads => Wakeup::Readable,
-            // At shutdown, the `subscriptions.woken()` branch wakes every connection that waits for room lines. So the
-            // next branch is enabled only for the other connections: polling it everywhere would double the cost of
-            // each wait.
+            // The `stop` branch is enabled only where it is needed, because polling it would double the cost of each
+            // wait. A connection that waits for room frames does not need it: at shutdown, the `subscriptions.woken()`
+            // branch wakes that connection.
             () = self.shared.stop.cancelled(), if (!self.session.hears_of_stop() || !room) && !self.shared.is_stopping() => Wakeup::Stop,
             () = self.session.accounts_changed(), if self.session.waits_for_accounts() => Wakeup::Accounts,
             () = time => Wakeup::Deadline,
@@ -225,15 +225,15 @@ impl Connection {
         }
     }
 
-    /// Ends the session, because its device was signed out. Drops the lines that wait in the output, so that the client
-    /// does not get them.
+    /// Ends the session, because its device was signed out. Drops the frames that are queued in the output, so that the
+    /// client does not get them.
     fn end_signed_out(&mut self, why: SignedOut) {
         self.output.drop_whole_lines(self.socket.encrypted());
         self.phase = Phase::Closing;
         self.send_response(signed_out_answer(why));
     }
 
-    /// Takes the session out of a room that its user may not see any more. Drops the lines of the room that wait in the
+    /// Takes the session out of a room that its user may not see any more. Drops that room's queued frames from the
     /// output.
     fn leave_lost_room(&mut self, lost: LostRoom) {
         if let (Some(user), Some(room)) = (self.session.user(), lost.channel.room()) {
@@ -241,10 +241,10 @@ impl Connection {
         }
         let encrypted = self.socket.encrypted();
         match (&self.mode, lost.channel.room_label()) {
-            // The user can still read this room under its new name, so the room's waiting lines stay in the output.
+            // The user can still read this room under its new name, so the room's queued frames stay in the output.
             _ if lost.has_new_name() => {}
             (Mode::Json, Some(label)) => self.output.drop_lines_about(&label, encrypted),
-            // In text mode, a line does not always name its room, so all waiting lines are dropped.
+            // In text mode, a line does not always name its room, so all queued lines are dropped.
             _ => self.output.drop_whole_lines(encrypted),
         }
         let answer = Answer::frame(lost.frame).and(Effect::Leave(lost.channel));

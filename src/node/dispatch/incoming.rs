@@ -45,7 +45,7 @@ pub(in crate::node) fn handle_request(session: &mut Session, request: Request) -
     handling
 }
 
-/// Returns the next frame of a repeated `stats` request.
+/// Returns the next frame for a client that asked for periodic `stats` frames.
 pub(in crate::node) fn repeated_stats(session: &Session, every: &StatsEvery) -> Handling {
     let admin = session.user().is_some_and(|user| user.admin);
     stats(

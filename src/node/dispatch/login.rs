@@ -163,8 +163,8 @@ pub(super) fn look_up_ticket(session: &Session, re: Option<Re>, ticket: TicketCo
     }))
 }
 
-/// Refuses a wrong ticket (a code that signs somebody in) after a pause, so that nobody can try many codes. The third
-/// wrong ticket ends the session.
+/// Refuses a wrong ticket (a sign-in code) after a delay, to slow down guessing. The third wrong ticket ends the
+/// session.
 async fn refuse_ticket(re: Option<Re>, refusal: Refusal, wrong_tickets: &AtomicU8) -> Answer {
     tokio::time::sleep(WRONG_TICKET_PAUSE).await;
     let count = wrong_tickets.fetch_add(1, Ordering::Relaxed) + 1;
@@ -191,7 +191,7 @@ pub fn sign_in(session: &mut Session, sign_in: SignIn) -> Answer {
 /// Returns the member with this name and password.
 ///
 /// # Errors
-/// `bad_password`, `rate_limited`; `forbidden`, if the chat has no passwords.
+/// `bad_password`, `rate_limited`; `forbidden`, if no user has set a password yet.
 async fn check_password(
     shared: &Shared,
     name: UserName,
@@ -260,8 +260,8 @@ fn open(
     let seen_at = if is_new_device { sign_in.at } else { now };
     let device = session.device(&record.uid, sign_in.at, seen_at);
     if is_new_device {
-        // Tells the user's other sessions that a new device has signed in. This session enters the user's channel only
-        // afterwards, so it gets no notice of its own device.
+        // Tells the user's other sessions that a new device has signed in. This session subscribes to the user's
+        // channel only afterwards, so it is not notified of its own device.
         shared.announce_device(&device);
     }
     shared.device_opened(session.id(), device.clone());
@@ -314,8 +314,8 @@ fn identify_app(session: &Session, identity: Identity) -> Result<Identity, Refus
         (accounts.password_at(&uid), rooms)
     });
     let rooms = rooms.iter();
-    // A web hook (an address that turns HTTP requests into messages) writes to the first room in this list. If the app
-    // has lost access to that room, `map_while` leaves the list empty, so that the hook does not write to another room.
+    // The app's webhook posts to the first room in this list. If the app has lost access to that room, `map_while`
+    // leaves the list empty, so that the webhook does not post to a different room.
     let rooms = rooms.map_while(|room| session.shared().room_ref(room, &uid));
     let rooms = rooms.collect();
     Ok(Identity::Verified(VerifiedUser {
@@ -358,9 +358,9 @@ pub(super) fn session_frame(shared: &Shared, record: &UserRecord, user: &User) -
     }
 }
 
-/// Finds or creates the user, and adds the user to the online users in the same step, so that nobody else gets the name
-/// in between. A brief session, which only sends a message or two, does not make its user appear online. Also returns
-/// when the device signed in, and when the user had set the password.
+/// Finds or creates the user, and marks the user as online under the same lock, so that nobody can take the name in
+/// between. A brief session, which only sends a message or two, does not mark its user as online. The result also says
+/// when the device signed in, and when the password was set.
 fn identify(
     shared: &Shared,
     session: &Session,
@@ -405,9 +405,9 @@ fn identify(
                 password_at,
                 ..
             }) => {
-                // A sign-out of other devices, by request or by a new password, applies to every device with an earlier
-                // sign-in time. So the new device's time must not be before the last sign-out, even if this node's
-                // clock is behind.
+                // The new device's sign-in time must not be before the user's last sign-out, even if this node's clock
+                // is behind. A sign-out, whether requested or caused by a new password, invalidates every device with
+                // an earlier sign-in time.
                 let earliest = |accounts: &Accounts| accounts.last_sign_out(&uid);
                 let at = signed_in_at.unwrap_or_else(|| now.max(shared.accounts.look(earliest)));
                 let user = TokenUser {
@@ -431,7 +431,7 @@ fn identify(
     })
 }
 
-/// Checks that the user was not removed, and the device not signed out.
+/// Checks that the user was not removed, and that the device was not signed out.
 pub(super) fn check_device(shared: &Shared, user: TokenUser) -> Result<TokenUser, Refusal> {
     let check = shared
         .accounts

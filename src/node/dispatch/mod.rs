@@ -128,7 +128,7 @@ fn handle(session: &mut Session, request: Request) -> Handling {
     }
 }
 
-/// Checks that the session may make this request: an app, for example, may only use its rooms.
+/// Checks that the session may make this request: an app, for example, may only use the rooms that it was granted.
 fn check_rights(shared: &Shared, user: &User, frame: &ClientFrame) -> Result<(), Refusal> {
     let find = |room: &RoomRef| match shared.find_room(room, &user.uid) {
         Ok(RoomKey::Room(name)) => Some(name),
@@ -235,8 +235,8 @@ impl RequestContext {
         }
     }
 
-    /// Returns how the room appears to this user: under which name, and which message authors are the user's former
-    /// guest accounts.
+    /// Returns what is needed to show the room to this user: the room's name as the user sees it, and which message
+    /// authors are the user's former guest accounts.
     fn view(&self, room: &RoomKey) -> RoomView {
         self.shared.view(room, &self.user.uid)
     }

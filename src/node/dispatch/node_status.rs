@@ -9,7 +9,8 @@ use crate::node::stats::{for_anyone, in_full};
 use crate::protocol::server::Pong;
 use crate::protocol::{Re, ServerFrame};
 
-/// The shortest interval of repeated `stats`, in milliseconds; shorter ones are raised to it.
+/// The minimum interval between periodic `stats` frames, in milliseconds. A shorter requested interval is raised to
+/// this value.
 pub const STATS_EVERY_MS_MIN: u64 = 250;
 
 pub(super) fn pong(shared: &Shared, re: Option<Re>) -> Handling {
@@ -18,8 +19,8 @@ pub(super) fn pong(shared: &Shared, re: Option<Re>) -> Handling {
     Handling::frame(ServerFrame::Pong(Pong { re, time, stores }))
 }
 
-/// Sends one `stats` frame, and repeats it if the client requests that. `"every":0` ends the
-/// repetition with a last frame.
+/// Sends one `stats` frame, and repeats it if the client requests that. A request with `"every":0` gets one frame and
+/// stops the repetition.
 pub(super) fn request_stats(
     session: &Session,
     re: Option<Re>,

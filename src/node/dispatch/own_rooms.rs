@@ -1,5 +1,5 @@
-//! A user's own rooms: those that the user has joined on any device, and has never left. All devices of the user
-//! open them. [`FIRST_ROOM`] is never among them, because everybody enters it anyway.
+//! A user's "own rooms" are the rooms that the user has joined on any device and has never left. Every device of the
+//! user opens these rooms automatically. [`FIRST_ROOM`] is never among them, because everybody enters it anyway.
 
 use super::RequestContext;
 use crate::node::names::Stay;
@@ -7,9 +7,9 @@ use crate::node::session::Rights;
 use crate::node::store::{Reader, SoftRow};
 use crate::protocol::{FIRST_ROOM, RoomKey, RoomName, Seq, VersionVector};
 
-/// Adds the room to the user's own rooms, which all devices of the user open, if this is the user's first join. Later
-/// joins do not count, because devices rejoin their rooms at each start. Before the first join, the read marker `read`
-/// is empty, and `count`, the counter of [`SoftRow::own_room`], is 0.
+/// On the user's first join, adds the room to the "own rooms" that all of the user's devices open. Later joins do not
+/// count, because devices rejoin their rooms at each start. A join is the first if the read marker `read` is empty and
+/// the [`SoftRow::own_room`] counter `count` is 0.
 pub(super) async fn add(
     context: &RequestContext,
     room: &RoomName,
@@ -18,8 +18,8 @@ pub(super) async fn add(
 ) {
     let (shared, user) = (&context.shared, &context.user);
     let is_first = count == 0 && read.is_empty();
-    // A user's own rooms are stored in the same form as read markers. Nodes with an older version would show them to
-    // clients as read markers, so no room is added while there are such nodes.
+    // Adds no room while the cluster has old-version nodes. Own rooms are stored in the same row format as read
+    // markers, and an old node would send these rows to clients as read markers.
     if !is_first || !can_be_own(context, room) || shared.check_facts_possible().is_err() {
         return;
     }
@@ -28,7 +28,7 @@ pub(super) async fn add(
     shared.show_joined(&user.uid, room, Some(user.session));
 }
 
-/// Removes a room that the user has left from the user's own rooms, which all devices of the user open.
+/// When the user leaves a room, removes it from the "own rooms" that all of the user's devices open.
 pub(super) async fn remove(context: &RequestContext, room: &RoomName) {
     if !can_be_own(context, room) {
         return;
@@ -49,8 +49,8 @@ pub(super) async fn remove(context: &RequestContext, room: &RoomName) {
     context.shared.remember_rows(vec![row]).await;
 }
 
-/// Returns whether the room can be one of the user's own rooms, which all devices of the user open. Apps, and scripts
-/// that only send a message, have no own rooms.
+/// Returns whether the room can be one of the "own rooms" that all of the user's devices open. Apps, and scripts that
+/// only send a message, have no own rooms.
 fn can_be_own(context: &RequestContext, room: &RoomName) -> bool {
     let user = &context.user;
     user.stay == Stay::Kept && user.rights == Rights::Everything && room.as_str() != FIRST_ROOM

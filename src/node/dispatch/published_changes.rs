@@ -1,4 +1,4 @@
-//! Changes of messages (edits, deletions, reactions) that are published while the node reads a page of these messages.
+//! Tracks the edits, deletions and reactions that are published while the node reads a page of messages from the store.
 //!
 //! The session gets such a change at once, and the page later. The client ignores the change, because it does not have
 //! the message yet. If the page still had the old version of the message, the client would show, for example, a deleted
@@ -11,12 +11,13 @@ use crate::node::shared::Shared;
 use crate::protocol::server::{Message, MessageUpdate};
 use crate::protocol::{RoomKey, ServerFrame, Uid, VersionVector};
 
-/// The channels (ring buffers of rooms or users) through which a session gets the changes. Each cursor marks where its
-/// channel ended before the page was read.
+/// The ring buffers through which a session gets edits, deletions and reactions. Each cursor marks where its ring
+/// buffer ended before the page was read.
 pub(super) struct PublishedChanges(Vec<(Arc<Channel>, Cursor)>);
 
 impl PublishedChanges {
-    /// Begins to record the changes of messages in these rooms. Call it before reading a page of the messages.
+    /// Begins to record the edits, deletions and reactions in these rooms. Call it before reading a page of the
+    /// messages.
     pub(super) fn record<'a>(
         shared: &Shared,
         uid: &Uid,
@@ -34,7 +35,7 @@ impl PublishedChanges {
         PublishedChanges(ends.collect())
     }
 
-    /// Covers the changes that were published in a room since a session subscribed to it with `entry`.
+    /// Returns the edits, deletions and reactions that were published in a room since the subscription `entry` began.
     pub(super) fn after(entry: &Entry) -> PublishedChanges {
         PublishedChanges(vec![(Arc::clone(&entry.channel), entry.cursor.clone())])
     }

@@ -18,7 +18,8 @@ use crate::protocol::{HistoryRange, RoomKey, RoomName, RoomRef, ServerFrame, Uid
 /// more".
 pub const UNREAD_MAX: u32 = 1_000;
 
-/// Maximum bytes of a room's entry in the list of rooms, without its names and topic. The list must fit into one line.
+/// Maximum bytes of a room's entry in the list of rooms, without its names and topic. The list must fit into one line
+/// of the protocol.
 const ROOM_BYTES: usize = 170;
 
 pub(super) fn history(
@@ -89,9 +90,9 @@ async fn read_current(
 
 struct RangeRead {
     page: Page,
-    /// Changes to messages that this node has not received yet. The client may have these messages from another node.
-    /// This field and `since` are filled only for [`HistoryRange::Since`], with which a client requests what it has
-    /// missed.
+    /// Edits and deletions whose target message this node has not received yet. The client may have that message from
+    /// another node. This field and `since` are filled only for [`HistoryRange::Since`], with which a client requests
+    /// what it has missed.
     updates: Vec<MessageUpdate>,
     since: Option<VersionVector>,
 }
@@ -138,8 +139,8 @@ pub(super) fn move_read_marker(
         Err(denied) => return context.deny(denied),
     };
     let uid = context.user.uid.clone();
-    // A read marker has one row for each node's log, and all nodes keep these rows forever. So logs that this node does
-    // not know are ignored, because a faulty client could have made them up.
+    // Ignores logs of which this node has no events, because a faulty client could have made up their names. Each log
+    // adds a row to the read marker, and all nodes keep these rows forever.
     let held = context.shared.store.held();
     let rows = since.iter().filter(|(origin, _)| held.get(origin) > 0);
     let rows = rows.map(|(origin, seq)| SoftRow::Read {
@@ -242,8 +243,8 @@ pub(super) fn rooms(context: RequestContext) -> Handling {
 }
 
 /// Returns the direct conversations of a user, with the number of unread messages in each. `identities` are the user,
-/// and the guest accounts that the same person used earlier. The conversations of all these accounts with the same
-/// partner appear as one.
+/// and the guest accounts that the same person used earlier. If several of these accounts talked with the same partner,
+/// the result has one conversation for all of them.
 fn directs(
     reader: &Reader,
     identities: &[Uid],

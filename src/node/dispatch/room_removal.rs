@@ -9,7 +9,7 @@ use crate::node::store::{NewEvent, Reader, StoreError};
 use crate::protocol::soft::SoftRow;
 use crate::protocol::{Body, ErrorCode, Refusal, RoomKey, RoomName, RoomRef};
 
-/// Removes the room from the lists, if nobody else is in it and it has no message.
+/// Removes the room from the room list, if nobody else is in it and it has no messages.
 pub(super) fn remove(context: RequestContext, room: RoomRef) -> Handling {
     let message = match context.shared.find_room(&room, &context.user.uid) {
         Ok(RoomKey::Room(name)) if !context.shared.is_private(&name) => {

@@ -19,8 +19,7 @@ use crate::protocol::{
     ErrorCode, Refusal, RoomKey, RoomName, RoomRef, Seq, ServerFrame, Uid, VersionVector,
 };
 
-/// Maximum bytes of a user in a list: a name of 32 characters of four bytes, and the JSON around
-/// it.
+/// Maximum bytes of one entry in a list of users: a name of 32 four-byte characters, and the JSON around it.
 const USER_BYTES_MAX: usize = 256;
 
 /// Maximum users in one response to `who`, because the length of a line is limited.
@@ -56,8 +55,8 @@ fn find_room_to_join(context: &RequestContext, room: &RoomRef) -> Result<RoomNam
                 "a direct conversation cannot be joined: send to it, and read it with history";
             Err(Refusal::new(ErrorCode::BadRoom, message))
         }
-        // An unknown room would be created by the join. So this error means that the room exists and was made private.
-        // Its old name stays taken.
+        // This error cannot mean that the room is unknown, because a join creates unknown rooms. It means that the room
+        // was made private, and its old name stays reserved.
         Err(_) if matches!(room, RoomRef::Room(_)) => Err(Refusal::new(
             ErrorCode::Forbidden,
             format!("the name {room} is taken: the room was closed"),
@@ -66,8 +65,8 @@ fn find_room_to_join(context: &RequestContext, room: &RoomRef) -> Result<RoomNam
     }
 }
 
-/// Checks that the client can get the lines of private rooms. A browser cannot get them if it is connected through a
-/// bridge (a server for browsers) with an older version.
+/// Checks that the client can receive private rooms. A browser cannot if it is connected through an old version of the
+/// web bridge.
 pub(super) fn check_knows_private_rooms(context: &RequestContext) -> Result<(), Refusal> {
     match context.user.knows_private_rooms {
         true => Ok(()),
@@ -78,8 +77,7 @@ pub(super) fn check_knows_private_rooms(context: &RequestContext) -> Result<(), 
     }
 }
 
-/// Lets a send-only app (a program with a token) enter the room, so that it can send there. The response contains
-/// neither messages nor users.
+/// Lets a send-only app enter the room, so that it can send there. The response contains neither messages nor users.
 fn enter_to_send(context: RequestContext, name: &RoomName) -> Handling {
     let channel = context.shared.channel_of(name, &context.user.uid);
     if !context.user.enter(&channel, SESSION_ROOMS_MAX) {
@@ -163,7 +161,7 @@ pub(super) async fn enter(
     Answer::frame(frame).and(Effect::Enter(entry))
 }
 
-/// Checks that the user may create the room, if it does not exist yet: somebody who is muted may not.
+/// Checks that the user may create the room, if it does not exist yet. Muted users may not create rooms.
 async fn check_may_create(context: &RequestContext, name: &RoomName) -> Result<(), Refusal> {
     let Err(muted) = context.shared.check_not_muted(&context.user.uid, None) else {
         return Ok(());
@@ -267,8 +265,7 @@ struct LoadedRoom {
     more: bool,
     since: VersionVector,
     read: VersionVector,
-    /// An odd number if the room is one of the user's own rooms, which all devices of the user open
-    /// ([`SoftRow::own_room`]).
+    /// The [`SoftRow::own_room`] counter. It is odd if all of the user's devices open this room automatically.
     own: Seq,
 }
 

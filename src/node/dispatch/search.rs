@@ -49,8 +49,8 @@ pub(super) fn search(
     }))
 }
 
-/// Searches the rooms in `scope`. If these include the user's direct conversations, also searches those of guest
-/// accounts that the same person used earlier.
+/// Searches the rooms in `scope`. If the scope includes the user's direct conversations, also searches the
+/// conversations of guest accounts that the same person used earlier.
 async fn find(
     context: &RequestContext,
     query: Query,
@@ -71,9 +71,9 @@ async fn find(
     store.search(query, scope, limit).await
 }
 
-/// Returns the rooms to search. `room` is a field of the request, and `typed` are the rooms in the
-/// text of the query. If both are empty, the search covers all rooms of the session and the user's
-/// direct conversations. Refuses rooms that the user may not read.
+/// Returns the rooms to search. `room` is the request's `room` field, and `typed` are the rooms that the query text
+/// names. If both are empty, the search covers all rooms of the session and the user's direct conversations. Refuses
+/// rooms that the user may not read.
 fn scope(
     context: &RequestContext,
     room: Option<&RoomRef>,
@@ -86,8 +86,7 @@ fn scope(
         .collect::<Result<_, _>>()?;
     let rooms = match one {
         Some(room) if typed.is_empty() || typed.contains(&room) => vec![room],
-        // The text of the query names other rooms than the request's field, so no message can match
-        // both.
+        // The query text names only rooms other than the request's `room`, so no message can match both filters.
         Some(_) => Vec::new(),
         None if typed.is_empty() => {
             let rooms = context.user.rooms().into_iter().map(RoomKey::Room);

@@ -30,14 +30,15 @@ const OTHER_CLUSTER_PAUSE: Duration = Duration::from_secs(30);
 /// Maximum number of addresses to remember from the lists that peers send.
 const LEARNED_MAX: usize = 256;
 
-/// Number of failed attempts after which the node forgets an address from a peer's list. So many attempts take about an
-/// hour and a half.
+/// Number of failed attempts after which the node forgets an address from a peer's list. Reaching this number takes
+/// about an hour and a half.
 const LEARNED_FAILURES_MAX: u32 = 5000;
 
 /// Interval at which the node checks which addresses it has to dial.
 const DIAL_INTERVAL: Duration = Duration::from_millis(100);
 
-/// The source of an address. If an address has several sources, the variant that is declared last wins.
+/// The source of an address. If an address has several sources, `Named` wins over `Searched`, and `Searched` over
+/// `Learned`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum AddressSource {
     /// The address was in the list of nodes that a peer sent.
@@ -102,9 +103,9 @@ impl AddressBook {
         entry.is_some_and(|entry| entry.source == AddressSource::Named)
     }
 
-    /// Records that a node of another cluster listens at an address from the search of this machine's ports, which is
-    /// normal. Returns `Some(true)` if this was not known before. Returns `None` for an address from any other source:
-    /// there, the caller must report the other cluster as an error.
+    /// Records that a node of another cluster listens at `address`. This is normal if the address comes from the scan
+    /// of local ports: the result is then `Some`, with true if the finding is new. For an address from any other
+    /// source, the result is `None`, and the caller must report an error.
     pub(super) fn mark_other_cluster(&mut self, address: &str) -> Option<bool> {
         let entry = self.entries.get_mut(address)?;
         let searched = entry.source == AddressSource::Searched;
@@ -305,7 +306,7 @@ mod tests {
             now + OTHER_CLUSTER_PAUSE
         );
         // The other cluster's node has stopped, so nothing listens on the port. If a node of another cluster listens
-        // there later, this node logs it anew.
+        // there later, that counts as a new finding and is logged again.
         book.record_attempt(searched, now, Some(&connection_refused()), 1.0);
         assert_eq!(book.entries[searched].next_attempt, now + SEARCH_PAUSE);
         assert_eq!(book.mark_other_cluster(searched), Some(true));

@@ -59,8 +59,8 @@ pub enum LinkError {
 }
 
 impl LinkError {
-    /// Returns whether the error counts as a refusal: the other side is no compatible node of this cluster, or did not
-    /// complete the handshake in time. Many refusals in a minute raise an alarm.
+    /// Returns whether the error counts towards the alarm about too many refused connections. It counts if the other
+    /// side is not a compatible node of this cluster, or did not complete the handshake in time.
     pub fn is_refusal(&self) -> bool {
         match self {
             LinkError::Timeout
@@ -106,8 +106,8 @@ impl LinkError {
 /// A link after its handshake, already listed in the table of links.
 pub struct OpenedLink {
     pub(super) id: LinkId,
-    /// True if this link replaces another one to the same process, for example because both nodes had dialed each
-    /// other.
+    /// True if this link replaces an earlier link to the same peer process, for example because both nodes had dialed
+    /// each other.
     pub(super) replaces_link: bool,
     pub(super) hello: Hello,
     pub(super) stream: TlsStream<TcpStream>,
@@ -188,8 +188,8 @@ async fn read_hello(
     }
 }
 
-/// Checks the other side's `Hello` and adds the link to the table. `dial` and `said` are from this node's own `Hello`:
-/// the number of its connection attempt, and the name of its event log.
+/// Checks the other side's `Hello` and adds the link to the table. This node's own `Hello` contained `dial`, the number
+/// of the connection attempt, and `said`, this node's origin.
 pub(super) fn admit_link(
     shared: &LinksState,
     side: &LinkDirection,
@@ -229,9 +229,9 @@ pub(super) fn admit_link(
     let (id, stop) = (shared.next_link_id(), shared.stop.child_token());
     {
         let mut table = shared.table();
-        // Compare the announced origin (the name of this node's event log) with the current one while the table is
-        // locked. `Links::renew` changes the origin and then ends all links in the table. So a link that announced the
-        // old origin is either refused here or ended by `renew`.
+        // The origin in this node's `Hello` may be outdated, so check it while the table is locked. `Links::renew`
+        // first changes the origin and then ends all links in the table. So a link that announced the old origin is
+        // either refused here or ended by `renew`.
         if *lock(&shared.origin) != *said {
             return Err(LinkError::OriginChanged);
         }

@@ -23,7 +23,7 @@ const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(1);
 /// Minimum free space in the buffer before each read, in bytes.
 pub(super) const READ_BYTES: usize = 16 * 1024;
 
-/// Runs the link until the other side closes it or falls silent, another link to the same node replaces it, or this
+/// Runs the link until the peer closes it or falls silent, until a new link to the same peer replaces it, or until this
 /// node stops.
 pub async fn run(shared: Arc<LinksState>, opened: OpenedLink) {
     let OpenedLink {

@@ -17,7 +17,7 @@ use crate::node::config::PeerPort;
 /// The ports on which nodes of one machine look for each other.
 pub const SEARCHED_PORTS: RangeInclusive<u16> = 9990..=9999;
 
-/// Maximum number of handshakes at the same time. The node closes further connections.
+/// Maximum number of handshakes at the same time. The node closes new connections while it is at this limit.
 const HANDSHAKES_MAX: usize = 64;
 
 /// Binds the port. If the port is in use and `port.search` is set, binds the next free port below it, down to 9990.

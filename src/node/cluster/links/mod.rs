@@ -83,8 +83,8 @@ pub struct Me {
     /// The program and its version.
     pub server: &'static str,
     pub started: Ts,
-    /// True if this node stores any facts (decisions about people, such as a removal). In that case it refuses links to
-    /// older versions that cannot store facts, because removed people could still sign in on such a node.
+    /// True if this node stores any account facts, such as the removal of a user. It then refuses links to nodes of
+    /// older versions that cannot store facts, because removed users could still sign in there.
     pub has_facts: Arc<AtomicBool>,
 }
 
@@ -121,7 +121,7 @@ impl Default for Timing {
     }
 }
 
-/// A node's links to other nodes. They end when the cancellation token given to `start` is cancelled.
+/// A node's links to other nodes. They end when the `stop` token that was passed to `start` is cancelled.
 #[derive(Clone)]
 pub struct Links {
     shared: Arc<LinksState>,
@@ -132,8 +132,8 @@ pub(super) struct LinksState {
     /// The name of the log to which this node now writes its events.
     origin: Mutex<Origin>,
     peer_address: SocketAddr,
-    /// True if this node dials ports of this machine to find other nodes. Nodes of other clusters on this machine may
-    /// also do this, and so dial this node by mistake.
+    /// True if this node scans local ports to find other nodes. Nodes of other clusters on this machine may scan too,
+    /// and so dial this node by mistake.
     scans_ports: bool,
     timing: Timing,
     tls: PeerTls,
@@ -154,7 +154,7 @@ pub(super) struct LinksState {
 }
 
 impl Links {
-    /// Listens on `listener`, dials other nodes, and reports through `events` (a channel with room for [`EVENTS_MAX`]).
+    /// Listens on `listener`, dials other nodes, and reports through `events` (a channel of capacity [`EVENTS_MAX`]).
     ///
     /// # Errors
     /// The system's error, if the address of `listener` cannot be determined.
@@ -222,8 +222,8 @@ impl Links {
         self.shared.learn(addresses);
     }
 
-    /// Sets the name of the log to which this node now writes its events, and ends all links. The links open again, and
-    /// their `Hello` frames tell the peers the new name.
+    /// Sets the name of the log to which this node now writes its events, and ends all links. The nodes then reconnect,
+    /// and this node's `Hello` frames tell the peers the new name.
     pub fn renew(&self, origin: Origin) {
         *lock(&self.shared.origin) = origin;
         self.shared.table().end_all();
@@ -337,7 +337,7 @@ impl LinksState {
         }
     }
 
-    /// Counts a refused connection, and logs a warning, but at most one a minute for the same address.
+    /// Counts a refused connection, and logs a warning. Logs at most one warning per minute for each address.
     fn report_refused(&self, address: &str, reason: &str) {
         self.refusals.links.inc();
         if self.warnings.should_warn(address) {

@@ -14,7 +14,7 @@ const FRAMES_MAX: usize = 1024;
 /// Maximum size of a link's queue in bytes: two frames of maximum size, so that one always fits behind another.
 const BYTES_MAX: usize = 8 * 1024 * 1024;
 
-/// Small frames are joined until they have this many bytes, and written in one call.
+/// Small frames are concatenated until they reach this many bytes, and are then written in one call.
 const WRITE_BYTES: usize = 64 * 1024;
 
 /// The sending end of a link's queue of frames. If a frame does not fit, the queue drops it. Either the peer notices

@@ -22,8 +22,7 @@ struct Ping {
 
 impl PingStats {
     /// Records a ping that was sent at `sent` and answered at `now`, both in microseconds of this node's monotonic
-    /// clock. `theirs` is the date and time that the other side put into its answer; `ours` is this node's date and
-    /// time when the answer arrived.
+    /// clock. `theirs` is the timestamp in the peer's answer; `ours` is this node's timestamp at the answer's arrival.
     pub fn note(&self, sent: u64, now: u64, theirs: Ts, ours: Ts) {
         let Some(rtt_us) = now.checked_sub(sent) else {
             return;

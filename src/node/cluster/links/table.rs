@@ -16,7 +16,7 @@ pub struct LinkInfo {
     pub node: String,
     pub origin: Origin,
     pub incarnation: Incarnation,
-    /// The incarnation (the random number of a process) of the node that dialed.
+    /// The incarnation of the node that dialed: a random id that a node draws at each start.
     pub dialler: Incarnation,
     /// The dialing node numbers its connection attempts; this is the number of the attempt that opened the link.
     pub dial: u64,
@@ -30,10 +30,9 @@ pub struct LinkTable {
 }
 
 impl LinkTable {
-    /// Adds a new link and ends the existing link to the same peer, or returns false if the existing link wins. If the
-    /// peer has restarted since the existing link was opened, the new link wins. Otherwise, the winner is the link
-    /// whose dialer has the smaller incarnation (a random number that a node draws at each start). If the same node
-    /// dialed both links, the later link wins.
+    /// Adds a new link. Of two links to the same peer only one stays: this function either ends the old link, or
+    /// rejects the new one and returns false. If the peer has restarted, the new link wins. Otherwise the winner is the
+    /// link whose dialer has the smaller `Incarnation`. If the same node dialed both links, the later link wins.
     pub fn admit(&mut self, link: LinkId, info: LinkInfo, stop: CancellationToken) -> bool {
         let rank = |f: &LinkInfo| (f.dialler, u64::MAX - f.dial);
         let same_run = |f: &LinkInfo| f.incarnation == info.incarnation;

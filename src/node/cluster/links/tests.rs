@@ -384,8 +384,8 @@ async fn a_node_of_another_cluster_on_a_searched_port_causes_no_warning() {
         .mark_other_cluster(&one.address.to_string());
     assert_eq!(known, Some(false), "it was told of already");
     assert!(one.events.try_recv().is_err() && other.events.try_recv().is_err());
-    // The next node is given the address explicitly, as with `--join`, and does not find it by searching ports. So it
-    // warns that a node of another cluster answers there.
+    // The next node is given the address explicitly, as with `--join`, and does not find it by searching ports. The new
+    // node therefore warns that a node of another cluster answers there.
     let named = start_node("n2", 'b', &[&one]).await;
     let warned = async {
         while named.links.shared.warnings.is_empty() {

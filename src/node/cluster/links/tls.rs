@@ -1,6 +1,6 @@
 //! Mutual TLS 1.3 between nodes. All nodes of a cluster share one key pair, derived from the cluster's secret; the
-//! certificate is only a container for the key. If a node shows another public key, or cannot sign with the shared
-//! private key, it does not know the secret.
+//! certificate is only a container for the key. A node that presents a different public key, or cannot sign with the
+//! shared private key, does not know the secret.
 
 use std::sync::Arc;
 

@@ -10,7 +10,7 @@ use crate::node::cluster::replication::Acknowledged;
 use crate::node::lock::lock;
 use crate::protocol::{Origin, Seq};
 
-/// The tasks that wait until this node may acknowledge a client's write, and the last acknowledged event of each log.
+/// Holds the last acknowledged event of each log, and the tasks that wait to acknowledge a client's write.
 #[derive(Debug, Default)]
 pub struct Acks(Mutex<AckState>);
 

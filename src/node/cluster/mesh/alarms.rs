@@ -13,7 +13,7 @@ pub(super) const CLOCK_OFFSET_ALARM_US: i64 = 2_000_000;
 /// a node that only restarts does not.
 pub(super) const REFUSED_ALARM: u64 = 20;
 
-/// Maximum number of duplicate node names to warn about in the program's output.
+/// Maximum number of duplicate node names for which the node logs a warning.
 const REPORTED_NAMES_MAX: usize = 16;
 
 /// Counts the refused connections of this minute and of the one before. Many of them raise an alarm.
@@ -83,8 +83,8 @@ impl KnownNodes {
         alarms
     }
 
-    /// Returns the alarms about duplicate node names that this function has not returned before, so that each is
-    /// printed once.
+    /// Returns new alarms about duplicate node names. Each alarm is returned only once, so that it is printed only
+    /// once.
     pub fn new_duplicate_names(&mut self) -> Vec<String> {
         let all: Vec<(String, String)> = self
             .duplicate_names()

@@ -1,5 +1,5 @@
-//! The driver: the task that owns the replication core, which decides which events to send to peers and to request from
-//! them. The driver passes events to the core and carries out the core's decisions. The module
+//! The driver is the task that owns the replication core. The core decides which events to send to peers and which to
+//! request from them. The driver passes events to the core and carries out the core's decisions. The module
 //! [`peer_frames`](super::peer_frames) handles the peers' frames.
 
 use std::collections::BTreeMap;
@@ -37,8 +37,7 @@ mod new_origin;
 /// Interval at which the driver checks timeouts and does its periodic work.
 const TICK_INTERVAL: Duration = Duration::from_millis(50);
 
-/// When the node stops, the driver waits until all peers have the node's facts (accounts, ranks), but no longer than
-/// this.
+/// How long a stopping node waits at most until all peers have received its account facts.
 const FACTS_WAIT_MAX: Duration = Duration::from_secs(1);
 
 /// Asks how many nodes have an event on their disks. The node tells this number to the client that has written the
@@ -61,17 +60,17 @@ pub(super) struct Driver {
     /// True after the driver has asked the store to start a new event log for this node. The driver makes no second
     /// attempt before `Input::OriginRetryAllowed`.
     pub(super) is_changing_origin: bool,
-    /// True if this node stores any facts (decisions about people, such as a removal). In that case it refuses links to
-    /// older versions that cannot store facts, because removed people could still sign in on such a node.
+    /// True if this node stores any account facts, such as the removal of a user. It then refuses links to nodes of
+    /// older versions that cannot store facts, because removed users could still sign in there.
     pub(super) has_facts: Arc<AtomicBool>,
-    /// The revision of this node's facts (accounts, ranks) that the driver has announced to the peers.
+    /// The revision of this node's account facts that the driver has announced to the peers.
     announced_facts: u64,
     /// Tracks the tasks that the driver starts, so that the node waits for them when it stops.
     pub(super) tasks: TaskTracker,
     started: Instant,
     pub(super) core: Replication,
     pub(super) peers: BTreeMap<LinkId, LinkedPeer>,
-    /// Events of peers on their way to the store.
+    /// Batches of events that peers have sent and that wait to be stored.
     ingest_queue: mpsc::Sender<Vec<Arc<Event>>>,
     pub(super) soft_progress: SoftProgress,
     beat_timer: BeatTimer,
@@ -84,16 +83,16 @@ pub(super) struct LinkedPeer {
     pub(super) origin: Origin,
     pub(super) out: LinkOut,
     pub(super) fact_gate: FactGate,
-    /// True if this node has told the peer which facts (accounts, ranks) it has. Until then, this node sends the peer
-    /// no events, because facts decide who may see an event.
+    /// True if this node has told the peer which account facts it has. Until then, this node sends the peer no events,
+    /// because facts decide who may see an event.
     knows_our_facts: bool,
 }
 
 impl LinkedPeer {
-    /// Returns whether this node may send the frame to the peer now. Some frames must not be sent before the peer has
-    /// learned which facts (decisions about people) this node has. Otherwise the peer could show a message to somebody
-    /// who was removed from the room before the message was written. The peer later notices a skipped frame and
-    /// requests the missing data.
+    /// Returns whether this node may send the frame to the peer now. Frames about events, presence or typing may be
+    /// sent only after this node has announced its account facts to the peer. Otherwise the peer could show a message
+    /// to a user whom one of these facts has removed from the room. If a frame is skipped, the peer later notices the
+    /// gap and requests the missing data.
     fn may_get(&self, frame: &PeerFrame) -> bool {
         self.knows_our_facts || !needs_facts(frame)
     }
@@ -220,7 +219,7 @@ impl Driver {
         }
     }
 
-    /// If the replication core has missed commits, tells it which events the store has now.
+    /// Tells the replication core which events the store has now, if some commits were not reported to the core.
     fn sync_missed_commits(&mut self, now: Moment) {
         if self.inputs.commits_missed.swap(false, Ordering::SeqCst) {
             self.sync_origin(now);
@@ -288,8 +287,7 @@ impl Driver {
         self.apply_effects(now, effects);
         if lock(&self.nodes).link_down(now, link, &peer.origin) {
             self.soft_progress.link_lost(&peer.origin);
-            // The lists of online users show the other node's users for ten more seconds, in case a new link to the
-            // node opens.
+            // The lists of online users show the other node's users for ten more seconds, in case that node reconnects.
             self.node.lost(&peer.origin);
         }
     }

@@ -1,6 +1,6 @@
-//! Holds back a peer's events until this node has the facts (decisions about people) that the peer had when it sent the
-//! events. For example, Bob is taken out of a private room, and then Alice writes in this room. If this node got
-//! Alice's message before the decision about Bob, it would still show him the message. This module does no I/O.
+//! Holds back a peer's events until this node has the account facts that the peer had when it sent the events. For
+//! example, one fact removes Bob from a private room, and then Alice writes in that room. If this node got Alice's
+//! message before the fact, it would still show the message to Bob. This module does no I/O.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -10,26 +10,26 @@ use crate::node::cluster::replication::Moment;
 use crate::protocol::VersionVector;
 use crate::protocol::peer::PeerFrame;
 
-/// Longest time for which a peer's events wait for the peer's facts (decisions about people). After this time the node
-/// handles the events anyway, because people must be able to talk even if a peer cannot send its facts.
+/// Longest time for which a peer's events wait for the peer's account facts. After this time, the node handles the
+/// events anyway, because people must be able to talk even if a peer cannot send its facts.
 const WAIT_MAX: Duration = Duration::from_secs(5);
 
-/// Holds back the events of one link until this node has the facts (decisions about people) that they need.
+/// Holds back the events of one link until this node has the account facts that they need.
 #[derive(Debug, Default)]
 pub struct FactGate {
-    /// Set if the peer has facts (decisions about people) that this node lacks.
+    /// Set if the peer has account facts that this node lacks.
     missing: Option<MissingFacts>,
-    /// The held-back frames in order of arrival, each with the facts (decisions about people) that it needs. A frame
-    /// with `None` waits only for the frames before it.
+    /// The held-back frames in order of arrival, each with the account facts that it needs. A frame with `None` waits
+    /// only for the frames before it.
     waiting: VecDeque<(PeerFrame, Option<MissingFacts>)>,
-    /// True if the peer's facts (decisions about people) did not come in time. The gate then holds back no new frames
-    /// until this node has received all of the peer's facts.
+    /// True if the peer's account facts did not come in time. The gate then holds back no new frames until this node
+    /// has received all of the peer's facts.
     has_given_up: bool,
 }
 
 #[derive(Clone, Debug)]
 struct MissingFacts {
-    /// All facts (decisions about people) that the peer has.
+    /// The version vector of the peer's account facts.
     theirs: Arc<VersionVector>,
     /// At this time, the waiting frames pass even if this node still lacks facts of the peer.
     until: Moment,
@@ -42,8 +42,8 @@ impl MissingFacts {
 }
 
 impl FactGate {
-    /// Handles a peer's announcement of the facts (decisions about people) that it has. If this node lacks some of
-    /// them, the peer's events wait from now on. `held` is the version vector of this node's facts.
+    /// Handles a peer's announcement of the account facts that it has. If this node lacks some of them, the peer's
+    /// events wait from now on. `held` is the version vector of this node's facts.
     pub fn announce(&mut self, now: Moment, held: &VersionVector, theirs: &VersionVector) {
         if held.includes(theirs) {
             self.missing = None;
@@ -59,7 +59,7 @@ impl FactGate {
     }
 
     /// Returns the frame if this node may handle it now. Otherwise keeps the frame until [`FactGate::release`] returns
-    /// it. A frame that says that somebody is typing is dropped instead.
+    /// it. A `Typing` frame is dropped instead of kept.
     pub fn pass(&mut self, frame: PeerFrame) -> Option<PeerFrame> {
         if !self.is_closed() || !needs_facts(&frame) {
             return Some(frame);
@@ -71,16 +71,15 @@ impl FactGate {
         None
     }
 
-    /// Returns whether the peer's list of online users, or a change of this list, is among the waiting frames. If it
-    /// is, this node need not request the list again.
+    /// Returns whether the held-back frames include the peer's list of online users or an update to that list. If so,
+    /// this node need not request the list again.
     pub fn holds_presence(&self) -> bool {
         let mut waiting = self.waiting.iter();
         waiting
             .any(|(frame, _)| matches!(frame, PeerFrame::Presence(_) | PeerFrame::PresenceAll(_)))
     }
 
-    /// Returns the frames that may pass now, because this node has the facts (decisions about people) that they need,
-    /// or has waited too long.
+    /// Returns the held-back frames whose account facts have arrived, or whose timeout has expired.
     pub fn release(&mut self, now: Moment, held: &VersionVector) -> Vec<PeerFrame> {
         let is_missing = |missing: &MissingFacts| missing.are_missing(now, held);
         let mut released = Vec::new();
@@ -102,8 +101,8 @@ impl FactGate {
     }
 }
 
-/// Returns whether the receiver of the frame must first have the sender's facts (decisions about people), because these
-/// say who may see the frame's content.
+/// Returns whether the receiver of the frame must first have the sender's account facts, because the facts decide who
+/// may see the frame's content.
 pub fn needs_facts(frame: &PeerFrame) -> bool {
     match frame {
         PeerFrame::Push { .. }
@@ -111,9 +110,8 @@ pub fn needs_facts(frame: &PeerFrame) -> bool {
         | PeerFrame::PresenceAll(_)
         | PeerFrame::Presence(_)
         | PeerFrame::Typing { .. } => true,
-        // A `Vector` frame only lists which events the peer has, and users never see it. It still waits for the peer's
-        // facts (decisions about people), because this node answers it by requesting the missing events, and the
-        // `Range` frames with these events would have to wait.
+        // A `Vector` frame only lists which events the peer has, and users never see it. It is held back anyway,
+        // because this node would answer it by requesting the missing events, and those events would be held back.
         PeerFrame::Vector { .. } => true,
         PeerFrame::Hello(_)
         | PeerFrame::Known { .. }

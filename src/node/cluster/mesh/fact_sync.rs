@@ -1,5 +1,5 @@
-//! Decides which facts (accounts, ranks) to request from a peer, and which to send. In its `Beat` frames, each node
-//! announces which facts it has. A node that lacks some of these facts requests them. This module does no I/O.
+//! Decides which account facts to request from a peer, and which to send. In its `Beat` frames, each node announces
+//! which facts it has. A node that lacks some of these facts requests them. This module does no I/O.
 
 use std::sync::Arc;
 
@@ -7,31 +7,31 @@ use crate::protocol::fact::Fact;
 use crate::protocol::peer::PeerFrame;
 use crate::protocol::{Origin, VersionVector};
 
-/// Maximum number of facts (accounts, ranks) in a frame.
+/// Maximum number of account facts in a frame.
 const FACTS_MAX: usize = 500;
 
-/// Number of facts (accounts, ranks) to read for [`facts_frame`]: one more than a frame may have, so that the function
-/// knows whether more remain.
+/// Number of account facts to read for [`facts_frame`]: one more than fit into a frame, so that the function knows
+/// whether more remain.
 pub const FACTS_READ: usize = FACTS_MAX + 1;
 
-/// A frame gets no further facts (accounts, ranks) once it has this many bytes of them. This is a quarter of a frame's
-/// maximum size, so the last fact still fits, even if it names many people.
+/// Once the account facts in a frame reach this many bytes, no further fact is added. This is a quarter of a frame's
+/// maximum size, so the last fact still fits, even if it lists many users.
 const FACTS_BYTES: usize = 1024 * 1024;
 
-/// Returns whether this node has lost facts (accounts, ranks) that it made, for example because its disk was restored
-/// from a backup. It must then start a new log, so that its next facts do not get the numbers of the lost ones. `own`
-/// is the name of its log; `held` and `theirs` are the version vectors of its facts and of a peer's facts.
+/// Returns whether this node has lost account facts that it created itself, for example because its disk was restored
+/// from a backup. The node must then start a new log, so that new facts do not reuse the lost facts' sequence numbers.
+/// `own` is this node's origin, `held` is its version vector of facts, and `theirs` is a peer's.
 pub fn has_lost_facts(own: &Origin, held: &VersionVector, theirs: &VersionVector) -> bool {
     theirs.get(own) > held.get(own)
 }
 
-/// Returns the request for the facts (accounts, ranks) that a peer has and this node lacks; `None` if it lacks none.
+/// Returns the request for the account facts that a peer has and this node lacks; `None` if no fact is missing.
 pub fn request_missing(held: VersionVector, theirs: &VersionVector) -> Option<PeerFrame> {
     (!held.includes(theirs)).then_some(PeerFrame::FactsAsk { held })
 }
 
-/// Creates a frame with as many of the `missing` facts (accounts, ranks) as fit. `missing` contains the first
-/// [`FACTS_READ`] facts that the peer lacks. Returns `None` if it is empty.
+/// Creates a frame with as many of the `missing` account facts as fit. `missing` contains the first [`FACTS_READ`]
+/// facts that the peer lacks. Returns `None` if `missing` is empty.
 pub fn facts_frame(mut missing: Vec<Arc<Fact>>) -> Option<PeerFrame> {
     let mut bytes = 0;
     let fits = missing.iter().take(FACTS_MAX).take_while(|fact| {
@@ -48,9 +48,9 @@ pub fn facts_frame(mut missing: Vec<Arc<Fact>>) -> Option<PeerFrame> {
     })
 }
 
-/// After this node has stored facts (accounts, ranks) of a peer, returns the request for the next ones. Returns `None`
-/// if the peer has no further facts. Also returns `None` if none of the stored facts were new, because another request
-/// would bring the same facts again.
+/// After this node has stored account facts of a peer, returns the request for the next ones. Returns `None` if the
+/// peer has no further facts. Also returns `None` if none of the stored facts were new, because another request would
+/// bring the same facts again.
 pub fn request_next(held: VersionVector, has_stored_new: bool, more: bool) -> Option<PeerFrame> {
     (has_stored_new && more).then_some(PeerFrame::FactsAsk { held })
 }

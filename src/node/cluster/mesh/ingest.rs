@@ -12,7 +12,7 @@ use crate::protocol::Event;
 pub(super) const BATCHES_MAX: usize = 4096;
 
 /// Queued batches are merged into one request to the store until it has this many events. Storing that many takes two
-/// milliseconds, during which users' messages have to wait.
+/// milliseconds, during which new messages from this node's clients have to wait.
 const INGEST_EVENTS_MAX: usize = 256;
 
 /// Stores the batches of events in order until the channel closes.

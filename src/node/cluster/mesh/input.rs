@@ -17,8 +17,8 @@ use crate::protocol::{Event, Origin, Seq};
 /// Maximum number of inputs in the queue of the driver, the task that runs the replication.
 const INPUTS_MAX: usize = 4096;
 
-/// Maximum number of committed events in the driver's queue. Further commits are not queued. Instead, the driver later
-/// asks the store for the last event of each log.
+/// Maximum number of committed events in the driver's queue. Beyond this limit, commits are not queued. Instead, the
+/// driver later asks the store for the last event of each log.
 pub const EVENTS_WAITING_MAX: usize = 16 * 1024;
 
 #[derive(Debug)]
@@ -66,14 +66,15 @@ pub enum Input {
         link: LinkId,
         frame: PeerFrame,
     },
-    /// The store has stored a page of a peer's soft rows (rooms, names, read markers). This node now has the peer's
-    /// rows up to revision `rev`; `rev` is `None` if the store has failed. `more` is true if the peer has further rows.
+    /// The store has written a page of a peer's soft rows, the replicated rows for rooms, names and read markers. This
+    /// node now has the peer's rows up to revision `rev`; `rev` is `None` if the store has failed. `more` is true if
+    /// the peer has further rows.
     SoftStored {
         link: LinkId,
         rev: Option<u64>,
         more: bool,
     },
-    /// This node has stored facts (accounts, ranks) of a peer.
+    /// This node has stored account facts of a peer.
     FactsStored,
     /// A request for the statistics of all other nodes, or of the named one.
     Figures {
@@ -110,7 +111,7 @@ pub fn input_channel() -> (InputSender, mpsc::Receiver<Input>) {
 }
 
 impl InputSender {
-    /// Sends an input if the queue has room. Returns whether it was sent.
+    /// Sends an input if the queue is not full. Returns whether it was sent.
     pub fn try_send(&self, input: Input) -> bool {
         self.queue.try_send(input).is_ok()
     }

@@ -35,12 +35,12 @@ pub struct KnownNodes {
     pub(super) log_rolled_back: bool,
     /// Event logs of which this node and another one have different copies: the other node's name, and the log's name.
     pub(super) diverged: BTreeSet<(String, Origin)>,
-    /// Node names for which this node has already logged a warning, because several nodes have the same name.
+    /// Duplicate node names for which this node has already logged a warning.
     pub(super) reported_names: BTreeSet<String>,
     pub(super) now: Moment,
     /// All nodes to which this node had a link in the last 30 days.
     pub(in crate::node::cluster) seen: SeenNodes,
-    /// Wakes the task that saves the known nodes to the disk, when a link opens or `seen` changes.
+    /// Wakes the task that saves the known nodes to the disk, whenever a link opens or `seen` changes.
     pub(super) changed: Arc<Notify>,
 }
 
@@ -56,7 +56,7 @@ pub(super) struct KnownNode {
     queued: u32,
     /// The time at which the last link to the peer ended. An hour later, this entry is removed.
     lost_at: Moment,
-    /// The facts (accounts, ranks) that the node has, according to its last `Beat` frame; `None` before the first one.
+    /// The account facts that the node has, according to its last `Beat` frame; `None` before the first one.
     facts: Option<VersionVector>,
     /// The URL of the web page that the peer's web bridges serve, according to the peer's last `Beat` frame.
     public_url: Option<PublicUrl>,
@@ -87,7 +87,7 @@ impl KnownNodes {
             facts: None,
             public_url: None,
         });
-        // A node that is shutting down may still open a second link. It remains `leaving` unless its process has
+        // A node that is shutting down may still open a second link. The node remains `leaving` unless its process has
         // restarted.
         known.leaving &= known.hello.incarnation == hello.incarnation;
         known.hello = hello.clone();
@@ -102,7 +102,7 @@ impl KnownNodes {
         }
     }
 
-    /// Removes a link; returns whether it was the node's last one.
+    /// Removes a link; returns whether it was the last link to that peer.
     pub fn link_down(&mut self, now: Moment, link: LinkId, origin: &Origin) -> bool {
         let Some(known) = self.nodes.get_mut(origin) else {
             return false;
@@ -113,7 +113,7 @@ impl KnownNodes {
         if is_lost {
             known.queued = 0;
         }
-        // If the node has started a new event log, it has a second entry, under the new log's name. Remove the old one.
+        // A peer that has started a new event log has a second entry, under the new log's name. Remove the old entry.
         let name = known.hello.node.clone();
         let is_back = |known: &KnownNode| known.is_linked() && known.hello.node == name;
         if is_lost && self.nodes.values().any(is_back) {
@@ -168,7 +168,7 @@ impl KnownNodes {
         was_seen || self.nodes.len() < count
     }
 
-    /// Records which facts (accounts, ranks) the node behind `link` has.
+    /// Records which account facts the node behind `link` has.
     pub fn set_facts(&mut self, link: LinkId, held: &VersionVector) {
         let of = |known: &&mut KnownNode| known.links.contains_key(&link);
         if let Some(known) = self.nodes.values_mut().find(of) {
@@ -192,8 +192,8 @@ impl KnownNodes {
             .collect()
     }
 
-    /// Returns whether the version vector `held` covers all facts (accounts, ranks) that the linked nodes have
-    /// announced; `None` if no linked node has announced its facts yet.
+    /// Returns whether the version vector `held` covers all account facts that the linked nodes have announced; `None`
+    /// if no linked node has announced its facts yet.
     pub fn has_facts_of_peers(&self, held: &VersionVector) -> Option<bool> {
         let linked = self.nodes.values().filter(|known| known.is_linked());
         let mut facts = linked.filter_map(|known| known.facts.as_ref()).peekable();
@@ -201,7 +201,7 @@ impl KnownNodes {
         Some(facts.all(|facts| held.includes(facts)))
     }
 
-    /// Returns whether all linked nodes have the facts (accounts, ranks) in `held`.
+    /// Returns whether all linked nodes have the account facts that the version vector `held` covers.
     pub fn peers_have_facts(&self, held: &VersionVector) -> bool {
         let mut linked = self.nodes.values().filter(|known| known.is_linked());
         linked.all(|known| {
@@ -210,8 +210,8 @@ impl KnownNodes {
         })
     }
 
-    /// Returns the names of all nodes that were linked in the last 30 days and whose version cannot store facts
-    /// (accounts, ranks).
+    /// Returns the names of all nodes that were linked in the last 30 days and whose software version cannot store
+    /// account facts.
     pub fn without_facts(&self, now: Ts) -> Vec<String> {
         // `seen` may lack a node whose link has just opened, so add the nodes in `nodes`.
         let met = self.nodes.values().filter(|known| !known.hello.facts);
@@ -220,14 +220,14 @@ impl KnownNodes {
         names.into_iter().collect()
     }
 
-    /// Returns the links to nodes whose version cannot store facts (accounts, ranks).
+    /// Returns the links to nodes whose software version cannot store account facts.
     pub fn links_without_facts(&self) -> Vec<LinkId> {
         let old = self.nodes.values().filter(|known| !known.hello.facts);
         old.flat_map(|known| known.links.keys().copied()).collect()
     }
 
-    /// Returns all nodes that were linked in the last 30 days and have not confirmed that they have the facts
-    /// (accounts, ranks) in `held`.
+    /// Returns all nodes that were linked in the last 30 days and have not confirmed that they have the account facts
+    /// in `held`.
     pub fn missing_facts(&self, held: &VersionVector, now: Ts) -> Vec<UnconfirmedNode> {
         let confirmed = |name: &str| {
             let mut known = self.nodes.values();
@@ -254,8 +254,9 @@ impl KnownNodes {
             Some(self.now.saturating_sub(known.lost_at).as_secs())
         };
         let unconfirmed = missing.map(|(name, seen)| {
-            // `down_s` is the number of seconds since the last link to the peer ended. If that was over an hour ago, or
-            // before this node started, `down_s` is calculated from the saved time `seen`, and can be an hour too high.
+            // `down_s` is the number of seconds since the last link to the peer ended. The exact time is unknown if the
+            // link ended over an hour ago or before this node started. In that case, `down_s` is calculated from the
+            // saved time `seen`, and can be an hour too high.
             let saved = || u64::try_from((now.0 - seen.0) / 1_000_000).unwrap_or(0);
             let down_s = match is_linked(name) {
                 true => 0,
@@ -299,7 +300,8 @@ impl KnownNodes {
             && self.diverged.insert((node.to_owned(), origin.clone()))
     }
 
-    /// Returns the nodes that are linked or should be. Nodes that have shut down normally are left out.
+    /// Returns the linked nodes and the nodes that were lost unexpectedly. Leaves out nodes that have shut down
+    /// normally.
     pub(super) fn listed(&self) -> impl Iterator<Item = &KnownNode> {
         let is_listed = |known: &&KnownNode| known.is_linked() || !known.leaving;
         self.nodes.values().filter(is_listed)

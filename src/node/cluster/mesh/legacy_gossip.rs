@@ -48,9 +48,9 @@ const ADDRESSES_MAX: usize = 1024;
 /// Pause after a failed receive. The node then tries again, because the error may concern only one datagram.
 const RECEIVE_PAUSE: Duration = Duration::from_millis(100);
 
-/// Answers the datagrams that nodes with an old version send to the peer port, until `stop`. Does nothing if the UDP
-/// port is in use. `near` is the address of another node, if one is known. If this node listens on all interfaces, it
-/// announces the IP address of the interface that leads to `near`.
+/// Answers the datagrams that old-version nodes send to the peer port, until `stop` is cancelled. Does nothing if the
+/// UDP port is in use. `near` is the address of another node, if one is known. If this node listens on all interfaces,
+/// it announces the IP address of the interface that leads to `near`.
 pub(super) async fn answer_gossip(
     key: [u8; 32],
     me: Me,
@@ -112,12 +112,12 @@ struct GossipTransport(Arc<TransportState>);
 
 struct TransportState {
     key: [u8; 32],
-    /// This node's incarnation, the random number of its process.
+    /// This node's incarnation: a random id that a node draws at each start.
     me: u64,
     socket: UdpSocket,
     next_number: AtomicU64,
-    /// For each address, the incarnation of the node there: the random number of its process. Each datagram to the node
-    /// contains this number.
+    /// The incarnation (random id, new at each start) of the node at each address. Every datagram to that node contains
+    /// this id.
     incarnations: Mutex<HashMap<SocketAddr, u64>>,
 }
 

@@ -55,11 +55,11 @@ use seen_nodes::SeenNodes;
 
 pub use saved_peers::FILE_NAME;
 
-/// Interval at which a starting node checks whether it has measured the clock offsets of all linked nodes. It needs
-/// these offsets to date messages correctly.
+/// Interval at which a starting node checks whether it has measured the clock offsets of all linked nodes. The node
+/// needs these offsets to give messages correct timestamps.
 const CLOCK_POLL_INTERVAL: Duration = Duration::from_millis(5);
 
-/// The reason why the node cannot connect with other nodes. Its text is one line, for the operator.
+/// The reason why the node cannot connect with other nodes. Each error message is a single line for the operator.
 #[derive(Debug, thiserror::Error)]
 pub enum MeshError {
     #[error(
@@ -133,7 +133,7 @@ impl Engine for MeshEngine {
 }
 
 impl PeerListener {
-    /// Binds the configured port. If it is in use and the configuration allows a search, binds a free one below it.
+    /// Binds the configured port. If it is in use and `port.search` is set, binds the next free port below it.
     ///
     /// # Errors
     /// `PortInUse` if there is no free port; `CannotListen` if the system refuses the port for another reason.
@@ -264,8 +264,8 @@ fn peer_search(join: &[String], known: &[SocketAddr], peer: &PeerListener) -> Se
     }
 }
 
-/// Pushes this node's new events to the peers while its own disk is still writing them. So the disks of all nodes write
-/// at the same time, and users wait less.
+/// Pushes this node's new events to the peers before the local commit has finished. All nodes then write to their disks
+/// in parallel, which shortens the wait for the acknowledgement.
 struct EarlyPush(InputSender);
 
 impl BeforeCommit for EarlyPush {
@@ -302,8 +302,8 @@ impl Replicator for Mesh {
     fn copies(&self, placed: &WriteReceipt) -> Later<u32> {
         let (origin, seq) = (placed.place.origin.clone(), placed.place.seq);
         if placed.repeated {
-            // The client has repeated an earlier write, whose event may be in another node's log. So ask the driver:
-            // `acks` tracks only this node's own log.
+            // The client has retried a write, and the first attempt's event may be in another node's log. So ask the
+            // driver, because `acks` tracks only this node's own log.
             return self.inputs.request_copies(origin, seq);
         }
         if !self.inputs.has_peers.load(Ordering::SeqCst) {
@@ -376,9 +376,9 @@ impl Replicator for Mesh {
         Some(self.address)
     }
 
-    /// Waits until this node has tried each address that it knew at its start, and has measured the clock offsets of
-    /// the nodes that responded. A starting node does this before it serves anybody, so that it dates messages
-    /// correctly.
+    /// Waits until this node has dialed each address that it knew at its start, and has measured the clock offsets of
+    /// the nodes that responded. A starting node does this before it serves clients, so that messages get correct
+    /// timestamps.
     fn first_contact(&self) -> Later<()> {
         let (links, clock) = (self.links.clone(), Arc::clone(&self.clock));
         Box::pin(async move {

@@ -1,5 +1,5 @@
-//! Handles the frames from peers. Frames about events go to the replication core. This module processes the others, for
-//! example about presence (who is online), soft rows (rooms, names, read markers) and statistics.
+//! Handles the frames from peers. Frames about events go to the replication core. This module processes all other
+//! frames, for example those about presence, statistics and soft rows (rooms, names, read markers).
 
 use std::sync::Arc;
 
@@ -15,9 +15,9 @@ use crate::protocol::soft::SoftPage;
 use crate::protocol::{Event, Origin};
 
 impl Driver {
-    /// Returns the heartbeat frame. It tells peers the latest revisions of this node's presence (who is online), soft
-    /// rows (rooms, names, read markers) and facts (accounts, ranks). A peer that lacks changes then requests them. The
-    /// frame also contains the address of the web page that this node's bridges (servers for browsers) offer.
+    /// Returns the heartbeat frame. It contains the latest revisions of this node's presence, soft rows and account
+    /// facts, so that peers can request the changes that they lack. It also contains the URL of the web page that this
+    /// node's web bridges serve.
     pub(super) fn beat(&self) -> PeerFrame {
         PeerFrame::Beat {
             presence: self.node.place(),
@@ -36,8 +36,8 @@ impl Driver {
         }
     }
 
-    /// Processes a frame that [`handle_frame`](Driver::handle_frame) has let through: this node has the facts (accounts
-    /// and ranks) that the frame needs, or has waited for them long enough.
+    /// Processes a frame that [`handle_frame`](Driver::handle_frame) has let through. By now, this node has the account
+    /// facts that the frame depends on, or the wait for them has timed out.
     pub(super) fn process_frame(&mut self, now: Moment, link: LinkId, frame: PeerFrame) {
         let Some(origin) = self.peers.get(&link).map(|peer| peer.origin.clone()) else {
             return;
@@ -119,8 +119,8 @@ impl Driver {
         place: PresencePlace,
         soft: u64,
     ) {
-        // The `fact_gate` may be holding back presence changes from this peer until the peer's facts (accounts, ranks)
-        // arrive. These changes are not lost, so they need not be requested again.
+        // The `fact_gate` may be holding back this peer's presence changes until the peer's account facts arrive. The
+        // held-back changes are not lost, so this node need not request them again.
         let is_waiting = |peer: &LinkedPeer| peer.fact_gate.holds_presence();
         let is_waiting = self.peers.get(&link).is_some_and(is_waiting);
         if self.node.heard(origin, (!is_waiting).then_some(place)) {

@@ -1,4 +1,5 @@
-//! The last known addresses of other nodes, saved in the data folder so that a restarted node finds them by itself.
+//! The last known addresses of other nodes, saved in the data folder so that a restarted node finds its peers without
+//! `--join`.
 
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Write};
@@ -23,8 +24,8 @@ pub const FILE_NAME: &str = "peers.json";
 /// Maximum number of saved addresses; the one that was added first is dropped first.
 const PEERS_MAX: usize = 64;
 
-/// Maximum size in bytes of a saved file that the node reads. A longer file counts as damaged, and the node starts a
-/// new one.
+/// Maximum size in bytes of a saved file that the node reads. A longer file counts as damaged, and the node starts with
+/// an empty list.
 const FILE_BYTES_MAX: u64 = 64 * 1024;
 
 /// Pause between a failed attempt to write the file and the next one.
@@ -92,8 +93,8 @@ impl SavedPeers {
     }
 }
 
-/// Keeps two files in `folder` up to date until `stop`: one with the last known addresses of other nodes, and one with
-/// the nodes that were linked in the last 30 days.
+/// Keeps two files in `folder` up to date until `stop` is cancelled: one with the last known addresses of other nodes,
+/// and one with the nodes that were linked in the last 30 days.
 pub async fn keep_saved(
     mut saved: SavedPeers,
     folder: PathBuf,

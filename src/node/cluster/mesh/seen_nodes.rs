@@ -1,6 +1,6 @@
-//! Remembers which nodes belonged to the cluster in the last 30 days, and whether their version can store facts
-//! (accounts, ranks). Users can create the first fact only when all these nodes can store facts. Otherwise, a node with
-//! an older version would still let people in who were removed from the chat.
+//! Remembers which nodes belonged to the cluster in the last 30 days, and whether their software version can store
+//! account facts. The first fact may be created only when all of these nodes can store facts. Otherwise, users who were
+//! removed from the chat could still sign in on a node with an older version.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -28,14 +28,14 @@ pub struct SeenNodes(BTreeMap<String, SeenNode>);
 struct SeenNode {
     /// When the node was last linked. The time can be an hour too early, because it is updated only once an hour.
     seen: Ts,
-    /// True if the node's version can store facts (accounts, ranks).
+    /// True if the node's software version can store account facts.
     facts: bool,
 }
 
 impl SeenNodes {
-    /// Reads the file. It is missing after an upgrade from a version that cannot store facts (accounts, ranks). In that
-    /// case, the result lists the nodes in `saved_peers`. Their versions are unknown, so they are marked as unable to
-    /// store facts.
+    /// Reads the list from its file. The file is missing after an upgrade from a version that cannot store account
+    /// facts. In that case, the result lists the nodes in `saved_peers`, and marks them as unable to store facts,
+    /// because their versions are unknown.
     pub fn load(folder: &Path, now: Ts, saved_peers: impl Iterator<Item = String>) -> SeenNodes {
         let path = folder.join(FILE_NAME);
         match read_file(&path) {
@@ -89,8 +89,8 @@ impl SeenNodes {
         recent.map(|(name, node)| (name.as_str(), node.seen))
     }
 
-    /// Returns the names of the nodes that were linked in the last 30 days and whose version cannot store facts
-    /// (accounts, ranks).
+    /// Returns the names of the nodes that were linked in the last 30 days and whose software version cannot store
+    /// account facts.
     pub fn without_facts(&self, now: Ts) -> Vec<String> {
         let counts = |node: &SeenNode| !node.facts && now.0 - node.seen.0 <= REMEMBERED_US;
         let old = self.0.iter().filter(|(_, node)| counts(node));

@@ -1,6 +1,6 @@
-//! Decides when to tell the peers that this node's presence (who is online) or soft rows have changed, and when to
-//! request soft rows from the peers. Soft rows (rooms, names, read markers) are not in the event log: each node merges
-//! the other nodes' versions of a row with its own. This module does no I/O.
+//! Decides when to tell the peers that this node's presence or soft rows have changed, and when to request soft rows
+//! from the peers. Soft rows (rooms, names, read markers) are not in the event log: each node merges the other nodes'
+//! versions of a row with its own. This module does no I/O.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -9,7 +9,7 @@ use crate::node::cluster::replication::Moment;
 use crate::protocol::Origin;
 
 /// Time between two `Beat` frames when nothing changes. A `Beat` frame tells the peers the latest revisions of this
-/// node's presence (who is online) and soft rows (rooms, names, read markers).
+/// node's presence and soft rows (rooms, names, read markers).
 pub const BEAT_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Shortest time between two `Beat` frames, which tell the peers what has changed on this node. It limits the number of
@@ -23,7 +23,7 @@ pub const SOFT_ROWS_MAX: usize = 1000;
 /// Time after which an unanswered request for soft rows (rooms, names, read markers) counts as lost.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// Tracks which soft rows (rooms, names, read markers) of each other node this node has stored.
+/// Tracks, for each peer, up to which revision this node has stored the peer's soft rows (rooms, names, read markers).
 #[derive(Debug, Default)]
 pub struct SoftProgress {
     nodes: BTreeMap<Origin, NodeProgress>,
@@ -37,8 +37,8 @@ struct NodeProgress {
 }
 
 impl SoftProgress {
-    /// Handles a node's announcement that its soft rows (rooms, names, read markers) have reached revision `rev`.
-    /// Returns the revision after which to request rows; `None` if this node has all rows or waits for a response.
+    /// Handles a peer's announcement that its soft rows have reached revision `rev`. Returns the revision after which
+    /// to request rows. Returns `None` if this node has all rows, or if an earlier request is still open.
     pub fn next_request(&mut self, now: Moment, node: &Origin, rev: u64) -> Option<u64> {
         let progress = self.nodes.entry(node.clone()).or_default();
         let waits = progress.request_expires.is_some_and(|until| now < until);
@@ -49,8 +49,8 @@ impl SoftProgress {
         Some(progress.stored_rev)
     }
 
-    /// Records that this node has stored the other node's soft rows (rooms, names, read markers) up to revision
-    /// `taken`. If `more` says that the other node has further rows, returns the revision after which to request them.
+    /// Records that this node has stored the peer's soft rows up to revision `taken`. If the peer has further rows
+    /// (`more`), returns the revision after which to request them.
     pub fn rows_stored(
         &mut self,
         now: Moment,

@@ -71,7 +71,7 @@ fn a_node_that_announced_its_shutdown_is_not_listed_as_down() {
     nodes.link_up(LinkId(2), &hello(), Arc::default());
     nodes.link_down(SECOND, LinkId(2), &origin);
     assert_eq!(nodes.infos(), []);
-    // The node restarts, and its new process disappears without announcing its end.
+    // The node restarts, and its new process disappears without announcing a shutdown.
     let mut next = hello();
     next.incarnation = Incarnation(2);
     nodes.link_up(LinkId(3), &next, Arc::default());

@@ -1,9 +1,9 @@
-//! Decides when the node may acknowledge a client's write, and counts how many nodes have the event at that time.
+//! Decides when the node may acknowledge a client's write, and counts how many nodes have stored the event by then.
 //!
 //! A node sends a new event to its peers while its own disk is still writing, so all disks write at the same time.
 //! After its own commit, the node waits until enough peers have confirmed the event, for `COPIES_WAIT` at most. It
-//! waits only for peers to which it has sent the event, and which have confirmed earlier events in time. So a node
-//! without peers acknowledges at once, and a peer that hangs delays one acknowledgement, not all of them.
+//! waits for a peer only if it has sent the event to that peer and the peer has confirmed earlier events in time. So a
+//! node without peers acknowledges at once, and a peer that hangs delays one acknowledgement, not all of them.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -30,8 +30,8 @@ struct PendingAck {
     until: Moment,
 }
 
-/// Allows this node to acknowledge the events of its log `origin` up to number `up_to`. The field `copies` is the
-/// number of nodes, including this one, that have these events on disk.
+/// Allows this node to acknowledge the events of its log `origin` up to sequence number `up_to`. The field `copies` is
+/// the number of nodes, including this one, that have these events on disk.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Acknowledged {
     pub origin: Origin,
@@ -54,7 +54,7 @@ impl CopyTracker {
         }
     }
 
-    /// Records that this node has committed its own events, which are in the log `origin`, up to number `up_to`.
+    /// Records that this node has committed the events of its own log `origin` up to sequence number `up_to`.
     pub fn committed(&mut self, now: Moment, origin: &Origin, up_to: Seq) {
         self.waiting.push_back(PendingAck {
             origin: origin.clone(),
@@ -63,8 +63,8 @@ impl CopyTracker {
         });
     }
 
-    /// Returns the events that the node may acknowledge. After a peer has failed to confirm an event in time, the node
-    /// does not wait for this peer again until the peer has confirmed that event.
+    /// Returns the events that the node may acknowledge. A peer that has not confirmed an event in time is marked
+    /// `overdue`. Later acknowledgements do not wait for that peer until it has confirmed the overdue event.
     pub fn take_acknowledged(
         &mut self,
         now: Moment,

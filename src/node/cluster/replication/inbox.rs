@@ -1,5 +1,5 @@
 //! Passes peers' events to the store, each log in order and without gaps. If an event arrives before an earlier one of
-//! the same log, the node drops it, and later requests both events from a peer.
+//! the same log, the node drops the event that came too early, and later requests both events from a peer.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
@@ -20,7 +20,7 @@ pub struct Inbox {
     refusals: u32,
 }
 
-/// The last event of a log that this node has stored, and the following events that are on their way into the store.
+/// The state of one log on this node: the last committed event, and the later events that wait to be committed.
 #[derive(Debug, Default)]
 struct OriginLog {
     /// The last committed event of the log.
@@ -39,7 +39,7 @@ impl OriginLog {
 }
 
 impl Inbox {
-    /// Returns the last event of the log `origin` that is stored or on its way into the store.
+    /// Returns the highest sequence number in the log `origin` that is committed or waits to be committed.
     pub fn last_seq(&self, origin: &Origin) -> Seq {
         self.origins.get(origin).map_or(0, |log| log.next_seq() - 1)
     }
@@ -49,8 +49,8 @@ impl Inbox {
         self.handed_bytes < HANDED_BYTES_MAX / 2 && now >= self.paused_until
     }
 
-    /// Adds a peer's event to `ingest`, the list of events to store, if it is the next one of its log. Drops the event
-    /// if more than `HANDED_BYTES_MAX` bytes of events would then wait for the store.
+    /// Adds a peer's event to `ingest`, the list of events to store, if the event is the next in its log. Drops the
+    /// event if more than `HANDED_BYTES_MAX` bytes of events would then wait for the store.
     pub fn accept(&mut self, now: Moment, event: Arc<Event>, ingest: &mut Vec<Arc<Event>>) {
         let bytes = event_bytes_max(&event);
         let log = self.origins.entry(event.origin.clone()).or_default();
@@ -64,7 +64,7 @@ impl Inbox {
         }
     }
 
-    /// Records that the store has committed the events of the log `origin` up to number `seq`.
+    /// Records that the store has committed the events of the log `origin` up to sequence number `seq`.
     pub fn committed(&mut self, now: Moment, origin: &Origin, seq: Seq) {
         self.refusals = 0;
         let log = self.origins.entry(origin.clone()).or_default();

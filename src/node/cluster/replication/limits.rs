@@ -1,13 +1,12 @@
-//! Limits for the queues and waiting times of the replication between nodes. Where a limit is in bytes, an event counts
-//! with the size that [`event_bytes_max`](crate::protocol::peer::event_bytes_max) returns. This is never less than the
-//! real size.
+//! Limits for the queues and waiting times of the replication between nodes. For the limits in bytes, an event's size
+//! is the upper bound that [`event_bytes_max`](crate::protocol::peer::event_bytes_max) returns.
 
 use std::time::Duration;
 
 use crate::protocol::Seq;
 
-/// The numbers (`seq`) of all events are smaller than this, so that every JSON parser reads them exactly. The node
-/// ignores events and requests whose numbers are out of range.
+/// All sequence numbers are smaller than this, so that every JSON parser reads them exactly. The node ignores events
+/// and requests whose sequence numbers are out of range.
 pub const SEQ_END: Seq = 1 << 53;
 
 /// Longest time that the acknowledgement of a client's write waits for other nodes' disks. The node checks every 50 ms
@@ -15,15 +14,15 @@ pub const SEQ_END: Seq = 1 << 53;
 pub const COPIES_WAIT: Duration = Duration::from_millis(200);
 
 /// Interval at which a node sends its version vector to each peer. The vector names the last event of each log that the
-/// node has. If a pushed event was lost, the peer notices this by the next vector at the latest.
+/// node has. If a pushed event was lost, the peer notices the gap at the latest when the next vector arrives.
 pub const VECTOR_EVERY: Duration = Duration::from_secs(2);
 
-/// Maximum number of events that a node has pushed to a peer and the peer has not confirmed. Further events wait. The
+/// Maximum number of pushed events that one peer has not confirmed yet. At this limit, pushes to the peer pause. The
 /// limit allows 10,000 events a second if the peer confirms each within 0.1 s.
 pub const IN_FLIGHT_EVENTS_MAX: usize = 1024;
 
-/// Maximum size in bytes of the events that a node has pushed to a peer and the peer has not confirmed. Further events
-/// wait.
+/// Maximum size in bytes of the pushed events that one peer has not confirmed yet. At this limit, pushes to the peer
+/// pause.
 pub const IN_FLIGHT_BYTES_MAX: usize = 4 * 1024 * 1024;
 
 /// If a peer does not confirm a pushed event within this time, the event counts as lost, and the node sends it again.
@@ -59,15 +58,13 @@ pub const REFUSED_PAUSE_MAX: Duration = Duration::from_secs(8);
 /// Maximum number of logs from which the node requests missing events at the same time.
 pub const PULLS_MAX: usize = 8;
 
-/// Time after which the node sends an unanswered request for events to another peer.
+/// If a peer does not answer a request for events within this time, the node asks another peer.
 pub const PULL_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// After a peer has failed to answer a request for events, the node does not ask this peer for the same log for this
-/// long.
+/// How long the node avoids requesting a log's events from a peer that did not answer the last such request.
 pub const AVOID_FOR: Duration = Duration::from_secs(10);
 
-/// After a peer has sent an empty answer to a request for events, the node does not ask this peer for the same log for
-/// this long.
+/// How long the node avoids requesting a log's events from a peer that answered the last such request with no events.
 pub const AVOID_EMPTY_FOR: Duration = Duration::from_millis(500);
 
 /// A node prefers to request missing events from the node that wrote them. If the writer is linked but has not
@@ -81,6 +78,6 @@ pub const PIECE_EVERY: Duration = Duration::from_secs(10);
 /// Number of events in one piece of a log. Nodes compare their copies piece by piece.
 pub const PIECE_EVENTS: u64 = 1024;
 
-/// Maximum number of one peer's requests for events that the store handles at the same time. Further ones get no
-/// answer, and the peer repeats them.
+/// Maximum number of concurrent store reads for one peer's `Pull` frames. Further requests get no answer, and the peer
+/// repeats them.
 pub const READS_MAX: usize = PULLS_MAX;

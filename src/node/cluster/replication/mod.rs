@@ -61,15 +61,15 @@ pub enum Effect {
     /// Store these events in this order, and then report the result through `Replication::committed`, `gap` or
     /// `refused`.
     Ingest(Vec<Arc<Event>>),
-    /// Read from the store up to `limit` events of the log `origin`, starting after number `after`, and pass them to
-    /// `Replication::served`. The replication core then sends them to the peer behind the link `to`.
+    /// Read from the store up to `limit` events of the log `origin`, starting after sequence number `after`, and pass
+    /// them to `Replication::served`. The replication core then sends them to the peer behind the link `to`.
     Read {
         to: LinkId,
         origin: Origin,
         after: Seq,
         limit: usize,
     },
-    /// Hash the events of the log `origin` with the numbers from `after + 1` to `up_to`, and pass the hash to
+    /// Hash the events of the log `origin` with the sequence numbers from `after + 1` to `up_to`, and pass the hash to
     /// `Replication::hashed`. With `of: Some(link)`, the core compares this hash with the hash from that link's peer.
     /// With `of: None`, the core sends the hash to all peers.
     Hash {
@@ -82,9 +82,9 @@ pub enum Effect {
     Diverged { link: LinkId, piece: Piece },
     /// Acknowledge the writes of this node's clients, up to the event that [`Acknowledged`] names.
     Acknowledge(Acknowledged),
-    /// Start a new log for this node's writes. A peer has events of this node's own log that this node lacks, so this
-    /// node's store was restored to an earlier state. In the old log, new events would get the numbers of the lost
-    /// ones.
+    /// Start a new log for this node's writes. A peer has more of this node's own log than this node has, which means
+    /// that this node's store was restored to an earlier state. In the old log, new events would reuse the sequence
+    /// numbers of the lost events.
     OwnLogIsBehind { held: Seq, peer_holds: Seq },
 }
 
@@ -105,8 +105,8 @@ pub struct Replication {
 }
 
 impl Replication {
-    /// Creates the core of a node whose store writes the log `origin`, and has the events in `held`. `copies` is the
-    /// number of nodes that should have an event before this node acknowledges the event.
+    /// Creates the core of a node. `origin` is the node's own log, and `held` is the version vector of its store.
+    /// `copies` is the number of nodes that should have an event before this node acknowledges the event.
     pub fn new(origin: Origin, held: VersionVector, copies: u32) -> Replication {
         let mut inbox = Inbox::default();
         for (of, seq) in held.iter() {
@@ -182,10 +182,9 @@ impl Replication {
         self.push_new(now)
     }
 
-    /// Records that the store now writes this node's events to the new log `origin`. The store starts a new log if, for
-    /// example, the old one was restored to an earlier state, or peers received an event that this node then failed to
-    /// commit. If this node lacks events of its old log, it now pulls them from peers, like those of any other node's
-    /// log.
+    /// Records that the store now writes this node's events to the new log `origin`. For example, the store starts a
+    /// new log if the old log was restored to an earlier state, or if a commit failed after its events were pushed to
+    /// peers. From now on, this node pulls missing events of the old log from peers, as for any other node's log.
     pub fn begin_origin(&mut self, now: Moment, origin: Origin) -> Vec<Effect> {
         let old = std::mem::replace(&mut self.origin, origin);
         self.recent.forget_after(&old, self.held.get(&old));
@@ -267,9 +266,9 @@ impl Replication {
         let last = events.last().map_or(after, |event| event.seq);
         peer.mark_sent(&origin, last);
         if origin == self.origin {
-            // Raise `handed_out`, even if `committed` has not been called for these events yet. Otherwise, when the
-            // peer reports them in its next version vector, this node would conclude that it has lost events of its own
-            // log.
+            // Raise `handed_out`, even if `committed` has not been called for these events yet. Otherwise the peer's
+            // next version vector would exceed `handed_out`, and this node would conclude that it has lost events of
+            // its own log.
             self.handed_out = self.handed_out.max(last);
         }
         let held = self.held.get(&origin).max(last);
@@ -357,7 +356,7 @@ impl Replication {
     }
 
     /// Call this after each commit. Returns the clients' writes that the node may now acknowledge. `before` is the
-    /// number of the last event that this node's own log had before the commit.
+    /// highest sequence number in this node's own log before the commit.
     fn own_committed(&mut self, now: Moment, before: Seq) -> Vec<Effect> {
         let held = self.held.get(&self.origin);
         self.handed_out = self.handed_out.max(held);
@@ -421,8 +420,7 @@ impl Replication {
         effects
     }
 
-    /// Returns the logs of which this node lacks events: a peer has them, and they are not on their way into this
-    /// node's store.
+    /// Returns the logs in which a peer has events that this node has neither committed nor queued for its store.
     fn missing_origins(&self) -> BTreeSet<Origin> {
         let mut wanted = BTreeSet::new();
         for peer in self.peers.values() {

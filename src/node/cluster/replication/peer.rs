@@ -18,7 +18,7 @@ pub struct Peer {
     /// The events that the peer has confirmed. It is `None` until the peer sends its first version vector, which names
     /// the events that the peer has. Before that, this node pushes nothing.
     pub held: Option<VersionVector>,
-    /// The last event of the peer's own log that the peer has pushed. This node may request events up to this one, even
+    /// The highest `seq` that the peer has pushed from its own log. This node may request events up to this `seq`, even
     /// if the peer has not committed them yet.
     pub pushed: Seq,
     /// The logs of the nodes to which the peer has a link. The peer gets new events of these logs directly from those
@@ -117,8 +117,7 @@ impl Peer {
         *due = (*due).max(seq);
     }
 
-    /// Returns whether the peer has no `overdue` event: one that it failed to confirm in time, and still has not
-    /// confirmed.
+    /// Returns false if the peer has missed the deadline to confirm an event, and still has not confirmed that event.
     pub fn is_prompt(&self) -> bool {
         self.overdue.is_none()
     }
@@ -129,9 +128,9 @@ impl Peer {
         *sent = (*sent).max(seq);
     }
 
-    /// Returns frames with the recent events that the peer lacks, up to the limit of unconfirmed events. If `recent` no
-    /// longer has the next event that the peer needs, the peer has to request this event. `own` is this node's log,
-    /// whose events go to every peer. The events of another node's log go only to peers that have no link to that node.
+    /// Returns `Push` frames with the recent events that the peer lacks, up to the limit of unconfirmed events. If the
+    /// next event that the peer needs is no longer in `recent`, the peer has to pull it. Events of this node's log,
+    /// `own`, go to every peer. Events of a third node's log go only to peers that have no link to that third node.
     pub fn next_pushes(
         &mut self,
         now: Moment,

@@ -1,5 +1,5 @@
-//! Handles the frames from peers that concern events: version vectors (which events a peer has), pushed events and
-//! their confirmations, requests for events and the answers to them, and hashes with which nodes compare their logs.
+//! Handles the replication frames from peers: version vectors, pushed events and their confirmations, requests for
+//! missing events and their answers, and the hashes with which nodes compare their logs.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -117,8 +117,8 @@ impl Replication {
                 continue;
             }
             if event.origin == peer.origin {
-                // `peer.held` contains only events that the peer has stored. The peer pushes its own events before they
-                // are on its disk, so do not add them to `peer.held`.
+                // The peer pushes its own events before they are on its disk. So do not add them to `peer.held`, which
+                // covers only stored events.
                 peer.pushed = peer.pushed.max(event.seq);
             } else if let Some(peer_held) = &mut peer.held {
                 peer_held.advance(&event.origin, event.seq);

@@ -34,8 +34,8 @@ pub struct Candidate {
 }
 
 impl Pulls {
-    /// Returns the peer from which to request the events of the log `origin` that follow number `after`; `None` to
-    /// request nothing now. The node that writes the log is the first choice. If the writer is linked but has not
+    /// Chooses the peer to ask for the events of the log `origin` after sequence number `after`. Returns `None` if no
+    /// peer should be asked now. The node that writes the log is the first choice. If the writer is linked but has not
     /// announced the events yet, other peers are asked only after `FIRST_HAND_GRACE`.
     pub fn choose(
         &mut self,
@@ -76,8 +76,8 @@ impl Pulls {
         Some(of)
     }
 
-    /// Handles a peer's answer to the request for events of the log `origin` after number `after`. `useful` says
-    /// whether the answer contained valid events. If it did, this node may ask the peer again at once, even if the
+    /// Handles a peer's answer to the request for events of the log `origin` after sequence number `after`. `useful`
+    /// says whether the answer contained valid events. If it did, this node may ask the peer again at once, even if the
     /// answer came after the timeout: the network may just be slow.
     pub fn handle_response(
         &mut self,

@@ -1,9 +1,9 @@
 //! Keeps the most recent events in memory, so that the node can push them to peers without reading its store.
 //!
-//! This node pauses its pushes to a peer that has too many unconfirmed events. Without this buffer, it could not
-//! continue them, and the peer would have to pull the skipped events. The peer notices the gap only by the next version
-//! vector, up to two seconds later. Until then, clients would get acknowledgements for messages that only one node has
-//! stored.
+//! The buffer also lets the node resume pushing after a pause, which occurs when a peer has too many unconfirmed
+//! events. Without the buffer, the peer would have to pull the skipped events, and it would notice the gap only from
+//! the next version vector, up to two seconds later. Until then, clients would get acknowledgements for messages that
+//! only one node has stored.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
@@ -17,8 +17,7 @@ use crate::protocol::{Event, Origin, Seq};
 #[derive(Debug, Default)]
 pub struct RecentEvents {
     logs: BTreeMap<Origin, VecDeque<Arc<Event>>>,
-    /// The name of the log of each event in memory, in the order in which the events were added. It shows which event
-    /// to remove first.
+    /// The eviction order: one entry for each event in memory, oldest first. An entry is the name of the event's log.
     order: VecDeque<Origin>,
     bytes: usize,
 }
@@ -44,7 +43,7 @@ impl RecentEvents {
         }
     }
 
-    /// Returns the event with the number `seq` in the log `origin`, if it is still in memory.
+    /// Returns the event with the sequence number `seq` in the log `origin`, if it is still in memory.
     pub fn get(&self, origin: &Origin, seq: Seq) -> Option<&Arc<Event>> {
         let log = self.logs.get(origin)?;
         let index = seq.checked_sub(log.front()?.seq)?;
@@ -56,7 +55,7 @@ impl RecentEvents {
         self.logs.keys()
     }
 
-    /// Removes the events of the log `origin` whose numbers are greater than `seq`.
+    /// Removes the events of the log `origin` whose sequence numbers are greater than `seq`.
     pub fn forget_after(&mut self, origin: &Origin, seq: Seq) {
         let Some(log) = self.logs.get_mut(origin) else {
             return;
@@ -110,7 +109,7 @@ mod tests {
         let mut recent = RecentEvents::default();
         let [one, other] = ["n1-a", "n2-b"].map(|origin| Origin::parse(origin).unwrap());
         for round in 0..100 {
-            // Each round skips 90 numbers in the log `one`, so that this log gets a gap.
+            // Each round skips 90 sequence numbers in the log `one`, so that this log gets a gap.
             for seq in 1..=10 {
                 recent.push(&event(&one, round * 100 + seq));
                 recent.push(&event(&other, round * 10 + seq));

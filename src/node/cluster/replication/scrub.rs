@@ -1,5 +1,5 @@
-//! Continuously compares the node's logs with the peers' copies, one piece at a time. This finds copies that a disk or
-//! a person has changed.
+//! Continuously compares the node's logs with the peers' copies, one piece at a time. This detects copies that were
+//! corrupted on disk or edited by hand.
 //!
 //! At each interval, a node hashes the next piece of a log and sends the hash to its peers. Each peer hashes the same
 //! piece of its own copy, and raises an alarm if the two hashes differ. The nodes repair nothing: a person has to
@@ -17,8 +17,8 @@ use crate::protocol::{Origin, Seq, VersionVector};
 pub struct Scrub {
     every: Duration,
     due: Moment,
-    /// The log of the piece that was hashed last, and the number of the piece's last event. The next piece begins after
-    /// this event. After the end of a log, the next log follows, and after the last log the first one.
+    /// The log and sequence number at which the last hashed piece ended. The next piece begins there. At the end of a
+    /// log, the comparison moves on to the next log, and wraps around after the last log.
     last: Option<(Origin, Seq)>,
     /// For each link, the piece that this node is comparing: the peer has sent its hash, and this node is calculating
     /// its own.
@@ -35,8 +35,8 @@ impl Scrub {
         }
     }
 
-    /// Returns the next piece of a log to hash, if one is due: the log's name, the number of the event before the
-    /// piece, and the number of the piece's last event.
+    /// Returns the next piece of a log to hash, if one is due, as `(origin, after, up_to)`. The piece consists of the
+    /// events from `after + 1` to `up_to`.
     pub fn next_piece(&mut self, now: Moment, held: &VersionVector) -> Option<(Origin, Seq, Seq)> {
         if now < self.due {
             return None;

@@ -64,7 +64,7 @@ pub struct TestCluster {
     /// The latest arrival time in each direction of a link. A frame that is sent later must not arrive earlier, because
     /// links keep the order.
     arrivals: BTreeMap<(usize, LinkId), Moment>,
-    /// Open links, by the nodes that they connect.
+    /// The open links. The key is the pair of nodes that a link connects.
     pub links: BTreeMap<(usize, usize), LinkId>,
     sent: u64,
     pub frames_seen: BTreeMap<&'static str, usize>,
@@ -129,8 +129,8 @@ impl TestCluster {
                 self.apply_effects(node, effects);
             }
             for node in 0..self.nodes.len() {
-                // A real store commits all waiting events together. So this simulated store commits all of them now, or
-                // waits and commits none.
+                // A real store commits all waiting events together. So this simulated store randomly commits either all
+                // of them or none in this step.
                 if !self.nodes[node].queue.is_empty() && self.rng.below(3) > 0 {
                     let events = self.nodes[node].queue.drain(..).flatten().collect();
                     self.store(node, events);

@@ -130,7 +130,8 @@ fn a_node_confirms_pushed_events_to_the_peer_once_they_are_stored() {
         held: vector(&[(1, 2)]),
     };
     let confirmed = frames(core.committed(SECOND, &stored));
-    // The node confirms events that it has already stored again, because the first confirmation may have been lost.
+    // If a peer pushes already stored events, the node confirms them again, because the first confirmation may have
+    // been lost.
     let again = frames(core.receive(SECOND, link, push([1, 2])));
     assert_eq!((&confirmed, &again), (&vec![told], &confirmed));
 }

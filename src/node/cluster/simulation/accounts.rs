@@ -1,7 +1,7 @@
-//! The accounts of a simulated process, and their exchange with the other nodes. The accounts follow from facts:
-//! decisions about people, such as a removal. This module runs the real account store. It also runs the real code of
-//! `cluster::mesh` that requests facts and tracks which nodes can store them. It replaces only `mesh::driver`, the task
-//! that runs this code in a node.
+//! Runs the accounts of a simulated process, and replicates them to the other nodes. The accounts are derived from
+//! facts, which record decisions such as the removal of a user. This module runs the real account store. It also runs
+//! the real code of `cluster::mesh` that requests facts and tracks which nodes can store them. It replaces only
+//! `mesh::driver`, the task that runs this code in a node.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::future::{Future, ready};
@@ -31,7 +31,7 @@ use crate::protocol::{Origin, Ts, VersionVector};
 /// Time between two calls of `AccountProcess::tick`.
 const TICK_INTERVAL: Duration = Duration::from_millis(50);
 
-/// Facts (decisions about people) to write to the disk.
+/// Account facts to write to the disk.
 pub struct FactWrite {
     pub facts: Vec<Arc<Fact>>,
     /// True if this node has made the facts, false if a peer has sent them.
@@ -39,10 +39,10 @@ pub struct FactWrite {
     pub reply: oneshot::Sender<Result<bool, StoreError>>,
 }
 
-/// Queues the facts (decisions about people) that the account store writes, until the simulated disk takes them.
+/// Queues the account facts that the account store writes, until the simulated disk takes them.
 #[derive(Clone)]
 pub struct FactWrites {
-    /// The name (origin) of the log in which this node numbers its facts. It changes when the node starts a new log.
+    /// The origin (log name) that this node's new facts carry. It changes when the node starts a new log.
     origin: Arc<Mutex<Origin>>,
     queue: Arc<Mutex<VecDeque<FactWrite>>>,
 }
@@ -70,9 +70,9 @@ pub enum AccountOutput {
         frame: PeerFrame,
     },
     EndLink(LinkId),
-    /// The node has lost facts (decisions about people) that it made, so it must start a new log.
+    /// The node has lost account facts that it created itself, so it must start a new log.
     FactsLost,
-    /// The node confirms this decision to the person who made it.
+    /// The node has stored this fact, and confirms it to the user who requested it.
     Confirmed(Arc<Fact>),
     Refused(DecideError),
 }
@@ -89,10 +89,10 @@ pub struct AccountProcess {
     output: Vec<AccountOutput>,
     beat_timer: BeatTimer,
     next_tick: Moment,
-    /// True if this node has new facts (decisions about people), and has not told its peers yet.
+    /// True if this node has new account facts, and has not told its peers yet.
     has_news: bool,
-    /// True if this node has facts (decisions about people). The network then refuses links between this node and nodes
-    /// that cannot store facts.
+    /// True if this node has account facts. The network then refuses links between this node and nodes that cannot
+    /// store facts.
     pub has_facts: bool,
 }
 
@@ -178,8 +178,8 @@ impl Replicator for Peers {
 }
 
 impl AccountProcess {
-    /// Starts the accounts with the facts (decisions about people) in `stored`, which were on the disk. `nodes` lists
-    /// the other nodes that this node knew before it restarted.
+    /// Starts the account store with `stored`, the facts that were on the disk. `nodes` lists the other nodes that this
+    /// node knew before it restarted.
     pub fn start(
         stored: Vec<Arc<Fact>>,
         origin: Origin,
@@ -209,8 +209,8 @@ impl AccountProcess {
         look(&mut lock(&self.peers.nodes))
     }
 
-    /// Returns the nodes whose version cannot store decisions about people. While there are any, nobody can make such
-    /// decisions.
+    /// Returns the nodes whose software version cannot store account facts. While there are any, no fact can be
+    /// created.
     pub fn nodes_without_facts(&self) -> Vec<String> {
         self.peers.nodes_without_facts()
     }
@@ -220,12 +220,12 @@ impl AccountProcess {
         self.peers.clock.now()
     }
 
-    /// Returns whether the process is still storing decisions about people.
+    /// Returns whether the process is still storing account facts.
     pub fn is_busy(&self) -> bool {
         !self.running.is_empty()
     }
 
-    /// Makes a decision about people, for example removes somebody from the chat.
+    /// Creates an account fact, for example the removal of a user from the chat.
     pub fn decide(&mut self, by: Author, changes: Vec<Change>) {
         let (store, writes) = (Arc::clone(&self.store), self.writes.clone());
         let now = self.now();
@@ -293,8 +293,8 @@ impl AccountProcess {
         std::mem::take(&mut self.output)
     }
 
-    /// Does what a real node does regularly: it allows sign-ins once it has caught up with its peers' facts (decisions
-    /// about people), and tells the peers which facts it has.
+    /// Does the periodic work of a real node. Allows sign-ins once this node has received its peers' account facts, and
+    /// tells the peers which facts this node has.
     fn tick(&mut self, uptime: Moment) {
         if !self.store.is_current() && !lacks_facts(&self.peers, &self.store.held(), uptime) {
             self.store.set_current();

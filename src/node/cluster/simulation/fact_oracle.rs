@@ -1,6 +1,6 @@
-//! Checks the facts (decisions about people) of all nodes: that no node loses a confirmed one, that all nodes agree in
-//! the end, and that the accounts follow from the facts by the documented rules. The checks implement these rules in a
-//! simpler way than the nodes do.
+//! Checks the account facts of all nodes. No node may lose a confirmed fact, all nodes must agree in the end, and the
+//! accounts must follow from the facts by the documented rules. The checks implement these rules in a simpler way than
+//! the nodes do.
 
 use std::sync::Arc;
 
@@ -9,16 +9,16 @@ use crate::node::account_store::AccountStore;
 use crate::protocol::fact::{Author, Change, Fact, Rank, RoomRole};
 use crate::protocol::{RoomName, Ts, Uid, VersionVector};
 
-/// A decision about people that a node has confirmed to the person who made it.
+/// An account fact that a node has confirmed to its author.
 struct ConfirmedFact {
     fact: Arc<Fact>,
-    /// True if the only disk that had this decision was restored to an earlier state. All nodes may then lack the
-    /// decision.
+    /// True if the only disk that had this fact was restored to an earlier state. It is then no error if all nodes lack
+    /// the fact.
     lost_with_disk: bool,
 }
 
 pub struct FactOracle {
-    /// For each node, the facts (decisions about people) on its disk.
+    /// For each node, the account facts on its disk.
     stored: Vec<VersionVector>,
     /// For each node, the number of changes of its accounts ([`AccountStore::revision`]) at the last check. The
     /// accounts are checked again when this number has changed.
@@ -49,7 +49,7 @@ impl FactOracle {
         self.stored.iter().all(|held| *held == self.stored[0])
     }
 
-    /// Records that a node has confirmed a decision about people to the person who made it.
+    /// Records that a node has confirmed an account fact to its author.
     pub fn confirmed(&mut self, fact: Arc<Fact>) {
         self.confirmed.push(ConfirmedFact {
             fact,
@@ -57,13 +57,13 @@ impl FactOracle {
         });
     }
 
-    /// Records the facts (decisions about people) that a node has on its disk when it starts.
+    /// Records the account facts that a node has on its disk when it starts.
     pub fn started(&mut self, node: usize, accounts: &AccountStore) {
         self.stored[node] = accounts.held();
         self.revisions[node] = accounts.revision();
     }
 
-    /// Checks the accounts of a node, if it has stored new decisions about people since the last check.
+    /// Checks the accounts of a node, if it has stored new facts since the last check.
     pub fn check_accounts(&mut self, node: usize, accounts: &AccountStore) {
         let revision = accounts.revision();
         if self.revisions[node] == revision {
@@ -83,8 +83,7 @@ impl FactOracle {
         }
     }
 
-    /// Records that a node's disk was restored to an earlier state. Decisions about people that only this disk had are
-    /// lost for good.
+    /// Records that a node's disk was restored to an earlier state. Facts that only this disk had are lost for good.
     pub fn disk_restored(&mut self, node: usize) {
         for ConfirmedFact {
             fact,
@@ -168,8 +167,8 @@ fn wrong_members(accounts: &AccountStore) -> Vec<(RoomName, Uid)> {
     out
 }
 
-/// Returns the users who must be out of the chat, or out of a private room, according to all valid decisions. For each
-/// relevant change, `is_out` returns the affected user, with true for a removal and false for a readmission.
+/// Returns the users who, according to all valid facts, are removed from the chat or from a private room. `is_out` maps
+/// a change to the affected user and a flag: true for a removal, false for a readmission.
 fn who_is_out<T: PartialEq>(
     accounts: &AccountStore,
     is_out: impl Fn(&Change) -> Option<(T, bool)>,
@@ -192,8 +191,8 @@ fn who_is_out<T: PartialEq>(
     standing.map(|(_, who, _)| who).collect()
 }
 
-/// Checks with a simple rule which facts are void, and returns the errors. The rule: a decision that needs a rank is
-/// void if its author lost this rank concurrently, that is, on a node that had not received the decision yet.
+/// Checks the list `void` against a simple rule, and returns the errors. By this rule, a fact that requires a rank is
+/// void if its author lost the rank concurrently, that is, on a node that had not received the fact yet.
 fn wrongly_counted(facts: &[Arc<Fact>], void: &[Arc<Fact>]) -> Vec<String> {
     let mut wrong = Vec::new();
     for fact in facts {
@@ -229,8 +228,8 @@ fn wrongly_counted(facts: &[Arc<Fact>], void: &[Arc<Fact>]) -> Vec<String> {
     wrong
 }
 
-/// Returns the decisions that took away the rank that the author of `fact` needed for it. Includes only decisions that
-/// were made on a node that had not received `fact` yet.
+/// Returns the facts that took the required rank away from the author of `fact`. Includes only facts from nodes that
+/// had not received `fact` yet.
 fn losses<'a>(fact: &Fact, facts: &'a [Arc<Fact>]) -> Vec<&'a Arc<Fact>> {
     let Author::Rank { uid, rank } = &fact.by else {
         return Vec::new();

@@ -1,5 +1,5 @@
-//! Plans the faults of a simulation, and their times, from its seed. All faults end before the simulation does. The
-//! oracle, which checks the nodes, can then also check whether they have recovered.
+//! Plans the faults of a simulation, and their times, from its seed. All faults end before the simulation does. So the
+//! final checks can also verify that the nodes have recovered.
 
 use std::time::Duration;
 
@@ -89,7 +89,7 @@ fn partition(chance: &mut Rng, nodes: usize) -> Vec<(usize, usize)> {
     pairs(nodes).filter(|(a, b)| side[*a] != side[*b]).collect()
 }
 
-/// Picks random pairs of nodes between which frames get lost in one direction.
+/// Picks random pairs of nodes. The network drops the frames from the first node of each pair to the second.
 fn one_way_cuts(chance: &mut Rng, nodes: usize) -> Vec<(usize, usize)> {
     pairs(nodes).filter(|_| chance.one_in(3)).collect()
 }

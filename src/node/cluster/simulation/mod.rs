@@ -3,14 +3,14 @@
 //! events.
 //!
 //! The simulation runs the nodes' real code: the store on SQLite, the clock, the replication core, the accounts with
-//! their exchange between nodes, and the function with which readers fetch missed events. A simplified store would hide
-//! errors: the real one merges events in SQL, where errors are most likely. The simulation replaces only what surrounds
+//! their exchange between nodes, and the function with which readers fetch missed events. A mock store would hide bugs,
+//! because the real store merges events in SQL, where bugs are most likely. The simulation replaces only what surrounds
 //! this code: the network between nodes, their disks, clocks and crashes, and the users who write, read, and promote or
 //! remove each other.
 //!
 //! Reading order: `world` (time and events), `node` (a process: store and core), `accounts` (its accounts), `network`
 //! (links), `faults` (the plan of faults), `writers`, `readers` and `people` (users), `oracle` and `fact_oracle` (the
-//! checks that nothing acknowledged gets lost), `trace` (a text for the person who examines a failure).
+//! checks that nothing acknowledged gets lost), `trace` (a text log for debugging a failure).
 
 mod accounts;
 mod fact_oracle;

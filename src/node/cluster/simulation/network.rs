@@ -1,8 +1,8 @@
 //! Simulates the links between nodes.
 //!
 //! If the network is cut in one direction, it drops all frames in that direction. After a while, both nodes notice this
-//! and close the link. A bad network also loses, duplicates and reorders single frames. TCP would not do this. But a
-//! real node drops frames when a queue is full and sends them again later, which has the same effects.
+//! and close the link. A bad network also loses, duplicates and reorders single frames. TCP never does that, but real
+//! nodes cause the same effects: they drop frames when a queue is full, and send them again later.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -132,7 +132,8 @@ impl Network {
         arrived
     }
 
-    /// Closes a node's end of a link if the node has received nothing for long, or if the other end is closed.
+    /// Closes a node's end of a link if the node has received nothing for `NOTICED_AFTER`, or if the other end is
+    /// closed.
     fn give_up(&mut self, now: Moment) -> Vec<(usize, Arrival)> {
         let silent: Vec<(usize, usize)> = self
             .ends

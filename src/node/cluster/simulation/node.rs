@@ -18,8 +18,7 @@ use crate::node::store::{
 };
 use crate::protocol::{Event, Origin, Seq, Ts};
 
-/// The number of a simulated writer that waits for a response, and the number of the writer's attempt to send the
-/// event.
+/// Identifies one attempt to write an event: the index of the simulated writer, and the attempt's number.
 pub type AttemptId = (usize, u64);
 
 /// A request to the store.
@@ -38,8 +37,7 @@ struct Transaction {
     placed: Vec<(AttemptId, Result<WriteReceipt, StoreError>)>,
     ingested: Vec<(Vec<Arc<Event>>, Ingested)>,
     committed: Vec<Committed>,
-    /// The results of the requests to store facts (decisions about people), each with the channel on which the
-    /// requester waits for it.
+    /// For each request to store account facts: the reply channel, and the result to send on it.
     facts: Vec<(oneshot::Sender<Result<bool, StoreError>>, bool)>,
 }
 
@@ -60,14 +58,14 @@ pub struct Process {
     clock: Arc<ManualClock>,
     pub store: SimulatedStore,
     pub core: Replication,
-    /// `None` if the process runs an old version, which cannot store facts (accounts, ranks).
+    /// `None` if the process runs an old version, which cannot store account facts.
     pub accounts: Option<AccountProcess>,
     pub started: Moment,
     requests: VecDeque<Request>,
     transaction: Option<Transaction>,
     wants_new_origin: bool,
-    /// Writers who wait until enough nodes have stored their event. The `Moment` is the deadline for the answer, but
-    /// applies only to repeated writes. For a first write, the replication core enforces the deadline.
+    /// Writers who wait until enough nodes have stored their event. The `Moment` is the deadline for the answer to a
+    /// retried write. For a first attempt, the replication core enforces the deadline.
     pub waiting: Vec<(AttemptId, WriteReceipt, Moment)>,
     next_tick: Moment,
 }
@@ -78,14 +76,14 @@ pub struct Node {
     pub clock: Arc<ManualClock>,
     /// How far the wall clock is ahead of the true time, in microseconds.
     pub wall_error: i64,
-    /// How far the process's clock is ahead of the true time, in microseconds. A process keeps the error that the wall
-    /// clock had at its start.
+    /// How far the process's clock is ahead of the true time, in microseconds. It equals the error that the wall clock
+    /// had when the process started.
     clock_error: i64,
     discipline: Discipline,
     pub process: Option<Process>,
-    /// True if the node's processes run an old version, which cannot store facts (accounts, ranks).
+    /// True if the node's processes run an old version, which cannot store account facts.
     pub is_old: bool,
-    /// The nodes that the last process knew. The next process continues with this list.
+    /// The list of known nodes, kept across restarts of this node's process.
     known_nodes: KnownNodes,
 }
 
@@ -150,8 +148,8 @@ impl Node {
         }
     }
 
-    /// Installs the new version, which can store facts (accounts, ranks). Like a real node after an upgrade, this node
-    /// assumes at first that the nodes named in `others` cannot store facts.
+    /// Installs the new version, which can store account facts. Like a real node after an upgrade, this node assumes at
+    /// first that the nodes named in `others` cannot store facts.
     pub fn upgrade(&mut self, others: &[String]) {
         self.is_old = false;
         for name in others {
@@ -229,7 +227,7 @@ impl Process {
             let output = accounts.step(uptime);
             said.extend(output.into_iter().map(ProcessOutput::Account));
         }
-        // A node waits briefly for the other nodes' clocks before it serves anybody.
+        // A node waits briefly for the other nodes' clocks before it serves clients.
         let serves = self.core.has_peers() || self.uptime(now) >= FIRST_CONTACT_MAX;
         if serves
             && self.transaction.is_none()

@@ -16,7 +16,8 @@ struct AckedEvent {
     new_event: NewEvent,
     position: Place,
     copies: u32,
-    /// True if the only disk that had the event was restored to an earlier state. All nodes may then lack the event.
+    /// True if the only disk that had the event was restored to an earlier state. It is then no error if all nodes lack
+    /// the event.
     lost_with_disk: bool,
 }
 
@@ -24,13 +25,14 @@ pub struct Oracle {
     /// For each node, the last event of each log on its disk.
     durable: Vec<VersionVector>,
     /// For each node, the timestamps of the events that it has stored since its process started. When the node writes a
-    /// new event, the event's timestamp must be later than all of these. Only timestamps far ahead of the node's clock
-    /// do not count, because they come from a wrong clock.
+    /// new event, the event's timestamp must be later than all of these. The check ignores timestamps that are far
+    /// ahead of the node's clock, because they come from a wrong clock.
     seen: Vec<BTreeSet<i64>>,
     acked: Vec<AckedEvent>,
     /// For each event, the id of the message that it creates or changes.
     written: BTreeMap<(Origin, Seq), MessageId>,
-    /// Messages that lost events for good when a disk was restored. Readers may still show them as they were before.
+    /// Messages of which some events were lost for good when a disk was restored. Readers may still show the versions
+    /// from before the loss.
     lost_messages: BTreeSet<MessageId>,
     violations: Vec<String>,
     clocks_were_wrong: bool,
@@ -244,7 +246,7 @@ impl Oracle {
     }
 }
 
-/// All events of a store. From these events, the checks calculate what the store should show.
+/// All events of a store. From these events, the checks calculate which messages the store should return.
 struct Log {
     events: Vec<Event>,
     nonces: BTreeSet<(Uid, Nonce)>,
@@ -270,8 +272,8 @@ impl Log {
         Log { events, nonces }
     }
 
-    /// Returns each event once. If a writer has sent it to several nodes, several logs may have it; this returns the
-    /// copy with the smallest position (timestamp, log, number).
+    /// Returns the events without duplicates. An event that a writer has sent to several nodes can be in several logs;
+    /// the result has the copy with the smallest `(ts, origin, seq)`.
     fn effective_events(&self) -> Vec<&Event> {
         let mut standing: BTreeMap<(&Uid, &Nonce), &Event> = BTreeMap::new();
         for event in &self.events {

@@ -1,5 +1,5 @@
-//! Simulated owners, administrators, members and guests, who make decisions such as promoting or removing each other. A
-//! node gets only decisions that are allowed by the ranks as this node knows them.
+//! Simulated owners, administrators, members and guests, who make decisions such as promoting or removing each other.
+//! Each decision is submitted to one node, and is allowed by the ranks that this node has stored.
 
 use super::Rng;
 use crate::node::facts::{Account, Accounts, DeviceSignIn};
@@ -11,7 +11,7 @@ use crate::protocol::{RoomName, Ts, Uid, UserName};
 
 const PEOPLE: [&str; 7] = ["olga", "dora", "anna", "adam", "bob", "carol", "kim"];
 
-/// Time for which a ticket (a code that signs somebody in) is valid, in microseconds. Tickets expire during the
+/// How long a ticket (a sign-in code) is valid, in microseconds. The time is so short that tickets expire during the
 /// simulation.
 const TICKET_US: i64 = 10_000_000;
 
@@ -169,7 +169,7 @@ fn role_in_leads(uid: Uid, role: RoomRole) -> Change {
     }
 }
 
-/// Returns a decision of somebody in the private room. Managers change the roles of others, or add and take out people.
+/// Returns a random decision by a user in the private room. Managers add users, remove them, or change their roles.
 /// Members can only leave.
 fn room_decision(accounts: &Accounts, chance: &mut Rng) -> Option<(Author, Vec<Change>)> {
     let room = accounts.rooms.get(&leads())?;

@@ -1,5 +1,5 @@
-//! Simulated users who read one room. When they switch to another node, they tell this node only which events they have
-//! (the version vector `since`).
+//! Simulated users who read one room. A reader who switches nodes gives the new node only the version vector `since`,
+//! which says which events the reader already has.
 
 use std::collections::BTreeMap;
 
@@ -43,7 +43,7 @@ impl Reader {
         }
     }
 
-    /// Takes one page of missed events. After the last page, the reader gets each new event as soon as the node has
+    /// Fetches one page of missed events. After the last page, the reader gets each new event as soon as the node has
     /// committed it.
     pub fn take_page(&mut self, node: usize, store: &StoreReader, published: &VersionVector) {
         let before = self.since.clone();
@@ -69,10 +69,9 @@ impl Reader {
         };
     }
 
-    /// Reads all displayed messages again from this node, because the reader may have missed reactions. The reader's
-    /// previous node may have received a reaction before the message to which it belongs. It could not send the
-    /// reaction, but still included it in the reader's version vector `since`. So this node's pages skip the reaction
-    /// too.
+    /// Reads all displayed messages again from this node, because the reader may have missed reactions. This happens if
+    /// the reader's previous node received a reaction before its message. That node could not deliver the reaction, but
+    /// still advanced the reader's version vector `since` past it. So this node's pages skip the reaction too.
     fn refresh_messages(&mut self, store: &StoreReader) {
         let shown: Vec<MessageId> = self.messages.keys().cloned().collect();
         for message in shown.iter().filter_map(|id| store.message(id).unwrap()) {
@@ -102,7 +101,7 @@ impl Reader {
         self.merge_message(message);
     }
 
-    /// Takes an event that the node has committed.
+    /// Handles a live event, which the node has just committed.
     pub fn take_live(&mut self, committed: &Committed) {
         let event = &committed.event;
         if event.room != self.room {
@@ -142,8 +141,8 @@ impl Reader {
         self.merge_message(message);
     }
 
-    /// Merges a message as clients do. The message keeps the smaller of its two positions (timestamp and log). If the
-    /// known version is deleted, the message stays deleted. Everything else comes from the new version.
+    /// Merges a new version of a message into the reader's copy, as clients do. The smaller of the two sort keys
+    /// `(ts, origin)` is kept, and a deleted message stays deleted. Everything else comes from the new version.
     fn merge_message(&mut self, mut message: Message) {
         // Ignore the `late` flag, which says that a message reached its node long after it was written. A message may
         // arrive in time at one node and late at another.
@@ -172,8 +171,8 @@ fn sort_key(message: &Message) -> (i64, String) {
     (message.ts.0, message.origin.as_str().to_owned())
 }
 
-/// Returns whether the node has an event about the message that the reader did not have yet. `before` names the events
-/// that the reader had.
+/// Returns whether the node has an event about the message that the reader did not have yet. `before` is the reader's
+/// version vector from before the current page.
 fn has_changed(
     store: &StoreReader,
     id: &MessageId,

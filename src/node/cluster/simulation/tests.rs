@@ -1,6 +1,6 @@
 //! Simulates more than a hundred clusters, one for each seed, and checks that their nodes lose no acknowledged event
-//! and no decision about people. Also makes the nodes break one rule at a time, for example acknowledge an event before
-//! it is stored, and checks that the simulation notices it. To run more seeds, or a specific one:
+//! and no account fact. Also injects one bug at a time, such as acknowledging an event before it is stored, and checks
+//! that the simulation detects the bug. To run more seeds, or a specific one:
 //!
 //! ```text
 //! ./test simulation --seeds 20000
@@ -98,8 +98,8 @@ fn no_acknowledged_message_is_lost_and_all_nodes_converge() {
     );
 }
 
-/// Injects a fault, and returns a seed with which the checks notice it. Tries `seed` first, which has worked before,
-/// and then all seeds from 0 on.
+/// Injects a fault, and returns a seed with which the checks notice it. Tries `seed` first, which has revealed the
+/// fault before, and then all seeds from 0 on.
 fn find_failing_seed(rule: InjectedFault, seed: u64) -> Option<u64> {
     inject_fault(Some(rule));
     let mut seeds = std::iter::once(seed).chain(0..SEEDS_TO_NOTICE);

@@ -32,8 +32,8 @@ const STEP: Duration = Duration::from_millis(5);
 /// Interval at which a node adjusts its clock, the same as in a real node.
 const CLOCK_INTERVAL_MS: u128 = 50;
 
-/// For this long after its start, a node adjusts its clock in each step of the simulation, because it waits for the
-/// other nodes' clocks before it serves anybody.
+/// For this long after its start, a node adjusts its clock in each step of the simulation. A starting node serves no
+/// clients until it has measured the other nodes' clocks.
 const CLOCKS_KNOWN_AFTER: Duration = Duration::from_secs(1);
 
 /// A time longer than any simulation.
@@ -122,8 +122,8 @@ impl World {
         }
     }
 
-    /// Runs the faults and then the recovery. Returns the time after the faults until every node had every event, or
-    /// `None` if this took longer than `CONVERGES_WITHIN`.
+    /// Runs the faults and then the recovery. Returns how long it took after the faults until every node had every
+    /// event, or `None` if this took longer than `CONVERGES_WITHIN`.
     pub fn run(&mut self) -> Option<Duration> {
         for node in 0..self.nodes.len() {
             self.start(node);
@@ -192,7 +192,7 @@ impl World {
 
     fn update_clock(&mut self, node: usize) {
         let process = self.nodes[node].process.as_ref();
-        // A starting node waits briefly for the other nodes' clocks before it serves anybody. So it compares the clocks
+        // A starting node waits briefly for the other nodes' clocks before it serves clients. So it compares the clocks
         // in each step.
         let is_new = process.is_some_and(|process| process.uptime(self.now) < CLOCKS_KNOWN_AFTER);
         if is_new || self.now.as_millis().is_multiple_of(CLOCK_INTERVAL_MS) {
@@ -400,7 +400,7 @@ impl World {
         }
     }
 
-    /// Answers writers who have sent an event again, once enough nodes have it or the wait has timed out.
+    /// Answers the writers who have retried a write, once enough nodes have the event or the wait has timed out.
     fn answer_repeated(&mut self, node: usize) {
         let now = self.now;
         let Some(process) = &mut self.nodes[node].process else {
@@ -419,8 +419,7 @@ impl World {
         }
     }
 
-    /// Returns whether no writes are pending, all nodes are linked, and all have the same events and facts (decisions
-    /// about people).
+    /// Returns whether no writes are pending, all nodes are linked, and all have the same events and account facts.
     fn is_settled(&self) -> bool {
         let open = self.writers.iter().any(|writer| writer.pending.is_some());
         let accounts = self.nodes.iter().flat_map(|node| &node.process);

@@ -50,7 +50,7 @@ impl Writer {
         }
     }
 
-    /// Returns the next event to write. `known` has the existing messages and their rooms.
+    /// Returns the next event to write. `known` lists the existing messages and their rooms.
     pub fn next_event(&mut self, chance: &mut Rng, known: &[(MessageId, RoomKey)]) -> NewEvent {
         self.count += 1;
         let nonce = Nonce::parse(&format!("{}", self.count)).unwrap();

@@ -1,4 +1,4 @@
-//! Tests that a user who loses access to a room or to the account does not get the lines that were already queued for
+//! Tests that a user who loses access to a room or to the account does not get the frames that were already queued for
 //! the connection.
 
 use std::net::SocketAddr;

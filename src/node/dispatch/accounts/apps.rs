@@ -41,8 +41,7 @@ pub(super) async fn make(
     let mut names = Vec::new();
     for room in &rooms {
         let name = find_room(shared, actor, room).await?;
-        // Keeps the order of the rooms, because a web hook (an address that turns HTTP requests into messages) writes
-        // to the first one.
+        // Keeps the order of the rooms, because the app's webhook posts to the first room.
         if !names.contains(&name) {
             names.push(name);
         }
@@ -159,7 +158,8 @@ fn find_app(shared: &Shared, actor: &Actor, name: &UserName) -> Result<Option<Ui
 ///
 /// # Errors
 /// `no_such_room`, if the room does not exist or the actor may not see it. `forbidden`, if a request from a shell on
-/// the node's machine names a private room: such names are resolved per member, and this request has no user.
+/// the node's machine names a private room. A private room's name is looked up among the requesting user's rooms, and a
+/// shell request has no user.
 async fn find_room(shared: &Shared, actor: &Actor, room: &RoomRef) -> Result<RoomName, Refusal> {
     let found = match (&actor.user, room) {
         (Some((uid, _)), _) => shared.find_room(room, uid)?,
@@ -190,7 +190,7 @@ fn no_room_of_people() -> Refusal {
     Refusal::new(ErrorCode::BadRoom, message)
 }
 
-/// Returns the author to record for a change of an app. The accounts then name this user as the app's maker.
+/// Returns the author of a fact that changes an app. The accounts record this author as the app's maker.
 fn author(actor: &Actor) -> Author {
     match &actor.user {
         Some((uid, _)) => Author::Self_ { uid: uid.clone() },

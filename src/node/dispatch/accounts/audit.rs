@@ -42,8 +42,8 @@ pub(super) fn entries(
         let changes = fact.changes.iter().filter(is_listed);
         let found = changes.filter_map(|change| entry(shared, fact, change, is_void));
         let found: Vec<AuditEntry> = found.collect();
-        // A client requests the next page by the time of the last entry. All changes of one decision have the same
-        // time, so a page must contain either all of them or none.
+        // Never splits one decision's entries across pages: they all have the same timestamp, and a client requests the
+        // next page by the timestamp of the last entry.
         if entries.len() >= limit && !found.is_empty() {
             more = true;
             break;
@@ -87,9 +87,9 @@ fn room_of(change: &Change) -> Option<&RoomName> {
     }
 }
 
-/// Returns whether the chat's administrators see the change in the audit log. They always see changes to apps, and that
-/// a room was made private. Apart from these, changes in private rooms and people's changes to their own accounts are
-/// hidden.
+/// Returns whether the chat's administrators see the change in the audit log. They always see changes to apps, and the
+/// change that makes a room private. They do not see other changes in private rooms, or users' changes to their own
+/// accounts.
 fn is_about_chat(shared: &Shared, fact: &Fact, change: &Change) -> bool {
     let is_private = || room_of(change).is_some_and(|room| shared.is_private(room));
     match change {

@@ -1,6 +1,6 @@
-//! `former_user`: a signed-in user claims a guest account that they used before. From then on, the user can also read
-//! the guest's direct conversations, and people who write to the guest are told the user's name. A claimed guest
-//! account is called a former user.
+//! `former_user`: a signed-in user claims a guest account that they used before. From then on, the claiming user can
+//! also read the guest account's direct conversations, and people who write to the guest account are told the claiming
+//! user's name. A claimed guest account is called a former user.
 
 use super::{Outcome, forbidden};
 use crate::node::dispatch::RequestContext;
@@ -14,11 +14,11 @@ use crate::protocol::accounts::SessionToken;
 use crate::protocol::fact::{Author, Change};
 use crate::protocol::{Refusal, Uid};
 
-/// Records that the guest account with this token belongs to the session's user, and that the user's account replaces
-/// it.
+/// Records that the session's user is the successor of the guest account to which `token` belongs.
 ///
 /// # Errors
-/// `bad_token`; `forbidden`, if the token's user is no guest; `unavailable`, if a node is too old.
+/// `bad_token`; `forbidden`, if the token's user is not a guest; `unavailable`, if a node runs a version that cannot
+/// store account facts.
 pub(super) async fn claim(
     context: &RequestContext,
     token: &SessionToken,
@@ -38,8 +38,8 @@ pub(super) async fn claim(
         let message = "that user has a password, and remains a user of their own";
         return Err(forbidden(message.to_owned()));
     }
-    // The guest may already be linked to this user, because a client repeats a request whose answer was lost. Nothing
-    // needs to be stored then.
+    // Stores nothing if the session's user has already claimed this guest account. That happens when a client retries a
+    // request whose answer was lost.
     if successor.as_ref() != Some(user) {
         let change = Change::Successor {
             uid: former.clone(),
@@ -57,8 +57,8 @@ pub(super) async fn claim(
     Ok(Outcome::Done)
 }
 
-/// If `identity` signs in to a guest account that another user has claimed, returns the guest's id. The caller then
-/// makes the guest a separate user again. Returns `None` for `Stay::Brief`, with which a script only sends a message.
+/// Returns the id of the guest account to which `identity` signs in, if another user has claimed that account. The
+/// caller then cancels the claim. Returns `None` for `Stay::Brief`, which scripts use to just send a message.
 pub(in crate::node::dispatch) fn returning_guest(
     shared: &Shared,
     identity: &Identity,
@@ -74,7 +74,7 @@ pub(in crate::node::dispatch) fn returning_guest(
     returns_as_guest(shared, &uid).map(|_| uid)
 }
 
-/// If another user has claimed this guest account, returns the change that makes the guest a separate user again.
+/// If another user has claimed this guest account, returns the change that cancels the claim.
 pub(super) fn returns_as_guest(shared: &Shared, uid: &Uid) -> Option<Change> {
     let is_former = |accounts: &Accounts| accounts.former_users().contains(uid);
     let change = Change::Successor {
@@ -85,15 +85,15 @@ pub(super) fn returns_as_guest(shared: &Shared, uid: &Uid) -> Option<Change> {
     shared.accounts.look(is_former).then_some(change)
 }
 
-/// If another user has claimed this guest account, makes the guest a separate user again. Call this when somebody signs
-/// in as the guest, before the session opens.
+/// If another user has claimed this guest account, cancels the claim, so that the guest is a separate user again. Call
+/// this when somebody signs in as the guest, before the session opens.
 pub(in crate::node::dispatch) async fn return_to_guest(shared: &Shared, guest: Uid) {
     let Some(change) = returns_as_guest(shared, &guest) else {
         return;
     };
     let by = Author::Self_ { uid: guest };
-    // If the change cannot be stored, the guest can sign in nevertheless, because the node ignores the link to the
-    // other account while the guest is online. The next sign-in tries to store the change again.
+    // If the change cannot be stored, the guest can sign in nevertheless, because the node ignores the claim while the
+    // guest is online. The next sign-in tries to store the change again.
     if let Err(refusal) = shared.decide(by, "", vec![change]).await {
         tracing::warn!(error = %refusal.message, "cannot record that a guest is back");
     }

@@ -1,5 +1,5 @@
-//! Requests about people: passwords, tickets (codes that sign somebody in), ranks, removing somebody, and closing the
-//! chat.
+//! Handles the requests about accounts: passwords, tickets (sign-in codes), ranks, removing a user, and closing the
+//! chat to strangers.
 
 mod apps;
 mod audit;
@@ -79,7 +79,8 @@ impl Actor {
         }
     }
 
-    /// Checks that the person has a higher rank than `other`, the rank of the user `name` whom the request concerns.
+    /// Checks that the actor outranks the request's target user. `other` is the target's rank, and `name` is the
+    /// target's name.
     ///
     /// # Errors
     /// `forbidden`.
@@ -140,8 +141,8 @@ pub(super) fn handle(
     }))
 }
 
-/// Returns whether the answer contains a secret that may only be sent over a secure connection: an app's token, an
-/// invitation, or a ticket (a one-time code) that sets a password or signs in a member's device. A ticket for a guest's
+/// Returns whether the answer contains a secret that requires a secure connection. Such secrets are app tokens,
+/// invitations, and the one-time tickets that set a password or sign in a member's device. A ticket for a guest's
 /// device is exempt: it grants no more than the guest's token, which crosses the same connection anyway.
 fn gives_out_secret(request: &AccountRequest, rank: Rank) -> bool {
     match request {
@@ -152,7 +153,7 @@ fn gives_out_secret(request: &AccountRequest, rank: Rank) -> bool {
     }
 }
 
-/// The answer to a request about people.
+/// The answer to an account request.
 #[derive(Debug)]
 pub enum Outcome {
     Done,
@@ -171,7 +172,7 @@ impl Outcome {
     }
 }
 
-/// Executes a request about people, if the person may make it.
+/// Executes an account request, if the actor is allowed to make it.
 ///
 /// # Errors
 /// `forbidden`, `no_such_user`, `unavailable`, `bad_token`.
@@ -267,10 +268,10 @@ fn find_user(shared: &Shared, user: &UserRef) -> Result<(Uid, UserName), Refusal
 }
 
 /// Returns the id and the name of the user who is the target of a decision such as a removal. Fails for a guest account
-/// whose owner has moved to another account, because the decision must target the account that is in use.
+/// that its owner has replaced with another account, because the decision must target the account that is in use.
 ///
 /// # Errors
-/// `no_such_user`. If a guest now uses another account, the message names this account.
+/// `no_such_user`. For a replaced guest account, the error message names the new account.
 fn find_person(shared: &Shared, user: &UserRef) -> Result<(Uid, UserName), Refusal> {
     let (uid, name) = find_user(shared, user)?;
     let people = shared.people();

@@ -1,4 +1,4 @@
-//! Ranks, removing somebody, and closing the chat.
+//! Handles the requests that set ranks, remove a user, and close the chat to strangers.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -197,8 +197,8 @@ fn access_answer(shared: &Shared, nodes: Vec<UnconfirmedNode>) -> Outcome {
     })
 }
 
-/// Waits up to two seconds until all reachable nodes have confirmed that they have this node's decisions about
-/// accounts. Returns the nodes that have not confirmed, including the unreachable ones.
+/// Waits up to two seconds until all reachable nodes have confirmed that they have this node's account facts. Returns
+/// the nodes that have not confirmed, including the unreachable ones.
 pub(super) async fn wait_for_confirmations(shared: &Shared) -> Vec<UnconfirmedNode> {
     let held = shared.accounts.held();
     let until = tokio::time::Instant::now() + CONFIRMATION_MAX;

@@ -85,9 +85,9 @@ fn room_of(shared: &Shared, actor: &Actor, room: &RoomRef) -> Result<RoomName, R
     }
 }
 
-/// Checks whether the actor may mute the user `other`, or delete the messages of `other`. Returns the author to record
-/// for this decision, or `None` if the actor may not do it. In a private room, a manager may do this to everybody
-/// except other managers. Elsewhere, an administrator may do it to users of a lower rank.
+/// Checks whether the actor may moderate the user `other`: mute them or delete their messages. If so, returns the
+/// author to record for the decision. In a private room, a manager may moderate everybody except other managers.
+/// Elsewhere, an administrator may moderate users of a lower rank.
 fn moderator(
     shared: &Shared,
     actor: &Actor,
@@ -111,8 +111,8 @@ fn moderator(
     )
 }
 
-/// Checks whether the user `uid` may delete a message that `author` wrote in this room. Returns the [`Author`] that
-/// names the deleting user in the audit log, or `None` if the user may not delete the message.
+/// Checks whether the user `uid` may delete a message that the user `author` wrote in this room. If so, returns `uid`
+/// as the [`Author`] of the audit log entry.
 pub(in crate::node::dispatch) fn deleter(
     shared: &Shared,
     uid: &Uid,

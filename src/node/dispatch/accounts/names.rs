@@ -32,8 +32,8 @@ pub(super) async fn rename(
     }
     shared.check_name_free(&uid, &name)?;
     let is_app = |accounts: &Accounts| accounts.get(&uid).is_some_and(|one| one.app.is_some());
-    // A guest is renamed directly. Members and apps (programs with a token) have reserved names, so renaming them needs
-    // a stored decision.
+    // A guest is renamed directly. Members and apps have reserved names, so renaming them requires a stored account
+    // fact.
     if rank == Rank::Guest && !shared.accounts.look(is_app) {
         shared.rename_guest(&uid, name);
         return Ok(Outcome::Done);

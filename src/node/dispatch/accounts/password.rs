@@ -12,7 +12,7 @@ use crate::protocol::password::Password;
 use crate::protocol::server;
 use crate::protocol::{ErrorCode, NameKey, Refusal, ServerFrame, Ts, UserName};
 
-/// Checks that a secret, such as a password or an app's token, may travel over the session's connection.
+/// Checks that the session's connection is secure enough for a secret, such as a password or an app's token.
 ///
 /// # Errors
 /// `forbidden`.
@@ -44,8 +44,8 @@ pub(super) fn set(
     }))
 }
 
-/// Undoes a password reset that another device of the user has made without the old password. The old password becomes
-/// valid again.
+/// Undoes a password reset that another device of the user has made without entering the old password. The old password
+/// becomes valid again.
 pub(super) async fn undo(context: RequestContext) -> Answer {
     match context.undo_password().await {
         Ok(()) => Answer::frame(context.ok_frame()),
@@ -53,8 +53,8 @@ pub(super) async fn undo(context: RequestContext) -> Answer {
     }
 }
 
-/// If another device of the user has reset the password without the old one, returns the deadline by which this device
-/// can undo the reset. Returns `None` if there is nothing to undo, or if this device may not undo it.
+/// If another device of the user has reset the password without entering the old one, returns the deadline by which
+/// this device can undo the reset. Returns `None` if there is nothing to undo, or if this device may not undo it.
 pub(in crate::node::dispatch) fn undo_until(shared: &Shared, user: &User) -> Option<Ts> {
     let (sign_in, now) = (user.sign_in(), shared.now());
     let replacement = shared
@@ -113,8 +113,9 @@ impl RequestContext {
             changes.push(Change::Name { uid, name });
         }
         let by = Author::Self_ { uid: uid.clone() };
-        // A password change signs out all devices, except when it replaces a lost password. But this session must stay
-        // open. So its sign-out check is suspended until `set_password_at` has tied the session to the new password.
+        // Keeps this session open, although a password change signs out all devices (unless it replaces a lost
+        // password). The session's sign-out check is suspended until `set_password_at` has tied the session to the new
+        // password.
         self.user.set_signing_out(true);
         let decided = shared.decide(by, "", changes).await;
         if let Ok(fact) = &decided
@@ -141,7 +142,7 @@ impl RequestContext {
                 let undone = Change::PasswordUndone { uid, device };
                 shared.decide(by, "", vec![undone]).await.map(|_| ())
             }
-            // Another device has undone the new password already, or this is a repeated request whose answer was lost.
+            // The reset is already undone: by another device, or by an earlier attempt whose answer was lost.
             None if is_undone => Ok(()),
             None => {
                 let message = "there is nothing to undo: if a device replaces a lost password, those that were signed in \
@@ -151,7 +152,7 @@ impl RequestContext {
         }
     }
 
-    /// Checks that the user may choose a new password on this device without the current one.
+    /// Checks that the user may choose a new password on this device without entering the current one.
     ///
     /// # Errors
     /// `bad_password`.
@@ -180,8 +181,8 @@ impl RequestContext {
         Err(Refusal::new(ErrorCode::BadPassword, message))
     }
 
-    /// Returns whether this device has ever used a connection that others could read. If so, an eavesdropper may have
-    /// the device's token, so the token alone must not be enough to set a new password.
+    /// Returns whether this device has ever used a connection that was open to eavesdropping. If so, an eavesdropper
+    /// may have the device's token, so the token alone must not be enough to set a new password.
     async fn is_device_exposed(&self) -> Result<bool, Refusal> {
         let uid = self.user.uid.clone();
         let devices = self.shared.store.read(move |reader| reader.devices(&uid));

@@ -1,4 +1,4 @@
-//! Private rooms: `create`, `member`, and closing an open room.
+//! Private rooms: the requests `create` and `member`, and making an open room private.
 
 use std::sync::Arc;
 
@@ -115,15 +115,15 @@ pub(super) async fn set_member(
         let by = Author::Self_ { uid: own.clone() };
         shared.decide(by, "", vec![change]).await?;
         if !on {
-            // Waits until the other nodes know of the removal. Once the manager has the answer, no reachable node lets
-            // the removed user read the room.
+            // Delays the answer until the other nodes have the removal. So once the manager gets the answer, no
+            // reachable node lets the removed user read the room.
             wait_for_confirmations(shared).await;
         }
     }
     Ok(Outcome::Done)
 }
 
-/// Resolves `room`, as the user `uid` names it, to the internal name of a private room.
+/// Returns the internal name of the private room that the user `uid` calls `room`.
 fn private_room(shared: &Shared, room: &RoomRef, uid: &Uid) -> Result<RoomName, Refusal> {
     match shared.find_room(room, uid)? {
         RoomKey::Room(name) if shared.is_private(&name) => Ok(name),

@@ -24,8 +24,8 @@ const DAY_US: i64 = 24 * 60 * MINUTE_US;
 const TYPED_CHARS: usize = 8;
 const CLICKED_CHARS: usize = 20;
 
-/// Pause before the answer to a wrong ticket (a code that signs somebody in), so that nobody can try many codes.
-/// [`Shared::wait_for_sign_in`] also delays further tries from the same address on other connections.
+/// Delay before the node refuses a wrong ticket code, to slow down guessing. [`Shared::wait_for_sign_in`] also delays
+/// further attempts from the same IP address on other connections.
 pub(in crate::node::dispatch) const WRONG_TICKET_PAUSE: Duration = Duration::from_secs(1);
 
 /// Days for which an invitation is valid: the default and the maximum.
@@ -270,7 +270,7 @@ async fn new_password(
     Ok(vec![password, Change::Name { uid, name }])
 }
 
-/// Returns the valid ticket (a code or an invitation) that has this code, and its id.
+/// Returns the valid ticket that has this code, and the ticket's id.
 fn find(shared: &Shared, code: &TicketCode) -> Result<(TicketId, Ticket), Refusal> {
     let now = shared.now();
     let mut hashes = hashes_of(shared, code).map(TicketId);
@@ -295,8 +295,8 @@ pub(super) fn hash_of(shared: &Shared, code: &TicketCode) -> String {
     hash(&shared.config.secret, code)
 }
 
-/// Returns the hashes under which the nodes may have stored a secret. The key of the hash depends on the cluster's
-/// secret, so there is a second hash if the cluster had another secret before.
+/// Returns the hashes under which the nodes may have stored a ticket code or an app's token. The hash is keyed with the
+/// cluster's secret, so there is a second hash if the cluster's secret has been changed.
 pub(super) fn hashes_of<'a>(
     shared: &'a Shared,
     code: &'a TicketCode,

@@ -1,5 +1,5 @@
-//! Exchanges facts (accounts, ranks) with the peers. The module [`fact_sync`] decides which facts to request and to
-//! send.
+//! Exchanges account facts with the peers. A fact is a replicated record, such as a new rank or a user's removal. The
+//! module [`fact_sync`] decides which facts to request and to send.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -13,8 +13,8 @@ use crate::protocol::VersionVector;
 use crate::protocol::fact::Fact;
 
 impl Driver {
-    /// Requests the facts (accounts, ranks) that a peer has and this node lacks. The peer's events wait until these
-    /// facts have arrived.
+    /// Requests the account facts that a peer has and this node lacks. Holds back the peer's events until these facts
+    /// have arrived.
     pub(in crate::node::cluster::mesh) fn handle_held_facts(
         &mut self,
         now: Moment,
@@ -42,7 +42,7 @@ impl Driver {
         }
     }
 
-    /// Stores facts (accounts, ranks) that a peer has sent. If the peer has more, requests them.
+    /// Stores account facts that a peer has sent. If the peer has more, requests them.
     pub(in crate::node::cluster::mesh) fn store_facts(
         &self,
         link: LinkId,
@@ -66,8 +66,8 @@ impl Driver {
         });
     }
 
-    /// Tells the peers which facts (accounts, ranks) this node has, if these have changed. The driver calls this before
-    /// it sends events: facts decide who may see an event, so a peer must know of them first.
+    /// Tells the peers which account facts this node has, if the set has changed. The driver calls this before it sends
+    /// events, because facts decide who may see an event.
     pub(super) fn announce_new_facts(&mut self) {
         let revision = self.node.facts_revision();
         if std::mem::replace(&mut self.announced_facts, revision) != revision {
@@ -86,15 +86,15 @@ impl Driver {
         }
     }
 
-    /// Returns whether all linked nodes have the facts (accounts, ranks) of this node. This node waits for that before
-    /// it shuts down: a peer that lacks facts holds back this node's last events, and drops them if the link ends.
+    /// Returns whether all linked nodes have the account facts of this node. This node waits for that before it shuts
+    /// down: a peer that lacks facts holds back this node's last events, and drops them if the link ends.
     pub(super) fn peers_have_facts(&self) -> bool {
         let held = self.node.facts_held();
         held.is_empty() || lock(&self.nodes).peers_have_facts(&held)
     }
 
-    /// Handles the frames of peers that were held back because this node lacked facts (accounts, ranks). A frame is
-    /// released when these facts have arrived, or after a timeout.
+    /// Handles the peer frames that were held back because this node lacked account facts. A frame is released when
+    /// these facts have arrived, or after a timeout.
     pub(super) fn release_held_back_frames(&mut self, now: Moment) {
         if !self.peers.values().any(|peer| peer.fact_gate.is_closed()) {
             return;
@@ -110,9 +110,9 @@ impl Driver {
         }
     }
 
-    /// Tells the links whether this node stores any facts (decisions about people, such as a removal). If it does, ends
-    /// the links to older versions that cannot store facts, because removed people could still sign in on such a node.
-    /// New links to these versions are refused too.
+    /// Updates the `has_facts` flag. If this node stores any account facts, ends the links to nodes of older versions
+    /// that cannot store facts, because removed users could still sign in there. The flag makes the handshake refuse
+    /// new links to such nodes.
     pub(super) fn update_has_facts(&self) {
         let has_facts = !self.node.facts_held().is_empty();
         self.has_facts.store(has_facts, Ordering::Release);

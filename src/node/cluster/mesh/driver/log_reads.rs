@@ -1,4 +1,4 @@
-//! Reads logs from the store for peers: events that a peer has requested, and pieces of logs that nodes compare by
+//! Reads logs from the store for peers: events that a peer has requested, and sections of logs that nodes compare by
 //! their hashes.
 
 use super::Driver;
@@ -29,7 +29,7 @@ impl Driver {
         });
     }
 
-    /// Hashes a piece of a log in a separate task, to compare it with the copies on other nodes.
+    /// Hashes a section of a log in a separate task, to compare it with the copies on other nodes.
     pub(super) fn hash_piece(
         &self,
         (origin, after, up_to): (Origin, Seq, Seq),

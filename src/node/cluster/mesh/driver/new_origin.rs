@@ -14,7 +14,7 @@ use crate::protocol::Seq;
 /// After an attempt to start a new event log, successful or not, the driver makes no other attempt for this long.
 const NEW_ORIGIN_PAUSE: Duration = Duration::from_secs(5);
 
-/// A node whose log is dated in the future starts a new log only if it knows the clocks of at least this many nodes,
+/// A node whose log is dated in the future starts a new log only if it can compare at least this many nodes' clocks,
 /// including its own. With only two clocks, it could not tell which one is wrong.
 const CLOCKS_MIN: usize = 3;
 
@@ -33,7 +33,8 @@ impl Driver {
     }
 
     /// Starts a new log if this node has lost events of its own log that a peer still has. This happens when the data
-    /// folder is restored to an earlier state. In the old log, new events would reuse the numbers of the lost ones.
+    /// folder is restored to an earlier state. In the old log, new events would reuse the sequence numbers of the lost
+    /// ones.
     pub(super) fn handle_log_rollback(&mut self, held: Seq, peer_holds: Seq) {
         let stored = self.node.held().get(self.core.origin());
         if self.is_changing_origin || stored >= peer_holds {

@@ -8,8 +8,8 @@ use crate::node::cluster::simulation::readers::ReaderState;
 use crate::node::store::{StoreError, WriteReceipt};
 
 impl World {
-    /// Sends an acknowledgement to a simulated writer. One in ten acknowledgements gets lost on the way. The oracle,
-    /// which checks the nodes, also sees the lost ones, and checks that at least `copies` nodes have stored the event.
+    /// Sends an acknowledgement to a simulated writer. One in ten acknowledgements gets lost on the way. Lost or not,
+    /// the oracle checks that at least `copies` nodes have stored the event.
     pub(super) fn answer_writer(
         &mut self,
         node: usize,

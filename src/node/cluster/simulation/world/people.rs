@@ -1,4 +1,5 @@
-//! Simulates decisions about people (facts), such as removals, and upgrades the nodes whose version cannot store them.
+//! Creates random account facts, such as the removal of a user, and upgrades the nodes whose software version cannot
+//! store facts.
 
 use super::World;
 use crate::node::cluster::replication::LinkId;
@@ -25,8 +26,9 @@ impl World {
             return;
         };
         if let Some(old) = accounts.nodes_without_facts().first() {
-            // This node allows no decisions about people while it knows of a peer whose old version cannot store them.
-            // The operator can tell it to forget that peer, but this is refused while the two nodes are linked.
+            // This node creates no account facts while it remembers a peer whose old version cannot store them.
+            // Sometimes the simulated operator tells the node to forget that peer. The node refuses as long as the peer
+            // is linked.
             if self.rng.one_in(4) {
                 accounts.look_at_nodes(|nodes| nodes.forget(old));
             }
@@ -96,8 +98,8 @@ impl World {
         }
     }
 
-    /// Determines which links are refused: those between a node that has facts (decisions about people) and a node that
-    /// cannot store them.
+    /// Determines which links are refused: those between a node that has account facts and a node that cannot store
+    /// them.
     pub(super) fn update_refusals(&mut self) {
         let old: Vec<bool> = self.nodes.iter().map(|node| node.is_old).collect();
         let has_facts = |node: usize| {
@@ -114,8 +116,8 @@ impl World {
         self.network.refused = refused.collect();
     }
 
-    /// Restarts the old nodes with the new version once the time `upgrades_at` has come, which is at the end of the
-    /// faults at the latest.
+    /// Restarts the old-version nodes with the new version at the time `upgrades_at`, which is no later than the end of
+    /// the faults.
     pub(super) fn upgrade_nodes(&mut self) {
         for node in 0..self.nodes.len() {
             if self.nodes[node].is_old && self.now >= self.upgrades_at {

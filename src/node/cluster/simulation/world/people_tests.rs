@@ -17,8 +17,8 @@ use crate::protocol::{Body, Nonce, RoomKey, RoomName, Text, UserName};
 const SECOND: Duration = Duration::from_secs(1);
 const HOUR_US: i64 = 3_600_000_000;
 
-/// The tests wait this long, so that linked nodes exchange all facts (decisions about people), and a node without links
-/// begins to let people sign in.
+/// How long the tests wait for the cluster to settle. In this time, linked nodes exchange all account facts, and a node
+/// without links begins to allow sign-ins.
 const SETTLED_AFTER: Duration = Duration::from_secs(8);
 
 impl World {
@@ -61,7 +61,7 @@ impl World {
         assert_eq!(self.fact_oracle.confirmed_count(), confirmed + 1);
     }
 
-    /// Makes a decision in the name of a user, with the rank that the user has on this node.
+    /// Makes a decision on behalf of a user, with the rank that the user has on this node.
     fn decide_as(&mut self, node: usize, name: &str, change: Change) {
         let (accounts, uid) = (self.accounts(node), uid(name));
         assert!(accounts.is_current(), "n{node} lets nobody in");
@@ -260,8 +260,8 @@ fn a_node_that_gets_facts_ends_its_link_to_a_node_that_cannot_store_them() {
     world.cut_off(&[1]);
     world.start_all();
     world.run_for(SETTLED_AFTER);
-    // Node 2 runs a version that cannot store facts (accounts, ranks). Node 1 is cut off and has never met node 2, so
-    // it lets people create facts. Node 0 gets these facts later, and then has to end its link to node 2.
+    // Node 2 runs a version that cannot store account facts. Node 1 is cut off and has never met node 2, so it lets
+    // people create facts. Node 0 gets these facts later, and then has to end its link to node 2.
     world.decide(1, Author::Machine, first_members());
     assert_eq!(world.network.linked(0).collect::<Vec<_>>(), [2]);
     world.network.cut.clear();
