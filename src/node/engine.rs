@@ -1,20 +1,19 @@
-//! The interface between a node and its engine, which links the node with others.
+//! The interface between a node and its engine, the component that replicates data to and from other nodes.
 //!
 //! A node is started with an [`Engine`]. The engine creates a [`Replicator`], through which the node sends data to the
 //! other nodes. The engine also gets a [`NodeHandle`], through which it delivers the data that the other nodes send.
-//! The mesh in [`cluster`](super::cluster) is the built-in engine; [`Alone`] is for a node without others. Every engine
-//! has to pass the tests in `tests/it/seam`, which use nothing but this interface.
+//! The mesh in [`cluster`](super::cluster) is the built-in engine; [`Alone`] is for a standalone node. Every engine has
+//! to pass the tests in `tests/it/seam`, which use nothing but this interface.
 //!
 //! An engine has these duties:
 //!
-//! - **Events.** It delivers every event to all nodes that it can reach, and fetches what a node
-//!   has missed from the stores of the others, however long the node was away. Events may arrive
-//!   late, repeatedly and in any order: a store accepts only the next event of each log, and
-//!   reports what is missing. The engine must not change events: if it numbers, dates or signs them
-//!   again, the nodes treat them as different events.
+//! - **Events.** It delivers every event to all nodes that it can reach, and fetches what a node has missed from the
+//!   stores of the others, however long the node was away. Events may arrive late, repeatedly and in any order: a store
+//!   accepts only the next event of each log, and reports what is missing. The engine must not change events: if it
+//!   gives them new sequence numbers, timestamps or signatures, the nodes treat them as different events.
 //! - **Facts** (decisions about people, such as who is in a private room). It delivers them to all nodes. A node's
-//!   facts must arrive before everything that this node sends later (events, users and typing notices). Otherwise,
-//!   somebody who was taken out of a room could still read the later messages in it.
+//!   facts must arrive before everything that this node sends later (events, users and typing notices). Otherwise, a
+//!   user who was removed from a private room could still read its later messages.
 //! - **Copies.** When it reports on how many nodes an event is stored, it counts only nodes whose
 //!   store has committed the event.
 //! - **Other data.** It exchanges users, typing notices, soft rows (rooms, users, read markers),
@@ -29,20 +28,20 @@ use std::sync::Arc;
 use super::node_handle::NodeHandle;
 use super::replicator_trait::{Alone, Replicator};
 
-/// Links a node with others. The node gets its engine when it starts.
+/// Replicates data between this node and the other nodes. The engine is passed to the node at startup.
 pub trait Engine: Send {
     /// Claims resources that another program may already use, such as a port. The node calls this before it opens its
     /// data folder, so a start that fails here has changed nothing.
     ///
     /// # Errors
-    /// The resource is taken, for example. The error is one line for the person who starts the node.
+    /// Fails if, for example, the resource is already in use. The error is one line for the person who starts the node.
     fn claim(&mut self) -> impl Future<Output = Result<(), EngineError>> + Send {
         ready(Ok(()))
     }
 
-    /// Links the node with others. The node calls this function once, with an open data folder, but
-    /// before it commits anything or serves clients. The function need not wait until it reaches
-    /// other nodes; [`Replicator::first_contact`] does that.
+    /// Starts replication. The node calls this once, after opening its data folder but before committing anything or
+    /// serving clients. The function may return before it has reached other nodes; the node waits for them in
+    /// [`Replicator::first_contact`].
     ///
     /// The engine may pass incoming data to `node` at once. But only spawned tasks may await [`NodeHandle::ingest`];
     /// awaiting it in this function could deadlock. After 64 batches of events, `ingest` waits until the node serves

@@ -1,26 +1,26 @@
-//! Slows down the guessing of passwords. The first ten wrong passwords in a row for a name cause no wait. After each
-//! further wrong password, nobody can sign in under this name with a password for a while. This wait doubles each time.
-//! Devices that are already signed in are not affected.
+//! Slows down the guessing of passwords. Each user name allows ten wrong passwords in a row. After each further one,
+//! password sign-in for that name is blocked for a while, twice as long each time. Devices that are already signed in
+//! are not affected.
 
 use std::collections::HashMap;
 
 use crate::protocol::{ErrorCode, NameKey, Refusal, Ts};
 
-/// Number of wrong passwords in a row that cause no wait.
+/// Number of wrong passwords in a row that are allowed before sign-in is blocked.
 const FREE_TRIES: u32 = 10;
 
-/// The first and the longest wait after a wrong password, in microseconds.
+/// How long sign-in is blocked after a wrong password, at least and at most, in microseconds.
 const WAIT_MIN_US: i64 = 1_000_000;
 const WAIT_MAX_US: i64 = 3600 * 1_000_000;
 
-/// If nobody tries a password for a name for this many microseconds, the count of wrong passwords starts again at zero.
+/// A user name's count of wrong passwords is reset after this many microseconds without a sign-in attempt.
 const FORGOTTEN_AFTER_US: i64 = 24 * 3600 * 1_000_000;
 
-/// Maximum names whose wrong passwords are counted. Beyond this number, the names with the fewest tries are forgotten.
+/// Maximum number of user names to track. Beyond it, the names with the fewest failed attempts are dropped.
 const NAMES_MAX: usize = 50_000;
 
-/// The number of wrong passwords for each name. Names without an account count too. Otherwise, a wait would reveal that
-/// a name has an account.
+/// The number of wrong passwords for each user name. Names without an account are tracked too; otherwise being blocked
+/// would reveal that an account exists.
 #[derive(Debug, Default)]
 pub struct FailedSignIns {
     names: HashMap<NameKey, Tries>,
@@ -42,12 +42,12 @@ impl Tries {
 }
 
 impl FailedSignIns {
-    /// Counts a try to sign in. Call this before the password is checked, and [`FailedSignIns::clear`] if the password
-    /// was right. If tries were counted only after the check, an attacker could avoid the wait by sending many tries in
-    /// parallel.
+    /// Counts a sign-in attempt. Call this before checking the password, and call [`FailedSignIns::clear`] if the
+    /// password is right. If attempts were counted only after the check, an attacker could avoid being blocked by
+    /// sending many in parallel.
     ///
     /// # Errors
-    /// `rate_limited`, if nobody may try a password for this name yet.
+    /// `rate_limited`, if password sign-in for this name is blocked.
     pub fn begin(&mut self, name: &NameKey, now: Ts) -> Result<(), Refusal> {
         let tries = self.names.get(name).copied();
         let tries = tries.filter(|tries| now.0 - tries.last.0 < FORGOTTEN_AFTER_US);
@@ -79,7 +79,7 @@ impl FailedSignIns {
         self.names.remove(name);
     }
 
-    /// Removes half of the names, those with the fewest tries, to make space for others.
+    /// Removes half of the names, those with the fewest failed attempts, to make space for others.
     fn remove_smallest(&mut self) {
         let mut counts: Vec<u32> = self.names.values().map(|tries| tries.count).collect();
         counts.sort_unstable();

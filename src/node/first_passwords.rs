@@ -7,8 +7,8 @@ use std::net::IpAddr;
 use crate::listen::counted_address;
 use crate::protocol::{ErrorCode, Refusal, Ts};
 
-/// Maximum guests from one address who can choose their first password in a day. The limit is high, because a whole
-/// team may share the address of its office. People with an invitation do not count.
+/// Maximum guests from one IP address who can choose their first password in a day. The limit is high, because a whole
+/// team may share the address of its office. The limit does not apply to invited people.
 const PER_DAY_MAX: u32 = 500;
 
 const DAY_US: i64 = 24 * 3600 * 1_000_000;
@@ -22,7 +22,7 @@ pub struct FirstPasswords {
 }
 
 impl FirstPasswords {
-    /// Counts a guest who chooses a first password. `now` is a time of this node's monotonic clock.
+    /// Counts a guest who chooses a first password. `now` comes from this node's monotonic clock.
     ///
     /// # Errors
     /// `rate_limited`, if too many guests from this address have chosen a password today.

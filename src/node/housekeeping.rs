@@ -16,7 +16,7 @@ const TICK: Duration = Duration::from_millis(500);
 /// Ticks between two updates of the message rates (1 second).
 const TICKS_RATES: u64 = 2;
 
-/// Ticks between two removals of channels (the ring buffers of rooms and users) without readers (10 seconds).
+/// Ticks between two sweeps that drop channels (ring buffers) that have no readers (10 seconds).
 const TICKS_SWEEP: u64 = 20;
 
 /// Ticks between two updates of the users' last-seen times (5 seconds).
@@ -37,8 +37,8 @@ pub async fn run(shared: Arc<Shared>) {
             () = shared.stop.cancelled() => return,
             _ = interval.tick() => {}
         }
-        // Adjusts the node's clock to the clocks of this machine and of the other nodes. The mesh, which links nodes,
-        // does this too, but a node without other nodes has no mesh.
+        // Adjusts the node's clock to the clocks of this machine and of the other nodes. The mesh (the replication
+        // between nodes) makes the same call, but a standalone node has no mesh.
         shared.clock.keep();
         update_people(&shared, tick % TICKS_LAST_SEEN == 0);
         if tick % TICKS_RATES == 0 {
@@ -54,7 +54,7 @@ pub async fn run(shared: Arc<Shared>) {
             let now = shared.now();
             let mut people = shared.people();
             let people = &mut *people;
-            // A member's former name stays reserved for 90 days. This call ends older reservations.
+            // Frees the former names of members once their 90-day reservation has expired.
             shared
                 .accounts
                 .look(|accounts| people.names.reserve(accounts, now));

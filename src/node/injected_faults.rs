@@ -18,15 +18,16 @@ pub enum InjectedFault {
     DeletesAreNotFinal,
     /// Does not advance the clock when another node's event has a later timestamp.
     ClockIgnoresPeers,
-    /// Ignores the timestamp `after` in a client's request. Without this fault, the new event gets a later timestamp
-    /// than `after`.
+    /// Ignores the field `after` of a client's request, which requires the new event to get a later timestamp than the
+    /// given one.
     IgnoresAfter,
-    /// Keeps the log's origin (its name) after the log's file was copied or restored from a backup. So two different
+    /// Keeps the log's `origin` id after the log file was copied or restored from a backup, so that two different
     /// events can get the same origin and sequence number.
     KeepsItsOrigin,
     /// Stores an event although an earlier one of the same log is missing.
     StoresAcrossGaps,
-    /// If a client has missed more events than fit into one answer, claims that the first answer contains all of them.
+    /// If a client has missed more events than fit into one response, wrongly tells the client that the first response
+    /// contains all of them.
     SinceRunsAhead,
     /// Never pulls missing events from a peer; events arrive only by push.
     NeverPulls,
@@ -35,8 +36,8 @@ pub enum InjectedFault {
     /// Does not tell clients when a message moves in a room's history. A message moves when an earlier copy of it
     /// arrives from another node.
     HidesMoves,
-    /// If two nodes that were cut off from each other have decided about the same person, applies the decision with the
-    /// later time, not the stricter one.
+    /// Of two conflicting decisions about a user that were made during a network partition, applies the later one, not
+    /// the stricter one.
     LaterDecisionWins,
     /// Applies the decisions that a demoted administrator makes on a node that has not yet learned of the demotion.
     KeepsLostRanks,

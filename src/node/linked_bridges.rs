@@ -1,4 +1,5 @@
-//! The web bridges (servers for browsers) that are linked with a node: their statistics, and the address of their page.
+//! The web bridges (servers for browsers) that are linked with a node: their statistics, and the URL of the web page
+//! that they serve.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
@@ -59,7 +60,7 @@ impl LinkedBridges {
         figures.collect()
     }
 
-    /// Returns the address at which people open the chat's web page, or `None` if no linked bridge has announced one.
+    /// Returns the URL at which people open the chat's web page, or `None` if no linked bridge has announced one.
     pub fn public_url(&self) -> Option<PublicUrl> {
         let list = lock(&self.0);
         let bridges = list.bridges.values();
@@ -74,7 +75,7 @@ impl LinkedBridge {
         }
     }
 
-    /// Records the address at which people open the web bridge's page.
+    /// Records the URL at which people open the web bridge's page.
     pub fn set_public_url(&self, url: PublicUrl) {
         if let Some(bridge) = lock(&self.list.0).bridges.get_mut(&self.number) {
             bridge.public_url = Some(url);

@@ -1,4 +1,4 @@
-//! The function with which all parts of the node take a lock.
+//! A helper for locking a mutex, used throughout the node.
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 

@@ -25,29 +25,30 @@ pub struct Metrics {
     pub messages: Counter,
     /// Events (messages, edits, reactions and others) that this node has stored, including those of other nodes.
     pub events: Counter,
-    /// Lines sent to sessions: a message to 50 sessions counts as 50.
+    /// Frames sent to sessions: a message to 50 sessions counts as 50.
     pub deliveries: Counter,
-    /// Messages that arrived after newer ones of their room.
+    /// Messages that arrived out of order, after a newer message of the same room.
     pub late: Counter,
     /// Events of other nodes that this node missed when they happened, and fetched later.
     pub merged: Counter,
     /// Requests answered by an `error` frame.
     pub refusals: Counter,
-    /// Requests refused by a rate limit, and connections refused because their IP address has too many.
+    /// Requests refused by a rate limit, and connections refused because their IP address already has too many
+    /// connections.
     pub throttled: Counter,
     /// Requests and writes that failed because of a bug or the disk.
     pub faults: Counter,
     /// Subscriptions (each one is a connection that reads one room) that have fallen behind, and
     /// now read the missed events from the log.
     pub slow_readers: Gauge,
-    /// Number of times that a slow reader fell behind a room's ring buffer, and had to read the missed lines from the
+    /// Number of times that a slow reader fell behind a room's ring buffer, and had to read the missed events from the
     /// log.
     pub replays: Counter,
     /// Number of times that a client had missed too many events, and got a `gap` frame instead of
     /// them.
     pub gaps: Counter,
     pub peer_port: PeerPortRefusals,
-    /// Times from the arrival of an event in the store until its line was written to a client.
+    /// The latency from an event's arrival in the store until its frame is written to a client.
     pub delivery: Mutex<Latencies>,
     pub busy_rooms: BusyRooms,
     pub bridges: LinkedBridges,
@@ -141,7 +142,7 @@ impl Metrics {
         Counted::new(&self.sessions)
     }
 
-    /// Counts a slow reader, which has missed lines of a room and reads them from the log, until the returned value is
+    /// Counts a slow reader, which has missed events of a room and reads them from the log, until the returned value is
     /// dropped.
     pub fn reads_from_log(&self) -> Counted {
         Counted::new(&self.slow_readers)
@@ -156,7 +157,7 @@ impl Metrics {
         }
     }
 
-    /// Records how long a line took to reach a client.
+    /// Records how long a frame took to reach a client.
     pub fn delivered(&self, latency: Duration) {
         // Skips this sample if another thread holds the lock. The statistics do not need all
         // samples.
@@ -165,8 +166,8 @@ impl Metrics {
         }
     }
 
-    /// Returns how many messages the node stores and how many lines it sends to clients, each per second, as of the
-    /// last [`Metrics::tick`].
+    /// Returns the messages stored per second and the frames sent to clients per second, as of the last
+    /// [`Metrics::tick`].
     pub fn rates(&self) -> (f64, f64) {
         let rates = lock(&self.rates);
         (rates.messages_per_s, rates.deliveries_per_s)

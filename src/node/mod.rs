@@ -91,8 +91,8 @@ use self::replicator_trait::Alone;
 pub use self::shared::{Shared, Tuning};
 pub use self::start::StartError;
 
-/// How long a stopping node waits for its connections to end. Only a connection whose client does not read its last
-/// lines takes that long.
+/// How long a stopping node waits for its connections to end. A connection takes that long only if its client does not
+/// read the final frames.
 const STOP_CONNECTIONS: Duration = Duration::from_secs(5);
 
 /// How long a stopping node waits for its other tasks after its connections have ended.
@@ -121,7 +121,7 @@ impl Node {
         Node::start_tuned(config, Tuning::default()).await
     }
 
-    /// Starts a node with other internal limits than the default; for tests.
+    /// Starts a node with non-default internal limits; for tests.
     ///
     /// # Errors
     /// Returns a [`StartError`], whose text is one line for the person who starts the node.
@@ -179,7 +179,7 @@ impl Node {
         self.shared.metrics.render()
     }
 
-    /// Returns the built-in mesh, or `None` if this node is alone or another engine links it with others.
+    /// Returns the built-in mesh, or `None` if this node is standalone or uses another replication engine.
     pub fn mesh(&self) -> Option<&Mesh> {
         let replicator: &dyn Any = self.shared.replicator();
         replicator.downcast_ref()

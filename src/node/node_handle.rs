@@ -1,11 +1,11 @@
-//! The interface through which an engine uses the node. The engine links the node with others: it reads the node's data
-//! here to send it to the other nodes, and delivers here what the other nodes send.
+//! The interface through which an engine uses the node. The engine replicates between nodes: it reads this node's data
+//! through the handle, and passes in what the other nodes send.
 //!
-//! An engine must use no other function of the node; the built-in mesh does not either.
+//! An engine must access the node only through this interface. The built-in engine, the mesh, follows this rule too.
 //! [`engine`](super::engine) describes the duties of an engine.
 //!
-//! Two nodes may have the same node name. So the functions identify another node by its [`Origin`] (the name of its
-//! log) at the time when the engine first reached it. All nodes must use the same origin for a node.
+//! Node names are not unique, so these functions identify another node by an [`Origin`], the id of its log. The engine
+//! passes the origin that the other node had at first contact. All nodes must use the same origin for a given node.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -27,8 +27,8 @@ use crate::protocol::soft::{OWN_ROOMS, SoftPage, SoftRow};
 use crate::protocol::stats::NodeFigures;
 use crate::protocol::{Event, Origin, RoomKey, Seq, Ts, Uid, VersionVector};
 
-/// A node, for the engine that links it with others. Clones are cheap and refer to the same node;
-/// each of them keeps the node's memory alive.
+/// The replication engine's handle to the node. Clones are cheap and refer to the same node; each of them keeps the
+/// node's memory alive.
 ///
 /// Functions that are not `async` return at once. The functions about users and typing lock the node's list of users.
 /// Never call them from within [`Replicator::presence`](super::replicator_trait::Replicator::presence), because the
@@ -53,9 +53,9 @@ impl NodeHandle {
         &self.shared.config.name
     }
 
-    /// Returns the origin, the name of the log that the node writes. The node may start a new log
-    /// while it runs, by itself or by [`NodeHandle::begin_new_origin`]; the other nodes then see it
-    /// as another node.
+    /// Returns the origin, which is the id of the log that this node writes. The origin changes when the running node
+    /// starts a new log, either automatically or through [`NodeHandle::begin_new_origin`]. The other nodes then treat
+    /// it as a different node.
     pub fn origin(&self) -> Origin {
         self.shared.store.origin()
     }
@@ -65,18 +65,18 @@ impl NodeHandle {
         self.incarnation
     }
 
-    /// Returns the address for clients.
+    /// Returns the address on which the node listens for clients.
     pub fn client_address(&self) -> SocketAddr {
         self.shared.listen
     }
 
-    /// Returns the address at which people open the page of this node's bridges (the servers between browsers and
-    /// nodes). Returns `None` if no bridge has announced one. The engine should tell it to the other nodes.
+    /// Returns the public URL of the chat's web page, or `None` if none of this node's web bridges has announced one.
+    /// The engine should pass the URL on to the other nodes.
     pub fn public_url(&self) -> Option<PublicUrl> {
         self.shared.metrics.bridges.public_url()
     }
 
-    /// Returns the node's program and version.
+    /// Returns the name and version of the node's software.
     pub fn server(&self) -> &'static str {
         SERVER
     }
@@ -96,9 +96,10 @@ impl NodeHandle {
         self.shared.config.copies
     }
 
-    /// Returns the node's clock. The engine must regularly measure how far each reachable node's uncorrected time
-    /// ([`NodeClock::own`]) is ahead of this node's, pass the offsets to [`NodeClock::record_offset`], and then call
-    /// [`NodeClock::keep`]. Otherwise, if this machine's clock is wrong, messages get wrong dates.
+    /// Returns the node's clock. The engine must regularly measure each reachable node's clock offset: that node's
+    /// uncorrected time ([`NodeClock::own`]) minus this node's. It must pass the offsets to
+    /// [`NodeClock::record_offset`], and then call [`NodeClock::keep`]. Otherwise messages get wrong timestamps if this
+    /// machine's clock is wrong.
     pub fn clock(&self) -> &Arc<NodeClock> {
         &self.shared.clock
     }
@@ -114,7 +115,8 @@ impl NodeHandle {
         self.shared.metrics.merged.inc_by(events);
     }
 
-    /// Returns the node's statistics. The engine sends them to another node when an administrator requests them there.
+    /// Returns the node's statistics. The engine sends them to another node when an administrator on that node asks for
+    /// them.
     pub fn figures(&self) -> NodeFigures {
         own_figures(&self.shared)
     }
@@ -122,7 +124,7 @@ impl NodeHandle {
 
 /// Functions about the log of events.
 impl NodeHandle {
-    /// Returns which events this node has stored: for each node's log, the number (`seq`) of the last one.
+    /// Returns the highest sequence number (`seq`) of the events that this node has stored from each node's log.
     pub fn held(&self) -> VersionVector {
         self.shared.store.held()
     }
@@ -130,8 +132,8 @@ impl NodeHandle {
     /// Stores events of other nodes, and shows them to clients. The node accepts the events of each log only in order
     /// and without gaps. It skips events that it already has, and events after a gap. For a gap, the result names the
     /// log, and the caller (the mesh, or another engine) must fetch the missing events. The result also contains the
-    /// number of the last committed event of each log. This node then has all events up to this number on its disk, and
-    /// the engine may report that to the other nodes.
+    /// highest committed `seq` of each log. All events up to that `seq` are on this node's disk, so the engine may
+    /// acknowledge them to the other nodes.
     ///
     /// If the result has `own_ahead`, another node has events of this node's own log that this node lacks: call
     /// [`NodeHandle::begin_new_origin`].
@@ -157,9 +159,8 @@ impl NodeHandle {
         self.shared.store.ingest_and_tell(events, tell)
     }
 
-    /// Returns the events of the log `origin` after `seq`, in order, to be sent to another node.
-    /// Returns at most `limit` events and `bytes` bytes on the wire, but always one event if there
-    /// is one.
+    /// Returns the events of the log `origin` after `seq`, in order, to be sent to another node. Returns at most
+    /// `limit` events and at most `bytes` bytes of encoded data, but the first event is returned even if it is larger.
     ///
     /// # Errors
     /// `Unavailable`, `Damaged`, `Closed`.
@@ -175,8 +176,8 @@ impl NodeHandle {
         self.shared.store.read(read).await
     }
 
-    /// Returns the hash of the events of the log `origin` after `after` and up to `up_to`. It is
-    /// the same on all nodes, unless a disk has changed the data.
+    /// Returns a hash of the events in the log `origin` with `after < seq <= up_to`. The hash is the same on all nodes,
+    /// unless the data on a disk is corrupted.
     ///
     /// # Errors
     /// `Unavailable`, `Damaged`, `Closed`: the log cannot be read.
@@ -220,33 +221,33 @@ impl NodeHandle {
     }
 }
 
-/// Functions about who is online and who is typing. The nodes tell each other about this.
+/// Functions with which the nodes exchange who is online and who is typing.
 impl NodeHandle {
-    /// Returns the number of this node's latest batch of presence changes, which say who has come or left. The engine
-    /// sends the number to the other nodes every few seconds. They pass it to [`NodeHandle::heard`], which notices
-    /// missed batches.
+    /// Returns the sequence number of this node's latest batch of presence changes (users coming online or going
+    /// offline). The engine sends the number to the other nodes every few seconds. They pass it to
+    /// [`NodeHandle::heard`], which detects missed batches.
     pub fn place(&self) -> PresencePlace {
         self.shared.people().presence.our_place()
     }
 
-    /// Returns all users of this node, for a node that has missed changes: one part or more, which
-    /// must arrive in this order and with no other presence data between them.
+    /// Returns a snapshot of the users who are online on this node, for a peer that has missed presence changes. A
+    /// large snapshot is split into parts, which must arrive in order and with no other presence data between them.
     pub fn everybody_here(&self) -> Vec<PresenceSnapshot> {
         self.shared.people().presence.our_snapshot()
     }
 
-    /// Records that the node `other` is alive. `place` is the number of that node's latest batch of presence changes,
-    /// if it sent the number. Returns whether this node has missed a batch; the engine must then request all users of
-    /// `other` and pass them to [`NodeHandle::everybody_there`]. If the engine calls no presence function for a node
-    /// for ten seconds, that node's users go offline.
+    /// Records that the node `other` is alive. `place` is the sequence number of that node's latest batch of presence
+    /// changes, if known. Returns whether this node has missed a batch; the engine must then request a snapshot of the
+    /// online users from `other` and pass it to [`NodeHandle::everybody_there`]. A node's users go offline if the
+    /// engine calls no presence function for that node for ten seconds.
     pub fn heard(&self, other: &Origin, place: Option<PresencePlace>) -> bool {
         let now = self.shared.steady();
         let mut people = self.shared.people();
         people.presence.heard(other.as_str(), place, now)
     }
 
-    /// Receives a part of the list of another node's users. With the last part, the list replaces everything that this
-    /// node knew of these users.
+    /// Receives one part of a snapshot of another node's online users. Once the last part has arrived, the snapshot
+    /// replaces the previous list of that node's users.
     pub fn everybody_there(&self, other: &Origin, part: PresenceSnapshot) {
         let now = self.shared.steady();
         self.shared.change_people(|people| {
@@ -255,10 +256,10 @@ impl NodeHandle {
         });
     }
 
-    /// Applies a batch that [`Replicator::presence`](super::replicator_trait::Replicator::presence)
-    /// received on another node. Batches must arrive in order; a repeated one is skipped. Returns
-    /// whether an earlier batch was missed; the engine must then request all users of that node and
-    /// pass them to [`NodeHandle::everybody_there`].
+    /// Applies a batch of presence changes that the node `other` passed to its
+    /// [`Replicator::presence`](super::replicator_trait::Replicator::presence). Batches must arrive in order; a
+    /// repeated one is skipped. Returns whether an earlier batch was missed; the engine must then request a snapshot of
+    /// that node's online users and pass it to [`NodeHandle::everybody_there`].
     #[must_use = "users who were missed are missing until they are asked for"]
     pub fn came_and_went(&self, other: &Origin, changes: PresenceChanges) -> bool {
         let now = self.shared.steady();
@@ -307,7 +308,7 @@ impl NodeHandle {
         self.shared.store.read(read).await
     }
 
-    /// Stores another node's soft rows (rooms, users, read markers), and shows the changes to users here.
+    /// Stores another node's soft rows (rooms, users, read markers), and notifies this node's clients of the changes.
     ///
     /// # Errors
     /// `Unavailable`, `Closed`. In both cases none of the rows is stored, and the engine must
@@ -354,8 +355,8 @@ impl NodeHandle {
 /// Functions about facts: decisions about people, such as a new password, a rank or a removal. Every node must have all
 /// facts.
 impl NodeHandle {
-    /// Returns which facts (decisions about people) this node has: for each node's log, the number of the last fact.
-    /// The engine sends this to the other nodes when a link opens, and again after each change.
+    /// Returns the highest sequence number of the facts (decisions about people) that this node has from each node's
+    /// log. The engine sends this to the other nodes when a link opens, and again after each change.
     pub fn facts_held(&self) -> VersionVector {
         self.shared.accounts.held()
     }
@@ -366,7 +367,7 @@ impl NodeHandle {
     }
 
     /// Returns at most `limit` facts (decisions about people) for a node that has only the facts in `held`, in the
-    /// order in which that node can take them.
+    /// order in which that node can apply them.
     pub fn facts_missing_from(&self, held: &VersionVector, limit: usize) -> Vec<Arc<Fact>> {
         self.shared.accounts.missing_from(held, limit)
     }

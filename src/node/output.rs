@@ -1,5 +1,5 @@
-//! The writing half of a connection: one buffer, which is written in one call and freed when it is
-//! empty.
+//! A connection's output buffer. It holds encoded frames (lines of text), and is written to the socket in one call. The
+//! buffer is released whenever it is empty.
 
 use std::cell::Cell;
 use std::io;
@@ -19,7 +19,7 @@ thread_local! {
 /// Buffers of more bytes than this are freed, not reused.
 const SPARE_BYTES_MAX: usize = 256 * 1024;
 
-/// The type of an answer, and the id of its request.
+/// The two fields that identify a response frame: the id of its request, and its type.
 #[derive(Deserialize)]
 struct Answered<'a> {
     re: Re,
@@ -27,7 +27,7 @@ struct Answered<'a> {
     kind: &'a str,
 }
 
-/// Lines for a client, which wait here until the socket accepts them.
+/// Encoded frames for a client, one per line, which wait here until the socket accepts them.
 #[derive(Default)]
 pub struct Output {
     bytes: Vec<u8>,
@@ -44,7 +44,7 @@ impl Output {
         self.len() == 0
     }
 
-    /// Returns the buffer to which lines are appended.
+    /// Returns the buffer to which encoded frames are appended.
     pub fn buffer(&mut self) -> &mut Vec<u8> {
         if self.bytes.capacity() == 0 {
             self.bytes = SPARE.take();
@@ -52,16 +52,16 @@ impl Output {
         &mut self.bytes
     }
 
-    /// Drops the unsent lines, because the client may no longer receive them. Keeps a line that is already partly
-    /// written or encrypted. `encrypted` is the number of unsent bytes that are already encrypted
+    /// Drops the unsent frames when the client is no longer allowed to receive them. Keeps frames that are already
+    /// partly written or encrypted. `encrypted` is the number of unsent bytes that are already encrypted
     /// ([`ClientSocket::encrypted`]).
     pub fn drop_whole_lines(&mut self, encrypted: usize) {
         self.bytes.truncate(self.first_whole_line(encrypted));
     }
 
-    /// Drops the waiting lines that name this room, because the user has lost access to it. Keeps a line that is
-    /// already partly written or encrypted. If a dropped line was the answer to a request, the client gets an error
-    /// instead. Answers of the type `sent` stay, so that the client learns that its messages are stored.
+    /// Drops the unsent frames about this room, because the user has lost access to it. Keeps frames that are already
+    /// partly written or encrypted. A dropped response is replaced by an error. `sent` responses are kept, so that the
+    /// client learns that its messages were stored.
     pub fn drop_lines_about(&mut self, room: &str, encrypted: usize) {
         let waiting = self.bytes.split_off(self.first_whole_line(encrypted));
         for line in waiting.split_inclusive(|byte| *byte == b'\n') {
@@ -83,7 +83,8 @@ impl Output {
         }
     }
 
-    /// Returns the start of the first line of which nothing is written or encrypted yet.
+    /// Returns the offset of the first line (frame) that can still be dropped, because none of its bytes have been
+    /// written or encrypted.
     fn first_whole_line(&self, encrypted: usize) -> usize {
         // After a disconnect, the buffer is empty, but `encrypted` still counts bytes that were in it. So `min` clamps
         // the sum to the buffer's length.
@@ -127,8 +128,9 @@ impl Output {
         Ok(())
     }
 
-    /// Moves the remaining bytes to the front once half is written, so that the buffer does not grow. Keeps the last
-    /// written byte, from which `first_whole_line` can tell whether a line is only partly written.
+    /// Moves the unsent bytes to the front once more than half of the buffer has been written, so that the buffer does
+    /// not grow. Keeps the last written byte, from which `first_whole_line` can tell whether a line is only partly
+    /// written.
     fn compact(&mut self) {
         if self.written * 2 > self.bytes.len() {
             self.bytes.drain(..self.written - 1);

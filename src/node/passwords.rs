@@ -1,5 +1,5 @@
 //! Hashes and checks passwords with argon2id. One check takes about 30 ms and 19 MiB of memory. So only one or two
-//! checks run at a time, on threads for blocking work, and each client address can have at most eight pending requests.
+//! checks run at a time, on tokio's blocking threads, and each IP address can have at most eight pending requests.
 
 use std::collections::HashMap;
 use std::net::IpAddr;
@@ -17,21 +17,21 @@ use crate::protocol::fact::PasswordHash;
 use crate::protocol::password::Password;
 use crate::protocol::{ErrorCode, Refusal};
 
-/// Returns how many passwords may be hashed at the same time: two, but at most half as many as there are processor
-/// cores. So even a flood of wrong passwords leaves a core for messages.
+/// Returns how many passwords may be hashed at the same time: two, or one on a machine with fewer than four cores. The
+/// limit keeps a flood of wrong passwords from taking the CPU time that messages need.
 fn hashing_max() -> usize {
     let cores = std::thread::available_parallelism().map_or(1, usize::from);
     (cores / 2).clamp(1, 2)
 }
 
-/// Maximum requests of one client address that wait for a hash or are being hashed.
+/// Maximum hashing requests, queued or running, per client IP address.
 const WAITING_PER_ADDRESS: usize = 8;
 
 /// Memory of one hash in KiB, and the number of passes, as the OWASP Password Storage Cheat Sheet recommends.
 const MEMORY_KIB: u32 = 19 * 1024;
 const PASSES: u32 = 2;
 
-/// Milliseconds after which an address with too many waiting requests may try again.
+/// The retry delay for a client whose IP address has too many pending requests, in milliseconds.
 const BUSY_RETRY_MS: u64 = 1_000;
 
 #[derive(Debug)]
@@ -49,7 +49,7 @@ impl Default for Passwords {
     }
 }
 
-/// Counts one waiting request of a client address. Dropping this value removes the request from the count.
+/// A guard that counts one pending request towards the limit of its IP address until it is dropped.
 struct Waiting {
     all: Arc<Mutex<HashMap<IpAddr, usize>>>,
     address: IpAddr,
@@ -59,7 +59,7 @@ impl Passwords {
     /// Returns the hash of a new password.
     ///
     /// # Errors
-    /// `rate_limited`, if too many requests of this address wait; `internal`, if the hashing fails.
+    /// `rate_limited`, if this IP address has too many pending requests; `internal`, if the hashing fails.
     pub async fn hash(&self, password: Password, from: IpAddr) -> Result<PasswordHash, Refusal> {
         self.run(from, move || hash(&password)).await?
     }
@@ -68,7 +68,7 @@ impl Passwords {
     /// password anyway. So the response time does not reveal whether a user exists.
     ///
     /// # Errors
-    /// `rate_limited`, if too many requests of this address wait; `internal`, if the hashing fails.
+    /// `rate_limited`, if this IP address has too many pending requests; `internal`, if the hashing fails.
     pub async fn find(
         &self,
         password: Password,

@@ -1,5 +1,4 @@
-//! The online users and their names under one lock: a user claims a name and appears online in one
-//! step.
+//! Keeps presence and user names under one lock, so that a user claims a name and appears online in one atomic step.
 
 use super::names::Names;
 use super::presence::Presence;
@@ -19,8 +18,8 @@ pub struct People {
 pub struct RoomView {
     /// The room's name for this user.
     pub label: String,
-    /// Pairs of a former guest account of this user and the user's current id. Messages from these accounts appear as
-    /// the user's own.
+    /// `(former id, current id)` for each guest account that this user had earlier. Messages from those accounts are
+    /// shown as the user's own.
     former: Vec<(Uid, Uid)>,
 }
 
@@ -65,16 +64,16 @@ impl RoomView {
 }
 
 impl People {
-    /// Returns a user's name, or the last one of a user who is offline.
+    /// Returns a user's name. For an offline user, this is the name last used.
     pub fn name(&self, uid: &Uid) -> Option<&UserName> {
         let face = self.presence.face(uid);
         face.map(|face| &face.name)
             .or_else(|| self.names.name_of(uid))
     }
 
-    /// Returns the name of a direct conversation as the user `uid` sees it: `@` and the other user's name. If that name
-    /// is unknown, or somebody else has it by now, returns `@=` and the other user's id, so that messages to this name
-    /// reach the right user.
+    /// Returns the name of a direct conversation as the user `uid` sees it, normally `@<partner's name>`. If the
+    /// partner's name is unknown or now belongs to somebody else, returns `@=<partner's id>`, so that replies still
+    /// reach the partner.
     pub fn direct_label(&self, room: &RoomKey, uid: &Uid) -> String {
         let Some(other) = self.partner(room, uid) else {
             return room.to_string();
@@ -87,15 +86,15 @@ impl People {
         }
     }
 
-    /// Returns `uid`, and after it the guest accounts that this user had earlier. The user can read the direct
+    /// Returns `uid`, followed by the ids of this user's former guest accounts. The user can read the direct
     /// conversations of all these accounts.
     pub fn identities(&self, uid: &Uid) -> Vec<Uid> {
         let former = self.names.former_users_of(uid, &self.presence);
         std::iter::once(uid).chain(former).cloned().collect()
     }
 
-    /// Returns the other user of a direct conversation that `uid` may read. Users may also read the conversations of
-    /// their own earlier guest accounts.
+    /// Returns the partner of `uid` in a direct conversation, or `None` if `uid` may not read the conversation. A user
+    /// may also read the conversations of their own former guest accounts.
     pub fn partner<'a>(&self, room: &'a RoomKey, uid: &Uid) -> Option<&'a Uid> {
         let RoomKey::Direct(one, other) = room else {
             return None;
@@ -120,9 +119,8 @@ impl People {
         }
     }
 
-    /// Returns the conversations in the log whose messages `uid` sees in `room`, beginning with `room` itself. For
-    /// example, a direct conversation with Bob also includes Bob's conversations with the former guest accounts of
-    /// `uid`.
+    /// Returns the stored conversations that `uid` sees merged into `room`, with `room` itself first. For example, the
+    /// conversation with Bob also shows what Bob exchanged with the former guest accounts of `uid`.
     pub fn stored_rooms(&self, room: &RoomKey, uid: &Uid) -> Vec<RoomKey> {
         let mut rooms = vec![room.clone()];
         if let Some(partner) = room.other_side(uid).filter(|partner| *partner != uid) {
@@ -136,8 +134,8 @@ impl People {
         rooms
     }
 
-    /// Returns the current accounts of any former guests in this direct conversation. These accounts may read the
-    /// conversation although they are not one of its two users.
+    /// For each participant of this direct conversation who is a former guest, returns the account that the person uses
+    /// now. That account may read the conversation too, although it is not a participant.
     pub fn successors_in(&self, room: &RoomKey) -> Vec<Uid> {
         let RoomKey::Direct(one, other) = room else {
             return Vec::new();
@@ -161,8 +159,8 @@ impl People {
         (successor != uid).then(|| RoomKey::direct(uid, successor))
     }
 
-    /// Returns the other user's last name, if [`direct_label`](People::direct_label) shows that user's id instead
-    /// because somebody else has the name by now.
+    /// Returns the most recent name of the partner in a direct conversation, but only if that name now belongs to
+    /// somebody else. In that case [`direct_label`](People::direct_label) shows the partner's id.
     pub fn former_name(&self, room: &RoomKey, uid: &Uid) -> Option<String> {
         let other = self.partner(room, uid)?;
         let by_id = self.direct_label(room, uid).starts_with("@=");
@@ -171,7 +169,7 @@ impl People {
     }
 
     /// Returns a frame with the users in the room, for clients that have missed join and leave notices. For a large
-    /// room it contains only their number. `label` is the room's name as these clients see it.
+    /// room it contains only the number of users. `label` is the room's name as these clients see it.
     pub fn present(&self, room: &RoomName, label: String) -> ServerFrame {
         let users = self.presence.users(room, ROOM_USERS_LISTED + 1);
         ServerFrame::UserListUpdate(UserListUpdate {

@@ -11,8 +11,8 @@ use super::shared::Shared;
 use super::store::{Commits, Committed, Outcome};
 use crate::protocol::{RoomKey, RoomName, VersionVector};
 
-/// The task combines commits into one batch until the batch has this many events. The limit is half of a ring buffer,
-/// so that one batch does not overwrite lines that a fast reader has not read yet.
+/// The task combines commits into one batch until the batch has this many events. The limit is half the capacity of a
+/// room's ring buffer, so that one batch cannot overwrite frames before even a fast reader has read them.
 const BATCH_EVENTS_MAX: usize = RING_LINES_MAX / 2;
 
 /// The events of a batch that go to one channel, which is the ring buffer of a room or a user. They must be pushed in a
@@ -36,7 +36,7 @@ pub async fn run(shared: Arc<Shared>, mut commits: Commits) {
         publish(&shared, &batch);
         count_events(&shared, &batch);
         // Most peers already have this node's own events, because the node sends them just before the commit. This call
-        // is for peers that do not have them yet, and for the events of other nodes.
+        // reaches the remaining peers, and also forwards events that came from other nodes.
         shared.replicator().committed(&batch);
     }
 }
@@ -46,15 +46,13 @@ fn publish(shared: &Shared, batch: &[Committed]) {
         .iter()
         .map(|c| (c.event.origin.clone(), c.event.seq))
         .collect();
-    // A private room has a ring buffer for each name (label) that its members see. So if the accounts change while the
-    // events are being grouped by buffer, the loop groups them again. Otherwise a member with a new label could miss
-    // events.
+    // Retries if the accounts change while the events are being grouped by ring buffer. A private room has one buffer
+    // per label (the name that a member sees), so with stale groups a member with a new label could miss events.
     while !publish_grouped(shared, batch, &stored) {}
 }
 
-/// Groups the batch by channel (the ring buffer of a room or a user) and publishes it. If the accounts change in
-/// between, the groups may be out of date. Then this function publishes nothing and returns false, and the caller tries
-/// again.
+/// Groups the batch by channel (the ring buffer of a room or a user) and publishes it. Returns false and publishes
+/// nothing if the accounts changed during the grouping, because the groups may be stale. The caller then retries.
 fn publish_grouped(shared: &Shared, batch: &[Committed], stored: &VersionVector) -> bool {
     let revision = shared.accounts.revision();
     let mut groups = group_by_channel(shared, batch);
@@ -121,8 +119,8 @@ impl ChannelBatch<'_> {
         self.lines = Some(lines.collect());
     }
 
-    /// Pushes the lines into the channel (the ring buffer of a room or a user), if it has readers. Usually the lines
-    /// are already encoded. If the channel has only just got its first reader, encodes them now.
+    /// Pushes the encoded events into the channel's ring buffer, if the channel has readers. The events are usually
+    /// encoded already; they are encoded here only if the channel has just got its first reader.
     fn push(&mut self, hub: &mut Publishing<'_>) {
         if self.lines.is_none() && hub.is_read(&self.key) {
             self.encode();
@@ -133,8 +131,7 @@ impl ChannelBatch<'_> {
     }
 }
 
-/// Messages older than this many microseconds do not count for the busiest rooms of the last
-/// minute.
+/// The statistics of the busiest rooms ignore messages that are older than this many microseconds.
 const RECENT_US: i64 = 60_000_000;
 
 fn count_events(shared: &Shared, batch: &[Committed]) {

@@ -1,11 +1,11 @@
-//! Reads the event log for a slow connection. New lines are in ring buffers, which are called channels: one for each
-//! room, and one for each user. If a buffer has dropped lines that a connection has not read yet, this module gets them
-//! from the log.
+//! Lets a slow connection catch up from the event log. Connections normally read encoded frames from channels, which
+//! are ring buffers: one for each room, and one for each user. If a buffer has overwritten frames that a connection has
+//! not read yet, this module reads the missed events from the log.
 //!
-//! It reads one page of events at a time, and only when the connection can send more. So a slow connection holds one
-//! page in memory at most. The events of a room come sorted by time, each one once, and show messages in their current
-//! state. After the last page, the connection continues in the ring buffer. If the buffer has dropped the next lines by
-//! then, another replay reads the log from that point on.
+//! A replay reads one page of events at a time, and only when the connection can send more. So a slow connection holds
+//! at most one page in memory. A room's events are delivered once each, in time order, with every message in its
+//! current state. After the last page, the connection returns to the ring buffer. If the connection has fallen behind
+//! again by then, a new replay starts.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::pin::Pin;
@@ -21,7 +21,7 @@ use crate::protocol::server::Gap;
 use crate::protocol::{RoomKey, ServerFrame, Uid, VersionVector};
 
 /// Maximum events of a room that a slow reader gets from the log. A reader that has missed more gets a `gap` frame, and
-/// requests as many of the missed events as it wants.
+/// must request the missed events itself.
 pub const REPLAY_EVENTS_MAX: u32 = 10_000;
 
 /// If the list of a user's direct conversations cannot be read, the node tries again after this pause.
@@ -49,17 +49,16 @@ enum ReplayState {
 struct ReplayTask {
     shared: Arc<Shared>,
     channel: Arc<Channel>,
-    /// The events that the reader had when it fell behind: for each node's log, the number of the last one.
+    /// The version vector of the events that the reader had received when it fell behind.
     held: Arc<VersionVector>,
     /// The position in the ring buffer at which the reader will continue. Reading the first page
     /// sets it.
     target: Option<Cursor>,
-    /// The rooms that are still to be read, each with the events that the reader already has: for each node's log, the
-    /// number of the last one.
+    /// The rooms that remain to be replayed, each with the version vector of the events that the reader has received.
     rooms: VecDeque<(RoomKey, VersionVector)>,
 }
 
-/// Some of the lines that the reader has missed.
+/// One page of the encoded frames that the reader has missed.
 #[derive(Debug, Default)]
 pub struct ReplayPage {
     pub lines: Vec<Line>,
@@ -69,7 +68,7 @@ pub struct ReplayPage {
 }
 
 impl LogReplay {
-    /// Starts reading the log for a subscription that has missed lines. Returns `None` if the subscription has ended.
+    /// Starts reading the log for a subscription that has fallen behind. Returns `None` if the subscription has ended.
     pub fn start(
         shared: &Arc<Shared>,
         subscriptions: &Subscriptions,
@@ -92,12 +91,12 @@ impl LogReplay {
         })
     }
 
-    /// Returns the index of the subscription among those of its connection.
+    /// Returns the subscription's index in its connection's list of subscriptions.
     pub fn slot(&self) -> SubscriptionId {
         self.slot
     }
 
-    /// Returns the next page of missed lines. After the last page, the future stays pending forever, so the connection
+    /// Returns the next page of missed frames. After the last page, the future stays pending forever, so the connection
     /// can keep it in a `select!`. Cancel-safe.
     pub async fn next(&mut self) -> ReplayPage {
         if let ReplayState::Idle(_) = self.state
@@ -127,8 +126,8 @@ impl ReplayTask {
                 tracing::error!(%error, "a slow reader cannot be given what it missed");
                 self.shared.metrics.faults.inc();
                 if self.target.is_none() && matches!(self.channel.key, ChannelKey::Personal(_)) {
-                    // Without the list of the user's direct conversations, the node does not know for which of them to
-                    // send a `gap` frame. So it tries again.
+                    // Reading the list of the user's direct conversations failed. A `gap` frame must name its
+                    // conversation, so none can be sent; the node retries instead.
                     tokio::time::sleep(RETRY_PAUSE).await;
                     return (self, ReplayPage::default());
                 }
@@ -187,9 +186,8 @@ impl ReplayTask {
         Ok(read.await?.into_iter().collect())
     }
 
-    /// Returns whether the reader may still see the room. A user also sees the conversations of their own earlier guest
-    /// accounts. But somebody can sign in as such a guest again while this replay reads the log. From then on, only the
-    /// guest may read these conversations.
+    /// Returns whether the reader may still see the room. Access can end during a replay: a user may read the direct
+    /// conversations of their former guest account, but only as long as nobody is signed in as that guest.
     fn is_visible(&self, room: &RoomKey) -> bool {
         match &self.channel.key {
             ChannelKey::Personal(uid) => self.shared.may_see(room, uid),
@@ -227,8 +225,8 @@ impl ReplayTask {
         Ok(())
     }
 
-    /// Returns the list of the room's current users, because the log does not contain who joined
-    /// and left.
+    /// Returns a frame that lists the room's current users. The reader needs it because missed joins and leaves are not
+    /// in the log.
     fn user_list_line(&self) -> Option<Line> {
         let (name, label) = (self.channel.key.room()?, self.channel.key.room_label()?);
         let frame = self.shared.people().present(name, label);

@@ -14,8 +14,8 @@ use crate::protocol::public_url::PublicUrl;
 use crate::protocol::stats::{NodeFigures, NodeInfo, PeerFigures};
 use crate::protocol::{RoomKey, Uid, UserName, VersionVector};
 
-/// How long the acknowledgement of an event waits for other nodes' disks, after this node's disk
-/// has the event.
+/// After storing an event, the node waits at most this long for other nodes to store it too, before it acknowledges the
+/// event to the client.
 pub const COPIES_WAIT_MAX: Duration = Duration::from_millis(250);
 
 /// A boxed future. The caller may drop it before it completes.
@@ -30,8 +30,8 @@ pub struct Typist {
     pub on: bool,
 }
 
-/// A guard that does nothing. It exists only for compatibility with older replication engines, which hold it while they
-/// write responses.
+/// A guard that does nothing. It remains only so that older replication engines, which hold it while they write
+/// responses, still compile.
 #[deprecated(note = "answers are written as they come; holding it does nothing")]
 #[derive(Debug)]
 pub struct Together;
@@ -40,39 +40,38 @@ pub struct Together;
 ///
 /// Many tasks call these functions at the same time, some of them while they hold locks of the node. So functions that
 /// do not return a [`Later`] must not block. They put their data into a bounded queue, and drop data that does not fit;
-/// each function's documentation says how the other nodes recover the dropped data, and which functions of the
-/// `NodeHandle` an implementation must not call, if any.
+/// each function's documentation says how the other nodes recover dropped data. It also names any `NodeHandle`
+/// functions that an implementation must not call.
 ///
-/// The node holds its replicator, so a replicator that holds a `NodeHandle` keeps the node's memory forever, unless it
-/// releases the handle in [`Replicator::stop`]. It is better if only the replicator's tasks hold a handle.
+/// The node owns its replicator, so a `NodeHandle` stored in the replicator forms a reference cycle. The node then
+/// leaks unless [`Replicator::stop`] drops the handle. Prefer keeping handles only in the replicator's tasks.
 pub trait Replicator: Any + Send + Sync {
     /// Receives committed events, both this node's own and those of other nodes, in the order of
     /// the commits. Each event comes once, after the node has sent it to its own clients. The calls
     /// never overlap, and a call that blocks holds up the node.
     ///
     /// The replicator may drop events that do not fit into its queue: `NodeHandle::events_after` reads them from the
-    /// store later. The events of other nodes are included, because some node may be able to get them only from this
-    /// one. Events that were committed before the node started are not included.
+    /// store later. The events of other nodes are included so that they can be forwarded to a node that has no link to
+    /// their source. Events that were committed before the node started are not included.
     fn committed(&self, events: &[Committed]);
 
-    /// Returns how many nodes, this one included, have the event at `placed` on their disks. The future completes as
-    /// soon as enough nodes have the event (`NodeHandle::copies_wanted`) or no more copies can be expected, and after
-    /// [`COPIES_WAIT_MAX`] at the latest. For a node without peers it completes at once. A node counts only after its
-    /// store has reported the commit (`Ok` of `NodeHandle::ingest`), not when the event was sent to it.
+    /// Returns how many nodes, this one included, have the event at `placed` on their disks. The future completes when
+    /// enough nodes have the event (`NodeHandle::copies_wanted`), when no more copies can be expected, or after
+    /// [`COPIES_WAIT_MAX`], whichever comes first. For a node without peers it completes at once. A node counts only
+    /// after its store has reported the commit (`Ok` of `NodeHandle::ingest`), not when the event was sent to it.
     ///
-    /// The event is already on this node's disk; [`Replicator::committed`] may get it before or
-    /// after this call. If `placed.repeated` is set, the client has sent an old event again:
-    /// another node may have written it, and it may have been committed long ago. The node does not
-    /// call this function if it wants only one copy.
+    /// The event is already on this node's disk; [`Replicator::committed`] may get it before or after this call. If
+    /// `placed.repeated` is set, the client has resent an old event: another node may have created it, and it may have
+    /// been committed long ago. The node does not call this function if `copies_wanted` is 1.
     fn copies(&self, placed: &WriteReceipt) -> Later<u32>;
 
     /// Receives the next numbered batch of this node's presence changes. The node calls this while it holds the lock on
     /// its list of users. So the batches come in order, and this function must not call the `NodeHandle`'s functions
     /// about users, which take the same lock.
     ///
-    /// The replicator may drop a batch. The other nodes notice the loss by the number of the next batch, or by the
-    /// number that `NodeHandle::place` returns. A stopping node no longer calls this function, so that nobody sees
-    /// users leave while they move to another node.
+    /// The replicator may drop a batch. The other nodes detect the loss from the next batch's number, or from the
+    /// number that `NodeHandle::place` returns. A stopping node no longer calls this function, so that its users do not
+    /// appear to go offline while they reconnect to another node.
     fn presence(&self, changes: PresenceChanges);
 
     /// Sends the other nodes the notice that a user on this node is typing, or has stopped. The replicator may drop the
@@ -86,9 +85,9 @@ pub trait Replicator: Any + Send + Sync {
     fn soft_changed(&self) {}
 
     /// Returns the other known nodes, in any order. `up` must be true only if data from this node reaches the other one
-    /// now. The node relies on `up` when a client has events that the node lacks: it waits briefly for these events
-    /// only if some other node is `up`. A node that has shut down properly is no longer in the list. A lost node stays
-    /// in the list for about an hour, with `up` false.
+    /// now. When a client has seen events that this node lacks, the node waits briefly for them, but only if some other
+    /// node is `up`. A node that has shut down properly is no longer in the list. A lost node stays in the list for
+    /// about an hour, with `up` false.
     fn nodes(&self) -> Vec<NodeInfo>;
 
     /// Returns the state of the links to other nodes, for an administrator. The names, and whether a node is `up`, must
@@ -118,14 +117,14 @@ pub trait Replicator: Any + Send + Sync {
         Vec::new()
     }
 
-    /// Returns whether this node has all facts (accounts, ranks) of the nodes that it is linked to. `held` names the
-    /// facts that this node has. Returns `None` if no linked node has announced its facts yet.
+    /// Returns whether this node has all facts (accounts, ranks) that its connected peers have. `held` is the version
+    /// vector of this node's facts. Returns `None` if no linked node has announced its facts yet.
     fn has_facts_of_peers(&self, _held: &VersionVector) -> Option<bool> {
         None
     }
 
-    /// Forgets a node that will not return. Otherwise a lost node with an old version would keep everybody from
-    /// creating accounts for 30 days. Returns false if there is no such node, or if it is up.
+    /// Removes a permanently retired node from the list of known nodes. Without this, a lost node with an old software
+    /// version would block the creation of accounts for 30 days. Returns false if the node is unknown or is up.
     fn forget_node(&self, _name: &str) -> bool {
         false
     }
@@ -153,8 +152,8 @@ pub trait Replicator: Any + Send + Sync {
         None
     }
 
-    /// Waits until the engine has tried to reach the nodes that it knows at the start, and has the clock offsets of
-    /// those that responded (`NodeHandle::clock`). The node calls it once, before it serves clients, and drops the
+    /// Waits until the engine has tried to connect to each initially known node, and has measured the clock offsets of
+    /// those that responded (`NodeHandle::clock`). The node calls this once, before it serves clients, and drops the
     /// future after half a second.
     fn first_contact(&self) -> Later<()> {
         Box::pin(ready(()))
@@ -164,12 +163,12 @@ pub trait Replicator: Any + Send + Sync {
     /// Afterwards the engine must not hold a `NodeHandle`. The node calls it once, when the
     /// sessions have ended and the store is still open, and waits for five seconds at most.
     ///
-    /// [`Replicator::committed`] may still get events during and after this call. The other nodes
-    /// fetch those when this node is back.
+    /// [`Replicator::committed`] may still get events during and after this call. The other nodes fetch these events
+    /// after this node has restarted.
     fn stop(&self) -> Later<()>;
 }
 
-/// The replicator of a node without other nodes.
+/// The replicator of a standalone node.
 #[derive(Clone, Copy, Debug)]
 pub struct Alone;
 

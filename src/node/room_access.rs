@@ -67,8 +67,8 @@ impl Shared {
     /// Returns the name under which a client of the user can request the room; `None` if the user may not see the room.
     pub fn room_ref(&self, room: &RoomName, uid: &Uid) -> Option<RoomRef> {
         Some(match self.visible_channel(room, uid)? {
-            // Clients request a room that was created as private by its label, the name that this member sees. A room
-            // that was open before it became private keeps its old name in requests.
+            // A room that was created private is requested by its label, the name that this member sees. A room that
+            // was made private later is still requested by its original name.
             ChannelKey::Private { label, .. } if room.is_of_private_room() => {
                 RoomRef::Private(label)
             }
@@ -76,7 +76,7 @@ impl Shared {
         })
     }
 
-    /// Returns the members of a private room, those who are offline too; `None` for an open room.
+    /// Returns the members of a private room, including offline ones; `None` for an open room.
     pub fn members_of(&self, room: &RoomKey) -> Option<Vec<MemberInfo>> {
         let RoomKey::Room(name) = room else {
             return None;
@@ -97,10 +97,10 @@ impl Shared {
         })
     }
 
-    /// Checks that nobody has muted the user: in the whole chat, or in this room.
+    /// Checks that the user is not muted, either in this room or in the whole chat.
     ///
     /// # Errors
-    /// `forbidden`, with the time for which the user may not write.
+    /// `forbidden`, with the remaining duration of the mute.
     pub fn check_not_muted(&self, uid: &Uid, room: Option<&RoomName>) -> Result<(), Refusal> {
         let now = self.now();
         let until = self
@@ -136,8 +136,8 @@ impl Shared {
         }
     }
 
-    /// Returns the key of the channel (the buffer with the room's newest lines) that this user's sessions read. A private
-    /// room has a separate channel for each name under which its members see it.
+    /// Returns the key of the channel (ring buffer) from which this user's sessions read the room. A private room has a
+    /// separate channel for each name under which its members see it.
     pub fn channel_of(&self, room: &RoomName, uid: &Uid) -> ChannelKey {
         let label = self.accounts.look(|accounts| {
             accounts.rooms.is_private(room).then_some(())?;
@@ -153,15 +153,15 @@ impl Shared {
         }
     }
 
-    /// Returns the channel (the buffer with the newest lines) from which the user may read the room; `None` if the user
-    /// may not see the room.
+    /// Returns the channel (ring buffer) from which the user may read the room; `None` if the user may not see the
+    /// room.
     pub fn visible_channel(&self, room: &RoomName, uid: &Uid) -> Option<ChannelKey> {
         let may_see = self.may_see(&RoomKey::Room(room.clone()), uid);
         may_see.then(|| self.channel_of(room, uid))
     }
 
-    /// Returns the room's name and the authors of its messages, as this user sees them. The user must have the right to
-    /// read the room.
+    /// Returns this user's view of the room, which determines the room name and the message authors to show. The user
+    /// must have the right to read the room.
     pub fn view(&self, room: &RoomKey, uid: &Uid) -> RoomView {
         match room {
             RoomKey::Room(_) => RoomView::named(self.room_label(room, uid)),
@@ -169,8 +169,7 @@ impl Shared {
         }
     }
 
-    /// Returns the room's name and the authors of its messages, as the readers of the channel `key` (a ring buffer) see
-    /// them.
+    /// Returns the view of the room (its name and message authors) for the readers of the channel `key`.
     pub fn view_in(&self, key: &ChannelKey, room: &RoomKey) -> RoomView {
         match key {
             ChannelKey::Personal(uid) => self.view(room, uid),
@@ -180,8 +179,9 @@ impl Shared {
         }
     }
 
-    /// Returns all channels (ring buffers) that carry the lines of the room, each with its readers' view of the room.
-    /// If one side of a direct conversation is a guest who now uses another account, the lines also go to that account.
+    /// Returns all channels (ring buffers) that carry the room's events, each with its readers' view of the room. If a
+    /// participant of a direct conversation is a guest who has moved to another account, the new account's channel is
+    /// included too.
     pub fn channels_of(&self, room: &RoomKey) -> Vec<(ChannelKey, RoomView)> {
         let (one, other) = match room {
             RoomKey::Room(name) => return self.room_channels(name),
@@ -200,8 +200,8 @@ impl Shared {
         users.into_iter().map(with_view).collect()
     }
 
-    /// Returns one channel (ring buffer) for an open room, and one for each name under which members see a private
-    /// room.
+    /// Returns the room's channels (ring buffers). An open room has one. A private room has one for each name under
+    /// which its members see it.
     fn room_channels(&self, name: &RoomName) -> Vec<(ChannelKey, RoomView)> {
         let keys = self
             .accounts

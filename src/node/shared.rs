@@ -40,15 +40,15 @@ use crate::starttls::ClusterKey;
 /// The name and version of this program, as the node sends them to clients.
 pub const SERVER: &str = concat!("chat/", env!("CARGO_PKG_VERSION"));
 
-/// How long a request waits for events that the client has received from another node, and that this node does not have
-/// yet.
+/// A client that comes from another node may have seen events that this node lacks. Its request waits at most this long
+/// for them to arrive.
 const CATCH_UP_MAX: Duration = Duration::from_millis(300);
 
 /// How long changed records of users wait in memory, so that several can be stored in one transaction.
 const SAVE_DELAY: Duration = Duration::from_millis(20);
 
-/// After a request has waited in vain for missing events, other requests do not wait for the same
-/// events during this time.
+/// After a request has timed out waiting for missing events, other requests skip the wait for the same events for this
+/// long.
 const CATCH_UP_RETRY_AFTER: Duration = Duration::from_secs(10);
 
 /// Pause between two checks while a request waits for missing events.
@@ -66,8 +66,8 @@ pub struct Tuning {
     pub loopback_limited: bool,
     /// A connection ends after this time without any sign of life from the client's machine.
     pub vanished_after: Duration,
-    /// Pause between two checks in which the node compares a part of its logs with other nodes, to find data that a
-    /// disk has damaged; `None` for the default.
+    /// How often the node compares a part of its logs with the other nodes' copies, to detect disk corruption; `None`
+    /// for the default.
     pub compare_every: Option<Duration>,
     /// If another node is silent for this long, its users count as offline.
     pub node_silent: Duration,
@@ -96,7 +96,8 @@ impl Default for Tuning {
 pub struct Shared {
     pub config: Config,
     pub tuning: Tuning,
-    /// The address for clients. If the configuration names port 0, this contains the port that the system has chosen.
+    /// The address on which the node listens for clients. If the configuration names port 0, this contains the port
+    /// that the system has chosen.
     pub listen: SocketAddr,
     pub store: Store,
     pub hub: Hub,
@@ -113,7 +114,7 @@ pub struct Shared {
     pub clock: Arc<NodeClock>,
     /// Cancelled when the node stops: connections end, and nothing more is accepted.
     pub stop: CancellationToken,
-    /// Set when `stop` is cancelled, as a faster check for code that does not wait.
+    /// Mirrors `stop.is_cancelled()`, but is faster to check.
     stopping: AtomicBool,
     /// Connections, including those of web bridges; each ends soon after `stop`.
     pub connections: TaskTracker,
@@ -126,11 +127,10 @@ pub struct Shared {
     pub(super) sign_in_pauses: Mutex<SignInPauses>,
     pub(super) first_passwords: Mutex<FirstPasswords>,
     /// Held while somebody uses a ticket (an invitation or a one-time code) or creates an app (a program with a token).
-    /// Otherwise two requests at the same time could both use a ticket that is for one person, or create two apps with
-    /// the same name.
+    /// Otherwise two concurrent requests could both redeem a single-use ticket, or create two apps with the same name.
     pub redeeming: tokio::sync::Mutex<()>,
-    /// The last time at which a request has waited in vain for missing events, and the version vector of these events.
-    /// For ten seconds after that, no other request waits for the same events.
+    /// When a request last timed out waiting for missing events, and the version vector of these events. For ten
+    /// seconds after that, no other request waits for the same events.
     catch_up_failed: Mutex<Option<(Instant, VersionVector)>>,
     next_session: AtomicU64,
     /// Records of users and devices that are about to be stored.
@@ -226,12 +226,12 @@ impl Shared {
         self.stopping.load(Ordering::SeqCst)
     }
 
-    /// Returns a session id that is unique in this run of the node.
+    /// Returns a session id that is unique until the node restarts.
     pub fn new_session_id(&self) -> SessionId {
         SessionId(self.next_session.fetch_add(1, Ordering::Relaxed))
     }
 
-    /// Returns the maximum number of open connections from this address.
+    /// Returns how many open connections this IP address may have.
     pub fn connections_max(&self, address: IpAddr) -> usize {
         let loopback = address.to_canonical().is_loopback() && !self.tuning.loopback_limited;
         if self.config.rate == 0 || loopback {
@@ -248,10 +248,10 @@ impl Shared {
             .map_or(&Alone, |replicator| &**replicator)
     }
 
-    /// Waits briefly until this node has all events in `since`, the version vector of a client that may come from
-    /// another node. Does not wait if no peer is reachable. Without the wait, the response could skip an edit whose
-    /// message has not reached this node yet. The client would count the edit as received, and no node would send it
-    /// again.
+    /// Waits briefly until this node has caught up with `since`, the version vector of a client that may have been on
+    /// another node before. Does not wait if no peer is reachable. Without the wait, the response could omit an edit of
+    /// a message that this node does not have yet. The client would still record the edit as received, so no node would
+    /// send it again.
     pub async fn reach(&self, since: &VersionVector) {
         let reached = || self.store.held().includes(since);
         let in_vain = |(at, vain): &(Instant, VersionVector)| {
@@ -268,15 +268,15 @@ impl Shared {
                 tokio::time::sleep(CATCH_UP_POLL).await;
             }
         };
-        // The client may have received events that were lost with a broken disk. Waiting for those would never end, so
-        // the node answers without them. For a while, later requests do not wait for them either.
+        // The client may have received events that were lost with a broken disk. Those events will never arrive, so
+        // after the timeout the node responds without them. For a while, later requests do not wait for them either.
         if tokio::time::timeout(CATCH_UP_MAX, wait).await.is_err() {
             *lock(&self.catch_up_failed) = Some((Instant::now(), since.clone()));
         }
     }
 
-    /// Returns how many nodes have the event on their disks. Waits until there are as many as the configuration
-    /// requires, or until no more can be expected.
+    /// Returns how many nodes have the event on their disks. First waits until `config.copies` nodes have it, or until
+    /// no more copies can be expected.
     pub async fn copies(&self, placed: &WriteReceipt) -> u32 {
         if self.config.copies <= 1 {
             return 1;
@@ -284,8 +284,7 @@ impl Shared {
         self.replicator().copies(placed).await
     }
 
-    /// Returns the address at which people open the chat's web page. Returns `None` if no bridge (the server of this
-    /// page) has announced one.
+    /// Returns the public URL of the chat's web page, or `None` if no web bridge has announced one.
     pub fn public_url(&self) -> Option<PublicUrl> {
         let own = self.metrics.bridges.public_url();
         PublicUrl::choose(own.into_iter().chain(self.replicator().public_urls()))
@@ -305,7 +304,8 @@ impl Shared {
         lock(&self.people)
     }
 
-    /// Changes the online users, and notifies everybody concerned, in the order of the changes.
+    /// Runs `change` under the lock on `People`, and sends the resulting presence updates to clients and peers. They
+    /// are sent under the same lock, so that they stay in order.
     pub fn change_people<T>(&self, change: impl FnOnce(&mut People) -> (T, Vec<Notice>)) -> T {
         self.change_people_and(change, |_, result| result)
     }
@@ -329,8 +329,8 @@ impl Shared {
         for notice in &notices {
             self.send_notice(notice);
         }
-        // A stopping node neither sends nor numbers its presence changes, so that nobody sees its
-        // users leave while they move to another node.
+        // A stopping node stops sending presence changes, and does not advance its batch number either. So its users do
+        // not appear to go offline while they reconnect to another node.
         while !self.stop.is_cancelled()
             && let Some(changes) = people.presence.take_changes()
         {
@@ -348,7 +348,7 @@ impl Shared {
             }
         }
         if let Notice::Renamed { uid, .. } = notice {
-            // The frame about a new name does not contain a room, so the room's name is empty here.
+            // The `Renamed` frame has no room field, so an empty room name is passed.
             let frame = notice.frame(String::new());
             self.hub
                 .say(&ChannelKey::Personal(uid.clone()), &frame, None);
@@ -359,7 +359,7 @@ impl Shared {
         }
     }
 
-    /// Shows that a user is typing, to the sessions of this node that see the room.
+    /// Sends a typing notice to this node's sessions that read the room.
     pub fn show_typing(&self, typist: &Typist) {
         for (key, view) in self.channels_of(&typist.room) {
             let frame = ServerFrame::Typing(Typing {
@@ -398,7 +398,7 @@ impl Shared {
         self.save_soon(device.into_iter().map(SoftRow::Device).collect());
     }
 
-    /// Returns whether the device, which signed in at this time, has a session on this node.
+    /// Returns whether a device has a session on this node. `signed_in_at` identifies the device.
     pub fn is_device_online(&self, uid: &Uid, signed_in_at: Ts) -> bool {
         let open = lock(&self.open_devices);
         open.values()
@@ -418,14 +418,15 @@ impl Shared {
         self.save_soon(devices.into_iter().map(seen).collect());
     }
 
-    /// Sends a notice about the user's account or rooms to the user's sessions here, except the session `except`.
+    /// Sends a notice about the user's account or rooms to the user's sessions on this node, except the session
+    /// `except`.
     pub fn notify_user(&self, uid: &Uid, notice: AccountAnswer, except: Option<SessionId>) {
         let frame = ServerFrame::Account(notice);
         let key = ChannelKey::Personal(uid.clone());
         self.hub.say(&key, &frame, except.map(Except::Session));
     }
 
-    /// Tells the user's sessions here that another device has signed in.
+    /// Tells the user's sessions on this node that another device has signed in.
     pub fn announce_device(&self, device: &DeviceRecord) {
         let notice = AccountAnswer::SignedIn {
             device: device.name.clone(),
@@ -434,7 +435,8 @@ impl Shared {
         self.notify_user(&device.uid, notice, None);
     }
 
-    /// Tells the user's sessions here that `device` has replaced a lost password, so that the user can undo this.
+    /// Tells the user's sessions on this node that a lost password was replaced on `device`, so that the user can undo
+    /// the replacement.
     pub fn announce_lost_password(&self, uid: &Uid, device: Ts) {
         let now = self.now();
         let replacement = self
@@ -471,7 +473,7 @@ impl Shared {
         }
     }
 
-    /// Returns an `Arc` of this value, which a new task can keep; `None` if the node has ended.
+    /// Returns an `Arc` of this value, which a new task can keep; `None` if the value is already being dropped.
     pub fn to_arc(&self) -> Option<Arc<Shared>> {
         self.weak_self.upgrade()
     }
@@ -528,7 +530,7 @@ impl Shared {
     }
 }
 
-/// Sends `frame` to all other users who read a direct conversation with `uid`.
+/// Sends `frame` to every other user who has a direct conversation with `uid`.
 async fn notify_partners(shared: Arc<Shared>, uid: Uid, frame: ServerFrame) {
     let asked = uid.clone();
     let rooms = shared.store.read(move |reader| reader.directs(&asked));

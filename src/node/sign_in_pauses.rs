@@ -1,5 +1,5 @@
-//! Slows down the guessing of codes and passwords. After a wrong guess, further tries from the same IP address must
-//! wait for a moment, even on other connections.
+//! Slows down the guessing of sign-in codes and passwords. After a wrong guess, further attempts from the same IP
+//! address must wait for a moment, even on other connections.
 
 use std::collections::HashMap;
 use std::net::{IpAddr, Ipv4Addr};
@@ -8,15 +8,15 @@ use std::time::Duration;
 use crate::listen::counted_address;
 use crate::protocol::{ErrorCode, Refusal, Ts};
 
-/// How long further tries from an address must wait after a wrong code or password, in microseconds. The pause is
-/// short, because many people may share the address of a proxy.
+/// How long further sign-in attempts from an IP address must wait after a wrong code or password, in microseconds. The
+/// pause is short, because many people may share the address of a proxy.
 const PAUSE_US: i64 = 1_000_000;
 
-/// Maximum tries from one address that wait during a pause. They are all checked when it ends, so a guesser gets about
-/// this many tries per second.
+/// Maximum sign-in attempts from one IP address that can queue up during a pause. They are all checked when the pause
+/// ends, so an attacker gets about this many guesses per second.
 ///
-/// That makes 5.5 million tries a day. The shortest codes have 8 characters from an alphabet of 32, so there are 32^8 =
-/// 10^12 of them. Even if ten codes are valid at any time, a guesser needs 50 years on average to find one.
+/// That makes 5.5 million guesses a day. The shortest codes have 8 characters from an alphabet of 32, so there are 32^8
+/// = 10^12 of them. Even if ten codes are valid at any time, an attacker needs 50 years on average to find one.
 const WAITING_MAX: u32 = 64;
 
 /// Maximum addresses that have their own pause. Beyond this number, all further addresses share one pause.
@@ -25,7 +25,7 @@ const ADDRESSES_MAX: usize = 10_000;
 /// The key of the pause that addresses share when the table is full. No client has this address.
 const OTHERS: IpAddr = IpAddr::V4(Ipv4Addr::UNSPECIFIED);
 
-/// The addresses from which a wrong code or password has come in the last second.
+/// The IP addresses from which a wrong code or password has come in the last second.
 #[derive(Debug, Default)]
 pub struct SignInPauses {
     by_address: HashMap<IpAddr, Pause>,
@@ -34,15 +34,15 @@ pub struct SignInPauses {
 #[derive(Clone, Copy, Debug)]
 struct Pause {
     ends: Ts,
-    /// The number of tries that wait until the pause ends.
+    /// The number of sign-in attempts that are waiting for this pause to end.
     waiting: u32,
 }
 
 impl SignInPauses {
-    /// Returns how long a new try has to wait before its code or password may be checked.
+    /// Returns how long a new sign-in attempt has to wait before its code or password may be checked.
     ///
     /// # Errors
-    /// `rate_limited`, if too many tries from this address are waiting.
+    /// `rate_limited`, if too many attempts from this IP address are waiting.
     pub fn begin(&mut self, address: IpAddr, now: Ts) -> Result<Duration, Refusal> {
         let key = self.key(address);
         let pause = self.by_address.get_mut(&key);
@@ -63,7 +63,7 @@ impl SignInPauses {
         Ok(left)
     }
 
-    /// Begins a pause after a wrong code or password, unless the address has one already.
+    /// Begins a pause after a wrong code or password, unless the address is already paused.
     pub fn start(&mut self, address: IpAddr, now: Ts) {
         if self.by_address.len() >= ADDRESSES_MAX {
             self.by_address.retain(|_, pause| now < pause.ends);
@@ -76,7 +76,7 @@ impl SignInPauses {
         }
     }
 
-    /// Returns the key under which the table has the pause of this address.
+    /// Returns this address's key in `by_address`, which is `OTHERS` for a new address if the map is full.
     fn key(&self, address: IpAddr) -> IpAddr {
         let address = counted_address(address);
         let is_full = self.by_address.len() >= ADDRESSES_MAX;
@@ -102,7 +102,7 @@ mod tests {
         let mut pauses = SignInPauses::default();
         assert_eq!(pauses.begin(address(1), Ts(0)), Ok(Duration::ZERO));
         pauses.start(address(1), Ts(0));
-        // Another wrong code does not prolong the pause for the tries that already wait.
+        // Another wrong code does not prolong the pause for the attempts that are already waiting.
         pauses.start(address(1), Ts(400_000));
         for _ in 0..WAITING_MAX {
             assert_eq!(pauses.begin(address(1), Ts(500_000)), Ok(HALF));

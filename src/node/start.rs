@@ -27,8 +27,8 @@ use crate::protocol::peer::Incarnation;
 use crate::protocol::presence::UserRecord;
 use crate::starttls::{ClusterKey, KeyError};
 
-/// Maximum time that a starting node waits until it has compared its clock with those of the other nodes. It serves
-/// clients only afterwards, so that their messages get the right time.
+/// How long a starting node waits, at most, to synchronize its clock with the other nodes. The node serves clients only
+/// after this wait, so that their messages get correct timestamps.
 const FIRST_CONTACT_MAX: Duration = Duration::from_millis(500);
 
 /// Maximum soft rows (rooms, users, read markers) that are read from the store at a time.
@@ -120,8 +120,8 @@ pub(super) async fn start(
     })
 }
 
-/// Starts the engine, which links the node with others. The node serves clients only afterwards, so that the engine can
-/// send all their messages to the other nodes.
+/// Starts the replication engine. This happens before the node serves clients, so that the engine sees every client
+/// message and can send it to the other nodes.
 async fn start_engine(
     shared: &Arc<Shared>,
     engine: impl Engine,
@@ -199,8 +199,7 @@ fn open_blocking(
     let mut names = Names::new(load_users(&store)?);
     accounts.look(|accounts| names.reserve(accounts, now));
     let people = People {
-        // Nodes identify each other by the origin, the name of the log, because two may have the
-        // same node name.
+        // Node names are not unique, so nodes identify each other by their origin, the id of their log.
         presence: Presence::new(store.origin().as_str(), incarnation)
             .with_silence(tuning.node_silent.as_micros() as i64),
         names,

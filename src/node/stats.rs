@@ -1,5 +1,4 @@
-//! The answers to `stats` requests: what the node reports about itself, to any user and to its
-//! administrator.
+//! Builds the responses to `stats` requests: basic statistics for any user, and detailed ones for an administrator.
 
 use std::sync::{Mutex, OnceLock};
 
@@ -11,8 +10,9 @@ use crate::protocol::RoomName;
 use crate::protocol::limits::SINCE_ORIGINS_MAX;
 use crate::protocol::stats::{NodeFigures, NodeInfo, Quantiles, RoomFigures, Stats};
 
-/// The node raises an alarm if its store has more logs than this, which is half of what a client's version vector
-/// (`since`) may list. Each node writes one log, and begins a new one if its data was copied or restored from a backup.
+/// The node raises an alarm if it stores events from more than this many origins (log ids). The value is half the
+/// maximum number of entries in a client's version vector. Each node has one origin, and gets a new one when its data
+/// is copied or restored from a backup.
 const ORIGINS_ALARM: usize = SINCE_ORIGINS_MAX / 2;
 
 /// Maximum rooms in the list of the busiest ones.
@@ -32,8 +32,8 @@ pub fn for_anyone(shared: &Shared) -> Stats {
     }];
     nodes.extend(shared.replicator().nodes());
     nodes.sort_by(|one, other| one.name.cmp(&other.name));
-    // The first version that can store facts (accounts, ranks) is also the first one that offers TLS. So nodes that
-    // cannot store facts have no TLS.
+    // TLS was added in the same release as facts (accounts, ranks), so the nodes that are too old to store facts are
+    // the nodes without TLS.
     let old = shared.replicator().nodes_without_facts();
     let old = nodes.iter().filter(|node| old.contains(&node.name));
     Stats {
@@ -54,8 +54,8 @@ pub async fn in_full(shared: &Shared, node: Option<&str>) -> Stats {
     stats
 }
 
-/// Returns the detailed statistics of this node, of the node with the given name or, for `*`, of
-/// all nodes that respond.
+/// Returns detailed statistics. `node` selects the nodes: `None` for this node, a name for that node, and `*` for all
+/// nodes that respond.
 async fn figures(shared: &Shared, node: Option<&str>) -> Vec<NodeFigures> {
     match node {
         None => vec![own_figures(shared)],
@@ -90,8 +90,8 @@ pub fn own_figures(shared: &Shared) -> NodeFigures {
             .map(figures)
             .collect();
         let rooms = people.presence.rooms();
-        // Counts no private rooms. Administrators see this number, and it must not tell them that a private room
-        // exists.
+        // Leaves private rooms out of the count. Administrators see this number, and it must not tell them that a
+        // private room exists.
         let open = shared.accounts.look(|accounts| {
             let is_open = |(room, _): &(&RoomName, u32)| !accounts.rooms.is_private(room);
             rooms.filter(is_open).count()
@@ -155,8 +155,8 @@ pub fn own_figures(shared: &Shared) -> NodeFigures {
     }
 }
 
-/// Returns the memory in bytes and the processor time in milliseconds of this process. If several
-/// nodes run in it, all report the same.
+/// Returns this process's memory use in bytes and its CPU time in milliseconds. Nodes that share a process report the
+/// same values.
 fn process_usage() -> (u64, u64) {
     static SYSTEM: OnceLock<Option<Mutex<System>>> = OnceLock::new();
     let Some(system) = SYSTEM.get_or_init(|| System::new().ok().map(Mutex::new)) else {

@@ -1,7 +1,7 @@
 //! Requests that store events: sending, editing, deleting, reacting, topics.
 //!
-//! The store receives each event at once, so that a session's events keep the order of its frames. The response follows
-//! when the event is on the disks of enough nodes.
+//! Each event is queued in the store immediately, so a session's events are stored in the order of its requests. The
+//! response is sent once enough nodes have written the event to disk.
 
 use super::{RequestContext, deleter};
 use crate::node::names::Stay;
@@ -14,7 +14,7 @@ use crate::protocol::{
     Body, ErrorCode, MessageId, Nonce, Refusal, RoomKey, RoomRef, ServerFrame, Ts, UserName,
 };
 
-/// The kind of the response to a write, with the value that the response repeats: the message's nonce or the new topic.
+/// The response that a write gets. `Message` and `Topic` hold the value that is echoed back to the client.
 enum ResponseKind {
     Message(Nonce),
     Topic(String),
@@ -22,7 +22,7 @@ enum ResponseKind {
     Change,
 }
 
-/// Stores the user's event, and responds once it is on enough disks.
+/// Stores the user's event, and responds once enough nodes have written it to disk.
 pub(super) fn write_event(
     context: RequestContext,
     room: RoomRef,
@@ -60,8 +60,8 @@ pub(super) fn write_event(
         Body::Topic { topic } => ResponseKind::Topic(topic.clone()),
         Body::Edit { .. } | Body::Delete { .. } | Body::React { .. } => ResponseKind::Change,
     };
-    // The message that the user edits, deletes or reacts to may be in a conversation of a guest account that the same
-    // person used earlier.
+    // The user may have chatted under a guest account earlier. The message to edit, delete or react to may be in a
+    // direct conversation of that account.
     let other_rooms = match &body {
         Body::Message { .. } | Body::Topic { .. } => Vec::new(),
         Body::Edit { .. } | Body::Delete { .. } | Body::React { .. } => {
@@ -78,8 +78,8 @@ pub(super) fn write_event(
     });
     let elsewhere: Vec<NewEvent> = elsewhere.collect();
     if !elsewhere.is_empty() {
-        // Finding the room that holds the message can take several tries. `Alone` keeps the session's next requests
-        // from overtaking the event meanwhile.
+        // The rooms are tried one by one until the message is found. `Handling::Alone` makes the session's next
+        // requests wait, so that they cannot overtake this event.
         return Handling::Alone(Box::pin(store_and_respond(context, event, elsewhere, kind)));
     }
     match context.shared.store.try_reserve() {
@@ -123,7 +123,7 @@ async fn delete_of_other(
     let (Some(name), RoomKey::Room(room_name)) = (name, room.clone()) else {
         return context.store_failure(StoreError::NoSuchMessage);
     };
-    // Records first who deletes the message, so that nobody can delete one without a trace.
+    // Writes the audit record before the deletion, so that nobody can delete a message without a trace.
     let recorded = Change::MessageDeleted {
         id: id.clone(),
         room: room_name,
@@ -154,8 +154,8 @@ async fn store(context: &RequestContext, event: NewEvent) -> Result<WriteReceipt
     context.shared.store.reserve().await?.submit(event).await
 }
 
-/// Stores the event. If the message that it changes is not found in `event.room`, tries the events in `elsewhere`.
-/// These make the same change in the direct conversations of guest accounts that the same person used earlier.
+/// Stores the event. If its target message is not in `event.room`, tries each event in `elsewhere` instead. Those are
+/// copies of the event for the direct conversations of the user's former guest accounts.
 async fn store_and_respond(
     context: RequestContext,
     event: NewEvent,
@@ -172,7 +172,7 @@ async fn store_and_respond(
     respond(context, stored, kind).await
 }
 
-/// Returns the response, once the event is on enough disks.
+/// Returns the response, once enough nodes have written the event to disk.
 async fn respond(
     context: RequestContext,
     stored: Result<WriteReceipt, StoreError>,
@@ -224,8 +224,8 @@ async fn respond(
     }
 }
 
-/// If the user writes to a guest who now uses another account, returns a notice that names this account. Each session
-/// gets the notice only once for each guest.
+/// If the recipient of a direct message is a guest who has moved to another account, returns a notice that points the
+/// sender to the new account. Each session gets the notice only once for each guest.
 fn successor_notice(context: &RequestContext, room: &RoomKey) -> Option<ServerFrame> {
     let uid = &context.user.uid;
     let write_to = context.shared.people().successor_room(room, uid)?;
@@ -268,8 +268,8 @@ fn build_event(
     })
 }
 
-/// Creates a nonce, the id of a write, for an event to which the client gave none. Nonces ascend with time, so that new
-/// entries go to the end of the store's index.
+/// Creates a nonce (the id of a write) for a request that has none. These nonces increase with time, so they are
+/// inserted at the end of the store's index.
 pub(super) fn new_nonce() -> Nonce {
     Nonce::parse(&ulid::Ulid::generate().to_string()).expect("26 letters and digits")
 }

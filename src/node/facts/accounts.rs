@@ -56,7 +56,7 @@ pub struct Account {
 /// A program that signs in with a token.
 #[derive(Clone, Debug, PartialEq)]
 pub struct App {
-    /// The user who made the app; `None` if somebody at a shell on a node's machine made it.
+    /// The user who created the app; `None` if an operator created it from a shell on a node's machine.
     pub maker: Option<Uid>,
     /// The id of the token with which the app signs in; `None` after the token was revoked.
     pub(super) token: Option<TokenId>,
@@ -80,7 +80,7 @@ impl Account {
 pub struct Ticket {
     pub purpose: TicketPurpose,
     pub expires: Ts,
-    /// The user who made the ticket; `None` if somebody at a shell on a node's machine made it.
+    /// The user who created the ticket; `None` if an operator created it from a shell on a node's machine.
     pub by: Option<Uid>,
     pub uses_left: u32,
     made: Arc<Fact>,
@@ -92,7 +92,7 @@ pub struct Ticket {
 /// The tickets (sign-in codes and invitations) that a decision invalidates.
 #[derive(PartialEq, Eq, Hash)]
 enum TicketEnding<'a> {
-    /// The user's tickets for other devices, and for a new password.
+    /// The user's tickets for signing in another device or for choosing a new password.
     OfUser(&'a Uid),
     OfInvitations,
     Of(&'a TicketId),
@@ -102,15 +102,14 @@ enum TicketEnding<'a> {
 pub struct Accounts {
     pub(super) users: BTreeMap<Uid, Account>,
     by_name: HashMap<NameKey, Uid>,
-    /// The last name of each member before the current one, and when the member gave it up.
+    /// Each member's previous name, and when the member gave it up.
     former_names: HashMap<Uid, FormerName>,
     access: Access,
     /// Guests who stay signed in while the chat is closed.
     kept: BTreeSet<Uid>,
     tickets: HashMap<TicketId, Ticket>,
     pub rooms: PrivateRooms,
-    /// For each muted user, the time until which the user may write nothing in a room. A key whose room is `None` mutes
-    /// the user in the whole chat.
+    /// When each mute ends, by user and room. If the room is `None`, the user is muted in the whole chat.
     muted: HashMap<(Uid, Option<RoomName>), Ts>,
     former_users: Arc<FormerUsers>,
     /// Decisions (facts) that do not count, for example because their author had lost the necessary rank on another
@@ -189,7 +188,7 @@ impl Accounts {
         accounts
     }
 
-    /// Returns whether the user has no password and is no app.
+    /// Returns whether the user has no password and is not an app.
     pub fn is_guest(&self, uid: &Uid) -> bool {
         let account = self.get(uid);
         account.is_none_or(|account| account.password.is_none() && account.app.is_none())
@@ -200,7 +199,7 @@ impl Accounts {
         &self.former_users
     }
 
-    /// Applies a decision about the access to the chat, about a ticket (a sign-in code or invitation), or about a muted
+    /// Applies a decision that opens or closes the chat, creates a ticket (a sign-in code or invitation), or mutes a
     /// user.
     fn apply_chat_decision(&mut self, decision: &Decision) {
         match decision.change() {
@@ -231,9 +230,8 @@ impl Accounts {
         }
     }
 
-    /// Counts the uses of each ticket. On nodes that are cut off from each other, a ticket for signing in a device can
-    /// be used more often than allowed. In that case, all devices that used it are signed out, because one of them may
-    /// be a stranger's.
+    /// Counts the uses of each ticket. During a network partition, a ticket for signing in a device can be used more
+    /// often than allowed. All devices that used such a ticket are signed out, because one of them may be a stranger's.
     fn count_ticket_uses(&mut self, uses: &[Decision]) {
         let mut by_ticket: HashMap<&TicketId, Vec<(&Uid, Ts)>> = HashMap::new();
         for used in uses {
@@ -258,8 +256,8 @@ impl Accounts {
     }
 
     /// Marks the tickets (sign-in codes and invitations) that a decision has invalidated. For example, a new password
-    /// invalidates the user's earlier tickets, because strangers may have them. A ticket is newer than the decision,
-    /// and stays valid, only if the node that created it already knew of the decision.
+    /// invalidates the user's earlier tickets, because strangers may have them. A ticket stays valid only if its node
+    /// had already received the decision when it created the ticket.
     fn end_tickets(&mut self, decisions: &Decisions) {
         let mut endings: HashMap<TicketEnding<'_>, Vec<&Arc<Fact>>> = HashMap::new();
         for decision in decisions.current.values().chain(&decisions.additions) {
@@ -288,8 +286,8 @@ impl Accounts {
     }
 
     /// Returns whether the user may see the room. An app sees the same rooms as the user who made it, but loses the
-    /// private ones when that user is removed from the chat. An app that the operator made from a shell has access to
-    /// the private rooms in `app.rooms` only if it is send-only.
+    /// private ones when that user is removed from the chat. An app that an operator created from a shell may access
+    /// the private rooms in `app.rooms`, but only if `app.read` is false.
     pub fn may_see(&self, room: &RoomName, uid: &Uid) -> bool {
         let only_writes = |app: &App| app.maker.is_none() && !app.read && app.rooms.contains(room);
         let by_maker = self.maker_of(uid);
@@ -314,8 +312,8 @@ impl Accounts {
         self.rooms.label_of(room, self.maker_of(uid).unwrap_or(uid))
     }
 
-    /// Returns the user who made this app; `None` if the user is no app, or if somebody at a node's machine made the
-    /// app.
+    /// Returns the user who created the app `uid`; `None` if `uid` is not an app, or if an operator created it from a
+    /// shell.
     fn maker_of(&self, uid: &Uid) -> Option<&Uid> {
         self.get(uid)?.app.as_ref()?.maker.as_ref()
     }
@@ -348,9 +346,9 @@ impl Accounts {
         self.kept.iter().filter(move |_| is_closed)
     }
 
-    /// Returns whether the user is a guest who stays signed in when the chat is closed. Returns false if the guest has
-    /// moved to another account that was removed from the chat. Otherwise the removed person could come back as the
-    /// guest.
+    /// Returns whether this guest may stay signed in while the chat is closed. Returns false if the person behind the
+    /// guest account has moved to another account and was then removed from the chat. Otherwise that person could come
+    /// back through the guest account.
     pub(super) fn is_kept(&self, uid: &Uid) -> bool {
         let successor = self.former_users.successor(uid, |_| false);
         self.kept.contains(uid) && !successor.is_some_and(|successor| self.is_removed(successor))
@@ -376,7 +374,8 @@ impl Accounts {
         now < ticket.expires && ticket.uses_left > 0 && !ticket.is_ended && self.may_still(ticket)
     }
 
-    /// Returns whether the user who made the ticket (a sign-in code or an invitation) still has the right to make it.
+    /// Returns whether the creator of the ticket (a sign-in code or an invitation) would still be allowed to create it
+    /// now.
     fn may_still(&self, ticket: &Ticket) -> bool {
         let Some(by) = &ticket.by else {
             return true;
@@ -392,7 +391,7 @@ impl Accounts {
             }
     }
 
-    /// Returns all users about whom a decision is stored, such as a password or a removal, with their accounts.
+    /// Returns the accounts of all users about whom a decision is stored, such as a password or a removal.
     pub fn users(&self) -> impl Iterator<Item = (&Uid, &Account)> {
         self.users.iter()
     }
@@ -478,9 +477,9 @@ impl Accounts {
         holders.filter_map(move |(key, uid)| Some((key, uid, name_of(uid)?)))
     }
 
-    /// Returns the users who may sign in under this name: its holder, and users who chose the same name while their
-    /// node was cut off, and were renamed afterwards. With each user, returns the hash of the password, and the time at
-    /// which it was set.
+    /// Returns the users who may sign in under this name, each with the password's hash and the time at which it was
+    /// set. Besides the name's holder, these are users who chose the same name during a network partition and were then
+    /// renamed.
     pub fn candidates(&self, name: &NameKey) -> Vec<(Uid, PasswordHash, Ts)> {
         let chose = |account: &Account| {
             let chosen = account.chosen_name.as_ref();
@@ -533,7 +532,7 @@ impl Accounts {
     }
 }
 
-/// Returns the user who made the decision; `None` if somebody at a shell on a node's machine made it.
+/// Returns the user who made the decision; `None` if an operator made it from a shell on a node's machine.
 fn author_of(fact: &Fact) -> Option<&Uid> {
     match &fact.by {
         Author::Machine => None,

@@ -1,13 +1,13 @@
-//! Calculates the result of a set of facts, for example each user's current rank. The result depends only on the set,
-//! not on the order in which the facts arrived, so all nodes with the same facts agree.
+//! Calculates the current state, such as each user's rank, from a set of facts (stored decisions about people). The
+//! result depends only on the set, not on the order in which the facts arrived, so all nodes with the same facts agree.
 //!
 //! Each fact lists the facts that its node already had when it created this fact. The comments here say that the fact
 //! *knew* them. Two facts are *concurrent* if neither knew the other.
 //!
-//! 1. Some facts are *void*: they do not count. An administrator's decision is void if the administrator had lost the
-//!    rank or was removed, but the node did not know this yet. What people did with tickets (such as invitations) from
-//!    a void fact is void too. So is the password that a stranger chose on a node which did not know yet that the chat
-//!    was closed.
+//! 1. Some facts are *void*: they do not count. An administrator's decision is void if it was made on a node that had
+//!    not yet learned of the administrator's demotion or removal. If a void fact created a ticket, such as an
+//!    invitation, the facts that use the ticket are void too. A stranger's first password is void if it was set on a
+//!    node that had not yet learned that the chat was closed.
 //! 2. Each change sets one *register*, for example a user's rank. A later change replaces an earlier one. Of two
 //!    concurrent changes the stricter one wins. If they are equally strict, the one with the smaller `(ts, origin)`
 //!    wins.
@@ -52,18 +52,18 @@ pub struct Decisions {
     /// Facts that do not count, for example because their author had no right to decide; the oldest first.
     pub void: Vec<Arc<Fact>>,
     /// Changes that accumulate instead of replacing each other: used or revoked tickets, undone passwords, and
-    /// signed-out devices. The list also keeps three kinds of changes that later ones do replace. An earlier password
-    /// still signs out devices, an earlier name can still be reserved, and a member's first role in a private room
-    /// shows when the member joined.
+    /// signed-out devices. The list also keeps the full history of passwords, names and roles in private rooms. An
+    /// earlier password still signs out devices, an earlier name can still be reserved, and a member's first role shows
+    /// when the member joined the room.
     pub additions: Vec<Decision>,
     /// Past conflicts between passwords that different nodes accepted for one user. A later password has ended each
     /// conflict, but devices that signed in with a losing password must still be signed out.
     pub settled_passwords: Vec<SettledPasswords>,
 }
 
-/// A past conflict: during a network partition, several nodes accepted different new passwords for one user. The
-/// password in `counted` won, and the fact in `replaced_by` later replaced them all. Devices that signed in with a
-/// losing password are signed out.
+/// A past conflict: during a network partition, several nodes accepted different new passwords for one user. `counted`
+/// is the password that won, and `replaced_by` is the later fact that replaced all of them. Devices that signed in with
+/// a losing password are signed out.
 #[derive(Clone, Debug)]
 pub struct SettledPasswords {
     pub uid: Uid,
@@ -134,12 +134,12 @@ pub fn decide(facts: &[Arc<Fact>]) -> Decisions {
     decided
 }
 
-/// Makes a fact void, so that it does not count, if its author had no right to decide, or had already lost this right
-/// on another node. Returns all valid changes of ranks, and all valid removals of users.
+/// Voids each fact whose author lacked the necessary rank, or had already lost it on another node, by setting its entry
+/// in `counts` to false. Returns the rank changes and user removals that remain valid.
 fn void_decisions_without_rank(facts: &[Arc<Fact>], counts: &mut [bool]) -> RankHistory {
     let mut history = RankHistory::new();
-    // Only somebody with a higher rank can take a rank away. So the facts are judged in the order of their authors'
-    // ranks, beginning with `None`, which stands for an operator on a node's machine.
+    // Only a higher rank can demote a user, so the facts are judged by their author's rank, highest first. `None`
+    // stands for an operator on a node's machine, who outranks everybody.
     for authority in [None, Some(Rank::Owner), Some(Rank::Administrator)] {
         let judged = facts.iter().enumerate();
         let judged = judged.filter(|(_, fact)| authority_of(fact) == authority && !is_own(fact));
@@ -149,9 +149,9 @@ fn void_decisions_without_rank(facts: &[Arc<Fact>], counts: &mut [bool]) -> Rank
                 counts[*at]
             })
             .collect();
-        // Authors of equal rank can conflict too: administrator A removes the member B, while another node makes B an
-        // administrator. B's decisions on that other node are then void. But if two administrators remove each other,
-        // both removals count.
+        // Authors of equal rank can conflict too: on one node administrator A removes member B, while on another node B
+        // is promoted to administrator. B's decisions as an administrator are then void. But if two administrators
+        // remove each other, both removals count.
         let mut equals = RankHistory::new();
         for (_, fact) in &accepted {
             record_ranks(fact, &mut equals);
@@ -175,9 +175,9 @@ fn record_ranks(fact: &Arc<Fact>, history: &mut RankHistory) {
     }
 }
 
-/// Makes a fact void, so that it does not count, if its author used a ticket (a code or an invitation) that is itself
-/// void. For example, a former administrator may have created an invitation on a node that did not know of the lost
-/// rank. A person who used that invitation does not become a member.
+/// Voids each fact that uses a ticket (a sign-in code or an invitation) whose creation is void. For example, a demoted
+/// administrator may have created an invitation on a node that had not yet learned of the demotion. A person who used
+/// that invitation does not become a member.
 fn void_results_of_void_tickets(facts: &[Arc<Fact>], counts: &mut [bool]) {
     let mut void = HashSet::new();
     for (fact, counts) in facts.iter().zip(counts) {
@@ -193,9 +193,9 @@ fn void_results_of_void_tickets(facts: &[Arc<Fact>], counts: &mut [bool]) {
     }
 }
 
-/// Voids the passwords with which strangers became members on a cut-off node after the chat was closed. Checks every
-/// fact that closed the chat, not only the last one: a later closing may already know such a password, and would then
-/// leave it valid.
+/// Voids the passwords that strangers set, to become members, on a node that had not yet learned that the chat was
+/// closed. Checks against every fact that closed the chat, not only the last one. The last one may have been created
+/// after such a password arrived, so the password would look like that of an existing member.
 fn void_uninvited_members(facts: &[Arc<Fact>], counts: &mut [bool]) {
     for at in 0..facts.len() {
         let closing = &facts[at];
@@ -215,7 +215,7 @@ fn void_uninvited_members(facts: &[Arc<Fact>], counts: &mut [bool]) {
     }
 }
 
-/// Returns whether somebody has opened the chat again on a node that already knew of the `closing`.
+/// Returns whether the chat was reopened on a node that had already received `closing`, the fact that closed it.
 fn is_opened_again(facts: &[Arc<Fact>], counts: &[bool], closing: &Fact) -> bool {
     let opens =
         |change: &Change| matches!(change, Change::Access { access, .. } if access.is_open());
@@ -252,8 +252,8 @@ fn password_of(fact: &Fact) -> Option<&Uid> {
     })
 }
 
-/// Returns each user and device that replaced a lost password, if another device has since undone the replacement. A
-/// device is identified by the time at which it signed in.
+/// Returns the replacements of lost passwords that were later undone from another device. Each entry holds the user and
+/// the device that made the replacement. A device is identified by the time at which it signed in.
 fn undone_passwords(facts: &[Arc<Fact>], counts: &[bool]) -> HashSet<(Uid, Ts)> {
     let counted = facts.iter().zip(counts).filter(|(_, counts)| **counts);
     let changes = counted.flat_map(|(fact, _)| &fact.changes);
@@ -264,8 +264,8 @@ fn undone_passwords(facts: &[Arc<Fact>], counts: &[bool]) -> HashSet<(Uid, Ts)> 
     undone.collect()
 }
 
-/// Returns whether the change is a password that was undone, so that the former one counts. Only a password that
-/// replaced a lost one can be undone, never an ordinary new password.
+/// Returns whether the change sets a password that was later undone, which restores the previous password. Only the
+/// replacement of a lost password can be undone, never an ordinary password change.
 fn is_undone(change: &Change, undone: &HashSet<(Uid, Ts)>) -> bool {
     let replaced = change.replaced_lost_password();
     replaced.is_some_and(|(uid, device)| undone.contains(&(uid.clone(), device)))
@@ -282,8 +282,8 @@ fn is_own(fact: &Fact) -> bool {
     matches!(fact.by, Author::Self_ { .. })
 }
 
-/// Returns the rank that gave the fact's author the right to decide. Returns `None` for an operator on a node's
-/// machine, who may do everything, and for users who decide about themselves.
+/// Returns the rank that gave the fact's author the right to decide. Returns `None` if no rank was needed: the author
+/// is an operator on a node's machine, or a user acting on their own behalf.
 fn authority_of(fact: &Fact) -> Option<Rank> {
     match &fact.by {
         Author::Rank { rank, .. } => Some(*rank),
@@ -291,8 +291,9 @@ fn authority_of(fact: &Fact) -> Option<Rank> {
     }
 }
 
-/// Returns whether the fact's author had the necessary rank. Returns `false` if another node, which had not yet
-/// received this fact, took the rank away. If the author gets the rank back later, the fact still does not count.
+/// Returns whether the fact's author had the necessary rank. Returns `false` if the author lost the rank concurrently,
+/// on a node that had not yet received this fact. If the author gets the rank back later, the fact still does not
+/// count.
 fn had_rank(fact: &Fact, history: &RankHistory) -> bool {
     let Author::Rank { uid, rank } = &fact.by else {
         return true;

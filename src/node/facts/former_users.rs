@@ -1,8 +1,8 @@
-//! Former users: guests who have become another user, because the same person now signs in as that other user, the
-//! *successor*. The successor can read the guest's direct conversations.
+//! A former user is a guest account whose owner now signs in with another account, the *successor*. The successor can
+//! read the guest's direct conversations.
 //!
-//! A stranger who has copied a guest's token could name the stranger's account as the successor. So a successor is
-//! ignored while anybody is signed in as the guest, and for good once the guest has a password.
+//! A stranger who has copied a guest's token could declare their own account the successor. So the successor is ignored
+//! while anybody is signed in as the guest, and permanently once the guest has a password.
 
 use std::collections::BTreeMap;
 
@@ -30,8 +30,7 @@ struct FormerUser {
 }
 
 impl FormerUsers {
-    /// Finds the guests who have become other users. `is_guest` returns whether a user has no password and is no app (a
-    /// program with its own token).
+    /// Finds the guests who have become other users. `is_guest` returns whether a user is neither a member nor an app.
     pub(super) fn new(decisions: &Decisions, is_guest: impl Fn(&Uid) -> bool) -> FormerUsers {
         let of_guests = decisions
             .current
@@ -71,8 +70,8 @@ impl FormerUsers {
         self.users.insert(uid.clone(), user);
     }
 
-    /// Returns the user that the guest `uid` has become, which is the account that the same person uses now. Returns
-    /// `None` if the guest has no successor, or is online.
+    /// Returns the account that the owner of the guest account `uid` uses now. Returns `None` if the guest has no
+    /// successor, or if anybody is signed in as the guest.
     pub fn successor<'a>(&'a self, uid: &Uid, is_online: impl Fn(&Uid) -> bool) -> Option<&'a Uid> {
         let next = |uid: &Uid| {
             let user = self.users.get(uid).filter(|_| !is_online(uid));

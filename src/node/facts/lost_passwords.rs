@@ -1,7 +1,7 @@
-//! The rules for lost passwords. On a device that has been signed in for a day, a user can choose a new password
-//! without the current one. But somebody who has found the device can do this too. So the user's other devices stay
-//! signed in, and can undo the new password for seven days. Undoing restores the former password, and signs out the
-//! device on which the new one was chosen.
+//! The rules for lost passwords. On a device that has been signed in for at least a day, a user can set a new password
+//! without entering the current one. But so can a thief who has the device. So the user's other devices stay signed in,
+//! and can undo the new password for seven days. Undoing restores the former password, and signs out the device on
+//! which the new one was chosen.
 
 use std::collections::HashMap;
 
@@ -32,8 +32,8 @@ pub(super) struct LostPasswords {
 pub struct Replacement {
     /// The device on which the user chose the password, identified by the time at which it signed in.
     pub device: Ts,
-    /// When the user first replaced the lost password on this device. Only devices that signed in with a password older
-    /// than this time can undo the replacement, so further replacements on this device do not change the time.
+    /// When this device first replaced the lost password. Only a device that signed in with a password set before this
+    /// time can undo the replacement. The time stays the same if this device replaces the password again.
     since: Ts,
     /// Until this time, the user's other devices can undo the new password.
     pub until: Ts,
@@ -50,13 +50,13 @@ struct Undone {
 /// Why a device cannot replace a lost password.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NotReplaced {
-    /// The device has not been signed in for a day.
+    /// The device signed in less than a day ago.
     NewDevice,
     /// Another device has replaced a lost password in the last seven days. The user can undo that replacement instead.
     ByOtherDevice,
-    /// One of the user's devices has undone a new password in the last seven days. During these seven days, nobody can
-    /// choose a new password without the current one. Otherwise a thief with one of the devices could undo the user's
-    /// new password, and choose another one.
+    /// One of the user's devices has undone a new password in the last seven days. Until the seven days are over,
+    /// changing the password requires the current one. Otherwise a thief with one of the devices could undo the user's
+    /// new password and then set their own.
     Undone,
 }
 
@@ -68,7 +68,7 @@ impl LostPasswords {
         undone.any(|undone| sign_in.at == undone.device || sign_in.password_at == undone.set_at)
     }
 
-    /// Returns the times at which devices have undone a new password, and so signed out other devices.
+    /// Returns the times at which a new password was undone. Each undo signed out some of the user's devices.
     pub(super) fn sign_outs(&self) -> impl Iterator<Item = Ts> {
         self.undone.iter().map(|undone| undone.undone_at)
     }
@@ -109,13 +109,13 @@ impl Accounts {
         }
     }
 
-    /// Returns the password that has replaced a lost one in the last seven days.
+    /// Returns the replacement of the user's lost password, if it happened in the last seven days.
     pub fn replacement(&self, uid: &Uid, now: Ts) -> Option<Replacement> {
         let replacement = self.get(uid)?.lost_passwords.replacement?;
         (now < replacement.until).then_some(replacement)
     }
 
-    /// Returns the password that has replaced a lost one, if this device can undo it. Only a device that signed in
+    /// Returns the replacement of the user's lost password, if this device can undo it. Only a device that signed in
     /// before the replacement can do so.
     pub fn undoable_replacement(
         &self,
@@ -161,8 +161,8 @@ impl Accounts {
         }
     }
 
-    /// Returns when a device signed in, and with which password it probably did so. The password is a guess, because
-    /// the list of the user's devices contains only the time `at` of the sign-in.
+    /// Reconstructs a device's sign-in from its time `at` by guessing which password the device used. The guess is
+    /// needed because the list of a user's devices stores only the time.
     pub fn probable_sign_in(&self, uid: &Uid, at: Ts) -> DeviceSignIn {
         let undone = self.get(uid).and_then(|account| {
             let mut undone = account.lost_passwords.undone.iter();

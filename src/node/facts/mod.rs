@@ -30,8 +30,7 @@ use decide::decide;
 /// All facts (decisions about people) that this node has, and the accounts that follow from them.
 #[derive(Debug, Default)]
 pub struct Facts {
-    /// All facts (decisions about people), sorted by [`Fact::position`]. So each fact comes after those that its node
-    /// already had when it made the fact.
+    /// All facts, sorted by [`Fact::position`]. In this order, each fact comes after all facts that it depends on.
     all: Vec<Arc<Fact>>,
     held: VersionVector,
     accounts: Accounts,
@@ -43,8 +42,8 @@ impl Facts {
         &self.accounts
     }
 
-    /// Returns a copy of all facts (decisions about people), but not of the accounts. This saves time if the caller
-    /// then adds facts, because [`Facts::add`] calculates the accounts again.
+    /// Clones the facts, but not the accounts that are calculated from them. This saves time if the caller then calls
+    /// [`Facts::add`], which recalculates the accounts anyway.
     pub fn clone_without_accounts(&self) -> Facts {
         Facts {
             all: self.all.clone(),
@@ -58,13 +57,13 @@ impl Facts {
         &self.all
     }
 
-    /// Returns which facts (decisions about people) this node has: for each node's log, the number of the last fact.
+    /// Returns the highest sequence number of the facts that this node has from each node's log.
     pub fn held(&self) -> &VersionVector {
         &self.held
     }
 
-    /// Creates the next fact (a decision about people) in the log `origin`. The fact has no effect until the caller
-    /// passes it to [`Facts::add`].
+    /// Creates the next fact in the log that `origin` identifies. The fact has no effect until the caller passes it to
+    /// [`Facts::add`].
     pub fn draft(
         &self,
         origin: &Origin,
@@ -85,8 +84,8 @@ impl Facts {
         }
     }
 
-    /// Returns the facts (decisions about people) that [`Facts::add`] would add, in order. Leaves out facts that this
-    /// node already has, and facts that depend on an earlier fact which this node lacks.
+    /// Returns the facts that [`Facts::add`] would add, in order. Leaves out facts that this node already has, and
+    /// facts that depend on an earlier fact which this node lacks.
     pub fn select_new(&self, facts: impl IntoIterator<Item = Arc<Fact>>) -> Vec<Arc<Fact>> {
         let mut facts: Vec<Arc<Fact>> = facts.into_iter().collect();
         facts.sort_by(|one, other| one.position().cmp(&other.position()));
@@ -101,8 +100,8 @@ impl Facts {
         facts.into_iter().filter(is_next).collect()
     }
 
-    /// Adds facts (decisions about people) of this or other nodes, in any order, and returns the new ones. Skips a fact
-    /// that depends on an earlier fact which this node lacks; a peer will send both later.
+    /// Adds facts from any node, given in any order, and returns those that were new. Skips a fact that depends on an
+    /// earlier fact which this node lacks; a peer will send both later.
     pub fn add(&mut self, facts: impl IntoIterator<Item = Arc<Fact>>) -> Vec<Arc<Fact>> {
         let new = self.select_new(facts);
         if !new.is_empty() {

@@ -8,13 +8,13 @@ use super::room_roles::{self, RoleHistory};
 use crate::protocol::fact::{Change, RoomRole};
 use crate::protocol::{RoomName, Ts, Uid};
 
-/// All private rooms. A room that is not here is open to everybody in the chat.
+/// All private rooms. A room that is not listed here is open to everybody in the chat.
 #[derive(Debug, Default, PartialEq)]
 pub struct PrivateRooms {
     rooms: HashMap<RoomName, PrivateRoom>,
-    /// For each user, the private rooms by their labels, which are the names under which this user sees them. Rooms
-    /// that the user has left keep their labels too. Otherwise another room could get such a label, and the user's old
-    /// drafts and scripts would write to the wrong room.
+    /// For each user, a map from label to private room. A label is the name under which the user sees the room. Labels
+    /// stay in the map after the user has left the room. Otherwise a label could be reused for another room, and the
+    /// user's old drafts and scripts would write to the wrong room.
     labels: HashMap<Uid, BTreeMap<RoomName, RoomName>>,
 }
 
@@ -90,8 +90,8 @@ impl PrivateRooms {
         self.rooms.get(room)
     }
 
-    /// Returns whether only members may see the room. This node recognizes most private rooms by their names, even
-    /// before the decisions about their members have arrived.
+    /// Returns whether only members may see the room. Most private rooms are recognized by the `&` prefix of their
+    /// names, even before the facts about their members have reached this node.
     pub fn is_private(&self, room: &RoomName) -> bool {
         room.is_of_private_room() || self.rooms.contains_key(room)
     }
@@ -125,8 +125,8 @@ impl PrivateRooms {
         self.labels.get(uid).into_iter().flat_map(BTreeMap::values)
     }
 
-    /// Returns the label (the visible name) of a private room for a new member: `wanted`, or `wanted-2` and so on if
-    /// this user already has another room with that label.
+    /// Returns the label (visible name) under which a new member will see a private room. This is `wanted`, with a
+    /// suffix such as `-2` if the user already has another room with that label.
     pub fn free_label(&self, wanted: &RoomName, uid: &Uid) -> RoomName {
         let known = self.labels.get(uid);
         let is_free = |label: &RoomName| known.is_none_or(|known| !known.contains_key(label));

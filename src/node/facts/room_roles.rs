@@ -1,6 +1,6 @@
-//! Decides which changes of private rooms take effect. A node may have accepted a change because it did not know yet
-//! that the author had lost the right to make it. The managers of a private room decide who its members are, not the
-//! administrators of the chat.
+//! Decides which changes to private rooms, such as adding a member, are valid. A node may have accepted an invalid
+//! change before it learned that the author had lost the right to make it. A private room's members are chosen by the
+//! room's managers, not by the chat's administrators.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet, VecDeque};
 use std::sync::Arc;
@@ -9,13 +9,12 @@ use super::decide::{Decision, RankHistory, decisions, winner};
 use crate::protocol::fact::{Author, Change, Fact, RoomRole};
 use crate::protocol::{RoomName, Uid};
 
-/// A node considers only this many of the newest changes of one person's role in a room. Otherwise somebody could slow
-/// the node down by changing a role again and again.
+/// Maximum role changes that are kept per user and room; older ones are ignored. Otherwise somebody could slow the node
+/// down by changing a role again and again.
 const ROLE_CHANGES_MAX: usize = 16;
 
-/// Makes facts (decisions about people) void if their author had no right to change the private room, usually because
-/// the author was no longer one of its managers. Such facts exist because a node accepts them if it does not know yet
-/// that the author has lost this right.
+/// Voids each fact whose author had no right to change the private room, usually because the author was no longer one
+/// of its managers. A node accepts such a fact if it has not yet learned that the author lost this right.
 pub(super) fn void_unauthorized(facts: &[Arc<Fact>], counts: &mut [bool], removals: &RankHistory) {
     let mut rooms: HashMap<&RoomName, RoleHistory> = HashMap::new();
     let changes = facts.iter().flat_map(|fact| &fact.changes);
@@ -38,7 +37,7 @@ pub(super) fn void_unauthorized(facts: &[Arc<Fact>], counts: &mut [bool], remova
     }
 }
 
-/// For each person, the last changes of the role in one private room, the oldest first.
+/// Each user's most recent role changes in one private room, the oldest first.
 #[derive(Default)]
 pub(super) struct RoleHistory(BTreeMap<Uid, VecDeque<Decision>>);
 
@@ -95,16 +94,16 @@ fn may_change_room(
         .get(room)
         .filter(|roles| roles.iter().any(|role| is_known(&role)));
     let Some(roles) = known_roles else {
-        // Nobody has a role in this room yet, so the author may create the room by becoming its first member. The name
-        // must be that of a private room, because only an administrator may make an open room private.
+        // Nobody has a role in this room yet, so the author may create the room by becoming its first member. The
+        // room's name must have the `&` prefix of private rooms, because only an administrator may make an open room
+        // private.
         return own_role > Some(RoomRole::None) && room.is_of_private_room();
     };
     if own_role == Some(RoomRole::None) {
         return true;
     }
-    // An administrator may have removed the author from the chat before the author's node learned of it. The author's
-    // changes are then void, with one exception: taking somebody out of the room still counts, so that this person does
-    // not get back in.
+    // The author may have been removed from the chat on another node at the same time. The author's changes are then
+    // void, except for removing a member from the room: voiding that would let the member back in.
     let takes_out = matches!(
         change,
         Change::RoomRole {
@@ -135,7 +134,7 @@ fn may_change_room(
     }
 }
 
-/// Returns a user's current role in a room. `roles` are all changes of this role.
+/// Returns a user's current role in a room. `roles` are all of this user's role changes in the room.
 fn current_role(roles: Vec<&Decision>) -> RoomRole {
     match winner(roles).map(Decision::change) {
         Some(Change::RoomRole { role, .. }) => *role,
@@ -150,7 +149,7 @@ fn is_removed(decisions: Vec<&Decision>) -> bool {
     last.is_some_and(|last| matches!(last.change(), Change::Removed { removed: true, .. }))
 }
 
-/// Returns the managers of a room. `roles` are the changes of roles in the room, the oldest changes of each user first.
+/// Returns the managers of a room. `roles` are the room's role changes, with each user's changes ordered oldest first.
 /// If no manager is left, the member who has been in the room for the longest time becomes the manager. A user for whom
 /// `is_away` returns true cannot be a manager.
 pub(super) fn managers<'a>(
@@ -181,7 +180,7 @@ pub(super) fn managers<'a>(
     managers
 }
 
-/// Returns since when a user is a member. `roles` are the changes of the user's role, the oldest first.
+/// Returns when a user's current membership of a room began. `roles` are the user's role changes, the oldest first.
 pub(super) fn member_since(roles: &[&Decision]) -> crate::protocol::Ts {
     let mut since = None;
     for role in roles {

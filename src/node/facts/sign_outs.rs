@@ -14,8 +14,8 @@ use crate::protocol::{Ts, Uid};
 pub struct DeviceSignIn {
     pub at: Ts,
     /// Identifies the password that the device signed in with, by the time at which that password was set; 0 for a
-    /// guest. The field `at` is not enough, because a cut-off node still accepts an old password after the user has
-    /// replaced it on another node.
+    /// guest. The sign-in time `at` cannot identify the password, because during a network partition a node still
+    /// accepts a password that was replaced on another node.
     pub password_at: Ts,
 }
 
@@ -44,10 +44,9 @@ pub(super) struct SignOuts {
     /// The time of the user's newest password or token. Devices that signed in with an earlier one are signed out. A
     /// password that replaced a lost one does not count here, because it signs out no device.
     pub before: Ts,
-    /// Passwords that a node accepted, but that never became valid on all nodes. Each is identified by the time at
-    /// which it was set. Devices that signed in with them are signed out. This happens if several nodes accept a new
-    /// password while they are cut off from each other, because only one of these passwords counts. It also happens if
-    /// the person who gave the user the password had lost the right to do so.
+    /// Passwords that one node accepted but that turned out to be invalid, each identified by the time at which it was
+    /// set. Devices that signed in with them are signed out. A password is invalid if it lost against another one set
+    /// during a network partition, or if the person who set it for the user had lost the right to do so.
     rejected_passwords: BTreeSet<Ts>,
     /// Devices that are signed out because another device has used the same one-time code (ticket).
     pub used_ticket_twice: BTreeSet<Ts>,
@@ -116,7 +115,7 @@ impl Accounts {
         &mut self.users.entry(uid.clone()).or_default().sign_outs
     }
 
-    /// Returns when the user last signed out other devices, by a new password or by a request.
+    /// Returns when the user last signed out other devices, either explicitly or by changing the password.
     pub fn last_sign_out(&self, uid: &Uid) -> Ts {
         self.get(uid).map_or(Ts(0), |account| {
             let others = account.sign_outs.others.iter().map(|(before, _)| *before);
@@ -178,8 +177,8 @@ impl Accounts {
         }
     }
 
-    /// Returns whether the app may sign in. It needs a token. If it can read rooms, the user who made it must not be
-    /// removed from the chat: that user could otherwise continue to read through the app.
+    /// Returns whether the app may sign in. The app needs a token. An app that can read rooms is also refused if its
+    /// creator was removed from the chat, so that the creator cannot keep reading through it.
     pub(super) fn may_run(&self, app: &App) -> bool {
         let maker = app.maker.as_ref();
         app.token.is_some() && !(app.read && maker.is_some_and(|maker| self.is_removed(maker)))

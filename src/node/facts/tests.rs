@@ -84,7 +84,7 @@ impl Cluster {
         cluster
     }
 
-    /// Starts nodes that all know these people: an owner, two administrators and a member.
+    /// Starts nodes that all have the same users: an owner, two administrators and a member.
     fn with_people(nodes: usize) -> Cluster {
         let mut cluster = Cluster::new(nodes);
         for name in ["owner", "anna", "adam", "bob"] {
@@ -118,7 +118,7 @@ impl Cluster {
         self.make(node, Author::Self_ { uid: uid(name) }, changes);
     }
 
-    /// Makes a decision (fact) in the name of this user, with the rank that the user has on this node.
+    /// Makes a decision (fact) with this user as its author, with the rank that the user has on this node.
     fn by(&mut self, node: usize, name: &str, changes: Vec<Change>) {
         let rank = self.nodes[node].facts.accounts().rank(&uid(name));
         self.make(

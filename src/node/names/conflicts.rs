@@ -6,9 +6,9 @@ use crate::protocol::Ts;
 use crate::protocol::presence::UserRecord;
 
 impl Names {
-    /// Resolves conflicts between online users with the same name. The member for whom the name is reserved keeps it,
-    /// otherwise the user who claimed it first. The other users get free names. Only one node renames each user
-    /// ([`Presence::decides_for`]), so that the user does not get two new names. If somebody takes the new name on
+    /// Resolves conflicts between online users with the same name. If the name is reserved for a member, that member
+    /// keeps it; otherwise the user who claimed it first does. The other users are renamed. Only one node renames each
+    /// user ([`Presence::decides_for`]), so that the user does not get two new names. If somebody takes the new name on
     /// another node at the same moment, the next call resolves that conflict too.
     ///
     /// Returns the changed records. The caller must pass each one to [`Presence::rename`] and to the store. Call this

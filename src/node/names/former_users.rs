@@ -6,7 +6,7 @@ use crate::protocol::Uid;
 
 impl Names {
     /// Returns the account that the guest `uid` uses now. Returns `None` while anybody is signed in as the guest,
-    /// because the guest is then a user like any other.
+    /// because the guest account is then treated as a separate user.
     pub fn successor(&self, uid: &Uid, presence: &Presence) -> Option<&Uid> {
         self.former_users
             .successor(uid, |uid| presence.is_here(uid))

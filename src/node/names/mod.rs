@@ -6,9 +6,9 @@
 //! This module decides who gets a name and who must take another one. It owns the records of all known users
 //! ([`UserRecord`]), which the nodes store and exchange. It must never read a clock; the callers pass the time.
 //!
-//! A brief session, which only sends a message or two, does not reserve its user's name: the node backdates the
-//! last-seen time in the user's record. So no node reserves the name, not even after a restart. But the record exists,
-//! so direct messages to the name still reach the user.
+//! A *brief session* signs in only to send a message or two, for example from a script. It must not reserve its user's
+//! name, so the node backdates the last-seen time in the user's record. Every node then treats the name as free, also
+//! after a restart. The record still exists, so direct messages to the name reach the user.
 //!
 //! The caller must store every record that a function returns, and send it to the other nodes.
 
@@ -29,13 +29,13 @@ use crate::protocol::names::{NameKey, UserName};
 use crate::protocol::presence::{Face, UserRecord};
 use crate::protocol::{ErrorCode, Refusal, Ts, Uid};
 
-/// Microseconds for which a name stays reserved after its user has gone. This is enough time to
-/// restart a machine.
+/// How long a guest's name stays reserved after the guest goes offline, in microseconds. This is long enough for a
+/// reboot.
 pub const NAME_KEPT_US: i64 = 10 * 60 * 1_000_000;
 
-/// After a brief session (for a message or two), the user's last-seen time is backdated by this many microseconds. The
-/// name's reservation has then expired on every node, even on one whose clock differs or whose older version does not
-/// support brief sessions.
+/// To keep a brief session from reserving its user's name, the last-seen time is backdated by this many microseconds.
+/// Every node then treats the name as free, even if its clock is off or it is too old a version to support brief
+/// sessions.
 const BRIEF_SEEN_AGE_US: i64 = 2 * NAME_KEPT_US;
 
 /// Microseconds between two updates of an online user's stored last-seen time.
@@ -44,8 +44,8 @@ pub const SEEN_INTERVAL_US: i64 = 60 * 1_000_000;
 /// Maximum users in memory, about 60 MB. Beyond this number, the users who were seen longest ago are removed.
 pub const RECORDS_MAX: usize = 200_000;
 
-/// How many numbers a suggestion for a taken name tries (`alice-2`, `alice-3`, …) before it appends
-/// a part of the user's id instead.
+/// How many numeric suffixes (`alice-2`, `alice-3`, …) to try when a name is taken. If none is free, a part of the
+/// user's id becomes the suffix.
 const NUMBERS_TRIED: u32 = 98;
 
 /// All known users, with their current or last names.
@@ -58,8 +58,8 @@ pub struct Names {
     members: HashMap<Uid, UserName>,
     /// Guests who now use another account. The names of these guests are reserved for 90 days.
     former_users: Arc<FormerUsers>,
-    /// Names that were reserved since the last [`Names::settle`]. If an online guest has one of them, that function
-    /// gives the guest another name.
+    /// Names that were reserved since the last call of [`Names::settle`]. The next call renames any online guest who
+    /// uses one of them.
     newly_reserved: Vec<NameKey>,
 }
 
@@ -145,8 +145,8 @@ impl Names {
     }
 
     /// Gives a name to a guest who uses text mode (for example `telnet`) from the IP address `from`. Text-mode guests
-    /// have no token with which they could reclaim their name. So when one leaves, the next text-mode guest from the
-    /// same address may take the name at once.
+    /// have no token with which they could reclaim their name. So when such a guest disconnects, the next text-mode
+    /// guest from the same address may take the name at once.
     ///
     /// # Errors
     /// `name_taken`, which suggests a free name.
@@ -194,9 +194,8 @@ impl Names {
         Ok(record)
     }
 
-    /// Signs a user in again with a token. The user keeps its name, or gets a similar one if
-    /// somebody else has the name by now. `wanted` is a new name that the client sent with the
-    /// token.
+    /// Assigns a name to a user who signs in again with a token. The user keeps the previous name, or gets a similar
+    /// one if somebody else has taken it meanwhile. `wanted` is set if the client asks for a different name.
     ///
     /// # Errors
     /// `name_taken`, if another user has the name `wanted`.
@@ -213,8 +212,8 @@ impl Names {
         let mut record = self.latest_record(token, presence);
         let last_seen = match stay {
             Stay::Kept => record.last_seen,
-            // `record` may have its last-seen time from the token. A brief session also gets a token but reserves no
-            // name, so only the last-seen time that this node has recorded shows whether the name is still reserved.
+            // `record.last_seen` may be the time at which the token was issued. That does not prove that the name is
+            // still reserved, because brief sessions get tokens too. So this uses the node's stored last-seen time.
             Stay::Brief => self.last_seen(uid).unwrap_or(record.last_seen),
         };
         let lapsed = now.0 - last_seen.0 > NAME_KEPT_US && !presence.is_here(uid);
@@ -264,8 +263,8 @@ impl Names {
         Ok(())
     }
 
-    /// Checks that nobody else has taken the user's name. This can happen during a brief session (for a message or
-    /// two), which does not reserve the name.
+    /// Checks that the user's name is still free. Somebody else can take it during a brief session (for a message or
+    /// two), because such a session does not reserve the name.
     ///
     /// # Errors
     /// `name_taken`, which suggests a free name.
@@ -299,7 +298,7 @@ impl Names {
             .map(|record| record.uid.clone())
     }
 
-    /// Returns a user's name, or the last one of a user who is offline.
+    /// Returns a user's name. For an offline user, this is the name last used.
     pub fn name_of(&self, uid: &Uid) -> Option<&UserName> {
         let known = || self.users.get(uid).map(|known| &known.record.name);
         let former = || self.former_users.name(uid);
@@ -312,8 +311,8 @@ impl Names {
         self.users.get(uid).map(|known| known.record.last_seen)
     }
 
-    /// Returns when the user was last online, for display. If the user had only brief sessions, the stored last-seen
-    /// time is backdated, so this returns the time at which the last session claimed the name.
+    /// Returns when the user was last online, for display. For a user who has had only brief sessions, returns when the
+    /// name was last claimed, because the stored last-seen time is backdated.
     pub fn last_here(&self, uid: &Uid) -> Option<Ts> {
         let record = &self.users.get(uid)?.record;
         Some(match self.is_script(uid) {
@@ -360,8 +359,7 @@ impl Names {
     }
 
     /// Updates the last-seen time of all online users. Call it every few seconds. Returns the records that the caller
-    /// must store. A record is due if its user has a session on this node, and if the stored time is a minute old or
-    /// the name has changed.
+    /// must store: those of this node's users whose name has changed or whose stored time is at least a minute old.
     pub fn seen(&mut self, presence: &Presence, now: Ts) -> Vec<UserRecord> {
         let mut due = Vec::new();
         for face in presence.faces() {
@@ -416,8 +414,8 @@ impl Names {
         absent.into_iter().map(|(_, uid)| uid).collect()
     }
 
-    /// Returns the latest record of a token's user, merged from the token, from this node's record of the user, and
-    /// from the list of online users.
+    /// Returns the up-to-date record of the token's user by merging three sources: the token, this node's record, and
+    /// the list of online users.
     fn latest_record(&self, token: &TokenUser, presence: &Presence) -> UserRecord {
         let mut record = UserRecord {
             uid: token.uid.clone(),
@@ -452,8 +450,8 @@ impl Names {
             .map_or(briefly, |seen| seen.max(briefly))
     }
 
-    /// Returns whether the name is unavailable to the claimant: it is reserved for another member, or another user is
-    /// online under this name or was within the last ten minutes.
+    /// Returns whether the name is unavailable to the claimant: it is reserved for another member, or another user has
+    /// been online under this name within the last ten minutes.
     fn is_taken(&self, key: &NameKey, by: Claimant<'_>, presence: &Presence, now: Ts) -> bool {
         match self.reserved.get(key) {
             Some(member) if member == by.uid => return false,
@@ -511,7 +509,7 @@ impl Names {
         if let Some(name) = numbered.into_iter().find(free) {
             return name;
         }
-        // All numbers are taken, so a part of the user's id makes the name unique.
+        // All numbered names are taken, so this appends a part of the user's id to make the name unique.
         let tail: String = by.uid.as_str().chars().take(12).collect();
         let kept: String = base.as_str().chars().take(31 - tail.len()).collect();
         UserName::parse(&format!("{kept}-{tail}")).unwrap_or(base)
@@ -552,7 +550,7 @@ impl<'a> From<&'a Uid> for Claimant<'a> {
     }
 }
 
-/// Returns the key by which claims of the same name are compared: the user with the smallest key keeps the name.
+/// Returns the sort key that resolves a name conflict: the user with the smallest key keeps the name.
 fn claim_order(face: &Face) -> (Ts, Uid) {
     (face.named_at, face.uid.clone())
 }
@@ -578,8 +576,7 @@ fn is_expired(record: &UserRecord, now: Ts) -> bool {
     now.0 - record.last_seen.0 > TOKEN_VALID_US
 }
 
-/// Returns the name without its number, and the first number to try instead: `alice` and 3 for
-/// `alice-2`.
+/// Splits off a numeric suffix, and returns the base name and the next number to try: `alice-2` gives `("alice", 3)`.
 fn split_number(name: &UserName) -> (UserName, u32) {
     let numbered = name.as_str().rsplit_once('-').and_then(|(base, number)| {
         let number: u32 = number.parse().ok().filter(|n| (2..1000).contains(n))?;

@@ -33,8 +33,8 @@ impl Names {
         self.reserved = reserved;
     }
 
-    /// Gives a member the name that is reserved for them. If the name has changed, returns the member's new record,
-    /// which the caller must store.
+    /// Updates a member's record to use the name that is reserved for that member. If the name has changed, returns the
+    /// member's new record, which the caller must store.
     pub fn take_reserved_name(&mut self, uid: &Uid, now: Ts) -> Option<UserRecord> {
         let reserved = self.members.get(uid)?.clone();
         let is_new = self.users.get(uid)?.record.name != reserved;

@@ -337,7 +337,8 @@ fn users_renamed_on_several_nodes_end_up_with_different_names() {
 fn two_users_renamed_on_one_node_get_different_names() {
     let (mut n1, mut n2) = (NodeFixture::new("n1"), NodeFixture::new("n2"));
     n1.join_guest("aaaa", "alice", 10).unwrap();
-    // Three users got the name alice on three nodes, and two of them have moved to n2 since. So n2 must rename both.
+    // Three users each got the name alice on a different node. The two who claimed it later are now connected to n2, so
+    // n2 must rename both.
     for (id, at) in [("bbbb", 20), ("cccc", 30)] {
         let session = n2.sessions + 1;
         n2.sessions = session;

@@ -56,8 +56,7 @@ impl LocalSessions {
         Some(uid)
     }
 
-    /// Adds the session to the room. Returns the user if none of the user's other sessions on this
-    /// node is in the room.
+    /// Adds the session to the room. Returns the user's id if this is the user's first local session in the room.
     pub(super) fn enter(&mut self, id: SessionId, room: &RoomName) -> Option<Uid> {
         let session = self.sessions.get_mut(&id)?;
         if session.rooms.contains(room) {
@@ -68,8 +67,7 @@ impl LocalSessions {
         user.rooms.add(room).then(|| session.uid.clone())
     }
 
-    /// Removes the session from the room. Returns the user if none of the user's other sessions on
-    /// this node is in the room.
+    /// Removes the session from the room. Returns the user's id if this was the user's last local session in the room.
     pub(super) fn leave(&mut self, id: SessionId, room: &RoomName) -> Option<Uid> {
         let session = self.sessions.get_mut(&id)?;
         let at = session.rooms.iter().position(|one| one == room)?;

@@ -1,4 +1,4 @@
-//! Presence: this node's sessions, and the users that other nodes have reported.
+//! Tracks who is online, from this node's sessions and from the reports of other nodes.
 //!
 //! This module owns the lists of users that rooms show, and decides which notices the users in a room get about each
 //! other, for example that somebody has joined. A user counts once, however many sessions it has on however many nodes.
@@ -6,8 +6,8 @@
 //! never read a clock or send anything. It returns notices for the local sessions, and [`Presence::take_changes`]
 //! returns the changes for the peers.
 //!
-//! Every `now` argument is a time of this node's monotonic clock, and is never compared with a time of another node.
-//! The exception is the `now` of [`Presence::away`]: nodes compare these times, so they come from the clock that is
+//! Every `now` argument comes from this node's monotonic clock, and is never compared with another node's time. The
+//! exception is the `now` of [`Presence::away`]: nodes compare these times, so they come from the clock that is
 //! synchronized across the cluster.
 //!
 //! A node that shuts down does not call [`Presence::close`] for its sessions. So its users have [`NODE_SILENT_US_MAX`]
@@ -39,27 +39,27 @@ use local::LocalSessions;
 use remote::RemoteNode;
 use roster::Roster;
 
-/// If a node sends nothing for this many microseconds, the other nodes regard its users as gone. They check this once a
-/// second or more often, so the users disappear within the 15 s that the protocol promises.
+/// If a node sends nothing for this many microseconds, the other nodes treat its users as offline. The nodes check this
+/// at least once a second, so the users disappear within the 15 s that the protocol promises.
 pub const NODE_SILENT_US_MAX: i64 = 10_000_000;
 
-/// Maximum number of presence changes in one batch for the peers. A frame with that many has about 100 KiB.
+/// Maximum number of presence changes in one batch for the peers. A full batch encodes to about 100 KiB.
 pub const CHANGES_MAX: usize = 1000;
 
-/// Maximum number of entries in one part of a snapshot, the list of all users of a node. Each user is one entry, and so
-/// is each room of that user. An entry takes 200 bytes at most, so a part has up to 2 MiB, half of the limit for a
-/// frame between nodes.
+/// Maximum entries in one part of a snapshot of a node's online users. A user counts as one entry, plus one for each
+/// room that the user is in. An entry takes at most 200 bytes, so a part stays within 2 MiB, half the size limit for
+/// frames between nodes.
 pub const SNAPSHOT_ENTRIES_MAX: usize = 10_000;
 
 /// Maximum number of presence changes that wait to be sent to the peers. At this limit, the node drops all waiting
-/// changes and skips a batch number. The peers notice the missing number and request a list of all users.
+/// changes and skips a batch number. The peers notice the gap and request a full snapshot of the online users.
 pub const CHANGES_WAITING_MAX: usize = 100_000;
 
 /// The id of a session on this node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct SessionId(pub u64);
 
-/// The online users, as this node knows them.
+/// This node's view of who is online in the cluster.
 #[derive(Debug)]
 pub struct Presence {
     node: Arc<str>,
@@ -74,8 +74,8 @@ pub struct Presence {
 }
 
 impl Presence {
-    /// Creates a list without users. `node` is the name of this node's event log, by which the other nodes identify
-    /// this node. `incarnation` is a number that differs after each start of the node.
+    /// Creates the state with no users online. `node` is the origin (the log id) by which the other nodes identify this
+    /// node. `incarnation` is a number that differs after each start of the node.
     pub fn new(node: impl Into<Arc<str>>, incarnation: u64) -> Presence {
         Presence {
             node: node.into(),
@@ -91,7 +91,7 @@ impl Presence {
         }
     }
 
-    /// Sets the number of microseconds without a sign of life after which another node counts as lost; for tests.
+    /// Sets how long another node may be silent before its users go offline, in microseconds; for tests.
     pub fn with_silence(mut self, silent_us_max: i64) -> Presence {
         self.silent_us_max = silent_us_max;
         self
@@ -99,8 +99,8 @@ impl Presence {
 
     // The following functions handle this node's own sessions.
 
-    /// Opens a session of `user`. Other users see the session only once it enters a room. So this function returns
-    /// notices only if it renames a user who is already online.
+    /// Opens a session of `user`. This produces no join notices, because other users see the session only once it
+    /// enters a room. It produces notices only if the user is already online and is renamed by the new session.
     pub fn open(&mut self, session: SessionId, user: &UserRecord) -> Vec<Notice> {
         let mut notices = Vec::new();
         let face = Face::new(user.uid.clone(), user.name.clone(), user.claimed_at);
@@ -167,8 +167,9 @@ impl Presence {
 
     // The following functions return data for the peers, the other nodes.
 
-    /// Returns a snapshot: all users of this node. A peer needs it when its link has come up, or when it has missed
-    /// changes. The caller must send all parts in this order, with no other presence data between them.
+    /// Returns a snapshot of the users who are online on this node, split into parts. A peer needs the snapshot after
+    /// connecting, or after missing changes. The caller must send all parts in this order, with no other presence data
+    /// between them.
     pub fn our_snapshot(&self) -> Vec<PresenceSnapshot> {
         let mut part = PresenceSnapshot {
             place: self.position,
@@ -201,8 +202,8 @@ impl Presence {
         parts
     }
 
-    /// Returns the number of this node's last batch of presence changes. A peer that has not received this batch knows
-    /// from the number that it has missed changes.
+    /// Returns the sequence number of this node's latest batch of presence changes. Peers use it to detect that they
+    /// have missed a batch.
     pub fn our_place(&self) -> PresencePlace {
         self.position
     }
@@ -225,8 +226,8 @@ impl Presence {
 
     // The following functions handle data from the peers, the other nodes.
 
-    /// Takes a part of a peer's snapshot, the list of all users on the peer. When the last part arrives, the list
-    /// replaces everything that this node knew of the peer's users.
+    /// Receives one part of a snapshot of a peer's online users. Once the last part has arrived, the snapshot replaces
+    /// the previous list of that peer's users.
     pub fn snapshot(&mut self, node: &str, snapshot: PresenceSnapshot, now: Ts) -> Vec<Notice> {
         let mut notices = Vec::new();
         let known = remote_node(&mut self.remote, node, now);
@@ -235,8 +236,8 @@ impl Presence {
         notices
     }
 
-    /// Applies a peer's next batch of presence changes. If an earlier batch is missing, applies nothing, and the result
-    /// says whether to request a list of all users on the peer.
+    /// Applies a peer's next batch of presence changes. If an earlier batch is missing, nothing is applied, and the
+    /// result tells the caller whether to request a full snapshot from the peer.
     pub fn change(&mut self, node: &str, batch: PresenceChanges, now: Ts) -> Heard {
         let mut notices = Vec::new();
         let known = remote_node(&mut self.remote, node, now);
@@ -248,24 +249,24 @@ impl Presence {
         }
     }
 
-    /// Records that the peer is alive. `place` is the number of the peer's last batch of presence changes, if the peer
-    /// has sent this number. Returns true if this node has missed a batch, and so must request a list of all users on
-    /// the peer.
+    /// Records that the peer is alive. `place` is the sequence number of the peer's latest batch of presence changes,
+    /// if known. Returns true if this node has missed a batch; the caller must then request a full snapshot from the
+    /// peer.
     pub fn heard(&mut self, node: &str, place: Option<PresencePlace>, now: Ts) -> bool {
         let known = remote_node(&mut self.remote, node, now);
         place.is_some_and(|place| known.is_behind(place))
     }
 
-    /// Records that the link to the peer was lost at the time `at`. The peer's users stay until ten seconds after its
-    /// last sign of life. Then a `tick` removes them, unless the peer has sent something since.
+    /// Records that the link to the peer was lost at the time `at`. The peer's users stay online until the peer has
+    /// been silent for ten seconds; then `tick` removes them.
     pub fn lost(&mut self, node: &str, at: Ts) {
         if let Some(known) = self.remote.get_mut(node) {
             known.link_lost(at);
         }
     }
 
-    /// Removes the users of nodes that have been silent for too long, and returns the notices that they have left. Also
-    /// returns the batched presence notices that are due for large rooms. Call this once a second or more often.
+    /// Removes the users of nodes that have been silent for too long, and returns leave notices for them. Also returns
+    /// the batched presence notices that are due for large rooms. Call this once a second or more often.
     pub fn tick(&mut self, now: Ts) -> Vec<Notice> {
         let mut notices = Vec::new();
         let silent_us_max = self.silent_us_max;
@@ -331,15 +332,14 @@ impl Presence {
         self.roster.name_holders(key)
     }
 
-    /// Returns the names that several online users have. Almost always there are none, because all but one of these
-    /// users soon get other names.
+    /// Returns the names that are shared by two or more online users. There are rarely any, because such conflicts are
+    /// soon resolved by renaming.
     pub fn contested(&self) -> impl Iterator<Item = &NameKey> {
         self.roster.conflicting_names()
     }
 
-    /// Returns whether this node is responsible for renaming the user after a name conflict. Of the nodes on which the
-    /// user has sessions, only the first in alphabetical order is responsible, so that the user does not get two new
-    /// names.
+    /// Returns whether this node is responsible for renaming the user after a name conflict. To avoid two different new
+    /// names, only one of the nodes with sessions of the user renames: the one whose id sorts first.
     pub fn decides_for(&self, uid: &Uid) -> bool {
         let before_us = |(node, known): (&String, &RemoteNode)| {
             node.as_str() < &*self.node && known.has_user(uid)
@@ -367,7 +367,7 @@ impl Presence {
         self.roster.report(&self.node, uid)
     }
 
-    /// Updates the name and the away state of a user with sessions on this node, if those in `face` are newer.
+    /// Updates a local user's name and away state from `face`, if the values in `face` are newer.
     fn update_face(&mut self, face: &Face) -> Vec<Notice> {
         let mut notices = Vec::new();
         let Some(mut ours) = self.our_report(&face.uid).cloned() else {
@@ -381,8 +381,8 @@ impl Presence {
         notices
     }
 
-    /// Copies a newer name or away state, which another node has reported for a local user, into this node's own
-    /// report, and sends it to the peers. So the newer state survives if the other node is lost.
+    /// If another node has reported a newer name or away state for a local user, adopts it and sends it to the peers as
+    /// this node's own. This keeps the newer state from being lost if the other node goes down.
     fn adopt(&mut self, uid: &Uid, notices: &mut Vec<Notice>) {
         if let Some(latest) = self.roster.face(uid).cloned() {
             notices.append(&mut self.update_face(&latest));

@@ -7,8 +7,8 @@ use crate::protocol::server::{
     AwayChanged, Renamed, ServerFrame, UserInfo, UserJoined, UserLeft, UserListUpdate,
 };
 
-/// A change of presence. All sessions on this node that are in the named rooms get it, except those
-/// of the user in [`Notice::except`].
+/// A change of presence. It goes to every local session in [`Notice::rooms`], except the sessions of the user that
+/// [`Notice::except`] returns.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Notice {
     /// A user has entered the room, and had no session in it on any node before.
@@ -25,7 +25,7 @@ pub enum Notice {
         reason: LeaveReason,
         total: u32,
     },
-    /// A user is away, or back.
+    /// A user's away state has changed.
     Away {
         room: RoomName,
         uid: Uid,

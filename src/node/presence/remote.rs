@@ -12,28 +12,27 @@ use crate::protocol::presence::{
 };
 use crate::protocol::{Ts, Uid};
 
-/// The result of applying a peer's report of who has come, left or changed there.
+/// The result of applying a batch of presence changes from a peer.
 #[derive(Debug, Default, PartialEq)]
 pub struct Heard {
     pub notices: Vec<Notice>,
-    /// True if this node has missed changes, so that it must request a list of all users on the peer.
+    /// True if this node has missed changes and must request a full snapshot of the peer's online users.
     pub ask_snapshot: bool,
 }
 
 #[derive(Debug)]
 pub(super) struct RemoteNode {
     name: Arc<str>,
-    /// The number of the last batch of changes that this node has applied; `None` until the other node's first snapshot
-    /// (the list of all its users) has arrived.
+    /// The sequence number of the last applied batch of the peer's presence changes; `None` until the first full
+    /// snapshot of the peer's users has arrived.
     position: Option<PresencePlace>,
     heard_at: Ts,
-    /// True if this node has requested a snapshot, the list of all users on the other node, and the last part has not
-    /// arrived.
+    /// True from the request for a snapshot of the peer's users until the snapshot's last part arrives.
     snapshot_requested: bool,
-    /// The users from the parts of a snapshot that have arrived, while the last part is still missing.
+    /// The users received so far for a snapshot that is still incomplete.
     snapshot_parts: Vec<PresentUser>,
-    /// The number of the last batch of changes that the snapshot in `snapshot_parts` includes. A part with another
-    /// number belongs to a new snapshot.
+    /// The batch number at which the snapshot in `snapshot_parts` was taken. An incoming part with a different number
+    /// starts a new snapshot.
     parts_position: Option<PresencePlace>,
     users: HashMap<Uid, BTreeSet<RoomName>>,
 }
@@ -60,8 +59,7 @@ impl RemoteNode {
         self.heard_at = at;
     }
 
-    /// Records that the link to the node is lost. If only a part of its snapshot (the list of all its users) has
-    /// arrived, drops this part.
+    /// Records that the link to the peer is lost, and discards any partly received snapshot.
     pub(super) fn link_lost(&mut self, at: Ts) {
         self.heard_at = self.heard_at.min(at);
         self.snapshot_requested = false;
@@ -82,8 +80,8 @@ impl RemoteNode {
         behind
     }
 
-    /// Takes a part of a snapshot, the list of all users on the other node. When the last part arrives, the list
-    /// replaces all known users of that node. Returns the users whose name or away state may have changed.
+    /// Receives one part of a snapshot of the peer's online users. Once the last part has arrived, the snapshot
+    /// replaces the previous list of the peer's users. Returns the users whose name or away state may have changed.
     pub(super) fn apply_snapshot(
         &mut self,
         roster: &mut Roster,
@@ -134,7 +132,7 @@ impl RemoteNode {
     }
 
     /// Applies the other node's next batch of presence changes. Returns the users whose name or away state may have
-    /// changed, or `None` if a batch is missing and this node must request a list of all users on the other node.
+    /// changed. Returns `None` if an earlier batch is missing and the caller must request a full snapshot.
     pub(super) fn apply_changes(
         &mut self,
         roster: &mut Roster,

@@ -1,5 +1,5 @@
-//! A list of a user's rooms with a count for each room, such as the number of the user's sessions in it. Most users are
-//! in a few rooms, and a list takes much less memory for them than a map.
+//! A list of a user's rooms with a count for each room, such as the number of the user's sessions in it. This is a list
+//! and not a map because most users are in only a few rooms, so a list takes much less memory.
 
 use crate::protocol::names::RoomName;
 

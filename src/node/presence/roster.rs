@@ -25,24 +25,23 @@ pub const ONE_BY_ONE_MAX: usize = ROOM_USERS_LISTED;
 pub const BATCH_INTERVAL_US: i64 = 1_000_000;
 
 /// Maximum number of users in one batch of presence changes for a room; the others wait for the next batch. Even with
-/// the longest names, a batch stays far below the maximum length of a line.
+/// the longest names, a batch stays far below the size limit for a frame.
 pub const BATCH_USERS_MAX: usize = 1000;
 
 #[derive(Debug, Default)]
 pub(super) struct Roster {
     users: HashMap<Uid, OnlineUser>,
     rooms: HashMap<RoomName, RoomUsers>,
-    /// The online users with each name. A name has several users only until a node has renamed all
-    /// of them but one.
+    /// The online users by name. Several users share a name only briefly, until the conflict is resolved by renaming.
     name_holders: HashMap<NameKey, Vec<Uid>>,
-    /// The names that more than one user has.
+    /// The names that are shared by two or more online users.
     conflicting_names: BTreeSet<NameKey>,
-    /// Large rooms that have not been notified of all changes yet. They will get them in a batch.
+    /// Large rooms with presence changes that wait for the next batch.
     rooms_to_batch: BTreeSet<RoomName>,
 }
 
 impl Roster {
-    /// Records that `node` has a session of the user, or that it reports a new name or away state.
+    /// Records that the user is online on `node`, with the name and away state in `face`.
     pub(super) fn update_user(&mut self, node: &Arc<str>, face: &Face, notices: &mut Vec<Notice>) {
         if let Some(user) = self.users.get_mut(&face.uid) {
             let face = user.set_report(node, face);
@@ -114,7 +113,7 @@ impl Roster {
         self.rooms_to_batch.insert(room.clone());
     }
 
-    /// Records that the user's last session on some node has left the room.
+    /// Records that one of the nodes no longer has a session of the user in the room.
     pub(super) fn leave(
         &mut self,
         uid: &Uid,
@@ -245,8 +244,7 @@ impl Roster {
         self.conflicting_names.iter()
     }
 
-    /// Lists a user under the new name everywhere, and notifies the user's rooms. `before` has the
-    /// old name.
+    /// Updates the indexes by name after a user was renamed, and notifies the user's rooms. `before` has the old name.
     fn apply_rename(&mut self, before: &Face, notices: &mut Vec<Notice>) {
         let uid = &before.uid;
         let Some(user) = self.users.get_mut(uid) else {

@@ -1,7 +1,6 @@
-//! A channel: the ring buffer with the newest lines of one room or for one user, and the
-//! connections that read it.
+//! A channel is a ring buffer of the newest encoded frames for one room or one user, together with its subscribers.
 //!
-//! A lock is held only to push or read lines that are already encoded, never across an `.await`.
+//! A lock is held only to push or read frames that are already encoded, never across an `.await`.
 
 use std::collections::VecDeque;
 use std::future::poll_fn;
@@ -17,14 +16,14 @@ use crate::node::lock::lock;
 use crate::protocol::names::PRIVATE_PREFIX;
 use crate::protocol::{RoomName, Uid, VersionVector};
 
-/// Identifies a channel, which is the ring buffer with the newest lines of one room or for one user.
+/// Identifies a channel, which is the ring buffer of the newest frames for one room or one user.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum ChannelKey {
-    /// The lines of a room that is not private. They are the same for all users in the room.
+    /// The frames of a room that is not private. They are the same for all users in the room.
     Room(RoomName),
-    /// The lines of a private room, for the members who see this room under the name `label`.
+    /// The frames of a private room, for the members who see this room under the name `label`.
     Private { room: RoomName, label: RoomName },
-    /// Lines for all sessions of one user: direct conversations, moved read markers, changed names, and notices about
+    /// Frames for all sessions of one user: direct conversations, moved read markers, changed names, and notices about
     /// the user's account.
     Personal(Uid),
 }
@@ -48,7 +47,7 @@ impl ChannelKey {
     }
 }
 
-/// A ring buffer with the newest lines of a room or for a user, and the connections that read it.
+/// A ring buffer of the newest frames for one room or one user, and the connections that read it.
 #[derive(Debug)]
 pub struct Channel {
     pub key: ChannelKey,
@@ -60,14 +59,14 @@ pub struct Channel {
 #[derive(Debug)]
 pub struct Subscriber {
     signal: Arc<Signal>,
-    /// The index of this subscription among those of the connection.
+    /// This subscription's index in the connection's list of subscriptions.
     id: SubscriptionId,
-    /// Set when the connection is notified of new lines, until it begins to read them. Meanwhile,
-    /// further lines need no notification.
+    /// True from the time the connection is notified of new frames until it starts to read them. While true, further
+    /// frames trigger no notification.
     is_notified: AtomicBool,
 }
 
-/// Wakes a connection's task, and collects the subscriptions that have lines to read.
+/// Wakes a connection's task, and collects the subscriptions that have frames to read.
 #[derive(Debug, Default)]
 pub struct Signal {
     ready: Mutex<Vec<SubscriptionId>>,
@@ -83,26 +82,26 @@ impl Channel {
         }
     }
 
-    /// Adds the lines of committed events, and wakes the readers. `held` is the version vector of
-    /// all published events, including these.
+    /// Adds the frames of committed events, and wakes the readers. `held` is the version vector of all published
+    /// events, including these.
     pub fn push_stored(&self, lines: impl IntoIterator<Item = Line>, held: &Arc<VersionVector>) {
         lock(&self.ring).push_stored(lines, held);
         self.wake_subscribers();
     }
 
-    /// Adds a line that is not stored in the log, such as a typing notice, and wakes the readers.
+    /// Adds a frame that is not stored in the log, such as a typing notice, and wakes the readers.
     pub fn push_passing(&self, line: Line) {
         lock(&self.ring).push_passing(line);
         self.wake_subscribers();
     }
 
-    /// Passes lines from the ring buffer to `take`, beginning at `cursor`, and moves the cursor past them. Stops once
+    /// Passes frames from the ring buffer to `take`, beginning at `cursor`, and moves the cursor past them. Stops once
     /// `take` has received `budget` bytes or more.
     pub fn read(&self, cursor: &mut Cursor, budget: usize, take: impl FnMut(&Line)) -> Reach {
         lock(&self.ring).read(cursor, budget, take)
     }
 
-    /// Returns the index that the next line will get.
+    /// Returns the index that the next frame will get.
     pub fn end(&self) -> u64 {
         lock(&self.ring).end()
     }
@@ -112,7 +111,7 @@ impl Channel {
         lock(&self.subscribers).len()
     }
 
-    /// Adds a reader, without notifying it of the lines that are already in the ring buffer.
+    /// Adds a reader, without notifying it of the frames that are already in the ring buffer.
     pub fn enter(&self, signal: &Arc<Signal>, id: SubscriptionId) -> Arc<Subscriber> {
         let subscriber = Arc::new(Subscriber {
             signal: Arc::clone(signal),
@@ -141,7 +140,7 @@ impl Channel {
 }
 
 impl Subscriber {
-    /// Notifies the connection that it has lines to read, unless it was already notified.
+    /// Notifies the connection that it has frames to read, unless it was already notified.
     pub fn tell(&self) {
         if !self.is_notified.swap(true, Ordering::AcqRel) {
             lock(&self.signal.ready).push(self.id);
@@ -149,15 +148,15 @@ impl Subscriber {
         }
     }
 
-    /// Re-arms the notification, so that the next new line wakes the connection again. Call it before reading, so that
-    /// the connection misses no line that arrives while it reads.
+    /// Re-arms the notification, so that the next new frame wakes the connection again. Call it before reading, so that
+    /// the connection misses no frame that arrives while it reads.
     pub fn begin(&self) {
         self.is_notified.store(false, Ordering::Release);
     }
 }
 
 impl Signal {
-    /// Waits until [`Signal::take`] can return a subscription that has lines to read.
+    /// Waits until a subscription has frames to read. [`Signal::take`] then returns that subscription.
     pub async fn woken(&self) {
         poll_fn(|context| {
             self.task.register(context.waker());
@@ -169,7 +168,7 @@ impl Signal {
         .await;
     }
 
-    /// Moves the subscriptions that have lines to read into the caller's queue.
+    /// Moves the subscriptions that have frames to read into the caller's queue.
     pub fn take(&self, due: &mut VecDeque<SubscriptionId>) {
         due.extend(lock(&self.ready).drain(..));
     }

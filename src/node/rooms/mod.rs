@@ -1,17 +1,17 @@
 //! Delivers committed events to the connections that read each room.
 //!
-//! This module owns the channels (a ring buffer of encoded lines for each room, and one for each user), and the version
-//! vector of the events that were published in them. A version vector contains, for each node's log, the number of the
-//! last event. Two invariants hold:
+//! This module owns the channels (a ring buffer of encoded frames for each room, and one for each user), and the
+//! version vector of the events that were published in them. A version vector contains, for each node's log, the
+//! highest sequence number. Two invariants hold:
 //!
 //! - Messages come only from the store, after the commit, so no restart can take back a message that a client has seen.
-//! - A new reader gets every event exactly once: those up to the published version vector from the log, and the later
-//!   ones from the ring buffer. For this, [`Hub::enter`] reads the vector and the end of the buffer under one lock.
+//! - A new reader gets every event exactly once. It reads the events that the published version vector covers from the
+//!   log, and all later ones from the ring buffer. To guarantee this, [`Hub::enter`] reads the vector and the end of
+//!   the buffer under one lock.
 //!
-//! Reading order: [`ring`] (the ring buffer), [`channel`] (a ring buffer and its readers),
-//! [`subscriptions`] (the channels that one connection reads), [`render`] (converts events to lines).
-//! [`publish`](super::publish) passes the commits to this module, and [`replay`](super::replay)
-//! reads the log for readers that have fallen behind.
+//! Reading order: [`ring`] (the ring buffer), [`channel`] (a ring buffer and its readers), [`subscriptions`] (the
+//! channels that one connection reads), [`render`] (converts events to frames). [`publish`](super::publish) passes the
+//! commits to this module, and [`replay`](super::replay) reads the log for readers that have fallen behind.
 
 pub mod channel;
 pub mod render;
@@ -28,14 +28,14 @@ pub use subscriptions::{Drained, Entry, SubscriptionId, Subscriptions};
 use super::lock::lock;
 use crate::protocol::{RoomName, ServerFrame, VersionVector};
 
-/// The channels of this node (a ring buffer of lines for each room and for each user), and the version vector of the
+/// The channels of this node (a ring buffer of frames for each room and for each user), and the version vector of the
 /// events that were published in them.
 ///
 /// Order of locks: `published`, `channels`, then the locks inside a channel. No lock is held across an `.await`.
 #[derive(Debug, Default)]
 pub struct Hub {
-    /// The version vector of the events that the channels have received. Its lock is held while the
-    /// lines of a commit are pushed, so that nobody subscribes in between.
+    /// The version vector of the events that the channels have received. Its lock is held while the frames of a commit
+    /// are pushed, so that nobody subscribes in between.
     published: Mutex<Arc<VersionVector>>,
     channels: Mutex<HashMap<ChannelKey, Arc<Channel>>>,
 }
@@ -49,8 +49,7 @@ impl Hub {
         }
     }
 
-    /// Returns the version vector of the events whose lines were added to the channels (the ring buffers of rooms and
-    /// users).
+    /// Returns the version vector of the events that have been published to subscribers so far.
     pub fn published(&self) -> Arc<VersionVector> {
         Arc::clone(&lock(&self.published))
     }
@@ -86,15 +85,14 @@ impl Hub {
         }
     }
 
-    /// Wakes all connections that read a channel (the ring buffer of a room or a user), so that they notice a change
-    /// that concerns them all, for example that the node stops.
+    /// Wakes every subscribed connection, so that it notices a node-wide change such as shutdown.
     pub fn wake_all(&self) {
         for channel in lock(&self.channels).values() {
             channel.wake_subscribers();
         }
     }
 
-    /// Removes the channels (the ring buffers of rooms and users) without readers. Call it every few seconds.
+    /// Removes the channels (ring buffers) that have no readers. Call it every few seconds.
     pub fn sweep(&self) {
         let mut channels = lock(&self.channels);
         // The `strong_count` check keeps a channel to which a connection is about to subscribe. Nobody can get a new
@@ -116,8 +114,8 @@ impl Hub {
         lock(&self.channels).get(key).cloned()
     }
 
-    /// Returns the copy of the room's name that the sessions in the room share, so that it is in
-    /// memory only once.
+    /// Returns a clone of the room's name that shares the channel's allocation, so that all sessions in the room use
+    /// one copy in memory.
     pub fn shared_name(&self, room: &RoomName) -> RoomName {
         let channel = self.find(&ChannelKey::Room(room.clone()));
         match channel.as_deref().map(|channel| &channel.key) {
@@ -126,9 +124,9 @@ impl Hub {
         }
     }
 
-    /// Publishes committed events: `push` adds their lines to the channels, and then `stored` is merged into the
-    /// published version vector. Nobody can subscribe in between. If `push` returns false, it has added nothing, and
-    /// the version vector does not advance. This function returns what `push` has returned.
+    /// Publishes committed events: `push` adds their frames to the channels, and then `stored` is merged into the
+    /// published version vector. Nobody can subscribe in between. Returns the result of `push`. A result of false means
+    /// that `push` added nothing, and the version vector then stays unchanged.
     pub fn publish(
         &self,
         stored: &VersionVector,
@@ -149,7 +147,7 @@ impl Hub {
     }
 }
 
-/// Access to the channels (the ring buffers of rooms and users) while [`Hub::publish`] adds the lines of committed
+/// Access to the channels (the ring buffers of rooms and users) while [`Hub::publish`] adds the frames of committed
 /// events.
 pub struct Publishing<'a> {
     hub: &'a Hub,
@@ -162,7 +160,7 @@ impl Publishing<'_> {
         lock(&self.hub.channels).contains_key(key)
     }
 
-    /// Adds the lines to the channel (the ring buffer of a room or a user), if it exists.
+    /// Adds the frames to the channel (the ring buffer of a room or a user), if it exists.
     pub fn push(&mut self, key: &ChannelKey, lines: Vec<Line>) {
         if let Some(channel) = self.hub.find(key) {
             channel.push_stored(lines, self.held);

@@ -1,4 +1,4 @@
-//! Converts committed events to the lines that clients get. This module does no I/O.
+//! Converts committed events to the frames that clients get. This module does no I/O.
 
 use crate::node::people::RoomView;
 use crate::node::store::{Outcome, UpdateKind};
@@ -7,8 +7,8 @@ use crate::protocol::{Body, Event, ServerFrame};
 
 use super::ring::Line;
 
-/// Returns the line that shows a committed event to clients; `None` if clients see nothing of the
-/// event. `view` is the room as these clients see it.
+/// Encodes the frame that announces a committed event to clients; `None` if the event is invisible to clients. `view`
+/// is the room as these clients see it.
 pub fn line(event: &Event, outcome: &Outcome, view: &RoomView) -> Option<Line> {
     let room = &view.label;
     let frame = match outcome {
@@ -35,8 +35,7 @@ fn new_message(mut message: Message, view: &RoomView) -> ServerFrame {
     ServerFrame::NewMessage(message)
 }
 
-/// Returns the frame for the change that `event` has made to a message. `view` is the message after
-/// the change.
+/// Returns the frame that announces an edit, deletion or reaction. `view` is the message with `event` already applied.
 fn update(event: &Event, kind: UpdateKind, view: &Message, room: &str) -> ServerFrame {
     let mut update = MessageUpdate {
         room: room.to_owned(),

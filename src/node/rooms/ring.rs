@@ -1,7 +1,7 @@
-//! The ring buffer with a channel's newest lines, which are encoded once for all readers.
+//! The ring buffer with a channel's newest frames, which are encoded once for all readers.
 //!
 //! This module uses no locks and no tasks. Each reader has a [`Cursor`]. If the buffer has dropped the reader's next
-//! line, the reader gets the missed events from the log. The version vector [`Cursor::held`] says which events the
+//! frame, the reader gets the missed events from the log. The version vector [`Cursor::held`] says which events the
 //! reader already has.
 
 use std::collections::VecDeque;
@@ -13,46 +13,46 @@ use bytes::Bytes;
 use crate::node::presence::SessionId;
 use crate::protocol::{Origin, Seq, Uid, VersionVector};
 
-/// Maximum lines that the ring buffer of a room or a user keeps. Readers that need older ones read the log. At 50
-/// messages a second this covers a client that stalls for twenty seconds.
+/// Maximum frames that the ring buffer of a room or a user keeps. Readers that need older ones read the log. At 50
+/// messages a second, the buffer is enough for a client that stalls for twenty seconds.
 pub const RING_LINES_MAX: usize = 1024;
 
-/// Maximum bytes of the lines that the ring buffer of a room or a user keeps. Without this limit, a buffer full of
+/// Maximum bytes of the frames that the ring buffer of a room or a user keeps. Without this limit, a buffer full of
 /// messages with the maximum length of 4,000 characters would take 4 MiB or more.
 pub const RING_BYTES_MAX: usize = 1024 * 1024;
 
-/// One encoded frame with its line ending.
+/// One encoded frame, including its final newline.
 #[derive(Clone, Debug)]
 pub struct Line {
     pub bytes: Bytes,
-    /// The line's position in the log; `None` for lines that are not in the log (typing, presence) and may be lost.
+    /// The log position of the frame's event; `None` for frames that are not stored in the log (typing, presence) and
+    /// may be lost.
     pub place: Option<(Origin, Seq)>,
-    /// When the store received the event that the line shows. From this time, the node measures how long the line takes
-    /// to reach a client.
+    /// When the store received this frame's event. The delivery latency is measured from this time.
     pub received_at: Option<Instant>,
-    /// The sessions that do not get the line.
+    /// The sessions that do not get the frame.
     pub except: Option<Except>,
 }
 
-/// The sessions that do not get a line.
+/// The sessions that do not get a frame.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Except {
-    /// All sessions of a user, for a line about the user's own typing or joining.
+    /// All sessions of a user, for a frame about the user's own typing or joining.
     User(Uid),
-    /// One session, which has made the request that caused the line, and gets a response instead.
+    /// The session whose request caused the frame. That session gets a response instead.
     Session(SessionId),
 }
 
 impl Line {
-    /// Returns whether the line shows a message, not a change of one.
+    /// Returns whether this is a `new_message` frame, as opposed to an edit or a reaction, for example.
     pub fn is_message(&self) -> bool {
         self.bytes.starts_with(b"{\"type\":\"new_message\"")
     }
 
-    /// Creates a line that is not stored in the log, such as a typing notice.
+    /// Creates a frame that is not stored in the log, such as a typing notice.
     pub fn passing(bytes: Vec<u8>, except: Option<Except>) -> Line {
         Line {
-            // Frees the spare capacity, because a room keeps hundreds of lines.
+            // Frees the spare capacity, because a room keeps hundreds of frames.
             bytes: bytes.into_boxed_slice().into(),
             place: None,
             received_at: None,
@@ -64,43 +64,43 @@ impl Line {
 /// The position of a reader in a ring buffer.
 #[derive(Clone, Debug)]
 pub struct Cursor {
-    /// Index of the next line to read.
+    /// Index of the next frame to read.
     pub next: u64,
-    /// The version vector of the events that the reader has received. If the ring buffer drops the
-    /// reader's next line, the reader continues in the log from here.
+    /// The version vector of the events that the reader has received. If the ring buffer drops the reader's next frame,
+    /// the reader continues in the log from here.
     pub held: Arc<VersionVector>,
 }
 
-/// How far a read of the ring buffer has come.
+/// Why a read of the ring buffer stopped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reach {
-    /// The reader has all lines.
+    /// The reader has read all frames.
     End,
-    /// The reader has got as many bytes as it requested, and more lines remain.
+    /// The reader has got as many bytes as it requested, and more frames remain.
     Part,
-    /// The ring buffer has already dropped the reader's next line. The reader must get it from the log.
+    /// The ring buffer has already dropped the reader's next frame. The reader must get it from the log.
     Behind,
 }
 
-/// The newest lines of a room, or for one user. The index of a line is the number of lines that came before it,
+/// The newest frames for one room or one user. The index of a frame is the number of frames that came before it,
 /// including those that the buffer has dropped.
 #[derive(Debug, Default)]
 pub struct Ring {
     lines: VecDeque<Line>,
-    /// Index of the oldest line in the buffer.
+    /// Index of the oldest frame in the buffer.
     first: u64,
     bytes: usize,
-    /// The node's published version vector, as of the last time that a stored event was pushed into this buffer.
+    /// The version vector of all events that the node had published when this buffer last received a stored event.
     held: Arc<VersionVector>,
 }
 
 impl Ring {
-    /// Returns the index that the next line will get.
+    /// Returns the index that the next frame will get.
     pub fn end(&self) -> u64 {
         self.first + self.lines.len() as u64
     }
 
-    /// Adds the lines of committed events. `held` is the version vector of all published events, including these.
+    /// Adds the frames of committed events. `held` is the version vector of all published events, including these.
     pub fn push_stored(
         &mut self,
         lines: impl IntoIterator<Item = Line>,
@@ -112,7 +112,7 @@ impl Ring {
         self.held = Arc::clone(held);
     }
 
-    /// Adds a line that is not stored in the log, such as a typing notice.
+    /// Adds a frame that is not stored in the log, such as a typing notice.
     pub fn push_passing(&mut self, line: Line) {
         self.push(line);
     }
@@ -129,7 +129,7 @@ impl Ring {
         }
     }
 
-    /// Passes lines to `take`, beginning at `cursor`, and moves the cursor past them. Stops once `take` has received
+    /// Passes frames to `take`, beginning at `cursor`, and moves the cursor past them. Stops once `take` has received
     /// `budget` bytes or more.
     pub fn read(&self, cursor: &mut Cursor, budget: usize, mut take: impl FnMut(&Line)) -> Reach {
         if cursor.next < self.first {
@@ -155,8 +155,8 @@ impl Ring {
         Reach::End
     }
 
-    /// Adds the events of the lines `skip..skip + taken` to the cursor's version vector. A reader that stops before the
-    /// end of the buffer cannot copy the buffer's vector, because that vector also covers the unread lines.
+    /// Adds the events at the buffer positions `skip..skip + taken` to the cursor's version vector. A reader that stops
+    /// before the end of the buffer cannot copy the buffer's vector, because that vector also covers the unread frames.
     fn advance_held(&self, cursor: &mut Cursor, skip: usize, taken: usize) {
         if taken == 0 {
             return;

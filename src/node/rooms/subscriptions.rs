@@ -1,9 +1,9 @@
-//! All channels that one connection reads, and their pending lines.
+//! All channels that one connection reads, and their pending frames.
 //!
 //! The connection belongs to a client or to a web bridge. Its task owns one [`Subscriptions`], waits in
-//! [`Subscriptions::woken`], and takes pending lines with [`Subscriptions::drain`], as many as its output buffer has
-//! room for. The remaining lines stay in the channels' ring buffers and later in the log, so a slow connection needs no
-//! memory here.
+//! [`Subscriptions::woken`], and takes pending frames with [`Subscriptions::drain`], as many as its output buffer has
+//! room for. Unread frames stay in the channels' ring buffers, and can be read from the log once they are overwritten.
+//! So nothing piles up here for a slow connection.
 
 use std::collections::{HashMap, VecDeque};
 use std::sync::Arc;
@@ -14,7 +14,7 @@ use super::channel::{Channel, ChannelKey, Signal, Subscriber};
 use super::ring::{Cursor, Line, Reach};
 use crate::protocol::VersionVector;
 
-/// The index of a connection's subscription to a channel (the lines of a room, or for one user). The index is reused
+/// The index of a connection's subscription to a channel (the ring buffer of a room or a user). The index is reused
 /// after the connection has left the channel.
 pub type SubscriptionId = usize;
 
@@ -24,9 +24,8 @@ pub type SubscriptionId = usize;
 pub struct Entry {
     pub channel: Arc<Channel>,
     pub cursor: Cursor,
-    /// Set if the reader was connected to another node, and received events there that this node does not have yet.
-    /// Contains the version vector of the reader's events: for each node's log, the number of the last one. The reader
-    /// does not get these messages again.
+    /// The reader's version vector, if the reader is ahead of this node because it was connected to another node
+    /// before. Messages that this vector covers are not sent to the reader again.
     pub ahead: Option<Arc<VersionVector>>,
 }
 
@@ -40,12 +39,12 @@ impl Entry {
     }
 }
 
-/// Whether [`Subscriptions::drain`] has passed on all pending lines.
+/// Whether [`Subscriptions::drain`] has passed on all pending frames.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Drained {
-    /// No line is pending.
+    /// No frame is pending.
     Empty,
-    /// The lines have reached the requested number of bytes. Drain again once the output has capacity for more.
+    /// The byte budget is used up. Drain again once the output has capacity for more.
     Full,
 }
 
@@ -56,7 +55,7 @@ pub struct Subscriptions {
     all: Slab<Subscription>,
     by_key: HashMap<ChannelKey, SubscriptionId>,
     ready: VecDeque<SubscriptionId>,
-    /// Subscriptions whose ring buffers have dropped lines that the connection has not read. These lines must be read
+    /// Subscriptions whose ring buffers have dropped frames that the connection has not read. These frames must be read
     /// from the log, and that read has not started yet.
     behind: VecDeque<SubscriptionId>,
 }
@@ -83,8 +82,8 @@ impl Subscription {
 
 impl Subscriptions {
     /// Subscribes to a channel at the entry's cursor. An existing subscription continues where it was. The connection
-    /// must call [`Subscriptions::drain`] afterwards, because it gets no wake-up for lines that arrived since the entry
-    /// was created.
+    /// must call [`Subscriptions::drain`] afterwards, because it gets no wake-up for frames that arrived since the
+    /// entry was created.
     pub fn enter(&mut self, entry: Entry) -> SubscriptionId {
         if let Some(slot) = self.slot(&entry.channel.key) {
             return slot;
@@ -117,7 +116,7 @@ impl Subscriptions {
         }
     }
 
-    /// Returns whether a subscription has missed lines in the ring buffer, and gets them from the log now or soon.
+    /// Returns whether a subscription has fallen behind its ring buffer and must catch up from the log.
     pub fn is_behind(&self, slot: SubscriptionId) -> bool {
         self.all.get(slot).is_some_and(|m| m.is_behind)
     }
@@ -147,8 +146,8 @@ impl Subscriptions {
         Some((&subscription.channel, &subscription.cursor))
     }
 
-    /// Passes all pending lines of one channel to `take`. If a client joins a room again, call this before writing the
-    /// response, because the response contains newer messages than these lines.
+    /// Passes all pending frames of one channel to `take`. When a client rejoins a room, call this before writing the
+    /// `join` response. The response contains newer messages, so the pending frames must go out first.
     pub fn drain_channel(&mut self, key: &ChannelKey, mut take: impl FnMut(&Line)) {
         let slot = self.slot(key);
         let Some(subscription) = slot.and_then(|slot| self.all.get_mut(slot)) else {
@@ -156,7 +155,7 @@ impl Subscriptions {
         };
         if !subscription.is_behind {
             let (cursor, ahead) = (&mut subscription.cursor, subscription.ahead.as_deref());
-            // If the ring buffer has already dropped some of these lines, the next `drain` detects that the
+            // If the ring buffer has already dropped some of these frames, the next `drain` detects that the
             // subscription is behind.
             let _ = subscription.channel.read(cursor, usize::MAX, |line| {
                 if !Subscription::has_seen(ahead, line) {
@@ -166,12 +165,12 @@ impl Subscriptions {
         }
     }
 
-    /// Waits until a line is pending. Cancel-safe.
+    /// Waits until a frame is pending. Cancel-safe.
     pub async fn woken(&self) {
         self.signal.woken().await;
     }
 
-    /// Passes the pending lines to `take`, one by one, until they make up about `budget` bytes.
+    /// Passes the pending frames to `take`, one by one, until they make up about `budget` bytes.
     pub fn drain(&mut self, budget: usize, mut take: impl FnMut(SubscriptionId, &Line)) -> Drained {
         self.signal.take(&mut self.ready);
         let mut left = budget;
@@ -206,9 +205,9 @@ impl Subscriptions {
         Drained::Empty
     }
 
-    /// Returns the next subscription that has fallen behind, which means that its ring buffer has dropped lines that
-    /// the connection has not read. The caller must read these lines from the log. The subscription gets no lines until
-    /// [`Subscriptions::resume`].
+    /// Returns the next subscription that has fallen behind, which means that its ring buffer has dropped frames that
+    /// the connection has not read. The caller must read these frames from the log. The subscription gets no frames
+    /// until [`Subscriptions::resume`].
     pub fn next_behind(&mut self) -> Option<SubscriptionId> {
         while let Some(slot) = self.behind.pop_front() {
             if self.is_behind(slot) {
@@ -225,8 +224,9 @@ impl Subscriptions {
             subscription.is_behind = false;
             let held = &subscription.cursor.held;
             subscription.ahead.take_if(|ahead| held.includes(ahead));
-            // A channel notifies a connection only once until the connection reads from it. The connection ignored this
-            // notification while it read the log, so it must check for new lines now.
+            // Checks for new frames without waiting for a notification. The connection ignored the channel's last
+            // notification while it was reading the log, and the channel sends no further one until the connection
+            // reads from it.
             self.ready.push_back(slot);
         }
     }

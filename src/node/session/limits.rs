@@ -11,15 +11,15 @@ use crate::protocol::{ErrorCode, Refusal};
 /// The maximum burst of messages, as a multiple of the allowed messages per second.
 pub const MESSAGE_BURST: NonZeroU32 = NonZeroU32::new(4).expect("not 0");
 
-/// Maximum requests per second, messages not included.
+/// Maximum requests per second. Messages have a separate limit.
 pub const REQUESTS_PER_S: NonZeroU32 = NonZeroU32::new(100).expect("not 0");
 
-/// Maximum requests in one burst, messages not included. A session can be in up to 200 rooms, and the client must be
-/// able to join them all at once.
+/// Maximum burst of requests other than messages. A session can be in up to 200 rooms, and the client must be able to
+/// join them all at once.
 pub const REQUEST_BURST: NonZeroU32 = NonZeroU32::new(400).expect("not 0");
 
-/// After more refused requests than this within [`FLOOD_WINDOW`], the session ends, because each refusal costs the node
-/// a response.
+/// The node closes a session that has more than this many requests refused within [`FLOOD_WINDOW`], because even a
+/// refusal costs the node a response.
 pub const FLOOD_REFUSALS: u32 = 1000;
 
 /// The period within which the refused requests are counted.

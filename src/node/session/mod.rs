@@ -1,11 +1,10 @@
 //! A session: one user on one connection, with the user's rights and limits. The connection of a TCP client has one
 //! session. The connection of a web bridge, which serves browsers, has one session for each browser tab.
 //!
-//! The connection passes each line to [`dispatch`](super::dispatch), and puts the resulting
-//! [`Handling`] into an [`AnswerQueue`]. When an [`Answer`] is ready, it writes the frames and then
-//! applies the effects, such as a subscription to a room. New messages do not pass through the
-//! session: the connection reads them from the channels in its
-//! [`Subscriptions`](super::rooms::Subscriptions).
+//! The connection passes each incoming frame to [`dispatch`](super::dispatch), and puts the resulting [`Handling`] into
+//! an [`AnswerQueue`]. When an [`Answer`] is ready, the connection writes the frames and then applies the effects, such
+//! as a subscription to a room. New messages do not pass through the session: the connection reads them from the
+//! channels in its [`Subscriptions`](super::rooms::Subscriptions).
 //!
 //! The connection must call [`Session::close`] when the session ends, for whatever reason.
 
@@ -37,28 +36,27 @@ use crate::protocol::presence::LeaveReason;
 use crate::protocol::soft::DeviceRecord;
 use crate::protocol::{ErrorCode, Refusal, RoomName, ServerFrame, Ts, Uid};
 
-/// The first time a user writes to a guest who now uses another account, the node tells the client about that account.
-/// A session remembers at most this many such guests. For further guests, the node repeats the notice each time.
+/// Maximum entries in a session's `known_former_users`. When a user first writes to a guest who has moved to another
+/// account, the node sends a notice and adds the guest to that list. Once the list is full, the notice is repeated for
+/// every message to an unlisted guest.
 const FORMER_USERS_MAX: usize = 100;
 
 /// One session. It exists from before the client signs in with `user_join` until it is closed.
 pub struct Session {
     shared: Arc<Shared>,
     id: SessionId,
-    /// The client's own address. For a browser, it is the address that the web bridge reports.
+    /// The client's IP address. For a browser, this is the address that the web bridge reports.
     address: IpAddr,
-    /// Whether the client's connection is encrypted or does not leave this machine, so that nobody on the network can
-    /// read it.
+    /// Whether the client's connection is safe from eavesdropping, because it is encrypted or local to this machine.
     secure: bool,
     limits: Option<Box<Limits>>,
-    /// Whether a person types the requests, at telnet for example.
+    /// Whether the session uses text mode, in which a person types the requests by hand, for example over `telnet`.
     text_mode: bool,
     /// Whether the session may enter private rooms. Older web bridges do not support them.
     knows_private_rooms: bool,
     /// The client's description of its program and its machine. The list of the user's devices shows this text.
     device_name: Box<str>,
-    /// The revision of the accounts (a number that grows with each change of any account) at which
-    /// [`Session::check_accounts`] last checked this session.
+    /// The accounts' revision at the last [`Session::check_accounts`]. The revision grows whenever any account changes.
     accounts_checked: u64,
     /// The number of wrong tickets that the client has sent. A ticket is a code that signs somebody in.
     wrong_tickets: Arc<AtomicU8>,
@@ -78,7 +76,7 @@ enum SessionState {
     },
 }
 
-/// The user of an open session, with all data of the session that a pending response needs.
+/// The signed-in user of a session, plus the session state that requests need while they run asynchronously.
 pub struct User {
     pub session: SessionId,
     pub uid: Uid,
@@ -121,7 +119,7 @@ impl Session {
         self.text_mode = true;
     }
 
-    /// Returns the address of a client in text mode, which is for people who use `telnet`; `None` for a program.
+    /// Returns the client's IP address if the session is in text mode (used over `telnet`), and `None` otherwise.
     pub fn text_mode_address(&self) -> Option<IpAddr> {
         let address = self.address.to_canonical();
         self.text_mode.then_some(match address.is_loopback() {
@@ -214,7 +212,7 @@ impl Session {
         }
     }
 
-    /// Returns whether `except` excludes this session from a line.
+    /// Returns whether `except` matches this session, which must then not get the frame.
     pub fn is_except(&self, except: &Except) -> bool {
         match except {
             Except::Session(session) => *session == self.id,
@@ -222,8 +220,9 @@ impl Session {
         }
     }
 
-    /// Returns whether the accounts have changed since [`Session::check_accounts`] last checked them. That function
-    /// postpones its check while a request of this session signs out devices.
+    /// Returns whether the accounts have changed since [`Session::check_accounts`] last checked them. This can be true
+    /// even right after that call, because the check is postponed while this session runs a request that signs out
+    /// devices.
     pub fn has_unchecked_accounts(&self) -> bool {
         self.is_open() && self.accounts_checked != self.shared.accounts.revision()
     }
@@ -341,8 +340,8 @@ impl Session {
         }
     }
 
-    /// Removes the session from all rooms. If it was the user's last session here, records when the
-    /// user was last seen.
+    /// Removes the session from all rooms. If it was the user's last session on this node, records when the user was
+    /// last seen.
     ///
     /// A stopping node sends no leave notices, because most of its users reconnect to another node at once. Users who
     /// do not reconnect go offline when this node has been silent for ten seconds.
@@ -382,8 +381,8 @@ impl User {
         *lock(&self.sign_in)
     }
 
-    /// Records whether a request is running that may sign out this device too. Until it has ended, the session stays
-    /// open, so that the client gets the response.
+    /// Marks the start or the end of a request that may sign out this very device. While the request runs, the session
+    /// stays open, so that the client gets the response.
     pub fn set_signing_out(&self, is_signing_out: bool) {
         self.is_signing_out.store(is_signing_out, Ordering::Relaxed);
     }
@@ -421,8 +420,8 @@ impl User {
         lock(&self.rooms).iter().any(|key| key.room() == Some(room))
     }
 
-    /// Adds the session to the room with this channel, unless the session is already in `max` other rooms. Returns
-    /// whether the session is in the room now.
+    /// Adds the session to a room, given by the key of the room's channel, unless the session is already in `max` other
+    /// rooms. Returns whether the session is in the room now.
     pub fn enter(&self, room: &ChannelKey, max: usize) -> bool {
         let mut rooms = lock(&self.rooms);
         if rooms.contains(room) {

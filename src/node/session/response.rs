@@ -24,14 +24,13 @@ pub struct Answer {
 /// into the output buffer.
 #[derive(Debug)]
 pub enum Effect {
-    /// Subscribes the session to a channel (the new lines of a room, or for a user), beginning at
-    /// the entry's cursor.
+    /// Subscribes the session to a channel (the ring buffer of a room or a user), beginning at the entry's cursor.
     Enter(Entry),
     /// Unsubscribes the session from the channel.
     Leave(ChannelKey),
     /// Starts sending a `stats` frame at this interval; `None` stops the periodic frames.
     Every(Option<StatsEvery>),
-    /// Opens the session for a user whom the node had to check first, for example by a password.
+    /// Opens the session once an asynchronous check, for example of a password, has succeeded.
     SignIn(Box<SignIn>),
     /// Closes the session, after its frames are written.
     Close,
@@ -47,7 +46,7 @@ pub struct SignIn {
     pub stay: Stay,
 }
 
-/// How a client says which user it is when it signs in.
+/// How a client identifies its user when it signs in.
 #[derive(Debug)]
 pub enum Identity {
     Guest(UserName),
@@ -58,18 +57,18 @@ pub enum Identity {
     Verified(VerifiedUser),
 }
 
-/// A user whose password, app token or ticket was right. A ticket is a code that signs somebody in.
+/// A user whose password, app token or ticket (a sign-in code or an invitation) has been verified.
 #[derive(Debug)]
 pub struct VerifiedUser {
     pub uid: Uid,
     pub name: UserName,
-    /// The time of the sign-in if the device used a ticket, otherwise `None`. The time identifies the device, and all
-    /// nodes get it from the stored record of the ticket's use.
+    /// When the device signed in with a ticket; `None` if it used no ticket. This time serves as the device's id, so it
+    /// must equal the time in the stored record of the ticket's use, which all nodes read.
     pub signed_in_at: Option<Ts>,
     /// When the user's current password was set. If the user later gets a new password, the device
     /// is signed out.
     pub password_at: Ts,
-    /// The rooms of the user's invitation, or those to which an app may send.
+    /// For an invited user: the rooms that the invitation names. For an app: the rooms to which it may send.
     pub rooms: Vec<RoomRef>,
 }
 
@@ -147,7 +146,7 @@ pub fn signed_out_answer(why: SignedOut) -> Answer {
     Answer::close(reason, signed_out_message(why))
 }
 
-/// Returns the reason in words for the user.
+/// Returns the text that tells the user why the device was signed out.
 pub fn signed_out_message(why: SignedOut) -> &'static str {
     match why {
         SignedOut::NewPassword => {
@@ -174,7 +173,7 @@ impl Handling {
         Handling::Now(Answer::refused(re, refusal))
     }
 
-    /// Returns the session's last response. The node accepts no further request from the session.
+    /// Wraps a response that ends the session. The node accepts no further request from the session.
     pub fn last(answer: Answer) -> Handling {
         Handling::Alone(Box::pin(std::future::ready(answer)))
     }
@@ -185,9 +184,8 @@ impl Handling {
     }
 }
 
-/// Maximum requests of one session without a response. At this limit the node takes no further
-/// request of the session. The limit is high enough that one sender can fill a transaction of the
-/// store.
+/// Maximum pending requests per session. At this limit the node accepts no further requests from the session. The limit
+/// is high enough for a single sender to fill a whole store transaction.
 pub const IN_FLIGHT_MAX: usize = 256;
 
 /// Responses in the order of their requests.

@@ -1,5 +1,5 @@
-//! The rights of a session beyond the user's rank. Most sessions may make every request. An app, a
-//! program with its own token, may only write to some rooms and perhaps read them.
+//! Restricts which requests a session may make, independently of the user's rank. Most sessions may make every request.
+//! An app, a program with its own token, may only write to some rooms and perhaps read them.
 
 use crate::protocol::accounts::AccountRequest;
 use crate::protocol::{ClientFrame, ErrorCode, Refusal, RoomName, RoomRef};
@@ -73,8 +73,8 @@ fn check_app(
     let is_named = |name: &RoomName| rooms.contains(name);
     match (find(room), room) {
         (Some(name), _) if is_named(&name) => Ok(()),
-        // The room is in the app's list, but the user who made the app has lost access to it. This check passes, so
-        // that the request's handler can report the lost access.
+        // The room is in the app's list, but the app's creator has lost access to it. The check passes anyway, so that
+        // the request's handler can return the more specific error.
         (None, RoomRef::Room(name)) if is_named(name) => Ok(()),
         _ => Err(forbidden(format!(
             "this app may not send to {room}; make it again for that room"

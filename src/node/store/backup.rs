@@ -1,4 +1,4 @@
-//! Copies the event log of a node into one file while the node runs, and creates a log from such a file.
+//! Backs up a running node's event log to a single file, and restores a log from a backup.
 //!
 //! A backup is a copy of the log's database. One additional table contains the node's name and usually the cluster's
 //! secret. The copy is a consistent snapshot, even if the node writes meanwhile.
@@ -19,14 +19,13 @@ use crate::protocol::Origin;
 /// Database pages that are copied between two reports of the progress: a few megabytes.
 const PAGES_PER_STEP: i32 = 1024;
 
-/// Number of bytes that this module reads from SQLite's header. They end with the field that contains the number of
-/// pages.
+/// How many bytes of the SQLite file header are read: enough to include the page count.
 const HEADER_BYTES: usize = 32;
 
 /// The values that a backup contains beside the log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BackupInfo {
-    /// The name of the node that the backup was made of.
+    /// The name of the node that was backed up.
     pub node: String,
     /// The secret that lets a node join the cluster; `None` if it was left out of the backup.
     pub secret: Option<Vec<u8>>,
@@ -212,7 +211,8 @@ pub fn restore(file: &Path, folder: &Path) -> Result<(), BackupError> {
     let not_writable = BackupError::not_writable(folder);
     data_folder::create(folder).map_err(BackupError::not_writable(folder))?;
     let mut entries = fs::read_dir(folder).map_err(&not_writable)?;
-    // Any file of an earlier log, such as its write-ahead log, would damage the restored one.
+    // The folder must be empty: a leftover file, such as an old SQLite write-ahead log, would corrupt the restored
+    // database.
     if entries.next().is_some() {
         return Err(BackupError::FolderInUse(folder.to_owned()));
     }
@@ -229,7 +229,7 @@ pub fn restore(file: &Path, folder: &Path) -> Result<(), BackupError> {
 
 fn remove_label(copy: &Path) -> rusqlite::Result<()> {
     let copy = Connection::open_with_flags(copy, OpenFlags::SQLITE_OPEN_READ_WRITE)?;
-    // The secret must not stay in unused pages of the log.
+    // Overwrites the dropped table, so that the cluster's secret does not remain in the database's free pages.
     copy.pragma_update(None, "secure_delete", "ON")?;
     copy.execute_batch("DROP TABLE backup")?;
     copy.close().map_err(|(_, error)| error)
@@ -246,7 +246,7 @@ impl PrivateDraft {
         let mut name = file.as_os_str().to_owned();
         name.push(".part");
         let path = PathBuf::from(name);
-        // An interrupted attempt may have left its temporary file.
+        // Removes any temporary file that an interrupted earlier attempt left behind.
         let _ = fs::remove_file(&path);
         OpenOptions::new()
             .write(true)

@@ -1,7 +1,8 @@
 //! The hybrid logical clock that gives events their `ts`.
 //!
-//! It follows Kulkarni et al., "Logical Physical Clocks" (2014). But where that clock raises a separate logical
-//! counter, this one adds a microsecond to the time. The module does no I/O: the caller passes in the physical time.
+//! It follows Kulkarni et al., "Logical Physical Clocks" (2014). Unlike the paper's clock, this one has no separate
+//! logical counter; it adds a microsecond to the time instead. The module does no I/O: the caller passes in the
+//! physical time.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicI64, Ordering};
@@ -46,22 +47,22 @@ impl<C: Clock> Clock for std::sync::Arc<C> {
     }
 }
 
-/// The clock sets aside event times that are more than 10 s in the future, and applies them once they are within 10 s.
-/// To save memory, it keeps only the latest such time in each interval of this many microseconds.
+/// The bucket size of `HybridClock::ahead`, in microseconds. That map holds event timestamps that are more than 10 s in
+/// the future, until they are within 10 s. To save memory, it keeps only the latest timestamp of each bucket.
 const AHEAD_STEP_US: i64 = 1_000_000;
 
-/// The clock remembers at most this many future event times, one for each second, which is enough for a day. Beyond
-/// that it forgets the latest ones.
+/// Maximum number of future timestamps that the clock remembers. At one per second, this covers a day. Beyond the
+/// limit, the timestamps furthest in the future are dropped.
 const AHEAD_STEPS_MAX: usize = 100_000;
 
-/// Gives each new event of this node a time later than the node's previous event and than all other events in the log.
-/// It ignores other nodes' events while they are more than 10 s in the future, so that one wrong clock does not change
-/// the times of all nodes.
+/// Gives each new local event a timestamp that is later than all events in the log. The exception is another node's
+/// event that is dated more than 10 s in the future. The clock ignores such an event for the time being, so that one
+/// wrong clock cannot skew the timestamps of all nodes.
 #[derive(Clone, Debug, Default)]
 pub struct HybridClock {
     last: i64,
     /// Times of other nodes' events that the clock still ignores, because they are more than 10 s in the future. The
-    /// key is the time in seconds. Of each second, only the latest time is kept.
+    /// key is the time in seconds. Only the latest time within each second is kept.
     ahead: BTreeMap<i64, i64>,
 }
 
@@ -99,8 +100,8 @@ impl HybridClock {
         }
     }
 
-    /// Records the time of this node's own last event after a restart. The next event always gets a later time, even if
-    /// the recorded one is far in the future.
+    /// After a restart, restores the timestamp of this node's last event. The next event always gets a later time, even
+    /// if the recorded one is far in the future.
     pub fn resume(&mut self, last: Ts) {
         self.last = self.last.max(last.0);
     }

@@ -1,4 +1,4 @@
-//! The store's input and output: new events, their receipts, and committed events with what users see of them.
+//! The store's input and output: new events, their receipts, and committed events with their visible effects.
 
 use std::sync::Arc;
 use std::time::Instant;
@@ -17,9 +17,9 @@ pub struct NewEvent {
     pub uid: Uid,
     /// The name that the user has when the event is created.
     pub name: UserName,
-    /// The id that the client gives to this event. If a user sends a second message with the same nonce, the store
-    /// takes it for a repetition of the first one, and does not store it. The same holds for updates (edits, deletions,
-    /// reactions and topics), but a message and an update may have the same nonce.
+    /// A client-chosen id for deduplication. If a user sends a second message with the same nonce, the store treats it
+    /// as a retry and does not store it. Updates (edits, deletions, reactions and topics) are deduplicated in the same
+    /// way, but separately, so a message and an update may share a nonce.
     pub nonce: Nonce,
     pub body: Body,
     /// The time of the newest event that the client has seen in the room. The new event gets a later time, so that a
@@ -42,7 +42,7 @@ pub struct WriteReceipt {
     pub repeated: bool,
 }
 
-/// An event and what users see of it. The writer creates this value before the commit, but publishes it only after the
+/// An event and its visible effect. The writer creates this value before the commit, but publishes it only after the
 /// commit, when the event is on stable storage.
 #[derive(Clone, Debug)]
 pub struct Committed {
@@ -50,7 +50,7 @@ pub struct Committed {
     pub outcome: Outcome,
     /// True if a client of this node sent the event, false if it came from a peer.
     pub local: bool,
-    /// When the store received the event. From this time, the node measures how long the event takes to reach a client.
+    /// When the store received the event. The delivery latency is measured from this time.
     pub received_at: Instant,
 }
 
@@ -66,20 +66,19 @@ pub trait BeforeCommit: Send + Sync + 'static {
     fn written(&self, events: Vec<Arc<Event>>);
 }
 
-/// The visible effect of an event. In these messages, the field `room` holds the text form of a [`RoomKey`]. For a
-/// direct conversation, the node must replace this text with the other user's name before it sends the message to a
-/// client.
+/// The visible effect of an event. The `room` field of each contained message or update holds a [`RoomKey`] as a
+/// string. For a direct conversation, the node must replace it with the partner's name before sending it to a client.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Outcome {
     /// A message that is new to this node. Edits and other updates that arrived before it are already applied.
     Message(Message),
-    /// This node already had the message, and now receives a copy that another node accepted earlier. The message moves
-    /// to the earlier position of this copy.
+    /// A duplicate of a message that this node already has, but accepted earlier by another node. The message moves to
+    /// the duplicate's earlier position in the history.
     Moved(Message),
     /// A message changed; `view` is the whole message after the change.
     Updated { kind: UpdateKind, view: Message },
     /// An edit or deletion of a message that this node does not have yet. Clients that have read the message on another
-    /// node need this change.
+    /// node still need to be told about it.
     Early(MessageUpdate),
     /// The event's topic becomes the room's topic.
     Topic,
@@ -99,14 +98,14 @@ pub enum UpdateKind {
 /// The result of storing events from a peer.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Ingested {
-    /// For each log to which the events belong, the number (`seq`) of the last event that this node has.
+    /// The highest `seq` that this node now has, for each log that the passed events came from.
     pub held: VersionVector,
     /// The logs that have a gap on this node: the store skipped their events because earlier ones are missing. The
     /// caller must fetch the missing events from a peer, beginning after the last `seq` in `held`.
     pub gaps: Vec<Origin>,
-    /// Whether the peer has events that this store wrote and has lost, because this node's disk was restored or rolled
-    /// back. If so, the caller must call [`Store::begin_new_origin`](super::Store::begin_new_origin), so that no new
-    /// event gets the number of a lost one.
+    /// Whether the peer has events that this store wrote but has since lost, because this node's disk was restored or
+    /// rolled back. If so, the caller must call [`Store::begin_new_origin`](super::Store::begin_new_origin), so that no
+    /// new event reuses the `seq` of a lost one.
     pub own_ahead: bool,
     /// Number of events that this call has stored.
     pub stored: usize,

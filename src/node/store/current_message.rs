@@ -1,4 +1,4 @@
-//! The current state of messages: the original text with all changes applied.
+//! The current state of messages: the original text with all edits, deletions and reactions applied.
 
 use std::collections::BTreeMap;
 
@@ -13,15 +13,15 @@ use crate::protocol::names::name_from_stored;
 use crate::protocol::server::{Message, MessageUpdate};
 use crate::protocol::{Body, Event, MessageId, Nonce, Ts, Uid};
 
-/// A message shows at most this many names of users who reacted, the earliest ones. With more names, it might
-/// not fit into one line of the protocol.
+/// Maximum reactions listed on one message; the earliest are kept. With more, the message might exceed the size limit
+/// for a frame.
 const REACTIONS_SHOWN_MAX: usize = 1_000;
 
 /// The columns that [`read_message`] expects, in this order.
 pub(super) const MESSAGE_COLUMNS: &str = "e.ts, e.oid, e.seq, e.rid, e.uid, e.name, e.nonce, \
      e.text, e.target, t.late, c.deleted, x.ts, x.text";
 
-/// Joins the row `e` of a message with its changes `c`, and with `x`, the edit whose text users see.
+/// SQL that joins a message's event `e` with its row `c` in the table `changed`, and with its winning edit `x`.
 pub(super) const MESSAGE_JOINS: &str = "LEFT JOIN changed c ON c.uid = e.uid AND c.nonce = e.nonce \
      LEFT JOIN events x ON x.oid = c.edit_oid AND x.seq = c.edit_seq";
 
@@ -90,10 +90,9 @@ pub(super) fn read_message(
     Ok(message)
 }
 
-/// Builds the update that clients receive for the edit or deletion at `place`, when this node lacks the message itself.
-/// `room` is the text form of the room's `RoomKey`. Returns `None` if another update overrides this one. Also returns
-/// `None` for a reaction, because clients receive all reactions to a message together, and this node may not have them
-/// all.
+/// Builds the clients' update for the edit or deletion at `place`, whose message has not reached this node yet. `room`
+/// is the `RoomKey` as a string. Returns `None` if another update overrides this one. Also returns `None` for a
+/// reaction, because a reaction update lists all reactions to the message, and this node may not have them all.
 pub(super) fn orphan_update(
     conn: &Connection,
     names: &Interner,
@@ -128,7 +127,7 @@ pub(super) fn orphan_update(
     }))
 }
 
-/// Returns the message as the event creates it, without later changes; `None` if the event is not a message.
+/// Returns the message as the event creates it, without later edits or reactions; `None` if the event is not a message.
 pub(super) fn new_message(event: &Event, late: bool) -> Option<Message> {
     let Body::Message { text, reply_to } = &event.body else {
         return None;
@@ -192,7 +191,7 @@ pub fn message_bytes(message: &Message) -> usize {
         + reactions.sum::<usize>()
 }
 
-/// Returns the approximate size as JSON, in bytes, of an update whose message is not on this node.
+/// Returns the approximate size as JSON, in bytes, of an edit or deletion whose message has not reached this node yet.
 pub(super) fn update_bytes(update: &MessageUpdate) -> usize {
     /// The approximate size of the field names, ids and numbers.
     const OVERHEAD_BYTES: usize = 200;

@@ -1,5 +1,5 @@
-//! Creates and locks the data folder. Also identifies the log's file, so that the store notices if a copy has replaced
-//! it.
+//! Creates and locks the data folder. Also fingerprints the log file, so that the store notices if the file was
+//! replaced by a copy.
 
 use std::fs::{DirBuilder, File, OpenOptions, TryLockError};
 use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, PermissionsExt};
@@ -77,9 +77,9 @@ pub(super) fn create(dir: &Path) -> Result<(), StoreError> {
         .map_err(StoreError::not_writable(dir))
 }
 
-/// Returns a text (device, inode and boot id) that changes if a copy replaces the log's file or the machine reboots.
-/// After such a change, the file may lack events that peers have received, for example because a power cut has undone
-/// the last writes. So the store then numbers its events under a new name, a new *origin*.
+/// Returns a fingerprint of the log file: its device, its inode and the boot id. The fingerprint changes if the file is
+/// replaced by a copy or the machine reboots. The file may then lack events that peers have received, for example after
+/// a power cut, so the store switches to a new origin (log id).
 ///
 /// # Errors
 /// `NotWritable`, when the file's metadata cannot be read.

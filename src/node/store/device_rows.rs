@@ -10,8 +10,8 @@ use super::reader::Reader;
 use crate::protocol::soft::{DeviceRecord, SoftRow};
 use crate::protocol::{Ts, Uid};
 
-/// Number of devices that the store keeps for each user: those that were seen last. Otherwise a script that signs in
-/// with a password again and again would fill the table.
+/// Maximum devices stored per user; the most recently seen are kept. Without a limit, a script that keeps signing in
+/// with a password would fill the table.
 pub const DEVICES_MAX: i64 = 100;
 
 /// Adds the column `exposed` if an earlier version of this program has created the table without it.
@@ -28,8 +28,8 @@ pub(super) fn add_missing_column(conn: &Connection) -> Result<(), StoreError> {
     Ok(())
 }
 
-/// Returns the number (`rev`) of the last change in the table of devices; 0 if there are no devices. Each change gets a
-/// greater number than all earlier ones.
+/// Returns the highest revision (`rev`) in the table of devices, or 0 if there are no devices. The revision grows with
+/// every write.
 pub(super) fn greatest_rev(conn: &Connection) -> Result<i64, StoreError> {
     if !has_devices(conn)? {
         return Ok(0);

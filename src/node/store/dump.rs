@@ -6,9 +6,9 @@ use super::pages::sort;
 use super::reader::Reader;
 
 impl Reader {
-    /// Returns each room with its topic and its messages in order, and the number (`seq`) of the last event in each
-    /// node's log. Two stores that hold the same events return the same text, whatever the order and the source of the
-    /// events. The dump omits the flag `late`, because a message can arrive late at one node and in time at another.
+    /// Returns each room with its topic and its messages in order, and the highest `seq` of each node's log. Two stores
+    /// that hold the same events return the same text, whatever the order and the source of the events. The dump omits
+    /// the flag `late`, because a message can arrive late at one node and in time at another.
     ///
     /// # Errors
     /// `Unavailable`, `Damaged`.

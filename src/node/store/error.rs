@@ -1,4 +1,4 @@
-//! The errors of the store, with messages for its users and for the person who starts the node.
+//! The store's errors. Their messages are written for chat users and for the operator who starts the node.
 
 use std::path::{Path, PathBuf};
 
@@ -55,7 +55,7 @@ pub enum StoreError {
 }
 
 impl StoreError {
-    /// For `map_err`: wraps the system's error about a path of the data folder.
+    /// For `map_err`: turns an I/O error on a path in the data folder into `NotWritable`.
     pub(super) fn not_writable(path: &Path) -> impl Fn(std::io::Error) -> StoreError {
         let path = path.to_owned();
         move |error| StoreError::NotWritable {
@@ -64,8 +64,7 @@ impl StoreError {
         }
     }
 
-    /// For `map_err` on data read from the log: `what` names the kind of data, and the error says what is
-    /// wrong with it.
+    /// For `map_err`: turns a failure to parse stored data into `Damaged`. `what` names the data, such as "a nonce".
     pub(super) fn damaged<E: std::fmt::Display>(what: &'static str) -> impl Fn(E) -> StoreError {
         move |error| StoreError::Damaged(format!("{what}: {error}"))
     }

@@ -6,8 +6,9 @@ use super::error::StoreError;
 use super::interner::{Interner, Oid, Rid};
 use crate::protocol::{Body, Event, MessageId, Nonce, RoomKey, Text, Ts, Uid, UserName};
 
-/// An event's position. `oid` is this database's number for the event's origin (the log of one store). Positions are
-/// ordered by the origin's name and not by `oid`, so compare them with [`StoredPosition::is_before`].
+/// An event's position in the history. `oid` is the local integer id of the event's origin (the log that it came from).
+/// Compare positions with [`StoredPosition::is_before`], because equal times are ordered by the origin's name, not by
+/// `oid`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct StoredPosition {
     pub(super) ts: i64,
@@ -52,8 +53,8 @@ impl StoredPosition {
     }
 }
 
-/// Returns the value of the column `target` for a topic of this room. The value begins with a slash, so that it cannot
-/// collide with a message id.
+/// Returns the value of the column `target` for an event that sets this room's topic. The value begins with a slash, so
+/// that it cannot collide with a message id.
 pub(super) fn topic_target(room: &RoomKey) -> String {
     format!("/{}", room.stored())
 }

@@ -17,13 +17,12 @@ use crate::protocol::Seq;
 use crate::protocol::fact::Fact;
 
 impl Log {
-    /// Stores facts. If `is_own` is false, other nodes have made the facts, and the store skips those that it already
-    /// has.
+    /// Stores facts. If `is_own` is false, the facts come from other nodes, and those already stored are skipped.
     ///
-    /// If `is_own` is true, `facts` holds a single fact that this node has made. The function then returns false and
-    /// stores nothing if the fact's number is taken, or if the store has switched to a new origin (log name) since the
-    /// fact was made. It does not return an error for this, because an error would also roll back other users' messages
-    /// in the same transaction.
+    /// If `is_own` is true, `facts` holds a single fact that this node has made. The function stores nothing and
+    /// returns false if the fact's `seq` is already used, or if the store's origin (log id) has changed since the fact
+    /// was made. This is not an error, because an error would also roll back other users' messages in the same
+    /// transaction.
     pub(super) fn store_facts(
         &mut self,
         facts: &[Arc<Fact>],
@@ -77,8 +76,7 @@ impl Reader {
     }
 }
 
-/// Returns the number of the last fact (a decision about a user) that the store with the origin `oid` has made; 0 for
-/// none. An origin is the name under which a store numbers its events and facts.
+/// Returns the highest `seq` among the stored facts of the origin `oid`, or 0 if there are none.
 pub(super) fn last_seq(conn: &Connection, oid: Oid) -> Result<Seq, StoreError> {
     if !has_facts(conn)? {
         return Ok(0);

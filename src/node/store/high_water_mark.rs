@@ -1,14 +1,14 @@
-//! The high-water mark: the last of this store's own events and facts (decisions about people) that another node may
-//! have received. It is kept outside the data folder, in a file in memory (`/dev/shm`) that is lost at a reboot.
+//! The high-water mark lets the store detect that its log has lost data. The mark holds the highest sequence numbers of
+//! this store's own events and facts that peers may have received. It is kept outside the data folder, in a file in
+//! `/dev/shm`, and is lost at a reboot.
 //!
 //! If the log ends before the mark, it has lost events or facts: somebody has restored a backup, or the process was
-//! killed after it sent an event to peers and before it committed the event. The store then numbers its events and
-//! facts under a new name, a new *origin*. Otherwise a new event could get the number of a lost one that peers still
-//! have.
+//! killed after it sent an event to peers and before it committed the event. The store then switches to a new origin
+//! (log id). Otherwise a new event could reuse the sequence number of a lost event that peers still have.
 //!
-//! The store also checks the identity of the log's file (device, inode and boot), but this does not show every loss. A
-//! backup that is copied into the existing file keeps the inode, and a new file may get the inode number of a deleted
-//! one.
+//! The store also checks the identity of the log's file (device, inode and boot), but that check does not detect every
+//! loss. A backup that is copied into the existing file keeps the inode, and a new file may get the inode number of a
+//! deleted one.
 
 use std::fs::{DirBuilder, File, OpenOptions};
 use std::io;
@@ -23,16 +23,15 @@ use crate::protocol::{Origin, Seq};
 pub const MARKS: &str = "/dev/shm";
 
 /// When a store opens, it deletes all mark files that have not changed for this long. Otherwise the marks of deleted
-/// stores would stay until a reboot. A store that has lost its mark begins a new origin (a new name for numbering its
-/// events) at its next start.
+/// stores would stay until a reboot. A store whose mark was deleted switches to a new origin (log id) at its next
+/// start.
 const MARK_AGE_MAX: Duration = Duration::from_secs(30 * 24 * 60 * 60);
 
 /// Size in bytes of a file with a high-water mark. The text in it is padded with spaces, so that each write replaces
 /// the previous one completely.
 const MARK_BYTES: usize = 128;
 
-/// The numbers of the last event and the last fact (a decision about a user) that other nodes may have received from
-/// the log `origin`.
+/// The highest event `seq` and the highest fact `seq` of the log `origin` that other nodes may have received.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Mark {
     pub(super) origin: Origin,
@@ -44,15 +43,14 @@ pub(super) struct Mark {
 #[derive(Debug)]
 pub(super) struct HighWaterMark {
     path: PathBuf,
-    /// `None` if the file cannot be written. After each start, the store then numbers its events under a new name
-    /// (origin), because nothing shows whether the log has lost events.
+    /// `None` if the file cannot be written. The store then cannot tell whether its log has lost events, so it switches
+    /// to a new origin (log id) at every start.
     file: Option<File>,
     recorded: Option<Mark>,
 }
 
 impl HighWaterMark {
-    /// Opens the file in the folder `marks` that records how much of the log `log` other nodes may have received.
-    /// Creates the file if it does not exist.
+    /// Opens or creates the mark file for the log file `log`. `marks` is the folder in which mark files are kept.
     pub(super) fn open(marks: &Path, log: &Path) -> HighWaterMark {
         match open(marks, log) {
             Ok((path, file)) => {
@@ -76,13 +74,13 @@ impl HighWaterMark {
         }
     }
 
-    /// Returns the last event and the last fact that other nodes may have received; `None` if nothing is recorded.
+    /// Returns the current high-water mark; `None` if nothing is recorded.
     pub(super) fn recorded(&self) -> Option<&Mark> {
         self.recorded.as_ref()
     }
 
-    /// Records that peers may receive the events of `origin` up to number `event`, and its facts up to number `fact`.
-    /// Call this before the node sends them.
+    /// Raises the mark to the sequence numbers `event` and `fact`. Call this before sending those events or facts to
+    /// peers.
     pub(super) fn record(&mut self, origin: &Origin, event: Seq, fact: Seq) {
         let noted = self.recorded.as_ref();
         let noted = noted.filter(|noted| noted.origin == *origin);
@@ -140,7 +138,7 @@ fn read(file: &File) -> Option<Mark> {
     Some(Mark {
         origin: Origin::parse(words.next()?).ok()?,
         event: words.next()?.parse().ok()?,
-        // Earlier versions of this program did not write the number of the last fact.
+        // Earlier versions of this program did not write a `seq` for facts.
         fact: words.next().map_or(Ok(0), str::parse).ok()?,
     })
 }

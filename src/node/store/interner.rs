@@ -1,5 +1,5 @@
-//! Gives a small number to each room and to each origin (the name under which one store numbers its events). The tables
-//! use these numbers instead of names. A number never changes its meaning. Other nodes' stores have different numbers.
+//! Maps rooms and origins (log ids) to small integer ids, which the tables store instead of the names. An id never
+//! changes its meaning, but is valid only in this database, not on other nodes.
 
 use std::cell::RefCell;
 use std::collections::HashMap;
@@ -9,16 +9,15 @@ use rusqlite::{Connection, OptionalExtension};
 use super::error::StoreError;
 use crate::protocol::{Origin, RoomKey};
 
-/// This database's number for an origin (the log of one store).
+/// This database's integer id for an origin, which identifies one node's log.
 pub(super) type Oid = i64;
-/// This database's number for a room.
+/// This database's integer id for a room.
 pub(super) type Rid = i64;
 
 /// Maximum rooms in the cache of one database connection. Adding a room to a full cache clears the cache first.
 const CACHED_ROOMS_MAX: usize = 16 * 1024;
 
-/// A database connection's cache of the numbers that stand for rooms and origins (the logs of the stores) in this
-/// database.
+/// One database connection's cache of the integer ids of rooms and origins.
 #[derive(Debug, Default)]
 pub(super) struct Interner(RefCell<Maps>);
 
@@ -31,8 +30,8 @@ struct Maps {
 }
 
 impl Interner {
-    /// Clears the cache. This is necessary after a failed transaction, because the numbers that it assigned are
-    /// not in the tables.
+    /// Clears the cache. This is necessary after a failed transaction, because the ids assigned in that transaction
+    /// were rolled back.
     pub(super) fn clear(&self) {
         *self.0.borrow_mut() = Maps::default();
     }
@@ -49,7 +48,7 @@ impl Interner {
         Ok(origin)
     }
 
-    /// Returns this database's number for the origin (the log of one store), if it has one.
+    /// Returns the origin's integer id in this database, if it has one.
     pub(super) fn oid(
         &self,
         conn: &Connection,
@@ -68,7 +67,7 @@ impl Interner {
         Ok(oid)
     }
 
-    /// Returns this database's number for the origin (the log of one store), and assigns one if it has none.
+    /// Returns the origin's integer id in this database, and assigns one if it has none.
     pub(super) fn oid_or_new(&self, conn: &Connection, origin: &Origin) -> Result<Oid, StoreError> {
         if let Some(oid) = self.oid(conn, origin)? {
             return Ok(oid);
@@ -92,7 +91,7 @@ impl Interner {
         Ok(room)
     }
 
-    /// Returns this database's number for the room, if it has one.
+    /// Returns the room's integer id in this database, if it has one.
     pub(super) fn rid(&self, conn: &Connection, room: &RoomKey) -> Result<Option<Rid>, StoreError> {
         if let Some(rid) = self.0.borrow().rids.get(room) {
             return Ok(Some(*rid));
@@ -107,7 +106,7 @@ impl Interner {
         Ok(rid)
     }
 
-    /// Returns this database's number for the room, and assigns one if it has none.
+    /// Returns the room's integer id in this database, and assigns one if it has none.
     pub(super) fn rid_or_new(&self, conn: &Connection, room: &RoomKey) -> Result<Rid, StoreError> {
         if let Some(rid) = self.rid(conn, room)? {
             return Ok(rid);

@@ -1,6 +1,6 @@
-//! Appends events to the log. This module gives positions to the new events of this node's users, stores peers' events
-//! in order, and rejects changes that a user may not make. The code runs on the writer's thread, inside the writer's
-//! transaction.
+//! Appends events to the log. This module assigns a timestamp and a `seq` to each new local event, stores peers' events
+//! in order, and rejects invalid edits, deletions and reactions. The code runs on the writer's thread, inside the
+//! writer's transaction.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -20,7 +20,7 @@ use crate::node::injected_faults::{InjectedFault, is_injected};
 use crate::protocol::limits::CLOCK_AHEAD_MAX_US;
 use crate::protocol::{self, Body, Event, MessageId, Origin, Seq, Ts, VersionVector};
 
-/// The last event of an origin in this log. An origin is the name under which one store numbers its events.
+/// The `seq` and timestamp of the newest stored event of one origin (one node's log).
 #[derive(Clone, Copy, Debug, Default)]
 struct Head {
     seq: i64,
@@ -37,33 +37,31 @@ pub(super) struct Log {
     node: String,
     hybrid_clock: HybridClock,
     clock: Arc<dyn Clock>,
-    /// The number of the last change of soft state (rooms, names and read markers, which nodes exchange outside the
-    /// log). Each change gets the next number.
+    /// The latest revision of the soft state, which grows by one with each change. Soft state is the rooms, names and
+    /// read markers, which nodes exchange outside the log.
     pub(super) soft_rev: i64,
     /// Whether the last transaction failed. The state in memory must then be loaded from the tables again.
     stale: bool,
-    /// The number of the last fact (a decision about a person) that this node made under its current origin, the name
-    /// under which its store numbers events and facts.
+    /// The `seq` of the newest fact that this node has created under its current origin (log id).
     pub(super) last_fact: Seq,
     /// Records how many of this store's own events and facts other nodes may have received.
     high_water_mark: HighWaterMark,
-    /// Set from the moment that uncommitted events go to peers until their commit succeeds. If it is still set when the
-    /// next transaction begins, the store switches to a new origin (log name). Otherwise new events would reuse the
-    /// numbers of events that peers already have.
+    /// True from when uncommitted events are sent to peers until their commit succeeds. If it is still true when the
+    /// next transaction begins, the store switches to a new origin (log id). Otherwise new events would reuse the
+    /// sequence numbers of events that peers already have.
     is_origin_abandoned: bool,
 }
 
-/// An appended event and what users see of it.
+/// An appended event and its visible effect.
 pub(super) type Appended = (Arc<Event>, Outcome);
 
 /// The receipt of a new event, and the stored event. The second part is `None` if the client had sent the event before.
 type Submitted = (WriteReceipt, Option<Appended>);
 
 impl Log {
-    /// Opens the log. The store keeps its origin (the name under which it numbers its events) only if the log cannot
-    /// have lost events or facts. That requires two things: `identity` (the file's device, inode and boot id) is
-    /// unchanged, and the log contains everything that `mark` says peers may have received. Otherwise the store begins
-    /// a new origin.
+    /// Opens the log. The store switches to a new origin (log id) if the log may have lost events or facts. It keeps
+    /// its origin only if two conditions hold: the file's device, inode and boot id (`identity`) are unchanged, and the
+    /// log reaches up to the high-water `mark`.
     pub(super) fn open(
         conn: Connection,
         node: &str,
@@ -109,15 +107,14 @@ impl Log {
 
     /// Writes a batch of cached message positions to the table `identity`, within the open transaction. This write can
     /// fail, so call it before `reserve_positions`: any failure after that call forces the store to begin a new origin
-    /// (log name).
+    /// (log id).
     pub(super) fn flush_positions(&self) -> Result<(), StoreError> {
         self.message_positions.flush_some(&self.conn)
     }
 
     /// Called when the store opens: if many message positions are only in memory, writes them all to the table
-    /// `identity`. Otherwise a process that is always killed soon after its start would never write them, and each
-    /// start would rebuild them from more events. If the disk is full, only logs a warning, because the node can still
-    /// read the log.
+    /// `identity`. Otherwise a node in a crash loop would never write them, and would have to rebuild more of them from
+    /// the log at each start. If the disk is full, only logs a warning, because the node can still read the log.
     pub(super) fn flush_if_due(&mut self) {
         if self.message_positions.needs_flush()
             && let Err(error) = self.flush_all()
@@ -126,8 +123,8 @@ impl Log {
         }
     }
 
-    /// Reserves the positions of the open transaction's events, which the node is about to send to peers. No other
-    /// event may get these positions, even if the commit fails.
+    /// Marks the sequence numbers of the open transaction's events as used, because the node is about to send these
+    /// events to peers. The numbers are never reused, even if the commit fails.
     pub(super) fn reserve_positions(&mut self) {
         self.record_high_water_mark();
         self.is_origin_abandoned = true;
@@ -197,9 +194,9 @@ impl Log {
         self.message_positions.load(&self.conn)
     }
 
-    /// Reads the last event of an origin (the log of one store), and passes its time to the clock, so that new events
-    /// get later times. The clock ignores other nodes' times that are more than 10 s in the future, so the function
-    /// goes back through the origin's events until it finds a time that the clock accepts.
+    /// Loads the newest event of an origin (one node's log) into `heads`, and advances the clock past its timestamp.
+    /// The clock ignores another node's timestamp that is more than 10 s in the future. In that case the function walks
+    /// back through the origin's events until the clock accepts one.
     fn load_head(&mut self, oid: Oid) -> Result<(), StoreError> {
         let now = self.clock.now();
         let mut select = self
@@ -225,20 +222,18 @@ impl Log {
         Ok(())
     }
 
-    /// Returns the store's current origin, the name under which it numbers its own events.
+    /// Returns the store's current origin, the log id that its own events carry.
     pub(super) fn origin(&self) -> &Origin {
         &self.own.1
     }
 
-    /// Returns the time of the last event that this node wrote under its current origin (the name under which its store
-    /// numbers events); 0 for none.
+    /// Returns the timestamp of the newest event with this node's current origin (log id), or 0 if there is none.
     pub(super) fn last_written(&self) -> Ts {
         let own = self.heads.get(&self.own.0).copied().unwrap_or_default();
         Ts(own.ts)
     }
 
-    /// Returns which events the log contains: for each origin (the name under which one store numbers its events), the
-    /// last `seq`.
+    /// Returns the highest stored `seq` of each origin (each node's log).
     pub(super) fn held(&self) -> Result<VersionVector, StoreError> {
         let places = self.heads.iter().filter(|(_, head)| head.seq > 0);
         places
@@ -246,8 +241,8 @@ impl Log {
             .collect()
     }
 
-    /// Stores a new event of a user of this node. An outer error makes the whole transaction fail, an inner error
-    /// rejects only this event.
+    /// Stores a new event of a user of this node. The outer `Err` fails the whole transaction; the inner `Err` rejects
+    /// only this event.
     pub(super) fn submit(
         &mut self,
         event: NewEvent,
@@ -317,8 +312,8 @@ impl Log {
             .ok_or_else(|| StoreError::Damaged(format!("no event at {place:?}")))
     }
 
-    /// If the event changes a message, checks that the message exists in this room, and that the user may
-    /// change it. A deleted message no longer exists, not even for its author.
+    /// For an edit, a deletion or a reaction, checks that the target message exists in this room and that the user is
+    /// allowed to do this. A deleted message counts as missing, even for its author.
     fn check_allowed(&self, event: &NewEvent) -> Result<Result<(), StoreError>, StoreError> {
         let id = match &event.body {
             Body::Edit { id, .. } | Body::Delete { id } | Body::React { id, .. } => id,
@@ -369,8 +364,8 @@ impl Log {
         Ok(outcome)
     }
 
-    /// Stores an event if its `seq` directly follows the last stored event of the same origin (the log of one store).
-    /// Skips an event if it is already stored, or if earlier events of its origin are missing.
+    /// Stores events from peers. An event is accepted only if its `seq` is the next one for its origin (the log that it
+    /// came from). Skips an event if it is already stored, or if earlier events of its origin are missing.
     pub(super) fn ingest(
         &mut self,
         events: Vec<Arc<Event>>,
@@ -420,8 +415,7 @@ impl Log {
         Ok(report)
     }
 
-    /// Gives this store a new origin, the name under which it numbers its events. The next event gets `seq` 1, and the
-    /// old events stay.
+    /// Switches this store to a new origin (log id). The next event gets `seq` 1, and the old events stay.
     pub(super) fn begin_new_origin(&mut self) -> Result<Origin, StoreError> {
         origin::create(&self.conn, &self.interner, &self.node)?;
         // Reloading also resets the hybrid clock. That is intended: if the old origin's last event has a time far in
@@ -430,7 +424,7 @@ impl Log {
         Ok(self.own.1.clone())
     }
 
-    /// Returns the database's number for the room, and assigns one if it has none.
+    /// Returns the room's integer id in this database, and assigns one if it has none.
     pub(super) fn rid_or_new(&self, room: &protocol::RoomKey) -> Result<Rid, StoreError> {
         self.interner.rid_or_new(&self.conn, room)
     }

@@ -1,15 +1,14 @@
 //! Applies events from any node to the tables. The same events in any order produce the same state.
 //!
-//! An update is an edit, a deletion, a reaction or a topic. Events are in the order of their `(ts, origin)`: by time,
-//! and if the times are equal, by origin, the name under which a store numbers its events. These rules apply:
+//! An update is an edit, a deletion, a reaction or a topic. Events are ordered by `(ts, origin)`: by time, with the id
+//! of the source log as the tie-breaker. These rules apply:
 //!
 //! - If several nodes accepted the same message or update, only the copy with the smallest `(ts, origin)` has an
 //!   effect.
 //! - Of the edits of a message, the one with the greatest `(ts, origin)` wins. The same holds for the reactions of one
 //!   user with one emoji, and for the topics of a room.
 //! - A deletion is final.
-//! - Updates may arrive before their message. The store keeps such updates, and the message has them as soon as it
-//!   arrives.
+//! - Updates may arrive before their message. The store keeps them, and applies them when the message arrives.
 //! - Only the author may edit or delete a message. The message's id names the author, so the store can check this even
 //!   if it does not have the message yet.
 
@@ -37,8 +36,8 @@ pub(super) struct Merge<'a> {
 }
 
 impl Merge<'_> {
-    /// Appends the event to the log and applies it. If several nodes accepted the same message, and the log already has
-    /// a copy of it, `before` is the position of that copy. Otherwise it is `None`.
+    /// Appends the event to the log and applies it. `before` is set only if the event duplicates a stored message,
+    /// which happens when several nodes accepted it. It is then the position of the stored copy.
     pub(super) fn append(
         &self,
         event: &Event,
@@ -184,7 +183,7 @@ impl Merge<'_> {
         self.outcome(event, place, counts || moved)
     }
 
-    /// Returns what users see of an update. `counts` is false if another update overrides this one.
+    /// Returns the visible effect of an update. `counts` is false if another update overrides this one.
     fn outcome(
         &self,
         event: &Event,
@@ -224,7 +223,8 @@ pub(super) fn is_forged(event: &Event) -> bool {
     }
 }
 
-/// Returns the position of the update `(uid, nonce)`, and its target: a message's id, or `/` and a room for a topic.
+/// Looks up an update by its author and nonce, and returns its position and its target. The target is a message id, or
+/// `/<room>` if the update sets a topic.
 pub(super) fn update_position(
     conn: &Connection,
     uid: &str,

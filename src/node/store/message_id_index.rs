@@ -6,11 +6,10 @@
 //! `(uid, nonce)`. This is called a flush. If each commit wrote its positions to the table immediately, it would dirty
 //! one database page per author, and write more than twice as much to disk.
 //!
-//! The column `origins.identified` says up to which `seq` the table has all messages of an origin (the name under which
-//! one store numbers its events). Only the last batch of a flush raises this number. So the cache in memory can always
-//! be rebuilt from the log: it consists of the messages after that `seq`. If several nodes accepted the same message,
-//! the cache has only the copy that the table `timeline` lists. Each reader builds its own cache in this way, from its
-//! snapshot of the log.
+//! For each origin (each node's log), the column `origins.identified` holds the `seq` up to which the table is
+//! complete. Only the last batch of a flush raises this value. So the cache can always be rebuilt from the messages
+//! after that `seq`. Each database reader builds its own cache in this way, from its snapshot of the log. If several
+//! nodes accepted the same message, the cache has only the copy that the table `timeline` lists.
 
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, HashMap};
@@ -23,14 +22,14 @@ use super::event_rows::StoredPosition;
 use super::interner::{Oid, Rid};
 use crate::node::injected_faults::{InjectedFault, is_injected};
 
-/// When the positions of this many events are only in memory, a flush begins: the next commits write them to the table
-/// `identity`. A node that starts must read all events whose positions are not in the table yet. It reads at most one
-/// and a half times this number of events, plus those of one transaction. This takes some hundredths of a second.
+/// Once this many events have accumulated in memory, the next commits start to flush their positions to the table
+/// `identity`. The value bounds the startup time, because a starting node must reread all unflushed events. That is at
+/// most 1.5 times this number plus one transaction, and takes some tens of milliseconds.
 const FLUSH_AT_EVENTS: usize = 4 * 1024;
 
 /// During a flush, which moves positions from memory to the table, each commit writes at least this many positions.
-/// This takes 0.05 ms. A commit that adds n events writes at least 2n positions, so that fewer positions remain after
-/// each commit.
+/// This takes 0.05 ms. A commit that adds n events writes at least 2n positions, so that the backlog shrinks with each
+/// commit.
 const FLUSH_BATCH_MIN: usize = 32;
 
 /// A flush, which moves positions from memory to the table, takes at most this many commits.
@@ -59,7 +58,7 @@ pub(super) struct MessagePositions {
 
 #[derive(Debug, Default)]
 struct PositionCache {
-    /// Messages that the table `identity` lacks or has at an old position, by the key `uid.nonce`.
+    /// The positions that are missing or outdated in the table `identity`, keyed by `uid.nonce`.
     recent: BTreeMap<String, MessagePosition>,
     /// For each origin (the log of one store), the `seq` up to which the table `identity` has all messages.
     flushed: HashMap<Oid, i64>,
@@ -73,8 +72,8 @@ struct PositionCache {
     flush: Option<Flush>,
 }
 
-/// A flush in progress: it writes the positions of cached messages to the table `identity`, up to the version vector
-/// `up_to` and in the order of their keys.
+/// A flush in progress. It writes the cached positions that the version vector `up_to` covers to the table `identity`,
+/// in key order.
 #[derive(Debug)]
 struct Flush {
     up_to: HashMap<Oid, i64>,
@@ -142,8 +141,8 @@ impl MessagePositions {
         let mut state = self.state.borrow_mut();
         let slice = 2 * std::mem::take(&mut state.added);
         let slice = slice.max(self.flush_batch_min.get());
-        // The batches are larger if many positions are waiting. This happens after failed transactions, because the
-        // store must then write all waiting positions again.
+        // Enlarges the batch if the backlog is large. A backlog builds up after failed transactions, because each
+        // failure restarts the flush.
         let slice = slice.max(state.unflushed / FLUSH_BATCHES_MAX);
         if state.flush.is_some() || state.unflushed >= self.flush_at.get() {
             state.flush_batch(conn, slice)?;
@@ -151,13 +150,13 @@ impl MessagePositions {
         Ok(())
     }
 
-    /// Returns whether so many message positions are only in memory that the store should write them to their table.
+    /// Returns whether enough message positions have accumulated in memory for a flush to the table to be due.
     pub(super) fn needs_flush(&self) -> bool {
         self.state.borrow().unflushed >= self.flush_at.get()
     }
 
-    /// Writes one large batch of message positions from memory to the table `identity`, however few are waiting.
-    /// Returns false if none were waiting.
+    /// Writes one large batch of message positions from memory to the table `identity`, even if no flush is due.
+    /// Returns false if there was nothing to write.
     pub(super) fn flush_rest(&self, conn: &Connection) -> Result<bool, StoreError> {
         let mut state = self.state.borrow_mut();
         let is_behind = state.unflushed > 0;
@@ -173,9 +172,9 @@ impl MessagePositions {
         self.is_current.set(false);
     }
 
-    /// Returns the position of the message, if this node has it. Only readers use this. The function looks in the table
-    /// `identity` first. If the table lacks the message or has an old position of it, the function updates the reader's
-    /// cache and looks there, which takes longer.
+    /// Returns the position of the message, if this node has it. Only database readers use this. It looks in the table
+    /// `identity` first. If the entry there is missing or outdated, it takes the slower path: it refreshes the reader's
+    /// cache and looks there.
     pub(super) fn position_for_reader(
         &self,
         conn: &Connection,
@@ -213,8 +212,8 @@ impl MessagePositions {
 }
 
 impl PositionCache {
-    /// Adds to the cache the events that the log has gained since the last call. If the writer has flushed positions to
-    /// the table `identity` since then, first clears the cache, which only needs the positions that the table lacks.
+    /// Adds the events that were appended since the last call to the cache. If the writer has finished a flush in the
+    /// meantime, the cache is rebuilt instead, so that it drops the positions that are now in the table `identity`.
     fn catch_up(&mut self, conn: &Connection) -> Result<(), StoreError> {
         let identified: HashMap<Oid, i64> = conn
             .prepare_cached("SELECT oid, identified FROM origins")?
@@ -227,8 +226,8 @@ impl PositionCache {
                 ..PositionCache::default()
             };
         }
-        // The table `timeline` lists each message only at its current position. For any other event, `t.rid` is null,
-        // and the cache skips the event.
+        // `t.rid` is null unless the event is the copy of a message that the table `timeline` lists. The cache skips
+        // the events with a null `t.rid`, such as edits and duplicates.
         let mut select = conn.prepare_cached(
             "SELECT e.uid, e.nonce, e.rid, e.ts, e.oid, e.seq, t.rid FROM events e
              LEFT JOIN timeline t ON t.rid = e.rid AND t.ts = e.ts AND t.oid = e.oid AND t.seq = e.seq
@@ -349,8 +348,8 @@ fn find_in_table(
     Ok(found)
 }
 
-/// Returns whether the table `timeline` has a message at this position. It has each message only at its current
-/// position.
+/// Returns whether the table `timeline` has a message at this position. This is false for the old position of a message
+/// that has moved.
 pub(super) fn is_in_timeline(
     conn: &Connection,
     standing: MessagePosition,

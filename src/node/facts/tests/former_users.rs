@@ -42,8 +42,9 @@ fn a_guest_is_a_former_user_until_somebody_signs_in_as_the_guest_or_protects_the
     );
 
     cluster.own(0, "phone", becomes("phone", None));
-    // On node 0, the guest has signed in again, which clears the guest's successor. Node 1 does not know this yet, so
-    // Mallory can use the guest's old token there to become the successor. Node 0's change must win on both nodes.
+    // On node 0, the guest has signed in again, which unlinks the guest from its successor account. Node 1 has not
+    // learned this yet, so there Mallory can use the guest's old token to make her own account the successor. Node 0's
+    // change must win on both nodes.
     cluster.own(1, "phone", becomes("phone", Some("mallory")));
     cluster.sync_all();
     for node in 0..2 {

@@ -20,7 +20,7 @@ pub(super) fn role(id: &str, name: &str, role: RoomRole, called: &str) -> Vec<Ch
     }]
 }
 
-/// Starts nodes that know a private room with the manager anna and the members bob and carl.
+/// Starts nodes that all have one private room, with the manager anna and the members bob and carl.
 pub(super) fn with_room(nodes: usize) -> Cluster {
     let mut cluster = Cluster::with_people(nodes);
     cluster.own(0, "anna", role("r", "anna", RoomRole::Manager, "leads"));
@@ -32,7 +32,7 @@ pub(super) fn with_room(nodes: usize) -> Cluster {
 }
 
 impl Cluster {
-    /// Returns the members of a room; a manager's name ends with `*`.
+    /// Returns the names of a room's members, with `*` appended for managers.
     fn members(&self, node: usize, id: &str) -> Vec<String> {
         let rooms = &self.accounts(node).rooms;
         let members = rooms.get(&room(id)).unwrap().members();
@@ -137,8 +137,8 @@ fn nobody_makes_an_open_room_private_by_leaving_it_or_by_claiming_to_manage_it()
 fn a_role_that_changes_a_thousand_times_does_not_make_the_next_decision_slow() {
     let mut cluster = with_room(1);
     let node = &mut cluster.nodes[0];
-    // Prepares all facts (decisions) first, because adding them one by one would recalculate the accounts after each of
-    // a thousand facts.
+    // Builds all thousand facts first and adds them at once. Adding them one by one would recalculate the accounts each
+    // time.
     let mut facts = Facts::default();
     facts.add(node.facts.all().to_vec());
     let mut drafted = Vec::new();

@@ -31,7 +31,8 @@ fn devices_that_signed_in_with_a_password_that_does_not_count_are_signed_out() {
         }
     };
     check(&cluster, "first");
-    // A password that replaces a lost one signs no device out, and lets no signed-out device back in.
+    // Replacing a lost password affects no device: signed-in devices stay signed in, and signed-out devices stay signed
+    // out.
     cluster.own(0, "bob", password("third", Some(first.at)));
     cluster.sync_all();
     check(&cluster, "third");

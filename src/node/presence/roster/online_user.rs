@@ -15,12 +15,11 @@ pub(super) struct OnlineUser {
     pub(super) nodes_by_room: RoomCounts,
 }
 
-/// The reports of the nodes on which a user has sessions. The user's visible state (the name, and whether the user is
-/// away) is merged from these reports. If a node is lost, its report is removed, so that the remaining nodes all
-/// compute the same state.
+/// A user's name and away state as reported by each node on which the user has sessions. The visible state is merged
+/// from these reports. A lost node's report is removed, so that the remaining nodes all compute the same state.
 #[derive(Debug)]
 pub(super) enum NodeReports {
-    /// The name of the only node on which the user has sessions. Its report is `OnlineUser::face`.
+    /// The user has sessions only on the node with this name. That node's report is stored in `OnlineUser::face`.
     One(Arc<str>),
     Many(Vec<(Arc<str>, Face)>),
 }
@@ -56,7 +55,7 @@ impl OnlineUser {
     }
 
     /// Removes the report of a node that has no more sessions of the user. Returns the name and the away state that
-    /// result from the other nodes' reports, or `None` if there are none.
+    /// result from the other nodes' reports, or `None` if no report is left.
     pub(super) fn remove_report(&mut self, node: &Arc<str>) -> Option<Face> {
         let reports = match &mut self.reports {
             NodeReports::One(only) if only == node => return None,

@@ -8,7 +8,7 @@ use crate::protocol::names::UserName;
 use crate::protocol::presence::Face;
 use crate::protocol::{Ts, Uid};
 
-/// A user's place in the list of a room, which is sorted by name without case, then by uid.
+/// The sort key of a room's user list: the name, ignoring case, and then the uid.
 #[derive(Debug)]
 pub(super) struct ListPlace {
     name: UserName,
@@ -18,7 +18,7 @@ pub(super) struct ListPlace {
 #[derive(Debug, Default)]
 pub(super) struct RoomUsers {
     pub(super) by_name: BTreeSet<ListPlace>,
-    /// By uid, the changes that the room has not been notified of yet.
+    /// Each user's presence change that has not yet been announced to the room.
     pub(super) pending: BTreeMap<Uid, PendingChange>,
     /// When the room last got a batch of changes. The next batch comes a second later at the earliest.
     pub(super) batch_at: Option<Ts>,
@@ -29,7 +29,7 @@ pub(super) struct RoomUsers {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum PendingChange {
     Joined,
-    /// The room already lists the user, but the name or the away state may have changed.
+    /// The clients in the room already list the user, but the name or the away state may have changed.
     Changed,
     Left,
 }

@@ -53,8 +53,8 @@ impl Client {
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(64))]
 
-    /// Users on two nodes join and leave a room of about 100 users. At this size the room changes
-    /// between single notices and batches.
+    /// Users on two nodes join and leave a room of about 100 users. Around this size, the room switches back and forth
+    /// between individual notices and batches.
     #[test]
     fn a_client_sees_every_change_once_in_a_room_of_about_100_users(
         steps in prop::collection::vec((0..130usize, 0..4u8, 0..400_000i64), 300)
@@ -102,7 +102,7 @@ proptest! {
         prop_assert_eq!(client.users, truth);
     }
 
-    /// Users come, leave and change their names on three nodes, and some reports to the other nodes are lost. After the
+    /// Users join, leave and change their names on three nodes, and some reports to the other nodes are lost. After the
     /// nodes have exchanged their lists of users (snapshots), all show the same users.
     #[test]
     fn nodes_show_the_same_users_after_they_have_exchanged_snapshots(
@@ -131,8 +131,8 @@ proptest! {
                 }
             }
         }
-        // In the first round, a node may learn a newer name or away state of its own users from another node. It passes
-        // this on in the second round.
+        // In the first round, a node may learn a newer name or away state of its own users from another node. The
+        // second round spreads that state to the remaining nodes.
         for _ in 0..2 {
             for from in 0..3 {
                 while nodes[from].take_changes().is_some() {}

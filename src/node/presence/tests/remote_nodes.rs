@@ -59,8 +59,7 @@ fn a_node_notices_a_lost_presence_change_and_recovers_with_a_snapshot() {
     );
     assert_eq!(send_snapshot(&n1, "n1", &mut n2, 4).len(), 3);
     assert!(!n2.heard("n1", Some(n1.our_place()), Ts(5)));
-    // The lost batch arrives late and changes nothing, because the list of all users (the snapshot) contained its
-    // changes.
+    // The missed batch arrives late and has no effect, because the snapshot already contained its changes.
     let heard = n2.change("n1", lost, Ts(6));
     assert_eq!(heard, Heard::default());
     assert_eq!(n2.total(&lobby()), 3);
@@ -192,7 +191,7 @@ fn a_node_learns_a_users_away_state_from_any_remaining_node() {
     open_in(&mut n2, 1, &alice, &lobby());
     n1.away(SessionId(1), true, Ts(5));
     send_snapshot(&n1, "n1", &mut n2, 5);
-    // n1 is lost before it could tell n3, so n3 learns the away state from n2.
+    // n1 goes down before it has sent the away state to n3, so n3 learns it from n2.
     assert!(n2.take_changes().is_some());
     send_snapshot(&n2, "n2", &mut n3, 6);
     assert!(n3.users(&lobby(), 1)[0].away);
