@@ -1,7 +1,6 @@
-//! A channel: the ring buffer with the newest lines of one room or for one user, and the
-//! connections that read it.
+//! A channel is a ring buffer of the newest encoded frames for one room or one user, together with its subscribers.
 //!
-//! A lock is held only to push or read lines that are already encoded, never across an `.await`.
+//! A lock is held only to push or read frames that are already encoded, never across an `.await`.
 
 use std::future::poll_fn;
 use std::sync::{Arc, Mutex};
@@ -16,14 +15,14 @@ use crate::node::lock::lock;
 use crate::protocol::names::PRIVATE_PREFIX;
 use crate::protocol::{RoomName, Uid, VersionVector};
 
-/// Identifies a channel, which is the ring buffer with the newest lines of one room or for one user.
+/// Identifies a channel, which is the ring buffer of the newest frames for one room or one user.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum ChannelKey {
-    /// The lines of a room that is not private. They are the same for all users in the room.
+    /// The frames of a room that is not private. They are the same for all users in the room.
     Room(RoomName),
-    /// The lines of a private room, for the members who see this room under the name `label`.
+    /// The frames of a private room, for the members who see this room under the name `label`.
     Private { room: RoomName, label: RoomName },
-    /// Lines for all sessions of one user: direct conversations, moved read markers, changed names, and notices about
+    /// Frames for all sessions of one user: direct conversations, moved read markers, changed names, and notices about
     /// the user's account.
     Personal(Uid),
 }
@@ -47,7 +46,7 @@ impl ChannelKey {
     }
 }
 
-/// A ring buffer with the newest lines of a room or for a user, and the connections that read it.
+/// A ring buffer of the newest frames for one room or one user, and the connections that read it.
 #[derive(Debug)]
 pub struct Channel {
     pub key: ChannelKey,
@@ -59,7 +58,7 @@ pub struct Channel {
 #[derive(Debug)]
 struct Subscriber {
     signal: Arc<Signal>,
-    /// The index of this subscription among those of the connection.
+    /// This subscription's index in the connection's list of subscriptions.
     id: SubscriptionId,
 }
 
@@ -81,26 +80,26 @@ impl Channel {
         }
     }
 
-    /// Adds the lines of committed events, and wakes the readers. `held` is the version vector of
-    /// all published events, including these.
+    /// Adds the frames of committed events, and wakes the readers. `held` is the version vector of all published
+    /// events, including these.
     pub fn push_stored(&self, lines: impl IntoIterator<Item = Line>, held: &Arc<VersionVector>) {
         lock(&self.ring).push_stored(lines, held);
         self.wake_subscribers();
     }
 
-    /// Adds a line that is not stored in the log, such as a typing notice, and wakes the readers.
+    /// Adds a frame that is not stored in the log, such as a typing notice, and wakes the readers.
     pub fn push_passing(&self, line: Line) {
         lock(&self.ring).push_passing(line);
         self.wake_subscribers();
     }
 
-    /// Passes lines from the ring buffer to `take`, beginning at `cursor`, and moves the cursor past them. Stops once
+    /// Passes frames from the ring buffer to `take`, beginning at `cursor`, and moves the cursor past them. Stops once
     /// `take` has received `budget` bytes or more.
     pub fn read(&self, cursor: &mut Cursor, budget: usize, take: impl FnMut(&Line)) -> Reach {
         lock(&self.ring).read(cursor, budget, take)
     }
 
-    /// Returns the index that the next line will get.
+    /// Returns the index that the next frame will get.
     pub fn end(&self) -> u64 {
         lock(&self.ring).end()
     }
