@@ -30,7 +30,7 @@ use crate::protocol::{ErrorCode, Refusal, ServerFrame};
 /// How long an answer may take before the web bridge answers `unavailable`.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// Maximum number of frames of one request that wait for an answer at a time.
+/// One HTTP request can carry many frames. At most this many of them wait for their answers at the same time.
 const PIPELINED_MAX: usize = 32;
 
 /// The retry delay for a session with too many waiting requests, in milliseconds.

@@ -123,9 +123,9 @@ impl NodeAddresses {
             || self.current().starts_with("localhost:")
     }
 
-    /// Adds the addresses of other nodes that the current node has reported, if this machine can reach them. If
-    /// `here_only` is set and the current node is on this machine, adds only loopback addresses. Returns the current
-    /// address, followed by the listed addresses that this function has accepted.
+    /// Adds the addresses in `told`, which the current node has reported, except those that this machine cannot reach.
+    /// If `here_only` is set and the current node is on this machine, adds only loopback addresses. Returns the current
+    /// address, followed by the addresses from `told` that passed these checks.
     pub(super) fn learn<'a>(
         &mut self,
         told: impl Iterator<Item = &'a str>,

@@ -83,9 +83,9 @@ impl BridgeLink {
         }
     }
 
-    /// Prepares the link for a new session that starts to read a channel at `entry.cursor`. Subscribes the link to the
-    /// channel or, if it is subscribed already, sends the pending frames to reach that position. Returns false if the
-    /// link must first catch up from the node's event log.
+    /// Prepares the link for a new session that starts to read a channel at `entry.cursor`. If the link does not read
+    /// the channel yet, subscribes it. Otherwise writes the link's pending frames up to `entry.cursor`. Returns false if
+    /// the link must first catch up from the node's event log.
     fn subscribe_link(&mut self, entry: &Entry) -> bool {
         let key = &entry.channel.key;
         let Some(slot) = self.subscriptions.slot(key) else {

@@ -18,8 +18,8 @@ pub(super) async fn add(
 ) {
     let (shared, user) = (&context.shared, &context.user);
     let is_first = count == 0 && read.is_empty();
-    // Adds no room while the cluster has old-version nodes. Own rooms are stored in the same row format as read
-    // markers, and an old node would send these rows to clients as read markers.
+    // Does not store the row while the cluster has old-version nodes (`check_facts_possible` fails). The row has the
+    // format of a read marker, and an old node would send it to clients as one.
     if !is_first || !can_be_own(context, room) || shared.check_facts_possible().is_err() {
         return;
     }

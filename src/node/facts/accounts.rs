@@ -286,8 +286,8 @@ impl Accounts {
     }
 
     /// Returns whether the user may see the room. An app sees the same rooms as the user who made it, but loses the
-    /// private ones when that user is removed from the chat. An app that an operator created from a shell may access
-    /// the private rooms in `app.rooms`, but only if `app.read` is false.
+    /// private ones when that user is removed from the chat. An app that an operator created from a shell may post to
+    /// the private rooms in `app.rooms`, but only if it is write-only.
     pub fn may_see(&self, room: &RoomName, uid: &Uid) -> bool {
         let only_writes = |app: &App| app.maker.is_none() && !app.read && app.rooms.contains(room);
         let by_maker = self.maker_of(uid);

@@ -168,7 +168,7 @@ pub fn signed_out_message(why: SignedOut) -> &'static str {
 }
 
 impl Handling {
-    /// Returns an `error` frame as a response that is ready.
+    /// Refuses the request with an `error` frame that can be sent at once.
     pub fn refused(re: Option<Re>, refusal: Refusal) -> Handling {
         Handling::Now(Answer::refused(re, refusal))
     }

@@ -143,7 +143,7 @@ pub(super) fn open_reader(path: &Path) -> Result<Connection, StoreError> {
     Ok(conn)
 }
 
-/// Opens the log for checkpoints, which copy the write-ahead log into the database file.
+/// Opens the connection that runs checkpoints. A checkpoint copies SQLite's write-ahead log into the database file.
 ///
 /// # Errors
 /// `Unavailable`.

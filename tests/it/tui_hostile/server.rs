@@ -97,7 +97,7 @@ impl HostileServer {
         self.shared.lock().unwrap().valid
     }
 
-    /// Sends frames without a request, even if they are not valid JSON.
+    /// Sends frames to the client unprompted, even if the inserted payload makes them invalid JSON.
     pub fn push(&self, frames: &[Value]) {
         let mut shared = self.shared.lock().unwrap();
         let lines: Vec<Vec<u8>> = frames.iter().map(|frame| shared.encode(frame)).collect();

@@ -172,7 +172,7 @@ describe("an ignored person", () => {
     expect(effects.map((effect) => effect.type)).toEqual([]);
     expect([client.lobby.unread, client.lobby.typing, unseenCount(client.state)]).toEqual([0, [], 0]);
     expect(findRoom(client.state, "@bob")).toBeUndefined();
-    // The ignored message stays in the timeline, so that the user can show it again later.
+    // The message is hidden but not deleted, so that it reappears if the user stops ignoring its author.
     expect(client.texts()).toEqual(["m1", "@mia"]);
   });
 

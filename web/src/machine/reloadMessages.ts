@@ -52,8 +52,8 @@ function requestPage(context: UpdateContext, room: Room, before: number): void {
 }
 
 /**
- * Updates the loaded messages from the response to a refresh. Skips messages that are not loaded: the page gets those
- * when it requests missed events, and only then counts them as unread.
+ * Applies the response to a refresh to the messages that are in the timeline already. Ignores all others: the client
+ * receives them when it catches up on missed events, and counts them as unread then.
  */
 export function applyRefresh(
   context: UpdateContext,

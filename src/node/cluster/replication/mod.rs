@@ -105,7 +105,7 @@ pub struct Replication {
 }
 
 impl Replication {
-    /// Creates the core of a node. `origin` is the node's own log, and `held` is the version vector of its store.
+    /// Creates a node's replication state. `origin` names the node's own log, and `held` is its store's version vector.
     /// `copies` is the number of nodes that should have an event before this node acknowledges the event.
     pub fn new(origin: Origin, held: VersionVector, copies: u32) -> Replication {
         let mut inbox = Inbox::default();

@@ -69,9 +69,9 @@ impl Reader {
         };
     }
 
-    /// Reads all displayed messages again from this node, because the reader may have missed reactions. This happens if
-    /// the reader's previous node received a reaction before its message. That node could not deliver the reaction, but
-    /// still advanced the reader's version vector `since` past it. So this node's pages skip the reaction too.
+    /// Reloads all displayed messages, because the reader may have missed reactions. If a reaction reached the previous
+    /// node before the message did, that node could not deliver the reaction, but marked it as seen in the reader's
+    /// version vector. Catching up on the new node therefore skips the reaction too.
     fn refresh_messages(&mut self, store: &StoreReader) {
         let shown: Vec<MessageId> = self.messages.keys().cloned().collect();
         for message in shown.iter().filter_map(|id| store.message(id).unwrap()) {
