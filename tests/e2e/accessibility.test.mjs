@@ -5,7 +5,7 @@ import { execFileSync } from "node:child_process";
 import { createRequire } from "node:module";
 import { after, before, test } from "node:test";
 
-import { join_as, launch, say } from "./support/browser.mjs";
+import { FULL_CHROMIUM, join_as, launch, say } from "./support/browser.mjs";
 import { account } from "./support/page-checks.mjs";
 import { program, root, start, until, workspace } from "./support/programs.mjs";
 
@@ -329,8 +329,11 @@ test("the keyboard focus is never lost, and reduced motion stops all animations"
   await lou.context().close();
 });
 
-test("a mention in another room causes a notification that opens the room", async () => {
-  const context = await browser.newContext({ viewport: { width: 1200, height: 800 }, permissions: ["notifications"] });
+test("a mention in another room causes a notification that opens the room", async (t) => {
+  // The headless shell has no notifications.
+  const desktop = await launch(FULL_CHROMIUM);
+  t.after(() => desktop.close());
+  const context = await desktop.newContext({ viewport: { width: 1200, height: 800 }, permissions: ["notifications"] });
   const page = await context.newPage();
   // Records the notifications that the page shows, and counts its requests for permission to show them.
   await page.addInitScript(() => {

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { pathToFileURL } from "node:url";
 
-import { chromium, flags } from "./support/browser.mjs";
+import { FULL_CHROMIUM, launch } from "./support/browser.mjs";
 import { root, start, workspace } from "./support/programs.mjs";
 
 const { default: lighthouse } = await import(pathToFileURL(`${root}/web/node_modules/lighthouse/core/index.js`));
@@ -25,7 +25,7 @@ before(async () => {
   const to = ["--listen", "127.0.0.1:0", "--node", node.ready.nodes[0].listen, "--secret-file", space.secret];
   web = await start("chat-web", to, space);
   port = 20_000 + (process.pid % 20_000);
-  browser = await chromium.launch({ executablePath: "/usr/bin/chromium", args: [...flags, `--remote-debugging-port=${port}`] });
+  browser = await launch(FULL_CHROMIUM, [`--remote-debugging-port=${port}`]);
 });
 
 after(async () => {

@@ -6,9 +6,9 @@ import { join } from "node:path";
 import { root } from "./programs.mjs";
 
 const require = createRequire(join(root, "web/package.json"));
-export const { chromium } = require("playwright-core");
+const { chromium } = require("playwright-core");
 
-export const flags = [
+const flags = [
   "--no-sandbox",
   "--disable-gpu",
   "--disable-quic",
@@ -18,7 +18,13 @@ export const flags = [
   "--disable-sync",
 ];
 
-export const launch = (executablePath = "/usr/bin/chromium", more = []) =>
+/** Chromium as people use it. It builds a whole window with toolbars for each browser context, even when headless. */
+export const FULL_CHROMIUM = "/usr/bin/chromium";
+
+/** The same engine without windows and toolbars. The tests need about half the processor time with it. */
+export const HEADLESS_SHELL = "/usr/bin/chromium-headless-shell";
+
+export const launch = (executablePath = HEADLESS_SHELL, more = []) =>
   chromium.launch({ executablePath, args: [...flags, ...more] });
 
 /** Opens the page and logs in as `name`. */

@@ -4,6 +4,8 @@ import { execFileSync } from "node:child_process";
 import { chmodSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
+import { HEADLESS_SHELL } from "./browser.mjs";
+
 const ip = (...args) => execFileSync("ip", args, { stdio: ["ignore", "pipe", "pipe"] });
 
 /** Returns whether this process may create network namespaces, for which it must run as root. */
@@ -38,7 +40,7 @@ export function lan(folder) {
     throw error;
   }
   const chromium = join(folder, "chromium-elsewhere");
-  writeFileSync(chromium, `#!/bin/sh\nexec ip netns exec ${name} /usr/bin/chromium "$@"\n`);
+  writeFileSync(chromium, `#!/bin/sh\nexec ip netns exec ${name} ${HEADLESS_SHELL} "$@"\n`);
   chmodSync(chromium, 0o755);
   return { server: `${block}.1`, chromium, close };
 }
