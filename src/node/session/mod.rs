@@ -74,9 +74,7 @@ enum SessionState {
         _counted: Counted,
     },
     /// The session has ended. `uid` is the user who was signed in, if anybody was.
-    Closed {
-        uid: Option<Uid>,
-    },
+    Closed { uid: Option<Uid> },
 }
 
 /// The signed-in user of a session, plus the session state that requests need while they run asynchronously.
@@ -198,7 +196,13 @@ impl Session {
     /// Returns whether the session's task must itself wait for changes of the accounts. This is true for send-only
     /// apps, such as bots, because they read no channel. All other sessions are woken through their user's channel.
     pub fn waits_for_accounts(&self) -> bool {
-        matches!(self.state, SessionState::Open { only_sends: true, .. })
+        matches!(
+            self.state,
+            SessionState::Open {
+                only_sends: true,
+                ..
+            }
+        )
     }
 
     /// Waits until the accounts have changed since [`Session::check_accounts`] last checked them.

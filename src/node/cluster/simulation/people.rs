@@ -156,11 +156,11 @@ fn own_decision(
 }
 
 /// Returns the private room of the simulated people.
-fn leads() -> RoomName {
+pub fn leads() -> RoomName {
     RoomName::of_private_room(&uid("leads"))
 }
 
-fn role_in_leads(uid: Uid, role: RoomRole) -> Change {
+pub fn role_in_leads(uid: Uid, role: RoomRole) -> Change {
     Change::RoomRole {
         room: leads(),
         uid,

@@ -7,7 +7,9 @@ use super::World;
 use crate::node::account_store::AccountStore;
 use crate::node::cluster::simulation::Rng;
 use crate::node::cluster::simulation::fact_oracle::FactOracle;
-use crate::node::cluster::simulation::people::{first_members, new_member, rank, removed, uid};
+use crate::node::cluster::simulation::people::{
+    first_members, leads, new_member, rank, removed, role_in_leads, uid,
+};
 use crate::node::cluster::simulation::writers::Writer;
 use crate::node::store::NewEvent;
 use crate::node::store::simulated::chosen;
@@ -68,6 +70,12 @@ impl World {
         let rank = accounts.look(|accounts| accounts.rank(&uid));
         assert!(rank >= Rank::Administrator, "{name} may not do this");
         self.decide(node, Author::Rank { uid, rank }, vec![change]);
+    }
+
+    /// Lets `manager` give the user `name` a role in the private room.
+    fn set_role(&mut self, node: usize, manager: &str, name: &str, role: RoomRole) {
+        let by = Author::Self_ { uid: uid(manager) };
+        self.decide(node, by, vec![role_in_leads(uid(name), role)]);
     }
 
     fn may_see(&self, node: usize, name: &str, room: &RoomName) -> bool {
@@ -231,6 +239,35 @@ fn what_is_written_in_an_open_room_while_another_node_closes_it_is_for_its_membe
     for node in 0..3 {
         assert_eq!(world.texts(node, &ops), ["is anybody there?"]);
         assert!(world.may_see(node, "bob", &ops) && !world.may_see(node, "carol", &ops));
+    }
+}
+
+#[test]
+fn of_two_managers_who_are_cut_off_from_each_other_the_stricter_one_decides() {
+    let mut world = World::with_people(3);
+    world.cut_off(&[2]);
+    world.set_role(0, "anna", "bob", RoomRole::None);
+    world.set_role(2, "adam", "bob", RoomRole::Manager);
+    world.set_role(2, "adam", "carol", RoomRole::Member);
+    world.reconnect();
+    for node in 0..3 {
+        assert!(!world.may_see(node, "bob", &leads()));
+        assert!(world.may_see(node, "carol", &leads()));
+    }
+}
+
+#[test]
+fn a_member_who_was_taken_out_and_writes_on_a_cut_off_node_loses_the_room_but_not_the_message() {
+    let mut world = World::with_people(3);
+    world.cut_off(&[2]);
+    world.set_role(0, "anna", "bob", RoomRole::None);
+    assert!(world.may_see(2, "bob", &leads()));
+    world.write(2, "bob", &leads(), "still here");
+    world.run_for(SECOND);
+    world.reconnect();
+    for node in 0..3 {
+        assert_eq!(world.texts(node, &leads()), ["still here"]);
+        assert!(!world.may_see(node, "bob", &leads()));
     }
 }
 
