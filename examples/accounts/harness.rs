@@ -143,7 +143,7 @@ impl Node {
 }
 
 impl Drop for Node {
-    pub fn drop(&mut self) {
+    fn drop(&mut self) {
         let _ = self.child.kill();
         let _ = self.child.wait();
     }
