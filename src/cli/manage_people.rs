@@ -2,26 +2,22 @@
 //! requests to a node through the Unix socket in the node's data folder.
 
 use std::io::Write;
-use std::path::PathBuf;
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
-use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
-use tokio::net::UnixStream;
 
 use super::args::PeopleCommand;
+use super::control_client::ControlClient;
 use super::exit_error::{ExitError, failure};
-use super::local_nodes;
-use crate::node::CONTROL_SOCKET;
 use crate::protocol::accounts::{Access, AccountAnswer, AccountRequest, NewTicket};
 use crate::protocol::fact::Rank;
 use crate::protocol::text::clean;
-use crate::protocol::{ClientFrame, Request, ServerFrame, Ts, account_text};
+use crate::protocol::{ServerFrame, Ts, account_text};
 
 pub(super) async fn run(command: &PeopleCommand) -> Result<(), ExitError> {
     let shell = command.shell();
-    let stream = connect(shell.data.as_ref()).await?;
-    let answer = ask(stream, request(command)).await?;
+    let mut node = ControlClient::connect(shell.data.as_ref()).await?;
+    let answer = node.ask_about_people(request(command)).await?;
     let text = match &answer {
         ServerFrame::Error(error) => return Err(failure(&error.message)),
         ServerFrame::Account(AccountAnswer::App { token, url, .. })
@@ -106,6 +102,13 @@ fn request(command: &PeopleCommand) -> AccountRequest {
             read: false,
             on: true,
         },
+        PeopleCommand::Retain {
+            days, room, now, ..
+        } => AccountRequest::Retention {
+            room: room.clone(),
+            days: *days,
+            now: *now,
+        },
         PeopleCommand::Forget { node, .. } => AccountRequest::Forget { node: node.clone() },
         PeopleCommand::Audit { lines, .. } => AccountRequest::Audit {
             room: None,
@@ -115,41 +118,8 @@ fn request(command: &PeopleCommand) -> AccountRequest {
     }
 }
 
-/// Connects to the node with the data folder `data`, or by default to a running node on this machine.
-async fn connect(data: Option<&PathBuf>) -> Result<UnixStream, ExitError> {
-    let folders = match data {
-        Some(folder) => vec![folder.clone()],
-        None => local_nodes::registered_nodes()
-            .into_iter()
-            .map(|node| node.data)
-            .collect(),
-    };
-    for folder in &folders {
-        if let Ok(stream) = UnixStream::connect(folder.join(CONTROL_SOCKET)).await {
-            return Ok(stream);
-        }
-    }
-    Err(failure(match data {
-        Some(folder) => format!("no node runs with the data folder {}", folder.display()),
-        None => local_nodes::no_node_message(),
-    }))
-}
-
-async fn ask(stream: UnixStream, request: AccountRequest) -> Result<ServerFrame, ExitError> {
-    let (reader, mut writer) = stream.into_split();
-    let request = Request {
-        frame: ClientFrame::Account(request),
-        re: None,
-    };
-    writer.write_all(&request.encode()).await.map_err(failure)?;
-    let mut line = String::new();
-    let mut reader = BufReader::new(reader);
-    reader.read_line(&mut line).await.map_err(failure)?;
-    ServerFrame::decode(&line).map_err(failure)
-}
-
 /// Formats a time in this machine's time zone.
-fn local_time(ts: Ts) -> String {
+pub(super) fn local_time(ts: Ts) -> String {
     Timestamp::from_microsecond(ts.0).map_or_else(
         |_| "?".to_owned(),
         |time| {

@@ -8,6 +8,7 @@ pub mod args;
 mod backup;
 mod config_file;
 mod config_layers;
+mod control_client;
 mod dirs;
 pub mod exit_error;
 mod export;
@@ -24,6 +25,7 @@ mod monitor_output;
 mod node;
 mod node_choice;
 mod node_keys;
+mod operator;
 mod option_values;
 mod path_expansion;
 mod port_check;
@@ -155,45 +157,7 @@ fn run_program(program: Program, arguments: Vec<OsString>) -> Result<(), ExitErr
     match program {
         Program::Chat => {
             let arguments = config_layers::with_default_command(arguments);
-            match layers.read::<Chat>(&arguments)?.command {
-                ChatCommand::Up(up) => {
-                    let ready = up.ready.open_notifier()?;
-                    run_async(&up.common, "warn", up::run(&up, ready))
-                }
-                ChatCommand::Send(send) => {
-                    trust_authority(&send.person.ca);
-                    run_async(&send.common, "warn", send::run(&send))
-                }
-                ChatCommand::Tail(tail) => {
-                    trust_authority(&tail.person.ca);
-                    let ready = tail.ready.open_notifier()?;
-                    run_async(&tail.common, "warn", tail::run(&tail, ready))
-                }
-                ChatCommand::Status(status) => {
-                    trust_authority(&status.ca);
-                    run_async(&status.common, "warn", status::run(&status))
-                }
-                ChatCommand::Export(export) => {
-                    trust_authority(&export.person.ca);
-                    run_async(&export.common, "warn", export::run(&export))
-                }
-                ChatCommand::People(command) => run_async(
-                    &command.shell().common,
-                    "warn",
-                    manage_people::run(&command),
-                ),
-                ChatCommand::Backup(args) => {
-                    run_async(&args.common, "warn", async { backup::save(&args) })
-                }
-                ChatCommand::Restore(args) => {
-                    run_async(&args.common, "warn", async { backup::restore(&args) })
-                }
-                ChatCommand::Tui(passed) => run_forwarded(Program::Tui, passed),
-                ChatCommand::Node(passed) => run_forwarded(Program::Node, passed),
-                ChatCommand::Web(passed) => run_forwarded(Program::Web, passed),
-                ChatCommand::Completions(asked) => man_and_completions::print_completions(&asked),
-                ChatCommand::Man(asked) => man_and_completions::write_man_pages(&asked.folder),
-            }
+            run_command(layers.read::<Chat>(&arguments)?.command)
         }
         Program::Node => {
             let node: args::Node = layers.read(&arguments)?;
@@ -216,6 +180,50 @@ fn run_program(program: Program, arguments: Vec<OsString>) -> Result<(), ExitErr
             let ticket = tui::ticket_of_link(&arguments)?;
             run_async(&tui.common, "off", tui::run(&tui, ticket))
         }
+    }
+}
+
+fn run_command(command: ChatCommand) -> Result<(), ExitError> {
+    match command {
+        ChatCommand::Up(up) => {
+            let ready = up.ready.open_notifier()?;
+            run_async(&up.common, "warn", up::run(&up, ready))
+        }
+        ChatCommand::Send(send) => {
+            trust_authority(&send.person.ca);
+            run_async(&send.common, "warn", send::run(&send))
+        }
+        ChatCommand::Tail(tail) => {
+            trust_authority(&tail.person.ca);
+            let ready = tail.ready.open_notifier()?;
+            run_async(&tail.common, "warn", tail::run(&tail, ready))
+        }
+        ChatCommand::Status(status) => {
+            trust_authority(&status.ca);
+            run_async(&status.common, "warn", status::run(&status))
+        }
+        ChatCommand::Export(export) => {
+            trust_authority(&export.person.ca);
+            run_async(&export.common, "warn", export::run(&export))
+        }
+        ChatCommand::People(command) => run_async(
+            &command.shell().common,
+            "warn",
+            manage_people::run(&command),
+        ),
+        ChatCommand::Forward(args) => {
+            run_async(&args.shell.common, "warn", operator::forward(&args))
+        }
+        ChatCommand::Claim(args) => run_async(&args.shell.common, "warn", operator::claim(&args)),
+        ChatCommand::Backup(args) => run_async(&args.common, "warn", async { backup::save(&args) }),
+        ChatCommand::Restore(args) => {
+            run_async(&args.common, "warn", async { backup::restore(&args) })
+        }
+        ChatCommand::Tui(passed) => run_forwarded(Program::Tui, passed),
+        ChatCommand::Node(passed) => run_forwarded(Program::Node, passed),
+        ChatCommand::Web(passed) => run_forwarded(Program::Web, passed),
+        ChatCommand::Completions(asked) => man_and_completions::print_completions(&asked),
+        ChatCommand::Man(asked) => man_and_completions::write_man_pages(&asked.folder),
     }
 }
 

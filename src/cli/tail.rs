@@ -275,6 +275,7 @@ fn page_as_room(page: &History) -> Room {
         topic: String::new(),
         private: true,
         created: false,
+        retention: None,
         total: 0,
         users: Vec::new(),
         messages: page.messages.clone(),

@@ -52,6 +52,15 @@ pub(super) fn user(text: &str) -> Result<UserRef, String> {
     UserRef::parse(text.trim().trim_matches(QUOTES)).map_err(|refusal| refusal.message)
 }
 
+/// Parses the number of days for which messages are kept. `forever` gives 0.
+pub(super) fn retention_days(text: &str) -> Result<u32, String> {
+    match (text, text.parse()) {
+        ("forever", _) => Ok(0),
+        (_, Ok(days @ 1..)) => Ok(days),
+        _ => Err("give a number of days from 1 on, or `forever`".to_owned()),
+    }
+}
+
 /// Parses a node's name, which is also the name of its folder.
 pub(super) fn node_name(text: &str) -> Result<String, String> {
     if text == HOST_NAME {

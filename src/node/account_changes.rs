@@ -108,6 +108,7 @@ impl Shared {
             }
         }
         self.announce_members(facts);
+        self.announce_retention(facts);
         let concerns_others = |change: &Change| {
             matches!(
                 change,

@@ -75,6 +75,8 @@ pub struct Tuning {
     pub unused_room: Duration,
     /// Artificial error of the machine's wall clock, in microseconds; for tests.
     pub clock_error_us: i64,
+    /// Whether this node also takes over outgoing webhooks whose URL has a loopback address; for tests.
+    pub shares_loopback: bool,
 }
 
 impl Default for Tuning {
@@ -89,6 +91,7 @@ impl Default for Tuning {
             node_silent: Duration::from_micros(NODE_SILENT_US_MAX.unsigned_abs()),
             unused_room: Duration::from_secs(3600),
             clock_error_us: 0,
+            shares_loopback: false,
         }
     }
 }

@@ -22,7 +22,10 @@ use super::presence::Presence;
 use super::rooms::Hub;
 use super::shared::{Parts, Shared, Tuning};
 use super::store::{Clock, Commits, SoftRow, Store, StoreError};
-use super::{Node, accept, control_socket, critical_task, housekeeping, publish, unused_rooms};
+use super::{
+    Node, accept, control_socket, critical_task, forwarding, housekeeping, publish, retention,
+    unused_rooms,
+};
 use crate::protocol::peer::Incarnation;
 use crate::protocol::presence::UserRecord;
 use crate::starttls::{ClusterKey, KeyError};
@@ -93,6 +96,9 @@ pub(super) async fn start(
     tasks.spawn(critical_task::run_or_abort("publishing", publishing));
     tasks.spawn(housekeeping::run(Arc::clone(&shared)));
     tasks.spawn(unused_rooms::run(Arc::clone(&shared)));
+    tasks.spawn(retention::run(Arc::clone(&shared)));
+    let problems = forwarding::Problems::default();
+    tasks.spawn(forwarding::run(Arc::clone(&shared), problems.clone()));
     let catching_up = Arc::clone(&shared);
     tasks.spawn(async move {
         tokio::select! {
@@ -103,7 +109,7 @@ pub(super) async fn start(
     tasks.spawn(accept::run(Arc::clone(&shared), listener));
     match control_socket::bind(&shared.config.data) {
         Ok(listener) => {
-            tasks.spawn(control_socket::run(Arc::clone(&shared), listener));
+            tasks.spawn(control_socket::run(Arc::clone(&shared), listener, problems));
         }
         Err(error) => {
             let folder = shared.config.data.display();

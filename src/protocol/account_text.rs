@@ -40,15 +40,10 @@ pub fn lines(answer: &AccountAnswer, time: impl Fn(Ts) -> String) -> Vec<String>
             vec![muted_text(room.as_deref(), until.map(time), why)]
         }
         AccountAnswer::Expelled { room, now } => vec![expelled_text(room, now.as_deref())],
-        AccountAnswer::Successor { room, write_to } => {
-            let (former, now) = (
-                room.trim_start_matches('@'),
-                write_to.trim_start_matches('@'),
-            );
-            vec![format!(
-                "{former} is {now} now, and gets your message; write to {write_to} from now on"
-            )]
-        }
+        AccountAnswer::Successor { room, write_to } => vec![successor_text(room, write_to)],
+        AccountAnswer::Retention {
+            room, days, from, ..
+        } => vec![retention_line(room.as_deref(), *days, from.map(time))],
         AccountAnswer::PasswordReplaced { until } => vec![undo_line(*until, time)],
         AccountAnswer::Tickets { tickets, .. } => ticket_list_lines(tickets, time),
         AccountAnswer::Devices {
@@ -104,6 +99,23 @@ fn app_lines(name: &str, token: &str, url: Option<&str>) -> Vec<String> {
     ]
 }
 
+/// Returns the short statement of a room's retention that stands beside its topic, such as `kept for 30 days`.
+pub fn kept_for(days: u32) -> String {
+    match days {
+        0 => "kept for good".to_owned(),
+        1 => "kept for 1 day".to_owned(),
+        days => format!("kept for {days} days"),
+    }
+}
+
+fn retention_line(room: Option<&str>, days: u32, from: Option<String>) -> String {
+    let place = room.unwrap_or("this chat");
+    let from = from.map_or(String::new(), |from| {
+        format!("; older ones will be deleted from {from} on")
+    });
+    format!("messages in {place} are {}{from}", kept_for(days))
+}
+
 fn muted_text(room: Option<&str>, until: Option<String>, why: &str) -> String {
     let place = room.map_or(String::new(), |room| format!(" in {room}"));
     let why = match why {
@@ -116,6 +128,11 @@ fn muted_text(room: Option<&str>, until: Option<String>, why: &str) -> String {
         }
         None => format!("you can write again{place}{why}"),
     }
+}
+
+fn successor_text(room: &str, write_to: &str) -> String {
+    let [former, now] = [room, write_to].map(|room| room.trim_start_matches('@'));
+    format!("{former} is {now} now, and gets your message; write to {write_to} from now on")
 }
 
 fn expelled_text(room: &str, now: Option<&str>) -> String {

@@ -154,6 +154,19 @@ pub enum AccountRequest {
     /// Forgets a node that is permanently gone, so that upgrades and removals of users no longer wait for it. This
     /// request requires shell access to a node's machine.
     Forget { node: String },
+    /// Sets after how many days messages are deleted: in `room`, or without `room` in the whole chat. 0 days end the
+    /// limit. Without `days`, the request only asks.
+    Retention {
+        #[serde(skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(test, ts(type = "string", optional))]
+        room: Option<RoomRef>,
+        #[serde(skip_serializing_if = "Option::is_none")]
+        days: Option<u32>,
+        /// Begins deleting without the usual hour's delay. Only an operator on a node's machine may set this.
+        #[serde(skip_serializing_if = "std::ops::Not::not")]
+        #[cfg_attr(test, ts(optional, as = "Option<bool>"))]
+        now: bool,
+    },
     /// Lists the decisions about people, such as new ranks and removals, the newest first.
     Audit {
         #[serde(skip_serializing_if = "Option::is_none")]
@@ -328,6 +341,19 @@ pub enum AccountAnswer {
     /// the reset can undo it until the given time.
     PasswordReplaced {
         until: Ts,
+    },
+    /// Says after how many days messages are deleted. Everybody in a room gets this frame when the number changes.
+    Retention {
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        re: Option<Re>,
+        /// `None` for the whole chat.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        room: Option<String>,
+        /// For a room, the shorter of its own limit and the chat's. 0 if messages are kept for good.
+        days: u32,
+        /// If deleting has not begun yet, the earliest time at which it begins.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        from: Option<Ts>,
     },
     Tickets {
         #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -521,6 +547,7 @@ impl AccountAnswer {
             | AccountAnswer::People { re, .. }
             | AccountAnswer::Removed { re, .. }
             | AccountAnswer::Access { re, .. }
+            | AccountAnswer::Retention { re, .. }
             | AccountAnswer::Audit { re, .. } => re.as_ref(),
         }
     }
@@ -545,6 +572,7 @@ impl AccountAnswer {
             | AccountAnswer::People { re, .. }
             | AccountAnswer::Removed { re, .. }
             | AccountAnswer::Access { re, .. }
+            | AccountAnswer::Retention { re, .. }
             | AccountAnswer::Audit { re, .. } => *re = to,
         }
         self

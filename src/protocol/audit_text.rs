@@ -37,6 +37,7 @@ fn change(did: &str, user: &str) -> Option<String> {
         "token for an app that reads" => format!("made a token for the app {user}, which can read"),
         "revoke the token of the app" => format!("revoked the token of the app {user}"),
         "revoke a code" => "ended a code or an invitation".to_owned(),
+        did if did.starts_with("set ") => did.to_owned(),
         did => match did.strip_prefix("name ")? {
             name if name == user => format!("gave {user} this name"),
             name => format!("gave {user} the name {name}"),

@@ -78,6 +78,12 @@ impl Secret {
         self.derive("chat 2026 gossip v1")
     }
 
+    /// Returns the key with which the nodes sign the requests of the outgoing webhook `id`.
+    pub(crate) fn webhook_key(&self, id: &str) -> [u8; 32] {
+        let key = self.derive("chat 2026 outgoing webhook v1");
+        blake3::keyed_hash(&key, id.as_bytes()).into()
+    }
+
     /// Returns the secret itself, for a backup.
     pub(crate) fn as_bytes(&self) -> &[u8] {
         &self.bytes

@@ -67,6 +67,8 @@ struct RawFrame<'a> {
     #[serde(borrow)]
     uses: Field<'a>,
     #[serde(borrow)]
+    now: Field<'a>,
+    #[serde(borrow)]
     user: Field<'a>,
     #[serde(borrow)]
     rank: Field<'a>,

@@ -64,6 +64,7 @@ fn the_protocol_page_documents_every_frame_and_error_code() {
 }
 
 const SERVER_TYPES: &[&str] = &[
+    "retention",
     "connect",
     "session",
     "room",

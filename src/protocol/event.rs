@@ -46,6 +46,21 @@ pub enum Body {
     Topic { topic: String },
 }
 
+impl Body {
+    /// Returns the body that replaces an expired event's content. The event itself stays, because a log has no gaps. No
+    /// real message has an empty text.
+    pub(crate) fn expired() -> Body {
+        Body::Message {
+            text: Text::stored(String::new()),
+            reply_to: None,
+        }
+    }
+
+    pub(crate) fn is_expired(&self) -> bool {
+        matches!(self, Body::Message { text, .. } if text.as_str().is_empty())
+    }
+}
+
 impl Event {
     /// Returns the id of the message that this event creates or changes; `None` for a topic.
     pub fn message_id(&self) -> Option<MessageId> {

@@ -157,9 +157,56 @@ pub enum Change {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         name: Option<UserName>,
     },
+    /// Messages are deleted after this many days: in `room`, or everywhere if `room` is `None`. 0 ends the limit.
+    Retention {
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        room: Option<RoomName>,
+        days: u32,
+        /// Whether deleting begins without the delay in which a mistake can be undone.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        at_once: bool,
+    },
+    /// The outgoing webhook `name` has these settings from now on; `None` ends it.
+    Forward {
+        name: UserName,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        to: Option<Box<Forward>>,
+    },
+    /// This person's messages were imported from another chat.
+    Imported { person: ImportedPerson },
     /// A kind of change that was added in a newer version. This node stores it and passes it on to other nodes.
     #[serde(untagged)]
     Unknown(serde_json::Value),
+}
+
+/// An outgoing webhook: the nodes post the messages of a room to a URL.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Forward {
+    /// A random id. The signing key follows from it, and the read marker of this id records the last delivery.
+    pub id: Uid,
+    pub room: RoomName,
+    pub url: String,
+    /// If set, only messages that begin with this word are posted.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub word: Option<String>,
+    /// The private networks that the URL may lead to, such as `10.0.0.0/8`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub allow: Vec<String>,
+    /// The name of the node that posts while it is up.
+    pub node: String,
+    /// The events that existed when the webhook was created. They are not posted.
+    pub since: VersionVector,
+}
+
+/// A person of another chat, whose messages were imported.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ImportedPerson {
+    pub uid: Uid,
+    pub name: UserName,
+    /// The private rooms that the person was in: each room's name in the log, and its label. The user who claims the
+    /// person becomes a member of them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub rooms: Vec<(RoomName, RoomName)>,
 }
 
 /// The rights of a user in a private room.
@@ -227,6 +274,9 @@ impl Change {
             | Change::Successor { uid, .. } => Some(uid),
             Change::RoomClosed { .. }
             | Change::MessageDeleted { .. }
+            | Change::Retention { .. }
+            | Change::Forward { .. }
+            | Change::Imported { .. }
             | Change::Access { .. }
             | Change::Ticket { .. }
             | Change::TicketRevoked { .. }

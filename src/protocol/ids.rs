@@ -133,6 +133,22 @@ text_id!(
     }
 );
 
+/// The prefix of logs that hold another chat's history. No node's name contains a colon.
+const IMPORT_PREFIX: &str = "import:";
+
+impl Origin {
+    /// Returns the name of the log into which one import writes. `id` makes the name unique.
+    pub(crate) fn of_import(id: &Uid) -> Origin {
+        Origin(format!("{IMPORT_PREFIX}{id}").into())
+    }
+
+    /// Returns whether the log holds another chat's history. Its events appear in pages and searches, but they are not
+    /// delivered live, and never count as missed or unread.
+    pub(crate) fn is_of_import(&self) -> bool {
+        self.0.starts_with(IMPORT_PREFIX)
+    }
+}
+
 impl MessageId {
     /// Returns the id of the message that `uid` sent with `nonce`.
     pub fn new(uid: &Uid, nonce: &Nonce) -> MessageId {

@@ -9,6 +9,7 @@ mod audit_text;
 pub mod bridge;
 pub mod client;
 pub mod cluster_secret;
+pub(crate) mod control;
 pub mod dates;
 pub mod decode;
 #[cfg(test)]

@@ -178,6 +178,23 @@ pub struct Piece {
     pub hash: String,
 }
 
+/// Separates the two parts of the hash of a piece with expired events.
+const EXPIRED_MARK: &str = " expired ";
+
+impl Piece {
+    /// Returns the hash of a piece in which some events have expired. `expired` is a hash of their numbers.
+    pub(crate) fn hash_with_expired(hash: &str, expired: &str) -> String {
+        format!("{hash}{EXPIRED_MARK}{expired}")
+    }
+
+    /// Returns whether another node's hash of this piece shows that the two copies differ. Each node deletes expired
+    /// events at its own pace, so copies compare only if the same events have expired in both.
+    pub(crate) fn differs_from(&self, hash: &str) -> bool {
+        let [ours, theirs] = [&*self.hash, hash].map(|hash| hash.split(EXPIRED_MARK).nth(1));
+        ours == theirs && self.hash != hash
+    }
+}
+
 /// A node's introduction to another node, at the start of a connection.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Hello {

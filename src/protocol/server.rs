@@ -162,6 +162,9 @@ pub struct Room {
     #[serde(skip_serializing_if = "is_false", default)]
     #[cfg_attr(test, ts(optional, as = "Option<bool>"))]
     pub created: bool,
+    /// The number of days after which the room's messages are deleted; absent if they are kept for good.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub retention: Option<u32>,
     /// Users online in the room, across the whole cluster.
     pub total: u32,
     /// The first hundred users in the room.

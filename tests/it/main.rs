@@ -9,6 +9,7 @@ mod programs;
 mod support;
 
 mod accounts;
+mod alertmanager;
 mod apps_of_people;
 mod backup;
 mod bridge_link;
@@ -34,6 +35,7 @@ mod expiry;
 mod faults_checker;
 mod faults_room_view;
 mod former_users;
+mod forwarding;
 mod frame_fields;
 /// The checks that the fault tests use (`tests/faults`). Tests in this crate run them on made-up histories.
 #[allow(dead_code)]
@@ -62,6 +64,7 @@ mod rate_limits;
 mod remote_machine;
 mod reserved_names;
 mod resume;
+mod retention;
 mod rooms;
 mod seam;
 mod search;

@@ -357,6 +357,8 @@ fn requests_about_a_room(id: &Value) -> Vec<Value> {
         json!({"type": "access"}),
         json!({"type": "access", "access": "closed"}),
         json!({"type": "audit"}),
+        json!({"type": "retention"}),
+        json!({"type": "retention", "days": 30}),
     ]
 }
 

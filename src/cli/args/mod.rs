@@ -6,6 +6,7 @@
 
 mod backup;
 mod node;
+mod operator;
 mod people;
 mod scripts;
 mod tui;
@@ -19,7 +20,8 @@ use clap::{Args, Parser, Subcommand};
 
 pub use self::backup::{Backup, Restore};
 pub use self::node::Node;
-pub use self::people::PeopleCommand;
+pub use self::operator::{Claim, Forward};
+pub use self::people::{PeopleCommand, Shell};
 pub use self::scripts::{Export, ExportFormat, Send, Status, Tail};
 pub use self::tui::Tui;
 pub use self::web::{Https, Reached, Web};
@@ -46,6 +48,8 @@ pub enum ChatCommand {
     Export(Export),
     #[command(flatten)]
     People(PeopleCommand),
+    Forward(Forward),
+    Claim(Claim),
     Backup(Backup),
     Restore(Restore),
     /// Run `chat-tui`, the terminal client, with its options

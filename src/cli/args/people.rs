@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::{Args, Subcommand};
 
 use super::Common;
-use crate::cli::value_parsers::{room, room_name, user};
+use crate::cli::value_parsers::{retention_days, room, room_name, user};
 use crate::protocol::accounts::UserRef;
 use crate::protocol::{RoomName, RoomRef, UserName};
 
@@ -110,6 +110,20 @@ pub enum PeopleCommand {
         #[command(flatten)]
         shell: Shell,
     },
+    /// Delete messages after a number of days, in one room or in the whole chat
+    Retain {
+        /// Days for which messages are kept, or `forever` [default: show the current limit]
+        #[arg(value_name = "DAYS", value_parser = retention_days)]
+        days: Option<u32>,
+        /// An open room [default: all rooms, private ones and direct conversations too]
+        #[arg(long, value_name = "ROOM", value_parser = room)]
+        room: Option<RoomRef>,
+        /// Delete older messages at once, without the hour in which a mistake can be undone
+        #[arg(long, requires = "days")]
+        now: bool,
+        #[command(flatten)]
+        shell: Shell,
+    },
     /// Forget a node that is gone for good, so that upgrades and removals of users no longer wait for it
     Forget {
         node: String,
@@ -152,6 +166,7 @@ impl PeopleCommand {
             | PeopleCommand::Reset { shell, .. }
             | PeopleCommand::App { shell, .. }
             | PeopleCommand::Hook { shell, .. }
+            | PeopleCommand::Retain { shell, .. }
             | PeopleCommand::Forget { shell, .. }
             | PeopleCommand::Audit { shell, .. } => shell,
         }

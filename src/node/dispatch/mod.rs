@@ -21,7 +21,7 @@ mod writes;
 use std::sync::Arc;
 
 use accounts::deleter;
-pub(super) use accounts::{Actor, administrate};
+pub(super) use accounts::{Actor, administrate, claim, import_people, imported_people, random_uid};
 pub(super) use incoming::{handle_line, handle_request, handle_skipped, repeated_stats};
 pub(super) use login::sign_in;
 pub(super) use rooms::{leave_room, resume};

@@ -89,6 +89,7 @@ fn enter_to_send(context: RequestContext, name: &RoomName) -> Handling {
         topic: String::new(),
         private: matches!(channel, ChannelKey::Private { .. }),
         created: false,
+        retention: None,
         total: 0,
         users: Vec::new(),
         messages: Vec::new(),
@@ -149,16 +150,27 @@ pub(super) async fn enter(
         topic: room.topic,
         private: matches!(channel, ChannelKey::Private { .. }),
         created: room.created,
+        retention: context.shared.retention_days(&name),
         total: people.total,
         users: people.users,
         messages: view.messages(room.messages),
         updates: view.updates(room.updates),
         more: room.more,
         since: room.since,
-        read: room.read,
+        read: with_imports(room.read, &entry.cursor.held),
         room: view.label,
     }));
     Answer::frame(frame).and(Effect::Enter(entry))
+}
+
+/// Adds the imported events in `held` to a read marker, so that clients do not show them as unread. An empty marker stays
+/// empty, because it tells clients that the user has never read the room.
+fn with_imports(mut read: VersionVector, held: &VersionVector) -> VersionVector {
+    if !read.is_empty() {
+        let imports = held.iter().filter(|(origin, _)| origin.is_of_import());
+        imports.for_each(|(origin, seq)| read.advance(origin, seq));
+    }
+    read
 }
 
 /// Checks that the user may create the room, if it does not exist yet. Muted users may not create rooms.

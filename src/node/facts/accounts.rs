@@ -6,12 +6,14 @@ use std::sync::Arc;
 
 use super::decide::{Decision, Decisions, Register};
 use super::former_users::FormerUsers;
+use super::imported_people::ImportedPeople;
 use super::lost_passwords::LostPasswords;
 use super::private_rooms::PrivateRooms;
+use super::retention::Retention;
 use super::sign_outs::SignOuts;
 use crate::protocol::accounts::Access;
 use crate::protocol::fact::{
-    Author, Change, Fact, PasswordHash, Rank, TicketId, TicketPurpose, TokenId,
+    Author, Change, Fact, Forward, PasswordHash, Rank, TicketId, TicketPurpose, TokenId,
 };
 use crate::protocol::{NameKey, RoomName, Ts, Uid, UserName};
 
@@ -112,6 +114,10 @@ pub struct Accounts {
     /// When each mute ends, by user and room. If the room is `None`, the user is muted in the whole chat.
     muted: HashMap<(Uid, Option<RoomName>), Ts>,
     former_users: Arc<FormerUsers>,
+    pub imported: Arc<ImportedPeople>,
+    pub retention: Retention,
+    /// The outgoing webhooks, with their names.
+    pub forwards: Vec<(UserName, Forward)>,
     /// Decisions (facts) that do not count, for example because their author had lost the necessary rank on another
     /// node.
     void: Vec<Arc<Fact>>,
@@ -121,6 +127,8 @@ impl Accounts {
     pub(super) fn new(decisions: &Decisions) -> Accounts {
         let mut accounts = Accounts {
             void: decisions.void.clone(),
+            imported: Arc::new(ImportedPeople::new(decisions)),
+            retention: Retention::new(decisions),
             ..Accounts::default()
         };
         let mut names: Vec<(Ts, Uid, UserName)> = Vec::new();
@@ -199,8 +207,7 @@ impl Accounts {
         &self.former_users
     }
 
-    /// Applies a decision that opens or closes the chat, creates a ticket (a sign-in code or invitation), or mutes a
-    /// user.
+    /// Applies a decision about the access to the chat, a ticket, a muted user or an outgoing webhook.
     fn apply_chat_decision(&mut self, decision: &Decision) {
         match decision.change() {
             Change::Access { access, kept } => {
@@ -225,6 +232,9 @@ impl Accounts {
             }
             Change::Muted { uid, until, room } => {
                 self.muted.insert((uid.clone(), room.clone()), *until);
+            }
+            Change::Forward { name, to: Some(to) } => {
+                self.forwards.push((name.clone(), Forward::clone(to)));
             }
             _ => {}
         }

@@ -19,7 +19,7 @@ use super::room_roles;
 use crate::node::injected_faults::{InjectedFault, is_injected};
 use crate::protocol::accounts::Access;
 use crate::protocol::fact::{Author, Change, Fact, Rank, TicketId};
-use crate::protocol::{RoomName, Ts, Uid};
+use crate::protocol::{NameKey, RoomName, Ts, Uid};
 
 /// A value that a change can set, such as one user's rank.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -35,6 +35,8 @@ pub enum Register {
     RoomRole(RoomName, Uid),
     RoomClosed(RoomName),
     Muted(Uid, Option<RoomName>),
+    Retention(Option<RoomName>),
+    Forward(NameKey),
 }
 
 /// One of the changes that a fact (a decision about people) contains, such as a user's new rank.
@@ -374,7 +376,10 @@ fn register_of(change: &Change) -> Option<Register> {
         Change::RoomClosed { room } => Some(Register::RoomClosed(room.clone())),
         Change::Muted { uid, room, .. } => Some(Register::Muted(uid.clone(), room.clone())),
         Change::Successor { uid, .. } => Some(Register::Successor(uid.clone())),
+        Change::Retention { room, .. } => Some(Register::Retention(room.clone())),
+        Change::Forward { name, .. } => Some(Register::Forward(name.key())),
         Change::PasswordUndone { .. }
+        | Change::Imported { .. }
         | Change::TicketUsed { .. }
         | Change::TicketRevoked { .. }
         | Change::DeviceSignedOut { .. }
@@ -394,6 +399,10 @@ fn leniency(change: &Change) -> i64 {
         Change::Access { access, .. } => i64::from(access.is_open()),
         Change::App { token, .. } => i64::from(token.is_some()),
         Change::Muted { until, .. } => -until.0,
+        Change::Forward { to, .. } => i64::from(to.is_some()),
+        // The longer time wins, because nothing brings deleted messages back.
+        Change::Retention { days: 0, .. } => i64::MIN,
+        Change::Retention { days, .. } => -i64::from(*days),
         Change::Successor { successor, .. } => i64::from(successor.is_some()),
         // A password that replaced a lost one may come from a stranger who has found the user's device. So an ordinary
         // new password wins.
@@ -402,6 +411,7 @@ fn leniency(change: &Change) -> i64 {
         } => i64::from(replaces_lost_on.is_some()),
         Change::PasswordUndone { .. }
         | Change::Name { .. }
+        | Change::Imported { .. }
         | Change::Ticket { .. }
         | Change::TicketUsed { .. }
         | Change::TicketRevoked { .. }

@@ -8,8 +8,10 @@
 mod accounts;
 mod decide;
 mod former_users;
+mod imported_people;
 mod lost_passwords;
 mod private_rooms;
+mod retention;
 mod room_roles;
 mod sign_outs;
 #[cfg(test)]
@@ -19,8 +21,10 @@ use std::sync::Arc;
 
 pub use accounts::{Account, Accounts, Ticket};
 pub use former_users::FormerUsers;
+pub use imported_people::ImportedPeople;
 pub use lost_passwords::NotReplaced;
 pub use private_rooms::{Membership, PrivateRoom, PrivateRooms};
+pub use retention::{Retention, RetentionLimit};
 pub use sign_outs::{DeviceSignIn, SignedOut};
 
 use crate::protocol::fact::{Author, Change, Fact};

@@ -80,6 +80,9 @@ fn may_change_room(
     let room = match change {
         Change::RoomRole { room, .. }
         | Change::MessageDeleted { room, .. }
+        | Change::Retention {
+            room: Some(room), ..
+        }
         | Change::Muted {
             room: Some(room), ..
         } => room,

@@ -22,7 +22,7 @@ use std::collections::HashMap;
 use std::net::IpAddr;
 use std::sync::Arc;
 
-use super::facts::FormerUsers;
+use super::facts::{FormerUsers, ImportedPeople};
 use super::presence::Presence;
 use super::tokens::{TOKEN_VALID_US, TokenUser};
 use crate::protocol::names::{NameKey, UserName};
@@ -58,6 +58,7 @@ pub struct Names {
     members: HashMap<Uid, UserName>,
     /// Guests who now use another account. The names of these guests are reserved for 90 days.
     former_users: Arc<FormerUsers>,
+    imported: Arc<ImportedPeople>,
     /// Names that were reserved since the last call of [`Names::settle`]. The next call renames any online guest who
     /// uses one of them.
     newly_reserved: Vec<NameKey>,
@@ -302,7 +303,9 @@ impl Names {
     pub fn name_of(&self, uid: &Uid) -> Option<&UserName> {
         let known = || self.users.get(uid).map(|known| &known.record.name);
         let former = || self.former_users.name(uid);
-        self.members.get(uid).or_else(known).or_else(former)
+        let imported = || self.imported.get(uid).map(|person| &person.name);
+        let name = self.members.get(uid).or_else(known);
+        name.or_else(former).or_else(imported)
     }
 
     /// Returns when the user last had an open session. After brief sessions (for a message or two), the returned time

@@ -23,6 +23,7 @@ impl Names {
         for (key, uid) in accounts.former_names(now) {
             reserved.entry(key.clone()).or_insert_with(|| uid.clone());
         }
+        self.imported = Arc::clone(&accounts.imported);
         self.former_users = Arc::clone(accounts.former_users());
         for (name, uid) in self.former_users.reserved_names(now) {
             reserved.entry(name.key()).or_insert_with(|| uid.clone());

@@ -92,6 +92,11 @@ impl Hub {
         }
     }
 
+    /// Returns the keys of all channels.
+    pub fn keys(&self) -> Vec<ChannelKey> {
+        lock(&self.channels).keys().cloned().collect()
+    }
+
     /// Removes the channels (ring buffers) that have no readers. Call it every few seconds.
     pub fn sweep(&self) {
         let mut channels = lock(&self.channels);

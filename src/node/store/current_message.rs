@@ -74,7 +74,8 @@ pub(super) fn read_message(
         text: None,
         reply_to,
         edited: None,
-        deleted: deleted == Some(true),
+        // Only an expired message has an empty text.
+        deleted: deleted == Some(true) || column(7)?.is_empty(),
         reactions: BTreeMap::new(),
         late: row.get::<_, Option<bool>>(9)?.unwrap_or(false),
         uid,

@@ -23,6 +23,8 @@ pub(super) mod kind {
     pub(in super::super) const DELETE: i64 = 2;
     pub(in super::super) const REACT: i64 = 3;
     pub(in super::super) const TOPIC: i64 = 4;
+    /// An event whose content was deleted because of its age.
+    pub(in super::super) const EXPIRED: i64 = 5;
 }
 
 /// The columns that [`read_event`] expects, in this order.
@@ -67,6 +69,7 @@ pub(super) fn insert_event(
 ) -> Result<(), StoreError> {
     let room_target;
     let (kind, target, text, active) = match &event.body {
+        body if body.is_expired() => (kind::EXPIRED, None, Some(""), None),
         Body::Message { text, reply_to } => (
             kind::MESSAGE,
             reply_to.as_ref().map(MessageId::as_str),
@@ -146,6 +149,7 @@ pub(super) fn read_event(
             on: row.get(10)?,
         },
         kind::TOPIC => Body::Topic { topic: text()? },
+        kind::EXPIRED => Body::expired(),
         other => return Err(StoreError::Damaged(format!("an event of kind {other}"))),
     };
     let column = |at: usize| -> Result<&str, StoreError> {

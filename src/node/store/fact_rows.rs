@@ -12,7 +12,7 @@ use super::error::StoreError;
 use super::interner::Oid;
 use super::log::Log;
 use super::reader::Reader;
-use super::schema::FACTS_VERSION;
+use super::schema::{FACTS_VERSION, raise_version};
 use crate::protocol::Seq;
 use crate::protocol::fact::Fact;
 
@@ -32,11 +32,11 @@ impl Log {
             return Ok(false);
         }
         if !has_facts(&self.conn)? {
-            self.conn.execute_batch(&format!(
+            self.conn.execute_batch(
                 "CREATE TABLE facts (oid INTEGER NOT NULL, seq INTEGER NOT NULL, json TEXT NOT NULL,
-                   PRIMARY KEY (oid, seq)) WITHOUT ROWID;
-                 PRAGMA user_version = {FACTS_VERSION};"
-            ))?;
+                   PRIMARY KEY (oid, seq)) WITHOUT ROWID",
+            )?;
+            raise_version(&self.conn, FACTS_VERSION)?;
         }
         for fact in facts {
             let oid = self.interner.oid_or_new(&self.conn, &fact.origin)?;

@@ -21,6 +21,7 @@ use super::event_rows::{self, StoredPosition, topic_target};
 use super::interner::{Interner, Rid};
 use super::message_id_index::{MessagePosition, MessagePositions};
 use super::registers::message_changes;
+use super::schema::{EXPIRY_VERSION, raise_version};
 use crate::node::injected_faults::{InjectedFault, is_injected};
 use crate::protocol::limits::LATE_AFTER_US;
 use crate::protocol::{Body, Event, Ts};
@@ -47,13 +48,21 @@ impl Merge<'_> {
     ) -> Result<Outcome, StoreError> {
         event_rows::insert_event(self.conn, event, place, rid)?;
         self.message_positions.record_event(place);
-        match &event.body {
-            Body::Message { .. } => self.merge_message(event, place, rid, before),
-            Body::Edit { .. } | Body::Delete { .. } if is_forged(event) => Ok(Outcome::Hidden),
-            Body::Edit { .. } | Body::Delete { .. } | Body::React { .. } | Body::Topic { .. } => {
-                self.merge_update(event, place, rid)
+        let outcome = match &event.body {
+            body if body.is_expired() => {
+                raise_version(self.conn, EXPIRY_VERSION)?;
+                Outcome::Hidden
             }
-        }
+            Body::Message { .. } => self.merge_message(event, place, rid, before)?,
+            Body::Edit { .. } | Body::Delete { .. } if is_forged(event) => Outcome::Hidden,
+            Body::Edit { .. } | Body::Delete { .. } | Body::React { .. } | Body::Topic { .. } => {
+                self.merge_update(event, place, rid)?
+            }
+        };
+        Ok(match event.origin.is_of_import() {
+            true => Outcome::Hidden,
+            false => outcome,
+        })
     }
 
     fn merge_message(
@@ -71,7 +80,7 @@ impl Merge<'_> {
             }
             self.remove_from_timeline(standing)?;
         }
-        let late = self.is_late(rid, place.ts)?;
+        let late = !event.origin.is_of_import() && self.is_late(rid, place.ts)?;
         self.message_positions.insert(
             uid,
             nonce,

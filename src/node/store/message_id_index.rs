@@ -191,7 +191,11 @@ impl MessagePositions {
             state.catch_up(conn)?;
             self.is_current.set(true);
         }
-        Ok(state.recent.get(&message_key(uid, nonce)).copied())
+        // The cache may still list a message that has expired.
+        match state.recent.get(&message_key(uid, nonce)).copied() {
+            Some(standing) if is_in_timeline(conn, standing)? => Ok(Some(standing)),
+            Some(_) | None => Ok(None),
+        }
     }
 
     /// For tests: sets the number of events at which a flush to the table begins, and makes its batches as small as

@@ -99,7 +99,7 @@ impl<'a> MissedEvents<'a> {
         let (since, up_to) = (self.since, self.up_to);
         for (origin, to) in up_to.iter() {
             let from = since.get(origin);
-            if from >= to {
+            if from >= to || origin.is_of_import() {
                 continue;
             }
             if let Some(oid) = self.reader.interner().oid(self.reader.conn(), origin)? {

@@ -38,7 +38,7 @@
 //! `commit` (input and output), `writer` (the thread), `log` (appending events), `merge` and `registers` (the effects
 //! of events), `message_id_index`, `clock`; `schema`, `event_rows`, `interner` (the tables); `reader`, `pages`,
 //! `missed_events`, `missed_messages`, `replay`, `current_message` (reading); `soft_state`, `device_rows`,
-//! `removed_rooms`, `fact_rows`; `dump`, `backup`; `data_folder`, `origin`, `high_water_mark`, `wal`, `reader_pool`,
+//! `removed_rooms`, `fact_rows`, `expiry`; `dump`, `backup`; `data_folder`, `origin`, `high_water_mark`, `wal`, `reader_pool`,
 //! `stats`; `search` (full-text search).
 
 pub mod backup;
@@ -51,6 +51,7 @@ mod device_rows;
 mod dump;
 mod error;
 mod event_rows;
+mod expiry;
 mod fact_rows;
 mod high_water_mark;
 mod interner;
@@ -94,6 +95,7 @@ pub use commit::BeforeCommit as Early;
 pub use commit::{Commits, Committed, Ingested, NewEvent, Outcome, UpdateKind, WriteReceipt};
 pub use current_message::message_bytes;
 pub use error::StoreError;
+pub use expiry::Expired;
 pub use high_water_mark::MARKS;
 pub use missed_messages::SincePage;
 pub use pages::Page;
@@ -105,7 +107,7 @@ pub use stats::Figures;
 use super::lock::lock;
 use crate::protocol::fact::Fact;
 pub use crate::protocol::soft::{SoftPage, SoftRow};
-use crate::protocol::{Event, Origin, Ts, VersionVector};
+use crate::protocol::{Event, Origin, RoomKey, Ts, VersionVector};
 use high_water_mark::HighWaterMark;
 use log::Log;
 use reader_pool::ReaderPool;
@@ -314,6 +316,24 @@ impl Store {
     /// `Unavailable`, `Closed`.
     pub async fn begin_new_origin(&self) -> Result<Origin, StoreError> {
         self.send_request(WriteRequest::BeginNewOrigin).await
+    }
+
+    /// Deletes some hundred messages that were written before `cutoff`: in `room`, or everywhere if `room` is `None`.
+    /// Call it again while the result says that there are more.
+    ///
+    /// # Errors
+    /// `Unavailable`, `Damaged`, `Closed`.
+    pub async fn expire(&self, room: Option<RoomKey>, cutoff: Ts) -> Result<Expired, StoreError> {
+        self.send_request(|reply| WriteRequest::Expire(room, cutoff, reply))
+            .await
+    }
+
+    /// Replaces the search index by a new one, which lacks the words of expired messages. Searches never return such
+    /// messages, even before this call.
+    pub fn rebuild_search(&self) {
+        if let Some(search) = &self.search {
+            search.rebuild();
+        }
     }
 
     /// Runs `work` on a snapshot of the log, on a thread for blocking work.

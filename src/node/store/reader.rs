@@ -10,11 +10,13 @@ use rusqlite::{Connection, OptionalExtension};
 use super::error::StoreError;
 use super::interner::{Interner, Oid, Rid};
 use super::message_id_index::{MessagePosition, MessagePositions};
-use super::{current_message, event_rows, registers};
+use super::{current_message, event_rows, merge, registers};
 use crate::protocol::names::name_from_stored;
-use crate::protocol::peer::event_bytes_max;
+use crate::protocol::peer::{Piece, event_bytes_max};
 use crate::protocol::server::{Message, Place};
-use crate::protocol::{Event, MessageId, Origin, RoomKey, Seq, Ts, Uid, VersionVector};
+use crate::protocol::{
+    Body, Event, MessageId, Nonce, Origin, RoomKey, Seq, Ts, Uid, VersionVector,
+};
 
 /// A connection for reading. All queries within one call of [`Store::read`](super::Store::read) see the same
 /// snapshot of the log.
@@ -234,6 +236,22 @@ impl Reader {
         }
     }
 
+    /// Returns whether the log has the event that the user `uid` wrote with this nonce. A message and an update may have
+    /// the same nonce, so `body` says which of the two is meant.
+    pub(crate) fn contains(
+        &self,
+        uid: &Uid,
+        nonce: &Nonce,
+        body: &Body,
+    ) -> Result<bool, StoreError> {
+        Ok(match body {
+            Body::Message { .. } => self
+                .message_position(&MessageId::new(uid, nonce))?
+                .is_some(),
+            _ => merge::update_position(&self.conn, uid.as_str(), nonce.as_str())?.is_some(),
+        })
+    }
+
     /// Returns the message's room and its position in the log, if this node has the message.
     pub(super) fn message_position(
         &self,
@@ -296,12 +314,19 @@ impl Reader {
         if events.len() != count {
             return Ok(format!("{} of {count} events", events.len()));
         }
-        let mut hasher = blake3::Hasher::new();
+        let (mut hasher, mut expired) = (blake3::Hasher::new(), blake3::Hasher::new());
         for event in events {
+            if event.body.is_expired() {
+                expired.update(&event.seq.to_le_bytes());
+            }
             serde_json::to_writer(&mut hasher, &*event).map_err(StoreError::damaged("an event"))?;
             hasher.update(b"\n");
         }
-        Ok(hasher.finalize().to_hex().to_string())
+        let hash = hasher.finalize().to_hex().to_string();
+        Ok(match expired.count() {
+            0 => hash,
+            _ => Piece::hash_with_expired(&hash, &expired.finalize().to_hex()),
+        })
     }
 
     /// Counts the room's messages that a user has not read, up to `max`. `read` is the user's read marker. Only
@@ -373,7 +398,7 @@ impl Reader {
         let mut count = 0;
         for (origin, to) in up_to.iter() {
             let from = since.get(origin);
-            if from >= to || count >= max {
+            if from >= to || count >= max || origin.is_of_import() {
                 continue;
             }
             if let Some(oid) = self.interner.oid(&self.conn, origin)? {

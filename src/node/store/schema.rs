@@ -21,6 +21,9 @@ const APPLICATION_ID: i64 = 0x6368_6174;
 /// tables are the same as in [`SCHEMA_VERSION`].
 pub(super) const FACTS_VERSION: i64 = 3;
 
+/// The version of a log that contains expired events (see the module `expiry`). It is the newest one.
+pub(super) const EXPIRY_VERSION: i64 = 4;
+
 /// Earlier versions of SQLite can corrupt a write-ahead log.
 const SQLITE_VERSION_MIN: i32 = 3_051_003;
 
@@ -163,6 +166,15 @@ fn open(path: &Path) -> Result<Connection, StoreError> {
     Ok(conn)
 }
 
+/// Raises the log's version, so that programs that cannot read its new content refuse it. Never lowers the version.
+pub(super) fn raise_version(conn: &Connection, version: i64) -> Result<(), StoreError> {
+    let current: i64 = conn.pragma_query_value(None, "user_version", |row| row.get(0))?;
+    if current < version {
+        conn.pragma_update(None, "user_version", version)?;
+    }
+    Ok(())
+}
+
 /// Upgrades the tables from version 1 by adding the column `origins.identified`. This column holds the `seq` up to
 /// which the table `identity` lists all messages of an origin. In version 1 that table is always complete, so the
 /// column starts at each origin's last `seq`.
@@ -192,11 +204,11 @@ fn check_or_create(conn: &Connection, path: &Path) -> Result<(), StoreError> {
     };
     let (version, application) = (number("user_version")?, number("application_id")?);
     let tables: i64 = conn.query_row("SELECT count(*) FROM sqlite_schema", [], |row| row.get(0))?;
-    if version > FACTS_VERSION {
+    if version > EXPIRY_VERSION {
         return Err(StoreError::Newer {
             path: path.to_owned(),
             found: version,
-            known: FACTS_VERSION,
+            known: EXPIRY_VERSION,
         });
     }
     if tables > 0 && (application != APPLICATION_ID || version < 1) {

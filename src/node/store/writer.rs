@@ -11,13 +11,14 @@ use tokio::sync::{mpsc, oneshot, watch};
 use super::commit::{BeforeCommit, Committed, Ingested, NewEvent, WriteReceipt};
 use super::data_folder::FolderLock;
 use super::error::StoreError;
+use super::expiry::Expired;
 use super::log::{Appended, Log};
 use super::stats::Counters;
 use super::wal::Checkpointer;
 use crate::node::lock::lock;
 use crate::protocol::fact::Fact;
 use crate::protocol::soft::SoftRow;
-use crate::protocol::{Event, Origin, VersionVector};
+use crate::protocol::{Event, Origin, RoomKey, Ts, VersionVector};
 
 /// Capacity of the writer's request queue. The writer usually works through a full queue in less than 100 ms.
 pub(super) const QUEUE_MAX: usize = 8 * 1024;
@@ -47,6 +48,8 @@ pub(super) enum WriteRequest {
     /// Facts (decisions about accounts, ranks and removed users), and whether this node has made them.
     StoreFacts(Vec<Arc<Fact>>, bool, ReplySender<bool>),
     BeginNewOrigin(ReplySender<Origin>),
+    /// Deletes messages before this time, in one room or in all.
+    Expire(Option<RoomKey>, Ts, ReplySender<Expired>),
     /// Ends the writer's thread, which answers after it has closed the log.
     Close(oneshot::Sender<()>),
     #[cfg(test)]
@@ -61,6 +64,7 @@ impl WriteRequest {
             WriteRequest::Ingest(events, ..) => events.len(),
             WriteRequest::MergeSoft(rows, _) => rows.len(),
             WriteRequest::StoreFacts(facts, ..) => facts.len(),
+            WriteRequest::Expire(..) => BATCH_EVENTS_MAX,
             WriteRequest::Submit(..) | WriteRequest::BeginNewOrigin(_) | WriteRequest::Close(_) => {
                 1
             }
@@ -267,6 +271,9 @@ impl Writer {
             }
             WriteRequest::BeginNewOrigin(reply) => {
                 batch.run(reply, |_| log.begin_new_origin().map(Ok))
+            }
+            WriteRequest::Expire(room, cutoff, reply) => {
+                batch.run(reply, |_| log.expire(room.as_ref(), cutoff).map(Ok));
             }
             WriteRequest::Close(reply) => batch.close = Some(reply),
             #[cfg(test)]

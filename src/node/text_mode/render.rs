@@ -104,7 +104,10 @@ fn room_entered(mode: &mut TextMode, room: &Room, out: &mut Vec<u8>) {
         true => ", a new room",
         false => "",
     };
-    write_notice(out, &format!("you are in {}{new}{topic}", room.room));
+    let kept = room.retention.map_or(String::new(), |days| {
+        format!(" (messages are {})", account_text::kept_for(days))
+    });
+    write_notice(out, &format!("you are in {}{new}{kept}{topic}", room.room));
     write_notice(out, &format!("{} here: {people}", room.total));
     message_block(mode, &room.room, &room.messages, room.more, out);
 }

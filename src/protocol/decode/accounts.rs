@@ -110,6 +110,11 @@ fn room_request(kind: &str, flat: &RawFrame<'_>) -> Result<Option<AccountRequest
             room: flat.room.map(|_| super::room(flat)).transpose()?,
             why: why(flat)?,
         },
+        "retention" => AccountRequest::Retention {
+            room: flat.room.map(|_| super::room(flat)).transpose()?,
+            days: optional("days", flat.days)?,
+            now: optional("now", flat.now)?.unwrap_or(false),
+        },
         _ => return Ok(None),
     }))
 }

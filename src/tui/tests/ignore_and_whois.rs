@@ -302,6 +302,7 @@ fn the_client_loads_an_older_page_if_a_whole_page_is_ignored() {
         topic: String::new(),
         private: false,
         created: false,
+        retention: None,
         total: 1,
         users: vec![user("alice")],
         messages: said,

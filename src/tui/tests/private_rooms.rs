@@ -19,6 +19,7 @@ fn room_frame(name: &str) -> ServerFrame {
         topic: String::new(),
         private: true,
         created: false,
+        retention: None,
         total: 1,
         users: vec![user("alice")],
         messages: Vec::new(),

@@ -20,6 +20,7 @@ fn in_a_new_room() -> TestClient {
         topic: String::new(),
         private: false,
         created: true,
+        retention: None,
         total: 1,
         users: vec![user("alice")],
         messages: Vec::new(),

@@ -261,6 +261,7 @@ fn fill_rooms(alice: &mut TestClient, payload: &str) {
             topic: text(),
             private: false,
             created: false,
+            retention: None,
             total: 2,
             users: vec![user(payload, "bob"), user(payload, "carol")],
             messages: vec![here(loud.clone()), here(reply.clone())],

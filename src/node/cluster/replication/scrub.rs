@@ -73,7 +73,8 @@ impl Scrub {
     /// two hashes differ.
     pub fn finish_compare(&mut self, link: LinkId, hash: Option<&str>) -> Option<Piece> {
         let piece = self.comparing.remove(&link)?;
-        hash.is_some_and(|hash| hash != piece.hash).then_some(piece)
+        hash.is_some_and(|hash| piece.differs_from(hash))
+            .then_some(piece)
     }
 
     pub fn link_lost(&mut self, link: LinkId) {
@@ -115,6 +116,19 @@ mod tests {
                 (origin("n1-a"), 0, PIECE_EVENTS),
             ]
         );
+    }
+
+    #[test]
+    fn copies_in_which_different_events_have_expired_raise_no_alarm() {
+        let piece = Piece {
+            origin: origin("n1-a"),
+            after: 0,
+            up_to: 10,
+            hash: Piece::hash_with_expired("x", "1-3"),
+        };
+        assert!(!piece.differs_from("y"));
+        assert!(!piece.differs_from(&Piece::hash_with_expired("y", "1-4")));
+        assert!(piece.differs_from(&Piece::hash_with_expired("y", "1-3")));
     }
 
     #[test]

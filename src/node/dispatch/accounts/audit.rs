@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::{Actor, Outcome, forbidden};
 use crate::node::shared::Shared;
-use crate::protocol::account_text::rank_text;
+use crate::protocol::account_text::{kept_for, rank_text};
 use crate::protocol::accounts::{Access, AccountAnswer, AuditEntry};
 use crate::protocol::fact::{Author, Change, Fact, Rank, RoomRole, TicketPurpose};
 use crate::protocol::names::PRIVATE_PREFIX;
@@ -82,7 +82,7 @@ fn room_of(change: &Change) -> Option<&RoomName> {
         Change::RoomRole { room, .. }
         | Change::RoomClosed { room }
         | Change::MessageDeleted { room, .. } => Some(room),
-        Change::Muted { room, .. } => room.as_ref(),
+        Change::Muted { room, .. } | Change::Retention { room, .. } => room.as_ref(),
         _ => None,
     }
 }
@@ -176,7 +176,16 @@ fn describe(change: &Change) -> Option<(String, Option<Uid>)> {
             (format!("{did}{place}"), Some(uid.clone()))
         }
         Change::TicketRevoked { .. } => ("revoke a code".to_owned(), None),
+        Change::Retention { room, days, .. } => (retention_text(room.as_ref(), *days), None),
+        Change::Forward { name, to } => {
+            let source = to.as_ref().map_or("no room", |to| to.room.as_str());
+            (
+                format!("set the outgoing webhook {name} to post {source}"),
+                None,
+            )
+        }
         Change::Password { .. }
+        | Change::Imported { .. }
         | Change::PasswordUndone { .. }
         | Change::TicketUsed { .. }
         | Change::DeviceSignedOut { .. }
@@ -185,4 +194,13 @@ fn describe(change: &Change) -> Option<(String, Option<Uid>)> {
         | Change::Unknown(_) => return None,
     };
     Some((did, user))
+}
+
+fn retention_text(room: Option<&RoomName>, days: u32) -> String {
+    let place = match room {
+        None => "the chat",
+        Some(room) if room.is_of_private_room() => "the room",
+        Some(room) => room.as_str(),
+    };
+    format!("set messages in {place} to be {}", kept_for(days))
 }

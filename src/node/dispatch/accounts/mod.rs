@@ -5,10 +5,12 @@ mod apps;
 mod audit;
 mod devices;
 mod former_user;
+mod imported_people;
 mod moderation;
 mod muting;
 mod names;
 mod password;
+mod retention;
 mod rooms;
 mod tickets;
 
@@ -18,8 +20,10 @@ pub(super) use muting::deleter;
 
 pub(super) use apps::app_of_token;
 pub(super) use former_user::{return_to_guest, returning_guest};
+pub(in crate::node) use imported_people::{claim, import_people, imported_people};
 pub(super) use password::{check_secure, undo_until};
-pub(super) use tickets::{WRONG_TICKET_PAUSE, look_up, random_uid, redeem};
+pub(in crate::node) use tickets::random_uid;
+pub(super) use tickets::{WRONG_TICKET_PAUSE, look_up, redeem};
 
 use super::RequestContext;
 use crate::node::session::{Answer, Handling, Session};
@@ -223,6 +227,9 @@ pub async fn administrate(
         AccountRequest::App {
             name, on: false, ..
         } => apps::revoke(shared, actor, &name).await,
+        AccountRequest::Retention { room, days, now } => {
+            retention::set(shared, actor, room.as_ref(), days, now).await
+        }
         AccountRequest::Forget { node } => forget_node(shared, actor, &node),
         AccountRequest::Password { .. }
         | AccountRequest::UndoPassword { .. }

@@ -66,7 +66,7 @@ pub(super) async fn mute(
     Ok(Outcome::Done)
 }
 
-fn room_of(shared: &Shared, actor: &Actor, room: &RoomRef) -> Result<RoomName, Refusal> {
+pub(super) fn room_of(shared: &Shared, actor: &Actor, room: &RoomRef) -> Result<RoomName, Refusal> {
     let found = match (&actor.user, room) {
         (Some((uid, _)), _) => shared.find_room(room, uid)?,
         (None, RoomRef::Room(name)) => RoomKey::Room(name.clone()),

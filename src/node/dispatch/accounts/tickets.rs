@@ -325,7 +325,7 @@ fn name_of(shared: &Shared, uid: &Uid) -> Result<UserName, Refusal> {
 }
 
 /// Returns the id of a new user.
-pub(in crate::node::dispatch) fn random_uid() -> Result<Uid, Refusal> {
+pub(in crate::node) fn random_uid() -> Result<Uid, Refusal> {
     let mut random = [0; 8];
     getrandom::fill(&mut random).map_err(|error| {
         Refusal::new(ErrorCode::Internal, format!("no random numbers: {error}"))

@@ -118,6 +118,8 @@ struct Signals {
     wanted: bool,
     /// A search found the index damaged.
     damaged: bool,
+    /// Messages have expired, and their words must leave the file.
+    outdated: bool,
 }
 
 /// Open connections to the index, which the next searches reuse. `generation` rises when the file is replaced,
@@ -198,6 +200,10 @@ impl SearchService {
         move |log, query, scope, limit| state.find(log, query, scope, limit)
     }
 
+    pub(super) fn rebuild(&self) {
+        self.state.signal(|told| told.outdated = true);
+    }
+
     /// Ends the thread, and waits for it to finish its current work.
     pub(super) async fn stop(&self) {
         self.state.signal(|told| told.stop = true);
@@ -225,7 +231,13 @@ impl SearchState {
     fn run(&self) {
         while !lock(&self.signals).stop {
             let Err(fault) = self.follow_log() else {
-                return;
+                if std::mem::take(&mut lock(&self.signals).outdated) {
+                    self.progress.send_replace(Progress::default());
+                    if let Err(error) = self.discard_index() {
+                        tracing::warn!(%error, "an outdated index cannot be removed");
+                    }
+                }
+                continue;
             };
             tracing::warn!(error = %fault, "cannot write the search index; trying again");
             let damaged = fault.needs_rebuild();
@@ -252,7 +264,7 @@ impl SearchState {
         index_file::remove(&self.path)
     }
 
-    /// Opens the index and adds new events of the log to it, until the stop signal or an error.
+    /// Opens the index and adds new events of the log to it, until it is outdated, the node stops or an error occurs.
     fn follow_log(&self) -> Result<(), IndexError> {
         let log = Reader::new(schema::open_reader(&self.log)?);
         {
@@ -280,13 +292,13 @@ impl SearchState {
             } else {
                 while self.shared.events.load(Ordering::Relaxed) == seen
                     && !self.wait(POLL_INTERVAL, |told| {
-                        told.stop || told.wanted || told.damaged
+                        told.stop || told.wanted || told.damaged || told.outdated
                     })
                 {}
             }
             let mut told = lock(&self.signals);
             told.wanted = false;
-            if told.stop {
+            if told.stop || told.outdated {
                 return Ok(());
             }
         }

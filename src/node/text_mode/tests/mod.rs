@@ -151,6 +151,7 @@ fn room(name: &str, topic: &str, messages: Vec<Message>) -> ServerFrame {
         topic: topic.into(),
         private: false,
         created: false,
+        retention: None,
         total: 2,
         users: vec![user("alice", false), user("bob", true)],
         messages,

@@ -167,6 +167,7 @@ impl FakeNode {
             topic: log.topic.clone(),
             private: false,
             created: false,
+            retention: None,
             total: 2,
             users: vec![user("alice"), user("bob")],
             messages,

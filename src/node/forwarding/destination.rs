@@ -1,0 +1,157 @@
+//! Decides which addresses an outgoing webhook may reach. A host name can be made to point anywhere, so without this
+//! check its owner could direct a node's requests at services that are reachable only from the node's machine.
+
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::sync::LazyLock;
+
+use ipnet::IpNet;
+use url::Url;
+
+/// Networks that are not on the public internet: the special-purpose ranges of IANA, multicast, and the IPv6 ranges that
+/// embed IPv4 addresses.
+static NOT_PUBLIC: LazyLock<Vec<IpNet>> = LazyLock::new(|| {
+    "0.0.0.0/8 10.0.0.0/8 100.64.0.0/10 127.0.0.0/8 169.254.0.0/16 172.16.0.0/12 192.0.0.0/24 192.0.2.0/24 \
+     192.168.0.0/16 198.18.0.0/15 198.51.100.0/24 203.0.113.0/24 224.0.0.0/3 \
+     ::/3 2001::/23 2001:db8::/32 2002::/16 4000::/2 8000::/1"
+        .split_whitespace()
+        .map(|network| network.parse().expect("a network in CIDR notation"))
+        .collect()
+});
+
+/// A webhook's URL, and the private networks that the operator has allowed for it.
+#[derive(Debug)]
+pub struct Destination {
+    pub url: Url,
+    allowed: Vec<IpNet>,
+}
+
+#[derive(Debug, thiserror::Error)]
+pub enum DestinationError {
+    #[error("the URL must begin with http:// or https://, and have no user name or password")]
+    NoHttpUrl,
+    #[error("{0} is no IP address, and no network such as 10.0.0.0/8")]
+    NoNetwork(String),
+    #[error("cannot find the host {0}: {1}")]
+    UnknownHost(String, std::io::Error),
+    #[error("{0} is private, or an address of this machine; if you mean it, add --allow {0}")]
+    NotAllowed(IpAddr),
+}
+
+impl Destination {
+    pub fn parse(url: &str, allow: &[String]) -> Result<Destination, DestinationError> {
+        let is_usable = |url: &Url| {
+            matches!(url.scheme(), "http" | "https")
+                && url.username().is_empty()
+                && url.password().is_none()
+        };
+        let url = Url::parse(url).ok().filter(is_usable);
+        let network = |text: &String| {
+            let network = text
+                .parse()
+                .or_else(|_| text.parse::<IpAddr>().map(IpNet::from));
+            network.map_err(|_| DestinationError::NoNetwork(text.clone()))
+        };
+        Ok(Destination {
+            url: url.ok_or(DestinationError::NoHttpUrl)?,
+            allowed: allow.iter().map(network).collect::<Result<_, _>>()?,
+        })
+    }
+
+    /// Returns the host without the brackets of an IPv6 address.
+    pub fn host(&self) -> &str {
+        let host = self.url.host_str().unwrap_or_default();
+        host.trim_matches(['[', ']'])
+    }
+
+    /// Returns whether the URL names the machine that uses it, and so a different one on each node.
+    pub fn is_loopback(&self) -> bool {
+        match self
+            .host()
+            .parse()
+            .map(|address: IpAddr| address.to_canonical())
+        {
+            Ok(address) => address.is_loopback() || address.is_unspecified(),
+            Err(_) => self.host() == "localhost",
+        }
+    }
+
+    /// Returns the host's addresses that are allowed. Connect to these, and do not look the name up again, because it
+    /// could have other addresses by then.
+    pub async fn resolve(&self) -> Result<Vec<SocketAddr>, DestinationError> {
+        let port = self.url.port_or_known_default().unwrap_or_default();
+        let found = tokio::net::lookup_host((self.host(), port)).await;
+        let found =
+            found.map_err(|error| DestinationError::UnknownHost(self.host().to_owned(), error))?;
+        let own = own_addresses();
+        let (allowed, refused): (Vec<_>, Vec<_>) =
+            found.partition(|address| self.allows(address.ip(), &own));
+        if allowed.is_empty() {
+            let first = refused
+                .first()
+                .map_or(Ipv4Addr::UNSPECIFIED.into(), SocketAddr::ip);
+            return Err(DestinationError::NotAllowed(first.to_canonical()));
+        }
+        Ok(allowed)
+    }
+
+    fn allows(&self, address: IpAddr, own: &[IpAddr]) -> bool {
+        let address = address.to_canonical();
+        let is_in = |networks: &[IpNet]| networks.iter().any(|network| network.contains(&address));
+        is_in(&self.allowed) || !(is_in(&NOT_PUBLIC) || own.contains(&address))
+    }
+}
+
+/// Returns the addresses of this machine's network interfaces.
+fn own_addresses() -> Vec<IpAddr> {
+    let interfaces = nix::ifaddrs::getifaddrs().into_iter().flatten();
+    let addresses = interfaces.filter_map(|interface| interface.address);
+    addresses
+        .filter_map(|address| {
+            let v4 = address.as_sockaddr_in().map(|v4| IpAddr::from(v4.ip()));
+            v4.or_else(|| address.as_sockaddr_in6().map(|v6| v6.ip().into()))
+        })
+        .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const OWN: &str = "9.9.9.9";
+
+    fn allows(allow: &[&str], address: &str) -> bool {
+        let allow: Vec<String> = allow.iter().map(ToString::to_string).collect();
+        let destination = Destination::parse("https://hooks.example/", &allow).unwrap();
+        destination.allows(address.parse().unwrap(), &[OWN.parse().unwrap()])
+    }
+
+    #[test]
+    fn private_addresses_and_the_machines_own_need_the_operators_word() {
+        let v4 = "0.0.0.0 127.0.0.2 10.1.2.3 172.31.0.1 192.168.1.1 169.254.0.1 100.64.0.1 255.255.255.255";
+        let v6 = ":: ::1 ::ffff:10.1.2.3 64:ff9b::a01:203 2002:a01:203:: fd00::1 fe80::1 ff02::1";
+        for address in v4.split(' ').chain(v6.split(' ')).chain([OWN]) {
+            assert!(!allows(&[], address), "{address}");
+        }
+        for address in ["9.9.9.10", "172.32.0.1", "2620:fe::fe"] {
+            assert!(allows(&[], address), "{address}");
+        }
+    }
+
+    #[test]
+    fn naming_one_network_allows_no_other() {
+        assert!(allows(&["10.0.0.0/8"], "10.1.2.3") && allows(&[OWN], OWN));
+        assert!(allows(&["10.1.2.3"], "::ffff:10.1.2.3"));
+        assert!(!allows(&["10.0.0.0/8", "127.0.0.1"], "127.0.0.2"));
+    }
+
+    #[test]
+    fn only_http_and_https_without_credentials_are_urls() {
+        for url in [
+            "hooks.example",
+            "file:///etc/hosts",
+            "https://me:secret@hooks.example/",
+        ] {
+            assert!(Destination::parse(url, &[]).is_err(), "{url}");
+        }
+    }
+}

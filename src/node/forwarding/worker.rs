@@ -1,0 +1,220 @@
+//! The task of one outgoing webhook. It runs on every node, and posts while it is this node's turn.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use tokio::time::{sleep, timeout};
+
+use super::Problems;
+use super::destination::Destination;
+use super::post::{PostError, post};
+use crate::node::rooms::{ChannelKey, Subscriptions};
+use crate::node::shared::Shared;
+use crate::node::store::{Outcome, Replay, SoftRow, StoreError};
+use crate::protocol::fact::Forward;
+use crate::protocol::server::Message;
+use crate::protocol::{RoomKey, UserName, VersionVector};
+
+/// The first and the longest pause after a failed attempt. Each pause is twice as long as the one before.
+const RETRY_MIN: Duration = Duration::from_secs(1);
+const RETRY_MAX: Duration = Duration::from_secs(300);
+
+/// Another node takes over when the webhook's node has been unreachable for this long. A restart takes less.
+const TAKE_OVER_AFTER: Duration = Duration::from_secs(10);
+
+/// An idle task checks this often whether it is its turn.
+const TURN_INTERVAL: Duration = Duration::from_secs(1);
+
+/// Time that a starting node gives its peers to report what they have delivered in its absence.
+const MARKER_WAIT: Duration = Duration::from_secs(3);
+
+pub struct Worker {
+    shared: Arc<Shared>,
+    name: UserName,
+    webhook: Forward,
+    problems: Problems,
+    /// The events that need no delivery any more.
+    done: VersionVector,
+    /// When the webhook's node was last reachable.
+    node_seen: Instant,
+    retry_pause: Duration,
+}
+
+impl Worker {
+    pub fn new(
+        shared: Arc<Shared>,
+        name: UserName,
+        webhook: Forward,
+        problems: Problems,
+    ) -> Worker {
+        Worker {
+            done: webhook.since.clone(),
+            node_seen: Instant::now(),
+            retry_pause: RETRY_MIN,
+            shared,
+            name,
+            webhook,
+            problems,
+        }
+    }
+
+    /// Posts the room's messages. Returns only if the webhook's settings are unusable.
+    pub async fn run(mut self) {
+        let destination = match Destination::parse(&self.webhook.url, &self.webhook.allow) {
+            Ok(destination) => destination,
+            Err(error) => return self.report(Some(&error.to_string())),
+        };
+        if !self.shared.replicator().nodes().is_empty() {
+            sleep(MARKER_WAIT.saturating_sub(self.shared.started.elapsed())).await;
+        }
+        loop {
+            if self.shared.is_private(&self.webhook.room) {
+                return self.report(Some("the room is private now"));
+            }
+            if !self.is_my_turn(&destination) {
+                self.problems.set(&self.webhook.id, None);
+                sleep(TURN_INTERVAL).await;
+            } else if let Err(error) = self.step(&destination).await {
+                self.pause_after_failure(&error.to_string(), None).await;
+            }
+        }
+    }
+
+    /// Returns whether this node posts: because the webhook was created here, or because that node has been unreachable
+    /// for a while and this one has the first name of those that are up.
+    fn is_my_turn(&mut self, destination: &Destination) -> bool {
+        let own = &self.shared.config.name;
+        if self.webhook.node == *own {
+            return true;
+        }
+        let mut peers = self.shared.replicator().nodes();
+        peers.retain(|peer| peer.up);
+        if peers.iter().any(|peer| peer.name == self.webhook.node) {
+            self.node_seen = Instant::now();
+        }
+        self.node_seen.elapsed() > TAKE_OVER_AFTER
+            && peers.iter().all(|peer| peer.name >= *own)
+            && (!destination.is_loopback() || self.shared.tuning.shares_loopback)
+    }
+
+    /// Handles the room's next event, or waits for one. After a failed attempt, the next step reads the message from the
+    /// log again, so that an edit or a deletion takes effect.
+    async fn step(&mut self, destination: &Destination) -> Result<(), StoreError> {
+        // Subscribes before reading the log, so that a later message ends the wait below.
+        let entry = self
+            .shared
+            .hub
+            .enter(&ChannelKey::Room(self.webhook.room.clone()));
+        let published = Arc::clone(&entry.cursor.held);
+        let mut subscriptions = Subscriptions::default();
+        subscriptions.enter(entry);
+        let Replay {
+            mut items,
+            since,
+            more,
+        } = self.read_next(published).await?;
+        let Some(next) = items.pop() else {
+            self.done = since;
+            let mut has_news = more;
+            subscriptions.drain(usize::MAX, |_, _| has_news = true);
+            if !has_news {
+                let _ = timeout(TURN_INTERVAL, subscriptions.woken()).await;
+            }
+            return Ok(());
+        };
+        // The room may have become private while the log was read.
+        if let Outcome::Message(message) = next.outcome
+            && self.is_wanted(&message)
+            && !self.shared.is_private(&self.webhook.room)
+        {
+            match post(destination, &self.keys(), message, self.shared.now()).await {
+                Ok(()) => {}
+                Err(PostError::Rejected(status)) => {
+                    tracing::warn!(webhook = %self.name, %status, "the receiver rejects a message; it is skipped");
+                }
+                Err(PostError::Failed {
+                    reason,
+                    retry_after,
+                }) => {
+                    self.pause_after_failure(&reason, retry_after).await;
+                    return Ok(());
+                }
+            }
+            self.retry_pause = RETRY_MIN;
+            self.report(None);
+            self.done = since;
+            return self.save_marker().await;
+        }
+        self.done = since;
+        Ok(())
+    }
+
+    /// Reads the first event that neither this node nor another one has handled.
+    async fn read_next(&self, up_to: Arc<VersionVector>) -> Result<Replay, StoreError> {
+        let (id, room) = (self.webhook.id.clone(), self.room());
+        let mut done = self.done.clone();
+        let read = self.shared.store.read(move |reader| {
+            done.merge(&reader.read_marker(&id, &room)?);
+            reader.replay(&room, &done, 1, &up_to)
+        });
+        read.await
+    }
+
+    /// Returns whether the message is to be posted. Messages of an app with the webhook's name are not, so that a
+    /// receiver can answer in the room without getting its own answers.
+    fn is_wanted(&self, message: &Message) -> bool {
+        let Some(text) = &message.text else {
+            return false;
+        };
+        let is_own_answer = self.shared.accounts.look(|accounts| {
+            let is_app = accounts
+                .get(&message.uid)
+                .is_some_and(|account| account.app.is_some());
+            is_app && accounts.holder(&self.name.key()) == Some(&message.uid)
+        });
+        let first_word = text.split_whitespace().next();
+        let word = self.webhook.word.as_deref();
+        !is_own_answer && word.is_none_or(|word| first_word == Some(word))
+    }
+
+    /// Returns the signing keys. There are two while the cluster's secret is being changed.
+    fn keys(&self) -> Vec<[u8; 32]> {
+        let secret = &self.shared.config.secret;
+        let secrets = std::iter::once(secret).chain(secret.former());
+        secrets
+            .map(|secret| secret.webhook_key(self.webhook.id.as_str()))
+            .collect()
+    }
+
+    async fn save_marker(&self) -> Result<(), StoreError> {
+        let rows = self.done.iter().map(|(origin, seq)| SoftRow::Read {
+            uid: self.webhook.id.clone(),
+            room: self.room(),
+            origin: origin.clone(),
+            seq,
+        });
+        self.shared.store_rows(rows.collect()).await.map(|_| ())
+    }
+
+    async fn pause_after_failure(&mut self, reason: &str, asked: Option<Duration>) {
+        self.report(Some(reason));
+        sleep(asked.unwrap_or_default().clamp(self.retry_pause, RETRY_MAX)).await;
+        self.retry_pause = (self.retry_pause * 2).min(RETRY_MAX);
+    }
+
+    /// Records the webhook's problem for `chat forward`, and logs it if it has changed.
+    fn report(&self, problem: Option<&str>) {
+        if self.problems.set(&self.webhook.id, problem) {
+            match problem {
+                Some(problem) => {
+                    tracing::warn!(webhook = %self.name, problem, "cannot post messages")
+                }
+                None => tracing::info!(webhook = %self.name, "messages are posted again"),
+            }
+        }
+    }
+
+    fn room(&self) -> RoomKey {
+        RoomKey::Room(self.webhook.room.clone())
+    }
+}

@@ -1,0 +1,121 @@
+//! Requests that only the operator can make, on the control socket in a node's data folder, and their answers. Each is
+//! one line of JSON. They are not part of the client protocol: `chat` and the node must have the same version.
+
+use serde::{Deserialize, Serialize};
+
+use super::accounts::TicketInfo;
+use super::fact::ImportedPerson;
+use super::{Body, Nonce, RoomKey, RoomName, Ts, Uid, UserName};
+
+/// Maximum bytes of a request's line.
+pub const REQUEST_BYTES_MAX: usize = 8 * 1024 * 1024;
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(tag = "control", rename_all = "snake_case")]
+pub enum ControlRequest {
+    /// Records the people of another chat. Send them before their messages. The answer is `Imported`.
+    ImportPeople {
+        people: Vec<ImportedPerson>,
+        dry_run: bool,
+    },
+    /// Stores events of another chat. All events on one connection must be in the order of their times. The answer is
+    /// `Imported`.
+    ImportEvents {
+        events: Vec<ImportedEvent>,
+        dry_run: bool,
+    },
+    /// Lists the imported people. The answer is `ImportedPeople`.
+    ImportedPeople,
+    /// Hands an imported person's messages to their owner. `person` is a name or `=` and an id. With `by`, the owner is
+    /// that existing user, and the answer is `Done`. Without it, the answer is a `Ticket` for choosing a password.
+    Claim { person: String, by: Option<String> },
+    /// Creates or replaces an outgoing webhook. The answer is `Forwarding`.
+    Forward {
+        name: UserName,
+        room: RoomName,
+        url: String,
+        word: Option<String>,
+        allow: Vec<String>,
+    },
+    /// Ends an outgoing webhook. The answer is `Done`.
+    EndForward { name: UserName },
+    /// Lists the outgoing webhooks. The answer is `Forwards`.
+    Forwards,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(tag = "control", rename_all = "snake_case")]
+pub enum ControlAnswer {
+    Done,
+    Refused {
+        message: String,
+    },
+    Imported(ImportCounts),
+    ImportedPeople {
+        people: Vec<ImportedPersonInfo>,
+    },
+    Ticket {
+        ticket: TicketInfo,
+    },
+    /// `secret` is the key with which the receiver checks signatures.
+    Forwarding {
+        secret: String,
+    },
+    Forwards {
+        forwards: Vec<ForwardInfo>,
+    },
+}
+
+/// A message, an edit, a reaction or a topic from another chat, with its original time. `uid` and `nonce` must follow
+/// from the source alone, so that a second import recognizes the event.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct ImportedEvent {
+    pub ts: Ts,
+    pub room: RoomKey,
+    pub uid: Uid,
+    pub name: UserName,
+    pub nonce: Nonce,
+    pub body: Body,
+}
+
+/// What a node did with imported people or messages, or would do without `dry_run`. Of events, only messages count.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ImportCounts {
+    pub new: usize,
+    /// The chat had them already.
+    pub known: usize,
+    /// They are older than the time for which their room keeps messages.
+    pub expired: usize,
+    /// Their times are in the future.
+    pub future: usize,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ImportedPersonInfo {
+    pub uid: Uid,
+    pub name: UserName,
+    /// The current name of the user who has claimed this person.
+    pub claimed_by: Option<UserName>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ForwardInfo {
+    pub name: UserName,
+    pub room: RoomName,
+    /// The scheme, host and port of the URL. The path is left out, because it often contains a secret.
+    pub to: String,
+    pub word: Option<String>,
+    /// The node that delivers the messages while it is up.
+    pub node: String,
+    /// Why the answering node cannot deliver at the moment.
+    pub problem: Option<String>,
+}
+
+impl ImportCounts {
+    pub fn add(&mut self, other: ImportCounts) {
+        self.new += other.new;
+        self.known += other.known;
+        self.expired += other.expired;
+        self.future += other.future;
+    }
+}

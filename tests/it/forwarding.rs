@@ -1,0 +1,321 @@
+//! Tests outgoing webhooks against a receiver on this machine.
+
+use std::path::Path;
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use chat::node::Tuning;
+use ring::hmac;
+use serde_json::{Value, json};
+use tokio::io::{AsyncBufReadExt, AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, BufReader};
+use tokio::net::{TcpListener, TcpStream};
+use tokio::time::timeout;
+
+use crate::cluster::{ClusterNode, linked_pair, wait_linked, wait_until};
+use crate::moderation::at_shell;
+use crate::people_support::data;
+use crate::programs::{ProgramOutput, RunningProgram, Workspace, path_str};
+use crate::support::{DEADLINE, TestNode};
+
+struct Receiver(TcpListener);
+
+/// A request that has arrived, and still waits for its answer.
+struct Posted<S> {
+    stream: BufReader<S>,
+    head: String,
+    body: String,
+}
+
+impl Receiver {
+    async fn start() -> Receiver {
+        Receiver(TcpListener::bind("127.0.0.1:0").await.unwrap())
+    }
+
+    fn url(&self) -> String {
+        format!("http://{}/in?key=sesame", self.0.local_addr().unwrap())
+    }
+
+    async fn accept(&self) -> TcpStream {
+        let accepted = timeout(DEADLINE, self.0.accept()).await;
+        accepted.expect("nothing was posted").unwrap().0
+    }
+
+    async fn next(&self) -> Posted<TcpStream> {
+        Posted::read(self.accept().await).await
+    }
+
+    /// Answers the next request with this status, and returns the text of its message.
+    async fn answer_next(&self, status: u16) -> String {
+        self.next().await.answer(status).await
+    }
+}
+
+impl<S: AsyncRead + AsyncWrite + Unpin> Posted<S> {
+    async fn read(stream: S) -> Posted<S> {
+        let mut posted = Posted {
+            stream: BufReader::new(stream),
+            head: String::new(),
+            body: String::new(),
+        };
+        while !posted.head.ends_with("\r\n\r\n") {
+            assert_ne!(posted.stream.read_line(&mut posted.head).await.unwrap(), 0);
+        }
+        let mut body = vec![0; posted.header("content-length").parse().unwrap()];
+        posted.stream.read_exact(&mut body).await.unwrap();
+        posted.body = String::from_utf8(body).unwrap();
+        posted
+    }
+
+    fn header(&self, name: &str) -> &str {
+        let mut lines = self.head.lines();
+        let value = lines.find_map(|line| line.strip_prefix(name)?.strip_prefix(": "));
+        value.unwrap_or_else(|| panic!("no {name} in {}", self.head))
+    }
+
+    async fn answer(mut self, status: u16) -> String {
+        let answer =
+            format!("HTTP/1.1 {status} X\r\nlocation: /elsewhere\r\ncontent-length: 0\r\n\r\n");
+        self.stream.write_all(answer.as_bytes()).await.unwrap();
+        self.stream.flush().await.unwrap();
+        let frame: Value = serde_json::from_str(&self.body).unwrap();
+        frame["text"].as_str().unwrap().to_owned()
+    }
+}
+
+/// Runs `chat forward` with these arguments.
+async fn forward(data: &Path, arguments: &[&str]) -> ProgramOutput {
+    let all = [&["forward", "--data", path_str(data)], arguments].concat();
+    let mut command = Workspace::new().command("chat", &all);
+    let output = tokio::task::spawn_blocking(move || command.output().unwrap());
+    ProgramOutput::from_output(&output.await.unwrap())
+}
+
+/// Creates the webhook `bot` for the room `ops`, and returns its signing key.
+async fn forward_ops(data: &Path, url: &str, more: &[&str]) -> Vec<u8> {
+    let arguments = ["bot", "--room", "ops", "--to", url, "--allow", "127.0.0.1"];
+    let said = forward(data, &[&arguments, more].concat())
+        .await
+        .assert_success();
+    let secret = said.split(' ').next().unwrap().strip_prefix("whsec_");
+    STANDARD.decode(secret.unwrap()).unwrap()
+}
+
+#[tokio::test]
+async fn new_messages_of_the_room_are_posted_signed_whichever_node_they_were_written_on() {
+    let ((one, two), receiver) = (linked_pair().await, Receiver::start().await);
+    let mut alice = one.user_in("alice", "ops").await;
+    alice.say("ops", "before the webhook").await;
+    let key = forward_ops(&one.node.shared().config.data, &receiver.url(), &[]).await;
+    let mut bob = two.user_in("bob", "lobby").await;
+    bob.say("lobby", "in another room").await;
+    bob.join("ops").await;
+    bob.say("ops", "say \"hi\"").await;
+
+    let posted = receiver.next().await;
+    assert!(posted.head.starts_with("POST /in?key=sesame HTTP/1.1\r\n"));
+    let (id, time) = (
+        posted.header("webhook-id"),
+        posted.header("webhook-timestamp"),
+    );
+    let signed = format!("{id}.{time}.{}", posted.body);
+    let tag = hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, &key), signed.as_bytes());
+    assert_eq!(
+        posted.header("webhook-signature"),
+        format!("v1,{}", STANDARD.encode(tag))
+    );
+    assert!(posted.body.contains(r#""room":"ops""#) && posted.body.contains(r#""from":"bob""#));
+    assert_eq!(posted.answer(204).await, "say \"hi\"");
+    alice.say("ops", "the second").await;
+    assert_eq!(
+        receiver.answer_next(200).await,
+        "the second",
+        "nothing is posted twice"
+    );
+}
+
+#[tokio::test]
+async fn undelivered_messages_follow_in_order_after_a_restart() {
+    let (node, receiver) = (TestNode::start().await, Receiver::start().await);
+    let mut alice = node.user_in("alice", "ops").await;
+    forward_ops(data(&node), &receiver.url(), &[]).await;
+    let mut ids = Vec::new();
+    for text in ["one", "two", "deleted", "three"] {
+        ids.push(alice.say("ops", text).await["id"].clone());
+    }
+    assert_eq!(receiver.answer_next(200).await, "one");
+    let refused = receiver.next().await;
+    let id = refused.header("webhook-id").to_owned();
+    assert_eq!(refused.answer(503).await, "two");
+    // A redirect is a failure too, and the node does not follow it.
+    assert_eq!(receiver.answer_next(307).await, "two");
+    let unanswered = receiver.next().await;
+    assert!(unanswered.head.starts_with("POST /in?"));
+    let listed = forward(data(&node), &[]).await.assert_success();
+    assert!(
+        listed.contains("waiting: the receiver answers 307") && !listed.contains("sesame"),
+        "{listed}"
+    );
+    alice
+        .request(json!({"type": "delete", "room": "ops", "id": ids[2]}))
+        .await;
+
+    let node = node.restart().await;
+    let again = receiver.next().await;
+    assert_eq!(again.header("webhook-id"), id);
+    assert_eq!(again.answer(200).await, "two");
+    assert_eq!(receiver.answer_next(200).await, "three");
+    node.stop().await;
+}
+
+#[tokio::test]
+async fn with_a_word_only_messages_that_begin_with_it_are_posted_but_not_the_bots_own() {
+    let (node, receiver) = (TestNode::start().await, Receiver::start().await);
+    let mut alice = node.user_in("alice", "ops").await;
+    forward_ops(data(&node), &receiver.url(), &["--word", "!deploy"]).await;
+    let app = json!({"type": "app", "name": "bot", "rooms": ["ops"]});
+    let token = at_shell(data(&node), app).await["token"].clone();
+    let mut bot = node.connect().await;
+    bot.user_join(json!({"token": token})).await;
+    bot.join("ops").await;
+    bot.say("ops", "!deploy is the command").await;
+    for text in [
+        "we should !deploy",
+        "!deployment",
+        "!deploy nonsense",
+        "!deploy web",
+    ] {
+        alice.say("ops", text).await;
+    }
+    assert_eq!(receiver.answer_next(400).await, "!deploy nonsense");
+    assert_eq!(
+        receiver.answer_next(200).await,
+        "!deploy web",
+        "a rejected message is skipped"
+    );
+    node.stop().await;
+}
+
+#[tokio::test]
+async fn an_address_of_this_machine_is_refused_unless_the_operator_names_it() {
+    let (node, receiver) = (TestNode::start().await, Receiver::start().await);
+    node.user_in("alice", "ops").await;
+    let by_name = receiver.url().replace("127.0.0.1", "localhost");
+    for url in [receiver.url(), by_name] {
+        let arguments = ["bot", "--room", "ops", "--to", &url, "--allow", "127.0.0.2"];
+        forward(data(&node), &arguments)
+            .await
+            .assert_error(1, &["is private", "--allow"]);
+    }
+    let listed = forward(data(&node), &[]).await.assert_success();
+    assert_eq!(listed, "there are no outgoing webhooks\n");
+    node.stop().await;
+}
+
+#[tokio::test]
+async fn posting_stops_when_the_room_becomes_private() {
+    let (node, receiver) = (TestNode::start().await, Receiver::start().await);
+    node.user_in("alice", "ops").await;
+    forward_ops(data(&node), &receiver.url(), &[]).await;
+    let close = json!({"type": "access", "room": "ops", "access": "closed", "keep": ["alice"]});
+    assert_eq!(at_shell(data(&node), close).await["access"], "closed");
+    wait_until("the webhook has stopped", async || {
+        forward(data(&node), &[])
+            .await
+            .assert_success()
+            .contains("the room is private now")
+    })
+    .await;
+    forward(data(&node), &["bot", "--off"])
+        .await
+        .assert_success();
+    forward(data(&node), &["bot", "--off"])
+        .await
+        .assert_error(1, &["no outgoing webhook bot"]);
+    node.stop().await;
+}
+
+#[tokio::test]
+async fn another_node_takes_over_behind_the_last_delivery() {
+    let (one, receiver) = (ClusterNode::start("n1", &[]).await, Receiver::start().await);
+    let tuning = Tuning {
+        shares_loopback: true,
+        ..Tuning::default()
+    };
+    let two = ClusterNode::start_with_tuning("n2", &[&one], tuning).await;
+    wait_linked(&[&one, &two]).await;
+    let mut bob = two.user_in("bob", "ops").await;
+    one.user_in("alice", "ops").await;
+    forward_ops(&one.node.shared().config.data, &receiver.url(), &[]).await;
+    let said = bob.say("ops", "one").await;
+    assert_eq!(receiver.answer_next(200).await, "one");
+    wait_until("n2 knows of the delivery", async || {
+        let shared = two.node.shared();
+        let id = shared.accounts.look(|accounts| {
+            accounts
+                .forwards
+                .first()
+                .map(|(_, webhook)| webhook.id.clone())
+        });
+        let Some(id) = id else { return false };
+        let room = "ops".to_owned().try_into().unwrap();
+        let marker = shared
+            .store
+            .read(move |reader| reader.read_marker(&id, &room))
+            .await
+            .unwrap();
+        marker
+            .iter()
+            .any(|(origin, seq)| said["origin"] == origin.as_str() && said["seq"] == seq)
+    })
+    .await;
+    let _stopped = one.stop().await;
+    bob.say("ops", "two").await;
+    assert_eq!(receiver.answer_next(200).await, "two");
+}
+
+#[tokio::test]
+async fn an_https_receiver_gets_messages_only_with_a_trusted_certificate() {
+    let (space, receiver) = (Workspace::new(), Receiver::start().await);
+    let acceptor = |trust: bool| {
+        let made = rcgen::generate_simple_self_signed(["localhost".to_owned()]).unwrap();
+        if trust {
+            std::fs::write(space.path("roots.pem"), made.cert.pem()).unwrap();
+        }
+        let key = rustls::pki_types::PrivateKeyDer::Pkcs8(made.signing_key.serialize_der().into());
+        let config = rustls::ServerConfig::builder().with_no_client_auth();
+        let config = config.with_single_cert(vec![made.cert.der().clone()], key);
+        tokio_rustls::TlsAcceptor::from(std::sync::Arc::new(config.unwrap()))
+    };
+    let (trusted, untrusted) = (acceptor(true), acceptor(false));
+    let folder = space.path("n1");
+    let arguments = [
+        "--listen",
+        "127.0.0.1:0",
+        "--peer",
+        "127.0.0.1:0",
+        "--ready-fd",
+        "1",
+        "--data",
+        path_str(&folder),
+    ];
+    let mut command = space.command("chat-node", &arguments);
+    let node = RunningProgram::new(command.env("SSL_CERT_FILE", space.path("roots.pem")));
+    let send = |text| {
+        space
+            .run(
+                "chat",
+                &["send", "--node", &node.address(), "--room", "ops", text],
+            )
+            .assert_success()
+    };
+    send("before the webhook");
+    let url = receiver
+        .url()
+        .replace("http://127.0.0.1", "https://localhost");
+    forward_ops(&folder, &url, &[]).await;
+    send("over TLS");
+    assert!(untrusted.accept(receiver.accept().await).await.is_err());
+    let stream = trusted.accept(receiver.accept().await).await.unwrap();
+    assert_eq!(Posted::read(stream).await.answer(200).await, "over TLS");
+    node.stop();
+}
