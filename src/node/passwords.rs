@@ -10,6 +10,7 @@ use argon2::password_hash::{
 };
 use argon2::{Algorithm, Argon2, Params, Version};
 use tokio::sync::Semaphore;
+use tokio::time::{Instant, sleep_until};
 
 use super::lock::lock;
 use crate::listen::counted_address;
@@ -27,6 +28,14 @@ fn hashing_max() -> usize {
 /// Maximum hashing requests, queued or running, per client IP address.
 const WAITING_PER_ADDRESS: usize = 8;
 
+/// Maximum sign-ins of all addresses that wait for their check. Without this limit, a flood from many addresses would
+/// leave a queue that takes minutes after the flood has ended.
+const SIGN_INS_WAITING_MAX: usize = 24;
+
+/// After a wrong password, the next sign-in waits this many times as long as the check took. So a flood of wrong
+/// passwords takes a sixth of a core at most, and hardly delays messages.
+const REST_FACTOR: u32 = 5;
+
 /// Memory of one hash in KiB, and the number of passes, as the OWASP Password Storage Cheat Sheet recommends.
 const MEMORY_KIB: u32 = 19 * 1024;
 const PASSES: u32 = 2;
@@ -38,6 +47,10 @@ const BUSY_RETRY_MS: u64 = 1_000;
 pub struct Passwords {
     slots: Arc<Semaphore>,
     waiting: Arc<Mutex<HashMap<IpAddr, usize>>>,
+    /// The places in the queue of sign-ins.
+    sign_ins: Semaphore,
+    /// The earliest time at which the next sign-in is checked. A sign-in holds this lock during its check.
+    next_sign_in: tokio::sync::Mutex<Instant>,
 }
 
 impl Default for Passwords {
@@ -45,6 +58,8 @@ impl Default for Passwords {
         Passwords {
             slots: Arc::new(Semaphore::new(hashing_max())),
             waiting: Arc::default(),
+            sign_ins: Semaphore::new(SIGN_INS_WAITING_MAX),
+            next_sign_in: tokio::sync::Mutex::new(Instant::now()),
         }
     }
 }
@@ -61,7 +76,8 @@ impl Passwords {
     /// # Errors
     /// `rate_limited`, if this IP address has too many pending requests; `internal`, if the hashing fails.
     pub async fn hash(&self, password: Password, from: IpAddr) -> Result<PasswordHash, Refusal> {
-        self.run(from, move || hash(&password)).await?
+        self.run(self.wait_for(from)?, move || hash(&password))
+            .await?
     }
 
     /// Returns the index of the first hash that matches the password. If `hashes` is empty, this function hashes the
@@ -75,21 +91,43 @@ impl Passwords {
         hashes: Vec<PasswordHash>,
         from: IpAddr,
     ) -> Result<Option<usize>, Refusal> {
-        self.run(from, move || {
-            if hashes.is_empty() {
-                return hash(&password).map(|_| None);
-            }
-            Ok(hashes.iter().position(|hash| matches(hash, &password)))
-        })
-        .await?
+        self.run(self.wait_for(from)?, move || find(&password, &hashes))
+            .await?
+    }
+
+    /// Does the same as [`Passwords::find`] for a sign-in, which any stranger can request. Sign-ins have their own queue,
+    /// so that a flood of them does not hold up people who choose a new password.
+    ///
+    /// # Errors
+    /// `rate_limited`, if too many sign-ins are pending; `internal`, if the hashing fails.
+    pub async fn find_for_sign_in(
+        &self,
+        password: Password,
+        hashes: Vec<PasswordHash>,
+        from: IpAddr,
+    ) -> Result<Option<usize>, Refusal> {
+        let waiting = self.wait_for(from)?;
+        let _place = self
+            .sign_ins
+            .try_acquire()
+            .map_err(|_| busy("at this node"))?;
+        let mut next_sign_in = self.next_sign_in.lock().await;
+        sleep_until(*next_sign_in).await;
+        let began = Instant::now();
+        let found = self
+            .run(waiting, move || find(&password, &hashes))
+            .await??;
+        if found.is_none() {
+            *next_sign_in = Instant::now() + began.elapsed() * REST_FACTOR;
+        }
+        Ok(found)
     }
 
     async fn run<T: Send + 'static>(
         &self,
-        from: IpAddr,
+        waiting: Waiting,
         work: impl FnOnce() -> T + Send + 'static,
     ) -> Result<T, Refusal> {
-        let waiting = self.wait_for(from)?;
         let slot = Arc::clone(&self.slots).acquire_owned().await;
         let slot = slot.map_err(|_| failed())?;
         let working = tokio::task::spawn_blocking(move || {
@@ -106,13 +144,7 @@ impl Passwords {
         let mut waiting = lock(&self.waiting);
         let count = waiting.entry(address).or_default();
         if *count >= WAITING_PER_ADDRESS {
-            return Err(Refusal {
-                retry_after_ms: Some(BUSY_RETRY_MS),
-                ..Refusal::new(
-                    ErrorCode::RateLimited,
-                    "too many sign-ins from this address; try again in a moment",
-                )
-            });
+            return Err(busy("from this address"));
         }
         *count += 1;
         let all = Arc::clone(&self.waiting);
@@ -146,6 +178,13 @@ fn hash(password: &Password) -> Result<PasswordHash, Refusal> {
         .map_err(|_| failed())
 }
 
+fn find(password: &Password, hashes: &[PasswordHash]) -> Result<Option<usize>, Refusal> {
+    if hashes.is_empty() {
+        return hash(password).map(|_| None);
+    }
+    Ok(hashes.iter().position(|hash| matches(hash, password)))
+}
+
 fn matches(hash: &PasswordHash, password: &Password) -> bool {
     // The check uses the parameters in the hash, not this node's settings, so hashes with other settings stay valid.
     let parsed = ParsedHash::new(&hash.0);
@@ -154,6 +193,14 @@ fn matches(hash: &PasswordHash, password: &Password) -> bool {
             .verify_password(password.as_bytes(), &hash)
             .is_ok()
     })
+}
+
+fn busy(place: &str) -> Refusal {
+    let message = format!("too many sign-ins {place}; try again in a moment");
+    Refusal {
+        retry_after_ms: Some(BUSY_RETRY_MS),
+        ..Refusal::new(ErrorCode::RateLimited, message)
+    }
 }
 
 fn failed() -> Refusal {
@@ -200,7 +247,7 @@ mod tests {
             may_end.recv().unwrap();
         };
         tokio::select! {
-            _ = passwords.run(from, work) => panic!("the work has not ended"),
+            _ = passwords.run(passwords.wait_for(from).unwrap(), work) => panic!("the work has not ended"),
             _ = has_begun => {}
         }
         assert_eq!(passwords.slots.available_permits(), hashing_max() - 1);
@@ -226,6 +273,30 @@ mod tests {
         );
         drop(places);
         assert!(passwords.wait_for(flooder).is_ok());
+    }
+
+    #[tokio::test]
+    async fn a_full_queue_of_sign_ins_refuses_another_but_not_a_new_password() {
+        let passwords = Passwords::default();
+        let from = IpAddr::from([192, 0, 2, 1]);
+        let all = u32::try_from(SIGN_INS_WAITING_MAX).unwrap();
+        let _flood = passwords.sign_ins.try_acquire_many(all).unwrap();
+        let refused = passwords.find_for_sign_in(password("x"), Vec::new(), from);
+        assert_eq!(refused.await.unwrap_err().code, ErrorCode::RateLimited);
+        assert!(passwords.hash(password("tea at four"), from).await.is_ok());
+    }
+
+    #[tokio::test]
+    async fn only_a_wrong_password_delays_the_next_sign_in() {
+        let passwords = Passwords::default();
+        let from = IpAddr::from([192, 0, 2, 1]);
+        let hash = passwords.hash(password("tea at four"), from).await.unwrap();
+        for (tried, delays) in [("tea at four", false), ("tea at five", true)] {
+            let began = Instant::now();
+            let found = passwords.find_for_sign_in(password(tried), vec![hash.clone()], from);
+            assert_eq!(found.await.unwrap().is_none(), delays);
+            assert_eq!(*passwords.next_sign_in.lock().await > began, delays);
+        }
     }
 
     #[tokio::test]

@@ -388,7 +388,7 @@ async fn a_member_with_another_name_keeps_the_former_one_for_a_while() {
 
 #[tokio::test]
 async fn while_many_sign_in_with_wrong_passwords_messages_do_not_wait_and_phones_stay_signed_in() {
-    const STRANGERS: u8 = 60;
+    const STRANGERS: u8 = 24;
     let node = TestNode::start().await;
     let mut alice = node.user_in("alice", "lobby").await;
     let token = choose_password(&mut alice, PASSWORD).await["token"].clone();

@@ -207,7 +207,10 @@ async fn check_password(
     shared.wait_for_sign_in(from).await?;
     let candidates = shared.accounts.look(|accounts| accounts.candidates(&key));
     let hashes = candidates.iter().map(|(_, hash, _)| hash.clone()).collect();
-    let found = shared.passwords.find(password, hashes, from).await?;
+    let found = shared
+        .passwords
+        .find_for_sign_in(password, hashes, from)
+        .await?;
     let Some((uid, _, password_at)) = found.and_then(|at| candidates.into_iter().nth(at)) else {
         shared.pause_sign_ins(from);
         return Err(Refusal::new(

@@ -35,7 +35,8 @@ async fn a_message_expires_with_its_later_edits_and_reactions_and_nothing_else_d
         topic: "plans".to_owned(),
     };
     node.submit(new_event(ALICE, "t", topic)).await.unwrap();
-    let old = node.send("old secret").await;
+    let old = new_event(ALICE, "1", message_body("old secret"));
+    let old = node.submit(old).await.unwrap();
     let elsewhere = NewEvent {
         room: ops(),
         ..new_event(BOB, "o", message_body("in another room"))
