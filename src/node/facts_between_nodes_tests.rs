@@ -159,3 +159,27 @@ async fn a_password_for_an_unknown_name_takes_as_long_as_a_wrong_one() {
     }
     assert!(times[1] > times[0] / 3, "{times:?}");
 }
+
+#[tokio::test]
+async fn a_node_hands_on_a_change_that_it_does_not_know_and_applies_it_after_its_upgrade() {
+    let folder = tempfile::tempdir().unwrap();
+    let folder = folder.path();
+    let one = start(folder, "n1", None).await;
+    // The node holds this removal as an older version would, which does not know its kind. A node that reads it from a
+    // link or from the disk acts as the upgraded version.
+    let removal = Change::Removed {
+        uid: uid("mallory"),
+        removed: true,
+    };
+    let unknown = Change::Unknown(serde_json::to_value(removal).unwrap());
+    let made = one.shared.decide(Author::Machine, "", vec![unknown]);
+    made.await.unwrap();
+    let two = start(folder, "n2", Some(&one)).await;
+    wait_until_removed(&two, "mallory").await;
+    two.stop().await;
+    one.stop().await;
+
+    let one = start(folder, "n1", None).await;
+    wait_until_removed(&one, "mallory").await;
+    one.stop().await;
+}

@@ -258,6 +258,11 @@ mod tests {
         assert!(free.is_ok() && lock(&passwords.waiting).is_empty());
     }
 
+    #[test]
+    fn at_most_two_passwords_are_hashed_at_a_time() {
+        assert!(Passwords::default().slots.available_permits() <= 2);
+    }
+
     #[tokio::test]
     async fn an_address_with_many_waiting_sign_ins_does_not_hold_up_others() {
         let passwords = Arc::new(Passwords::default());

@@ -90,4 +90,11 @@ mod tests {
         let made = TicketCode::from_random(&[0, 31, 32, 63, 255, 1, 2, 3]);
         assert_eq!(TicketCode::parse(made.as_str()).unwrap(), made);
     }
+
+    #[test]
+    fn a_ticket_has_no_characters_that_look_alike() {
+        let every_byte: Vec<u8> = (0..=u8::MAX).collect();
+        let made = TicketCode::from_random(&every_byte);
+        assert!(!made.as_str().contains(['0', 'O', '1', 'I']));
+    }
 }

@@ -105,7 +105,10 @@ test("signing out costs a guest the name, and a member nothing", async () => {
   await page.keyboard.press("Enter");
   await dialog.getByText("carol is yours").waitFor();
   await page.keyboard.press("Escape");
+  // The server must end the member's token too.
+  const ending = page.waitForResponse((response) => response.request().postData()?.includes('"sign_out"') ?? false);
   await account(page, "Sign out");
+  assert.equal((await ending).status(), 200);
   await password_field(page).waitFor();
   await page.reload();
   assert.equal(await name_field(page).inputValue(), "carol");
@@ -450,6 +453,25 @@ async function act_on(page, row, item) {
   await row.getByRole("button", { name: /^More for / }).click();
   await page.getByRole("menuitem", { name: item }).click();
 }
+
+test("the menu on a person names them by their id, because somebody else may take the name meanwhile", async () => {
+  const owner = await join_as_owner("petra");
+  await join_as(chat.browser, chat.url, "ralf");
+  await owner.evaluate(() => {
+    const { send } = WebSocket.prototype;
+    window.sent = [];
+    WebSocket.prototype.send = function (text) {
+      window.sent.push(text);
+      send.call(this, text);
+    };
+  });
+  await account(owner, "People");
+  await act_on(owner, person(owner, "ralf"), "Remove from this chat");
+  await owner.getByRole("textbox", { name: "Reason" }).press("Enter");
+  await owner.getByRole("dialog").getByText("ralf is removed.").waitFor();
+  const sent = await owner.evaluate(() => window.sent);
+  assert.match(sent.find((text) => text.includes('"remove"')), /"user":"=\w+"/);
+});
 
 test("an owner removes somebody, lets them in again, and appoints an administrator", async () => {
   const owner = await join_as_owner("paula");

@@ -80,7 +80,7 @@ test("another device opens the page by a QR code", async () => {
     const carol = await join_as(team, page, "carol", { ignoreHTTPSErrors: true });
     await carol.getByRole("button", { name: "carol: your account" }).click();
     await carol.getByRole("menuitem", { name: "Sign in another device" }).click();
-    await carol.getByRole("img", { name: "QR code" }).waitFor();
+    await carol.getByRole("img", { name: "QR code" }).locator("path[d^=M]").waitFor();
   } finally {
     await team.close();
   }

@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use crate::cluster::{linked_pair, wait_until};
 use crate::moderation::at_shell;
-use crate::people_support::{DAY_US, accepted, data, node_in_the_past, ranked, sign_in};
+use crate::people_support::{DAY_US, PASSWORD, accepted, data, node_in_the_past, ranked, sign_in};
 use crate::support::TestNode;
 use crate::web_support::{Browser, bridge_to};
 
@@ -101,5 +101,19 @@ async fn an_app_is_listed_with_the_time_of_its_last_message() {
         cron.unwrap()["seen"].as_i64().unwrap() >= before,
         "{people:?}"
     );
+    node.stop().await;
+}
+
+#[tokio::test]
+async fn an_app_goes_on_after_its_maker_has_changed_the_password_and_signed_out() {
+    let node = TestNode::start().await;
+    let mut bob = ranked(&node, "bob", "member").await;
+    let app = json!({"type": "app", "name": "bot", "rooms": ["lobby"], "read": true});
+    let token = accepted(&mut bob, app).await["token"].clone();
+    let change = json!({"type": "password", "new": "coffee at nine", "old": PASSWORD});
+    accepted(&mut bob, change).await;
+    accepted(&mut bob, json!({"type": "sign_out"})).await;
+    let session = sign_in(&mut node.connect().await, json!({"token": token})).await;
+    assert_eq!(session["user"], "bot", "{session}");
     node.stop().await;
 }

@@ -258,3 +258,32 @@ async fn a_bridge_says_nothing_to_a_node_that_shows_another_key() {
     bridge.stop().await;
     foreign.stop().await;
 }
+
+#[tokio::test]
+async fn another_machine_sends_a_password_only_inside_tls_and_a_code_in_plain_text_too() {
+    let Some(machine) = RemoteMachine::new() else {
+        return;
+    };
+    let node = TestNode::start_with(
+        |config| config.listen = (machine.here, 0).into(),
+        Tuning::default(),
+    )
+    .await;
+    let password = json!({"type": "password", "new": "tea at four"});
+    let (_stream, greeting) = connect(node.node.listen).await;
+    assert_eq!(greeting["secure"], Value::Null);
+    let mut bob = node.user("bob").await;
+    assert_eq!(bob.error_code(password.clone()).await, "forbidden");
+
+    let (mut alice, _) = connect_secured(node.node.listen).await;
+    assert_eq!(alice.next("connect").await["secure"], true);
+    alice.user_join(json!({"name": "alice"})).await;
+    assert_eq!(alice.request(password).await["rank"], "member");
+    let code = alice
+        .request(json!({"type": "ticket", "for": "device"}))
+        .await;
+    let mut plain = node.connect().await;
+    let session = plain.user_join(json!({"ticket": code["ticket"]})).await;
+    assert_eq!(session["uid"], alice.uid());
+    node.stop().await;
+}

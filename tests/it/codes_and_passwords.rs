@@ -1,6 +1,7 @@
 //! Tests sign-in codes, invitations and passwords: how long they are valid, and who can sign in with them.
 
 use chat::node::Node;
+use chat::protocol::accounts::APP_TOKEN_PREFIX;
 use chat::protocol::cluster_secret::Secret;
 use serde_json::{Value, json};
 
@@ -9,6 +10,7 @@ use crate::moderation::at_shell;
 use crate::people_support::{
     DAY_US, MINUTE_US, PASSWORD, accepted, data, mend, node_in_the_past, ranked, sign_in,
 };
+use crate::programs::{Workspace, path_str};
 use crate::support::{Client, TestNode, config};
 use crate::web_support::{Browser, bridge_behind_proxy};
 
@@ -275,4 +277,111 @@ async fn the_list_of_devices_tells_where_and_when() {
         "{listed}"
     );
     node.stop().await;
+}
+
+#[tokio::test]
+async fn a_link_for_a_new_password_ends_when_its_person_becomes_the_makers_equal() {
+    let node = TestNode::start().await;
+    let mut anna = ranked(&node, "anna", "administrator").await;
+    ranked(&node, "bob", "member").await;
+    let reset = json!({"type": "ticket", "for": "password", "user": "bob"});
+    let code = accepted(&mut anna, reset).await["ticket"].clone();
+    let rank = json!({"type": "rank", "user": "bob", "rank": "administrator"});
+    assert_eq!(at_shell(data(&node), rank).await["type"], "ok");
+    let claim = json!({"ticket": code, "password": "coffee at nine"});
+    let refused = sign_in(&mut node.connect().await, claim).await;
+    assert_eq!(refused["code"], "bad_token", "{refused}");
+    node.stop().await;
+}
+
+#[tokio::test]
+async fn codes_that_are_only_clicked_are_long() {
+    let node = TestNode::start().await;
+    node.user("bob").await;
+    for request in [
+        json!({"type": "ticket", "for": "invite"}),
+        json!({"type": "ticket", "for": "password", "user": "bob"}),
+    ] {
+        let made = at_shell(data(&node), request).await;
+        assert!(made["ticket"].as_str().unwrap().len() >= 20, "{made}");
+    }
+    node.stop().await;
+}
+
+/// Lets the owner olga make an app, a code and an invitation. Returns her client, these secrets and her password.
+async fn owner_with_secrets(node: &TestNode) -> (Client, Vec<String>) {
+    let mut olga = ranked(node, "olga", "owner").await;
+    let mut secrets = vec![PASSWORD.to_owned()];
+    for (request, field) in [
+        (
+            json!({"type": "app", "name": "cron", "rooms": ["lobby"]}),
+            "token",
+        ),
+        (json!({"type": "ticket", "for": "device"}), "ticket"),
+        (json!({"type": "ticket", "for": "invite"}), "ticket"),
+    ] {
+        let answer = accepted(&mut olga, request).await;
+        let secret = answer[field].as_str().unwrap();
+        secrets.push(secret.trim_start_matches(APP_TOKEN_PREFIX).to_owned());
+    }
+    (olga, secrets)
+}
+
+#[tokio::test]
+async fn no_file_of_a_node_contains_a_password_a_code_or_the_token_of_an_app() {
+    let node = TestNode::start().await;
+    let (_, secrets) = owner_with_secrets(&node).await;
+    let TestNode { node, folder } = node;
+    node.stop().await;
+    let files = std::fs::read_dir(config(&folder).data).unwrap();
+    let files = files.map(|entry| entry.unwrap().path());
+    let bytes: Vec<u8> = files
+        .filter(|path| path.is_file())
+        .flat_map(|path| std::fs::read(path).unwrap())
+        .collect();
+    let stored = String::from_utf8_lossy(&bytes);
+    assert!(stored.contains("$argon2id$"), "the accounts are elsewhere");
+    for secret in secrets {
+        assert!(!stored.contains(&secret), "{secret}");
+    }
+}
+
+#[tokio::test]
+async fn no_list_shows_a_secret_again_or_the_hash_of_a_password() {
+    let node = TestNode::start().await;
+    let (mut olga, secrets) = owner_with_secrets(&node).await;
+    let mut frames = Vec::new();
+    for kind in ["people", "devices", "tickets", "audit", "access", "stats"] {
+        frames.push(accepted(&mut olga, json!({"type": kind})).await);
+    }
+    frames.extend(olga.drain_frames().await);
+    let shown = json!(frames).to_string();
+    for secret in secrets.iter().map(String::as_str).chain(["$argon2"]) {
+        assert!(!shown.contains(secret), "{secret} in {shown}");
+    }
+    node.stop().await;
+}
+
+#[tokio::test]
+async fn a_token_counts_after_a_change_of_the_secret_only_while_an_option_names_the_former_one() {
+    let space = Workspace::new();
+    let (old, new) = (space.path("old"), space.path("new"));
+    std::fs::write(&old, [b'o'; 32]).unwrap();
+    std::fs::write(&new, [b'n'; 32]).unwrap();
+    let (old, new) = (path_str(&old), path_str(&new));
+    let sign_in_with = async |options: &[&str], claim: Value| {
+        let node = space.node("n1", options);
+        let mut client = Client::connect(node.address().parse().unwrap()).await;
+        let answer = sign_in(&mut client, claim).await;
+        drop(client);
+        assert!(node.stop().success());
+        answer
+    };
+    let session = sign_in_with(&["--secret-file", old], json!({"name": "alice"})).await;
+    let token = json!({"token": session["token"]});
+    let both = ["--secret-file", new, "--former-secret-file", old];
+    let again = sign_in_with(&both, token.clone()).await;
+    assert_eq!(again["uid"], session["uid"], "{again}");
+    let refused = sign_in_with(&["--secret-file", new], token).await;
+    assert_eq!(refused["code"], "bad_token", "{refused}");
 }

@@ -1,6 +1,8 @@
 //! Tests how administrators mute and remove people and close the chat to strangers, and the audit log of these
 //! decisions.
 
+use std::os::unix::fs::PermissionsExt;
+
 use serde_json::{Value, json};
 use tokio::task::spawn_blocking;
 
@@ -26,6 +28,7 @@ async fn members_decide_nothing_about_guests_and_administrators_nothing_about_eq
         json!({"type": "mute", "user": "gus", "minutes": 5}),
         json!({"type": "delete", "room": "lobby", "id": of_guest}),
         json!({"type": "remove", "user": "gus"}),
+        json!({"type": "nick", "user": "gus", "name": "gustav"}),
         json!({"type": "ticket", "for": "password", "user": "gus"}),
         json!({"type": "access", "room": "ops", "access": "closed"}),
     ] {
@@ -308,5 +311,121 @@ async fn a_guest_who_is_to_become_an_owner_gets_a_link_for_a_password() {
     let claim = json!({"ticket": link["ticket"], "password": PASSWORD});
     let session = sign_in(&mut node.connect().await, claim).await;
     assert_eq!(session["rank"], "member", "{session}");
+    node.stop().await;
+}
+
+#[tokio::test]
+async fn only_the_user_who_runs_the_node_may_open_its_control_socket() {
+    let node = TestNode::start().await;
+    let socket = std::fs::metadata(data(&node).join("control.sock")).unwrap();
+    assert_eq!(socket.permissions().mode() & 0o777, 0o600);
+    node.stop().await;
+}
+
+#[tokio::test]
+async fn an_owner_becomes_a_member_again_from_a_shell() {
+    let space = Workspace::new();
+    let node = space.node("n1", &[]);
+    let folder = space.path("n1");
+    let mut olga = Client::connect(node.address().parse().unwrap()).await;
+    olga.user_join(json!({"name": "olga"})).await;
+    promote(&folder, &mut olga, "olga", "owner").await;
+    assert_eq!(olga.next("rank").await["rank"], "owner");
+    let off = ["owner", "olga", "--off", "--data", path_str(&folder)];
+    space.run("chat", &off).assert_success();
+    assert_eq!(olga.next("rank").await["rank"], "member");
+}
+
+#[tokio::test]
+async fn a_rank_does_not_give_the_role_that_sees_the_figures() {
+    let node = TestNode::start().await;
+    ranked(&node, "olga", "owner").await;
+    let claim = json!({"name": "olga", "password": PASSWORD});
+    let session = sign_in(&mut node.connect().await, claim).await;
+    assert_eq!(
+        (&session["rank"], &session["role"]),
+        (&json!("owner"), &json!("user"))
+    );
+    node.stop().await;
+}
+
+#[tokio::test]
+async fn closing_ends_the_session_of_a_guest_although_nothing_else_happens() {
+    let node = TestNode::start().await;
+    let mut sam = node.user("sam").await;
+    sam.drain_frames().await;
+    at_shell(data(&node), json!({"type": "access", "access": "closed"})).await;
+    assert_eq!(sam.next("disconnect").await["reason"], "kicked");
+    node.stop().await;
+}
+
+#[tokio::test]
+async fn a_closed_chat_does_not_tell_which_names_belong_to_members() {
+    let node = TestNode::start().await;
+    let mut olga = ranked(&node, "olga", "owner").await;
+    accepted(&mut olga, json!({"type": "access", "access": "closed"})).await;
+    let member = sign_in(&mut node.connect().await, json!({"name": "olga"})).await;
+    let unknown = sign_in(&mut node.connect().await, json!({"name": "sam"})).await;
+    assert_eq!(member["code"], "bad_password");
+    assert_eq!(member, unknown);
+    node.stop().await;
+}
+
+#[tokio::test]
+async fn a_removal_keeps_the_persons_messages_and_shuts_out_no_address() {
+    let node = TestNode::start().await;
+    let mut bob = node.user_in("bob", "lobby").await;
+    bob.say("lobby", "hello").await;
+    at_shell(data(&node), json!({"type": "remove", "user": "bob"})).await;
+    assert_eq!(bob.next("disconnect").await["reason"], "banned");
+    let mut colleague = node.user("carol").await;
+    assert_eq!(texts(&colleague.join("lobby").await), ["hello"]);
+    node.stop().await;
+}
+
+#[tokio::test]
+async fn nothing_is_decided_while_a_node_cannot_store_it() {
+    let node = ClusterNode::start("n1", &[]).await;
+    let data = node.node.shared().config.data.clone();
+    let now = node.node.shared().now().0;
+    let stopped = node.stop().await;
+    let seen = json!({"n3": {"seen": now, "facts": false}});
+    std::fs::write(data.join("nodes.json"), seen.to_string()).unwrap();
+    let node = stopped.start(&[]).await;
+    let mut alice = node.user_in("alice", "ops").await;
+    for request in [
+        json!({"type": "create", "room": "&leads"}),
+        json!({"type": "ticket", "for": "device"}),
+    ] {
+        assert_eq!(alice.error_code(request).await, "unavailable");
+    }
+    for request in [
+        json!({"type": "ticket", "for": "invite"}),
+        json!({"type": "app", "name": "cron", "rooms": ["ops"]}),
+        json!({"type": "mute", "user": "alice", "minutes": 5}),
+        json!({"type": "remove", "user": "alice"}),
+        json!({"type": "access", "access": "closed"}),
+    ] {
+        let answer = at_shell(&data, request.clone()).await;
+        assert_eq!(answer["code"], "unavailable", "{request}: {answer}");
+    }
+    assert!(node.node.shared().accounts.held().is_empty());
+    node.stop().await;
+}
+
+#[tokio::test]
+async fn the_list_of_people_has_ranks_and_the_ids_by_which_requests_name_them() {
+    let node = TestNode::start().await;
+    let mut olga = ranked(&node, "olga", "owner").await;
+    let bob = ranked(&node, "bob", "member").await;
+    let user = format!("={}", bob.uid());
+    let appoint = json!({"type": "rank", "user": user, "rank": "administrator"});
+    accepted(&mut olga, appoint).await;
+    let people = accepted(&mut olga, json!({"type": "people"})).await;
+    let listed = &people["people"][1];
+    assert_eq!(
+        (&listed["name"], &listed["uid"], &listed["rank"]),
+        (&json!("bob"), &json!(bob.uid()), &json!("administrator"))
+    );
     node.stop().await;
 }

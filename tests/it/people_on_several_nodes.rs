@@ -3,6 +3,7 @@
 
 use std::fs;
 use std::path::Path;
+use std::time::{Duration, Instant};
 
 use chat::node::Tuning;
 use serde_json::{Value, json};
@@ -272,6 +273,49 @@ async fn what_people_write_where_a_closed_room_is_still_open_goes_to_its_members
     for room in ["ops", "&ops"] {
         let history = json!({"type": "history", "room": room});
         assert_eq!(carol.request(history).await["code"], "no_such_room");
+    }
+    for node in [one, two] {
+        node.stop().await;
+    }
+}
+
+#[tokio::test]
+async fn a_node_that_reaches_no_other_lets_people_in_after_five_seconds() {
+    let (one, two) = linked_pair().await;
+    ranked(&one, &[&one, &two], "alice", "member").await;
+    two.stop().await;
+    let stopped = one.stop().await;
+    let begun = Instant::now();
+    let one = stopped.start(&[]).await;
+    one.user("bob").await;
+    let waited = begun.elapsed();
+    assert!(waited >= Duration::from_secs(5), "{waited:?}");
+    one.stop().await;
+}
+
+#[tokio::test]
+async fn the_messages_and_deletions_of_a_demoted_administrator_stay() {
+    let (one, two) = linked_pair().await;
+    let both = [&one, &two];
+    let mut anna = ranked(&two, &both, "anna", "administrator").await;
+    let mut bob = two.user_in("bob", "lobby").await;
+    let id = bob.say("lobby", "buy my watches").await["id"].clone();
+
+    cut_link(&one, &two).await;
+    let demote = json!({"type": "rank", "user": "anna", "rank": "member"});
+    assert_eq!(at_shell(data(&one), demote).await["type"], "ok");
+    let delete = json!({"type": "delete", "room": "lobby", "id": id});
+    accepted(&mut anna, delete).await;
+    anna.say("lobby", "no advertising").await;
+    mend(&one, &two).await;
+
+    for (node, name) in [(&one, "carol"), (&two, "dora")] {
+        let mut reader = node.user_in(name, "lobby").await;
+        wait_until("the deletion and the message are there", async || {
+            let page = accepted(&mut reader, json!({"type": "history", "room": "lobby"})).await;
+            texts(&page) == ["<deleted>", "no advertising"]
+        })
+        .await;
     }
     for node in [one, two] {
         node.stop().await;

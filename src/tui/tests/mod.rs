@@ -1,5 +1,6 @@
 //! Tests the terminal client from the keys to the screen, without a terminal and without a network.
 
+mod administration;
 mod cluster_changes;
 mod composing;
 mod conversations;

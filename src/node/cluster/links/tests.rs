@@ -417,6 +417,9 @@ async fn a_node_with_decisions_about_people_refuses_an_older_one_that_cannot_sto
         Err(handshake::LinkError::WithoutFacts(_))
     ));
     assert!(admit(true).is_ok());
+    // The older node gets a version of the protocol that it does not know, so it logs a reason too.
+    let version = |node: &LinksState| node.hello(&side).protocol;
+    assert_ne!(version(&one.links.shared), version(&two.links.shared));
     one.shut_down().await;
     two.shut_down().await;
 }

@@ -1,0 +1,101 @@
+//! Tests the commands with which people manage their devices and apps, and with which administrators keep order.
+
+use serde_json::{Value, json};
+
+use crate::client::Command;
+use crate::protocol::server::ServerFrame;
+use crate::protocol::{ClientFrame, decode};
+use crate::tui::event::Effect;
+use crate::tui::test_support::{MORNING, TestClient};
+
+/// Types a command, and checks that the client sends this request and no other.
+fn assert_asks(client: &mut TestClient, line: &str, request: Value) {
+    client.take_effects();
+    client.submit(line);
+    let effects = client.take_effects().into_iter();
+    let asked = effects.filter_map(|effect| match effect {
+        Effect::Net(Command::Ask { frame, .. }) => Some(frame),
+        _ => None,
+    });
+    let asked: Vec<ClientFrame> = asked.collect();
+    let expected = decode::decode(&request.to_string()).unwrap().frame;
+    assert_eq!(asked, [expected], "{line}");
+}
+
+fn receive(client: &mut TestClient, frame: Value) {
+    client.receive_frame(ServerFrame::decode(&frame.to_string()).unwrap());
+}
+
+#[test]
+fn commands_about_a_person_name_them_by_their_id() {
+    let mut alice = TestClient::in_lobby(80, 20, Vec::new());
+    for (line, mut request) in [
+        ("/ban bob spam", json!({"type": "remove", "why": "spam"})),
+        ("/unban bob", json!({"type": "remove", "on": false})),
+        ("/rename bob rob", json!({"type": "nick", "name": "rob"})),
+        ("/reset bob", json!({"type": "ticket", "for": "password"})),
+        (
+            "/rank bob administrator",
+            json!({"type": "rank", "rank": "administrator"}),
+        ),
+    ] {
+        request["user"] = json!("=uidbob");
+        assert_asks(&mut alice, line, request);
+    }
+}
+
+#[test]
+fn commands_make_apps_and_invitations_close_the_chat_and_show_its_lists() {
+    let mut alice = TestClient::in_lobby(80, 20, Vec::new());
+    for (line, request) in [
+        (
+            "/app cron #ops",
+            json!({"type": "app", "name": "cron", "rooms": ["ops"]}),
+        ),
+        (
+            "/invite #ops",
+            json!({"type": "ticket", "for": "invite", "rooms": ["ops"]}),
+        ),
+        (
+            "/access closed bob",
+            json!({"type": "access", "access": "closed", "keep": ["=uidbob"]}),
+        ),
+        ("/people", json!({"type": "people"})),
+        ("/audit", json!({"type": "audit"})),
+    ] {
+        assert_asks(&mut alice, line, request);
+    }
+}
+
+#[test]
+fn a_device_is_signed_out_by_its_number_in_the_list() {
+    let mut alice = TestClient::in_lobby(120, 20, Vec::new());
+    assert_asks(&mut alice, "/devices", json!({"type": "devices"}));
+    let devices = json!([
+        {"device": "11", "name": "laptop", "address": "192.0.2.1", "seen": MORNING, "this": true},
+        {"device": "22", "name": "phone", "address": "192.0.2.7", "seen": MORNING},
+    ]);
+    receive(&mut alice, json!({"type": "devices", "devices": devices}));
+    let screen = alice.screen();
+    assert!(
+        screen.contains("phone  (192.0.2.7)") && screen.contains("seen 2026-11-22 09:00"),
+        "{screen}"
+    );
+    let phone = json!({"type": "sign_out", "device": "22"});
+    assert_asks(&mut alice, "/signout 2", phone);
+    let others = json!({"type": "sign_out", "others": true});
+    assert_asks(&mut alice, "/signout others", others);
+}
+
+#[test]
+fn the_answer_to_a_removal_names_the_nodes_that_have_not_confirmed_it() {
+    let mut alice = TestClient::in_lobby(120, 20, Vec::new());
+    let nodes = json!([{"name": "n3", "down_s": 720}]);
+    let answer =
+        json!({"type": "removed", "user": "bob", "removed": true, "open": true, "nodes": nodes});
+    receive(&mut alice, answer);
+    let screen = alice.screen();
+    for words in ["n3: not heard for 12 min", "only closing it"] {
+        assert!(screen.contains(words), "{screen}");
+    }
+}
