@@ -198,7 +198,8 @@ fn access_lines(
         let hint = "to let somebody who had to leave in again, as the same person: /reset NAME, or chat reset NAME";
         lines.push(hint.to_owned());
     }
-    lines.extend(nodes.iter().map(unconfirmed));
+    let risk = (access == Access::Closed).then_some("strangers");
+    lines.extend(nodes.iter().map(|node| unconfirmed(node, risk)));
     lines
 }
 
@@ -222,7 +223,8 @@ fn removed_lines(
         let apps = apps.join(", ");
         lines.push(format!("apps of {user} that still send: {apps}"));
     }
-    lines.extend(nodes.iter().map(unconfirmed));
+    let risk = removed.then_some(user);
+    lines.extend(nodes.iter().map(|node| unconfirmed(node, risk)));
     lines
 }
 
@@ -351,17 +353,34 @@ pub fn rank_text(rank: Rank) -> &'static str {
     }
 }
 
-fn unconfirmed(node: &UnconfirmedNode) -> String {
-    match node.down_s {
-        0 => format!("{} has not confirmed yet", node.name),
-        seconds => format!(
-            "{}: not heard for {} min; it has not confirmed yet",
-            node.name,
-            seconds.div_ceil(60)
-        ),
-    }
+/// Names a node that has not confirmed a decision. `readers` are the people whom the decision keeps out.
+fn unconfirmed(node: &UnconfirmedNode, readers: Option<&str>) -> String {
+    let state = match node.down_s {
+        0 => "has not confirmed yet".to_owned(),
+        seconds => format!("not heard for {} min", seconds.div_ceil(60)),
+    };
+    let risk = readers.map_or(String::new(), |who| format!(", {who} can still read there"));
+    format!("{}: {state}{risk}", node.name)
 }
 
 fn audit_line(entry: &AuditEntry, time: impl Fn(Ts) -> String) -> String {
     format!("{}  {}", time(entry.ts), audit_text::sentence(entry))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_answer_to_a_removal_says_where_the_person_can_still_read() {
+        let node = UnconfirmedNode {
+            name: "n3".to_owned(),
+            down_s: 720,
+        };
+        let lines = removed_lines("bob", true, false, &[], &[node]);
+        assert_eq!(
+            lines[1],
+            "n3: not heard for 12 min, bob can still read there"
+        );
+    }
 }
