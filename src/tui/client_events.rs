@@ -11,7 +11,7 @@ use super::sanitize::sanitize_text;
 use super::state::{ConnectionState, Me, Overlay, PendingRequest, RoomRequest, State};
 use super::{
     changes, incoming, membership, monitor, outbox, password_prompt, private_rooms, read_marker,
-    refresh, responses, search, sending, unread, user_activity,
+    refresh, responses, retention, search, sending, unread, user_activity,
 };
 use crate::client::ClientEvent;
 use crate::protocol::accounts::AccountAnswer;
@@ -240,6 +240,10 @@ fn account_answer(state: &mut State, answer: &AccountAnswer) -> Vec<Effect> {
         AccountAnswer::Joined { room } => return private_rooms::joined_elsewhere(state, room),
         AccountAnswer::Expelled { room, now } => {
             return private_rooms::expelled(state, room, now.as_deref());
+        }
+        AccountAnswer::Retention { .. } => {
+            retention::handle_frame(state, answer);
+            return Vec::new();
         }
         AccountAnswer::Rank { rank } => state.rank = *rank,
         _ => {}

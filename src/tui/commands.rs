@@ -8,6 +8,7 @@ mod administration;
 mod messages;
 pub(super) mod people;
 mod private_rooms;
+mod retention;
 mod rooms;
 mod settings;
 
@@ -37,6 +38,7 @@ pub const COMMANDS: &[Command] = &[
     command(&["whoami"], "", "your name, and how the connection is protected", people::whoami),
     command(&["ignore"], "[NAME]", "hide a person's messages; again: show them", people::ignore),
     command(&["topic"], "[TEXT]", "show or set the room's topic; - clears it", rooms::topic),
+    command(&["retain"], "[DAYS|forever]", "show or set how long the room keeps messages; add everywhere for the whole chat", retention::retain),
     command(&["password", "passwd"], "[undo]", "choose a password, so that your name stays yours", settings::password),
     command(&["nick"], "NAME", "take another name, or sign in with yours", administration::nick),
     command(&["code"], "[CODE]", "a code that signs you in on another device; with a code, use it here", administration::code),
@@ -59,6 +61,7 @@ pub const COMMANDS: &[Command] = &[
     command(&["devices"], "", "where you are signed in", administration::devices),
     command(&["signout"], "NUMBER|others", "sign out a device of /devices, or all others", administration::sign_out),
     command(&["app"], "NAME ROOM…", "a token with which a script sends to these rooms; /app NAME off revokes it", administration::app),
+    command(&["hook"], "NAME", "a webhook: an address with which other tools post to this room", administration::hook),
     command(&["invite"], "[ROOM…]", "for administrators: a code that lets somebody in", administration::invite),
     command(&["people"], "", "for administrators: everybody of the last 30 days", administration::people),
     command(&["ban"], "NAME [REASON]", "for administrators: keep somebody out of the chat", administration::ban),

@@ -89,6 +89,8 @@ fn find_candidates<'a>(
             " ",
         )),
         Some("react") => Some(emoji_candidates(begun.trim_start_matches(':'))),
+        Some("retain") => Some(word_candidates(&["forever", "everywhere"], begun)),
+        _ if rest.starts_with("/retain ") => Some(word_candidates(&["everywhere"], begun)),
         _ => None,
     };
     if let Some(arguments) = arguments {
@@ -139,6 +141,11 @@ fn command_candidates(begun: &str) -> Vec<Candidate> {
     fitting
         .map(|name| candidate(&format!("/{name}"), " "))
         .collect()
+}
+
+fn word_candidates(words: &[&str], begun: &str) -> Vec<Candidate> {
+    let fitting = words.iter().filter(|word| starts_with(word, begun));
+    fitting.map(|word| candidate(word, " ")).collect()
 }
 
 fn emoji_candidates(name: &str) -> Vec<Candidate> {

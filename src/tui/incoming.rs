@@ -24,6 +24,7 @@ pub(super) fn room_entered(state: &mut State, frame: RoomFrame) -> Vec<Effect> {
     let room = &mut state.rooms[at];
     room.membership = Membership::Joined;
     room.topic = frame.topic;
+    (room.retention, room.awaits_retention_notice) = (frame.retention, false);
     room.people.replace(frame.users, frame.total);
     // This client's read marker may be ahead of the node's: the user may have read messages while offline, or the
     // previously connected node may have failed to replicate the marker.

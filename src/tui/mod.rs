@@ -50,6 +50,7 @@ pub mod reaction_picker;
 mod read_marker;
 mod refresh;
 mod responses;
+mod retention;
 pub mod room;
 mod room_members;
 pub mod runtime;

@@ -85,7 +85,8 @@ pub fn history_page(
         | RoomRequest::Rooms
         | RoomRequest::Read
         | RoomRequest::Leaving
-        | RoomRequest::Removing => return Vec::new(),
+        | RoomRequest::Removing
+        | RoomRequest::Retention { .. } => return Vec::new(),
     }
     if looks_back {
         unread::count_initial(state, at, &ids);
@@ -299,14 +300,7 @@ pub fn show_replaced_password(state: &mut State) {
 /// Shows the node's answer to a request about accounts, such as a new sign-in code, as a note in the current room. If
 /// the answer has a link, also opens a panel with the link, unless a dialog is open or the composer contains text.
 fn show_account_answer(state: &mut State, answer: &AccountAnswer) {
-    let zone = state.zone.clone();
-    let time = |ts: Ts| {
-        let at = Timestamp::from_microsecond(ts.0).unwrap_or_default();
-        at.to_zoned(zone.clone())
-            .strftime("%Y-%m-%d %H:%M")
-            .to_string()
-    };
-    let mut lines = account_text::lines(answer, time);
+    let mut lines = account_lines(state, answer);
     if let AccountAnswer::Ticket(ticket) = answer {
         lines.extend(former_user::explain(state, ticket));
     }
@@ -321,6 +315,16 @@ fn show_account_answer(state: &mut State, answer: &AccountAnswer) {
     if let Some(room) = state.room().map(|room| room.name.clone()) {
         state.add_note(&room, text);
     }
+}
+
+/// Returns an answer as lines of text, with times in the user's time zone. The lines are not sanitized.
+pub fn account_lines(state: &State, answer: &AccountAnswer) -> Vec<String> {
+    account_text::lines(answer, |ts: Ts| {
+        let at = Timestamp::from_microsecond(ts.0).unwrap_or_default();
+        at.to_zoned(state.zone.clone())
+            .strftime("%Y-%m-%d %H:%M")
+            .to_string()
+    })
 }
 
 fn room_removed(state: &mut State, room: &str) -> Vec<Effect> {
@@ -419,6 +423,12 @@ fn room_request_failed(
             }
             state.flash_news(error.message);
         }
+        (RoomRequest::Retention { .. }, room) => {
+            if let Some(room) = room {
+                room.awaits_retention_notice = false;
+            }
+            state.flash_news(error.message);
+        }
         (RoomRequest::AddMember, _) => state.add_note(name, error.message),
         (RoomRequest::Around { id, .. }, _) => {
             if error.code == ErrorCode::NoSuchMessage {
@@ -454,7 +464,8 @@ pub fn request_lost(state: &mut State, asked: PendingRequest) {
                 | RoomRequest::Whois(_)
                 | RoomRequest::Rooms
                 | RoomRequest::AddMember
-                | RoomRequest::Removing,
+                | RoomRequest::Removing
+                | RoomRequest::Retention { .. },
                 _,
             ) => {
                 state.flash_news(CONNECTION_LOST);

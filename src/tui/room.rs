@@ -25,6 +25,11 @@ pub struct Room {
     /// In a direct conversation, the last known name of the other user.
     pub last_seen_name: Option<String>,
     pub topic: String,
+    /// The number of days after which the room's messages are deleted. `None` if they are kept for good.
+    pub retention: Option<u32>,
+    /// Whether the user has changed a limit with `/retain` in this room, and the room's notice about it has not arrived
+    /// yet. That notice adds no note, because the answer to the command does.
+    pub awaits_retention_notice: bool,
     pub membership: Membership,
     /// Whether the messages in the next response to a `join` replace all loaded messages. If false, the response has
     /// only the messages that the client has missed, and the client adds them to the loaded ones.
@@ -144,6 +149,8 @@ impl Room {
             opened_by_name: false,
             last_seen_name: None,
             topic: String::new(),
+            retention: None,
+            awaits_retention_notice: false,
             membership: Membership::Joining,
             needs_full_load: !name.starts_with('@'),
             caught_up: name.starts_with('@'),

@@ -131,6 +131,25 @@ pub(super) fn app(state: &mut State, arguments: &str) -> Outcome {
     )
 }
 
+/// Creates an app that may send only to the shown room. The answer contains the address of the app's webhook.
+pub(super) fn hook(state: &mut State, arguments: &str) -> Outcome {
+    if arguments.split_whitespace().count() != 1 {
+        return reject("under which name does it post? /hook NAME; /app NAME off revokes it");
+    }
+    let name = UserName::parse(arguments).map_err(|refusal| refusal.message)?;
+    let room = state.room().filter(|room| !room.is_direct());
+    let Some(room) = room.and_then(|room| room.to_room_ref()) else {
+        return reject("a webhook posts to a room: /join ROOM first");
+    };
+    let request = AccountRequest::App {
+        name,
+        rooms: vec![room],
+        read: false,
+        on: true,
+    };
+    ask(state, request)
+}
+
 fn parse_rooms<'a, T>(
     names: impl Iterator<Item = &'a str>,
     parse: fn(&str) -> Result<T, Refusal>,

@@ -80,6 +80,9 @@ pub enum RoomRequest {
     Leaving,
     /// Removes the room for everybody, if the node agrees.
     Removing,
+    /// Sets for how many days messages are kept, or without `days` only asks. The answer appears in the room where the
+    /// command was typed, even if it is about the whole chat.
+    Retention { days: Option<u32> },
 }
 
 impl RoomRequest {
@@ -168,10 +171,11 @@ impl State {
             PendingRequest::InRoom { room, about } => {
                 let of_it = !matches!(
                     about,
-                    // Keep these requests: the user still waits for `Whois` and `Rooms`, and `Read` and `Leaving`
-                    // matter even after the room has closed.
+                    // Keep these requests: the user still waits for `Whois`, `Rooms` and `Retention`, and `Read` and
+                    // `Leaving` matter even after the room has closed.
                     RoomRequest::Whois(_)
                         | RoomRequest::Rooms
+                        | RoomRequest::Retention { .. }
                         | RoomRequest::Read
                         | RoomRequest::Leaving
                 );

@@ -17,6 +17,7 @@ mod persistence;
 mod private_rooms;
 mod refresh;
 mod removing_rooms;
+mod retention;
 mod screens;
 mod scrolling;
 mod searching;

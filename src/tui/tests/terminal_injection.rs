@@ -7,6 +7,7 @@ use ratatui::buffer::CellWidth;
 
 use crate::client::ClientEvent;
 use crate::protocol::ErrorCode;
+use crate::protocol::accounts::AccountAnswer;
 use crate::protocol::fact::Rank;
 use crate::protocol::server::{
     AwayChanged, ErrorFrame, Renamed, Role, Room, RoomInfo, RoomList, ServerFrame, Session,
@@ -238,6 +239,7 @@ fn fill_all_fields(alice: &mut TestClient, payload: &str) {
         key: None,
     });
     fill_rooms(alice, payload);
+    fill_retention(alice, payload);
     fill_people(alice, payload);
     fill_errors(alice, payload);
 }
@@ -261,7 +263,7 @@ fn fill_rooms(alice: &mut TestClient, payload: &str) {
             topic: text(),
             private: false,
             created: false,
-            retention: None,
+            retention: Some(u32::MAX),
             total: 2,
             users: vec![user(payload, "bob"), user(payload, "carol")],
             messages: vec![here(loud.clone()), here(reply.clone())],
@@ -292,6 +294,20 @@ fn fill_rooms(alice: &mut TestClient, payload: &str) {
             ..room_info(payload, payload)
         }],
     }));
+}
+
+fn fill_retention(alice: &mut TestClient, payload: &str) {
+    alice.submit("/retain");
+    let re = alice.request_id(|frame| matches!(frame, ClientFrame::Account(_)));
+    assert!(re.is_some());
+    for re in [re, None] {
+        alice.receive_frame(ServerFrame::Account(AccountAnswer::Retention {
+            re,
+            room: Some(payload.to_owned()),
+            days: u32::MAX,
+            from: Some(Ts(i64::MAX)),
+        }));
+    }
 }
 
 fn room_info(room: &str, topic: &str) -> RoomInfo {

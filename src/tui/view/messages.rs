@@ -6,6 +6,7 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::Widget;
 
 use super::rooms::room_unread_label;
+use crate::protocol::account_text::kept_for;
 use crate::tui::keys::Action;
 use crate::tui::navigation::{screen_regions, timeline_view};
 use crate::tui::room::{Membership, Room, ScrollPosition};
@@ -26,16 +27,33 @@ pub fn draw_topic(state: &State, area: Rect, buffer: &mut Buffer) {
         None => (unread_rooms(state, cells / 2), theme.accent()),
     };
     let cells = cells.saturating_sub(width(&aside) + 1);
-    let title = truncate(&room.title(), cells);
-    let left = cells.saturating_sub(width(&title) + 2);
+    let right = Line::from(Span::styled(aside, aside_style)).right_aligned();
+    right.render(area, buffer);
+    super::draw_lines([topic_line(room, theme, cells)], area, buffer);
+}
+
+/// Returns the room's title, topic and retention in a line of at most `cells`. If they do not fit, shortens first the
+/// topic, then the retention, then the title.
+fn topic_line(room: &Room, theme: Theme, cells: usize) -> Line<'static> {
+    let title = room.title();
+    let retention = room.retention.map(|days| match kept_for(days) {
+        long if width(&title) + 2 + width(&long) <= cells => long,
+        _ => format!("kept {days}d"),
+    });
+    let reserved = |gap: usize| retention.as_ref().map_or(0, |text| gap + width(text));
+    let title = truncate(&title, cells.saturating_sub(reserved(2)));
+    let left = cells.saturating_sub(width(&title) + 2 + reserved(3));
+    let has_topic = !room.topic.is_empty() && left > 3;
     let mut spans = vec![Span::styled(title, theme.strong())];
-    if !room.topic.is_empty() && left > 3 {
+    if has_topic {
         spans.push(Span::raw("  "));
         spans.push(Span::styled(truncate(&room.topic, left), theme.plain()));
     }
-    let right = Line::from(Span::styled(aside, aside_style)).right_aligned();
-    right.render(area, buffer);
-    super::draw_lines([Line::from(spans)], area, buffer);
+    if let Some(retention) = retention {
+        let gap = if has_topic { " · " } else { "  " };
+        spans.push(Span::styled(format!("{gap}{retention}"), theme.quiet()));
+    }
+    Line::from(spans)
 }
 
 /// Returns a label such as `12 here`, if the screen has space for the list of rooms but not for the list of people.

@@ -253,7 +253,7 @@ export function hostile_lines() {
   const message = { type: "new_message", room: "lobby", id: "m.x", from: "m", uid: "m", ts: 1e15, origin: "n1-a", seq: 1, nonce: "x", text: "x" };
   const wrong = [undefined, null, 5, -1, 1e308, true, "x", [], [null], {}, { a: {} }];
   const lines = Object.keys(message).flatMap((key) => wrong.map((value) => ({ ...message, id: `m.${key}`, [key]: value })));
-  const odd = ["connect", "session", "room", "ok", "user_join", "user_leave", "user_list_update", "away", "renamed", "rooms", "topic", "sent", "message_update", "history", "gap", "typing", "read", "results", "pong", "stats", "disconnect", "error"];
+  const odd = ["connect", "session", "room", "ok", "user_join", "user_leave", "user_list_update", "away", "renamed", "rooms", "topic", "retention", "sent", "message_update", "history", "gap", "typing", "read", "results", "pong", "stats", "disconnect", "error"];
   for (const type of odd) {
     lines.push({ type }, { type, room: "lobby" }, { type, room: null, users: "x", messages: {}, since: [], re: {} });
     lines.push({ type, room: "__proto__", re: "__proto__", user: { name: {}, uid: [] }, total: "many", rooms: [[]] });

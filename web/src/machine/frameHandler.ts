@@ -93,6 +93,7 @@ export function onFrame(context: UpdateContext, frame: ServerFrame): void {
     case "muted":
     case "successor":
     case "password_replaced":
+    case "retention":
       context.state.rareFrames.push(frame);
   }
 }

@@ -5,6 +5,7 @@
 import type { Frame } from "../protocol/frames";
 import { sanitizeLine } from "../text/sanitize";
 import { momentText } from "../text/time";
+import { onRetentionNotice } from "./retention";
 import { openInBackground } from "./roomNotices";
 import { findOrAddRoom, isWatched, signedName, type RareFrame } from "./state";
 import { isActiveTab } from "./tabSync";
@@ -40,6 +41,9 @@ function handleRareFrame(context: UpdateContext, frame: RareFrame): void {
       );
     case "password_replaced":
       return onPasswordReplaced(context, frame);
+    case "retention":
+      // A frame with `re` answers `/retain`, whose callback has handled it.
+      if (frame.re === undefined) onRetentionNotice(context, frame);
   }
 }
 

@@ -120,6 +120,18 @@ describe("commands", () => {
     expect(client.lobby.note).toBeNull();
   });
 
+  test("/hook needs a name and a room, and opens the dialog that makes the address", () => {
+    const client = TestClient.inLobby();
+    client.submitText("/hook", "n1");
+    expect(client.lobby.note?.text).toContain("Under which name");
+    client.submitText("/msg bob", "n2");
+    client.submitText("/hook grafana", "n3");
+    expect(client.state.overlay.kind).toBe("none");
+    client.dispatch({ type: "room_opened", room: "lobby" });
+    client.submitText("/hook grafana", "n4");
+    expect(client.state.overlay).toEqual({ kind: "hook", name: "grafana", room: "lobby" });
+  });
+
   test("/topic with a text sets the room's topic", () => {
     const client = TestClient.inLobby();
     client.submitText("/topic deploys on Fridays", "n1");

@@ -9,6 +9,7 @@ import { infoNote, roomNamed, warningNote } from "./commandParts";
 import { addToOutbox } from "./outbox";
 import { sortedPeople } from "./presence";
 import { toggleIgnore, toggleMute } from "./muting";
+import { retain } from "./retention";
 import { requestRoomRemoval } from "./roomRemoval";
 import {
   addPeople,
@@ -74,6 +75,12 @@ const COMMANDS: Command[] = [
   { names: ["remove"], arguments: "[ROOM]", help: "remove an empty room", run: remove },
   { names: ["topic"], arguments: "[TEXT]", help: "show or set the room's topic; - clears it", run: topic },
   {
+    names: ["retain"],
+    arguments: "[DAYS|forever]",
+    help: "show or set how long the room keeps messages; add everywhere for the whole chat",
+    run: retain,
+  },
+  {
     names: ["password"],
     arguments: "",
     help: "choose or change your password, which keeps your name",
@@ -94,6 +101,12 @@ const COMMANDS: Command[] = [
     run: openDevicesDialog,
   },
   { names: ["invite"], arguments: "", help: "invite somebody, as an administrator", run: openInviteDialog },
+  {
+    names: ["hook"],
+    arguments: "NAME",
+    help: "a webhook: an address with which other tools post to this room",
+    run: openHookDialog,
+  },
   { names: ["me"], arguments: "TEXT", help: "say what you are doing, in italics", run: sendAction },
   { names: ["help", "h", "?"], arguments: "", help: "these commands", run: help },
 ];
@@ -265,6 +278,13 @@ function openDevicesDialog(context: UpdateContext): null {
 
 function openInviteDialog(context: UpdateContext): null {
   setOverlay(context, { kind: "invite" });
+  return null;
+}
+
+function openHookDialog(context: UpdateContext, room: Room, name: string): ComposerNote | null {
+  if (!/^\S+$/.test(name)) return warningNote("Under which name does it post? /hook NAME");
+  if (isDirect(room.name)) return warningNote("A webhook posts to a room: /join ROOM first.");
+  setOverlay(context, { kind: "hook", name, room: room.name });
   return null;
 }
 

@@ -192,7 +192,9 @@ export interface Toast {
 }
 
 /** Frames that the server rarely sends. `rareFrames.ts` handles them. */
-export type RareFrame = Frame<"signed_in" | "invited" | "kept" | "muted" | "successor" | "password_replaced">;
+export type RareFrame = Frame<
+  "signed_in" | "invited" | "kept" | "muted" | "successor" | "password_replaced" | "retention"
+>;
 
 /** The panel or dialog over the chat or beside it; at most one is open. */
 export type Overlay =
@@ -242,6 +244,8 @@ export type Overlay =
   | { kind: "codes" }
   /** Creates a token with which a script can send messages. */
   | { kind: "app" }
+  /** Creates an incoming webhook that posts to `room` as `name`, and shows its address. */
+  | { kind: "hook"; name: string; room: string }
   /** Asks the user whether to switch back to the guest account that they previously used in this browser. */
   | { kind: "former_user" }
   /**

@@ -1,7 +1,7 @@
 // Made from src/protocol by `CHAT_BLESS=1 cargo test --lib typescript`. Not to be edited.
 
 /**
- * Whether the chat admits strangers.
+ * Whether anybody may sign in, or only members and invited people.
  */
 export type Access = "open" | "closed";
 
@@ -40,27 +40,39 @@ room: string,
 /**
  * The conversation in which the user should write from now on.
  */
-write_to: string, } | { "type": "password_replaced", until: Ts, } | { "type": "tickets", re?: Re, tickets: Array<TicketInfo>, } | { "type": "devices", re?: Re, devices: Array<DeviceInfo>, 
+write_to: string, } | { "type": "password_replaced", until: Ts, } | { "type": "retention", re?: Re, 
 /**
- * If another device has replaced a lost password, the last moment at which this device can undo that.
+ * `None` for the whole chat.
+ */
+room?: string, 
+/**
+ * For a room, the shorter of its own limit and the chat's. 0 if messages are kept for good.
+ */
+days: number, 
+/**
+ * If deleting has not begun yet, the earliest time at which it begins.
+ */
+from?: Ts, } | { "type": "tickets", re?: Re, tickets: Array<TicketInfo>, } | { "type": "devices", re?: Re, devices: Array<DeviceInfo>, 
+/**
+ * If another device has reset the password as lost, the deadline for undoing the reset from this device.
  */
 undo_until?: Ts, } | { "type": "app", re?: Re, name: string, token: string, 
 /**
- * The address to which other tools, such as Alertmanager, can post messages in the name of this program.
- * Absent if the node does not know the public address of the page.
+ * The webhook URL through which other tools, such as Alertmanager, can post messages as this app. Absent if
+ * the node does not know the public URL of the chat's web page.
  */
 url?: string, } | { "type": "people", re?: Re, people: Array<PersonInfo>, } | { "type": "removed", re?: Re, user: string, 
 /**
- * `false` if the user may come back.
+ * `false` if the ban was lifted.
  */
 removed: boolean, 
 /**
- * Whether the chat is open, so that the user can come back under another name.
+ * Whether the chat is open to everybody. If so, the removed user can come back under another name.
  */
 open: boolean, 
 /**
- * The user's programs that can still send messages. The removal has revoked only the tokens of programs that
- * could also read rooms.
+ * The user's apps (bots or scripts) that can still send messages. The removal revokes only the tokens of apps
+ * that can also read rooms.
  */
 apps?: Array<string>, 
 /**
@@ -72,8 +84,8 @@ nodes: Array<UnconfirmedNode>, } | { "type": "access", re?: Re,
  */
 room?: string, access: Access, 
 /**
- * If the chat is open, the guests who were online in the last 30 days. If it is closed, the guests who may
- * stay signed in. For a room, the people in it.
+ * For an open chat: the guests who were online in the last 30 days. For a closed chat: the guests who may stay
+ * signed in. For a room: the people in it.
  */
 keep: Array<PersonInfo>, nodes: Array<UnconfirmedNode>, } | { "type": "audit", re?: Re, entries: Array<AuditEntry>, 
 /**
@@ -110,11 +122,15 @@ on: boolean, why?: string, } | { "type": "access", access?: Access,
  */
 keep?: Array<UserRef>, } | { "type": "create", room: string, } | { "type": "member", room: string, user: UserRef, 
 /**
- * `false` takes the user out of the room. All members may do this to themselves.
+ * `false` removes the user from the room. Every member may remove themselves.
  */
-on: boolean, manager?: boolean, } | { "type": "access", room: string, access?: Access, keep?: Array<UserRef>, } | { "type": "mute", user: UserRef, minutes: number, room?: string, why?: string, } | { "type": "forget", node: string, } | { "type": "audit", before?: Ts, limit?: number, 
+on: boolean, manager?: boolean, } | { "type": "access", room: string, access?: Access, keep?: Array<UserRef>, } | { "type": "mute", user: UserRef, minutes: number, room?: string, why?: string, } | { "type": "forget", node: string, } | { "type": "retention", room?: string, days?: number, 
 /**
- * If set, the list has the decisions of this private room's managers.
+ * Begins deleting without the usual hour's delay. Only an operator on a node's machine may set this.
+ */
+now?: boolean, } | { "type": "audit", before?: Ts, limit?: number, 
+/**
+ * If set, lists the decisions made by the managers of this private room.
  */
 room?: string, };
 
@@ -123,15 +139,15 @@ room?: string, };
  */
 export type AuditEntry = { ts: Ts, 
 /**
- * The name of the user who decided; `null` for somebody at a node's machine.
+ * The name of the user who decided; `null` if the decision was made from a shell on a node's machine.
  */
 by?: string, 
 /**
- * The decision, in the words of the request: `rank administrator`, `remove`, `access closed`.
+ * The decision in the protocol's terms, such as `rank administrator`, `remove` or `access closed`.
  */
 did: string, user?: string, 
 /**
- * The node on which the user decided, by the name of its log: the node's name, `-`, and random letters and digits.
+ * The node on which the decision was made, given as its origin id: the node's name, `-`, and a random suffix.
  */
 node: string, why?: string, 
 /**
@@ -163,7 +179,7 @@ certificate_expires?: Ts, };
  */
 export type ClientFrame = { "type": "user_join", admin?: string, brief?: boolean, 
 /**
- * The client and the machine, for the user's list of devices.
+ * A description such as `Firefox on Linux`, for the user's list of devices.
  */
 device?: string, } & ({ name: UserName, password?: string, } | { token: string, name?: UserName, } | { ticket: string, name?: UserName, password?: string, }) | { "type": "join", room: RoomRef, since?: VersionVector, limit?: number, } | { "type": "leave", room: RoomRef, } | { "type": "remove_room", room: RoomRef, } | { "type": "send", room: RoomRef, text: Text, nonce?: Nonce, reply_to?: MessageId, after?: Ts, } | { "type": "edit", room: RoomRef, id: MessageId, text: Text, nonce?: Nonce, after?: Ts, } | { "type": "delete", room: RoomRef, id: MessageId, nonce?: Nonce, after?: Ts, } | { "type": "react", room: RoomRef, id: MessageId, emoji: string, on: boolean, nonce?: Nonce, after?: Ts, } | { "type": "topic", room: RoomRef, topic: string, nonce?: Nonce, after?: Ts, } | { "type": "history", room: RoomRef, limit?: number, } & ({} | { "before": Ts } | { "after": Ts } | { "id": MessageId } | { "since": VersionVector }) | { "type": "typing", room: RoomRef, on: boolean, } | { "type": "read", room: RoomRef, since: VersionVector, } | { "type": "search", query: string, room?: RoomRef, before?: Ts, limit?: number, } | { "type": "rooms" } | { "type": "who", room: RoomRef, } | { "type": "away", on: boolean, } | { "type": "ping" } | { "type": "stats", every?: number, node?: string, } | { "type": "quit" } | AccountRequest;
 
@@ -186,7 +202,7 @@ node: string,
  */
 time: Ts, limits: Limits, 
 /**
- * Whether nobody can read this connection on the way, so that a client may send passwords over it.
+ * Whether this connection is safe from eavesdropping, so that a client may send passwords over it.
  */
 secure?: boolean, 
 /**
@@ -194,8 +210,8 @@ secure?: boolean,
  */
 access?: Access, 
 /**
- * Set if the connection is in plain text and the client may answer with a TLS handshake: the SHA-256 of the public
- * key that the node will show, in 64 lower-case hexadecimal digits. On TCP only.
+ * Present if the client may upgrade this plain-text connection by starting a TLS handshake. The value is the
+ * SHA-256 of the node's TLS public key, in 64 lower-case hexadecimal digits. On TCP only.
  */
 tls?: string, 
 /**
@@ -216,7 +232,7 @@ device: string,
  */
 name: string, 
 /**
- * The address from which the device was last connected.
+ * The IP address from which the device last connected.
  */
 address: string, seen: Ts, 
 /**
@@ -230,7 +246,7 @@ this?: boolean, };
 
 export type Disconnect = { reason: CloseReason, 
 /**
- * A sentence for a person.
+ * A human-readable explanation.
  */
 message: string, };
 
@@ -248,7 +264,7 @@ export type ErrorCode = "bad_json" | "bad_frame" | "unknown_type" | "line_too_lo
 
 export type ErrorFrame = { re?: Re, code: ErrorCode, 
 /**
- * A sentence for a person.
+ * A human-readable explanation.
  */
 message: string, retry_after_ms?: number, 
 /**
@@ -272,8 +288,8 @@ with?: OtherSide,
  */
 messages: Array<Message>, 
 /**
- * Edits and deletions that have reached this node before the messages that they change. The client applies them to
- * messages that it has from another node, and ignores the others.
+ * Edits and deletions that have reached this node before the messages that they change. The client applies an
+ * update if it already got the message from another node, and ignores the update otherwise.
  */
 updates?: Array<MessageUpdate>, more: boolean, 
 /**
@@ -312,7 +328,7 @@ history: number, };
  */
 export type MemberInfo = { name: string, uid: Uid, 
 /**
- * Whether the member may add others and take them away.
+ * Whether the member may add and remove other members.
  */
 manager?: boolean, };
 
@@ -348,7 +364,8 @@ late?: boolean, };
 export type MessageId = string;
 
 /**
- * A change of a message. `ts`, `origin` and `seq` are the position of the change itself.
+ * An edit, a deletion or a change of reactions. `ts`, `origin` and `seq` are the position of this update, not of the
+ * message.
  */
 export type MessageUpdate = { room: string, id: MessageId, ts: Ts, origin: Origin, seq: number, text?: string, edited?: Ts, deleted?: boolean, 
 /**
@@ -370,7 +387,7 @@ export type NodeFigures = { node: string, uptime_s: number,
  */
 sessions: number, connections: number, 
 /**
- * Rooms with users who are online, on any node.
+ * Number of rooms that have at least one online user on any node.
  */
 rooms: number, messages_per_s: number, deliveries_per_s: number, 
 /**
@@ -398,15 +415,15 @@ cpu_ms: number, store_bytes: number,
  */
 events: number, peers: Array<PeerFigures>, 
 /**
- * Connections and frames of other nodes that the node has rejected since the start.
+ * Number of connections and frames that the node has rejected on its peer port since it started.
  */
 links_refused: number, 
 /**
- * Always 0 now. Only nodes up to commit f7203ad count rejected datagrams here.
+ * Always 0 in this version. Only nodes up to commit f7203ad count rejected datagrams here.
  */
 datagrams_refused: number, 
 /**
- * Problems that a person should look at, in words.
+ * Human-readable descriptions of problems that need an operator's attention.
  */
 alarms: Array<string>, 
 /**
@@ -418,15 +435,15 @@ server: string,
  */
 messages: number, 
 /**
- * Lines passed to sessions since the start: a message to 50 sessions counts as 50.
+ * Frames passed to sessions since the start: a message to 50 sessions counts as 50.
  */
 deliveries: number, 
 /**
- * Messages since the start that reached this node late, after newer messages of the same room.
+ * Counts, since the start, the messages that reached this node late, after newer messages of the same room.
  */
 late: number, 
 /**
- * Events of other nodes since the start that this node missed when they were written, and fetched later.
+ * Counts, since the start, the events of other nodes that this node did not receive live and fetched later.
  */
 merged: number, 
 /**
@@ -434,7 +451,7 @@ merged: number,
  */
 refused: number, 
 /**
- * Requests beyond the rate limit since the start, plus connections beyond the limit for one address.
+ * Number of rate-limited requests, plus connections refused by the limit per IP address, since the start.
  */
 throttled: number, 
 /**
@@ -446,8 +463,7 @@ faults: number,
  */
 replays: number, 
 /**
- * How often since the start a session got a `gap` frame instead of the events that it missed, because they were
- * too many.
+ * Number of `gap` frames sent since the start. A session gets one if it has missed too many events to replay.
  */
 gaps: number, 
 /**
@@ -469,12 +485,13 @@ export type NodeInfo = { name: string,
  */
 address: string, up: boolean, 
 /**
- * Microseconds that the node took to answer the last health check. Only in the response of `chat-web` to
- * `/health`.
+ * Microseconds that the node took to answer the last health check. Set only in `chat-web`'s response to `GET
+ * /health`.
  */
 rtt_us?: number, 
 /**
- * Seconds since the answering node lost its connection to this node. Only in `stats`, for a node that is down.
+ * Seconds since the answering node lost its connection to the node described here. Set only in a `stats` frame,
+ * and only if that node is down.
  */
 down_s?: number, };
 
@@ -512,7 +529,8 @@ lag_events: number,
  */
 clock_offset_us: number, 
 /**
- * The same as `up` now. Only nodes up to commit f7203ad report here whether the other node's datagrams arrive.
+ * Equal to `up` in this version. In versions up to commit f7203ad, it says whether UDP datagrams from the other
+ * node arrive.
  */
 heard: boolean, 
 /**
@@ -533,11 +551,12 @@ queued: number, };
  */
 export type PersonInfo = { name: string, uid: Uid, rank?: Rank, removed?: boolean, 
 /**
- * Whether the user is a program with a token.
+ * Whether the user is an app: a bot or script that signs in with a token.
  */
 app?: boolean, 
 /**
- * Whether the user is a script that signs in with a name alone. A closed chat would require a token.
+ * Whether the user is a script that signs in with only a name. Once the chat is closed to strangers, such a script
+ * needs an app token.
  */
 script?: boolean, 
 /**
@@ -567,7 +586,7 @@ export type Quantiles = { p50: number, p99: number, };
 export type Rank = "guest" | "member" | "administrator" | "owner";
 
 /**
- * The id that a client gives to a request (the field `re`). Each direct answer carries the same id.
+ * The id that a client gives to a request (the field `re`). The response to the request carries the same id.
  */
 export type Re = number | string;
 
@@ -585,7 +604,7 @@ messages: Array<Message>,
  */
 more: boolean, 
 /**
- * `false` while the node is still indexing its log, so that a later search may find more.
+ * `false` while the node is still indexing its log. A later search may then find more matches.
  */
 indexed?: boolean, };
 
@@ -596,6 +615,10 @@ export type Room = { re?: Re, room: string, topic: string, private: boolean,
  * Whether this request created the room. If the user expected an existing room, the name is misspelt.
  */
 created?: boolean, 
+/**
+ * The number of days after which the room's messages are deleted; absent if they are kept for good.
+ */
+retention?: number, 
 /**
  * Users online in the room, across the whole cluster.
  */
@@ -609,13 +632,13 @@ users: Array<UserInfo>,
  */
 messages: Array<Message>, 
 /**
- * Edits and deletions that have reached this node before the messages that they change. The client applies them to
- * messages that it has from another node, and ignores the others.
+ * Edits and deletions that have reached this node before the messages that they change. The client applies an
+ * update if it already got the message from another node, and ignores the update otherwise.
  */
 updates?: Array<MessageUpdate>, 
 /**
- * Whether the room has further messages: older ones or, if the request had a `since`, newer ones. The client gets
- * them with `history`.
+ * Whether the room has more messages than this answer contains: older ones by default, newer ones if the request
+ * had a `since`. The client fetches them with `history`.
  */
 more: boolean, 
 /**
@@ -659,8 +682,8 @@ last: Ts,
  */
 unread: number, 
 /**
- * Whether this user has joined or read the room on any device, and has not left it since. On a new device, a client
- * opens these rooms too, because the user may miss them there.
+ * Whether this user has joined or read the room on any device, and has not left it since. On a new device, a
+ * client opens these rooms too, because the user probably expects to find them there.
  */
 visited?: boolean, 
 /**
@@ -669,8 +692,8 @@ visited?: boolean,
  */
 own?: boolean, 
 /**
- * The other user's most recent name. Present only if this is a direct conversation and `room` contains the user's
- * id instead of a name.
+ * Set only for a direct conversation whose `room` has the form `@=<id>`: the most recent name of the user with
+ * that id.
  */
 user?: string, };
 
@@ -710,13 +733,12 @@ role: Role,
  */
 token: string, node: string, 
 /**
- * If the client signed in with an invitation, these are the invitation's rooms, and the client joins them. If the
- * client is an app (a script with its own name), these are the rooms to which it may send.
+ * For a user who signed in with an invitation: the invitation's rooms, which the client then joins. For an app
+ * (bot): the rooms to which it may send.
  */
 rooms?: Array<string>, 
 /**
- * The user's name before the current one, if it is still reserved: other people may still use it to mention the
- * user.
+ * The user's previous name, if it is still reserved. Other people can still mention the user by that name.
  */
 former?: string, 
 /**
@@ -734,7 +756,8 @@ node: string, server: string, uptime_s: number, nodes: Array<NodeInfo>,
  */
 without_tls?: Array<string>, 
 /**
- * Full statistics, for administrators only: those of the node that answers, or of all nodes that it can reach.
+ * Full statistics, for administrators only. Depending on the request, they cover the answering node or all nodes
+ * that it can reach.
  */
 figures?: Array<NodeFigures>, };
 
@@ -744,8 +767,8 @@ figures?: Array<NodeFigures>, };
 export type Text = string;
 
 /**
- * A ticket: a code for signing in, or an invitation. Only the answer to the request that created the ticket contains
- * `ticket` and `url`.
+ * A ticket: a code for signing in, or an invitation. The fields `ticket` and `url` are set only in the answer that
+ * reports a newly created ticket.
  */
 export type TicketInfo = { re?: Re, 
 /**
@@ -758,11 +781,11 @@ for: string,
  */
 id?: string, ticket?: string, 
 /**
- * The link that opens the page with the ticket. Absent if the nodes do not know the page's address.
+ * A link that opens the chat's web page with this ticket. Absent if the nodes do not know the page's public URL.
  */
 url?: string, 
 /**
- * The user whom the ticket signs in, or who has sent the invitation.
+ * For a sign-in or password code: the user whom it signs in. For an invitation: the user who created it.
  */
 user?: string, expires: Ts, };
 
@@ -793,8 +816,8 @@ user: string, uid: Uid, on: boolean, };
 export type Uid = string;
 
 /**
- * A node that was connected in the last 30 days, and has not confirmed yet that it knows a decision, such as the
- * removal of a user.
+ * A node that has not yet confirmed receiving a decision, such as the removal of a user. Only nodes that were
+ * connected in the last 30 days are listed.
  */
 export type UnconfirmedNode = { name: string, 
 /**
@@ -821,7 +844,7 @@ reason: string, total: number, };
 
 export type UserListUpdate = { re?: Re, room: string, total: number, 
 /**
- * Users who have entered the room since the last `user_list_update`, or have another name or away state.
+ * Users who have entered the room, or changed their name or away state, since the last `user_list_update`.
  */
 joined?: Array<UserInfo>, 
 /**
@@ -838,18 +861,18 @@ users?: Array<UserInfo>,
 members?: Array<MemberInfo>, };
 
 /**
- * The visible name of a user: letters with their marks, digits, `_`, `-`, `.`, all in normalized form.
+ * The visible name of a user, in normalized form. It may contain letters, combining marks, digits, `_`, `-` and `.`.
  */
 export type UserName = string;
 
 /**
- * A user in a request: by name, or by id as `=k7q2m4`. An id still means the same user after somebody else has taken
- * the name.
+ * A reference to a user in a request: a name, or `=` and an id, as in `=k7q2m4`. An id keeps referring to the same
+ * user even if the name passes to somebody else.
  */
 export type UserRef = string;
 
 /**
- * Tells which events a node or a client has: for each log, the number of its last event there. No earlier event of
- * that log is missing.
+ * Says which events a node or a client has. It maps each log (`Origin`) to a sequence number, and covers all events of
+ * that log up to this number.
  */
 export type VersionVector = Record<string, number>;

@@ -137,6 +137,7 @@ const FRAME_CHECKS: FrameChecks<Exclude<Type, DeferredType>> = {
     topic: text,
     private: boolean,
     created: optional(boolean),
+    retention: optional(number),
     total: number,
     users: arrayOf(user),
     messages,
@@ -215,6 +216,7 @@ const FRAME_CHECKS: FrameChecks<Exclude<Type, DeferredType>> = {
   expelled: { room: text, now: optional(text) },
   successor: { room: text, write_to: text },
   password_replaced: { until: number },
+  retention: { re, room: optional(text), days: number, from: optional(number) },
 };
 
 /** Registers validators for more types of answers. `parseFrame` rejects a frame whose type has no validator. */

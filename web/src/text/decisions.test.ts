@@ -28,6 +28,7 @@ test("a decision is a sentence", () => {
     "close ops": "alice made #ops private",
     "add to the room": "alice added bob",
     "take out of the room": "alice took bob out",
+    "set messages in ops to be kept for 30 days": "alice set messages in ops to be kept for 30 days",
     "promote to captain": "alice: promote to captain, bob",
   };
   for (const [did, sentence] of Object.entries(sentences))

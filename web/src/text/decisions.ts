@@ -39,6 +39,8 @@ function describeChange(did: string, user: string): string | null {
     case "revoke a code":
       return "ended a code or an invitation";
   }
+  // The server words changes of settings in full, such as `set messages in ops to be kept for 30 days`.
+  if (did.startsWith("set ")) return did;
   // In an entry about a rename, `user` usually equals the new name, because the server always sends the user's current
   // name.
   const name = /^name (.*)$/.exec(did)?.[1];

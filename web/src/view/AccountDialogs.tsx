@@ -22,6 +22,7 @@ import { DeviceDialog, InviteDialog } from "./codeDialogs";
 import { useChat } from "./context";
 import { DevicesDialog } from "./DevicesDialog";
 import { FormerUserDialog } from "./FormerUserDialog";
+import { HookDialog } from "./HookDialog";
 import { NameDialog } from "./NameDialog";
 import { PasswordField } from "./PasswordField";
 
@@ -55,6 +56,9 @@ export function AccountDialogs(): JSX.Element {
       </Match>
       <Match when={state.overlay.kind === "app"}>
         <AppDialog />
+      </Match>
+      <Match when={state.overlay.kind === "hook" && state.overlay} keyed>
+        {(overlay) => <HookDialog name={overlay.name} room={overlay.room} />}
       </Match>
       <Match when={state.overlay.kind === "former_user"}>
         <FormerUserDialog />

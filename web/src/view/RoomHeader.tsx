@@ -1,4 +1,4 @@
-/** The header of the current room: its name, its topic and the connection status. */
+/** The header of the current room: its name, its topic, its retention and the connection status. */
 import { createSignal, Show, type JSX } from "solid-js";
 import { isDirect, isPrivate, titleOf, unreadCount, type Room } from "../machine/state";
 import { sanitizeLine } from "../text/sanitize";
@@ -19,7 +19,7 @@ export function RoomHeader(props: { room: Room }): JSX.Element {
   const unread = () =>
     state.rooms.some((room) => unreadCount(state, room) > 0 && room.name !== state.current);
   return (
-    <header class="flex h-14 flex-none items-center gap-2 border-b border-line px-2 sm:px-4">
+    <header class="flex min-h-14 flex-none items-center gap-2 border-b border-line px-2 py-0.5 sm:px-4">
       <button
         class="icon-button relative md:hidden"
         aria-label="Show rooms"
@@ -32,7 +32,7 @@ export function RoomHeader(props: { room: Room }): JSX.Element {
         </Show>
       </button>
       <div class="flex min-w-0 flex-1 flex-col sm:flex-row sm:items-baseline sm:gap-3">
-        <h1 class="remote min-w-0 max-w-full truncate text-[17px] leading-tight font-semibold sm:max-w-3/4 sm:flex-none">
+        <h1 class="remote min-w-0 max-w-full truncate text-[17px] leading-tight font-semibold sm:max-w-3/4">
           <span class="font-normal text-muted" aria-hidden="true">
             <RoomSign room={props.room.name} />
           </span>
@@ -90,13 +90,18 @@ function Topic(props: { room: Room }): JSX.Element {
       when={isEditing() && deferredParts()}
       keyed
       fallback={
-        <button
-          class="remote min-w-0 truncate rounded text-left text-sm text-muted hover:text-ink max-sm:text-xs"
-          title={props.room.topic === "" ? "Set a topic" : sanitizeLine(props.room.topic)}
-          onClick={() => setEditing(true)}
+        <div
+          class={`flex items-baseline gap-x-2 max-sm:flex-wrap sm:flex-1 ${props.room.retention > 0 ? "sm:min-w-40" : "min-w-0"}`}
         >
-          {props.room.topic === "" ? "Set a topic" : sanitizeLine(props.room.topic)}
-        </button>
+          <button
+            class="remote min-w-0 truncate rounded text-left text-sm text-muted hover:text-ink max-sm:text-xs"
+            title={props.room.topic === "" ? "Set a topic" : sanitizeLine(props.room.topic)}
+            onClick={() => setEditing(true)}
+          >
+            {props.room.topic === "" ? "Set a topic" : sanitizeLine(props.room.topic)}
+          </button>
+          {deferredParts()?.RetentionLabel(props)}
+        </div>
       }
     >
       {({ TopicField }) => <TopicField topic={props.room.topic} close={() => setEditing(false)} />}

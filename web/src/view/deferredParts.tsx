@@ -17,6 +17,7 @@ export { onListKey } from "./list/keyboard";
 export { JumpButtons } from "./JumpButtons";
 export { MessageActions } from "./MessageActions";
 export { Reactions } from "./Reactions";
+export { RetentionLabel } from "./RetentionLabel";
 export { RoomMenu, UserMenu } from "./MoreMenu";
 export { NoRoom } from "./NoRoom";
 export { NoticeRow } from "./NoticeRow";

@@ -1,0 +1,218 @@
+//! Tests how the client shows how long a room keeps its messages, and the commands `/retain` and `/hook`.
+
+use crossterm::event::KeyCode;
+use serde_json::{Value, json};
+
+use crate::client::Command;
+use crate::protocol::{ServerFrame, VersionVector};
+use crate::tui::event::{Effect, Event};
+use crate::tui::test_support::{MORNING, TestClient};
+
+/// 10:00 on the day of the tests, in microseconds.
+const IN_AN_HOUR: i64 = MORNING.0 + 3_600_000_000;
+
+fn in_lobby() -> TestClient {
+    TestClient::in_lobby(140, 24, Vec::new())
+}
+
+fn receive(alice: &mut TestClient, frame: &Value) {
+    alice.receive_frame(ServerFrame::decode(&frame.to_string()).unwrap());
+}
+
+/// Returns the notice that the lobby has a new limit.
+fn notice(days: u32) -> Value {
+    let mut notice = json!({"type": "retention", "room": "lobby", "days": days});
+    if days > 0 {
+        notice["from"] = json!(IN_AN_HOUR);
+    }
+    notice
+}
+
+/// Receives the response to joining a room that keeps its messages for 30 days.
+fn enter(alice: &mut TestClient, room: &str, topic: &str) {
+    let frame = json!({
+        "type": "room", "room": room, "topic": topic, "private": false, "retention": 30, "total": 1,
+        "users": [], "messages": [], "more": false, "since": {}, "read": {},
+    });
+    receive(alice, &frame);
+}
+
+/// Types a command, and returns the request that it sends, with its id.
+fn request(alice: &mut TestClient, line: &str) -> Option<(i64, Value)> {
+    alice.take_effects();
+    alice.submit(line);
+    let mut effects = alice.take_effects().into_iter();
+    effects.find_map(|effect| match effect {
+        Effect::Net(Command::Ask { re, frame }) => Some((re, serde_json::to_value(frame).unwrap())),
+        _ => None,
+    })
+}
+
+fn top_row(alice: &TestClient) -> String {
+    alice.screen().lines().next().unwrap().to_owned()
+}
+
+/// Returns the number of lines in the shown room that state a limit.
+fn statements(alice: &TestClient) -> usize {
+    let rows = alice.message_rows();
+    rows.iter().filter(|row| row.contains("are kept")).count()
+}
+
+#[test]
+fn the_limit_stands_beside_the_topic_and_follows_the_notices() {
+    let mut alice = in_lobby();
+    assert!(!top_row(&alice).contains("kept"));
+    receive(&mut alice, &notice(30));
+    assert!(top_row(&alice).contains("#lobby  deploys and tea · kept for 30 days"));
+    let line = "are kept for 30 days; older ones will be deleted from";
+    assert!(alice.screen().contains(line), "{}", alice.screen());
+    assert!(alice.screen().contains("2026-11-22 10:00"));
+    receive(&mut alice, &notice(30));
+    assert_eq!(statements(&alice), 1, "the limit has not changed");
+    receive(&mut alice, &notice(0));
+    assert!(!top_row(&alice).contains("kept"));
+    assert!(alice.screen().contains("in lobby are kept for good"));
+}
+
+#[test]
+fn a_limit_that_ended_while_the_client_was_offline_disappears() {
+    let mut alice = in_lobby();
+    receive(&mut alice, &notice(30));
+    alice.offline();
+    alice.online("n1");
+    alice.rejoin_lobby(VersionVector::new());
+    assert!(!top_row(&alice).contains("kept"));
+}
+
+#[test]
+fn a_narrow_screen_shortens_topic_and_name_to_show_the_limit() {
+    let long_name = "incidents-of-the-payment-team";
+    for (room, topic, row) in [
+        ("ops", "", "#ops  kept for 30 days"),
+        (
+            "ops",
+            "deploys, rollbacks and who is on call",
+            "#ops  deploys, roll… · kept for 30 days",
+        ),
+        (long_name, "tea", "#incidents-of-the-payment-te…  kept 30d"),
+    ] {
+        let mut alice = TestClient::in_lobby(40, 12, Vec::new());
+        alice.submit(&format!("/join {room}"));
+        enter(&mut alice, room, topic);
+        assert_eq!(top_row(&alice), row);
+        for columns in 0..40 {
+            alice.handle_event(Event::Resize(columns, 12));
+            alice.screen();
+        }
+    }
+}
+
+#[test]
+fn the_user_who_sets_a_limit_reads_it_once_and_learns_how_to_undo_it() {
+    for (line, room, undo) in [
+        ("/retain 30", Some("lobby"), "/retain forever before"),
+        ("/retain 30 everywhere", None, "/retain forever everywhere"),
+    ] {
+        for is_notice_first in [true, false] {
+            let mut alice = in_lobby();
+            let (re, sent) = request(&mut alice, line).unwrap();
+            assert_eq!((sent["room"].as_str(), &sent["days"]), (room, &json!(30)));
+            let mut answer = notice(30);
+            (answer["re"], answer["room"]) = (json!(re), json!(room));
+            let mut frames = [answer, notice(30)];
+            if is_notice_first {
+                frames.reverse();
+            }
+            for frame in &frames {
+                receive(&mut alice, frame);
+            }
+            assert_eq!(statements(&alice), 1, "{}", alice.screen());
+            assert!(alice.screen().contains(undo), "{}", alice.screen());
+            assert!(top_row(&alice).contains("kept for 30 days"));
+            receive(&mut alice, &notice(7));
+            assert_eq!(statements(&alice), 2, "somebody else has changed it");
+        }
+    }
+}
+
+#[test]
+fn a_room_cannot_keep_messages_longer_than_the_whole_chat() {
+    let mut alice = in_lobby();
+    let (re, sent) = request(&mut alice, "/retain forever").unwrap();
+    assert_eq!(sent["days"], 0);
+    let answer = json!({"type": "retention", "re": re, "room": "lobby", "days": 90});
+    receive(&mut alice, &answer);
+    assert!(alice.screen().contains("the whole chat is shorter"));
+}
+
+#[test]
+fn retain_without_days_only_asks() {
+    let mut alice = in_lobby();
+    let (re, sent) = request(&mut alice, "/retain").unwrap();
+    assert_eq!(sent, json!({"type": "retention", "room": "lobby"}));
+    let answer = json!({"type": "retention", "re": re, "room": "lobby", "days": 0});
+    receive(&mut alice, &answer);
+    assert!(alice.screen().contains("in lobby are kept for good"));
+}
+
+#[test]
+fn a_direct_conversation_has_the_limit_of_the_whole_chat() {
+    let mut alice = in_lobby();
+    alice.submit("/msg bob");
+    let (_, sent) = request(&mut alice, "/retain").unwrap();
+    assert_eq!(sent, json!({"type": "retention"}));
+    assert_eq!(request(&mut alice, "/retain 30"), None);
+    assert!(alice.screen().contains("the limit of the whole chat"));
+}
+
+#[test]
+fn a_refusal_is_shown_and_does_not_hide_the_next_notice() {
+    let mut alice = in_lobby();
+    let (re, _) = request(&mut alice, "/retain 30").unwrap();
+    let message = "only an administrator can do this";
+    let refusal = json!({"type": "error", "re": re, "code": "forbidden", "message": message});
+    receive(&mut alice, &refusal);
+    assert!(alice.screen().contains(message));
+    receive(&mut alice, &notice(7));
+    assert_eq!(statements(&alice), 1);
+}
+
+#[test]
+fn wrong_arguments_send_nothing_and_show_the_usage() {
+    for arguments in ["0", "-1", "1.5", "soon", "30 ops", "everywhere 30"] {
+        let mut alice = in_lobby();
+        let line = format!("/retain {arguments}");
+        assert_eq!(request(&mut alice, &line), None, "{line}");
+        assert!(alice.screen().contains("for how many days? /retain 30"));
+        assert_eq!(alice.state.composer().text(), line);
+    }
+}
+
+#[test]
+fn tab_completes_the_command_and_its_words() {
+    let mut alice = in_lobby();
+    for begun in ["/ret", "f", "e"] {
+        alice.type_text(begun);
+        alice.press(KeyCode::Tab);
+    }
+    assert_eq!(alice.state.composer().text(), "/retain forever everywhere ");
+}
+
+#[test]
+fn hook_shows_an_address_that_posts_to_the_shown_room() {
+    let mut alice = in_lobby();
+    let (re, sent) = request(&mut alice, "/hook grafana").unwrap();
+    assert_eq!(sent["name"], "grafana");
+    assert_eq!(sent["rooms"], json!(["lobby"]));
+    let url = "https://chat.example.org/hook/app_k7qf";
+    let answer =
+        json!({"type": "app", "re": re, "name": "grafana", "token": "app_k7qf", "url": url});
+    receive(&mut alice, &answer);
+    assert!(alice.screen().contains(url), "{}", alice.screen());
+    assert_eq!(request(&mut alice, "/hook"), None);
+    assert!(alice.screen().contains("under which name"));
+    alice.ctrl('u');
+    alice.submit("/msg bob");
+    assert_eq!(request(&mut alice, "/hook grafana"), None);
+    assert!(alice.screen().contains("posts to a room"));
+}

@@ -1,0 +1,96 @@
+// Tests how the page shows and sets how long a room keeps its messages, and how it makes an incoming webhook.
+
+import assert from "node:assert/strict";
+import { after, afterEach, before, test } from "node:test";
+
+import { join_as, say } from "./support/browser.mjs";
+import { account, complaints } from "./support/page-checks.mjs";
+import { article, enter, stage } from "./support/stack.mjs";
+
+const PHONE = { viewport: { width: 375, height: 667 }, hasTouch: true, isMobile: true };
+
+let chat;
+before(async () => (chat = await stage()));
+after(() => chat?.close());
+afterEach(() => Promise.all(chat.browser.contexts().map((context) => context.close())));
+
+const limit = (page, text = /^kept for/) => page.locator("header").getByText(text, { exact: true });
+const note = (page, text) => page.getByTestId("note").filter({ hasText: text });
+
+async function choose_password(page) {
+  await say(page, "/password");
+  await page.getByLabel("New password").fill("tea at four");
+  await page.keyboard.press("Enter");
+  await page.getByRole("dialog").getByText("is yours").waitFor();
+  await page.keyboard.press("Enter");
+  await page.getByRole("dialog").waitFor({ state: "detached" });
+}
+
+/** Checks that the header shows the whole limit, left of its buttons. */
+async function assert_readable(page) {
+  const label = await limit(page).boundingBox();
+  const search = await page.getByRole("button", { name: "Search messages" }).boundingBox();
+  assert.ok(label.x + label.width <= search.x, JSON.stringify({ label, search }));
+  assert.ok(await limit(page).evaluate((element) => element.scrollWidth <= element.clientWidth));
+}
+
+test("everybody in a room sees its limit, which an operator sets and an owner changes", async () => {
+  const room = "incidents-of-the-payment-team";
+  const olga = await join_as(chat.browser, chat.url, "olga");
+  const seen = complaints(olga);
+  await choose_password(olga);
+  chat.people("owner", "olga");
+  await enter(olga, room);
+  await say(olga, `/topic ${"deploys, rollbacks and who is on call; ".repeat(5)}`);
+  await olga.locator("header").getByText("deploys, rollbacks").waitFor();
+  assert.equal(await limit(olga).count(), 0);
+
+  chat.people("retain", "30", "--room", room);
+  await limit(olga, "kept for 30 days").waitFor();
+  await olga.getByText(`Messages in #${room} are kept for 30 days. Older ones will be deleted from`).waitFor();
+  for (const width of [640, 768, 1200]) {
+    await olga.setViewportSize({ width, height: 800 });
+    await assert_readable(olga);
+  }
+
+  const phone = await join_as(chat.browser, chat.url, "gustav", PHONE);
+  await say(phone, `/join ${room}`);
+  await limit(phone, "kept for 30 days").waitFor();
+  await assert_readable(phone);
+  await say(phone, "/retain 1");
+  await phone.getByText("set how long a room keeps messages").waitFor();
+
+  await say(olga, "/retain 7");
+  await note(olga, "To keep them, type /retain forever before then.").waitFor();
+  await limit(olga, "kept for 7 days").waitFor();
+  assert.equal(await olga.getByText("are kept for 7 days").count(), 1);
+  await limit(phone, "kept for 7 days").waitFor();
+  await say(olga, "/retain forever");
+  await limit(phone).waitFor({ state: "detached" });
+
+  await say(olga, "/retain 90 everywhere");
+  await note(olga, "Messages in this chat are kept for 90 days.").waitFor();
+  await limit(phone, "kept for 90 days").waitFor();
+  await account(olga, "Decisions");
+  await olga.getByRole("dialog").getByText(`olga set messages in ${room} to be kept for 7 days`).waitFor();
+  assert.deepEqual(seen, []);
+});
+
+test("/hook shows an address that posts to the open room", async () => {
+  const page = await join_as(chat.browser, chat.url, "sandra");
+  const dialog = page.getByRole("dialog");
+  await enter(page, "alerts");
+  await say(page, "/hook grafana");
+  await dialog.getByRole("alert").getByText("password").waitFor();
+  await page.keyboard.press("Escape");
+
+  await choose_password(page);
+  await say(page, "/hook grafana");
+  const address = await dialog.getByLabel("Address").inputValue();
+  assert.ok(address.startsWith(`${chat.url}hook/`), address);
+  const body = JSON.stringify({ text: "the disk is full" });
+  const response = await fetch(address, { method: "POST", headers: { "Content-Type": "application/json" }, body });
+  assert.equal(response.status, 200);
+  await page.keyboard.press("Escape");
+  await article(page, "the disk is full").waitFor();
+});
