@@ -15,6 +15,7 @@ mod export;
 mod export_format;
 mod how_to_run;
 mod identity;
+mod import;
 mod known_nodes;
 mod local_nodes;
 mod logging;
@@ -206,6 +207,7 @@ fn run_command(command: ChatCommand) -> Result<(), ExitError> {
             trust_authority(&export.person.ca);
             run_async(&export.common, "warn", export::run(&export))
         }
+        ChatCommand::Import(args) => run_async(&args.common, "warn", import::run(&args)),
         ChatCommand::People(command) => run_async(
             &command.shell().common,
             "warn",

@@ -8,9 +8,10 @@ use std::sync::Arc;
 
 use super::dispatch::random_uid;
 use super::shared::Shared;
+use super::store::{Reader, StoreError};
 use crate::protocol::control::{ImportCounts, ImportedEvent};
 use crate::protocol::limits::SINCE_ORIGINS_MAX;
-use crate::protocol::{Body, ErrorCode, Event, Origin, Refusal, Seq, Ts};
+use crate::protocol::{Body, ErrorCode, Event, Nonce, Origin, Refusal, Seq, Ts, Uid};
 
 /// No import begins once the chat has this many logs, because a version vector holds only twice as many.
 const ORIGINS_MAX: usize = SINCE_ORIGINS_MAX / 2;
@@ -117,7 +118,7 @@ async fn select_new(
             let count = usize::from(is_message);
             if event.ts > now {
                 counts.future += count;
-            } else if has_expired(&event) {
+            } else if has_expired(&event) || is_orphan(reader, &event, &seen)? {
                 counts.expired += count;
             } else if reader.contains(&event.uid, &event.nonce, &event.body)?
                 || !seen.insert((event.uid.clone(), event.nonce.clone(), is_message))
@@ -131,4 +132,17 @@ async fn select_new(
         Ok((new, counts))
     });
     Ok(selected.await?)
+}
+
+/// Returns whether the event changes a message that is neither stored nor among the `selected` events, for example
+/// because the message has expired. An edit would otherwise bring the expired text along.
+fn is_orphan(
+    reader: &Reader,
+    event: &ImportedEvent,
+    selected: &HashSet<(Uid, Nonce, bool)>,
+) -> Result<bool, StoreError> {
+    let (Body::Edit { id, .. } | Body::Delete { id } | Body::React { id, .. }) = &event.body else {
+        return Ok(false);
+    };
+    Ok(!selected.contains(&(id.uid(), id.nonce(), true)) && reader.message(id)?.is_none())
 }

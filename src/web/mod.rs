@@ -20,7 +20,7 @@ mod body;
 mod browser_name;
 pub mod config;
 mod health;
-mod hooks;
+pub(crate) mod hooks;
 mod http_error;
 mod link;
 mod metrics;

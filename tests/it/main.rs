@@ -15,6 +15,7 @@ mod backup;
 mod bridge_link;
 mod cli_commands;
 mod cli_export;
+mod cli_import;
 mod cli_send;
 mod cli_startup;
 mod client_keys;

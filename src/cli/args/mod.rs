@@ -5,6 +5,7 @@
 //! configuration file (`some-thing` in the table `[node]`). [`config_layers`](super::config_layers) adds them.
 
 mod backup;
+mod import;
 mod node;
 mod operator;
 mod people;
@@ -19,6 +20,7 @@ use std::path::PathBuf;
 use clap::{Args, Parser, Subcommand};
 
 pub use self::backup::{Backup, Restore};
+pub use self::import::{Import, ImportFormat};
 pub use self::node::Node;
 pub use self::operator::{Claim, Forward};
 pub use self::people::{PeopleCommand, Shell};
@@ -46,6 +48,7 @@ pub enum ChatCommand {
     Tail(Tail),
     Status(Status),
     Export(Export),
+    Import(Import),
     #[command(flatten)]
     People(PeopleCommand),
     Forward(Forward),

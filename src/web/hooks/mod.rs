@@ -6,7 +6,7 @@
 mod alerts;
 mod delivery;
 mod forges;
-mod slack;
+pub(crate) mod slack;
 #[cfg(test)]
 mod tests;
 

@@ -13,9 +13,11 @@ pub(super) fn notice(json: &Value) -> Option<Notice> {
     let is_slack = ["text", "attachments", "blocks"]
         .iter()
         .any(|key| json.get(key).is_some());
-    if !is_slack {
-        return None;
-    }
+    is_slack.then(|| Notice::new(message_markdown(json)))
+}
+
+/// Converts a message's text or blocks, followed by its attachments.
+pub(crate) fn message_markdown(json: &Value) -> String {
     let blocks = blocks(elements(json, "/blocks"));
     // If a message has blocks, Slack uses the field `text` only for notifications, so it is not shown here.
     let mut parts = match blocks.is_empty() {
@@ -24,7 +26,7 @@ pub(super) fn notice(json: &Value) -> Option<Notice> {
     };
     parts.extend(elements(json, "/attachments").iter().map(attachment));
     parts.retain(|part| !part.trim().is_empty());
-    Some(Notice::new(parts.join("\n")))
+    parts.join("\n")
 }
 
 fn attachment(json: &Value) -> String {
@@ -254,7 +256,7 @@ fn with_marks(text: &str) -> String {
 }
 
 /// Replaces shortcodes such as `:tada:` by their emoji.
-fn with_emoji(text: &str) -> String {
+pub(crate) fn with_emoji(text: &str) -> String {
     let mut result = String::with_capacity(text.len());
     let mut rest = text;
     while let Some((before, after)) = rest.split_once(':') {

@@ -1,0 +1,357 @@
+//! Tests `chat import` and `chat claim` with real nodes.
+
+use std::fs::{self, File};
+use std::io::Write;
+use std::path::{Path, PathBuf};
+
+use serde_json::{Value, json};
+use zip::ZipWriter;
+use zip::write::SimpleFileOptions;
+
+use crate::cluster::{history, linked_pair, wait_until};
+use crate::people_support::{PASSWORD, accepted, data, sign_in};
+use crate::programs::{ProgramOutput, Workspace, path_str};
+use crate::support::{Client, TestNode, texts};
+
+/// Runs `chat` for the node with this data folder. The node runs in the test's runtime, so this must not block it.
+async fn chat(space: &Workspace, data: &Path, arguments: &[&str]) -> ProgramOutput {
+    let mut command = space.command("chat", &[arguments, &["--data", path_str(data)]].concat());
+    let output = tokio::task::spawn_blocking(move || command.output().unwrap());
+    ProgramOutput::from_output(&output.await.unwrap())
+}
+
+async fn import(space: &Workspace, data: &Path, format: &str, file: &Path) -> String {
+    chat(space, data, &["import", format, path_str(file)])
+        .await
+        .assert_success()
+}
+
+/// Writes an export with an open channel, a private channel and a direct conversation, and with `more` files.
+fn slack_export(space: &Workspace, more: &[(&str, &str)]) -> PathBuf {
+    let files = [
+        (
+            "users.json",
+            r#"[{"id": "U1", "name": "ann"}, {"id": "U2", "name": "bob"}]"#,
+        ),
+        (
+            "channels.json",
+            r#"[{"id": "C1", "name": "ops", "topic": {"value": "on call", "last_set": 1600000000}}]"#,
+        ),
+        (
+            "groups.json",
+            r#"[{"id": "G1", "name": "leads", "members": ["U1", "U2"]}]"#,
+        ),
+        ("dms.json", r#"[{"id": "D1", "members": ["U1", "U2"]}]"#),
+        (
+            "ops/2023-11-14.json",
+            r#"[{"user": "U1", "ts": "1700000000.000100", "text": "the *disk* is full",
+                 "edited": {"ts": "1700000030.000000"}, "reactions": [{"name": "eyes", "users": ["U2"], "count": 1}]},
+                {"user": "U2", "ts": "1700000060.000200", "thread_ts": "1700000000.000100", "text": "freed, <@U1>"},
+                {"user": "U2", "ts": "1700000090.000000", "subtype": "channel_leave", "text": "left"}]"#,
+        ),
+        (
+            "leads/2023-11-14.json",
+            r#"[{"user": "U1", "ts": "1700000100.000000", "text": "secret plan"}]"#,
+        ),
+        (
+            "D1/2023-11-14.json",
+            r#"[{"user": "U2", "ts": "1700000200.000000", "text": "secret lunch"}]"#,
+        ),
+    ];
+    let path = space.path("slack.zip");
+    let mut zip = ZipWriter::new(File::create(&path).unwrap());
+    for (name, content) in files.iter().chain(more) {
+        zip.start_file(*name, SimpleFileOptions::default()).unwrap();
+        zip.write_all(content.as_bytes()).unwrap();
+    }
+    zip.finish().unwrap();
+    path
+}
+
+/// Returns the number of events in all logs of the node.
+fn stored_events(node: &TestNode) -> u64 {
+    node.node
+        .shared()
+        .store
+        .held()
+        .iter()
+        .map(|(_, seq)| seq)
+        .sum()
+}
+
+async fn page(client: &mut Client, room: &str) -> Value {
+    client
+        .request(json!({"type": "history", "room": room}))
+        .await
+}
+
+async fn listed_room(client: &mut Client, field: &str, value: &str) -> Value {
+    let list = client.request(json!({"type": "rooms"})).await;
+    let mut rooms = list["rooms"].as_array().unwrap().iter();
+    rooms.find(|room| room[field] == value).unwrap().clone()
+}
+
+async fn search(client: &mut Client, query: &str) -> Vec<String> {
+    let mut found = Value::Null;
+    wait_until("the index is complete", async || {
+        found = client
+            .request(json!({"type": "search", "query": query}))
+            .await;
+        found["type"] == "results" && found["indexed"].is_null()
+    })
+    .await;
+    texts(&found)
+}
+
+fn assert_contains(output: &str, parts: &[&str]) {
+    for part in parts {
+        assert!(output.contains(part), "{part:?} is not in:\n{output}");
+    }
+}
+
+#[tokio::test]
+async fn slack_history_reaches_every_node_with_its_times_and_notifies_nobody() {
+    let (space, (one, two)) = (Workspace::new(), linked_pair().await);
+    let mut near = one.user_in("near", "ops").await;
+    let mut far = two.user_in("far", "ops").await;
+    near.say("ops", "today").await;
+    for client in [&mut near, &mut far] {
+        let today = client.next("new_message").await;
+        let since = json!({today["origin"].as_str().unwrap(): today["seq"]});
+        accepted(
+            client,
+            json!({"type": "read", "room": "ops", "since": since}),
+        )
+        .await;
+    }
+
+    let folder = &one.node.shared().config.data;
+    let summary = import(&space, folder, "slack", &slack_export(&space, &[])).await;
+    assert_contains(
+        &summary,
+        &[
+            "open rooms: 1 (ops)",
+            "private rooms: 1",
+            "messages: 4 new",
+            "chat claim",
+        ],
+    );
+    assert!(!summary.contains("leads"), "{summary}");
+
+    for client in [&mut near, &mut far] {
+        wait_until("the history has arrived", async || {
+            history(client, "ops").await.len() == 3
+        })
+        .await;
+        let messages = history(client, "ops").await;
+        let (root, reply) = (&messages[0], &messages[1]);
+        assert_eq!(
+            (&root["from"], &root["text"]),
+            (&json!("ann"), &json!("the **disk** is full"))
+        );
+        assert_eq!(root["ts"], 1_700_000_000_000_100_i64);
+        assert_eq!(root["edited"], 1_700_000_030_000_000_i64);
+        assert_eq!(root["reactions"], json!({"👀": ["bob"]}));
+        assert_eq!(
+            (&reply["text"], &reply["reply_to"]),
+            (&json!("freed, @ann"), &root["id"])
+        );
+        assert!(
+            root["late"].is_null() && reply["late"].is_null(),
+            "{messages:?}"
+        );
+        assert_eq!(search(client, "freed").await, ["freed, @ann"]);
+
+        let ops = listed_room(client, "room", "ops").await;
+        assert_eq!(
+            (&ops["unread"], &ops["topic"]),
+            (&json!(0), &json!("on call"))
+        );
+        for frame in client.drain_frames().await {
+            let kind = frame["type"].as_str().unwrap();
+            assert!(
+                !["new_message", "message_update", "topic"].contains(&kind),
+                "{frame}"
+            );
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_dry_run_stores_nothing_and_later_runs_add_only_what_is_new() {
+    let (space, node) = (Workspace::new(), TestNode::start().await);
+    let export = slack_export(&space, &[]);
+    let dry_run = chat(
+        &space,
+        data(&node),
+        &["import", "slack", path_str(&export), "--dry-run"],
+    )
+    .await;
+    assert_contains(
+        &dry_run.assert_success(),
+        &[
+            "Will be imported",
+            "people: 2 new",
+            "messages: 4 new",
+            "joining and leaving: 1",
+        ],
+    );
+    assert_eq!(stored_events(&node), 0);
+    let people = chat(&space, data(&node), &["claim"]).await.assert_success();
+    assert_contains(&people, &["nobody was imported"]);
+
+    import(&space, data(&node), "slack", &export).await;
+    let stored = stored_events(&node);
+    let again = import(&space, data(&node), "slack", &export).await;
+    assert_contains(
+        &again,
+        &["people: 0 new, 2 already", "messages: 0 new, 4 already"],
+    );
+    assert_eq!(stored_events(&node), stored);
+
+    let day = r#"[{"user": "U1", "ts": "1700090000.000000", "text": "next day"}]"#;
+    let larger = slack_export(&space, &[("ops/2023-11-15.json", day)]);
+    let later = import(&space, data(&node), "slack", &larger).await;
+    assert_contains(&later, &["messages: 1 new, 4 already"]);
+    assert_eq!(stored_events(&node), stored + 1);
+    node.stop().await;
+}
+
+#[tokio::test]
+async fn private_history_opens_only_to_those_who_claim_its_people() {
+    let (space, node) = (Workspace::new(), TestNode::start().await);
+    let mut robert = node.user("robert").await;
+    let mut stranger = node.user("stranger").await;
+    import(&space, data(&node), "slack", &slack_export(&space, &[])).await;
+    assert_eq!(page(&mut robert, "&leads").await["code"], "no_such_room");
+    assert_eq!(search(&mut robert, "secret").await, [""; 0]);
+
+    let claimed = chat(&space, data(&node), &["claim", "ann", "--json"]).await;
+    let answer: Value = serde_json::from_str(&claimed.assert_success()).unwrap();
+    let mut ann = node.connect().await;
+    let code = &answer["ticket"]["ticket"];
+    let session = sign_in(&mut ann, json!({"ticket": code, "password": PASSWORD})).await;
+    assert_eq!(session["user"], "ann", "{session}");
+    ann.join("&leads").await;
+    assert_eq!(texts(&page(&mut ann, "&leads").await), ["secret plan"]);
+    // Nobody holds the name `bob`, so the conversation is listed by his id.
+    let with_bob = listed_room(&mut ann, "user", "bob").await;
+    let conversation = page(&mut ann, with_bob["room"].as_str().unwrap()).await;
+    assert_eq!(texts(&conversation), ["secret lunch"]);
+
+    chat(&space, data(&node), &["claim", "bob", "--by", "robert"])
+        .await
+        .assert_success();
+    robert.join("&leads").await;
+    assert_eq!(texts(&page(&mut robert, "&leads").await), ["secret plan"]);
+    assert_eq!(texts(&page(&mut robert, "@ann").await), ["secret lunch"]);
+
+    assert_eq!(page(&mut stranger, "&leads").await["code"], "no_such_room");
+    assert_eq!(texts(&page(&mut stranger, "@ann").await), [""; 0]);
+    assert_eq!(search(&mut stranger, "secret").await, [""; 0]);
+    node.stop().await;
+}
+
+#[tokio::test]
+async fn a_damaged_file_is_named_and_stores_nothing() {
+    let (space, node) = (Workspace::new(), TestNode::start().await);
+    let export = slack_export(&space, &[("ops/2023-11-15.json", "[\n{\"user\": ")]);
+    let arguments = ["import", "slack", path_str(&export)];
+    let refused = chat(&space, data(&node), &arguments).await;
+    refused.assert_error(
+        1,
+        &[
+            "slack.zip/ops/2023-11-15.json",
+            "line 2",
+            "nothing was imported",
+        ],
+    );
+
+    fs::write(&export, &fs::read(&export).unwrap()[..200]).unwrap();
+    let refused = chat(&space, data(&node), &arguments).await;
+    refused.assert_error(1, &["slack.zip", "not a complete ZIP file"]);
+    assert_eq!(stored_events(&node), 0);
+    let people = chat(&space, data(&node), &["claim"]).await.assert_success();
+    assert_contains(&people, &["nobody was imported"]);
+    node.stop().await;
+}
+
+#[tokio::test]
+async fn an_irc_log_that_grows_is_continued_in_order() {
+    let (space, node) = (Workspace::new(), TestNode::start().await);
+    let log = space.path("#ops.log");
+    // These lines fill more than two batches.
+    let lines = "10:00 <kim> again\n".repeat(2500);
+    let first = format!("--- Log opened Tue Jan 05 10:00:00 2021\n{lines}");
+    fs::write(&log, &first).unwrap();
+    assert_contains(
+        &import(&space, data(&node), "irc", &log).await,
+        &["messages: 2500 new"],
+    );
+    fs::write(&log, first + "10:00 <lee> enough\n").unwrap();
+    let summary = import(&space, data(&node), "irc", &log).await;
+    assert_contains(&summary, &["messages: 1 new, 2500 already"]);
+    let mut reader = node.user_in("reader", "ops").await;
+    assert_eq!(
+        texts(&page(&mut reader, "ops").await).last().unwrap(),
+        "enough"
+    );
+    node.stop().await;
+}
+
+#[tokio::test]
+async fn an_export_adds_nothing_to_its_own_chat_and_everything_to_another() {
+    let (space, node, other) = (
+        Workspace::new(),
+        TestNode::start().await,
+        TestNode::start().await,
+    );
+    let mut writer = node.user_in("writer", "ops").await;
+    let mut fan = node.user_in("fan", "ops").await;
+    let id = writer.say("ops", "teh plan").await["id"].clone();
+    accepted(
+        &mut writer,
+        json!({"type": "edit", "room": "ops", "id": id, "text": "the plan"}),
+    )
+    .await;
+    accepted(
+        &mut writer,
+        json!({"type": "topic", "room": "ops", "topic": "plans"}),
+    )
+    .await;
+    accepted(
+        &mut fan,
+        json!({"type": "react", "room": "ops", "id": id, "emoji": "👍"}),
+    )
+    .await;
+    let (address, file) = (node.node.listen.to_string(), space.path("export.jsonl"));
+    let export = async || {
+        let mut command =
+            space.command("chat", &["export", "--node", &address, "--format", "json"]);
+        let output = tokio::task::spawn_blocking(move || command.output().unwrap());
+        fs::write(
+            &file,
+            ProgramOutput::from_output(&output.await.unwrap()).assert_success(),
+        )
+        .unwrap();
+    };
+    export().await;
+
+    let stored = stored_events(&node);
+    let summary = import(&space, data(&node), "json", &file).await;
+    assert_contains(&summary, &["people: 0 new", "messages: 0 new, 1 already"]);
+    assert_eq!(stored_events(&node), stored);
+
+    import(&space, data(&other), "json", &file).await;
+    writer.say("ops", "later").await;
+    export().await;
+    let summary = import(&space, data(&other), "json", &file).await;
+    assert_contains(&summary, &["messages: 1 new, 1 already"]);
+    let copies = history(&mut other.user_in("reader", "ops").await, "ops").await;
+    let originals = history(&mut writer, "ops").await;
+    for field in ["id", "from", "ts", "text", "edited", "reactions"] {
+        assert_eq!(copies[0][field], originals[0][field], "{field}");
+    }
+    node.stop().await;
+    other.stop().await;
+}
