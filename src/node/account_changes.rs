@@ -359,6 +359,11 @@ impl Shared {
         lock(&self.failed_sign_ins).clear(name);
     }
 
+    /// Records that the node was too busy to check the password, so that the attempt does not count as a wrong one.
+    pub fn cancel_sign_in(&self, name: &NameKey) {
+        lock(&self.failed_sign_ins).cancel(name);
+    }
+
     /// Throttles guessing: waits if this address has just sent a wrong sign-in code or password. Call this before
     /// checking each code or password.
     ///

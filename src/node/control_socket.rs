@@ -12,7 +12,7 @@ use std::time::Duration;
 
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::{UnixListener, UnixStream};
-use tokio::time::timeout;
+use tokio::time::{sleep, timeout};
 
 use super::dispatch::{self, Actor, administrate};
 use super::forwarding::{self, Problems};
@@ -29,6 +29,9 @@ pub const FILE_NAME: &str = "control.sock";
 
 /// Maximum time for a client to send a request and get the answer.
 const REQUEST_MAX: Duration = Duration::from_secs(60);
+
+/// Pause after a failed `accept`, for example because the process has no file descriptor left.
+const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
 
 /// Opens the socket in the data folder. Replaces a socket file that an earlier run has left behind.
 ///
@@ -53,9 +56,11 @@ pub async fn run(shared: Arc<Shared>, listener: UnixListener, problems: Problems
             () = shared.stop.cancelled() => return,
             accepted = listener.accept() => accepted,
         };
-        if let Ok((stream, _)) = accepted
-            && is_own_user(&stream)
-        {
+        let Ok((stream, _)) = accepted else {
+            sleep(ACCEPT_PAUSE).await;
+            continue;
+        };
+        if is_own_user(&stream) {
             let connection = ControlConnection {
                 shared: Arc::clone(&shared),
                 problems: problems.clone(),
@@ -125,7 +130,10 @@ impl ControlConnection {
 
     async fn execute(&mut self, request: ControlRequest) -> Result<ControlAnswer, Refusal> {
         let shared = &self.shared;
-        shared.accounts.current().await;
+        let caught_up = shared.stop.run_until_cancelled(shared.accounts.current());
+        caught_up
+            .await
+            .ok_or_else(|| Refusal::new(ErrorCode::Unavailable, "the node is stopping"))?;
         Ok(match request {
             ControlRequest::ImportPeople { people, dry_run } => {
                 ControlAnswer::Imported(dispatch::import_people(shared, people, dry_run).await?)

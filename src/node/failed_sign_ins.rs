@@ -79,6 +79,13 @@ impl FailedSignIns {
         self.names.remove(name);
     }
 
+    /// Takes back an attempt whose password was never checked.
+    pub fn cancel(&mut self, name: &NameKey) {
+        if let Some(tries) = self.names.get_mut(name) {
+            tries.count = tries.count.saturating_sub(1);
+        }
+    }
+
     /// Removes half of the names, those with the fewest failed attempts, to make space for others.
     fn remove_smallest(&mut self) {
         let mut counts: Vec<u32> = self.names.values().map(|tries| tries.count).collect();
@@ -129,6 +136,15 @@ mod tests {
         failed.clear(&alice);
         assert_eq!(failed.begin(&alice, Ts(now)), Ok(()));
         assert_eq!(failed.begin(&alice, Ts(now)), Ok(()));
+    }
+
+    #[test]
+    fn attempts_that_were_never_checked_cause_no_wait() {
+        let (mut failed, alice) = (FailedSignIns::default(), key("alice"));
+        for _ in 0..3 * FREE_TRIES {
+            assert_eq!(failed.begin(&alice, Ts(0)), Ok(()));
+            failed.cancel(&alice);
+        }
     }
 
     #[test]

@@ -42,7 +42,7 @@ impl Import {
     ) -> Result<ImportCounts, Refusal> {
         shared.check_facts_possible()?;
         for event in &events {
-            if event.ts < self.arrived_ts || event.body.is_expired() {
+            if event.ts < self.arrived_ts || event.body.is_tombstone() {
                 return Err(Refusal::field(
                     "events",
                     "are out of order, or one is empty",

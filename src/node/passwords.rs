@@ -4,6 +4,7 @@
 use std::collections::HashMap;
 use std::net::IpAddr;
 use std::sync::{Arc, Mutex};
+use std::time::Duration;
 
 use argon2::password_hash::{
     PasswordHash as ParsedHash, PasswordHasher, PasswordVerifier, SaltString,
@@ -35,6 +36,9 @@ const SIGN_INS_WAITING_MAX: usize = 24;
 /// After a wrong password, the next sign-in waits this many times as long as the check took. So a flood of wrong
 /// passwords takes a sixth of a core at most, and hardly delays messages.
 const REST_FACTOR: u32 = 5;
+
+/// Time until the next sign-in if a client abandons its check: about as long as a check and the rest after it.
+const ABANDONED_REST: Duration = Duration::from_millis(180);
 
 /// Memory of one hash in KiB, and the number of passes, as the OWASP Password Storage Cheat Sheet recommends.
 const MEMORY_KIB: u32 = 19 * 1024;
@@ -114,12 +118,15 @@ impl Passwords {
         let mut next_sign_in = self.next_sign_in.lock().await;
         sleep_until(*next_sign_in).await;
         let began = Instant::now();
+        // This value stays if the client disconnects during the check, and the caller drops this future.
+        let earlier = std::mem::replace(&mut *next_sign_in, began + ABANDONED_REST);
         let found = self
             .run(waiting, move || find(&password, &hashes))
             .await??;
-        if found.is_none() {
-            *next_sign_in = Instant::now() + began.elapsed() * REST_FACTOR;
-        }
+        *next_sign_in = match found {
+            Some(_) => earlier,
+            None => Instant::now() + began.elapsed() * REST_FACTOR,
+        };
         Ok(found)
     }
 

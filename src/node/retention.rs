@@ -18,7 +18,7 @@ const SWEEP_INTERVAL: Duration = Duration::from_secs(60);
 /// limit. After this many microseconds, the limit applies anyway.
 const CONFIRMATION_MAX_US: i64 = 7 * 24 * 3600 * 1_000_000;
 
-/// Minimum time between two rebuilds of the search index. A rebuild takes about a minute for a million messages.
+/// Minimum time until the next rebuild of the search index. A rebuild takes about a minute for a million messages.
 const REBUILD_INTERVAL: Duration = Duration::from_secs(24 * 3600);
 
 impl Shared {
@@ -90,7 +90,9 @@ impl Shared {
         } = &*limit.fact;
         let is_confirmed = || {
             let fact: VersionVector = [(origin.clone(), *seq)].into_iter().collect();
-            self.replicator().nodes_missing_facts(&fact).is_empty()
+            let lacks_their_facts =
+                self.replicator().has_facts_of_peers(&self.accounts.held()) == Some(false);
+            self.replicator().nodes_missing_facts(&fact).is_empty() && !lacks_their_facts
         };
         limit.at_once
             || (now >= limit.begins() && (now.0 - ts.0 > CONFIRMATION_MAX_US || is_confirmed()))
@@ -108,7 +110,9 @@ pub async fn run(shared: Arc<Shared>) {
 async fn sweep_regularly(shared: &Shared) {
     // A limit may have ended while this node was down.
     shared.accounts.current().await;
-    let (mut is_index_outdated, mut rebuilt_at) = (false, None::<Instant>);
+    // The last run may have ended before it rebuilt the index.
+    let has_tombstones = shared.store.read(|reader| reader.has_tombstones()).await;
+    let (mut is_index_outdated, mut rebuilt_at) = (has_tombstones.unwrap_or(true), Instant::now());
     loop {
         let revision = shared.accounts.revision();
         match sweep(shared, revision).await {
@@ -119,9 +123,9 @@ async fn sweep_regularly(shared: &Shared) {
             }
             Err(error) => tracing::warn!(%error, "cannot delete expired messages"),
         }
-        if is_index_outdated && rebuilt_at.is_none_or(|at| at.elapsed() > REBUILD_INTERVAL) {
+        if is_index_outdated && rebuilt_at.elapsed() > REBUILD_INTERVAL {
             shared.store.rebuild_search();
-            (is_index_outdated, rebuilt_at) = (false, Some(Instant::now()));
+            (is_index_outdated, rebuilt_at) = (false, Instant::now());
         }
         let changed = shared.accounts.changed_since(revision);
         let _ = tokio::time::timeout(SWEEP_INTERVAL, changed).await;

@@ -49,14 +49,14 @@ pub enum Body {
 impl Body {
     /// Returns the body that replaces an expired event's content. The event itself stays, because a log has no gaps. No
     /// real message has an empty text.
-    pub(crate) fn expired() -> Body {
+    pub(crate) fn tombstone() -> Body {
         Body::Message {
             text: Text::stored(String::new()),
             reply_to: None,
         }
     }
 
-    pub(crate) fn is_expired(&self) -> bool {
+    pub(crate) fn is_tombstone(&self) -> bool {
         matches!(self, Body::Message { text, .. } if text.as_str().is_empty())
     }
 }

@@ -4,7 +4,8 @@ use std::path::Path;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use chat::node::Tuning;
+use chat::node::{Node, Tuning};
+use chat::protocol::{Origin, RoomKey};
 use ring::hmac;
 use serde_json::{Value, json};
 use tokio::io::{AsyncBufReadExt, AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, BufReader};
@@ -98,6 +99,27 @@ async fn forward_ops(data: &Path, url: &str, more: &[&str]) -> Vec<u8> {
         .assert_success();
     let secret = said.split(' ').next().unwrap().strip_prefix("whsec_");
     STANDARD.decode(secret.unwrap()).unwrap()
+}
+
+/// Waits until the node knows that the webhook is done with the message that was acknowledged by `sent`.
+async fn wait_for_marker(node: &Node, sent: &Value) {
+    let shared = node.shared();
+    wait_until("the marker covers the message", async || {
+        let webhook = shared
+            .accounts
+            .look(|accounts| accounts.forwards.first().cloned());
+        let Some((_, webhook)) = webhook else {
+            return false;
+        };
+        let room = RoomKey::Room(webhook.room);
+        let marker = shared
+            .store
+            .read(move |reader| reader.read_marker(&webhook.id, &room));
+        let covers =
+            |(origin, seq): (&Origin, u64)| sent["origin"] == origin.as_str() && sent["seq"] == seq;
+        marker.await.unwrap().iter().any(covers)
+    })
+    .await;
 }
 
 #[tokio::test]
@@ -196,6 +218,22 @@ async fn with_a_word_only_messages_that_begin_with_it_are_posted_but_not_the_bot
 }
 
 #[tokio::test]
+async fn another_word_keeps_the_secret_and_posts_no_earlier_message() {
+    let (node, receiver) = (TestNode::start().await, Receiver::start().await);
+    let mut alice = node.user_in("alice", "ops").await;
+    let key = forward_ops(data(&node), &receiver.url(), &["--word", "!deploy"]).await;
+    let skipped = alice.say("ops", "!release last week").await;
+    wait_for_marker(&node.node, &skipped).await;
+    assert_eq!(
+        forward_ops(data(&node), &receiver.url(), &["--word", "!release"]).await,
+        key
+    );
+    alice.say("ops", "!release today").await;
+    assert_eq!(receiver.answer_next(200).await, "!release today");
+    node.stop().await;
+}
+
+#[tokio::test]
 async fn an_address_of_this_machine_is_refused_unless_the_operator_names_it() {
     let (node, receiver) = (TestNode::start().await, Receiver::start().await);
     node.user_in("alice", "ops").await;
@@ -248,26 +286,7 @@ async fn another_node_takes_over_behind_the_last_delivery() {
     forward_ops(&one.node.shared().config.data, &receiver.url(), &[]).await;
     let said = bob.say("ops", "one").await;
     assert_eq!(receiver.answer_next(200).await, "one");
-    wait_until("n2 knows of the delivery", async || {
-        let shared = two.node.shared();
-        let id = shared.accounts.look(|accounts| {
-            accounts
-                .forwards
-                .first()
-                .map(|(_, webhook)| webhook.id.clone())
-        });
-        let Some(id) = id else { return false };
-        let room = "ops".to_owned().try_into().unwrap();
-        let marker = shared
-            .store
-            .read(move |reader| reader.read_marker(&id, &room))
-            .await
-            .unwrap();
-        marker
-            .iter()
-            .any(|(origin, seq)| said["origin"] == origin.as_str() && said["seq"] == seq)
-    })
-    .await;
+    wait_for_marker(&two.node, &said).await;
     let _stopped = one.stop().await;
     bob.say("ops", "two").await;
     assert_eq!(receiver.answer_next(200).await, "two");

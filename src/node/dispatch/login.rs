@@ -204,13 +204,15 @@ async fn check_password(
     }
     let key = name.key();
     shared.begin_sign_in(&key)?;
-    shared.wait_for_sign_in(from).await?;
+    let not_checked = |_: &Refusal| shared.cancel_sign_in(&key);
+    shared
+        .wait_for_sign_in(from)
+        .await
+        .inspect_err(not_checked)?;
     let candidates = shared.accounts.look(|accounts| accounts.candidates(&key));
     let hashes = candidates.iter().map(|(_, hash, _)| hash.clone()).collect();
-    let found = shared
-        .passwords
-        .find_for_sign_in(password, hashes, from)
-        .await?;
+    let checking = shared.passwords.find_for_sign_in(password, hashes, from);
+    let found = checking.await.inspect_err(not_checked)?;
     let Some((uid, _, password_at)) = found.and_then(|at| candidates.into_iter().nth(at)) else {
         shared.pause_sign_ins(from);
         return Err(Refusal::new(

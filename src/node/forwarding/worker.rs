@@ -22,7 +22,7 @@ const RETRY_MAX: Duration = Duration::from_secs(300);
 /// Another node takes over when the webhook's node has been unreachable for this long. A restart takes less.
 const TAKE_OVER_AFTER: Duration = Duration::from_secs(10);
 
-/// An idle task checks this often whether it is its turn.
+/// An idle task checks this often whether it is its turn, and records the messages that it has skipped.
 const TURN_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Time that a starting node gives its peers to report what they have delivered in its absence.
@@ -35,6 +35,8 @@ pub struct Worker {
     problems: Problems,
     /// The events that need no delivery any more.
     done: VersionVector,
+    /// When this task first skipped a message that the saved marker does not cover yet.
+    skipped_at: Option<Instant>,
     /// When the webhook's node was last reachable.
     node_seen: Instant,
     retry_pause: Duration,
@@ -49,6 +51,7 @@ impl Worker {
     ) -> Worker {
         Worker {
             done: webhook.since.clone(),
+            skipped_at: None,
             node_seen: Instant::now(),
             retry_pause: RETRY_MIN,
             shared,
@@ -100,6 +103,13 @@ impl Worker {
     /// Handles the room's next event, or waits for one. After a failed attempt, the next step reads the message from the
     /// log again, so that an edit or a deletion takes effect.
     async fn step(&mut self, destination: &Destination) -> Result<(), StoreError> {
+        if self
+            .skipped_at
+            .is_some_and(|at| at.elapsed() >= TURN_INTERVAL)
+        {
+            // Otherwise the skipped messages would be posted after a change of the webhook's word.
+            self.save_marker().await?;
+        }
         // Subscribes before reading the log, so that a later message ends the wait below.
         let entry = self
             .shared
@@ -146,6 +156,7 @@ impl Worker {
             return self.save_marker().await;
         }
         self.done = since;
+        self.skipped_at.get_or_insert_with(Instant::now);
         Ok(())
     }
 
@@ -186,14 +197,16 @@ impl Worker {
             .collect()
     }
 
-    async fn save_marker(&self) -> Result<(), StoreError> {
+    async fn save_marker(&mut self) -> Result<(), StoreError> {
         let rows = self.done.iter().map(|(origin, seq)| SoftRow::Read {
             uid: self.webhook.id.clone(),
             room: self.room(),
             origin: origin.clone(),
             seq,
         });
-        self.shared.store_rows(rows.collect()).await.map(|_| ())
+        self.shared.store_rows(rows.collect()).await?;
+        self.skipped_at = None;
+        Ok(())
     }
 
     async fn pause_after_failure(&mut self, reason: &str, asked: Option<Duration>) {

@@ -74,8 +74,7 @@ pub(super) fn read_message(
         text: None,
         reply_to,
         edited: None,
-        // Only an expired message has an empty text.
-        deleted: deleted == Some(true) || column(7)?.is_empty(),
+        deleted: deleted == Some(true),
         reactions: BTreeMap::new(),
         late: row.get::<_, Option<bool>>(9)?.unwrap_or(false),
         uid,

@@ -69,7 +69,7 @@ pub(super) fn insert_event(
 ) -> Result<(), StoreError> {
     let room_target;
     let (kind, target, text, active) = match &event.body {
-        body if body.is_expired() => (kind::EXPIRED, None, Some(""), None),
+        body if body.is_tombstone() => (kind::EXPIRED, None, Some(""), None),
         Body::Message { text, reply_to } => (
             kind::MESSAGE,
             reply_to.as_ref().map(MessageId::as_str),
@@ -149,7 +149,7 @@ pub(super) fn read_event(
             on: row.get(10)?,
         },
         kind::TOPIC => Body::Topic { topic: text()? },
-        kind::EXPIRED => Body::expired(),
+        kind::EXPIRED => Body::tombstone(),
         other => return Err(StoreError::Damaged(format!("an event of kind {other}"))),
     };
     let column = |at: usize| -> Result<&str, StoreError> {

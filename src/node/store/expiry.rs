@@ -12,6 +12,7 @@ use super::error::StoreError;
 use super::event_rows::{StoredPosition, kind};
 use super::interner::{Oid, Rid};
 use super::log::Log;
+use super::reader::Reader;
 use super::schema::{EXPIRY_VERSION, raise_version};
 use crate::protocol::{MessageId, RoomKey, Ts};
 
@@ -35,8 +36,18 @@ struct Candidate {
     position: StoredPosition,
     rid: Rid,
     kind: i64,
-    /// The id of the message that the event creates or changes; not a valid id for a topic.
+    /// The id of the message that the event creates or changes; not a valid id for a topic or a tombstone.
     message: String,
+}
+
+impl Reader {
+    /// Returns whether any event in the log has expired.
+    pub(crate) fn has_tombstones(&self) -> Result<bool, StoreError> {
+        let version: i64 = self
+            .conn()
+            .pragma_query_value(None, "user_version", |row| row.get(0))?;
+        Ok(version >= EXPIRY_VERSION)
+    }
 }
 
 impl Log {
@@ -73,7 +84,7 @@ impl Log {
                 continue;
             };
             for candidate in &candidates {
-                events += self.expire_event(candidate)?;
+                events += self.expire_event(candidate, cutoff)?;
             }
             self.conn
                 .prepare_cached("INSERT OR REPLACE INTO meta (key, value) VALUES (?1, ?2)")?
@@ -125,7 +136,8 @@ impl Log {
             }
             let kind = row.get(4)?;
             let message = match kind {
-                kind::MESSAGE | kind::EXPIRED => {
+                kind::EXPIRED => String::new(),
+                kind::MESSAGE => {
                     format!("{}.{}", row.get::<_, String>(5)?, row.get::<_, String>(6)?)
                 }
                 _ => row.get(7)?,
@@ -141,9 +153,8 @@ impl Log {
     }
 
     /// Deletes the message that the event creates or changes, with all its updates. Returns the number of events that
-    /// have lost their content. An update takes its message along, because a deleted message would otherwise reappear
-    /// if its deletion expired first.
-    fn expire_event(&self, event: &Candidate) -> Result<usize, StoreError> {
+    /// have lost their content.
+    fn expire_event(&self, event: &Candidate, cutoff: Ts) -> Result<usize, StoreError> {
         if matches!(event.kind, kind::TOPIC | kind::EXPIRED) {
             return Ok(0);
         }
@@ -151,8 +162,10 @@ impl Log {
         let (uid, nonce) = (id.uid(), id.nonce());
         let key = (uid.as_str(), nonce.as_str());
         let message = self.message_positions.position(&self.conn, key.0, key.1)?;
-        if message.is_some_and(|message| message.rid != event.rid) {
-            // The same id belongs to a message in another room, which this limit must not touch.
+        if message
+            .is_some_and(|message| message.rid != event.rid || message.position.ts >= cutoff.0)
+        {
+            // The message with this id is newer or in another room, so it stays, and so do its updates.
             return match event.kind {
                 kind::MESSAGE => self.overwrite(event.rid, event.position),
                 _ => Ok(0),

@@ -14,7 +14,7 @@ use super::event_rows::StoredPosition;
 use super::high_water_mark::HighWaterMark;
 use super::interner::{Interner, Oid, Rid};
 use super::merge::{self, Merge};
-use super::message_id_index::{MessagePosition, MessagePositions, is_in_timeline};
+use super::message_id_index::{MessagePosition, MessagePositions};
 use super::{device_rows, fact_rows, origin, registers};
 use crate::node::injected_faults::{InjectedFault, is_injected};
 use crate::protocol::limits::CLOCK_AHEAD_MAX_US;
@@ -323,9 +323,7 @@ impl Log {
         let Some(standing) = self.message_position(uid.as_str(), nonce.as_str())? else {
             return Ok(Err(StoreError::NoSuchMessage));
         };
-        if self.interner.rid(&self.conn, &event.room)? != Some(standing.rid)
-            || !is_in_timeline(&self.conn, standing)?
-        {
+        if self.interner.rid(&self.conn, &event.room)? != Some(standing.rid) {
             return Ok(Err(StoreError::NoSuchMessage));
         }
         if !matches!(event.body, Body::React { .. }) && uid != event.uid {

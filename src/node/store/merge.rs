@@ -49,7 +49,7 @@ impl Merge<'_> {
         event_rows::insert_event(self.conn, event, place, rid)?;
         self.message_positions.record_event(place);
         let outcome = match &event.body {
-            body if body.is_expired() => {
+            body if body.is_tombstone() => {
                 raise_version(self.conn, EXPIRY_VERSION)?;
                 Outcome::Hidden
             }

@@ -113,10 +113,11 @@ impl MessagePositions {
         uid: &str,
         nonce: &str,
     ) -> Result<Option<MessagePosition>, StoreError> {
-        match self.state.borrow().recent.get(&message_key(uid, nonce)) {
-            Some(standing) => Ok(Some(*standing)),
-            None => find_in_table(conn, uid, nonce),
-        }
+        let found = match self.state.borrow().recent.get(&message_key(uid, nonce)) {
+            Some(standing) => Some(*standing),
+            None => find_in_table(conn, uid, nonce)?,
+        };
+        unless_expired(conn, found)
     }
 
     /// Records the position of a message that the writer has just added or moved.
@@ -191,11 +192,7 @@ impl MessagePositions {
             state.catch_up(conn)?;
             self.is_current.set(true);
         }
-        // The cache may still list a message that has expired.
-        match state.recent.get(&message_key(uid, nonce)).copied() {
-            Some(standing) if is_in_timeline(conn, standing)? => Ok(Some(standing)),
-            Some(_) | None => Ok(None),
-        }
+        unless_expired(conn, state.recent.get(&message_key(uid, nonce)).copied())
     }
 
     /// For tests: sets the number of events at which a flush to the table begins, and makes its batches as small as
@@ -350,6 +347,18 @@ fn find_in_table(
         })
         .optional()?;
     Ok(found)
+}
+
+/// The cache and the table `identity` keep the positions of expired messages. This drops such a position, so that the id
+/// is free again, as it is on a node that has received only the tombstone.
+fn unless_expired(
+    conn: &Connection,
+    found: Option<MessagePosition>,
+) -> Result<Option<MessagePosition>, StoreError> {
+    match found {
+        Some(standing) if is_in_timeline(conn, standing)? => Ok(Some(standing)),
+        Some(_) | None => Ok(None),
+    }
 }
 
 /// Returns whether the table `timeline` has a message at this position. This is false for the old position of a message

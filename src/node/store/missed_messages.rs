@@ -125,7 +125,7 @@ impl Reader {
         let missed = |place: StoredPosition| -> Result<bool, StoreError> {
             let origin = self.origin(place.oid)?;
             let seq = place.seq as Seq;
-            Ok(!since.covers(&origin, seq) && up_to.covers(&origin, seq))
+            Ok(!since.covers(&origin, seq) && up_to.covers(&origin, seq) && !origin.is_of_import())
         };
         let (uid, nonce): (String, String) = self
             .conn()

@@ -316,7 +316,7 @@ impl Reader {
         }
         let (mut hasher, mut expired) = (blake3::Hasher::new(), blake3::Hasher::new());
         for event in events {
-            if event.body.is_expired() {
+            if event.body.is_tombstone() {
                 expired.update(&event.seq.to_le_bytes());
             }
             serde_json::to_writer(&mut hasher, &*event).map_err(StoreError::damaged("an event"))?;

@@ -64,6 +64,7 @@ impl WriteRequest {
             WriteRequest::Ingest(events, ..) => events.len(),
             WriteRequest::MergeSoft(rows, _) => rows.len(),
             WriteRequest::StoreFacts(facts, ..) => facts.len(),
+            // An expiry is much work, so no further request joins its transaction.
             WriteRequest::Expire(..) => BATCH_EVENTS_MAX,
             WriteRequest::Submit(..) | WriteRequest::BeginNewOrigin(_) | WriteRequest::Close(_) => {
                 1

@@ -50,13 +50,7 @@ pub(in crate::node) async fn import_people(
             changed.push(person);
         }
     }
-    for people in changed.chunks(PEOPLE_PER_FACT) {
-        let imported = |person: &ImportedPerson| Change::Imported {
-            person: person.clone(),
-        };
-        let changes = people.iter().map(imported).collect();
-        shared.decide(Author::Machine, "", changes).await?;
-    }
+    // The rooms come first, so that the next run completes an import that was interrupted.
     for person in &changed {
         if let Some(owner) = shared
             .accounts
@@ -64,6 +58,13 @@ pub(in crate::node) async fn import_people(
         {
             enter_rooms(shared, &owner, &person.rooms).await?;
         }
+    }
+    for people in changed.chunks(PEOPLE_PER_FACT) {
+        let imported = |person: &ImportedPerson| Change::Imported {
+            person: person.clone(),
+        };
+        let changes = people.iter().map(imported).collect();
+        shared.decide(Author::Machine, "", changes).await?;
     }
     Ok(counts)
 }
@@ -116,8 +117,9 @@ pub(in crate::node) async fn claim(
         successor: Some(owner.clone()),
         name: None,
     };
-    shared.decide(Author::Machine, "", vec![successor]).await?;
+    // The rooms come first, so that the operator can repeat a claim that was interrupted.
     enter_rooms(shared, &owner, &person.rooms).await?;
+    shared.decide(Author::Machine, "", vec![successor]).await?;
     Ok(ControlAnswer::Done)
 }
 

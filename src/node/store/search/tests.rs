@@ -504,3 +504,29 @@ async fn storing_does_not_wait_for_the_index() {
     holder.execute_batch("ROLLBACK").unwrap();
     assert_eq!(node.find("second").await.len(), 100);
 }
+
+#[tokio::test]
+async fn a_rebuilt_index_has_no_word_of_an_expired_message() {
+    let mut node = SearchTestStore::start("n1");
+    node.send("zanzibar").await;
+    let cutoff = node
+        .submit(room("lobby"), BOB, message_body("timbuktu"))
+        .await;
+    let wait_for_words = async |expected: [bool; 2]| {
+        let began = Instant::now();
+        loop {
+            let files = ["", "-wal"].map(|end| format!("{}{end}", index_file::INDEX_FILE));
+            let bytes = files.map(|file| fs::read(node.dir.path().join(file)).unwrap_or_default());
+            let text = String::from_utf8_lossy(&bytes.concat()).into_owned();
+            if ["zanzibar", "timbuktu"].map(|word| text.contains(word)) == expected {
+                return;
+            }
+            assert!(began.elapsed() < DEADLINE, "never {expected:?}");
+            tokio::time::sleep(Duration::from_millis(10)).await;
+        }
+    };
+    wait_for_words([true, true]).await;
+    node.store.expire(None, cutoff.place.ts).await.unwrap();
+    node.store.rebuild_search();
+    wait_for_words([false, true]).await;
+}

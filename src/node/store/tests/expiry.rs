@@ -139,3 +139,12 @@ async fn an_old_message_that_arrives_late_expires_too() {
     assert_eq!(two.expire_until_now(Some(lobby())).await, 1);
     assert_eq!(two.texts(), Vec::<String>::new());
 }
+
+#[tokio::test]
+async fn an_expired_message_can_be_stored_again() {
+    let mut node = TestStore::start("n1");
+    node.send("restored").await;
+    node.expire_until_now(None).await;
+    assert!(!node.send("restored").await.repeated);
+    assert_eq!(node.texts(), ["restored"]);
+}
