@@ -1,12 +1,13 @@
 // Tests how an owner readmits a guest who was signed out when the chat was closed: the "Who gets in" dialog leads to a
-// link for that guest.
+// link for that guest. Also tests the slash commands with which an owner removes somebody and closes the chat.
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 
-import { join_as, launch } from "./support/browser.mjs";
+import { join_as, launch, say } from "./support/browser.mjs";
 import { account } from "./support/page-checks.mjs";
 import { scripted } from "./support/scripted-server.mjs";
+import { stage } from "./support/stack.mjs";
 
 let browser;
 before(async () => (browser = await launch()));
@@ -40,4 +41,43 @@ test("an owner who has closed the chat finds how a former guest gets in again", 
     server.said.filter(({ type }) => type === "ticket").map((frame) => [frame.for, frame.user]),
     [["password", "=ulla23456789"]],
   );
+});
+
+test("an owner removes somebody, closes the chat and reads the audit log with slash commands", async (t) => {
+  const chat = await stage();
+  t.after(() => chat.close());
+  for (const name of ["bob", "gus"]) t.after((await chat.writer(name, "lobby")).close);
+  const olga = await join_as(chat.browser, chat.url, "olga");
+  const dialog = olga.getByRole("dialog");
+  const close_dialog = async () => {
+    await olga.keyboard.press("Escape");
+    await dialog.waitFor({ state: "detached" });
+  };
+  await say(olga, "/ban bob");
+  await olga.getByTestId("note").getByText("Only administrators remove people.").waitFor();
+  await say(olga, "/password");
+  await olga.getByLabel("New password").fill("tea at four");
+  await olga.keyboard.press("Enter");
+  await dialog.getByText("is yours").waitFor();
+  await close_dialog();
+  chat.people("owner", "olga");
+  // The menu has this item as soon as the page knows the new rank.
+  await account(olga, "Who gets in");
+  await dialog.waitFor();
+  await close_dialog();
+
+  await say(olga, "/ban bob advertising");
+  assert.equal(await dialog.getByLabel("Reason").inputValue(), "advertising");
+  await dialog.getByRole("button", { name: "Remove", exact: true }).click();
+  await dialog.getByText("bob is removed.").waitFor();
+  await close_dialog();
+
+  await say(olga, "/access closed gus");
+  assert.ok(await dialog.getByRole("checkbox", { name: /gus/ }).isChecked());
+  await dialog.getByRole("button", { name: "Close the chat" }).click();
+  await dialog.getByText("only these people may stay: gus").waitFor();
+  await close_dialog();
+
+  await say(olga, "/audit");
+  await dialog.getByText("advertising").waitFor();
 });

@@ -59,12 +59,18 @@ export function findPeople(people: KnownPerson[], typed: string): KnownPerson[] 
   return isKnown ? matches : [...matches, { name: query, uid: null, isHere: false }];
 }
 
+/** Returns the uid of the person whom one of the user's rooms lists under this name, as online or as a member. */
+export function listedUid({ rooms }: State, typed: string): string | undefined {
+  const listed = [...rooms.flatMap(({ users }) => [...users]), ...rooms.flatMap(({ members }) => members)];
+  return listed.find((person) => hasName(person, typed))?.uid;
+}
+
 /** Returns whether `typed` is this person's name, ignoring letter case and a leading `@`. */
 export function hasName({ name }: { name: string }, typed: string): boolean {
   return name.toLowerCase() === typed.trim().replace(/^@/, "").toLowerCase();
 }
 
 /** Returns the person in the form that requests use: `=` and the user's id or, if the id is unknown, the name. */
-export function userRef({ name, uid }: KnownPerson): string {
+export function userRef({ name, uid }: Pick<KnownPerson, "name" | "uid">): string {
   return uid === null ? name : `=${uid}`;
 }

@@ -2,6 +2,7 @@
 import { requestAnswer } from "./accountRequests";
 import { hasName } from "./knownPeople";
 import { canClose, isManager } from "./personActions";
+import { resolveUser } from "./personLookup";
 import { DEFAULT_ROOM, leaveRoom } from "./rooms";
 import { momentText } from "../text/time";
 import { roomNamed, warningNote, wordsOf } from "./commandParts";
@@ -96,24 +97,28 @@ export function unmute(context: UpdateContext, room: Room, argument: string): Co
 function mutePerson(context: UpdateContext, room: Room, typed: string, minutes: number, why: string): null {
   const name = typed.replace(/^@/, "");
   const place = isManager(context.state, room) ? { room: room.name } : {};
-  requestAnswer(context, { type: "mute", user: name, minutes, why, ...place }, (answer, context) => {
-    if (answer.type === "error") return context.showToast(answer.message, "warn");
-    const where = "room" in place ? ` in ${room.name}` : "";
-    context.showToast(
-      minutes === 0
-        ? `${name} can write again${where}.`
-        : `${name} can read, but not write${where}, until ${momentText(context.now + minutes * 60_000, context.now)}.`,
-    );
-  });
+  resolveUser(context, name, (user, context) =>
+    requestAnswer(context, { type: "mute", user, minutes, why, ...place }, (answer, context) => {
+      if (answer.type === "error") return context.showToast(answer.message, "warn");
+      const where = "room" in place ? ` in ${room.name}` : "";
+      context.showToast(
+        minutes === 0
+          ? `${name} can write again${where}.`
+          : `${name} can read, but not write${where}, until ${momentText(context.now + minutes * 60_000, context.now)}.`,
+      );
+    }),
+  );
   return null;
 }
 
 export function renamePerson(context: UpdateContext, _room: Room, argument: string): ComposerNote | null {
-  const [user, name, ...rest] = wordsOf(argument).map((word) => word.replace(/^@/, ""));
-  if (!user || !name || rest.length > 0) return warningNote("Who gets which name? /rename NAME NEWNAME");
-  requestAnswer(context, { type: "nick", name, user }, (answer, context) => {
-    if (answer.type === "error") context.showToast(answer.message, "warn");
-    else context.showToast(`${user} is called ${name} now.`);
-  });
+  const [oldName, name, ...rest] = wordsOf(argument).map((word) => word.replace(/^@/, ""));
+  if (!oldName || !name || rest.length > 0) return warningNote("Who gets which name? /rename NAME NEWNAME");
+  resolveUser(context, oldName, (user, context) =>
+    requestAnswer(context, { type: "nick", name, user }, (answer, context) => {
+      if (answer.type === "error") context.showToast(answer.message, "warn");
+      else context.showToast(`${oldName} is called ${name} now.`);
+    }),
+  );
   return null;
 }

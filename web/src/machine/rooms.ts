@@ -204,6 +204,8 @@ export function openRoom(context: UpdateContext, name: string): void {
     if (needsJoin) joinRoom(context, room);
     else if (room.hasNewer) requestNewest(context, room);
     if (isPrivate(room.name) && !needsJoin) requestPeople(context, room);
+    // The list of rooms shows whether the name has passed to another person.
+    if (isDirect(room.name)) refreshRooms(context);
   } else room.joined = true;
   state.otherRooms = state.otherRooms.filter((other) => other.name !== normalizedName);
   markRead(context, room);
@@ -326,6 +328,7 @@ export function onRooms(context: UpdateContext, entries: RoomInfo[]): void {
   if (hasOpened) saveJoined(context);
   state.needsConversations = false;
   state.hasRoomList = true;
+  state.formerConversations = entries.filter((entry) => entry.user);
   const listed = new Set(entries.map((entry) => entry.room));
   for (const mentionKey of state.lists.mentions) {
     const [name = ""] = mentionKey.split(" ");

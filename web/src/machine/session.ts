@@ -222,6 +222,8 @@ export function resetUser(state: State): void {
     current: "",
     drafts: initial.drafts,
     otherRooms: [],
+    formerConversations: [],
+    reportedPartners: [],
     hasRoomList: false,
     outbox: [],
     rareFrames: [],

@@ -3,13 +3,24 @@
  * the line and shows the problem. A doubled slash is an escape: `//help` sends the message `/help`.
  */
 import { requestAnswer } from "./accountRequests";
-import { clearDraft, sendTyping } from "./composer";
+import {
+  ban,
+  changeAccess,
+  changeRank,
+  openAppDialog,
+  resetPassword,
+  showAudit,
+  showPeople,
+  unban,
+} from "./administrationCommands";
+import { clearDraft, messageTextOf, sendTyping, submitDraft } from "./composer";
 import { goToNewest } from "./history";
 import { infoNote, roomNamed, warningNote } from "./commandParts";
 import { addToOutbox } from "./outbox";
 import { sortedPeople } from "./presence";
 import { toggleIgnore, toggleMute } from "./muting";
 import { retain } from "./retention";
+import { takeReusedNameWarning } from "./reusedNames";
 import { requestRoomRemoval } from "./roomRemoval";
 import {
   addPeople,
@@ -101,6 +112,44 @@ const COMMANDS: Command[] = [
     run: openDevicesDialog,
   },
   { names: ["invite"], arguments: "", help: "invite somebody, as an administrator", run: openInviteDialog },
+  { names: ["people"], arguments: "", help: "everybody in the chat, as an administrator", run: showPeople },
+  {
+    names: ["ban"],
+    arguments: "NAME [REASON]",
+    help: "remove somebody from the chat, as an administrator",
+    run: ban,
+  },
+  { names: ["unban"], arguments: "NAME", help: "let somebody in again, as an administrator", run: unban },
+  {
+    names: ["reset"],
+    arguments: "NAME",
+    help: "a link with which somebody chooses a new password, as an administrator",
+    run: resetPassword,
+  },
+  {
+    names: ["rank"],
+    arguments: "NAME RANK",
+    help: "make somebody administrator, or member again, as an owner",
+    run: changeRank,
+  },
+  {
+    names: ["access"],
+    arguments: "[open|closed]",
+    help: "let everybody in, or only people with a password, as an owner",
+    run: changeAccess,
+  },
+  {
+    names: ["audit"],
+    arguments: "",
+    help: "who decided what, as an administrator or manager",
+    run: showAudit,
+  },
+  {
+    names: ["app"],
+    arguments: "[NAME ROOMS]",
+    help: "a token with which a script sends to these rooms; /app NAME off ends it",
+    run: openAppDialog,
+  },
   {
     names: ["hook"],
     arguments: "NAME",
@@ -121,10 +170,18 @@ const UNLISTED_COMMANDS: Pick<Command, "names" | "run">[] = [
   { names: ["close"], run: closeRoom },
 ];
 
-/** Runs the slash command that the user has typed in the open room's composer. */
-export function runDraftCommand(context: UpdateContext, nonce: string): void {
+/** Submits what the user has typed in the open room's composer: an edit, a slash command or a message. */
+export function submitComposer(context: UpdateContext, nonce: string): void {
   const room = currentRoom(context.state);
   if (!room || !context.state.me) return;
+  if (room.draft.editing !== null) return submitDraft(context, nonce);
+  if (messageTextOf(room.draft.text) === null) return runDraftCommand(context, room, nonce);
+  const warning = takeReusedNameWarning(context.state, room.name);
+  if (warning) room.note = warning;
+  else submitDraft(context, nonce);
+}
+
+function runDraftCommand(context: UpdateContext, room: Room, nonce: string): void {
   room.note = runCommand(context, room, room.draft.text, nonce);
   // A command that failed stays in the composer, so that the user can correct it.
   if (room.note?.tone === "warn") return;
@@ -168,6 +225,8 @@ function message(context: UpdateContext, _room: Room, argument: string, nonce: s
   const lowerCaseName = `@${name}`.toLowerCase();
   const existing = context.state.rooms.find((room) => room.name.toLowerCase() === lowerCaseName);
   const roomName = existing?.name ?? `@${name}`;
+  const warning = text === "" ? null : takeReusedNameWarning(context.state, roomName);
+  if (warning) return warning;
   openRoom(context, roomName);
   if (text !== "") {
     const room = findRoom(context.state, roomName);
@@ -185,6 +244,8 @@ function sendAction(
   nonce: string,
 ): ComposerNote | null {
   if (argument === "") return warningNote("What do you do? /me TEXT");
+  const warning = takeReusedNameWarning(context.state, room.name);
+  if (warning) return warning;
   // The page would render `*.log*` literally, as a file pattern, and not in italics. So texts like `.log` are wrapped
   // in underscores, which also mean italics.
   const mark = /\*|^[/.]|[/$]$/.test(argument) ? "_" : "*";

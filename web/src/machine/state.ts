@@ -2,7 +2,7 @@
  * The complete state of the page. It is plain data, except for the `onAnswer` callbacks of some pending requests. The
  * views read the state; only the function `update` changes it.
  */
-import type { Frame, Limits, ServerFrame, WireMessage } from "../protocol/frames";
+import type { Frame, Limits, RoomInfo, ServerFrame, WireMessage } from "../protocol/frames";
 import { DEFAULT_LIMITS } from "../protocol/limits";
 import type { NotifySetting } from "./notifications";
 import type { PersonAction } from "./personActions";
@@ -212,11 +212,22 @@ export type Overlay =
   | { kind: "people"; filter: string }
   /**
    * Explains an action on a person, such as removing them from the chat, and performs it. If `room` is set, muting
-   * applies only to that private room. `back` is the overlay to show again when this dialog closes.
+   * applies only to that private room. `back` is the overlay to show again when this dialog closes. `why` prefills the
+   * reason.
    */
-  | { kind: "person_action"; action: PersonAction; person: CurrentUser; room?: string; back: Overlay }
-  /** Shows whether the chat is open or closed to guests, and lets an owner change this. */
-  | { kind: "access" }
+  | {
+      kind: "person_action";
+      action: PersonAction;
+      person: CurrentUser;
+      room?: string;
+      why?: string;
+      back: Overlay;
+    }
+  /**
+   * Shows whether the chat is open or closed to guests, and lets an owner change this. `keep` preselects, by name, the
+   * guests who may stay.
+   */
+  | { kind: "access"; keep?: string[] }
   /**
    * Shows the audit log of the administrators' actions, such as removing a user. If `room` is set, shows the actions of
    * that private room's managers instead.
@@ -242,8 +253,11 @@ export type Overlay =
   | { kind: "invite" }
   /** Lists the sign-in codes and invitations that are still valid. */
   | { kind: "codes" }
-  /** Creates a token with which a script can send messages. */
-  | { kind: "app" }
+  /**
+   * Creates a token with which a script can send messages. `name` and `rooms` prefill the form. If `revokes` is set, the
+   * button that ends the token has the focus.
+   */
+  | { kind: "app"; name?: string; rooms?: string[]; revokes?: boolean }
   /** Creates an incoming webhook that posts to `room` as `name`, and shows its address. */
   | { kind: "hook"; name: string; room: string }
   /** Asks the user whether to switch back to the guest account that they previously used in this browser. */
@@ -328,6 +342,10 @@ export interface State {
   drafts: Map<string, string>;
   /** Rooms on the server that this user has not joined. */
   otherRooms: { name: string; topic: string; total: number }[];
+  /** The direct conversations in the last list of rooms whose partners have lost their names to other users. */
+  formerConversations: RoomInfo[];
+  /** The uids of the conversation partners about whom the page has warned that their name has passed to somebody else. */
+  reportedPartners: string[];
   roomsRequestedAt: number;
   outbox: OutboxEntry[];
   pendingRequests: Record<string, PendingRequest>;
@@ -422,6 +440,8 @@ export function initialState(): State {
     current: "",
     drafts: new Map(),
     otherRooms: [],
+    formerConversations: [],
+    reportedPartners: [],
     roomsRequestedAt: 0,
     outbox: [],
     pendingRequests: {},

@@ -2,8 +2,7 @@
 import type { ClientFrame, Frame, WireMessage, ServerFrame } from "../protocol/frames";
 import { RESPONSE_TIMEOUT_MS } from "../protocol/limits";
 import { handleRareFrames } from "./rareFrames";
-import { runDraftCommand } from "./slashCommands";
-import { messageTextOf } from "./composer";
+import { submitComposer } from "./slashCommands";
 import type { Effect, Action } from "./actionTypes";
 import { findRoom, initialState, type OutboxEntry, type Message, type SavedState, type Room } from "./state";
 import { update } from "./update";
@@ -123,9 +122,7 @@ export class TestClient {
 
   submitText(text: string, nonce: string): void {
     this.dispatch({ type: "draft_changed", text });
-    if (messageTextOf(text) === null)
-      this.dispatch({ type: "run_handler", handler: (context) => runDraftCommand(context, nonce) });
-    else this.dispatch({ type: "submitted", nonce });
+    this.dispatch({ type: "run_handler", handler: (context) => submitComposer(context, nonce) });
   }
 
   outbox(): OutboxEntry[] {

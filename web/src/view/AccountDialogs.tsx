@@ -54,8 +54,8 @@ export function AccountDialogs(): JSX.Element {
       <Match when={state.overlay.kind === "codes"}>
         <CodesDialog />
       </Match>
-      <Match when={state.overlay.kind === "app"}>
-        <AppDialog />
+      <Match when={state.overlay.kind === "app" && state.overlay} keyed>
+        {(overlay) => <AppDialog overlay={overlay} />}
       </Match>
       <Match when={state.overlay.kind === "hook" && state.overlay} keyed>
         {(overlay) => <HookDialog name={overlay.name} room={overlay.room} />}

@@ -20,8 +20,8 @@ export function AdministrationDialogs(): JSX.Element {
       <Match when={state.overlay.kind === "person_action" && state.overlay} keyed>
         {(overlay) => <PersonActionDialog overlay={overlay} />}
       </Match>
-      <Match when={state.overlay.kind === "access"}>
-        <ChatAccessDialog />
+      <Match when={state.overlay.kind === "access" && state.overlay} keyed>
+        {(overlay) => <ChatAccessDialog keep={overlay.keep ?? []} />}
       </Match>
       <Match when={state.overlay.kind === "audit" && state.overlay} keyed>
         {(overlay) => <AuditDialog room={overlay.room} />}

@@ -1,13 +1,15 @@
 /** The dialog that creates a token with which a script can send messages to a room. */
 import { createEffect, createSignal, Show, type JSX } from "solid-js";
 import { copyText } from "../browser/clipboard";
-import { isDirect, isPrivate } from "../machine/state";
+import { isDirect, isPrivate, type Overlay } from "../machine/state";
 import { serverUrl } from "../transport/address";
 import { AccountDialog, MAIN_BUTTON, Problem, QUIET_BUTTON, useRequests } from "./accountParts";
 import { useChat } from "./context";
 
-export function AppDialog(): JSX.Element {
+export function AppDialog(props: { overlay: Extract<Overlay, { kind: "app" }> }): JSX.Element {
   const { state } = useChat();
+  const { name: typedName = "", rooms: typedRooms = [], revokes = false } = props.overlay;
+  const openRoom = isDirect(state.current) || isPrivate(state.current) ? "" : state.current;
   const { request, problem, isBusy } = useRequests();
   const [token, setToken] = createSignal("");
   const [ended, setEnded] = createSignal("");
@@ -59,7 +61,8 @@ export function AppDialog(): JSX.Element {
           class="field w-full px-3.5 py-2.5"
           placeholder="backup"
           required
-          autofocus
+          value={typedName}
+          autofocus={!revokes}
           autocomplete="off"
           autocapitalize="none"
           spellcheck={false}
@@ -76,7 +79,7 @@ export function AppDialog(): JSX.Element {
           autocomplete="off"
           autocapitalize="none"
           spellcheck={false}
-          value={isDirect(state.current) || isPrivate(state.current) ? "" : state.current}
+          value={typedRooms.join(" ") || openRoom}
         />
         <label class="mt-4 flex items-center gap-2 text-sm">
           <input ref={reads} type="checkbox" class="size-4" />
@@ -92,7 +95,7 @@ export function AppDialog(): JSX.Element {
           <button type="submit" class={MAIN_BUTTON} disabled={isBusy()}>
             Make a token
           </button>
-          <button type="button" class={QUIET_BUTTON} disabled={isBusy()} onClick={end}>
+          <button type="button" class={QUIET_BUTTON} autofocus={revokes} disabled={isBusy()} onClick={end}>
             Only end its token
           </button>
         </div>

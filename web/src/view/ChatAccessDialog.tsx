@@ -3,6 +3,7 @@
  * with a password or an invitation.
  */
 import { createSignal, onMount, Show, type JSX } from "solid-js";
+import { hasName } from "../machine/knownPeople";
 import type { Frame } from "../protocol/frames";
 import type { Access } from "../protocol/generated";
 import { sanitizeLine } from "../text/sanitize";
@@ -20,7 +21,7 @@ import { UnconfirmedNodes } from "./UnconfirmedNodes";
 
 type Answer = Frame<"access">;
 
-export function ChatAccessDialog(): JSX.Element {
+export function ChatAccessDialog(props: { keep: string[] }): JSX.Element {
   const { request, problem, isBusy } = useRequests();
   const [answer, setAnswer] = createSignal<Answer | null>(null);
   const load = async () => setAnswer(await request("access", { type: "access" }));
@@ -54,7 +55,12 @@ export function ChatAccessDialog(): JSX.Element {
               effect="Some servers do not know it yet, and go on as before:"
             />
             {current.access === "open" ? (
-              <CloseForm guests={current} isBusy={isBusy()} onClose={(keep) => change("closed", keep)} />
+              <CloseForm
+                guests={current}
+                keep={props.keep}
+                isBusy={isBusy()}
+                onClose={(keep) => change("closed", keep)}
+              />
             ) : (
               <OpenForm kept={current} isBusy={isBusy()} onOpen={() => change("open", [])} />
             )}
@@ -73,11 +79,14 @@ export function ChatAccessDialog(): JSX.Element {
 /** Asks which guests (people without a password) may stay when the owner closes the chat. */
 function CloseForm(props: {
   guests: Answer;
+  /** The names of the guests who are selected at first. */
+  keep: string[];
   isBusy: boolean;
   onClose: (keep: string[]) => void;
 }): JSX.Element {
-  const [kept, setKept] = createSignal<string[]>([]);
   const guests = props.guests.keep;
+  const named = guests.filter((guest) => props.keep.some((name) => hasName(guest, name)));
+  const [kept, setKept] = createSignal(named.map(({ uid }) => uid));
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
     props.onClose(kept().map((uid) => `=${uid}`));

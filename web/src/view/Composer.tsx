@@ -49,11 +49,12 @@ export function Composer(props: { room: Room }): JSX.Element {
     if (tooLong()) document.getElementById("send-parts")?.focus();
     if (cannotSend()) return;
     const { text, editing } = draft();
-    if (editing !== null || messageTextOf(text) !== null)
-      return dispatch({ type: "submitted", nonce: newNonce() });
     const parts = deferredParts();
     if (parts)
-      dispatch({ type: "run_handler", handler: (context) => parts.runDraftCommand(context, newNonce()) });
+      dispatch({ type: "run_handler", handler: (context) => parts.submitComposer(context, newNonce()) });
+    // Messages and edits can be sent before the deferred parts have loaded; commands cannot.
+    else if (editing !== null || messageTextOf(text) !== null)
+      dispatch({ type: "submitted", nonce: newNonce() });
     else dispatch({ type: "deferred_part_failed" });
   };
   const [trigger, setTrigger] = createSignal<Trigger | null>(null);

@@ -2,6 +2,7 @@
 import { createMemo, Show, type JSX } from "solid-js";
 import { newNonce } from "../browser/nonce";
 import { messageTextOf, sendTexts } from "../machine/composer";
+import { takeReusedNameWarning } from "../machine/reusedNames";
 import { currentRoom, type Room } from "../machine/state";
 import { countScalars } from "../text/countScalars";
 import { splitText } from "../text/splitText";
@@ -40,7 +41,9 @@ export function LongTextBar(props: { room: Room }): JSX.Element {
       type: "run_handler",
       handler: (context) => {
         const room = currentRoom(context.state);
-        if (room) sendTexts(context, room, texts, nonces);
+        if (!room) return;
+        room.note = takeReusedNameWarning(context.state, room.name);
+        if (!room.note) sendTexts(context, room, texts, nonces);
         context.addEffect({ type: "focus_composer" });
       },
     });

@@ -74,7 +74,7 @@ export function PeopleDialog(props: { filter: string }): JSX.Element {
 
 function PersonButton(props: { person: PersonInfo; filter: string }): JSX.Element {
   const { state } = useChat();
-  // `deferredParts` has loaded by now, because it contains the menu from which the user opened this dialog.
+  // `deferredParts` has loaded by now, because it contains the menu and the command that open this dialog.
   const PersonMenu = deferredParts()?.PersonMenu;
   if (!PersonMenu || props.person.uid === state.me?.uid) return null;
   return (

@@ -88,11 +88,11 @@ const MUTE_MINUTES: Partial<Record<PersonAction, number>> = {
 type PersonActionOverlay = Extract<Overlay, { kind: "person_action" }>;
 
 export function PersonActionDialog(props: { overlay: PersonActionOverlay }): JSX.Element {
-  const { action, person, room, back } = props.overlay;
+  const { action, person, room, why = "", back } = props.overlay;
   const name = sanitizeLine(person.name);
   if (action === "rename") return <NameDialog person={person} back={back} />;
   if (action !== "new_password") {
-    const change = { action, user: `=${person.uid}`, name, room, back, texts: TEXTS[action] };
+    const change = { action, user: `=${person.uid}`, name, room, why, back, texts: TEXTS[action] };
     return <ChangeDialog change={change} />;
   }
   return (
@@ -112,6 +112,8 @@ interface Change {
   name: string;
   /** The private room in which somebody is muted; without it, they are muted in all rooms. */
   room: string | undefined;
+  /** The initial text of the field for the reason. */
+  why: string;
   back: Overlay;
   texts: ActionTexts;
 }
@@ -156,6 +158,7 @@ function ChangeForm(props: { change: Change; onAnswer: (answer: Answer | null) =
           autofocus
           autocomplete="off"
           maxlength={200}
+          value={props.change.why}
         />
       </Show>
       <div class="mt-3">

@@ -8,7 +8,7 @@ import { skipQuotes, toPlainText } from "../text/plainText";
 import { MarkdownBlocks } from "./Markdown";
 
 export { handleRareFrames } from "../machine/rareFrames";
-export { runDraftCommand } from "../machine/slashCommands";
+export { submitComposer } from "../machine/slashCommands";
 export { showUnreadBadge } from "./badge";
 export { ComposerBars } from "./ComposerBars";
 export { copyMessages } from "./copyMessages";
