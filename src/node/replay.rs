@@ -163,9 +163,8 @@ impl ReplayTask {
     async fn prepare(&mut self) -> Result<Cursor, StoreError> {
         let to = self.shared.hub.now(&self.channel);
         let rooms = match &self.channel.key {
-            ChannelKey::Room(name) | ChannelKey::Private { room: name, .. } => {
-                vec![RoomKey::Room(name.clone())]
-            }
+            ChannelKey::Room(name) => vec![RoomKey::Room(name.clone())],
+            ChannelKey::Private(private) => vec![RoomKey::Room(private.room.clone())],
             ChannelKey::Personal(uid) => self.direct_rooms(uid.clone()).await?,
         };
         let held = VersionVector::clone(&self.held);
@@ -191,7 +190,7 @@ impl ReplayTask {
     fn is_visible(&self, room: &RoomKey) -> bool {
         match &self.channel.key {
             ChannelKey::Personal(uid) => self.shared.may_see(room, uid),
-            ChannelKey::Room(_) | ChannelKey::Private { .. } => true,
+            ChannelKey::Room(_) | ChannelKey::Private(_) => true,
         }
     }
 

@@ -69,8 +69,8 @@ impl Shared {
         Some(match self.visible_channel(room, uid)? {
             // A room that was created private is requested by its label, the name that this member sees. A room that
             // was made private later is still requested by its original name.
-            ChannelKey::Private { label, .. } if room.is_of_private_room() => {
-                RoomRef::Private(label)
+            ChannelKey::Private(private) if room.is_of_private_room() => {
+                RoomRef::Private(private.label.clone())
             }
             _ => RoomRef::Room(room.clone()),
         })
@@ -146,10 +146,7 @@ impl Shared {
         });
         match label {
             None => ChannelKey::Room(room.clone()),
-            Some(label) => ChannelKey::Private {
-                room: room.clone(),
-                label,
-            },
+            Some(label) => ChannelKey::private(room.clone(), label),
         }
     }
 
@@ -173,7 +170,7 @@ impl Shared {
     pub fn view_in(&self, key: &ChannelKey, room: &RoomKey) -> RoomView {
         match key {
             ChannelKey::Personal(uid) => self.view(room, uid),
-            ChannelKey::Room(_) | ChannelKey::Private { .. } => {
+            ChannelKey::Room(_) | ChannelKey::Private(_) => {
                 RoomView::named(key.room_label().unwrap_or_default())
             }
         }
@@ -210,10 +207,8 @@ impl Shared {
                 None => vec![ChannelKey::Room(name.clone())],
                 Some(private) => {
                     let labels = private.labels().into_iter();
-                    let channel = |label: &RoomName| ChannelKey::Private {
-                        room: name.clone(),
-                        label: label.clone(),
-                    };
+                    let channel =
+                        |label: &RoomName| ChannelKey::private(name.clone(), label.clone());
                     labels.map(channel).collect()
                 }
             });

@@ -58,7 +58,7 @@ impl BridgedChannels {
     pub fn insert(&mut self, slot: SubscriptionId, key: ChannelKey) -> &mut BridgedChannel {
         let carries = match &key {
             ChannelKey::Room(name) => self.new_room(name.clone()),
-            ChannelKey::Private { room, label } => self.new_room(room.with_label(label)),
+            ChannelKey::Private(private) => self.new_room(private.room.with_label(&private.label)),
             ChannelKey::Personal(_) => ChannelKind::Personal,
         };
         let heard = BridgedChannel {

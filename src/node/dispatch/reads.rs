@@ -226,7 +226,7 @@ pub(super) fn rooms(context: RequestContext) -> Handling {
             topic: room.topic,
             private: room_name(&room.room).is_none_or(|name| {
                 let channel = context.shared.channel_of(name, &user.uid);
-                matches!(channel, ChannelKey::Private { .. })
+                matches!(channel, ChannelKey::Private(_))
             }),
             last: room.last,
             unread,

@@ -87,7 +87,7 @@ fn enter_to_send(context: RequestContext, name: &RoomName) -> Handling {
         re: context.re,
         room: channel.room_label().unwrap_or_default(),
         topic: String::new(),
-        private: matches!(channel, ChannelKey::Private { .. }),
+        private: matches!(channel, ChannelKey::Private(_)),
         created: false,
         retention: None,
         total: 0,
@@ -148,7 +148,7 @@ pub(super) async fn enter(
     let frame = ServerFrame::Room(Box::new(server::Room {
         re: context.re,
         topic: room.topic,
-        private: matches!(channel, ChannelKey::Private { .. }),
+        private: matches!(channel, ChannelKey::Private(_)),
         created: room.created,
         retention: context.shared.retention_days(&name),
         total: people.total,

@@ -22,6 +22,8 @@ use std::collections::HashMap;
 use std::net::IpAddr;
 use std::sync::Arc;
 
+use smallvec::SmallVec;
+
 use super::facts::{FormerUsers, ImportedPeople};
 use super::presence::Presence;
 use super::tokens::{TOKEN_VALID_US, TokenUser};
@@ -52,7 +54,7 @@ const NUMBERS_TRIED: u32 = 98;
 #[derive(Debug, Default)]
 pub struct Names {
     users: HashMap<Uid, KnownUser>,
-    by_key: HashMap<NameKey, Vec<Uid>>,
+    by_key: HashMap<NameKey, SmallVec<[Uid; 1]>>,
     /// The reserved names and the members who have them. A member's former name is also reserved, for 90 days.
     reserved: HashMap<NameKey, Uid>,
     members: HashMap<Uid, UserName>,

@@ -2,6 +2,8 @@
 
 use std::collections::HashMap;
 
+use smallvec::SmallVec;
+
 use super::SessionId;
 use super::room_counts::RoomCounts;
 use crate::protocol::Uid;
@@ -16,7 +18,7 @@ pub(super) struct LocalSessions {
 #[derive(Debug)]
 struct LocalSession {
     uid: Uid,
-    rooms: Vec<RoomName>,
+    rooms: SmallVec<[RoomName; 1]>,
 }
 
 #[derive(Debug, Default)]
@@ -35,7 +37,7 @@ impl LocalSessions {
         }
         let session = LocalSession {
             uid: uid.clone(),
-            rooms: Vec::new(),
+            rooms: SmallVec::new(),
         };
         self.sessions.insert(id, session);
         let user = self.users.entry(uid.clone()).or_default();
@@ -78,7 +80,7 @@ impl LocalSessions {
 
     pub(super) fn rooms_of_session(&self, id: SessionId) -> Vec<RoomName> {
         let session = self.sessions.get(&id);
-        session.map_or_else(Vec::new, |session| session.rooms.clone())
+        session.map_or_else(Vec::new, |session| session.rooms.to_vec())
     }
 
     pub(super) fn user_of(&self, id: SessionId) -> Option<&Uid> {

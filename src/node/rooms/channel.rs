@@ -20,18 +20,31 @@ use crate::protocol::{RoomName, Uid, VersionVector};
 pub enum ChannelKey {
     /// The frames of a room that is not private. They are the same for all users in the room.
     Room(RoomName),
-    /// The frames of a private room, for the members who see this room under the name `label`.
-    Private { room: RoomName, label: RoomName },
+    /// The frames of a private room, for the members who see this room under the same label. The `Arc` keeps the key
+    /// small, because every session has several keys.
+    Private(Arc<LabelledRoom>),
     /// Frames for all sessions of one user: direct conversations, moved read markers, changed names, and notices about
     /// the user's account.
     Personal(Uid),
 }
 
+/// A private room, and the name under which some of its members see it.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct LabelledRoom {
+    pub room: RoomName,
+    pub label: RoomName,
+}
+
 impl ChannelKey {
+    pub fn private(room: RoomName, label: RoomName) -> ChannelKey {
+        ChannelKey::Private(Arc::new(LabelledRoom { room, label }))
+    }
+
     /// Returns the room of the channel; `None` for a user's own channel.
     pub fn room(&self) -> Option<&RoomName> {
         match self {
-            ChannelKey::Room(room) | ChannelKey::Private { room, .. } => Some(room),
+            ChannelKey::Room(room) => Some(room),
+            ChannelKey::Private(private) => Some(&private.room),
             ChannelKey::Personal(_) => None,
         }
     }
@@ -40,7 +53,7 @@ impl ChannelKey {
     pub fn room_label(&self) -> Option<String> {
         match self {
             ChannelKey::Room(room) => Some(room.to_string()),
-            ChannelKey::Private { label, .. } => Some(format!("{PRIVATE_PREFIX}{label}")),
+            ChannelKey::Private(private) => Some(format!("{PRIVATE_PREFIX}{}", private.label)),
             ChannelKey::Personal(_) => None,
         }
     }
@@ -51,7 +64,8 @@ impl ChannelKey {
 pub struct Channel {
     pub key: ChannelKey,
     ring: Mutex<Ring>,
-    subscribers: Mutex<Vec<Subscriber>>,
+    /// The first subscriber is stored inline, because every online user has a channel, and most have one device.
+    subscribers: Mutex<SmallVec<[Subscriber; 1]>>,
 }
 
 /// One connection that reads the channel. It belongs to a client, or to a web bridge.

@@ -125,7 +125,7 @@ impl Hub {
         let channel = self.find(&ChannelKey::Room(room.clone()));
         match channel.as_deref().map(|channel| &channel.key) {
             Some(ChannelKey::Room(shared)) => shared.clone(),
-            Some(ChannelKey::Private { .. } | ChannelKey::Personal(_)) | None => room.clone(),
+            Some(ChannelKey::Private(_) | ChannelKey::Personal(_)) | None => room.clone(),
         }
     }
 

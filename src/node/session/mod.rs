@@ -16,6 +16,8 @@ use std::net::{IpAddr, Ipv4Addr};
 use std::sync::atomic::{AtomicBool, AtomicU8, Ordering};
 use std::sync::{Arc, Mutex};
 
+use smallvec::SmallVec;
+
 pub use limits::{FLOOD_REFUSALS, FLOOD_WINDOW, Kind, Limits, Verdict};
 pub use response::{
     Answer, AnswerFuture, AnswerQueue, Effect, Handling, IN_FLIGHT_MAX, Identity, SignIn,
@@ -94,7 +96,7 @@ pub struct User {
     pub rights: Rights,
     pub knows_private_rooms: bool,
     /// The channels of the rooms that the session is in.
-    rooms: Mutex<Vec<ChannelKey>>,
+    rooms: Mutex<SmallVec<[ChannelKey; 1]>>,
     /// Guests who now use another account, and about whom the node has already told the client.
     known_former_users: Mutex<Vec<Uid>>,
 }
