@@ -56,6 +56,15 @@ test("an open conversation warns after another person has written in it under th
   expect(sentTexts(client)).toEqual([]);
 });
 
+test("/msg warns if the last partner has taken another name, and somebody else has the old one", () => {
+  const client = TestClient.inLobby([], { users: [{ name: "bob", uid: "newbob" }] });
+  openConversation(client, [wireMessage(1, { room: "@bob" })]);
+  client.receive({ type: "renamed", uid: "bob", from: "bob", to: "robert" });
+  client.submitText("/msg bob the plan", "n1");
+  expect(sentTexts(client)).toEqual([]);
+  expect(currentRoom(client.state)).toMatchObject({ name: "@robert", note: WARNING });
+});
+
 test("there is no warning if the user's last message has already gone to the new person", () => {
   const client = TestClient.inLobby();
   listFormerBob(client);

@@ -2,7 +2,7 @@
 import { warningNote } from "./commandParts";
 import { isSentBy } from "./composer";
 import { hasName, listedUid } from "./knownPeople";
-import { findRoom, isDirect, type ComposerNote, type Message, type State } from "./state";
+import { findRoom, isDirect, type ComposerNote, type Message, type Room, type State } from "./state";
 
 /**
  * Returns a warning if the name of the direct conversation `roomName` has passed to another person. The caller then
@@ -21,16 +21,27 @@ export function takeReusedNameWarning(state: State, roomName: string): ComposerN
 
 /** Returns the uids of the people with whom the user has talked under this name, and who have lost the name since. */
 function formerHolders(state: State, name: string): string[] {
-  const timeline = findRoom(state, `@${name}`)?.timeline;
-  const messages =
-    timeline?.filter((item): item is Message => item.kind === "message" && item.status === "sent") ?? [];
+  const messages = sentMessages(findRoom(state, `@${name}`));
   // If the user's last message here is newer than a former conversation, it has already gone to the new person.
   const writtenTs = messages.findLast((message) => isSentBy(message, state.me))?.ts ?? 0;
   const listed = state.formerConversations
     .filter(({ user = "", last }) => hasName({ name: user }, name) && last >= writtenTs)
     .map(({ room }) => room.slice("@=".length));
-  // The list of rooms can be out of date. The people in the rooms and the loaded messages show a change at once.
-  const authors = messages.filter(({ from }) => hasName({ name: from }, name)).map(({ uid }) => uid);
-  const holder = listedUid(state, name) ?? authors.at(-1);
+  // The list of rooms can be out of date, and says nothing about a partner who has taken another name. So also compares
+  // the authors of the loaded direct messages with the person who has the name now.
+  const isUnderName = ({ from }: Message) => hasName({ name: from }, name);
+  const holder = listedUid(state, name) ?? messages.findLast(isUnderName)?.uid;
+  if (holder === undefined) return listed;
+  const newer = state.rooms
+    .filter((room) => isDirect(room.name))
+    .flatMap(sentMessages)
+    .filter(({ ts }) => ts >= writtenTs);
+  const authors = [...messages, ...newer].filter(isUnderName).map(({ uid }) => uid);
   return [...listed, ...authors.filter((uid) => uid !== holder)];
+}
+
+function sentMessages(room: Room | undefined): Message[] {
+  return (
+    room?.timeline.filter((item): item is Message => item.kind === "message" && item.status === "sent") ?? []
+  );
 }

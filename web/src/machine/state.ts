@@ -254,8 +254,8 @@ export type Overlay =
   /** Lists the sign-in codes and invitations that are still valid. */
   | { kind: "codes" }
   /**
-   * Creates a token with which a script can send messages. `name` and `rooms` prefill the form. If `revokes` is set, the
-   * button that ends the token has the focus.
+   * Creates a token with which a script can send messages. `name` and `rooms` prefill the form. If `revokes` is set,
+   * the button that ends the token has the focus.
    */
   | { kind: "app"; name?: string; rooms?: string[]; revokes?: boolean }
   /** Creates an incoming webhook that posts to `room` as `name`, and shows its address. */
@@ -344,7 +344,7 @@ export interface State {
   otherRooms: { name: string; topic: string; total: number }[];
   /** The direct conversations in the last list of rooms whose partners have lost their names to other users. */
   formerConversations: RoomInfo[];
-  /** The uids of the conversation partners about whom the page has warned that their name has passed to somebody else. */
+  /** The uids of the conversation partners whose loss of their name the page has already reported to the user. */
   reportedPartners: string[];
   roomsRequestedAt: number;
   outbox: OutboxEntry[];
