@@ -5,13 +5,12 @@ use std::time::{Duration, Instant};
 
 use chat::node::Tuning;
 use chat::protocol::bridge::{Auth, Challenge, Hello, LINK_SESSIONS_MAX, LinkNonce, Ready};
-use chat::protocol::cluster_secret::Secret;
 use serde_json::{Value, json};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 
-use crate::support::{DEADLINE, TestNode};
+use crate::support::{DEADLINE, TestNode, test_secret};
 
 /// A connection that claims to come from a web bridge.
 struct Link {
@@ -35,7 +34,7 @@ impl Link {
     }
 
     async fn open_as(node: &TestNode, secret: u8, name: &str) -> (Link, Value) {
-        let secret = Secret::new(&[secret; 32]).unwrap();
+        let secret = test_secret(secret);
         let mut link = Link::connect(node).await;
         let hello = Hello::new(name, LinkNonce::new([7; 16]));
         link.send(&serde_json::to_string(&hello).unwrap()).await;

@@ -5,7 +5,6 @@ use std::sync::Arc;
 
 use chat::client::{Client, ClientEvent, Options};
 use chat::node::Tuning;
-use chat::protocol::cluster_secret::Secret;
 use chat::protocol::{ServerFrame, UserName};
 use chat::starttls::ClusterKey;
 use serde_json::{Value, json};
@@ -17,18 +16,18 @@ use tokio_rustls::TlsAcceptor;
 
 use crate::programs::{ProgramOutput, Workspace};
 use crate::remote_machine::{Relay, RemoteMachine};
-use crate::support::{DEADLINE, TestNode};
+use crate::support::{DEADLINE, TestNode, test_secret};
 
 async fn node_on(machine: &RemoteMachine, secret: u8) -> TestNode {
     let change = |config: &mut chat::node::Config| {
         config.listen = (machine.here, 0).into();
-        config.secret = Secret::new(&[secret; 32]).unwrap();
+        config.secret = test_secret(secret);
     };
     TestNode::start_with(change, Tuning::default()).await
 }
 
 fn key(secret: u8) -> ClusterKey {
-    ClusterKey::new(&Secret::new(&[secret; 32]).unwrap()).unwrap()
+    ClusterKey::new(&test_secret(secret)).unwrap()
 }
 
 /// Runs `chat send` through the relay, which forwards the connection to a node. Deletes the list of known nodes first,
@@ -93,8 +92,8 @@ async fn a_changed_secret_signs_nobody_out_while_the_nodes_name_the_former_one()
     send(&space, &relay, "before").await.assert_success();
     node.stop().await;
 
-    let new = Secret::new(&[b'n'; 32]).unwrap();
-    let new = new.replacing(Secret::new(&[b's'; 32]).unwrap());
+    let new = test_secret(b'n');
+    let new = new.replacing(test_secret(b's'));
     let change = |config: &mut chat::node::Config| {
         config.listen = (machine.here, 0).into();
         config.secret = new;

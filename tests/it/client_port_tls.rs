@@ -6,7 +6,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use chat::node::Tuning;
-use chat::protocol::cluster_secret::Secret;
 use chat::starttls::{self, ClusterKey};
 use chat::web::Bridge;
 use serde_json::{Value, json};
@@ -16,7 +15,7 @@ use tokio::time::{sleep, timeout};
 use tokio_rustls::TlsAcceptor;
 
 use crate::remote_machine::{Relay, RemoteMachine};
-use crate::support::{Client, DEADLINE, TestNode, config, texts};
+use crate::support::{Client, DEADLINE, TestNode, config, test_secret, texts};
 use crate::web_support::{Browser, bridge_to, bridge_with, get, post};
 
 /// Connects, and returns the connection with the node's greeting.
@@ -213,7 +212,7 @@ async fn nobody_on_the_way_reads_the_link_of_a_bridge() {
     bridge.stop().await;
 
     let foreign = bridge_with(&[node.node.listen], |config| {
-        config.secret = Secret::new(&[b'x'; 32]).unwrap();
+        config.secret = test_secret(b'x');
     })
     .await;
     let says_why = async {
@@ -237,7 +236,7 @@ async fn a_bridge_says_nothing_to_a_node_that_shows_another_key() {
         return;
     };
     let foreign = TestNode::start_with(
-        |config| config.secret = Secret::new(&[b'x'; 32]).unwrap(),
+        |config| config.secret = test_secret(b'x'),
         Tuning::default(),
     )
     .await;

@@ -6,12 +6,11 @@ use std::time::Duration;
 
 use chat::node::config::PeerPort;
 use chat::node::{Config, Node, StartError, Tuning};
-use chat::protocol::cluster_secret::Secret;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use tokio::time::{sleep, timeout};
 
-use crate::support::{self, Client, DEADLINE};
+use crate::support::{self, Client, DEADLINE, test_secret};
 
 /// Port 0, for which the system chooses a free port.
 const ANY_PORT: SocketAddr =
@@ -130,7 +129,7 @@ fn config(folder: &TempDir, name: &str, secret: u8, peer: SocketAddr, join: Vec<
         }),
         join,
         data: folder.path().join("data"),
-        secret: Secret::new(&[secret; 32]).unwrap(),
+        secret: test_secret(secret),
         ..support::config(folder)
     }
 }

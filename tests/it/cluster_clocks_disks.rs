@@ -7,12 +7,11 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use chat::node::config::PeerPort;
 use chat::node::{Node, Tuning};
-use chat::protocol::cluster_secret::Secret;
 use serde_json::json;
 use tempfile::TempDir;
 
 use crate::cluster::wait_until;
-use crate::support::{Client, config, texts};
+use crate::support::{Client, config, test_secret, texts};
 
 const HOUR_US: i64 = 3_600_000_000;
 
@@ -44,7 +43,7 @@ impl Machine {
     async fn start(&self, join: &[&Node]) -> Node {
         let mut config = config(&self.folder);
         config.name = self.name.to_owned();
-        config.secret = Secret::new(&[b's'; 32]).unwrap();
+        config.secret = test_secret(b's');
         config.join = join
             .iter()
             .map(|node| node.peer.unwrap().to_string())

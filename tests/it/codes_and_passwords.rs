@@ -2,7 +2,6 @@
 
 use chat::node::Node;
 use chat::protocol::accounts::APP_TOKEN_PREFIX;
-use chat::protocol::cluster_secret::Secret;
 use serde_json::{Value, json};
 
 use crate::cluster::{cut_link, linked_pair, wait_until};
@@ -11,7 +10,7 @@ use crate::people_support::{
     DAY_US, MINUTE_US, PASSWORD, accepted, data, mend, node_in_the_past, ranked, sign_in,
 };
 use crate::programs::{Workspace, path_str};
-use crate::support::{Client, TestNode, config};
+use crate::support::{Client, TestNode, config, test_secret};
 use crate::web_support::{Browser, bridge_behind_proxy};
 
 #[tokio::test]
@@ -142,7 +141,7 @@ async fn codes_and_apps_go_on_after_a_change_of_the_secret() {
     let TestNode { node, folder } = node;
     node.stop().await;
     let mut changed = config(&folder);
-    changed.secret = Secret::new(&[b'n'; 32]).unwrap().replacing(changed.secret);
+    changed.secret = test_secret(b'n').replacing(changed.secret);
     let node = Node::start(changed).await.unwrap();
     for (claim, user) in [
         (json!({"token": app}), "cron"),

@@ -17,7 +17,7 @@ use tokio::net::TcpStream;
 use tokio::time::timeout;
 
 use crate::cluster::wait_until;
-use crate::support::{Client, DEADLINE};
+use crate::support::{Client, DEADLINE, test_secret_text};
 
 /// A running `chat-node`; killed when dropped.
 struct Process {
@@ -42,7 +42,7 @@ impl Process {
             ])
             .args(["--rate", "0", "--ready-fd", "1", "--data"])
             .arg(data)
-            .env("CHAT_SECRET_KEY", "s".repeat(32))
+            .env("CHAT_SECRET_KEY", test_secret_text(b's'))
             .env("XDG_CONFIG_HOME", folder)
             .env("XDG_DATA_HOME", folder)
             .stdout(Stdio::piped())

@@ -25,6 +25,21 @@ pub struct TestNode {
     pub folder: TempDir,
 }
 
+/// Returns a cluster secret that only the calling test has. Different letters give different secrets.
+///
+/// Tests run at the same time, and the port of a stopped node may go to a node of another test. With a shared secret,
+/// the nodes of the two tests would form one cluster.
+pub fn test_secret(letter: u8) -> Secret {
+    Secret::new(test_secret_text(letter).as_bytes()).unwrap()
+}
+
+/// Returns [`test_secret`] as a text, for a node in another process.
+pub fn test_secret_text(letter: u8) -> String {
+    // Every test has a thread of its own.
+    let test = std::thread::current().id();
+    format!("{}-{test:?}", char::from(letter).to_string().repeat(32))
+}
+
 pub fn config(folder: &TempDir) -> Config {
     Config {
         name: "n1".to_owned(),
@@ -34,7 +49,7 @@ pub fn config(folder: &TempDir) -> Config {
         data: folder.path().join("n1"),
         marks: folder.path().join("marks"),
         copies: 2,
-        secret: Secret::new(&[b's'; 32]).unwrap(),
+        secret: test_secret(b's'),
         rate: 0,
     }
 }

@@ -6,7 +6,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 
-use crate::support::DEADLINE;
+use crate::support::{DEADLINE, test_secret};
 use crate::web_support::{
     Browser, PollSession, bridge_to, bridge_with, get, node_and_bridge, post, request, send_raw,
 };
@@ -461,7 +461,7 @@ async fn without_a_node_the_bridge_answers_requests_with_unavailable() {
 async fn a_bridge_with_another_secret_is_refused_and_says_so() {
     let (node, bridge) = node_and_bridge().await;
     let stranger = bridge_with(&[node.node.listen], |config| {
-        config.secret = chat::protocol::cluster_secret::Secret::new(&[b'x'; 32]).unwrap();
+        config.secret = test_secret(b'x');
     })
     .await;
     let refused = async {

@@ -4,7 +4,6 @@
 use std::collections::VecDeque;
 use std::net::SocketAddr;
 
-use chat::protocol::cluster_secret::Secret;
 use chat::web::{Bridge, Config, Options, Tuning};
 use futures_util::{SinkExt, StreamExt};
 use serde_json::{Value, json};
@@ -15,7 +14,7 @@ use tokio_tungstenite::tungstenite::client::IntoClientRequest;
 use tokio_tungstenite::tungstenite::{Error, Message};
 use tokio_tungstenite::{MaybeTlsStream, WebSocketStream, connect_async};
 
-use crate::support::{DEADLINE, TestNode};
+use crate::support::{DEADLINE, TestNode, test_secret};
 
 pub async fn bridge_to(nodes: &[SocketAddr]) -> Bridge {
     bridge_with(nodes, |_| {}).await
@@ -51,7 +50,7 @@ pub fn config(nodes: &[SocketAddr]) -> Config {
         listen: SocketAddr::from(([127, 0, 0, 1], 0)),
         nodes: nodes.iter().map(SocketAddr::to_string).collect(),
         origins: Vec::new(),
-        secret: Secret::new(&[b's'; 32]).unwrap(),
+        secret: test_secret(b's'),
         tls: None,
     }
 }
