@@ -257,7 +257,7 @@ fn ticket_lines(ticket: &TicketInfo, time: impl Fn(Ts) -> String) -> Vec<String>
         ],
         "invite" => vec![
             format!("{code} is an invitation, valid until {until}"),
-            "type it on the sign-in page, with a name and a new password".to_owned(),
+            format!("type it on the sign-in page, or /code {code} in a terminal"),
         ],
         _ => {
             let user = ticket.user.as_deref().unwrap_or("the person");

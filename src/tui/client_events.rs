@@ -84,12 +84,9 @@ fn connected(state: &mut State, session: Session, key: Option<String>) -> Vec<Ef
     let former = former_user::session_opened(state, &session);
     let away = state.me.as_ref().is_some_and(|me| me.away);
     let renamed = state.me.as_ref().is_some_and(|me| me.name != session.user);
-    if state.me.as_ref().is_some_and(|me| me.uid != session.uid) {
-        state.is_new_device = true;
-        // The new session belongs to another user, so clear the previous user's read markers.
-        for room in &mut state.rooms {
-            (room.read, room.marker_unconfirmed) = (VersionVector::new(), false);
-        }
+    let is_other_user = state.me.as_ref().is_some_and(|me| me.uid != session.uid);
+    if is_other_user {
+        forget_previous_user(state);
     }
     state.me = Some(Me {
         name: session.user.clone(),
@@ -155,6 +152,9 @@ fn connected(state: &mut State, session: Session, key: Option<String>) -> Vec<Ef
     // them from the read markers.
     effects.extend(read_marker::resend_markers(state, another));
     effects.push(state.send_request(PendingRequest::Rooms, ClientFrame::Rooms));
+    if is_other_user {
+        effects.extend(membership::retry_refused(state));
+    }
     for room in &session.rooms {
         effects.extend(membership::enter(state, room));
     }
@@ -165,6 +165,14 @@ fn connected(state: &mut State, session: Session, key: Option<String>) -> Vec<Ef
         ));
     }
     effects
+}
+
+/// Clears the read markers, because the new session belongs to another user.
+fn forget_previous_user(state: &mut State) {
+    state.is_new_device = true;
+    for room in &mut state.rooms {
+        (room.read, room.marker_unconfirmed) = (VersionVector::new(), false);
+    }
 }
 
 fn disconnected(state: &mut State, link: ConnectionState) {

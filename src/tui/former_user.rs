@@ -171,8 +171,15 @@ pub fn accepted(state: &mut State) {
 
 /// Tells the user that the node has refused to move the direct conversations that the user had as a guest.
 pub fn refused(state: &mut State, error: &ErrorFrame) {
-    if let Some(guest) = &state.former.saved {
-        let text = format!("{} keeps the conversations: {}", guest.name, error.message);
+    if let (Some(guest), Some(me)) = (&state.former.saved, &state.me) {
+        // The refusal is news only to somebody who has conversations to lose.
+        let text = match state.rooms.iter().any(Room::is_direct) {
+            true => format!(
+                "you are {} now, without your earlier conversations as {}: {}",
+                me.name, guest.name, error.message
+            ),
+            false => format!("you are {} now", me.name),
+        };
         state.flash_news(text);
     }
 }

@@ -46,6 +46,17 @@ pub fn enter(state: &mut State, room: &RoomRef) -> Vec<Effect> {
     effects
 }
 
+/// Requests to join the rooms that the node has refused, because the user has signed in as somebody else.
+pub fn retry_refused(state: &mut State) -> Vec<Effect> {
+    let is_refused = |room: &&mut Room| room.membership == Membership::Refused;
+    let retry = |room: &mut Room| {
+        let name = RoomRef::parse(&room.name).ok()?;
+        Some(join(room, &name))
+    };
+    let refused = state.rooms.iter_mut().filter(is_refused);
+    refused.filter_map(retry).collect()
+}
+
 /// Requests to join the room and to get its newest messages.
 pub fn join(room: &mut Room, name: &RoomRef) -> Effect {
     room.membership = Membership::Joining;

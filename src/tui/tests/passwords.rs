@@ -13,7 +13,7 @@ use crate::protocol::accounts::{
 };
 use crate::protocol::password::Password;
 use crate::protocol::server::{ErrorFrame, ServerFrame, Session};
-use crate::protocol::{ClientFrame, ErrorCode, Re, Refusal, UserName};
+use crate::protocol::{ClientFrame, ErrorCode, Re, Refusal, RoomRef, UserName};
 use crate::tui::event::Effect;
 use crate::tui::state::Overlay;
 use crate::tui::test_support::{MORNING, TestClient};
@@ -443,4 +443,19 @@ fn the_way_back_to_a_former_user_ends_after_30_days() {
             "{days}"
         );
     }
+}
+
+#[test]
+fn a_room_that_was_refused_is_joined_again_after_signing_in_as_somebody_else() {
+    let mut guest = TestClient::in_lobby(80, 20, Vec::new());
+    let lobby = RoomRef::parse("lobby").unwrap();
+    let closed = Refusal::new(ErrorCode::Forbidden, "this chat is closed");
+    guest.client_event(ClientEvent::JoinRefused {
+        room: lobby.clone(),
+        error: ErrorFrame::new(None, closed),
+    });
+    guest.take_effects();
+    guest.online_as("zoe", "n1");
+    let joins_lobby = |effect: &Effect| matches!(effect, Effect::Net(Command::Join { room, .. }) if *room == lobby);
+    assert!(guest.take_effects().iter().any(joins_lobby));
 }
