@@ -32,7 +32,7 @@ pub(super) async fn run(args: &Export) -> Result<(), ExitError> {
         Err(ExportError::Chat(error)) => Err(error),
         Ok(messages) => {
             let rooms = rooms.len();
-            print_notice(PROGRAM, &format!("{messages} messages of {rooms} rooms"));
+            print_notice(PROGRAM, &format!("rooms: {rooms}, messages: {messages}"));
             Ok(())
         }
     }

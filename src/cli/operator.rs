@@ -99,5 +99,6 @@ fn person_line(person: &ImportedPersonInfo) -> String {
         Some(owner) => format!("claimed by {owner}"),
         None => "not claimed".to_owned(),
     };
-    format!("{:<20} ={}  {state}", person.name.as_str(), person.uid)
+    let (name, imported) = (person.name.as_str(), local_time(person.imported_at));
+    format!("{name:<20} ={}  imported {imported}  {state}", person.uid)
 }

@@ -165,7 +165,8 @@ impl ScriptClient {
             }
             ClientEvent::NameRefused { error, .. } if error.code == ErrorCode::BadPassword => {
                 return Err(failure(format!(
-                    "{}; a script needs a token: chat app NAME --room ROOM makes one for --token-file",
+                    "{}; give the --name of somebody who has signed in here with chat-tui. chat send and chat tail also \
+                     take a token: chat app NAME --room ROOM makes one for --token-file",
                     error.message
                 )));
             }

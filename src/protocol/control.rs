@@ -96,6 +96,8 @@ pub struct ImportedPersonInfo {
     pub name: UserName,
     /// The current name of the user who has claimed this person.
     pub claimed_by: Option<UserName>,
+    /// When the first import brought this person. It tells namesakes from different imports apart.
+    pub imported_at: Ts,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -245,6 +245,10 @@ async fn private_history_opens_only_to_those_who_claim_its_people() {
     robert.join("&leads").await;
     assert_eq!(texts(&page(&mut robert, "&leads").await), ["secret plan"]);
     assert_eq!(texts(&page(&mut robert, "@ann").await), ["secret lunch"]);
+    let audit = chat(&space, data(&node), &["audit"]).await.assert_success();
+    assert_contains(&audit, &["set robert as the owner of the imported bob"]);
+    let people = chat(&space, data(&node), &["claim"]).await.assert_success();
+    assert_contains(&people, &["  imported 20", "claimed by robert"]);
 
     assert_eq!(page(&mut stranger, "&leads").await["code"], "no_such_room");
     assert_eq!(texts(&page(&mut stranger, "@ann").await), [""; 0]);
@@ -273,6 +277,16 @@ async fn a_damaged_file_is_named_and_stores_nothing() {
     assert_eq!(stored_events(&node), 0);
     let people = chat(&space, data(&node), &["claim"]).await.assert_success();
     assert_contains(&people, &["nobody was imported"]);
+    node.stop().await;
+}
+
+#[tokio::test]
+async fn a_file_without_messages_is_an_error() {
+    let (space, node) = (Workspace::new(), TestNode::start().await);
+    let notes = space.path("notes.txt");
+    fs::write(&notes, "buy milk\n").unwrap();
+    let refused = chat(&space, data(&node), &["import", "irc", path_str(&notes)]).await;
+    refused.assert_error(1, &["no message that can be imported", "--room"]);
     node.stop().await;
 }
 

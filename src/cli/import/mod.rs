@@ -28,6 +28,9 @@ use super::exit_error::{ExitError, failure, usage_error};
 pub(super) async fn run(args: &Import) -> Result<(), ExitError> {
     check_options(args)?;
     let mut history = read(args).map_err(failure)?.into_history();
+    if history.events.is_empty() {
+        return Err(failure(summary::nothing_found(&history)));
+    }
     let mut known = 0;
     if args.source == ImportFormat::Json {
         // This format lacks the ids of edits, reactions, topics and private rooms, so the node cannot recognize them.

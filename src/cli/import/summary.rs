@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::history::History;
+use super::history::{History, Skipped};
 use super::upload::Counts;
 use crate::protocol::control::ImportCounts;
 use crate::protocol::text::clean;
@@ -41,6 +41,19 @@ pub(super) fn format(history: &History, counts: &Counts, dry_run: bool) -> Strin
         section(wording.skipped, &skipped_lines(history, counts.messages)),
     ];
     format!("{}{}\n", sections.concat(), wording.next_step)
+}
+
+/// Explains why files without any usable message cannot be imported.
+pub(super) fn nothing_found(history: &History) -> String {
+    let skipped = skipped_lines(history, ImportCounts::default());
+    let mut text = "the files have no message that can be imported".to_owned();
+    if !skipped.is_empty() {
+        text += &format!("; left out: {}", skipped.join("; "));
+    }
+    if history.skipped.contains_key(&Skipped::OtherLogs) {
+        text += ". For a single log with another name, give --room";
+    }
+    text
 }
 
 fn section(title: &str, lines: &[String]) -> String {

@@ -105,7 +105,21 @@ fn entry(shared: &Shared, fact: &Fact, change: &Change, void: bool) -> Option<Au
             .name(uid)
             .map_or_else(|| format!("={uid}"), ToString::to_string)
     };
-    let (did, user) = describe(change)?;
+    let (did, user) = match change {
+        // This is `chat claim --by`. A guest's own move to another account is not listed: see `is_about_chat`.
+        Change::Successor {
+            uid,
+            successor: Some(owner),
+            ..
+        } => {
+            let (person, owner) = (name_of(uid), name_of(owner));
+            (
+                format!("set {owner} as the owner of the imported {person}"),
+                None,
+            )
+        }
+        _ => describe(change)?,
+    };
     Some(AuditEntry {
         ts: fact.ts,
         by: match &fact.by {
@@ -176,7 +190,11 @@ fn describe(change: &Change) -> Option<(String, Option<Uid>)> {
             (format!("{did}{place}"), Some(uid.clone()))
         }
         Change::TicketRevoked { .. } => ("revoke a code".to_owned(), None),
-        Change::Retention { room, days, .. } => (retention_text(room.as_ref(), *days), None),
+        Change::Retention {
+            room,
+            days,
+            at_once,
+        } => (retention_text(room.as_ref(), *days, *at_once), None),
         Change::Forward { name, to } => {
             let source = to.as_ref().map_or("no room", |to| to.room.as_str());
             (
@@ -196,11 +214,12 @@ fn describe(change: &Change) -> Option<(String, Option<Uid>)> {
     Some((did, user))
 }
 
-fn retention_text(room: Option<&RoomName>, days: u32) -> String {
+fn retention_text(room: Option<&RoomName>, days: u32, at_once: bool) -> String {
     let place = match room {
         None => "the chat",
         Some(room) if room.is_of_private_room() => "the room",
         Some(room) => room.as_str(),
     };
-    format!("set messages in {place} to be {}", kept_for(days))
+    let when = if at_once { ", at once" } else { "" };
+    format!("set messages in {place} to be {}{when}", kept_for(days))
 }

@@ -3,6 +3,7 @@
 //! An imported person has a user id, but nobody can sign in with it. The owner either chooses a password for this id, or
 //! has an account already, which then becomes the imported person's successor.
 
+use std::collections::HashMap;
 use std::sync::Arc;
 
 use super::tickets;
@@ -12,7 +13,7 @@ use crate::node::shared::Shared;
 use crate::protocol::accounts::{AccountAnswer, NewTicket, UserRef};
 use crate::protocol::control::{ControlAnswer, ImportCounts, ImportedPersonInfo};
 use crate::protocol::fact::{Author, Change, ImportedPerson, RoomRole};
-use crate::protocol::{ErrorCode, Refusal, RoomName, Uid};
+use crate::protocol::{ErrorCode, Refusal, RoomName, Ts, Uid};
 
 /// Maximum people in one fact, so that the fact fits into a frame between nodes.
 const PEOPLE_PER_FACT: usize = 100;
@@ -71,17 +72,33 @@ pub(in crate::node) async fn import_people(
 
 /// Lists the imported people by name.
 pub(in crate::node) fn imported_people(shared: &Shared) -> Vec<ImportedPersonInfo> {
+    let import_times = import_times(shared);
     let people = shared.people();
     let mut found: Vec<ImportedPersonInfo> = shared.accounts.look(|accounts| {
         let info = |person: &ImportedPerson| ImportedPersonInfo {
             uid: person.uid.clone(),
             name: person.name.clone(),
             claimed_by: owner(accounts, &person.uid).and_then(|owner| people.name(&owner).cloned()),
+            imported_at: import_times.get(&person.uid).copied().unwrap_or(Ts(0)),
         };
         accounts.imported.iter().map(info).collect()
     });
     found.sort_by(|one, other| one.name.cmp_folded(&other.name));
     found
+}
+
+/// Returns when each person was first imported.
+fn import_times(shared: &Shared) -> HashMap<Uid, Ts> {
+    let mut times = HashMap::new();
+    // The newest fact comes first, so earlier times replace later ones.
+    for fact in shared.accounts.facts_before(Ts(i64::MAX)) {
+        for change in &fact.changes {
+            if let Change::Imported { person } = change {
+                times.insert(person.uid.clone(), fact.ts);
+            }
+        }
+    }
+    times
 }
 
 /// Hands an imported person to the existing user `by`. Without `by`, returns a ticket with which the owner chooses a
