@@ -78,7 +78,7 @@ pub struct ImportedEvent {
     pub body: Body,
 }
 
-/// What a node did with imported people or messages, or would do without `dry_run`. Of events, only messages count.
+/// Counts imported people or messages by their outcome, also in a dry run. Of events, only messages count.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ImportCounts {
     pub new: usize,

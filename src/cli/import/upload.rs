@@ -34,7 +34,7 @@ const NAME_BYTES: usize = 512;
 /// JSON writes a control character, which is one byte, as `\u0001`.
 const ESCAPED_BYTES: usize = 6;
 
-/// What the node has done, or would do.
+/// The numbers of people and messages that the node has stored, or would store in a dry run.
 #[derive(Default)]
 pub(super) struct Counts {
     pub people: ImportCounts,
