@@ -317,6 +317,7 @@ fn merge(state: &mut State, from: usize, into: usize) -> usize {
     }
     let room = &mut state.rooms[at];
     room.unread += gone.unread;
+    room.unread_set.extend(gone.unread_set);
     room.counted_to = room.counted_to.max(gone.counted_to);
     room.received.merge(&gone.received);
     let said: Vec<Message> = gone.timeline.messages_newest_first().cloned().collect();

@@ -156,6 +156,7 @@ fn add_message(state: &mut State, at: usize, message: Message, missed: bool) -> 
     let is_repeated = !message.late && room.timeline.oldest_ts().is_some_and(is_older);
     let counted = missed && message.ts <= room.counted_to;
     let (id, deleted) = (message.id.clone(), message.deleted);
+    let as_unread = (&message).into();
     let stood_at = room.timeline.position(&id).cloned();
     let put = room.timeline.insert_live(message);
     if stood_at.is_some() && room.first_unread == stood_at {
@@ -179,7 +180,7 @@ fn add_message(state: &mut State, at: usize, message: Message, missed: bool) -> 
         room.new_below += 1;
     }
     if !reading {
-        unread::add(room, &id, counted);
+        unread::add(room, id.clone(), as_unread, counted);
         let all_read_before = room.unread == 1;
         if (all_read_before || room.first_unread.is_none()) && put == InsertResult::New {
             room.first_unread = Some(place);

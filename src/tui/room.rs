@@ -6,6 +6,7 @@ use super::composer::Composer;
 use super::drafts::Draft;
 use super::sanitize::sanitize_text;
 use super::timeline::{HistoryEdge, ItemPosition, Timeline};
+use super::unread::UnreadSet;
 use crate::protocol::names::PRIVATE_PREFIX;
 use crate::protocol::server::{MemberInfo, UserInfo};
 use crate::protocol::{MessageId, Origin, RoomRef, Seq, Ts, Uid, VersionVector};
@@ -52,6 +53,8 @@ pub struct Room {
     pub new_below: u32,
     /// The number of unread messages, as far as the client knows.
     pub unread: u32,
+    /// Those of the unread messages that the client has received.
+    pub(super) unread_set: UnreadSet,
     /// The number of mentions of the signed-in user that have not been on the screen yet.
     pub mentions: u32,
     /// The number of mentions that the user has not seen, although the user has read newer messages. `unread` does not
@@ -163,6 +166,7 @@ impl Room {
             scroll: ScrollPosition::Newest,
             new_below: 0,
             unread: 0,
+            unread_set: UnreadSet::new(),
             counted_to: Ts(0),
             mentions: 0,
             passed_mentions: 0,

@@ -54,8 +54,6 @@ pub struct Post {
     /// The number of nodes that have the message on disk, according to the acknowledgement. 0 if this client got no
     /// acknowledgement for it, which is always the case for other users' messages.
     pub copies: u32,
-    /// Whether the room's unread count includes the message.
-    pub is_unread: bool,
     /// Whether the message's author is ignored, so that the timeline hides the message.
     pub ignored: bool,
 }

@@ -1,10 +1,9 @@
 //! Counts of unread messages and mentions.
 //!
-//! Each loaded message has a flag that says whether it is counted, so that deleting the message can reduce the count.
-//! Unread messages that are not loaded stay in the count until the user reads the room. The user's own messages never
-//! count.
+//! Each room has one set of its unread messages, loaded or not. The room's count can be greater than the set, because
+//! a node reports only a number for a conversation. The user's own messages never count.
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 
 use super::event::Effect;
 use super::first_unread;
@@ -16,8 +15,28 @@ use super::selection::MessageTarget;
 use super::state::{Me, State};
 use super::timeline::{HistoryEdge, Item, Post};
 use super::unseen_mentions;
-use crate::protocol::MessageId;
 use crate::protocol::server::{Message, ReadMoved, RoomInfo};
+use crate::protocol::{MessageId, Origin, Seq, Ts};
+
+/// Maximum size of a room's set of unread messages. Further messages only raise the count.
+const SET_MAX: usize = 4096;
+
+pub type UnreadSet = HashMap<MessageId, UnreadMessage>;
+
+/// The parts of an unread message that tell whether a read marker or a node's count includes it.
+#[derive(Clone, Debug)]
+pub struct UnreadMessage {
+    ts: Ts,
+    origin: Origin,
+    seq: Seq,
+}
+
+impl From<&Message> for UnreadMessage {
+    fn from(message: &Message) -> UnreadMessage {
+        let (ts, origin, seq) = (message.ts, message.origin.clone(), message.seq);
+        UnreadMessage { ts, origin, seq }
+    }
+}
 
 /// Applies the node's unread count of a conversation. This count includes all messages up to the time `info.last`, and
 /// the client adds the unread messages that came later.
@@ -32,26 +51,34 @@ pub fn apply_node_count(state: &mut State, at: usize, info: &RoomInfo) {
     if reading || reads_on {
         return;
     }
-    let (mut later, read) = (0, &room.read);
-    for post in room.timeline.posts_mut() {
-        let message = &post.message;
-        if read.covers(&message.origin, message.seq) {
-            post.is_unread = false;
-        } else if message.ts > info.last {
-            later += u32::from(post.is_unread);
-        } else if info.unread == 0 {
-            post.is_unread = false;
-        }
+    remove_read(room);
+    let is_later = |message: &UnreadMessage| message.ts > info.last;
+    let later = room.unread_set.values().filter(|m| is_later(m)).count();
+    room.unread = info.unread + later as u32;
+    if room.unread_set.len() > room.unread as usize {
+        // The user has read some of the earlier messages on another device, and the node does not say which.
+        room.unread_set.retain(|_, message| is_later(message));
     }
-    room.unread = info.unread + later;
 }
 
-/// Counts an unread message, unless the node's count already includes it.
-pub fn add(room: &mut Room, id: &MessageId, counted: bool) {
-    room.unread += u32::from(!counted);
-    if let Some(post) = room.timeline.post_mut(id) {
-        post.is_unread = true;
+/// Adds an unread message. `counted` says that the node's count already includes it.
+pub fn add(room: &mut Room, id: MessageId, message: UnreadMessage, counted: bool) {
+    if room.unread_set.contains_key(&id) {
+        return;
     }
+    room.unread += u32::from(!counted);
+    if room.unread_set.len() < SET_MAX.min(room.unread as usize) {
+        room.unread_set.insert(id, message);
+    }
+}
+
+/// Removes the messages that the read marker covers, and returns their ids.
+fn remove_read(room: &mut Room) -> HashSet<MessageId> {
+    let is_read = |_: &MessageId, m: &mut UnreadMessage| room.read.covers(&m.origin, m.seq);
+    let read = room.unread_set.extract_if(is_read).map(|(id, _)| id);
+    let read: HashSet<MessageId> = read.collect();
+    room.unread = room.unread.saturating_sub(read.len() as u32);
+    read
 }
 
 /// Counts the unread messages among `ids`, which the client has just loaded. A message is unread if it comes after the
@@ -66,25 +93,24 @@ pub fn count_initial(state: &mut State, at: usize, ids: &[MessageId]) {
         let read = room.read.covers(&message.origin, message.seq);
         !mine && !message.deleted && !post.ignored && !read
     };
-    let meant = |message: &Message| me.as_ref().is_some_and(|me| me.is_mentioned_in(message));
     let held = ids.iter().filter_map(|id| room.timeline.post(id));
     let unread = held.filter(|post| is_unread(post));
-    let unread: Vec<(MessageId, bool)> = unread
-        .map(|post| (post.message.id.clone(), meant(&post.message)))
-        .collect();
+    let unread: Vec<Message> = unread.map(|post| post.message.clone()).collect();
     if unread.is_empty() || room.read.is_empty() {
         return;
     }
     first_unread::locate(room, me.as_ref(), 0);
     if !reading {
-        room.unread = 0;
-        for (id, _) in &unread {
-            add(room, id, false);
+        mark_all_read(room);
+        for message in &unread {
+            add(room, message.id.clone(), message.into(), false);
         }
     }
     // Remember mentions even if the user is reading the room, because some may be above the visible rows.
-    for (id, _) in unread.iter().filter(|(_, meant)| *meant) {
-        unseen_mentions::add(state, at, id);
+    for message in &unread {
+        if me.as_ref().is_some_and(|me| me.is_mentioned_in(message)) {
+            unseen_mentions::add(state, at, &message.id);
+        }
     }
 }
 
@@ -108,19 +134,14 @@ pub fn request_older(state: &mut State, at: usize) -> Option<Effect> {
 
 /// Removes a message from the unread count if it has been deleted or its author is now ignored.
 pub fn uncount_removed(room: &mut Room, id: &MessageId) {
-    let Some(post) = room.timeline.post_mut(id) else {
-        return;
-    };
-    if !post.message.deleted && !post.ignored {
-        return;
-    }
-    if !std::mem::take(&mut post.is_unread) {
+    let is_removed = |post: &Post| post.message.deleted || post.ignored;
+    if !room.timeline.post(id).is_some_and(is_removed) || room.unread_set.remove(id).is_none() {
         return;
     }
     room.unread = room.unread.saturating_sub(1);
     if room.first_unread.as_ref() == room.timeline.position(id) || room.unread == 0 {
         let mut items = room.timeline.iter();
-        let counts = |item: &Item| matches!(item, Item::Post(post) if post.is_unread);
+        let counts = |item: &Item| matches!(item, Item::Post(post) if room.unread_set.contains_key(&post.message.id));
         let first = items.find(|(_, item)| counts(item));
         room.first_unread = first.map(|(place, _)| place.clone());
     }
@@ -180,26 +201,12 @@ pub fn mark_seen(state: &mut State, to_newest: bool) {
 
 /// Resets the unread count of a room.
 pub fn mark_all_read(room: &mut Room) {
-    if room.unread == 0 {
-        return;
-    }
     room.unread = 0;
-    for post in room.timeline.posts_mut() {
-        post.is_unread = false;
-    }
-}
-
-/// Returns whether all messages that the user has not read are loaded.
-fn holds_all_unread(room: &Room) -> bool {
-    let oldest = room.timeline.messages_newest_first().last();
-    let reaches_read = room.timeline.older == HistoryEdge::End
-        || oldest.is_some_and(|oldest| room.read.covers(&oldest.origin, oldest.seq));
-    reaches_read && room.timeline.newer == HistoryEdge::End
+    room.unread_set.clear();
 }
 
 /// Applies a read marker that the user has moved in another session.
 pub fn read_in_other_session(state: &mut State, read: &ReadMoved) {
-    let me = state.me.clone();
     let Some(room) = state.find(&read.room) else {
         return;
     };
@@ -209,26 +216,9 @@ pub fn read_in_other_session(state: &mut State, read: &ReadMoved) {
         let name = room.name.clone();
         return state.mentions.retain(|mention| mention.room != name);
     }
-    let (mut count, mut seen) = (0, HashSet::new());
-    let covered = &room.read;
-    for post in room.timeline.posts_mut() {
-        let message = &post.message;
-        if covered.covers(&message.origin, message.seq) {
-            if std::mem::take(&mut post.is_unread) {
-                seen.insert(message.id.clone());
-            }
-            continue;
-        }
-        if message.deleted || post.ignored || me.as_ref().is_some_and(|me| me.is_author_of(message))
-        {
-            continue;
-        }
-        count += 1;
-    }
-    if holds_all_unread(room) {
-        room.unread = room.unread.min(count);
-    } else if room.is_direct() {
-        // Not all unread messages are loaded. Request the room list, which has the node's count for each conversation.
+    let seen = remove_read(room);
+    if room.is_direct() && room.unread as usize > room.unread_set.len() {
+        // The client knows only the number of some unread messages. The room list has the node's new count.
         state.needs_room_list = true;
     }
     state.mentions.retain(|mention| !seen.contains(&mention.id));

@@ -9,6 +9,7 @@ use crate::protocol::server::{
 use crate::protocol::{ClientFrame, MessageId, Origin, Re, Ts, VersionVector};
 use crate::tui::event::{Effect, Event};
 use crate::tui::test_support::{TestClient, message, origin, uid};
+use crate::tui::timeline::WINDOW_ITEMS_MAX;
 
 /// Starts with the room `ops` on the screen, and the lobby in the background.
 fn in_other_room(messages: Vec<Message>) -> TestClient {
@@ -330,6 +331,22 @@ fn after_reading_on_another_device_the_client_requests_new_unread_counts() {
     assert!(re.is_some());
     receive_rooms(&mut alice, re, 2, 3);
     assert_eq!(alice.state.rooms[1].unread, 2);
+}
+
+#[test]
+fn reading_on_another_device_also_counts_for_messages_that_are_no_longer_loaded() {
+    let mut alice = in_other_room(Vec::new());
+    let loaded = WINDOW_ITEMS_MAX as u64;
+    for n in 1..=loaded + 500 {
+        alice.receive_message(message(n, "bob", "hello"));
+    }
+    alice.receive_frame(ServerFrame::Read(ReadMoved {
+        room: "lobby".to_owned(),
+        since: [(origin(), message(100, "bob", "").seq)]
+            .into_iter()
+            .collect(),
+    }));
+    assert_eq!(u64::from(counts(&alice).0), loaded + 400);
 }
 
 /// Returns the read markers that the client sent since the last call: pairs of a room and the `seq` of the last message

@@ -51,7 +51,6 @@ impl Timeline {
                 ignored: self.ignored.contains(&message.from),
                 message,
                 copies: 0,
-                is_unread: false,
             };
             self.items.insert(place, Item::Post(Box::new(post)));
             return InsertResult::New;
