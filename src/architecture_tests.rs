@@ -64,11 +64,6 @@ const LIBRARY_FOLDERS: &[(&str, &[&str])] = &[
     ),
     ("ratatui::", &["src/tui/"]),
     ("crossterm::", &["src/tui/"]),
-    // `legacy_gossip.rs` implements a trait of `chitchat` whose functions return `anyhow` errors.
-    (
-        "anyhow::",
-        &["src/bin/", "src/node/cluster/mesh/legacy_gossip.rs"],
-    ),
     ("chitchat::", &["src/node/cluster/mesh/legacy_gossip.rs"]),
 ];
 

@@ -67,11 +67,6 @@ impl Asset {
         } else {
             "no-cache"
         };
-        let mime = mime_guess::from_path(file.path).first_or_octet_stream();
-        let content_type = match (mime.type_().as_str(), mime.subtype().as_str()) {
-            ("text", _) | (_, "javascript" | "json") => format!("{mime}; charset=utf-8"),
-            _ => mime.to_string(),
-        };
         let hash = blake3::hash(file.plain).to_hex();
         let variant = |coding: Coding, bytes| Variant {
             coding,
@@ -83,7 +78,7 @@ impl Asset {
             file.gzip.map(|bytes| variant(Coding::Gzip, bytes)),
         ];
         Asset {
-            content_type: header_value(&content_type),
+            content_type: HeaderValue::from_static(content_type(file.path)),
             cache: HeaderValue::from_static(cache),
             compressed: compressed.into_iter().flatten().collect(),
             plain: variant(Coding::Plain, file.plain),
@@ -119,6 +114,21 @@ impl Asset {
     }
 }
 
+/// The type of a file whose ending `content_type` does not know.
+const UNKNOWN_TYPE: &str = "application/octet-stream";
+
+fn content_type(path: &str) -> &'static str {
+    match path.rsplit('.').next() {
+        Some("css") => "text/css; charset=utf-8",
+        Some("html") => "text/html; charset=utf-8",
+        Some("js") => "text/javascript; charset=utf-8",
+        Some("png") => "image/png",
+        Some("svg") => "image/svg+xml",
+        Some("webmanifest") => "application/manifest+json",
+        Some(_) | None => UNKNOWN_TYPE,
+    }
+}
+
 fn header_value(text: &str) -> HeaderValue {
     HeaderValue::from_str(text).unwrap_or(HeaderValue::from_static("application/octet-stream"))
 }
@@ -133,6 +143,13 @@ mod tests {
         let mut headers = HeaderMap::new();
         headers.insert(name, text.parse().unwrap());
         headers
+    }
+
+    #[test]
+    fn every_file_of_the_page_has_a_known_type() {
+        for file in DIST_FILES {
+            assert_ne!(content_type(file.path), UNKNOWN_TYPE, "{}", file.path);
+        }
     }
 
     #[test]

@@ -1,9 +1,9 @@
 //! Answers the UDP datagrams of nodes that run an old version. Versions up to commit f7203ad announce themselves by
-//! datagram, and raise an alarm if a linked node sends no datagrams. This node does not use the content of the
-//! datagrams. When no node runs such a version any more, this file can be deleted.
+//! datagram, and raise an alarm if a linked node sends no datagrams. This node does not read their messages: it tells
+//! each sender once a second that it is alive. When no node runs such a version any more, this file can be deleted.
 //!
-//! A datagram carries a message of the gossip library `chitchat` 0.11. The table lists its fields, with their lengths
-//! in bytes. An incarnation is a random number that a node draws at each start.
+//! The table lists the fields of a datagram, with their lengths in bytes. An incarnation is a random number that a node
+//! draws at each start.
 //!
 //! ```text
 //! 4  "CHG" and the version, 1
@@ -11,42 +11,40 @@
 //! 8  the sender's incarnation
 //! 8  the receiver's incarnation
 //! 8  the sender's count of its datagrams, from 1
-//! …  the message
+//! …  a message of the gossip library `chitchat` 0.11
 //! 32 BLAKE3 of all the above, keyed by the cluster's secret
 //! ```
 
 use std::collections::HashMap;
-use std::net::{Ipv6Addr, SocketAddr};
-use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex};
+use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
-use async_trait::async_trait;
-use chitchat::transport::{Socket, Transport};
-use chitchat::{
-    ChitchatConfig, ChitchatId, ChitchatMessage, Deserializable, FailureDetectorConfig,
-    Serializable, spawn_chitchat,
-};
 use tokio::net::UdpSocket;
+use tokio::time::{Instant, MissedTickBehavior, interval};
 use tokio_util::sync::CancellationToken;
 
 use crate::node::cluster::links::Me;
-use crate::node::lock::lock;
 
-const MAGIC: &[u8; 4] = b"CHG\x01";
-const HEADER_BYTES: usize = 4 + 1 + 3 * 8;
+/// The first two fields of a datagram with gossip.
+const GOSSIP_PREFIX: &[u8; 5] = b"CHG\x01\x00";
 const DATAGRAM_BYTES_MAX: usize = 65_507;
 
-/// Interval between two rounds of gossip. In each round, this node sends datagrams to some of the old-version nodes
-/// from which it has heard.
+/// Interval between two datagrams to an old node.
 const GOSSIP_INTERVAL: Duration = Duration::from_secs(1);
 
-/// Maximum number of entries in `TransportState::incarnations`. Beyond this limit, the node clears the map, and fills
-/// it again from the next datagrams.
-const ADDRESSES_MAX: usize = 1024;
+/// An old node answers each datagram. After this long without one, it is gone or upgraded, and gets no more.
+const SILENCE_MAX: Duration = Duration::from_secs(10);
+
+/// Maximum number of old nodes that get datagrams at the same time.
+const OLD_NODES_MAX: usize = 1024;
 
 /// Pause after a failed receive. The node then tries again, because the error may concern only one datagram.
 const RECEIVE_PAUSE: Duration = Duration::from_millis(100);
+
+struct OldNode {
+    incarnation: u64,
+    heard_at: Instant,
+}
 
 /// Answers the datagrams that old-version nodes send to the peer port, until `stop` is cancelled. Does nothing if the
 /// UDP port is in use. `near` is the address of another node, if one is known. If this node listens on all interfaces,
@@ -61,23 +59,37 @@ pub(super) async fn answer_gossip(
     let Ok(socket) = UdpSocket::bind(listen).await else {
         return;
     };
-    let peer_address = advertised_address(listen, near);
-    let state = [
-        ("node", me.node.clone()),
-        ("origin", me.origin.as_str().to_owned()),
-        ("client", me.client_address.clone()),
-        ("peer", peer_address.to_string()),
-        ("server", me.server.to_owned()),
-        ("started", me.started.0.to_string()),
-    ];
-    let state = state.map(|(key, value)| (key.to_owned(), value)).into();
-    let wire = GossipTransport::new(socket, key, me.incarnation.0);
-    match spawn_chitchat(config(&me, peer_address), state, &wire).await {
-        Ok(answering) => {
-            stop.cancelled().await;
-            answering.abort();
+    let address = advertised_address(listen, near);
+    let mut old_nodes: HashMap<SocketAddr, OldNode> = HashMap::new();
+    let mut buffer = vec![0; DATAGRAM_BYTES_MAX];
+    let mut rounds = interval(GOSSIP_INTERVAL);
+    rounds.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let mut sent = 0;
+    loop {
+        tokio::select! {
+            () = stop.cancelled() => return,
+            received = socket.recv_from(&mut buffer) => {
+                let Ok((length, from)) = received else {
+                    tokio::time::sleep(RECEIVE_PAUSE).await;
+                    continue;
+                };
+                if let Some(incarnation) = sender_of(&key, &buffer[..length])
+                    && old_nodes.len() < OLD_NODES_MAX
+                {
+                    old_nodes.insert(from, OldNode { incarnation, heard_at: Instant::now() });
+                }
+            }
+            _ = rounds.tick(), if !old_nodes.is_empty() => {
+                old_nodes.retain(|_, node| node.heard_at.elapsed() < SILENCE_MAX);
+                for (to, node) in &old_nodes {
+                    sent += 1;
+                    let message = announcement(&me, address, sent);
+                    let datagram = seal(&key, [me.incarnation.0, node.incarnation, sent], &message);
+                    // Ignores errors, because any datagram may be lost anyway.
+                    let _ = socket.send_to(&datagram, to).await;
+                }
+            }
         }
-        Err(error) => tracing::debug!(%error, "nodes of older versions are not answered"),
     }
 }
 
@@ -94,129 +106,80 @@ fn advertised_address(listen: SocketAddr, near: Option<SocketAddr>) -> SocketAdd
     SocketAddr::new(ip, listen.port())
 }
 
-fn config(me: &Me, peer_address: SocketAddr) -> ChitchatConfig {
-    ChitchatConfig {
-        chitchat_id: ChitchatId::new(me.origin.as_str(), me.incarnation.0, peer_address),
-        cluster_id: "chat".to_owned(),
-        gossip_interval: GOSSIP_INTERVAL,
-        listen_addr: peer_address,
-        seed_nodes: Vec::new(),
-        failure_detector_config: FailureDetectorConfig::default(),
-        marked_for_deletion_grace_period: Duration::from_secs(3600),
-        catchup_callback: None,
-        extra_liveness_predicate: None,
-    }
+/// Returns the sender's incarnation, if the datagram's hash proves that the sender knows the cluster's secret.
+fn sender_of(key: &[u8; 32], datagram: &[u8]) -> Option<u64> {
+    let (sealed, hash) = datagram.split_last_chunk::<32>()?;
+    let (sender, _) = sealed.get(GOSSIP_PREFIX.len()..)?.split_first_chunk()?;
+    // `blake3::Hash` compares in constant time, so the duration tells an attacker nothing.
+    (blake3::keyed_hash(key, sealed) == *hash).then(|| u64::from_be_bytes(*sender))
 }
 
-struct GossipTransport(Arc<TransportState>);
-
-struct TransportState {
-    key: [u8; 32],
-    /// This node's incarnation: a random id that a node draws at each start.
-    me: u64,
-    socket: UdpSocket,
-    next_number: AtomicU64,
-    /// The incarnation (random id, new at each start) of the node at each address. Every datagram to that node contains
-    /// this id.
-    incarnations: Mutex<HashMap<SocketAddr, u64>>,
+/// Makes a datagram. `numbers` are its three fields of eight bytes.
+fn seal(key: &[u8; 32], numbers: [u64; 3], message: &[u8]) -> Vec<u8> {
+    let numbers = numbers.map(u64::to_be_bytes);
+    let sealed = [GOSSIP_PREFIX, numbers.as_flattened(), message].concat();
+    [&sealed[..], blake3::keyed_hash(key, &sealed).as_bytes()].concat()
 }
 
-impl GossipTransport {
-    fn new(socket: UdpSocket, key: [u8; 32], me: u64) -> GossipTransport {
-        GossipTransport(Arc::new(TransportState {
-            key,
-            me,
-            socket,
-            next_number: AtomicU64::new(1),
-            incarnations: Mutex::default(),
-        }))
+/// Returns the chitchat message "SYN-ACK" with this node's heartbeat and its values. An old node accepts it at any
+/// time, and takes a node for alive while its heartbeat rises.
+fn announcement(me: &Me, address: SocketAddr, heartbeat: u64) -> Vec<u8> {
+    let values = [
+        ("node", me.node.clone()),
+        ("origin", me.origin.to_string()),
+        ("client", me.client_address.clone()),
+        ("peer", address.to_string()),
+        ("server", me.server.to_owned()),
+        ("started", me.started.0.to_string()),
+    ];
+    let number = |number: u64| number.to_le_bytes().to_vec();
+    let counted = |bytes: &[u8]| [&(bytes.len() as u16).to_le_bytes(), bytes].concat();
+    let ip = match address.ip() {
+        IpAddr::V4(ip) => [&[4][..], &ip.octets()].concat(),
+        IpAddr::V6(ip) => [&[6][..], &ip.octets()].concat(),
+    };
+    let port = address.port().to_le_bytes().to_vec();
+    let id = [
+        counted(me.origin.as_str().as_bytes()),
+        number(me.incarnation.0),
+        ip,
+        port,
+    ]
+    .concat();
+    // The delta names the node (tag 0), and then sets each value (tag 1) with its version, from 1.
+    let mut delta = [vec![0], id.clone(), number(0), number(0)].concat();
+    for (version, (key, value)) in (1..).zip(&values) {
+        let (key, value) = (counted(key.as_bytes()), counted(value.as_bytes()));
+        delta.extend([vec![1], key, value, number(version), vec![0]].concat());
     }
-}
-
-impl TransportState {
-    fn seal(&self, to: SocketAddr, message: &ChitchatMessage) -> Vec<u8> {
-        let there = lock(&self.incarnations).get(&to).copied().unwrap_or(0);
-        let number = self.next_number.fetch_add(1, Ordering::Relaxed);
-        let mut bytes = MAGIC.to_vec();
-        bytes.push(0);
-        for number in [self.me, there, number] {
-            bytes.extend(number.to_be_bytes());
-        }
-        bytes.extend(message.serialize_to_vec());
-        let seal = blake3::keyed_hash(&self.key, &bytes);
-        bytes.extend(seal.as_bytes());
-        bytes
-    }
-
-    /// Returns the message of a datagram if its hash proves that the sender knows the cluster's secret.
-    fn open(&self, from: SocketAddr, bytes: &[u8]) -> Option<ChitchatMessage> {
-        let (sealed, seal) = bytes.split_last_chunk::<32>()?;
-        // `blake3::Hash` compares in constant time, so the duration tells an attacker nothing.
-        if blake3::keyed_hash(&self.key, sealed) != blake3::Hash::from_bytes(*seal) {
-            return None;
-        }
-        let (sender, _) = sealed.get(MAGIC.len() + 1..)?.split_first_chunk::<8>()?;
-        let mut there = lock(&self.incarnations);
-        if there.len() >= ADDRESSES_MAX {
-            there.clear();
-        }
-        there.insert(from, u64::from_be_bytes(*sender));
-        ChitchatMessage::deserialize(&mut sealed.get(HEADER_BYTES..)?).ok()
-    }
-
-    /// If this socket uses IPv6, converts an IPv4 address to its IPv6 form (`::ffff:10.0.0.1`).
-    fn mapped_address(&self, to: SocketAddr) -> SocketAddr {
-        match (self.socket.local_addr(), to) {
-            (Ok(SocketAddr::V6(_)), SocketAddr::V4(to)) => {
-                let ip: Ipv6Addr = to.ip().to_ipv6_mapped();
-                SocketAddr::from((ip, to.port()))
-            }
-            (Ok(_) | Err(_), to) => to,
-        }
-    }
-}
-
-#[async_trait]
-impl Transport for GossipTransport {
-    async fn open(&self, _: SocketAddr) -> anyhow::Result<Box<dyn Socket>> {
-        Ok(Box::new(GossipTransport(Arc::clone(&self.0))))
-    }
-}
-
-#[async_trait]
-impl Socket for GossipTransport {
-    async fn send(&mut self, to: SocketAddr, message: ChitchatMessage) -> anyhow::Result<()> {
-        let bytes = self.0.seal(to, &message);
-        // Ignore errors, because any datagram may be lost anyway.
-        let _ = self
-            .0
-            .socket
-            .send_to(&bytes, self.0.mapped_address(to))
-            .await;
-        Ok(())
-    }
-
-    async fn recv(&mut self) -> anyhow::Result<(SocketAddr, ChitchatMessage)> {
-        let mut buffer = vec![0; DATAGRAM_BYTES_MAX];
-        loop {
-            let Ok((length, from)) = self.0.socket.recv_from(&mut buffer).await else {
-                tokio::time::sleep(RECEIVE_PAUSE).await;
-                continue;
-            };
-            let from = SocketAddr::new(from.ip().to_canonical(), from.port());
-            if let Some(message) = self.0.open(from, &buffer[..length]) {
-                return Ok((from, message));
-            }
-        }
-    }
+    // The magic number, the protocol's version, the message's type, and the number of nodes in the digest.
+    let head = vec![0x53, 0xb0, 0, 1, 1, 0];
+    let digest = [
+        id,
+        number(heartbeat),
+        number(0),
+        number(values.len() as u64),
+    ]
+    .concat();
+    // The delta is one uncompressed block (2), and no further one follows (0).
+    [head, digest, vec![2], counted(&delta), vec![0]].concat()
 }
 
 #[cfg(test)]
 mod tests {
+    use std::sync::Arc;
+
+    use chitchat::transport::{Transport, UdpTransport};
+    use chitchat::{ChitchatConfig, ChitchatId, FailureDetectorConfig, spawn_chitchat};
+    use tokio::time::timeout;
+
     use super::*;
     use crate::node::clock::NodeClock;
     use crate::protocol::peer::Incarnation;
     use crate::protocol::{Origin, Ts};
+
+    const KEY: [u8; 32] = [7; 32];
+    const HEADER_BYTES: usize = GOSSIP_PREFIX.len() + 3 * 8;
 
     fn me(node: &str, incarnation: u64) -> Me {
         Me {
@@ -231,42 +194,63 @@ mod tests {
         }
     }
 
+    async fn socket() -> UdpSocket {
+        UdpSocket::bind("127.0.0.1:0").await.unwrap()
+    }
+
+    /// Starts the library with which old nodes gossip. It reads plain messages, without the datagram around them.
+    async fn start_library(at: SocketAddr) -> chitchat::ChitchatHandle {
+        let config = ChitchatConfig {
+            chitchat_id: ChitchatId::new("n2-0000", 2, at),
+            cluster_id: "chat".to_owned(),
+            gossip_interval: Duration::from_millis(100),
+            listen_addr: at,
+            seed_nodes: Vec::new(),
+            failure_detector_config: FailureDetectorConfig::default(),
+            marked_for_deletion_grace_period: Duration::from_secs(3600),
+            catchup_callback: None,
+            extra_liveness_predicate: None,
+        };
+        let transport: &dyn Transport = &UdpTransport;
+        spawn_chitchat(config, Vec::new(), transport).await.unwrap()
+    }
+
     #[tokio::test]
     async fn a_node_answers_the_udp_gossip_of_an_older_version() {
-        let free = UdpSocket::bind("127.0.0.1:0").await.unwrap();
-        let here = free.local_addr().unwrap();
-        drop(free);
+        let here = socket().await.local_addr().unwrap();
         let stop = CancellationToken::new();
-        let answering = tokio::spawn(answer_gossip(
-            [7; 32],
-            me("n1", 1),
-            here,
-            None,
-            stop.clone(),
-        ));
-
-        // A node of the old version sends datagrams to the nodes with which it has links.
-        let socket = UdpSocket::bind("127.0.0.1:0").await.unwrap();
-        let there = socket.local_addr().unwrap();
-        let wire = GossipTransport::new(socket, [7; 32], 2);
-        let asking = spawn_chitchat(config(&me("n2", 2), there), Vec::new(), &wire);
-        let asking = asking.await.unwrap();
-        let mut heard = asking.chitchat().lock().await.live_nodes_watcher();
+        let answering = tokio::spawn(answer_gossip(KEY, me("n1", 1), here, None, stop.clone()));
+        let (old_node, library_at) = (socket().await, socket().await.local_addr().unwrap());
+        let library = start_library(library_at).await;
+        let live_nodes = library.chitchat().lock().await.live_nodes_watcher();
         let is_whole = |node: &chitchat::NodeState| {
             node.get("node") == Some("n1") && node.get("started") == Some("5")
         };
-        let hears = async {
-            while !heard.borrow_and_update().values().any(is_whole) {
-                asking.gossip(here).unwrap();
-                let _ = tokio::time::timeout(GOSSIP_INTERVAL, heard.changed()).await;
+
+        let (to_library, mut buffer) = (socket().await, [0; 2048]);
+        let gossip = async {
+            while !live_nodes.borrow().values().any(is_whole) {
+                let asked = seal(&KEY, [2, 0, 1], b"any message");
+                old_node.send_to(&asked, here).await.unwrap();
+                if let Ok(Ok(length)) = timeout(GOSSIP_INTERVAL, old_node.recv(&mut buffer)).await {
+                    assert_eq!(sender_of(&KEY, &buffer[..length]), Some(1));
+                    let message = &buffer[HEADER_BYTES..length - 32];
+                    to_library.send_to(message, library_at).await.unwrap();
+                }
             }
         };
-        let heard = tokio::time::timeout(Duration::from_secs(20), hears).await;
+        let heard = timeout(Duration::from_secs(20), gossip).await;
         assert!(heard.is_ok(), "n1 is not heard");
-        let sealed = lock(&wire.0.incarnations).get(&here).copied();
-        assert_eq!(sealed, Some(1), "it says who it is");
-        asking.abort();
+        library.abort();
         stop.cancel();
         answering.await.unwrap();
+    }
+
+    #[test]
+    fn a_datagram_with_another_secret_has_no_sender() {
+        let datagram = seal(&[8; 32], [2, 0, 1], b"any message");
+        assert_eq!(sender_of(&[8; 32], &datagram), Some(2));
+        assert_eq!(sender_of(&KEY, &datagram), None);
+        assert_eq!(sender_of(&KEY, &datagram[..33]), None);
     }
 }
