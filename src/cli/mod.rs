@@ -61,7 +61,7 @@ use self::args::{Chat, ChatCommand, Common, Passed};
 use self::config_layers::ConfigLayers;
 use self::exit_error::{ExitError, failure};
 use crate::client::bridge_stream;
-pub use crate::deprecated_aliases::stop;
+pub use crate::deprecated_aliases::cli::*;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Program {

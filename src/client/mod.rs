@@ -18,8 +18,4 @@ pub use event::{ClientEvent, Command, Found, Options, Seek};
 pub use known_keys::KnownKeys;
 pub use resume_point::ResumePoint;
 
-#[expect(
-    deprecated,
-    reason = "programs written with the former names still compile"
-)]
-pub use crate::deprecated_aliases::held::{self, Held};
+pub use crate::deprecated_aliases::client::*;

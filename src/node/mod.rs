@@ -30,7 +30,7 @@ pub mod config;
 pub mod connection;
 mod control_socket;
 mod critical_task;
-mod dispatch;
+pub(crate) mod dispatch;
 mod engine;
 pub mod facts;
 #[cfg(test)]
@@ -52,7 +52,7 @@ mod passwords;
 pub mod people;
 pub mod presence;
 mod publish;
-mod replay;
+pub(crate) mod replay;
 mod replicator_trait;
 mod retention;
 mod room_access;

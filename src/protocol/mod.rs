@@ -38,7 +38,7 @@ pub mod ticket_code;
 #[cfg(test)]
 mod typescript;
 
-pub use crate::deprecated_aliases::secret;
+pub use crate::deprecated_aliases::protocol::*;
 pub use client::{Claim, ClientFrame, HistoryRange, Re, Request};
 pub use error::{ErrorCode, Refusal};
 pub use event::{Body, Event};

@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use self::rows::RowCountCache;
 use self::snapshot::StashedText;
+pub use crate::deprecated_aliases::tui::composer::*;
 use crate::protocol::MessageId;
 use crate::protocol::text::clean_to_edit;
 

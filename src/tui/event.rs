@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::attention::Quiet;
 use super::former_user::FormerUser;
 use crate::client::{ClientEvent, Command};
+pub use crate::deprecated_aliases::tui::event::*;
 use crate::private_file::OnDisk;
 use crate::protocol::{MessageId, Nonce, RoomRef, Text, Ts, Uid, UserName};
 

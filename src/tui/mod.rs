@@ -83,7 +83,7 @@ mod wrap;
 #[cfg(test)]
 mod tests;
 
-pub use crate::deprecated_aliases::{edge, near, shown};
+pub use crate::deprecated_aliases::tui::root::*;
 pub use runtime::{Config, KeptFiles, run};
 pub(crate) use runtime::{StartOptions, run_with};
 pub use terminal::TerminalError;

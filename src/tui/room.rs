@@ -7,6 +7,7 @@ use super::drafts::Draft;
 use super::sanitize::sanitize_text;
 use super::timeline::{HistoryEdge, ItemPosition, Timeline};
 use super::unread::UnreadSet;
+pub use crate::deprecated_aliases::tui::room::*;
 use crate::protocol::names::PRIVATE_PREFIX;
 use crate::protocol::server::{MemberInfo, UserInfo};
 use crate::protocol::{MessageId, Origin, RoomRef, Seq, Ts, Uid, VersionVector};

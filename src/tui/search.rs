@@ -12,6 +12,7 @@ use super::layout;
 use super::picker::{Picker, PickerAction};
 use super::state::{Overlay, PendingRequest, State};
 use super::{jump, monitor};
+pub use crate::deprecated_aliases::tui::search::*;
 use crate::protocol::dates::in_microseconds;
 use crate::protocol::error::ErrorCode;
 use crate::protocol::server::{ErrorFrame, Message, Results};

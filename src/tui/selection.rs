@@ -12,6 +12,7 @@ use super::keys::{Action, MessageAction, typed};
 use super::room::ScrollPosition;
 use super::state::State;
 use super::{message_actions, navigation, outbox};
+pub use crate::deprecated_aliases::tui::selection::*;
 use crate::protocol::{MessageId, Ts};
 
 mod targets;

@@ -26,6 +26,7 @@ use super::switcher::Switcher;
 use super::theme::Theme;
 use super::timeline::HistoryEdge;
 use super::unseen_mentions::Mention;
+pub use crate::deprecated_aliases::tui::state::*;
 use crate::protocol::accounts::{TicketCode, UserRef};
 use crate::protocol::fact::Rank;
 use crate::protocol::names::PRIVATE_PREFIX;

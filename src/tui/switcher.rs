@@ -16,6 +16,7 @@ use super::layout;
 use super::picker::{Picker, PickerAction};
 use super::state::{Overlay, PendingRequest, State};
 use super::{conversation, membership, monitor, navigation};
+pub use crate::deprecated_aliases::tui::switcher::*;
 use crate::protocol::server::RoomInfo;
 use crate::protocol::{ClientFrame, RoomRef, UserName};
 

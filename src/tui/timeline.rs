@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, HashMap};
 
 use self::live_buffer::LiveBuffer;
 use super::ignored::IgnoredUsers;
+pub use crate::deprecated_aliases::tui::timeline::*;
 use crate::protocol::server::Message;
 use crate::protocol::{MessageId, Origin, Ts};
 

@@ -16,6 +16,7 @@ use super::{
     switcher, unseen_mentions,
 };
 use crate::client::{ClientEvent, Command};
+pub use crate::deprecated_aliases::tui::update::*;
 use crate::private_file::OnDisk;
 use crate::protocol::accounts::TicketCode;
 use crate::protocol::limits::NAME_CHARS_MAX;

@@ -14,3 +14,5 @@ pub mod mesh;
 pub mod replication;
 #[cfg(test)]
 mod simulation;
+
+pub use crate::deprecated_aliases::node::cluster::*;

@@ -8,7 +8,7 @@ use crate::protocol::server::CloseReason;
 use crate::protocol::{ErrorCode, Re, Refusal, Request, ServerFrame};
 
 /// Parses one line and handles the request in it.
-pub(in crate::node) fn handle_line(session: &mut Session, line: &str) -> Handling {
+pub(crate) fn handle_line(session: &mut Session, line: &str) -> Handling {
     match decode(line) {
         Ok(taken) => handle_request(session, taken),
         Err((re, refusal)) if session.is_new() => {
@@ -19,12 +19,12 @@ pub(in crate::node) fn handle_line(session: &mut Session, line: &str) -> Handlin
 }
 
 /// Refuses a line that was too long or not UTF-8.
-pub(in crate::node) fn handle_skipped(session: &mut Session, refusal: Refusal) -> Handling {
+pub(crate) fn handle_skipped(session: &mut Session, refusal: Refusal) -> Handling {
     refuse_within_limits(session, None, refusal)
 }
 
 /// Handles a request that is already parsed.
-pub(in crate::node) fn handle_request(session: &mut Session, request: Request) -> Handling {
+pub(crate) fn handle_request(session: &mut Session, request: Request) -> Handling {
     let kind = if request.frame.is_write() {
         Kind::Message
     } else {

@@ -11,7 +11,8 @@ use smallvec::SmallVec;
 
 use super::ring::{Cursor, Line, Reach, Ring};
 use super::subscriptions::SubscriptionId;
-use crate::node::lock::lock;
+// Programs import `lock` from here, its former place.
+pub use crate::node::lock::lock;
 use crate::protocol::names::PRIVATE_PREFIX;
 use crate::protocol::{RoomName, Uid, VersionVector};
 

@@ -25,7 +25,9 @@ pub use channel::{Channel, ChannelKey, Signal};
 pub use ring::{Cursor, Except, Line, Reach};
 pub use subscriptions::{Drained, Entry, SubscriptionId, Subscriptions};
 
-use super::lock::lock;
+// Programs import `lock` from here, its former place.
+pub use super::lock::lock;
+pub use crate::deprecated_aliases::node::rooms::*;
 use crate::protocol::{RoomName, ServerFrame, VersionVector};
 
 /// The channels of this node (a ring buffer of frames for each room and for each user), and the version vector of the

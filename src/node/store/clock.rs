@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicI64, Ordering};
 
+pub use crate::deprecated_aliases::node::store_clock::*;
 use crate::node::injected_faults::{InjectedFault, is_injected};
 use crate::protocol::Ts;
 use crate::protocol::limits::CLOCK_AHEAD_MAX_US;

@@ -85,9 +85,7 @@ use std::time::Instant;
 
 use tokio::sync::{mpsc, oneshot, watch};
 
-#[doc(hidden)]
-#[allow(deprecated)]
-pub use crate::deprecated_aliases::{Deed, Placed, Ticket};
+pub use crate::deprecated_aliases::node::store::*;
 pub use clock::{Clock, ManualClock};
 pub use commit::BeforeCommit;
 #[doc(hidden)]

@@ -43,6 +43,7 @@
 use std::fmt::Write as _;
 use std::net::IpAddr;
 
+pub use crate::deprecated_aliases::protocol_bridge::*;
 use crate::protocol::ids::{Origin, Seq, VersionVector};
 use crate::protocol::names::RoomName;
 

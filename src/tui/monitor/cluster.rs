@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use super::events::{
     ClusterEvent, ClusterEventKind, alarm_changes, record, record_caught_up, relevant_alarms,
 };
+pub use crate::deprecated_aliases::tui_monitor::cluster::*;
 use crate::protocol::Ts;
 use crate::protocol::stats::{NodeFigures, NodeInfo, Stats};
 

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use super::cluster::{Cluster, MonitoredNode, NodeState};
 use super::format;
+pub use crate::deprecated_aliases::tui_monitor::events::*;
 use crate::protocol::Ts;
 use crate::protocol::stats::{NodeFigures, NodeInfo, PeerFigures};
 

@@ -21,6 +21,7 @@ use super::keys::{Action, MonitorAction};
 use super::state::{PendingRequest, State};
 use super::view::monitor::detail;
 use crate::client::Command;
+pub use crate::deprecated_aliases::tui_monitor::root::*;
 use crate::protocol::server::ErrorFrame;
 use crate::protocol::stats::Stats;
 use crate::protocol::{ClientFrame, Ts};

@@ -6,6 +6,7 @@ use super::alarms::{Alarm, alarms};
 use super::cluster::{Cluster, MonitoredNode, NodeState};
 use super::columns::{Column, LINKS, NODES, ROOMS, Sort, link_rows, node_rows, room_rows};
 use super::format;
+pub use crate::deprecated_aliases::tui_monitor::report::*;
 use crate::tui::sanitize::{pad, sanitize_text, width};
 
 /// Maximum number of rooms that are printed.

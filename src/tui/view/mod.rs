@@ -29,6 +29,8 @@ use super::state::{Overlay, State};
 
 pub use rooms::{first_in_sight as first_room_in_sight, unread_label};
 
+pub use crate::deprecated_aliases::tui::view::*;
+
 pub fn draw(state: &State, frame: &mut Frame<'_>) {
     if state.monitor.open {
         monitor::draw(state, frame.area(), frame.buffer_mut());

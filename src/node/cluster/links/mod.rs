@@ -34,6 +34,7 @@ pub use ping_stats::PingStats;
 pub use tls::{PeerTls, TlsError};
 
 use super::replication::LinkId;
+pub use crate::deprecated_aliases::node::cluster_links::*;
 use crate::node::clock::NodeClock;
 use crate::node::lock::lock;
 use crate::node::metrics::PeerPortRefusals;

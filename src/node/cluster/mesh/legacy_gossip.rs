@@ -95,7 +95,7 @@ pub(super) async fn answer_gossip(
 
 /// Returns the address to announce. If the node listens on all interfaces, this is the address of the interface that
 /// leads to `near`. To find the interface, this function connects a UDP socket, which sends nothing.
-fn advertised_address(listen: SocketAddr, near: Option<SocketAddr>) -> SocketAddr {
+pub(crate) fn advertised_address(listen: SocketAddr, near: Option<SocketAddr>) -> SocketAddr {
     let way = || {
         let socket = std::net::UdpSocket::bind((listen.ip(), 0)).ok()?;
         socket.connect(near?).ok()?;

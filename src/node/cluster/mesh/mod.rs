@@ -14,9 +14,9 @@ mod figures;
 mod ingest;
 mod input;
 pub(super) mod known_nodes;
-mod legacy_gossip;
+pub(crate) mod legacy_gossip;
 mod peer_frames;
-mod saved_peers;
+pub(crate) mod saved_peers;
 mod seen_nodes;
 pub(super) mod soft_sync;
 #[cfg(test)]

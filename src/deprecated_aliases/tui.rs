@@ -1,0 +1,334 @@
+//! Former names in `tui`, except for those in `tui::monitor`.
+
+pub mod root {
+    /// The former name of the module `runtime`.
+    pub mod edge {
+        pub use crate::tui::{Config, KeptFiles, run};
+    }
+
+    /// The former place of the module `nearest_word`.
+    pub mod near {
+        pub use crate::nearest_word::nearest;
+    }
+
+    /// The former name of the module `reaction_picker`.
+    pub mod reacting {
+        use crate::tui::reaction_picker::{self, ReactionOption, ReactionPicker};
+        pub use crate::tui::reaction_picker::{click, open, parts, press};
+        use crate::tui::state::State;
+
+        types! {
+            Offer = ReactionOption;
+            Reactions = ReactionPicker;
+        }
+
+        #[deprecated = "use `reaction_picker::paste`"]
+        pub fn paste(state: &mut State, text: &str) {
+            reaction_picker::paste(state, text);
+        }
+
+        impl ReactionPicker {
+            #[deprecated = "use `list.move_by`"]
+            pub fn go(&mut self, by: isize) {
+                self.list.move_by(by, usize::MAX);
+            }
+
+            #[deprecated = "use `list.visible_start`"]
+            pub fn first_in_sight(&self, rows: usize) -> usize {
+                self.list.visible_start(rows)
+            }
+        }
+    }
+
+    /// The former name of the module `sanitize`.
+    pub mod shown {
+        pub use crate::tui::sanitize::{
+            Emoji, TAB, grapheme_width, pad, sanitize_text as safe, set_emoji_mode as show_emoji,
+            terminal_cells as pieces, truncate as fit, width,
+        };
+    }
+}
+
+pub mod composer {
+    use crate::tui::composer::{Composer, ComposerSnapshot};
+    use crate::tui::keys::Action;
+
+    types! { Written = ComposerSnapshot; }
+
+    impl Composer {
+        functions! {
+            apply_to_line(self: &mut Self, action: Action) = Self::apply_single_line;
+            call_back(self: &mut Self, line: &str) = Self::recall;
+            is_called_back(self: &Self) -> bool = Self::is_recalled;
+            rows(self: &Self, cells_max: usize) -> usize = Self::row_count;
+            shows_nothing_own(self: &Self) -> bool = Self::has_only_stashed_text;
+            written(self: &Self) -> Option<ComposerSnapshot> = Self::snapshot;
+        }
+    }
+}
+
+pub mod event {
+    use crate::private_file::OnDisk;
+    use crate::protocol::{RoomRef, UserName};
+    use crate::tui::attention::Quiet;
+    use crate::tui::event::{Effect, OutboxContent, OutboxEntry};
+
+    types! {
+        Unsent = OutboxEntry;
+        What = OutboxContent;
+    }
+
+    impl Effect {
+        functions! {
+            Keep(entries: Vec<OutboxEntry>) -> Self = Self::SaveOutbox;
+            KeepDrafts(drafts: OnDisk) -> Self = Self::SaveDrafts;
+            KeepIgnored(users: Vec<UserName>) -> Self = Self::SaveIgnored;
+            KeepMuted(rooms: Vec<RoomRef>) -> Self = Self::SaveMuted;
+            KeepQuiet(quiet: Option<Quiet>) -> Self = Self::SaveQuietHours;
+            KeepRooms(rooms: Vec<RoomRef>) -> Self = Self::SaveRooms;
+        }
+    }
+}
+
+pub mod keys {
+    use crate::tui::keys::*;
+
+    types! {
+        Choice = ListAction;
+        Deed = MessageAction;
+        Edit = TextEdit;
+        Pane = MonitorAction;
+        Topic = HelpSection;
+    }
+
+    impl Action {
+        functions! {
+            Choice(action: ListAction) -> Self = Self::List;
+            Deed(action: MessageAction) -> Self = Self::Message;
+        }
+    }
+
+    impl MessageAction {
+        constants! { Answered: Self = Self::RepliedTo; }
+    }
+}
+
+pub mod layout {
+    // A forwarding function would have to name a type of the drawing library, which only `tui` may do.
+    pub use crate::tui::layout::reaction_picker as picker;
+    use crate::tui::layout::{PickerParts, result_rows, visible_results};
+
+    types! { Picker = PickerParts; }
+    functions! {
+        found_in_sight(size: (u16, u16)) -> usize = visible_results;
+        found_rows(size: (u16, u16)) -> usize = result_rows;
+    }
+}
+
+pub mod room {
+    use crate::protocol::{Origin, RoomRef, Seq, Ts};
+    use crate::tui::room::*;
+    use crate::tui::timeline::ItemPosition;
+
+    types! {
+        Again = Refresh;
+        Position = ScrollPosition;
+    }
+    functions! { calling_in(rooms: &[Room]) -> (u32, u32) = total_attention; }
+
+    impl Membership {
+        constants! {
+            Coming: Self = Self::Joining;
+            In: Self = Self::Joined;
+        }
+    }
+
+    impl Refresh {
+        constants! { No: Self = Self::NotNeeded; }
+    }
+
+    impl Room {
+        functions! {
+            calling(self: &Self) -> u32 = Self::attention_count;
+            hold(self: &mut Self, origin: &Origin, seq: Seq) = Self::mark_received;
+            reader(self: &Self) -> Option<&ItemPosition> = Self::top_item;
+            reference(self: &Self) -> Option<RoomRef> = Self::to_room_ref;
+            urgent(self: &Self) -> u32 = Self::personal_unread;
+            writers(self: &Self, now: Ts) -> Vec<&str> = Self::typing_names;
+        }
+    }
+}
+
+pub mod search {
+    use crate::protocol::server::Results;
+    use crate::tui::layout::visible_results;
+    use crate::tui::search::{Search, apply_results};
+    use crate::tui::state::State;
+
+    functions! { take(state: &mut State, serial: u32, results: Results) = apply_results; }
+
+    #[deprecated = "use `state.search.list.insert`"]
+    pub fn paste(state: &mut State, text: &str) {
+        state.search.list.insert(text);
+    }
+
+    impl Search {
+        #[deprecated = "use `list.move_by`"]
+        pub fn go(&mut self, by: isize, size: (u16, u16)) {
+            self.list.move_by(by, visible_results(size));
+        }
+
+        #[deprecated = "use `list.visible_start`"]
+        pub fn first_in_sight(&self, count: usize) -> usize {
+            self.list.visible_start(count)
+        }
+    }
+}
+
+pub mod selection {
+    use crate::tui::selection::{MessageTarget, SelectedMessage, keep_visible};
+    use crate::tui::state::State;
+
+    types! {
+        Chosen<'a> = SelectedMessage<'a>;
+        Target = MessageTarget;
+    }
+    functions! { hold(state: &mut State, frequent: bool) = keep_visible; }
+}
+
+pub mod state {
+    use crate::protocol::server::Message;
+    use crate::protocol::{ClientFrame, Re, Ts};
+    use crate::tui::event::Effect;
+    use crate::tui::state::*;
+
+    types! {
+        About = RoomRequest;
+        Asked = PendingRequest;
+        Link = ConnectionState;
+    }
+
+    impl ConnectionState {
+        constants! { Waiting: Self = Self::NeedsName; }
+    }
+
+    impl Me {
+        functions! {
+            is_named_in(self: &Self, message: &Message) -> bool = Self::is_mentioned_in;
+            wrote(self: &Self, message: &Message) -> bool = Self::is_author_of;
+        }
+    }
+
+    impl RoomRequest {
+        constants! { Again: Self = Self::Refresh; }
+        functions! { of(self: Self, room: impl Into<String>) -> PendingRequest = Self::in_room; }
+    }
+
+    impl State {
+        functions! {
+            answer_in(self: &mut Self, room: &str, text: impl Into<String>) = Self::add_note;
+            answered(self: &mut Self, re: Option<&Re>) -> Option<PendingRequest> = Self::take_request;
+            ask(self: &mut Self, about: PendingRequest, frame: ClientFrame) -> Effect = Self::send_request;
+            clock(self: &Self, ts: Ts, form: &str) -> String = Self::format_time;
+            forget_pages(self: &mut Self, of: &str) = Self::drop_page_requests;
+            keep(self: &Self) -> Effect = Self::save_outbox;
+            keep_rooms(self: &Self) -> Effect = Self::save_rooms;
+            refuse(self: &mut Self, why: impl Into<String>) = Self::flash_error;
+            say(self: &mut Self, word: impl Into<String>) = Self::show_flash;
+            say_for(self: &mut Self, us: i64, word: impl Into<String>) = Self::show_flash_for;
+            tell(self: &mut Self, frame: ClientFrame) -> Effect = Self::send_frame;
+            tell_news(self: &mut Self, word: impl Into<String>) = Self::flash_news;
+        }
+    }
+}
+
+pub mod switcher {
+    use crate::protocol::server::RoomInfo;
+    use crate::tui::keys::Action;
+    use crate::tui::state::State;
+    use crate::tui::switcher::{EntryTarget, Switcher, apply_rooms, in_sight};
+
+    types! { Target = EntryTarget; }
+    functions! { take(state: &mut State, rooms: &[RoomInfo]) = apply_rooms; }
+
+    impl EntryTarget {
+        functions! { Act(action: Action) -> Self = Self::Action; }
+    }
+
+    impl Switcher {
+        #[deprecated = "use `list.move_by`"]
+        pub fn go(&mut self, by: isize, size: (u16, u16)) {
+            self.list.move_by(by, in_sight(size));
+        }
+
+        #[deprecated = "use `list.visible_start`"]
+        pub fn first_in_sight(&self, rows: usize) -> usize {
+            self.list.visible_start(rows)
+        }
+    }
+}
+
+mod terminal {
+    impl crate::tui::terminal::Speaks {
+        functions! {
+            emoji_are_whole() -> bool = Self::supports_joined_emoji;
+            here() -> Self = Self::detect;
+        }
+    }
+}
+
+pub mod timeline {
+    use crate::protocol::server::Message;
+    use crate::protocol::{MessageId, Ts};
+    use crate::tui::timeline::*;
+
+    types! {
+        Beyond = HistoryEdge;
+        Place = ItemPosition;
+        Put = InsertResult;
+    }
+    functions! { place_of(message: &Message) -> ItemPosition = position_of; }
+
+    impl HistoryEdge {
+        constants! {
+            Asked: Self = Self::Requested;
+            Nothing: Self = Self::End;
+        }
+    }
+
+    impl Timeline {
+        functions! {
+            acknowledge(self: &mut Self, id: &MessageId, copies: u32) = Self::set_copies;
+            asked_newer(self: &mut Self) = Self::set_newer_requested;
+            asked_older(self: &mut Self) = Self::set_older_requested;
+            go_on(self: &mut Self) = Self::reset_skipped;
+            is_far(self: &Self) -> bool = Self::has_skipped_many;
+            look_again(self: &mut Self, message: Message) = Self::refresh;
+            mark(self: &Self) -> u64 = Self::live_cursor;
+            messages_back(self: &Self) -> impl Iterator<Item = &Message> = Self::messages_newest_first;
+            note(self: &mut Self, now: Ts, text: String, is_error: bool) = Self::add_note;
+            oldest_place(self: &Self) -> Option<ItemPosition> = Self::oldest_position;
+            open_anew(self: &mut Self, page: Vec<Message>, more: bool, mark: u64) -> bool = Self::replace_window;
+            place(self: &Self, id: &MessageId) -> Option<&ItemPosition> = Self::position;
+            presence(self: &mut Self, now: Ts, name: &str, came: bool) = Self::add_presence;
+            put(self: &mut Self, message: Message) -> InsertResult = Self::insert;
+            put_live(self: &mut Self, message: Message) -> InsertResult = Self::insert_live;
+            take_newer(self: &mut Self, page: Vec<Message>, more: bool) = Self::insert_newer;
+            take_newest(self: &mut Self, page: Vec<Message>, more: bool) = Self::insert_newest;
+            take_older(self: &mut Self, page: Vec<Message>, more: bool) = Self::insert_older;
+        }
+    }
+}
+
+pub mod update {
+    use crate::tui::state::State;
+    use crate::tui::update::changes_with_time;
+
+    functions! { is_moving(state: &State) -> bool = changes_with_time; }
+}
+
+pub mod view {
+    use crate::tui::view::unread_label;
+
+    functions! { counts(unread: u32, urgent: u32, short: bool) -> String = unread_label; }
+}

@@ -1,0 +1,117 @@
+//! Former names in `tui::monitor`.
+
+pub mod root {
+    use crate::protocol::server::ErrorFrame;
+    use crate::protocol::stats::Stats;
+    use crate::tui::event::Effect;
+    use crate::tui::monitor::*;
+    use crate::tui::state::State;
+
+    constants! {
+        EVERY_MS: u64 = UPDATE_INTERVAL_MS;
+        REFUSED: &str = NOT_ADMIN_TEXT;
+    }
+    functions! {
+        ask(state: &mut State) -> Option<Effect> = update_subscription;
+        offline(state: &mut State) = connection_lost;
+        refused(state: &mut State, error: &ErrorFrame) = stats_refused;
+        take(state: &mut State, stats: Stats) -> Vec<Effect> = update_stats;
+        go(state: &mut State, by: isize) = move_by;
+    }
+
+    impl Table {
+        functions! { at(self: &Self, names: &[String]) -> usize = Self::selected_index; }
+    }
+
+    impl columns::Sort {
+        functions! { step(self: &mut Self, columns: usize) = Self::next_column; }
+    }
+
+    impl alarms::Level {
+        constants! { Wrong: Self = Self::Error; }
+        functions! { word(self: Self) -> &'static str = Self::label; }
+    }
+
+    /// The former name of the module `format`.
+    pub mod words {
+        pub use crate::tui::monitor::format::{
+            bytes, clock, count, micros, percent, rate, signed_micros,
+        };
+        use crate::tui::monitor::format::{count_of, duration, sparkline};
+
+        functions! {
+            counted(n: u64, what: &str) -> String = count_of;
+            lasting(s: u64) -> String = duration;
+            spark(values: impl DoubleEndedIterator<Item = f64>, span: usize, cells: usize) -> String = sparkline;
+        }
+    }
+}
+
+pub mod cluster {
+    use crate::protocol::Ts;
+    use crate::protocol::stats::Stats;
+    use crate::tui::monitor::cluster::*;
+
+    types! {
+        Watched = MonitoredNode;
+        WatchedRoom = MonitoredRoom;
+    }
+
+    impl Cluster {
+        functions! {
+            take(self: &mut Self, now: Ts, stats: Stats) = Self::update;
+            up(self: &Self) -> impl Iterator<Item = &MonitoredNode> = Self::nodes_up;
+            down(self: &Self) -> impl Iterator<Item = &MonitoredNode> = Self::nodes_down;
+        }
+    }
+
+    impl MonitoredNode {
+        functions! { risen(self: &Self, of: fn(&Sample) -> u64) -> u64 = Self::increase_last_minute; }
+    }
+
+    impl NodeState {
+        functions! { word(self: Self) -> &'static str = Self::label; }
+    }
+}
+
+pub mod events {
+    use crate::tui::monitor::events::*;
+
+    types! {
+        Happened = ClusterEvent;
+        Happening = ClusterEventKind;
+        Weight = Severity;
+    }
+    functions! { says_no_link_to(alarm: &str, name: &str) -> bool = is_missing_link_alarm; }
+
+    impl ClusterEventKind {
+        functions! {
+            Over(alarm: String) -> Self = Self::AlarmCleared;
+            weight(self: &Self) -> Severity = Self::severity;
+            words(self: &Self) -> String = Self::text;
+        }
+    }
+
+    impl Severity {
+        constants! { Plain: Self = Self::Neutral; }
+    }
+}
+
+pub mod json {
+    use crate::tui::monitor::cluster::Cluster;
+    use crate::tui::monitor::json::to_json_line;
+
+    functions! { line(cluster: &Cluster, told: u64) -> String = to_json_line; }
+}
+
+pub mod report {
+    use jiff::tz::TimeZone;
+
+    use crate::tui::monitor::cluster::{Cluster, MonitoredNode};
+    use crate::tui::monitor::report::{down_state, text_report};
+
+    functions! {
+        report(cluster: &Cluster, zone: &TimeZone) -> String = text_report;
+        lasting_state(node: &MonitoredNode, cluster: &Cluster, zone: &TimeZone) -> Option<String> = down_state;
+    }
+}
