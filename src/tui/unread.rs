@@ -1,7 +1,7 @@
 //! Counts of unread messages and mentions.
 //!
-//! Each room has one set of its unread messages, loaded or not. The room's count can be greater than the set, because
-//! a node reports only a number for a conversation. The user's own messages never count.
+//! Each room has a count and one set of its unread messages, loaded or not. The set may lack the oldest of them: its
+//! size is limited, and for a conversation a node reports only a number. The user's own messages never count.
 
 use std::collections::{HashMap, HashSet};
 
@@ -13,13 +13,13 @@ use super::read_marker;
 use super::room::Room;
 use super::selection::MessageTarget;
 use super::state::{Me, State};
-use super::timeline::{HistoryEdge, Item, Post};
+use super::timeline::{HistoryEdge, Item, Post, WINDOW_ITEMS_MAX};
 use super::unseen_mentions;
 use crate::protocol::server::{Message, ReadMoved, RoomInfo};
 use crate::protocol::{MessageId, Origin, Seq, Ts};
 
-/// Maximum size of a room's set of unread messages. Further messages only raise the count.
-const SET_MAX: usize = 4096;
+/// Maximum size of a room's set of unread messages. A full set drops its older half, and still has all that are loaded.
+const SET_MAX: usize = 2 * WINDOW_ITEMS_MAX;
 
 pub type UnreadSet = HashMap<MessageId, UnreadMessage>;
 
@@ -52,24 +52,35 @@ pub fn apply_node_count(state: &mut State, at: usize, info: &RoomInfo) {
         return;
     }
     remove_read(room);
-    let is_later = |message: &UnreadMessage| message.ts > info.last;
-    let later = room.unread_set.values().filter(|m| is_later(m)).count();
+    let later = room
+        .unread_set
+        .values()
+        .filter(|m| m.ts > info.last)
+        .count();
     room.unread = info.unread + later as u32;
-    if room.unread_set.len() > room.unread as usize {
-        // The user has read some of the earlier messages on another device, and the node does not say which.
-        room.unread_set.retain(|_, message| is_later(message));
-    }
+    trim_set(room);
 }
 
 /// Adds an unread message. `counted` says that the node's count already includes it.
 pub fn add(room: &mut Room, id: MessageId, message: UnreadMessage, counted: bool) {
-    if room.unread_set.contains_key(&id) {
+    if room.unread_set.insert(id, message).is_none() && !counted {
+        room.unread += 1;
+    }
+    trim_set(room);
+}
+
+/// Drops the oldest messages from the set if it is too large, or larger than the count. A node's count is smaller if the
+/// user has read some of the messages on another device.
+fn trim_set(room: &mut Room) {
+    let size = room.unread_set.len();
+    let kept = if size > SET_MAX { SET_MAX / 2 } else { size };
+    let Some(dropped) = size.checked_sub(kept.min(room.unread as usize) + 1) else {
         return;
-    }
-    room.unread += u32::from(!counted);
-    if room.unread_set.len() < SET_MAX.min(room.unread as usize) {
-        room.unread_set.insert(id, message);
-    }
+    };
+    let mut times: Vec<Ts> = room.unread_set.values().map(|message| message.ts).collect();
+    let (_, newest_dropped, _) = times.select_nth_unstable(dropped);
+    room.unread_set
+        .retain(|_, message| message.ts > *newest_dropped);
 }
 
 /// Removes the messages that the read marker covers, and returns their ids.

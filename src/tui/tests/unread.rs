@@ -1,5 +1,7 @@
 //! Tests which messages count as unread, and when they no longer do.
 
+mod not_loaded;
+
 use crossterm::event::KeyCode;
 
 use crate::client::{ClientEvent, Command};
@@ -9,7 +11,6 @@ use crate::protocol::server::{
 use crate::protocol::{ClientFrame, MessageId, Origin, Re, Ts, VersionVector};
 use crate::tui::event::{Effect, Event};
 use crate::tui::test_support::{TestClient, message, origin, uid};
-use crate::tui::timeline::WINDOW_ITEMS_MAX;
 
 /// Starts with the room `ops` on the screen, and the lobby in the background.
 fn in_other_room(messages: Vec<Message>) -> TestClient {
@@ -315,38 +316,6 @@ fn a_reaction_to_an_old_message_does_not_make_it_unread() {
     liked.reactions = [("👍".to_owned(), vec!["dave".to_owned()])].into();
     receive_missed(&mut alice, vec![liked]);
     assert_eq!(alice.state.rooms[1].unread, 0);
-}
-
-#[test]
-fn after_reading_on_another_device_the_client_requests_new_unread_counts() {
-    let mut alice = TestClient::in_lobby(80, 24, Vec::new());
-    let re = reconnect(&mut alice);
-    receive_rooms(&mut alice, re, 3, 3);
-    alice.take_effects();
-    alice.receive_frame(ServerFrame::Read(ReadMoved {
-        room: "@dave".to_owned(),
-        since: [(origin(), 2)].into_iter().collect(),
-    }));
-    let re = rooms_request(&mut alice);
-    assert!(re.is_some());
-    receive_rooms(&mut alice, re, 2, 3);
-    assert_eq!(alice.state.rooms[1].unread, 2);
-}
-
-#[test]
-fn reading_on_another_device_also_counts_for_messages_that_are_no_longer_loaded() {
-    let mut alice = in_other_room(Vec::new());
-    let loaded = WINDOW_ITEMS_MAX as u64;
-    for n in 1..=loaded + 500 {
-        alice.receive_message(message(n, "bob", "hello"));
-    }
-    alice.receive_frame(ServerFrame::Read(ReadMoved {
-        room: "lobby".to_owned(),
-        since: [(origin(), message(100, "bob", "").seq)]
-            .into_iter()
-            .collect(),
-    }));
-    assert_eq!(u64::from(counts(&alice).0), loaded + 400);
 }
 
 /// Returns the read markers that the client sent since the last call: pairs of a room and the `seq` of the last message
