@@ -27,6 +27,10 @@ use crate::node::cluster::links::Me;
 
 /// The first two fields of a datagram with gossip.
 const GOSSIP_PREFIX: &[u8; 5] = b"CHG\x01\x00";
+
+/// The start of the chitchat message "SYN-ACK": a magic number, the protocol's version, and the message's type.
+const SYN_ACK: [u8; 4] = [0x53, 0xb0, 0, 1];
+
 const DATAGRAM_BYTES_MAX: usize = 65_507;
 
 /// Interval between two datagrams to an old node.
@@ -41,9 +45,43 @@ const OLD_NODES_MAX: usize = 1024;
 /// Pause after a failed receive. The node then tries again, because the error may concern only one datagram.
 const RECEIVE_PAUSE: Duration = Duration::from_millis(100);
 
+/// The nodes that this node has heard lately, by incarnation.
+#[derive(Default)]
+struct OldNodes(HashMap<u64, OldNode>);
+
 struct OldNode {
-    incarnation: u64,
+    address: SocketAddr,
+    /// The node's count in its latest datagram.
+    count: u64,
     heard_at: Instant,
+}
+
+impl OldNodes {
+    /// Records the sender of a datagram. Ignores forged and replayed datagrams, and the announcements of upgraded nodes,
+    /// because two of those would answer each other for ever.
+    fn hear(&mut self, key: &[u8; 32], address: SocketAddr, datagram: &[u8], heard_at: Instant) {
+        let Some(([sender, _, count], message)) = open(key, datagram) else {
+            return;
+        };
+        let is_wanted = match self.0.get(&sender) {
+            Some(known) => count > known.count,
+            None => self.0.len() < OLD_NODES_MAX,
+        };
+        if is_wanted && !message.starts_with(&SYN_ACK) {
+            self.0.insert(
+                sender,
+                OldNode {
+                    address,
+                    count,
+                    heard_at,
+                },
+            );
+        }
+    }
+
+    fn forget_silent(&mut self, now: Instant) {
+        self.0.retain(|_, node| now < node.heard_at + SILENCE_MAX);
+    }
 }
 
 /// Answers the datagrams that old-version nodes send to the peer port, until `stop` is cancelled. Does nothing if the
@@ -60,7 +98,7 @@ pub(super) async fn answer_gossip(
         return;
     };
     let address = advertised_address(listen, near);
-    let mut old_nodes: HashMap<SocketAddr, OldNode> = HashMap::new();
+    let mut old_nodes = OldNodes::default();
     let mut buffer = vec![0; DATAGRAM_BYTES_MAX];
     let mut rounds = interval(GOSSIP_INTERVAL);
     rounds.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -68,25 +106,18 @@ pub(super) async fn answer_gossip(
     loop {
         tokio::select! {
             () = stop.cancelled() => return,
-            received = socket.recv_from(&mut buffer) => {
-                let Ok((length, from)) = received else {
-                    tokio::time::sleep(RECEIVE_PAUSE).await;
-                    continue;
-                };
-                if let Some(incarnation) = sender_of(&key, &buffer[..length])
-                    && old_nodes.len() < OLD_NODES_MAX
-                {
-                    old_nodes.insert(from, OldNode { incarnation, heard_at: Instant::now() });
-                }
-            }
-            _ = rounds.tick(), if !old_nodes.is_empty() => {
-                old_nodes.retain(|_, node| node.heard_at.elapsed() < SILENCE_MAX);
-                for (to, node) in &old_nodes {
+            received = socket.recv_from(&mut buffer) => match received {
+                Ok((length, from)) => old_nodes.hear(&key, from, &buffer[..length], Instant::now()),
+                Err(_) => tokio::time::sleep(RECEIVE_PAUSE).await,
+            },
+            _ = rounds.tick(), if !old_nodes.0.is_empty() => {
+                old_nodes.forget_silent(Instant::now());
+                for (incarnation, node) in &old_nodes.0 {
                     sent += 1;
                     let message = announcement(&me, address, sent);
-                    let datagram = seal(&key, [me.incarnation.0, node.incarnation, sent], &message);
+                    let datagram = seal(&key, [me.incarnation.0, *incarnation, sent], &message);
                     // Ignores errors, because any datagram may be lost anyway.
-                    let _ = socket.send_to(&datagram, to).await;
+                    let _ = socket.send_to(&datagram, node.address).await;
                 }
             }
         }
@@ -106,12 +137,16 @@ pub(crate) fn advertised_address(listen: SocketAddr, near: Option<SocketAddr>) -
     SocketAddr::new(ip, listen.port())
 }
 
-/// Returns the sender's incarnation, if the datagram's hash proves that the sender knows the cluster's secret.
-fn sender_of(key: &[u8; 32], datagram: &[u8]) -> Option<u64> {
+/// Returns a datagram's three fields of eight bytes and its message, if its hash proves that the sender knows the
+/// cluster's secret.
+fn open<'a>(key: &[u8; 32], datagram: &'a [u8]) -> Option<([u64; 3], &'a [u8])> {
     let (sealed, hash) = datagram.split_last_chunk::<32>()?;
-    let (sender, _) = sealed.get(GOSSIP_PREFIX.len()..)?.split_first_chunk()?;
+    let (sender, rest) = sealed.get(GOSSIP_PREFIX.len()..)?.split_first_chunk()?;
+    let (receiver, rest) = rest.split_first_chunk()?;
+    let (count, message) = rest.split_first_chunk()?;
+    let numbers = [*sender, *receiver, *count].map(u64::from_be_bytes);
     // `blake3::Hash` compares in constant time, so the duration tells an attacker nothing.
-    (blake3::keyed_hash(key, sealed) == *hash).then(|| u64::from_be_bytes(*sender))
+    (blake3::keyed_hash(key, sealed) == *hash).then_some((numbers, message))
 }
 
 /// Makes a datagram. `numbers` are its three fields of eight bytes.
@@ -146,23 +181,18 @@ fn announcement(me: &Me, address: SocketAddr, heartbeat: u64) -> Vec<u8> {
         port,
     ]
     .concat();
-    // The delta names the node (tag 0), and then sets each value (tag 1) with its version, from 1.
-    let mut delta = [vec![0], id.clone(), number(0), number(0)].concat();
+    // The version up to which this node has deleted values, and the version after which the delta starts.
+    let (deleted_to, delta_after) = (number(0), number(0));
+    // The delta names the node (tag 0), and then has each value (tag 1) with its version and its status (0: set).
+    let mut delta = [vec![0], id.clone(), deleted_to.clone(), delta_after].concat();
     for (version, (key, value)) in (1..).zip(&values) {
         let (key, value) = (counted(key.as_bytes()), counted(value.as_bytes()));
         delta.extend([vec![1], key, value, number(version), vec![0]].concat());
     }
-    // The magic number, the protocol's version, the message's type, and the number of nodes in the digest.
-    let head = vec![0x53, 0xb0, 0, 1, 1, 0];
-    let digest = [
-        id,
-        number(heartbeat),
-        number(0),
-        number(values.len() as u64),
-    ]
-    .concat();
+    let (nodes, newest_version) = (1_u16.to_le_bytes().to_vec(), number(values.len() as u64));
+    let digest = [nodes, id, number(heartbeat), deleted_to, newest_version].concat();
     // The delta is one uncompressed block (2), and no further one follows (0).
-    [head, digest, vec![2], counted(&delta), vec![0]].concat()
+    [SYN_ACK.to_vec(), digest, vec![2], counted(&delta), vec![0]].concat()
 }
 
 #[cfg(test)]
@@ -179,7 +209,6 @@ mod tests {
     use crate::protocol::{Origin, Ts};
 
     const KEY: [u8; 32] = [7; 32];
-    const HEADER_BYTES: usize = GOSSIP_PREFIX.len() + 3 * 8;
 
     fn me(node: &str, incarnation: u64) -> Me {
         Me {
@@ -229,12 +258,16 @@ mod tests {
 
         let (to_library, mut buffer) = (socket().await, [0; 2048]);
         let gossip = async {
+            let (mut asked_count, mut answered_count) = (0, 0);
             while !live_nodes.borrow().values().any(is_whole) {
-                let asked = seal(&KEY, [2, 0, 1], b"any message");
+                asked_count += 1;
+                let asked = seal(&KEY, [2, 0, asked_count], b"any message");
                 old_node.send_to(&asked, here).await.unwrap();
                 if let Ok(Ok(length)) = timeout(GOSSIP_INTERVAL, old_node.recv(&mut buffer)).await {
-                    assert_eq!(sender_of(&KEY, &buffer[..length]), Some(1));
-                    let message = &buffer[HEADER_BYTES..length - 32];
+                    let ([sender, receiver, count], message) =
+                        open(&KEY, &buffer[..length]).unwrap();
+                    assert_eq!((sender, receiver), (1, 2));
+                    assert!(count > std::mem::replace(&mut answered_count, count));
                     to_library.send_to(message, library_at).await.unwrap();
                 }
             }
@@ -246,11 +279,38 @@ mod tests {
         answering.await.unwrap();
     }
 
+    fn address(port: u16) -> SocketAddr {
+        SocketAddr::from(([10, 0, 0, 2], port))
+    }
+
     #[test]
-    fn a_datagram_with_another_secret_has_no_sender() {
-        let datagram = seal(&[8; 32], [2, 0, 1], b"any message");
-        assert_eq!(sender_of(&[8; 32], &datagram), Some(2));
-        assert_eq!(sender_of(&KEY, &datagram), None);
-        assert_eq!(sender_of(&KEY, &datagram[..33]), None);
+    fn forged_and_replayed_datagrams_and_those_of_upgraded_nodes_get_no_answer() {
+        let (mut nodes, now) = (OldNodes::default(), Instant::now());
+        let gossip = seal(&KEY, [2, 0, 1], b"any message");
+        let upgraded = seal(&KEY, [3, 1, 1], &announcement(&me("n3", 3), address(3), 1));
+        let forged = seal(&[8; 32], [4, 0, 1], b"any message");
+        for (port, datagram) in (1..).zip([&gossip[..], &gossip, &upgraded, &forged, &gossip[..33]])
+        {
+            nodes.hear(&KEY, address(port), datagram, now);
+        }
+        let answered: Vec<SocketAddr> = nodes.0.values().map(|node| node.address).collect();
+        assert_eq!(answered, [address(1)]);
+    }
+
+    #[test]
+    fn a_full_list_keeps_the_nodes_that_go_on_and_forgets_the_silent_ones() {
+        let (mut nodes, start) = (OldNodes::default(), Instant::now());
+        for sender in 0..=OLD_NODES_MAX as u64 {
+            nodes.hear(&KEY, address(1), &seal(&KEY, [sender, 0, 1], b""), start);
+        }
+        assert_eq!(nodes.0.len(), OLD_NODES_MAX);
+        nodes.hear(
+            &KEY,
+            address(1),
+            &seal(&KEY, [7, 0, 2], b""),
+            start + GOSSIP_INTERVAL,
+        );
+        nodes.forget_silent(start + SILENCE_MAX);
+        assert_eq!(nodes.0.into_keys().collect::<Vec<_>>(), [7]);
     }
 }
