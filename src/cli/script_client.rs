@@ -108,6 +108,31 @@ impl ScriptClient {
         })
     }
 
+    /// Like `connect_as_admin`, but as a temporary user whom others do not see.
+    ///
+    /// # Errors
+    /// When signals cannot be received.
+    pub(super) async fn connect_as_unseen_admin(
+        program: &'static str,
+        nodes: &[String],
+        admin: BTreeMap<String, String>,
+    ) -> Result<ScriptClient, ExitError> {
+        let start = node_choice::choose_nodes(nodes).await;
+        let mut script = ScriptClient::start(
+            program,
+            Identity::temporary(),
+            start,
+            |mut options, mut search| {
+                search.admin = !admin.is_empty();
+                options.stays_here = search.admin;
+                options.admin = admin;
+                Client::connect_briefly(options, search)
+            },
+        )?;
+        script.accepts_any_name = true;
+        Ok(script)
+    }
+
     fn start(
         program: &'static str,
         identity: Identity,

@@ -1,17 +1,18 @@
 //! `chat status --wait`: waits until all nodes are up and have all messages, for example between two steps of an
 //! upgrade.
 
-use std::time::Duration;
+use std::collections::{BTreeMap, VecDeque};
+use std::time::{Duration, Instant};
 
 use tokio::time::{sleep, timeout};
 
-use super::args::{Person, Status};
+use super::args::Status;
 use super::exit_error::{ExitError, failure, print_notice};
 use super::script_client::ScriptClient;
 use super::{local_nodes, node_choice};
 use crate::client::{ClientEvent, query};
 use crate::protocol::server::Role;
-use crate::protocol::stats::Stats;
+use crate::protocol::stats::{NodeFigures, Stats};
 use crate::protocol::{ClientFrame, ServerFrame};
 use crate::tui::monitor::{NOT_ADMIN_TEXT, UPDATE_INTERVAL_MS};
 
@@ -25,21 +26,23 @@ const RETRY_DELAY: Duration = Duration::from_millis(500);
 /// all other nodes in its first second.
 const COMPLETE_UPDATES: u32 = 3;
 
+/// A node learns only every two seconds what its peers have. While people write, the peers therefore always seem to lack
+/// the newest events. The events of this many reports do not count as missing.
+const RECENT_UPDATES: usize = 3;
+
+/// Shortest interval between two lines that differ only in the number of missing messages.
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(10);
+
 /// Waits until all nodes are up and have all messages, and meanwhile prints what it is waiting for.
 ///
 /// # Errors
 /// When the nodes do not grant the OS user administrator rights, or a signal arrives.
 pub(super) async fn wait(args: &Status) -> Result<(), ExitError> {
     wait_for_node(args).await;
-    let person = Person {
-        node: args.node.clone(),
-        ca: None,
-        name: None,
-    };
     let admin = local_nodes::admin_tokens();
-    let mut script = ScriptClient::connect_as_admin(PROGRAM, &person, admin).await?;
-    script.accepts_any_name = true;
-    let (mut complete, mut told) = (0, String::new());
+    let mut script = ScriptClient::connect_as_unseen_admin(PROGRAM, &args.node, admin).await?;
+    let (mut complete, mut recent) = (0, RecentEvents::default());
+    let (mut told, mut told_at) = (String::new(), Instant::now());
     while complete < COMPLETE_UPDATES {
         let missing = match script.next_event().await? {
             ClientEvent::Online { session, .. } => {
@@ -55,15 +58,21 @@ pub(super) async fn wait(args: &Status) -> Result<(), ExitError> {
             }
             ClientEvent::Offline { reason, .. } => Some(format!("the node is lost ({reason})")),
             ClientEvent::Frame(frame) => match *frame {
-                ServerFrame::Stats(stats) if !stats.figures.is_empty() => what_is_missing(&stats),
+                ServerFrame::Stats(stats) if !stats.figures.is_empty() => {
+                    recent.record(&stats);
+                    what_is_missing(&stats, &recent)
+                }
                 _ => continue,
             },
             _ => continue,
         };
         complete = if missing.is_none() { complete + 1 } else { 0 };
-        if let Some(missing) = missing.filter(|missing| *missing != told) {
+        let words = |line: &str| line.replace(|c: char| c.is_ascii_digit(), "");
+        if let Some(missing) = missing.filter(|missing| *missing != told)
+            && (words(&missing) != words(&told) || told_at.elapsed() >= PROGRESS_INTERVAL)
+        {
             print_notice(PROGRAM, &missing);
-            told = missing;
+            (told, told_at) = (missing, Instant::now());
         }
     }
     script.client.close().await;
@@ -88,8 +97,30 @@ async fn wait_for_node(args: &Status) {
     }
 }
 
+/// The number of events that each node had in its last reports, the oldest first.
+#[derive(Default)]
+struct RecentEvents(BTreeMap<String, VecDeque<u64>>);
+
+impl RecentEvents {
+    fn record(&mut self, stats: &Stats) {
+        for figures in &stats.figures {
+            let counts = self.0.entry(figures.node.clone()).or_default();
+            counts.push_back(figures.events);
+            if counts.len() > RECENT_UPDATES + 1 {
+                counts.pop_front();
+            }
+        }
+    }
+
+    /// Returns how many events the node has stored during its last `RECENT_UPDATES` reports.
+    fn of(&self, figures: &NodeFigures) -> u64 {
+        let earlier = self.0.get(&figures.node).and_then(VecDeque::front);
+        earlier.map_or(0, |earlier| figures.events.saturating_sub(*earlier))
+    }
+}
+
 /// Returns the first reason to keep waiting: a node that is down, not connected, or without all messages.
-fn what_is_missing(stats: &Stats) -> Option<String> {
+fn what_is_missing(stats: &Stats, recent: &RecentEvents) -> Option<String> {
     if let Some(node) = stats.nodes.iter().find(|node| !node.up) {
         return Some(format!("{} is down", node.name));
     }
@@ -101,7 +132,7 @@ fn what_is_missing(stats: &Stats) -> Option<String> {
     stats.figures.iter().find_map(|figures| {
         let node = &figures.node;
         let mut peers = figures.peers.iter();
-        let peer = peers.find(|peer| !peer.up || peer.lag_events > 0)?;
+        let peer = peers.find(|peer| !peer.up || peer.lag_events > recent.of(figures))?;
         Some(match peer.up {
             true => format!(
                 "{} does not have all messages yet ({} missing)",
@@ -115,7 +146,7 @@ fn what_is_missing(stats: &Stats) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::protocol::stats::{NodeFigures, NodeInfo, PeerFigures};
+    use crate::protocol::stats::{NodeInfo, PeerFigures};
 
     #[test]
     fn all_nodes_must_be_up_linked_and_have_everything() {
@@ -141,7 +172,8 @@ mod tests {
             figures: vec![figures("n1", "n2", true, 7)],
             ..Stats::default()
         };
-        let missing = |stats: &Stats| what_is_missing(stats).unwrap_or_default();
+        let missing =
+            |stats: &Stats| what_is_missing(stats, &RecentEvents::default()).unwrap_or_default();
         assert_eq!(missing(&stats), "n2 is down");
         stats.nodes[1].up = true;
         assert_eq!(missing(&stats), "n2 gives no figures yet");
@@ -153,6 +185,36 @@ mod tests {
         stats.figures[0].peers[0].lag_events = 0;
         assert_eq!(missing(&stats), "n2 has no connection to n1");
         stats.figures[1].peers[0].up = true;
-        assert_eq!(what_is_missing(&stats), None);
+        assert_eq!(missing(&stats), "");
+    }
+
+    #[test]
+    fn only_the_events_of_the_last_seconds_may_be_missing() {
+        let mut recent = RecentEvents::default();
+        let mut is_complete = |events, lag_events| {
+            let peer = PeerFigures {
+                up: true,
+                lag_events,
+                ..PeerFigures::default()
+            };
+            let figures = vec![NodeFigures {
+                events,
+                peers: vec![peer],
+                ..NodeFigures::default()
+            }];
+            let stats = Stats {
+                figures,
+                ..Stats::default()
+            };
+            recent.record(&stats);
+            what_is_missing(&stats, &recent).is_none()
+        };
+        assert!(!is_complete(1000, 15));
+        assert!(!is_complete(1010, 15));
+        assert!(is_complete(1020, 15));
+        assert!(!is_complete(1030, 500));
+        // Nobody writes any more, so after three reports nothing may be missing.
+        assert!(is_complete(1030, 1) && is_complete(1030, 1));
+        assert!(!is_complete(1030, 1));
     }
 }

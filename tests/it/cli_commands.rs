@@ -321,6 +321,26 @@ fn status_shows_the_nodes_and_fails_when_one_is_down() {
 }
 
 #[test]
+fn waiting_for_all_nodes_ends_while_somebody_writes_and_leaves_no_user_behind() {
+    let space = Workspace::new();
+    let one = space.node("n1", &[]);
+    let two = space.node("n2", &["--join", &one.peer_address()]);
+    let (address, other) = (one.address(), two.address());
+    let mut waiting = space.command("chat", &["status", "--wait", "--node", &address]);
+    let mut waiting = waiting.stdout(std::process::Stdio::null()).spawn().unwrap();
+    let end = std::time::Instant::now() + DEADLINE;
+    while waiting.try_wait().unwrap().is_none() && std::time::Instant::now() < end {
+        let send = ["send", "--node", &other, "--name", "ann", "more"];
+        space.run("chat", &send).assert_success();
+    }
+    let _ = waiting.kill();
+    assert!(waiting.wait().unwrap().success(), "it does not end");
+    let data = space.path("n1");
+    let people = space.run("chat", &["people", "--data", data.to_str().unwrap()]);
+    assert!(!people.assert_success().contains("operator"));
+}
+
+#[test]
 fn status_succeeds_after_a_node_stops_and_fails_after_a_node_crashes() {
     let space = Workspace::new();
     let one = space.node("n1", &[]);
