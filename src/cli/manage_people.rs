@@ -8,11 +8,14 @@ use jiff::tz::TimeZone;
 
 use super::args::PeopleCommand;
 use super::control_client::ControlClient;
-use super::exit_error::{ExitError, failure};
+use super::exit_error::{ExitError, failure, print_notice};
 use crate::protocol::accounts::{Access, AccountAnswer, AccountRequest, NewTicket};
 use crate::protocol::fact::Rank;
 use crate::protocol::text::clean;
 use crate::protocol::{ServerFrame, Ts, account_text};
+
+const HOOK_NEEDS_HTTPS: &str = "the address is a secret, so other machines can use it only by https; on the machine of a \
+     bridge, http://127.0.0.1:PORT works too";
 
 pub(super) async fn run(command: &PeopleCommand) -> Result<(), ExitError> {
     let shell = command.shell();
@@ -23,7 +26,10 @@ pub(super) async fn run(command: &PeopleCommand) -> Result<(), ExitError> {
         ServerFrame::Account(AccountAnswer::App { token, url, .. })
             if matches!(command, PeopleCommand::Hook { .. }) && !shell.json =>
         {
-            // Prints only the webhook's URL, so that a script can use the output.
+            if !url.as_ref().is_some_and(|url| url.starts_with("https:")) {
+                print_notice("chat hook", HOOK_NEEDS_HTTPS);
+            }
+            // Standard output has only the webhook's URL, so that a script can use it.
             account_text::hook_address(token, url.as_deref()) + "\n"
         }
         ServerFrame::Account(answer @ AccountAnswer::Ticket(_))

@@ -180,7 +180,7 @@ async fn find_room(shared: &Shared, actor: &Actor, room: &RoomRef) -> Result<Roo
         true => Ok(name),
         false => Err(Refusal::new(
             ErrorCode::NoSuchRoom,
-            format!("there is no room {room}"),
+            format!("there is no room {room}; /join {room} in a client makes it"),
         )),
     }
 }
