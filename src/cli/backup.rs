@@ -3,11 +3,11 @@
 use std::fs::OpenOptions;
 use std::io::{IsTerminal, Write};
 use std::os::unix::fs::OpenOptionsExt;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use super::args::{Backup, Restore};
 use super::exit_error::{ExitError, failure, usage_error};
-use super::{dirs, local_nodes, secret};
+use super::{dirs, local_nodes, secret, service_restore};
 use crate::node::store::backup;
 use crate::protocol::cluster_secret::Secret;
 
@@ -67,6 +67,9 @@ pub(super) fn restore(args: &Restore) -> Result<(), ExitError> {
     let info = backup::check(&args.file).map_err(failure)?;
     let folder = match &args.data {
         Some(data) => data.clone(),
+        None if service_restore::is_for_service() => {
+            return service_restore::restore(&args.file, &info);
+        }
         None => dirs::node_dir(None, &info.node)?,
     };
     backup::restore(&args.file, &folder).map_err(failure)?;
@@ -75,6 +78,7 @@ pub(super) fn restore(args: &Restore) -> Result<(), ExitError> {
         command += &format!(" --data {}", folder.display());
     }
     if let Some(secret) = &info.secret {
+        // The secret file that the OS user's other nodes share stays as it is: they may belong to another cluster.
         let file = folder.join("secret");
         write_secret(&file, secret)?;
         command += &format!(" --secret-file {}", file.display());
@@ -87,9 +91,8 @@ pub(super) fn restore(args: &Restore) -> Result<(), ExitError> {
     Ok(())
 }
 
-/// Writes the cluster's secret into the restored node's folder. Does not change the secret file that the OS user's
-/// other nodes share, because those nodes may belong to another cluster.
-fn write_secret(path: &PathBuf, secret: &[u8]) -> Result<(), ExitError> {
+/// Writes the cluster's secret into a new file, which only its owner may read.
+pub(super) fn write_secret(path: &Path, secret: &[u8]) -> Result<(), ExitError> {
     let written = OpenOptions::new()
         .write(true)
         .create_new(true)

@@ -10,6 +10,9 @@ use super::exit_error::{ExitError, failure};
 /// the OS user that runs the services can read it.
 pub(super) const SERVICE_DIR: &str = "/var/lib/chat";
 
+/// The settings of both systemd services.
+pub(super) const SERVICE_CONFIG: &str = "/etc/chat/config.toml";
+
 /// The cluster secret of the node that runs as a systemd service. Installing the package creates this file.
 pub(super) const SERVICE_SECRET: &str = "/etc/chat/secret";
 

@@ -35,6 +35,7 @@ mod script_client;
 mod secret;
 mod send;
 mod service_notice;
+mod service_restore;
 mod status;
 mod status_wait;
 mod stdin;
@@ -53,6 +54,7 @@ mod web;
 use std::ffi::{OsStr, OsString};
 use std::future::Future;
 use std::path::{Path, PathBuf};
+use std::pin::Pin;
 use std::process::ExitCode;
 
 use clap::CommandFactory;
@@ -261,6 +263,8 @@ fn run_async(
         .enable_all()
         .build();
     let runtime = runtime.map_err(|error| failure(format!("cannot start: {error}")))?;
+    // With the future's type hidden, the compiler makes one copy of the runtime's code for all programs.
+    let program: Pin<Box<dyn Future<Output = _>>> = Box::pin(program);
     let result = runtime.block_on(program);
     runtime.shutdown_background();
     result

@@ -11,7 +11,8 @@ use std::path::{Path, PathBuf};
 use rusqlite::backup::{Backup, StepResult};
 use rusqlite::{Connection, OpenFlags, OptionalExtension};
 
-use super::data_folder::{self, LOG_FILE};
+use super::data_folder;
+pub(crate) use super::data_folder::LOG_FILE;
 use super::error::StoreError;
 use super::schema;
 use crate::protocol::Origin;

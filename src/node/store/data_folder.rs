@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use super::error::StoreError;
 
 /// The name of the log's file in the data folder.
-pub(super) const LOG_FILE: &str = "log.sqlite3";
+pub(crate) const LOG_FILE: &str = "log.sqlite3";
 /// The file whose lock shows that a process uses the folder.
 const LOCK_FILE: &str = "lock";
 /// Only the OS user that runs the node may read the folder, because the log holds private conversations.
