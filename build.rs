@@ -2,10 +2,10 @@
 //! run time would make the web server start much more slowly. The compressed files are not checked in, because
 //! different versions of a compressor write different output.
 //!
-//! This script writes `assets.rs`, a list of `File { path, plain, brotli, gzip }`, into cargo's `OUT_DIR`.
+//! This script writes `assets.rs`, a list of `File { path, coding, bytes }`, into cargo's `OUT_DIR`.
 
 use std::fmt::Write as _;
-use std::io::{self, Write as _};
+use std::io;
 use std::path::{Path, PathBuf};
 use std::{env, fs};
 
@@ -32,20 +32,17 @@ fn main() -> io::Result<()> {
         let plain = fs::read(file)?;
         let kind = file.extension().and_then(|kind| kind.to_str());
         let is_compressed = kind.is_some_and(|kind| COMPRESSED_KINDS.contains(&kind));
-        let kept = |smaller: Vec<u8>, kind: &str| -> io::Result<String> {
-            if is_compressed || plain.len() < COMPRESS_BYTES_MIN || smaller.len() >= plain.len() {
-                return Ok("None".to_owned());
-            }
-            let at = out.join(format!("{number}.{kind}"));
-            fs::write(&at, smaller)?;
-            Ok(format!("Some(include_bytes!({at:?}).as_slice())"))
+        let (coding, bytes) = if is_compressed || plain.len() < COMPRESS_BYTES_MIN {
+            ("Plain", file.clone())
+        } else {
+            let compressed = out.join(format!("{number}.br"));
+            fs::write(&compressed, brotli(&plain)?)?;
+            ("Brotli", compressed)
         };
-        let brotli = kept(brotli(&plain)?, "br")?;
-        let gzip = kept(gzip(&plain)?, "gz")?;
         let path = path.to_string_lossy();
         let _ = writeln!(
             list,
-            "    File {{ path: {path:?}, plain: include_bytes!({file:?}), brotli: {brotli}, gzip: {gzip} }},"
+            "    File {{ path: {path:?}, coding: Coding::{coding}, bytes: include_bytes!({bytes:?}) }},"
         );
     }
     list.push_str("]\n");
@@ -77,10 +74,4 @@ fn brotli(bytes: &[u8]) -> io::Result<Vec<u8>> {
     let mut out = Vec::new();
     brotli::BrotliCompress(&mut &*bytes, &mut out, &parameters)?;
     Ok(out)
-}
-
-fn gzip(bytes: &[u8]) -> io::Result<Vec<u8>> {
-    let mut encoder = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::best());
-    encoder.write_all(bytes)?;
-    encoder.finish()
 }

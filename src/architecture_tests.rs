@@ -12,10 +12,11 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("text_file", &[]),
     ("listen", &[]),
     ("dial", &[]),
+    ("spawn", &[]),
     ("nearest_word", &[]),
     ("starttls", &["protocol"]),
     ("client", &["dial", "starttls", "protocol"]),
-    ("node", &["dial", "starttls", "listen", "protocol"]),
+    ("node", &["dial", "spawn", "starttls", "listen", "protocol"]),
     (
         "tui",
         &[
@@ -31,6 +32,7 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
         &[
             "text_file",
             "dial",
+            "spawn",
             "starttls",
             "listen",
             "client",

@@ -21,6 +21,7 @@ mod nearest_word;
 pub mod node;
 mod private_file;
 pub mod protocol;
+mod spawn;
 pub mod starttls;
 mod text_file;
 pub mod tui;

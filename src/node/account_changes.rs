@@ -21,6 +21,7 @@ use crate::protocol::server::UserListUpdate;
 use crate::protocol::{
     ErrorCode, NameKey, Refusal, RoomKey, RoomName, ServerFrame, Uid, UserName, VersionVector,
 };
+use crate::spawn::SpawnBoxed;
 
 /// A node that has just started waits this long for a link to another node. If no link comes up, it lets people sign in
 /// anyway, although other nodes may have newer decisions about people, such as a removal.
@@ -68,7 +69,7 @@ impl Shared {
     ) -> Result<Arc<Fact>, Refusal> {
         let stopping = || Refusal::new(ErrorCode::Unavailable, "the node is stopping");
         let (shared, why) = (self.to_arc().ok_or_else(stopping)?, why.to_owned());
-        let deciding = self.tasks.spawn(async move {
+        let deciding = self.tasks.spawn_boxed(async move {
             let (store, now) = (&shared.store, shared.now());
             let made = shared.accounts.decide(store, now, by, &why, changes);
             let fact = made.await.map_err(refusal)?;
@@ -242,7 +243,7 @@ impl Shared {
     fn open_conversations_of(&self, guest: &Uid, user: &Uid) {
         let Some(shared) = self.to_arc() else { return };
         let (guest, user) = (guest.clone(), user.clone());
-        self.tasks.spawn(async move {
+        self.tasks.spawn_boxed(async move {
             // Waits until the guest account is offline, because the new account may not read its conversations before
             // that.
             let started = Instant::now();

@@ -23,6 +23,7 @@ use crate::protocol::control::{ControlAnswer, ControlRequest, REQUEST_BYTES_MAX}
 use crate::protocol::decode::decode;
 use crate::protocol::server::ErrorFrame;
 use crate::protocol::{ClientFrame, ErrorCode, Refusal, ServerFrame};
+use crate::spawn::SpawnBoxed;
 
 /// The name of the socket's file in the node's data folder.
 pub const FILE_NAME: &str = "control.sock";
@@ -66,7 +67,7 @@ pub async fn run(shared: Arc<Shared>, listener: UnixListener, problems: Problems
                 problems: problems.clone(),
                 import: Import::default(),
             };
-            shared.tasks.spawn(async move {
+            shared.tasks.spawn_boxed(async move {
                 if let Err(error) = connection.serve(stream).await {
                     tracing::debug!(%error, "a request on the control socket got no answer");
                 }

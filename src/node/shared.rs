@@ -35,6 +35,7 @@ use crate::protocol::public_url::PublicUrl;
 use crate::protocol::server::Typing;
 use crate::protocol::soft::DeviceRecord;
 use crate::protocol::{RoomKey, RoomName, ServerFrame, Ts, Uid, VersionVector};
+use crate::spawn::SpawnBoxed;
 use crate::starttls::ClusterKey;
 
 /// The name and version of this program, as the node sends them to clients.
@@ -357,7 +358,7 @@ impl Shared {
                 .say(&ChannelKey::Personal(uid.clone()), &frame, None);
             if let Some(shared) = self.weak_self.upgrade() {
                 let telling = notify_partners(shared, uid.clone(), frame);
-                self.tasks.spawn(telling);
+                self.tasks.spawn_boxed(telling);
             }
         }
     }
@@ -468,7 +469,7 @@ impl Shared {
         drop(waiting);
         if first {
             let shared = Arc::clone(self);
-            self.tasks.spawn(async move {
+            self.tasks.spawn_boxed(async move {
                 tokio::time::sleep(SAVE_DELAY).await;
                 let rows = std::mem::take(&mut *lock(&shared.unsaved_rows));
                 shared.remember_rows(rows).await;

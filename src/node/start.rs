@@ -28,6 +28,7 @@ use super::{
 };
 use crate::protocol::peer::Incarnation;
 use crate::protocol::presence::UserRecord;
+use crate::spawn::SpawnBoxed;
 use crate::starttls::{ClusterKey, KeyError};
 
 /// How long a starting node waits, at most, to synchronize its clock with the other nodes. The node serves clients only
@@ -93,23 +94,23 @@ pub(super) async fn start(
     let peer = shared.replicator().address();
     let tasks = TaskTracker::new();
     let publishing = publish::run(Arc::clone(&shared), opened.commits);
-    tasks.spawn(critical_task::run_or_abort("publishing", publishing));
-    tasks.spawn(housekeeping::run(Arc::clone(&shared)));
-    tasks.spawn(unused_rooms::run(Arc::clone(&shared)));
-    tasks.spawn(retention::run(Arc::clone(&shared)));
+    tasks.spawn_boxed(critical_task::run_or_abort("publishing", publishing));
+    tasks.spawn_boxed(housekeeping::run(Arc::clone(&shared)));
+    tasks.spawn_boxed(unused_rooms::run(Arc::clone(&shared)));
+    tasks.spawn_boxed(retention::run(Arc::clone(&shared)));
     let problems = forwarding::Problems::default();
-    tasks.spawn(forwarding::run(Arc::clone(&shared), problems.clone()));
+    tasks.spawn_boxed(forwarding::run(Arc::clone(&shared), problems.clone()));
     let catching_up = Arc::clone(&shared);
-    tasks.spawn(async move {
+    tasks.spawn_boxed(async move {
         tokio::select! {
             () = catching_up.catch_up_on_accounts() => {}
             () = catching_up.stop.cancelled() => {}
         }
     });
-    tasks.spawn(accept::run(Arc::clone(&shared), listener));
+    tasks.spawn_boxed(accept::run(Arc::clone(&shared), listener));
     match control_socket::bind(&shared.config.data) {
         Ok(listener) => {
-            tasks.spawn(control_socket::run(Arc::clone(&shared), listener, problems));
+            tasks.spawn_boxed(control_socket::run(Arc::clone(&shared), listener, problems));
         }
         Err(error) => {
             let folder = shared.config.data.display();

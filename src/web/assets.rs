@@ -1,20 +1,25 @@
 //! The browser UI's files. `build.rs` compresses and embeds them.
 
 use std::collections::HashMap;
+use std::io::Read;
+use std::sync::OnceLock;
 
 use axum::body::Body;
 use axum::http::{HeaderMap, HeaderValue, Response, StatusCode, header};
 use axum::response::IntoResponse;
 use bytes::Bytes;
+use flate2::Compression;
+use flate2::read::GzEncoder;
 
 use super::accept_encoding::{AcceptEncoding, Coding};
 
-/// A file as `build.rs` lists it. A compressed form is included only if it is smaller than the original.
+/// A file as `build.rs` lists it. The program contains one form of each file, to stay small.
+#[derive(Debug)]
 struct File {
     path: &'static str,
-    plain: &'static [u8],
-    brotli: Option<&'static [u8]>,
-    gzip: Option<&'static [u8]>,
+    /// `Brotli`, or `Plain` for a file that gains nothing from compression.
+    coding: Coding,
+    bytes: &'static [u8],
 }
 
 /// The files that `npm run build` creates.
@@ -29,19 +34,11 @@ pub struct Assets(HashMap<&'static str, Asset>);
 
 #[derive(Debug)]
 struct Asset {
-    content_type: HeaderValue,
-    cache: HeaderValue,
-    /// The compressed forms, the smallest first.
-    compressed: Vec<Variant>,
-    plain: Variant,
-}
-
-#[derive(Debug)]
-struct Variant {
-    coding: Coding,
-    bytes: Bytes,
-    /// Each encoding has its own `ETag`, because the bytes differ.
-    etag: HeaderValue,
+    file: &'static File,
+    hash: String,
+    /// The other forms of a compressed file. Each is made when a browser first asks for it.
+    plain: OnceLock<Bytes>,
+    gzip: OnceLock<Bytes>,
 }
 
 impl Assets {
@@ -61,57 +58,72 @@ impl Assets {
 }
 
 impl Asset {
-    fn new(file: &File) -> Asset {
-        let cache = if file.path.starts_with(HASHED_FOLDER) {
-            "public, max-age=31536000, immutable"
-        } else {
-            "no-cache"
-        };
-        let hash = blake3::hash(file.plain).to_hex();
-        let variant = |coding: Coding, bytes| Variant {
-            coding,
-            bytes: Bytes::from_static(bytes),
-            etag: header_value(&format!("\"{}{}\"", &hash[..16], coding.etag_suffix())),
-        };
-        let compressed = [
-            file.brotli.map(|bytes| variant(Coding::Brotli, bytes)),
-            file.gzip.map(|bytes| variant(Coding::Gzip, bytes)),
-        ];
+    fn new(file: &'static File) -> Asset {
         Asset {
-            content_type: HeaderValue::from_static(content_type(file.path)),
-            cache: HeaderValue::from_static(cache),
-            compressed: compressed.into_iter().flatten().collect(),
-            plain: variant(Coding::Plain, file.plain),
+            file,
+            hash: blake3::hash(file.bytes).to_hex()[..16].to_owned(),
+            plain: OnceLock::new(),
+            gzip: OnceLock::new(),
         }
     }
 
     fn respond(&self, asked: &HeaderMap) -> Response<Body> {
-        let taken = AcceptEncoding::from_headers(asked);
-        let variant = taken.best(&self.compressed, &self.plain, |variant| variant.coding);
+        let compressed: &[Coding] = match self.file.coding {
+            Coding::Plain => &[],
+            Coding::Brotli | Coding::Gzip => &[Coding::Brotli, Coding::Gzip],
+        };
+        let coding =
+            *AcceptEncoding::from_headers(asked).best(compressed, &Coding::Plain, |coding| *coding);
+        // Each encoding has its own `ETag`, because the bytes differ.
+        let etag = header_value(&format!("\"{}{}\"", self.hash, coding.etag_suffix()));
+        let cache = if self.file.path.starts_with(HASHED_FOLDER) {
+            "public, max-age=31536000, immutable"
+        } else {
+            "no-cache"
+        };
         let known = asked
             .get_all(header::IF_NONE_MATCH)
             .iter()
             .filter_map(|tags| tags.to_str().ok())
             .flat_map(|tags| tags.split(','))
             .map(|tag| tag.trim().trim_start_matches("W/").as_bytes())
-            .any(|tag| tag == variant.etag.as_bytes() || tag == b"*");
+            .any(|tag| tag == etag.as_bytes() || tag == b"*");
         let mut response = if known {
             StatusCode::NOT_MODIFIED.into_response()
         } else {
-            Response::new(Body::from(variant.bytes.clone()))
+            Response::new(Body::from(self.bytes(coding)))
         };
         let headers = response.headers_mut();
-        headers.insert(header::ETAG, variant.etag.clone());
-        headers.insert(header::CACHE_CONTROL, self.cache.clone());
+        headers.insert(header::ETAG, etag);
+        headers.insert(header::CACHE_CONTROL, HeaderValue::from_static(cache));
         headers.insert(header::VARY, HeaderValue::from_static("accept-encoding"));
         if !known {
-            headers.insert(header::CONTENT_TYPE, self.content_type.clone());
-            if let Some(name) = variant.coding.name() {
+            let kind = HeaderValue::from_static(content_type(self.file.path));
+            headers.insert(header::CONTENT_TYPE, kind);
+            if let Some(name) = coding.name() {
                 headers.insert(header::CONTENT_ENCODING, HeaderValue::from_static(name));
             }
         }
         response
     }
+
+    fn bytes(&self, coding: Coding) -> Bytes {
+        let embedded = self.file.bytes;
+        let plain = || read_all(brotli_decompressor::Decompressor::new(embedded, 0));
+        let gzip = || read_all(GzEncoder::new(&plain()[..], Compression::best()));
+        match coding {
+            _ if coding == self.file.coding => Bytes::from_static(embedded),
+            Coding::Gzip => self.gzip.get_or_init(gzip).clone(),
+            Coding::Plain | Coding::Brotli => self.plain.get_or_init(plain).clone(),
+        }
+    }
+}
+
+fn read_all(mut reader: impl Read) -> Bytes {
+    let mut bytes = Vec::new();
+    let read = reader.read_to_end(&mut bytes);
+    read.expect("`build.rs` embeds whole files");
+    bytes.into()
 }
 
 /// The type of a file whose ending `content_type` does not know.
@@ -135,8 +147,6 @@ fn header_value(text: &str) -> HeaderValue {
 
 #[cfg(test)]
 mod tests {
-    use std::io::Read;
-
     use super::*;
 
     fn asked(name: header::HeaderName, text: &str) -> HeaderMap {
@@ -173,10 +183,7 @@ mod tests {
     fn a_file_is_sent_compressed_unless_the_browser_already_has_it() {
         let assets = Assets::load();
         // Takes the largest file, because compression does not shrink files of a few hundred bytes.
-        let asset = assets
-            .0
-            .values()
-            .max_by_key(|asset| asset.plain.bytes.len());
+        let asset = assets.0.values().max_by_key(|asset| asset.file.bytes.len());
         let asset = asset.unwrap();
         let mut tags = Vec::new();
         for (accepted, coding) in [
@@ -208,19 +215,17 @@ mod tests {
     }
 
     #[test]
-    fn the_compressed_assets_decompress_to_the_original_files() {
-        for file in DIST_FILES {
-            if let Some(gzip) = file.gzip {
-                let mut plain = Vec::new();
-                let mut decoder = flate2::read::GzDecoder::new(gzip);
-                decoder.read_to_end(&mut plain).unwrap();
-                assert!(plain == file.plain, "{}", file.path);
-            }
-            if let Some(brotli) = file.brotli {
-                let mut plain = Vec::new();
-                brotli::BrotliDecompress(&mut &*brotli, &mut plain).unwrap();
-                assert!(plain == file.plain, "{}", file.path);
-                assert!(file.gzip.is_none_or(|gzip| brotli.len() < gzip.len()));
+    fn each_form_of_a_file_decompresses_to_the_original() {
+        for (path, asset) in Assets::load().0 {
+            let dist = concat!(env!("CARGO_MANIFEST_DIR"), "/web/dist");
+            let original = std::fs::read(format!("{dist}/{path}")).unwrap();
+            assert!(asset.bytes(Coding::Plain) == original, "{path}");
+            if asset.file.coding == Coding::Brotli {
+                let gzip = asset.bytes(Coding::Gzip);
+                assert!(
+                    read_all(flate2::read::GzDecoder::new(&gzip[..])) == original,
+                    "{path}"
+                );
             }
         }
     }

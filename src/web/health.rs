@@ -20,6 +20,7 @@ use super::switchboard::LinkState;
 use crate::dial;
 use crate::protocol::ServerFrame;
 use crate::protocol::stats::NodeInfo;
+use crate::spawn::SpawnBoxed;
 
 /// How often each node is probed.
 const PROBE_EVERY: Duration = Duration::from_secs(1);
@@ -177,7 +178,7 @@ pub async fn probe_all(app: Arc<App>, tasks: TaskTracker, stop: CancellationToke
         for address in all {
             probes.entry(address).or_insert_with_key(|address| {
                 let stop = stop.child_token();
-                tasks.spawn(probe(Arc::clone(&app), address.clone(), stop.clone()));
+                tasks.spawn_boxed(probe(Arc::clone(&app), address.clone(), stop.clone()));
                 stop
             });
         }

@@ -54,6 +54,7 @@ use self::app::App;
 use self::origin_guard::OriginGuard;
 use crate::dial;
 use crate::protocol::public_url::PublicUrl;
+use crate::spawn::SpawnBoxed;
 
 pub use self::base_path::{BadBasePath, BasePath};
 pub use self::config::{Config, Options, Tuning};
@@ -149,15 +150,15 @@ impl Bridge {
         app.tls.clone_from(&tls);
         let app = Arc::new(app);
         let (unlink, own_tasks) = (CancellationToken::new(), TaskTracker::new());
-        own_tasks.spawn(link::run(Arc::clone(&app), config.secret, unlink.clone()));
+        own_tasks.spawn_boxed(link::run(Arc::clone(&app), config.secret, unlink.clone()));
         let probing = health::probe_all(Arc::clone(&app), own_tasks.clone(), unlink.clone());
-        own_tasks.spawn(probing);
+        own_tasks.spawn_boxed(probing);
         if learns {
-            own_tasks.spawn(nodes::discover_nodes(Arc::clone(&app), unlink.clone()));
+            own_tasks.spawn_boxed(nodes::discover_nodes(Arc::clone(&app), unlink.clone()));
         }
-        own_tasks.spawn(poll::sweep_expired(Arc::clone(&app), unlink.clone()));
+        own_tasks.spawn_boxed(poll::sweep_expired(Arc::clone(&app), unlink.clone()));
         let router = router(Arc::clone(&app));
-        own_tasks.spawn(server::run(Arc::clone(&app), listener, tls.clone(), router));
+        own_tasks.spawn_boxed(server::run(Arc::clone(&app), listener, tls.clone(), router));
         tracing::info!(%address, https = tls.is_some(), "serving http");
         Ok(Bridge {
             address,

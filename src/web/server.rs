@@ -26,6 +26,7 @@ use super::tls::Tls;
 use super::trusted_proxies::{AddressSource, Caller};
 use crate::listen::{self, Counted};
 use crate::protocol::ErrorCode;
+use crate::spawn::SpawnBoxed;
 
 /// Maximum number of bytes of a request's headers.
 const HEADER_BYTES_MAX: usize = 32 * 1024;
@@ -53,8 +54,8 @@ pub async fn run(app: Arc<App>, listener: TcpListener, tls: Option<Tls>, router:
         let (app, router) = (Arc::clone(&app), router.clone());
         let tasks = app.tasks.clone();
         match tls.clone() {
-            None => drop(tasks.spawn(serve(app, stream, router, counted))),
-            Some(tls) => drop(tasks.spawn(serve_tls(app, tls, stream, router, counted))),
+            None => drop(tasks.spawn_boxed(serve(app, stream, router, counted))),
+            Some(tls) => drop(tasks.spawn_boxed(serve_tls(app, tls, stream, router, counted))),
         }
     })
     .await;

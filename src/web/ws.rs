@@ -29,6 +29,7 @@ use crate::protocol::accounts::Access;
 use crate::protocol::limits::{LINE_BYTES_MAX, Limits, PROTOCOL_VERSION};
 use crate::protocol::server::{CloseReason, Connect, ErrorFrame};
 use crate::protocol::{ErrorCode, Refusal, ServerFrame};
+use crate::spawn::SpawnBoxed;
 
 /// How long the web bridge waits for a link to a node before it greets a browser. The greeting contains the node's
 /// name.
@@ -83,7 +84,7 @@ pub async fn upgrade(
         session.outbox.end(CloseReason::ShuttingDown, message);
     }
     let tasks = app.tasks.clone();
-    tasks.spawn(async move {
+    tasks.spawn_boxed(async move {
         match upgraded.await {
             Ok(upgraded) => serve(&app, TokioIo::new(upgraded), &session, secure).await,
             Err(error) => tracing::debug!(%error, "a connection ended before it was a WebSocket"),

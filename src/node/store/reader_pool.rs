@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
 
-use tokio::sync::Semaphore;
+use tokio::sync::{Semaphore, oneshot};
 
 use super::error::StoreError;
 use super::reader::Reader;
@@ -37,12 +37,19 @@ impl ReaderPool {
         let permit = self.permits.clone().acquire_owned().await;
         let permit = permit.map_err(|_| StoreError::Closed)?;
         let pool = self.clone();
-        let done = tokio::task::spawn_blocking(move || {
+        let (answer, answered) = oneshot::channel();
+        // With the closure's type hidden, the compiler makes one copy of tokio's task for all kinds of reads.
+        let job: Box<dyn FnOnce() + Send> = Box::new(move || {
             let _permit = permit;
-            pool.run(work)
+            let _ = answer.send(pool.run(work));
         });
-        done.await
-            .unwrap_or_else(|error| Err(StoreError::Unavailable(format!("a read ended: {error}"))))
+        tokio::task::spawn_blocking(job);
+        let ended = |_| {
+            Err(StoreError::Unavailable(
+                "a read ended without an answer".to_owned(),
+            ))
+        };
+        answered.await.unwrap_or_else(ended)
     }
 
     /// Runs `work` on a snapshot of the log, on the calling thread, and blocks this thread.

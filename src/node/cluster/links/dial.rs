@@ -12,6 +12,7 @@ use super::handshake::{self, LinkDirection, LinkError};
 use super::link;
 use crate::dial;
 use crate::protocol::Origin;
+use crate::spawn::SpawnBoxed;
 
 /// Pause after a successful attempt, before this node may dial the same address again. Each failure in a row doubles
 /// the pause, so the first failure causes a pause of 200 ms.
@@ -181,7 +182,7 @@ impl AddressBook {
 pub(super) async fn dial_all(shared: Arc<LinksState>) {
     while !shared.stop.is_cancelled() {
         for address in shared.take_due_addresses() {
-            shared.tasks.spawn(dial(shared.clone(), address));
+            shared.tasks.spawn_boxed(dial(shared.clone(), address));
         }
         tokio::select! {
             () = shared.stop.cancelled() => {}

@@ -13,6 +13,7 @@ use super::handshake::{self, LinkDirection};
 use super::link;
 use crate::listen;
 use crate::node::config::PeerPort;
+use crate::spawn::SpawnBoxed;
 
 /// The ports on which nodes of one machine look for each other.
 pub const SEARCHED_PORTS: RangeInclusive<u16> = 9990..=9999;
@@ -48,7 +49,7 @@ pub(super) async fn accept_all(shared: Arc<LinksState>, listener: TcpListener) {
         match handshakes.clone().try_acquire_owned() {
             Ok(permit) => {
                 let task = accept_link(shared.clone(), socket, from, permit);
-                shared.tasks.spawn(task);
+                shared.tasks.spawn_boxed(task);
             }
             Err(_) => shared.report_refused(&from.ip().to_string(), "too many handshakes at once"),
         }

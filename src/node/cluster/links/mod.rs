@@ -43,6 +43,7 @@ use crate::protocol::peer::{
     Hello, Incarnation, PEER_PROTOCOL, PEER_PROTOCOL_WITH_FACTS, PeerFrame, PeerFrameError,
 };
 use crate::protocol::{Origin, Ts};
+use crate::spawn::SpawnBoxed;
 use dial::{AddressBook, AddressSource, PeerIdentity};
 use handshake::LinkDirection;
 use table::LinkTable;
@@ -205,8 +206,8 @@ impl Links {
             .undialed
             .send_replace(shared.address_book().addresses());
         let tasks = &shared.tasks;
-        tasks.spawn(listen::accept_all(shared.clone(), listener));
-        tasks.spawn(dial::dial_all(shared.clone()));
+        tasks.spawn_boxed(listen::accept_all(shared.clone(), listener));
+        tasks.spawn_boxed(dial::dial_all(shared.clone()));
         Ok(Links { shared })
     }
 

@@ -29,6 +29,7 @@ use crate::node::store::{Clock, Ingested, StoreError};
 use crate::protocol::peer::{Hello, PeerFrame};
 use crate::protocol::stats::NodeFigures;
 use crate::protocol::{Event, Origin, Seq};
+use crate::spawn::SpawnBoxed;
 
 mod fact_frames;
 mod log_reads;
@@ -113,7 +114,7 @@ impl Driver {
             core = core.comparing_every(every);
         }
         let (ingest_queue, batches) = mpsc::channel(BATCHES_MAX);
-        tasks.spawn(ingest_all(node.clone(), batches, inputs.clone()));
+        tasks.spawn_boxed(ingest_all(node.clone(), batches, inputs.clone()));
         Driver {
             announced_facts: node.facts_revision(),
             node,

@@ -46,6 +46,7 @@ use crate::protocol::presence::PresenceChanges;
 use crate::protocol::public_url::PublicUrl;
 use crate::protocol::stats::{NodeFigures, NodeInfo, PeerFigures};
 use crate::protocol::{Event, VersionVector};
+use crate::spawn::SpawnBoxed;
 use acks::{AckWait, Acks};
 use driver::Driver;
 use input::{Input, InputSender};
@@ -206,9 +207,9 @@ impl Mesh {
             node.hand_out_early(EarlyPush(inputs.clone()));
         }
         let driving = driver.run(events, waiting, stop.clone(), stop_links);
-        tasks.spawn(critical_task::run_or_abort("the replication", driving));
+        tasks.spawn_boxed(critical_task::run_or_abort("the replication", driving));
         let folder = node.config().data.clone();
-        tasks.spawn(saved_peers::keep_saved(
+        tasks.spawn_boxed(saved_peers::keep_saved(
             saved,
             folder,
             Arc::clone(&nodes),
@@ -217,7 +218,7 @@ impl Mesh {
         let key = secret.gossip_key();
         let near = known.first().copied();
         let near = join.iter().find_map(|to| to.parse().ok()).or(near);
-        tasks.spawn(legacy_gossip::answer_gossip(
+        tasks.spawn_boxed(legacy_gossip::answer_gossip(
             key,
             me,
             address,

@@ -13,6 +13,7 @@ use crate::protocol::peer::PeerFrame;
 use crate::protocol::presence::{PresenceChanges, PresencePlace};
 use crate::protocol::soft::SoftPage;
 use crate::protocol::{Event, Origin};
+use crate::spawn::SpawnBoxed;
 
 impl Driver {
     /// Returns the heartbeat frame. It contains the latest revisions of this node's presence, soft rows and account
@@ -82,7 +83,7 @@ impl Driver {
             }),
             PeerFrame::StatsAsk { id } => {
                 let (node, inputs) = (self.node.clone(), self.inputs.clone());
-                self.tasks.spawn(async move {
+                self.tasks.spawn_boxed(async move {
                     let figures = Box::new(node.figures());
                     let frame = PeerFrame::StatsAnswer { id, figures };
                     inputs.send(Input::SendFrame { link, frame }).await;
@@ -145,7 +146,7 @@ impl Driver {
 
     fn send_soft_page(&self, link: LinkId, since: u64) {
         let (node, inputs) = (self.node.clone(), self.inputs.clone());
-        self.tasks.spawn(async move {
+        self.tasks.spawn_boxed(async move {
             match node.soft_since(since, SOFT_ROWS_MAX).await {
                 Ok(page) => {
                     let frame = PeerFrame::Soft(page);
@@ -158,7 +159,7 @@ impl Driver {
 
     fn store_soft_page(&self, link: LinkId, page: SoftPage) {
         let (node, inputs) = (self.node.clone(), self.inputs.clone());
-        self.tasks.spawn(async move {
+        self.tasks.spawn_boxed(async move {
             let SoftPage { rows, rev, more } = page;
             let taken = match node.take_soft(rows).await {
                 Ok(()) => Some(rev),

@@ -11,6 +11,7 @@ use crate::node::cluster::replication::{LinkId, Moment};
 use crate::node::lock::lock;
 use crate::protocol::VersionVector;
 use crate::protocol::fact::Fact;
+use crate::spawn::SpawnBoxed;
 
 impl Driver {
     /// Requests the account facts that a peer has and this node lacks. Holds back the peer's events until these facts
@@ -50,7 +51,7 @@ impl Driver {
         more: bool,
     ) {
         let (node, inputs) = (self.node.clone(), self.inputs.clone());
-        self.tasks.spawn(async move {
+        self.tasks.spawn_boxed(async move {
             match node.take_facts(facts).await {
                 Ok(has_new) => {
                     inputs.send(Input::FactsStored).await;

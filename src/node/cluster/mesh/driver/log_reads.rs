@@ -8,12 +8,13 @@ use crate::node::cluster::replication::limits::BATCH_BYTES_MAX;
 use crate::node::lock::lock;
 use crate::protocol::peer::Piece;
 use crate::protocol::{Origin, Seq};
+use crate::spawn::SpawnBoxed;
 
 impl Driver {
     /// Reads the events that a peer requested, in a separate task.
     pub(super) fn read_range(&self, link: LinkId, origin: Origin, after: Seq, limit: usize) {
         let (node, inputs) = (self.node.clone(), self.inputs.clone());
-        self.tasks.spawn(async move {
+        self.tasks.spawn_boxed(async move {
             let read = node.events_after(&origin, after, limit, BATCH_BYTES_MAX);
             let events = read.await.unwrap_or_else(|error| {
                 tracing::warn!(%error, "cannot read the log for a peer");
@@ -36,7 +37,7 @@ impl Driver {
         of: Option<LinkId>,
     ) {
         let (node, inputs) = (self.node.clone(), self.inputs.clone());
-        self.tasks.spawn(async move {
+        self.tasks.spawn_boxed(async move {
             let hash = node.hash(&origin, after, up_to).await;
             let hash = hash
                 .inspect_err(|error| tracing::warn!(%error, "cannot read the log to compare it"))

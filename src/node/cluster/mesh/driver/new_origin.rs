@@ -10,6 +10,7 @@ use crate::node::cluster::replication::Moment;
 use crate::node::lock::lock;
 use crate::node::store::Clock;
 use crate::protocol::Seq;
+use crate::spawn::SpawnBoxed;
 
 /// After an attempt to start a new event log, successful or not, the driver makes no other attempt for this long.
 const NEW_ORIGIN_PAUSE: Duration = Duration::from_secs(5);
@@ -49,7 +50,7 @@ impl Driver {
     pub(in crate::node::cluster::mesh) fn begin_new_origin(&mut self) {
         self.is_changing_origin = true;
         let (node, inputs) = (self.node.clone(), self.inputs.clone());
-        self.tasks.spawn(async move {
+        self.tasks.spawn_boxed(async move {
             if let Err(error) = node.begin_new_origin().await {
                 tracing::warn!(%error, "cannot begin a new origin yet");
             }
