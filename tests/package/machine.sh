@@ -3,18 +3,19 @@
 
 # The folder for all files that the test creates. The Debian base image in it is kept for the next run.
 machines=$PWD/target/package-test
-system=$machines/debian-12.tar
+# The packages that a machine has beside the minimal ones. The image's name changes with this list.
+system_packages=apt-utils,ca-certificates,dbus,passwd,rpm,systemd,systemd-sysv
+system=$machines/debian-12-$(cksum <<<"$system_packages" | cut -d' ' -f1).tar
 
 # Builds the base image, unless it exists: a minimal Debian 12 with the packages that every server has.
 make_system() {
   [ -s "$system" ] && return
   mkdir -p "$machines"
-  mmdebstrap --quiet --mode=root --variant=minbase --include=apt-utils,ca-certificates,dbus,passwd,systemd,systemd-sysv \
-    bookworm "$machines/new.tar"
+  mmdebstrap --quiet --mode=root --variant=minbase --include="$system_packages" bookworm "$machines/new.tar"
   mv "$machines/new.tar" "$system"
 }
 
-# Starts a machine. $1 is its number, 1 or 2, and its IP address is 10.77.0.$1.
+# Starts a machine. $1 is its number, 1 to 3, and its IP address is 10.77.0.$1.
 start_machine() {
   local folder=$machines/$1
   mkdir -p "$folder"
@@ -61,11 +62,13 @@ wait_until() {
 
 make_network() {
   remove_network
-  ip netns add chat-package-1
-  ip netns add chat-package-2
-  ip link add name eth0 netns chat-package-1 type veth peer name eth0 netns chat-package-2
+  ip netns add chat-package-switch
+  ip -n chat-package-switch link add name switch up type bridge
   local number
-  for number in 1 2; do
+  for number in 1 2 3; do
+    ip netns add chat-package-$number
+    ip link add name eth0 netns chat-package-$number type veth peer name port$number netns chat-package-switch
+    ip -n chat-package-switch link set port$number master switch up
     ip -n chat-package-$number link set lo up
     ip -n chat-package-$number link set eth0 up
     ip -n chat-package-$number address add 10.77.0.$number/24 dev eth0
@@ -73,20 +76,27 @@ make_network() {
 }
 
 remove_network() {
-  ip netns delete chat-package-1 2>/dev/null || true
-  ip netns delete chat-package-2 2>/dev/null || true
+  local name
+  for name in 1 2 3 switch; do
+    ip netns delete chat-package-$name 2>/dev/null || true
+  done
+}
+
+# Kills machine $1 without a shutdown, and deletes its disk.
+destroy_machine() {
+  local init
+  if init=$(pgrep --parent "${containers[$1]}"); then kill -KILL "$init"; fi
+  wait "${containers[$1]}" 2>/dev/null || true
+  unset "containers[$1]"
+  find /sys/fs/cgroup -depth -type d -path "*/chat-package-$1*" -exec rmdir {} + 2>/dev/null || true
+  rm -rf "${machines:?}/$1"
 }
 
 # Stops the machines and removes everything but the base image.
 remove_machines() {
-  local container
-  for container in "${containers[@]}"; do
-    kill "$container" 2>/dev/null || true
-    wait "$container" 2>/dev/null || true
-  done
+  local number
+  for number in "${!containers[@]}"; do destroy_machine "$number"; done
   remove_network
-  find /sys/fs/cgroup -depth -type d -path '*/chat-package-[12]*' -exec rmdir {} + 2>/dev/null || true
-  rm -rf "$machines/1" "$machines/2"
 }
 
 containers=()

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs the Debian package on two clean machines and uses it as their administrator would. `./test package` builds
+# Installs the Debian package on three clean machines and uses it as their administrator would. `./test package` builds
 # the package and runs this script as root.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
@@ -8,6 +8,8 @@ source tests/package/machine.sh
 
 # The highest allowed exposure score of a unit in `systemd-analyze security`, whose scale is 0 (safe) to 10.
 exposure_max=2.0
+
+program_bytes_max=15000000
 
 step() { printf '  %s\n' "$*"; }
 
@@ -33,7 +35,7 @@ install_on() {
 # Lists the files, users and groups of machine 1, to find leftovers of a removed package. Skips the records of apt and
 # dpkg.
 files_and_users() {
-  on 1 find / -xdev \( -path /proc -o -path /tmp -o -path /var/cache -o -path /var/log -o -path /var/lib/apt \
+  on 1 find / -xdev \( -path /proc -o -path /tmp -o -path /var/tmp -o -path /var/cache -o -path /var/log -o -path /var/lib/apt \
     -o -path /var/lib/dpkg -o -path /var/lib/systemd -o -path /root \) -prune -o -print | sort
   on 1 find /dev/shm /run/systemd/system
   on 1 getent passwd
@@ -47,6 +49,7 @@ check_files() {
     expect 1 "$program" "$program" --version
     [ "$(on 1 readlink /usr/bin/$program)" = chat ] || fail "$program is no link to chat"
   done
+  [ "$(on 1 stat -c %s /usr/bin/chat)" -lt $program_bytes_max ] || fail "the program is too large"
   expect 1 /var/lib/chat getent passwd chat
   [ "$(on 1 id -u chat)" -lt 1000 ] || fail "chat is no system user"
   [ "$(on 1 stat -c '%U %a' /etc/chat/secret /var/lib/chat | xargs)" = "chat 600 chat 700" ] || fail "rights"
@@ -99,22 +102,64 @@ check_upgrade() {
   done
   wait $upgrade || fail "no upgrade: $(cat "$machines/apt.log")"
   [ "$(on 1 systemctl show --property MainPID chat-node)" != "$node" ] || fail "the old node still runs"
+  grep --quiet "no other node is up" "$machines/apt.log" || fail "the upgrade does not say that the node is alone"
   expect 1 'listen = "127.0.0.1:80"' cat /etc/chat/config.toml
   kept=$(on 1 chat tail --name root --room upgrade --lines 1000 | grep --count "message ")
   step "$kept messages are there, $sent of $number calls reported success"
   [ "$kept" -ge "$sent" ] || fail "messages are lost"
 }
 
-check_second_machine() {
-  step "a second machine: a copied secret and one address"
-  start_machine 2
-  install_on 2
-  cat "$machines/1/etc/chat/secret" >"$machines/2/etc/chat/secret"
-  on 2 sed -i 's/^#join = .*/join = "10.77.0.1"/' /etc/chat/config.toml
-  on 2 systemctl --quiet enable --now chat-node chat-web || fail "the second machine does not start"
-  wait_until on 2 sh -c 'chat status | grep server1 | grep up' || fail "the nodes do not meet: $(on 2 chat status)"
-  wait_until on 2 sh -c 'chat tail --name root --room lobby | grep "written to the node"' || fail "no message arrives"
-  on 2 chat status
+# Adds the new machine $1 to the chat of machine 1.
+add_machine() {
+  step "machine $1: a copied secret and one address"
+  start_machine "$1"
+  install_on "$1"
+  cat "$machines/1/etc/chat/secret" >"$machines/$1/etc/chat/secret"
+  on "$1" sed -i 's/^#join = .*/join = "10.77.0.1"/' /etc/chat/config.toml
+  on "$1" systemctl --quiet enable --now chat-node chat-web || fail "machine $1 does not start"
+  expect "$1" server1 timeout 30 chat status --wait
+  expect "$1" "written to the node" chat tail --name "root$1" --room lobby
+}
+
+check_upgrade_with_lost_node() {
+  step "an upgrade while another machine is down"
+  destroy_machine 3
+  wait_until on 2 sh -c 'chat status | grep "server3.*down"' || fail "the lost node is not noticed"
+  expect 2 "the node server3 is down" apt-get install --quiet --quiet --yes --reinstall /root/chat.deb
+}
+
+check_restore() {
+  step "all machines are destroyed; one backup"
+  on 2 chat backup /root/backup >/dev/null
+  mv "$machines/2/root/backup" "$machines/backup"
+  local secret
+  secret=$(on 1 cat /etc/chat/secret)
+  destroy_machine 1
+  destroy_machine 2
+  start_machine 1
+  install_on 1
+  mv "$machines/backup" "$machines/1/root/backup"
+  on 1 sed -i 's|^data = .*|data = "/var/lib/chat/elsewhere"|' /etc/chat/config.toml
+  expect 1 "/var/lib/chat/elsewhere" chat restore /root/backup
+  [ "$(on 1 cat /etc/chat/secret)" = "$secret" ] || fail "the secret is not restored"
+  on 1 systemctl --quiet enable --now chat-node chat-web || fail "the restored machine does not start"
+  expect 1 "has data already" sh -c 'chat restore /root/backup || true'
+  expect 1 "written to the node" chat tail --name restorer --room lobby
+  add_machine 2
+}
+
+# Debian's own `rpm` stands in for a Fedora machine. It knows no installed package, so it cannot check dependencies.
+check_rpm() {
+  step "the RPM package"
+  start_machine 3
+  cp target/package/chat-*.rpm "$machines/3/root/chat.rpm"
+  on 3 rpm --install --nodeps --force-debian /root/chat.rpm || fail "rpm does not install the package"
+  on 3 systemctl --quiet enable --now chat-node chat-web || fail "the services of the RPM package do not start"
+  on 3 chat send --name root --room lobby "before the upgrade"
+  expect 3 "no other node is up" rpm --upgrade --force --nodeps --force-debian /root/chat.rpm
+  expect 3 "before the upgrade" chat tail --name root --room lobby
+  on 3 rpm --erase --force-debian chat || fail "rpm does not remove the package"
+  on 3 test ! -L /usr/bin/chat-node -a -s /var/lib/chat/data/log.sqlite3 || fail "rpm removes too much or too little"
 }
 
 # Debian's ppp package installs another program named `chat`, as /usr/sbin/chat. A dummy package stands in for ppp.
@@ -134,7 +179,7 @@ check_other_chat() {
 check_removal() {
   step "remove and purge"
   on 1 apt-get remove --quiet --quiet --yes chat >/dev/null
-  on 1 test -s /var/lib/chat/data/log.sqlite3 || fail "removing the package removes messages"
+  on 1 test -s /var/lib/chat/elsewhere/log.sqlite3 || fail "removing the package removes messages"
   on 1 test ! -e /usr/bin/chat-node || fail "programs are left"
   on 1 apt-get purge --quiet --quiet --yes chat >/dev/null
   files_and_users >"$machines/after"
@@ -152,6 +197,10 @@ check_files
 check_first_machine
 check_reload_and_ports
 check_upgrade
-check_second_machine
+add_machine 2
+add_machine 3
+check_upgrade_with_lost_node
+check_restore
 check_other_chat
 check_removal
+check_rpm
