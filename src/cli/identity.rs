@@ -25,8 +25,8 @@ pub(super) struct Identity {
     pub(super) name: UserName,
     /// The token of an earlier session.
     pub(super) token: Option<String>,
-    /// The file that stores the token. `None` if the OS user has no home folder, or if the token is an app's or
-    /// a temporary user's.
+    /// The file that stores the token. `None` if the OS user has no home folder, or if the token is a script's app
+    /// token.
     file: Option<PathBuf>,
     /// The file to use if `file` holds the token of another cluster.
     cluster_file: Option<PathBuf>,
@@ -63,16 +63,6 @@ impl Identity {
         Identity {
             name: UserName::parse("app").expect("letters are a name"),
             token: Some(token),
-            file: None,
-            cluster_file: None,
-        }
-    }
-
-    /// Returns a new user for one command. Reads and writes no file.
-    pub(super) fn temporary() -> Identity {
-        Identity {
-            name: UserName::parse("operator").expect("letters are a name"),
-            token: None,
             file: None,
             cluster_file: None,
         }

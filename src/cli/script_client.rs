@@ -31,6 +31,8 @@ pub(super) struct ScriptClient {
     pub stop: CancellationToken,
     /// True if the session may have any user name, because the command only reads or an app token determines the name.
     pub accepts_any_name: bool,
+    /// True if it does not matter whether the session has the same user as earlier ones.
+    accepts_any_user: bool,
     events: mpsc::Receiver<ClientEvent>,
     /// The failed connection attempts before the first session: each address with its error.
     unreachable: Vec<(String, String)>,
@@ -108,7 +110,7 @@ impl ScriptClient {
         })
     }
 
-    /// Like `connect_as_admin`, but as a temporary user whom others do not see.
+    /// Like `connect_as_admin`, for a command that only watches the nodes. Others do not see its user join.
     ///
     /// # Errors
     /// When signals cannot be received.
@@ -118,18 +120,15 @@ impl ScriptClient {
         admin: BTreeMap<String, String>,
     ) -> Result<ScriptClient, ExitError> {
         let start = node_choice::choose_nodes(nodes).await;
-        let mut script = ScriptClient::start(
-            program,
-            Identity::temporary(),
-            start,
-            |mut options, mut search| {
+        let identity = Identity::find(None, &start.cluster_nodes());
+        let mut script =
+            ScriptClient::start(program, identity, start, |mut options, mut search| {
                 search.admin = !admin.is_empty();
                 options.stays_here = search.admin;
                 options.admin = admin;
                 Client::connect_briefly(options, search)
-            },
-        )?;
-        script.accepts_any_name = true;
+            })?;
+        (script.accepts_any_name, script.accepts_any_user) = (true, true);
         Ok(script)
     }
 
@@ -153,6 +152,7 @@ impl ScriptClient {
             client,
             stop,
             accepts_any_name: false,
+            accepts_any_user: false,
             events,
             unreachable: Vec::new(),
             current_address: String::new(),
@@ -294,6 +294,7 @@ impl ScriptClient {
             print_notice(self.program, &line);
         }
         match self.identity.store_token(&session.token) {
+            _ if self.accepts_any_user => {}
             Ok(TokenStored::InPlace) => {}
             Ok(TokenStored::Separately(file)) => {
                 let line = format!(
