@@ -330,7 +330,7 @@ fn waiting_for_all_nodes_ends_while_somebody_writes() {
     let mut waiting = waiting.stdout(std::process::Stdio::null()).spawn().unwrap();
     let end = std::time::Instant::now() + DEADLINE;
     while waiting.try_wait().unwrap().is_none() && std::time::Instant::now() < end {
-        let send = ["send", "--node", &other, "--name", "ann", "more"];
+        let send = ["send", "--node", &other, "--room", "ops", "more"];
         space.run("chat", &send).assert_success();
     }
     let _ = waiting.kill();
