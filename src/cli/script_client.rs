@@ -103,9 +103,7 @@ impl ScriptClient {
         let start = node_choice::choose_nodes(&person.node).await;
         let identity = Identity::find(person.name.clone(), &start.cluster_nodes());
         ScriptClient::start(program, identity, start, |mut options, mut search| {
-            search.admin = !admin.is_empty();
-            options.stays_here = search.admin;
-            options.admin = admin;
+            use_admin_tokens(admin, &mut options, &mut search);
             Client::connect_seeking(options, search)
         })
     }
@@ -123,9 +121,7 @@ impl ScriptClient {
         let identity = Identity::find(None, &start.cluster_nodes());
         let mut script =
             ScriptClient::start(program, identity, start, |mut options, mut search| {
-                search.admin = !admin.is_empty();
-                options.stays_here = search.admin;
-                options.admin = admin;
+                use_admin_tokens(admin, &mut options, &mut search);
                 Client::connect_briefly(options, search)
             })?;
         (script.accepts_any_name, script.accepts_any_user) = (true, true);
@@ -311,6 +307,17 @@ impl ScriptClient {
             }
         }
     }
+}
+
+/// Gives the client the admin tokens. A client with such tokens stays at this machine's nodes, where they count.
+fn use_admin_tokens(
+    admin: BTreeMap<String, String>,
+    options: &mut Options,
+    search: &mut node_choice::Search,
+) {
+    search.admin = !admin.is_empty();
+    options.stays_here = search.admin;
+    options.admin = admin;
 }
 
 /// Reads an app's token from the file given with `--token-file`. An app is a script that has its own name and token.

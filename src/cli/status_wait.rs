@@ -41,7 +41,7 @@ pub(super) async fn wait(args: &Status) -> Result<(), ExitError> {
     wait_for_node(args).await;
     let admin = local_nodes::admin_tokens();
     let mut script = ScriptClient::connect_as_unseen_admin(PROGRAM, &args.node, admin).await?;
-    let (mut complete, mut recent) = (0, RecentEvents::default());
+    let (mut complete, mut recent) = (0, EventCounts::default());
     let (mut told, mut told_at) = (String::new(), Instant::now());
     while complete < COMPLETE_UPDATES {
         let missing = match script.next_event().await? {
@@ -99,9 +99,9 @@ async fn wait_for_node(args: &Status) {
 
 /// The number of events that each node had in its last reports, the oldest first.
 #[derive(Default)]
-struct RecentEvents(BTreeMap<String, VecDeque<u64>>);
+struct EventCounts(BTreeMap<String, VecDeque<u64>>);
 
-impl RecentEvents {
+impl EventCounts {
     fn record(&mut self, stats: &Stats) {
         for figures in &stats.figures {
             let counts = self.0.entry(figures.node.clone()).or_default();
@@ -113,14 +113,14 @@ impl RecentEvents {
     }
 
     /// Returns how many events the node has stored during its last `RECENT_UPDATES` reports.
-    fn of(&self, figures: &NodeFigures) -> u64 {
+    fn stored_lately(&self, figures: &NodeFigures) -> u64 {
         let earlier = self.0.get(&figures.node).and_then(VecDeque::front);
         earlier.map_or(0, |earlier| figures.events.saturating_sub(*earlier))
     }
 }
 
 /// Returns the first reason to keep waiting: a node that is down, not connected, or without all messages.
-fn what_is_missing(stats: &Stats, recent: &RecentEvents) -> Option<String> {
+fn what_is_missing(stats: &Stats, recent: &EventCounts) -> Option<String> {
     if let Some(node) = stats.nodes.iter().find(|node| !node.up) {
         return Some(format!("{} is down", node.name));
     }
@@ -132,7 +132,8 @@ fn what_is_missing(stats: &Stats, recent: &RecentEvents) -> Option<String> {
     stats.figures.iter().find_map(|figures| {
         let node = &figures.node;
         let mut peers = figures.peers.iter();
-        let peer = peers.find(|peer| !peer.up || peer.lag_events > recent.of(figures))?;
+        let peer =
+            peers.find(|peer| !peer.up || peer.lag_events > recent.stored_lately(figures))?;
         Some(match peer.up {
             true => format!(
                 "{} does not have all messages yet ({} missing)",
@@ -173,7 +174,7 @@ mod tests {
             ..Stats::default()
         };
         let missing =
-            |stats: &Stats| what_is_missing(stats, &RecentEvents::default()).unwrap_or_default();
+            |stats: &Stats| what_is_missing(stats, &EventCounts::default()).unwrap_or_default();
         assert_eq!(missing(&stats), "n2 is down");
         stats.nodes[1].up = true;
         assert_eq!(missing(&stats), "n2 gives no figures yet");
@@ -190,7 +191,7 @@ mod tests {
 
     #[test]
     fn only_the_events_of_the_last_seconds_may_be_missing() {
-        let mut recent = RecentEvents::default();
+        let mut recent = EventCounts::default();
         let mut is_complete = |events, lag_events| {
             let peer = PeerFigures {
                 up: true,
