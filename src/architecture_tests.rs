@@ -66,6 +66,7 @@ const LIBRARY_FOLDERS: &[(&str, &[&str])] = &[
     ),
     ("ratatui::", &["src/tui/"]),
     ("crossterm::", &["src/tui/"]),
+    ("async_nats::", &["src/node/cluster/nats/"]),
     ("chitchat::", &["src/node/cluster/mesh/legacy_gossip.rs"]),
 ];
 

@@ -9,7 +9,9 @@ use crate::protocol::text::clean;
 
 /// Sends the diagnostic log to standard error. Each entry is one line without control characters.
 pub(super) fn start_log(filter: &str) {
-    let filter = EnvFilter::try_new(filter).unwrap_or_default();
+    // The library for NATS logs each attempt to connect. The node says what matters itself. A filter that names the
+    // library comes later, and wins.
+    let filter = EnvFilter::try_new(format!("async_nats=off,{filter}")).unwrap_or_default();
     let log = tracing_subscriber::fmt()
         .with_env_filter(filter)
         .with_ansi(false)

@@ -13,9 +13,10 @@ use super::ready_notice::{ReadyNotifier, ServingInfo, ServingNode};
 use super::stop_signal;
 use super::{dirs, local_nodes, secret, tls};
 use crate::client::query;
-use crate::node::Node;
+use crate::node::cluster::nats::NatsServer;
 use crate::node::config::{Config, PeerPort};
 use crate::node::store::MARKS;
+use crate::node::{Node, Tuning};
 use crate::protocol::cluster_secret::Secret;
 use crate::protocol::text::clean;
 use crate::web::{self, Bridge};
@@ -67,7 +68,7 @@ pub(super) async fn run(args: &Args, ready: ReadyNotifier) -> Result<(), ExitErr
     let stop = stop_signal::stop_signal()?;
     tls::reload_on_hangup(None, &stop)?;
     let secret = configs[0].secret.clone();
-    let nodes = start_nodes(configs).await?;
+    let nodes = start_nodes(configs, &args.nats).await?;
     let figures = match args.metrics {
         Some(listen) => match serve_metrics(listen, &nodes, secret).await {
             Ok(figures) => Some(figures),
@@ -164,16 +165,23 @@ fn node_configs(args: &Args) -> Result<Vec<Config>, ExitError> {
         .map(|peer| format!("--peer {peer}"))];
     let far = far.into_iter().flatten();
     let joined = args.join.iter().find(|address| !is_loopback(address));
+    let broker = args
+        .nats
+        .iter()
+        .find(|server| !is_loopback(server.host_and_port()));
     let far = far
         .chain(joined.map(|address| format!("--join {address}")))
+        .chain(broker.map(|server| format!("--nats {server}")))
         .next();
     let mut secret = secret::find(args.secret_file.as_deref(), far.as_deref())?;
     if let Some(file) = &args.former_secret_file {
         secret = secret.replacing(secret::find(Some(file), None)?);
     }
+    let has_mesh = args.nats.is_empty() || args.peer.is_some() || !args.join.is_empty();
     if !args.ports.is_empty() {
         let mut configs = configs_for_ports(&args.ports, args.data.as_deref(), &secret)?;
         for config in &mut configs {
+            config.peer = config.peer.filter(|_| has_mesh);
             config.join.clone_from(&args.join);
             config.copies = args.copies;
             config.rate = args.rate;
@@ -201,7 +209,7 @@ fn node_configs(args: &Args) -> Result<Vec<Config>, ExitError> {
         },
         name,
         listen,
-        peer: Some(peer),
+        peer: has_mesh.then_some(peer),
         join: args.join.clone(),
         marks: PathBuf::from(MARKS),
         secret,
@@ -301,13 +309,20 @@ fn peer_port_request(config: &Config) -> Option<PortRequest> {
 
 /// Starts the nodes in order, and gives each node the peer addresses of the nodes started before it. If one fails, the
 /// others are stopped.
-pub(super) async fn start_nodes(configs: Vec<Config>) -> Result<Vec<Node>, ExitError> {
+pub(super) async fn start_nodes(
+    configs: Vec<Config>,
+    nats: &[NatsServer],
+) -> Result<Vec<Node>, ExitError> {
     let mut nodes: Vec<Node> = Vec::new();
     for mut config in configs {
         let others = nodes.iter().filter_map(|node| node.peer);
         config.join.extend(others.map(|peer| peer.to_string()));
         let (data, secret) = (config.data.clone(), config.secret.clone());
-        match Node::start(config).await {
+        let started = match nats {
+            [] => Node::start(config).await,
+            servers => Node::start_on_nats(config, Tuning::default(), servers).await,
+        };
+        match started {
             Ok(node) => {
                 local_nodes::register(node.listen, &node.name, &data, &secret);
                 nodes.push(node);

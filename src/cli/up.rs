@@ -32,7 +32,7 @@ pub(super) async fn run(args: &Up, ready: ReadyNotifier) -> Result<(), ExitError
     port_check::check_free(&wanted).await?;
     let stop = stop_signal::stop_signal()?;
     tls::reload_on_hangup(tls.as_ref(), &stop)?;
-    let nodes = node::start_nodes(configs).await?;
+    let nodes = node::start_nodes(configs, &[]).await?;
     let bridge = match web {
         Some(listen) => {
             let config = Config {

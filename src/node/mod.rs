@@ -86,7 +86,9 @@ use std::time::Duration;
 use tokio::time::timeout;
 use tokio_util::task::TaskTracker;
 
+use self::cluster::both_engines::BothEngines;
 use self::cluster::mesh::{Mesh, MeshEngine};
+use self::cluster::nats::{NatsEngine, NatsServer};
 pub use self::config::Config;
 pub use self::control_socket::FILE_NAME as CONTROL_SOCKET;
 use self::engine::Engine;
@@ -132,6 +134,24 @@ impl Node {
         match config.peer {
             Some(port) => Node::start_with(config, tuning, MeshEngine::new(port)).await,
             None => Node::start_with(config, tuning, Alone).await,
+        }
+    }
+
+    /// Starts a node that replicates through these NATS servers. If the configuration has a peer port, the node runs the
+    /// mesh too.
+    ///
+    /// # Errors
+    /// Returns a [`StartError`], whose text is one line for the person who starts the node. Servers that cannot be
+    /// reached are no error.
+    pub async fn start_on_nats(
+        config: Config,
+        tuning: Tuning,
+        servers: &[NatsServer],
+    ) -> Result<Node, StartError> {
+        let nats = NatsEngine::new(servers, &config);
+        match config.peer.map(MeshEngine::new) {
+            Some(mesh) => Node::start_with(config, tuning, BothEngines { mesh, nats }).await,
+            None => Node::start_with(config, tuning, nats).await,
         }
     }
 

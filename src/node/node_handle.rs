@@ -129,6 +129,11 @@ impl NodeHandle {
         self.shared.store.held()
     }
 
+    /// Returns the entry of [`NodeHandle::held`] for one log, without copying the others.
+    pub fn last_seq(&self, origin: &Origin) -> Seq {
+        self.shared.store.last_seq(origin)
+    }
+
     /// Stores events of other nodes, and shows them to clients. The node accepts the events of each log only in order
     /// and without gaps. It skips events that it already has, and events after a gap. For a gap, the result names the
     /// log, and the caller (the mesh, or another engine) must fetch the missing events. The result also contains the

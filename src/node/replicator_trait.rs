@@ -11,6 +11,7 @@ use super::store::{Committed, WriteReceipt};
 use crate::protocol::accounts::UnconfirmedNode;
 use crate::protocol::presence::PresenceChanges;
 use crate::protocol::public_url::PublicUrl;
+use crate::protocol::soft::SoftRow;
 use crate::protocol::stats::{NodeFigures, NodeInfo, PeerFigures};
 use crate::protocol::{RoomKey, Uid, UserName, VersionVector};
 
@@ -83,6 +84,11 @@ pub trait Replicator: Any + Send + Sync {
     /// (`NodeHandle::soft_rev`) to the other nodes regularly. The node also calls this function when
     /// `NodeHandle::public_url` has changed. The node holds no lock during the call.
     fn soft_changed(&self) {}
+
+    /// Receives the soft rows that this node's own users have changed, just before [`Replicator::soft_changed`]. An
+    /// engine that can reach all nodes with one message may send them at once. It may also drop them, because the other
+    /// nodes request the rows that they have missed. The node holds no lock during the call.
+    fn soft_written(&self, _rows: &[SoftRow]) {}
 
     /// Returns the other known nodes, in any order. `up` must be true only if data from this node reaches the other one
     /// now. When a client has seen events that this node lacks, the node waits briefly for them, but only if some other

@@ -506,6 +506,7 @@ impl Shared {
     pub async fn store_rows(&self, rows: Vec<SoftRow>) -> Result<Vec<SoftRow>, StoreError> {
         let news = self.store.merge_soft(rows).await?;
         if !news.is_empty() {
+            self.replicator().soft_written(&news);
             self.replicator().soft_changed();
         }
         Ok(news)

@@ -78,6 +78,11 @@ impl Secret {
         self.derive("chat 2026 gossip v1")
     }
 
+    /// Returns the key that encrypts what nodes publish on NATS.
+    pub(crate) fn nats_key(&self) -> [u8; 32] {
+        self.derive("chat 2026 nats message v1")
+    }
+
     /// Returns the key with which the nodes sign the requests of the outgoing webhook `id`.
     pub(crate) fn webhook_key(&self, id: &str) -> [u8; 32] {
         let key = self.derive("chat 2026 outgoing webhook v1");

@@ -1,25 +1,25 @@
-//! The three real nodes of a fault test, and the faults that the test injects into them.
+//! The real nodes of a fault test, and the faults that the test injects into them.
 
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use anyhow::Result;
+use anyhow::{Context, Result};
 use tokio::time::{Instant, sleep};
 
-use crate::network;
+use crate::nats::NatsCluster;
+use crate::network::{self, SERVER_HOSTS};
 use crate::node::{Node, Setup};
-use crate::options::Fault;
+use crate::options::{Fault, Options};
 use crate::recorder::Recorder;
 use crate::rng::Rng;
-
-pub const NODES: usize = 3;
 
 /// The secret with which the nodes prove to each other that they belong to the same cluster.
 const SECRET: &str = "three nodes that are hurt on purpose\n";
 
 pub struct Cluster {
     pub nodes: Vec<Node>,
+    nats: Option<NatsCluster>,
     pub recorder: Arc<Recorder>,
     pub rng: Rng,
     pub faults: Vec<InjectedFault>,
@@ -34,6 +34,8 @@ pub struct InjectedFault {
     /// The time from which clients could reach a healthy node: `begun`, or later if the fault affected all nodes. A
     /// client's wait before this time does not count as an error.
     pub reachable: Instant,
+    /// How long after `healed` all nodes had the events that any of them had then. Measured only with NATS.
+    pub caught_up: Option<Duration>,
 }
 
 impl Cluster {
@@ -43,9 +45,14 @@ impl Cluster {
         record: Arc<Recorder>,
         chance: Rng,
         preload: &Path,
-        ops: u64,
+        options: &Options,
     ) -> Result<Cluster> {
-        network::create(NODES)?;
+        let (count, ops) = (options.nodes(), options.expected_writes());
+        network::create((0..count).chain(SERVER_HOSTS.into_iter().filter(|_| options.nats)))?;
+        let nats = match options.nats {
+            true => Some(NatsCluster::start(folder, ops).await?),
+            false => None,
+        };
         let secret = folder.join("secret");
         std::fs::write(&secret, SECRET)?;
         crate::shell::run_line(&format!("chmod 600 {}", secret.display()))?;
@@ -53,20 +60,30 @@ impl Cluster {
             folder: folder.to_owned(),
             secret,
             preload: preload.to_owned(),
-            nodes: NODES,
+            nodes: count,
+            is_on_nats: options.nats,
         };
         let mut nodes = Vec::new();
-        for index in 0..NODES {
+        for index in 0..count {
             let mut node = Node::create(index, &setup, ops)?;
             node.start().await?;
             nodes.push(node);
         }
         Ok(Cluster {
             nodes,
+            nats,
             recorder: record,
             rng: chance,
             faults: Vec::new(),
         })
+    }
+
+    pub fn nats(&mut self) -> Result<&mut NatsCluster> {
+        self.nats.as_mut().context("this fault needs --nats")
+    }
+
+    pub fn is_on_nats(&self) -> bool {
+        self.nats.is_some()
     }
 
     pub fn random_node(&mut self) -> usize {
@@ -76,7 +93,7 @@ impl Cluster {
     /// Returns two different nodes.
     pub fn two_random_nodes(&mut self) -> (usize, usize) {
         let one = self.random_node();
-        let other = (one + 1 + self.rng.below(NODES - 1)) % NODES;
+        let other = (one + 1 + self.rng.below(self.nodes.len() - 1)) % self.nodes.len();
         (one, other)
     }
 
@@ -93,7 +110,7 @@ impl Cluster {
     /// Returns the nodes that ended unexpectedly, with their exit status.
     pub fn crashed_nodes(&mut self) -> Vec<(String, String)> {
         let fallen = self.nodes.iter_mut().filter_map(|node| {
-            let how = node.unexpected_exit()?;
+            let how = node.process.unexpected_exit()?;
             Some((node.name.clone(), how))
         });
         fallen.collect()

@@ -7,19 +7,20 @@ use anyhow::{Result, anyhow, bail};
 use serde_json::{Value, json};
 use tokio::time::{Instant, sleep};
 
-use crate::cluster::{Cluster, NODES};
+use crate::cluster::Cluster;
 use crate::connection::{Connection, ConnectionLost, User};
 use crate::judge::Violation;
 use crate::judge::history::{Message, NodeSnapshot, VersionVector, parse_message, parse_vector};
+use crate::nemesis::BULK_ROOM;
 use crate::network;
 use crate::store;
 use crate::writer::ROOMS;
 
 /// Once all faults have healed, the nodes must hold the same events within this time.
-const CONVERGE_MAX: Duration = Duration::from_secs(10);
+pub const CONVERGE_MAX: Duration = Duration::from_secs(10);
 /// The longest wait for convergence. The test fails after [`CONVERGE_MAX`] already, but waits longer so that it can
 /// report how long convergence took.
-const GIVE_UP_AFTER: Duration = Duration::from_secs(25);
+pub const GIVE_UP_AFTER: Duration = Duration::from_secs(25);
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 const PAGE_SIZE: usize = 200;
 
@@ -31,11 +32,11 @@ pub struct Auditor {
 /// Waits until all nodes hold the same events. Returns their version vector and the duration of the wait. The duration
 /// is None if the nodes still differ after [`GIVE_UP_AFTER`].
 pub async fn converge(world: &Cluster) -> Result<(VersionVector, Option<Duration>)> {
-    let mut auditor = Auditor::new();
+    let mut auditor = Auditor::new(world.nodes.len());
     let begun = Instant::now();
     loop {
         let mut held = Vec::new();
-        for node in 0..NODES {
+        for node in 0..world.nodes.len() {
             held.push(auditor.vector(node).await.unwrap_or_default());
         }
         if !held[0].is_empty() && held.iter().all(|vector| *vector == held[0]) {
@@ -65,7 +66,7 @@ pub async fn converge(world: &Cluster) -> Result<(VersionVector, Option<Duration
 /// Reads all messages and topics from each node, as a client does.
 pub async fn read_nodes(auditor: &mut Auditor) -> Result<Vec<NodeSnapshot>> {
     let mut ends = Vec::new();
-    for node in 0..NODES {
+    for node in 0..auditor.users.len() {
         let read = auditor.read(node).await;
         ends.push(
             read.map_err(|_: ConnectionLost| anyhow!("n{} does not show its rooms", node + 1))?,
@@ -86,11 +87,11 @@ pub fn read_logs(world: &Cluster, ends: &mut [NodeSnapshot]) -> Result<()> {
 }
 
 impl Auditor {
-    pub fn new() -> Auditor {
+    pub fn new(nodes: usize) -> Auditor {
         let mark = crate::recorder::now_us() % 1_000_000_000;
         let person = |node| User::new(format!("auditor-{mark}-{node}"));
         Auditor {
-            users: (0..NODES).map(person).collect(),
+            users: (0..nodes).map(person).collect(),
         }
     }
 
@@ -115,7 +116,7 @@ impl Auditor {
             name: network::node_name(node),
             ..NodeSnapshot::default()
         };
-        for room in ROOMS {
+        for room in ROOMS.into_iter().chain([BULK_ROOM]) {
             let join = json!({"type": "join", "room": room, "limit": 1});
             let answer = wire.request(join, |_| {}).await?;
             let topic = answer["topic"].as_str().unwrap_or_default().to_owned();

@@ -3,6 +3,8 @@
 //! clocks and replaces their data by old copies. In the end every node must hold each acknowledged event exactly once,
 //! and all nodes must show the events in the same order.
 //!
+//! With `--nats`, four nodes talk through three NATS servers, which get faults too.
+//!
 //! ```text
 //! cargo test --test faults -- --duration 40 --seed 7
 //! ```
@@ -14,14 +16,18 @@ mod cluster;
 mod connection;
 mod convergence;
 mod disk;
+#[path = "../nats/documented_config.rs"]
+mod documented_config;
 #[allow(dead_code)]
 mod judge;
+mod nats;
 mod nemesis;
 mod network;
 mod node;
 mod options;
 mod prerequisites;
 mod private_room;
+mod process;
 mod reader;
 mod recorder;
 mod report;
@@ -71,7 +77,7 @@ async fn run_in_sandbox(options: &Options) -> Result<ExitCode> {
             _ = terminate.recv() => Ok(ExitCode::FAILURE),
         };
     }
-    let missing = prerequisites::missing();
+    let missing = prerequisites::missing(options);
     if !missing.is_empty() {
         let must = std::env::var("CI").is_ok_and(|ci| ci == "true");
         println!("faults: skipped, for want of {}", missing.join(", "));

@@ -8,11 +8,15 @@ use std::process::{Command, Stdio};
 
 use anyhow::{Context, Result, bail};
 
+use crate::documented_config::server_name;
 use crate::shell;
 
 const CLIENTS_IP: Ipv4Addr = Ipv4Addr::new(10, 77, 0, 1);
 const CLIENT_PORT: u16 = 9001;
 const PEER_PORT: u16 = 9999;
+
+/// The numbers of the NATS servers, which follow those of all nodes.
+pub const SERVER_HOSTS: [usize; 3] = [10, 11, 12];
 
 /// A network fault of one node. Other nodes are given by their numbers, counted from 0.
 #[derive(Clone, Copy, Debug)]
@@ -37,16 +41,19 @@ pub fn peer_address(node: usize) -> SocketAddr {
     SocketAddr::new(IpAddr::V4(address(node)), PEER_PORT)
 }
 
-fn address(node: usize) -> Ipv4Addr {
+pub fn address(node: usize) -> Ipv4Addr {
     Ipv4Addr::new(10, 77, 0, 11 + node as u8)
 }
 
-/// Returns the name of a node, which is also the name of its namespace.
+/// Returns the name of a node, which is also the name of its namespace. A NATS server counts as a node here.
 pub fn node_name(node: usize) -> String {
-    format!("n{}", node + 1)
+    match node.checked_sub(SERVER_HOSTS[0]) {
+        Some(index) => server_name(index),
+        None => format!("n{}", node + 1),
+    }
 }
 
-pub fn create(nodes: usize) -> Result<()> {
+pub fn create(nodes: impl Iterator<Item = usize>) -> Result<()> {
     // `ip netns` keeps a file for each namespace in this folder. The run mounts an empty folder over it, so that the
     // host's folder stays unchanged.
     std::fs::create_dir_all("/run/netns")?;
@@ -55,7 +62,7 @@ pub fn create(nodes: usize) -> Result<()> {
     shell::run_line("ip link add bridge0 type bridge")?;
     shell::run_line(&format!("ip addr add {CLIENTS_IP}/24 dev bridge0"))?;
     shell::run_line("ip link set bridge0 up")?;
-    for node in 0..nodes {
+    for node in nodes {
         let (name, address) = (node_name(node), address(node));
         shell::run_line(&format!("ip netns add {name}"))?;
         shell::run_line(&format!(

@@ -4,6 +4,8 @@ use std::path::PathBuf;
 
 use clap::{Parser, ValueEnum};
 
+use crate::nemesis::LAG_EVENTS;
+
 /// Starts three real nodes, injects faults, and checks that no acknowledged message is lost,
 /// duplicated or out of order. Needs root, on Linux.
 #[derive(Clone, Debug, Parser)]
@@ -40,6 +42,10 @@ pub struct Options {
           value_parser = clap::value_parser!(u32).range(1..=5_000))]
     pub rate: u32,
 
+    /// Run four nodes on three NATS servers, and inject the faults of the servers too
+    #[arg(long, conflicts_with = "self_test")]
+    pub nats: bool,
+
     /// Test the checks: cut the power of nodes that run without fsync; passes if lost messages are found
     #[arg(long)]
     pub self_test: bool,
@@ -49,7 +55,7 @@ pub struct Options {
     pub inside: Option<PathBuf>,
 }
 
-/// A kind of fault; a run injects one at a time.
+/// A kind of fault; a run injects one at a time. Those from `LeaderKill` on need NATS.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
 pub enum Fault {
     /// Kill a node with SIGKILL and start it again
@@ -82,19 +88,68 @@ pub enum Fault {
     PowerCut,
     /// Cut the power of all nodes at once
     Blackout,
+    /// Kill the NATS server that leads the stream
+    LeaderKill,
+    /// Suspend the NATS server that leads the stream
+    LeaderPause,
+    /// Cut the leading NATS server off from the other two
+    Split,
+    /// Kill two of the three NATS servers for a minute
+    Majority,
+    /// Cut a node off while the others write 100,000 events
+    Lag,
+    /// Cut a node off until the NATS stream has forgotten what it has missed
+    Forget,
+    /// Cut the power of all NATS servers at once
+    Outage,
+    /// Replace a NATS server by one with an empty disk
+    Replace,
+    /// Delete the NATS stream
+    Delete,
 }
 
 impl Options {
     /// Returns the selected faults.
     pub fn faults(&self) -> Vec<Fault> {
         let all = Fault::value_variants().iter().copied();
-        let wanted = |fault: &Fault| self.only.is_empty() || self.only.contains(fault);
+        let wanted = |fault: &Fault| match self.only.is_empty() {
+            true => fault.applies(self.nats),
+            false => self.only.contains(fault),
+        };
         all.filter(|fault| wanted(fault) && !self.without.contains(fault))
             .collect()
+    }
+
+    pub fn nodes(&self) -> usize {
+        if self.nats { 4 } else { 3 }
+    }
+
+    /// Returns a generous estimate of the clients' write operations, for the size of the disks.
+    pub fn expected_writes(&self) -> u64 {
+        let lags = match self.faults().contains(&Fault::Lag) {
+            true => 1 + self.duration / 120,
+            false => 0,
+        };
+        (self.duration + 60) * u64::from(self.rate) + lags * LAG_EVENTS
     }
 }
 
 impl Fault {
+    /// Returns whether the fault has an effect on a cluster with NATS, or on one without.
+    fn applies(self, is_on_nats: bool) -> bool {
+        match self {
+            Fault::Partition | Fault::OneWay => !is_on_nats,
+            fault => is_on_nats || fault < Fault::LeaderKill,
+        }
+    }
+
+    pub fn changes_clock(self) -> bool {
+        matches!(
+            self,
+            Fault::ClockBack | Fault::ClockAhead | Fault::Skew | Fault::ClockStart
+        )
+    }
+
     pub fn name(self) -> String {
         let value = self.to_possible_value();
         value.map_or_else(String::new, |value| value.get_name().to_owned())

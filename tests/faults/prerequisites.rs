@@ -3,6 +3,8 @@
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
+use crate::options::Options;
+
 const TOOLS: [&str; 10] = [
     "ip",
     "nft",
@@ -29,7 +31,7 @@ pub struct PreloadLibraries {
 }
 
 /// Returns the names of the tools, libraries and privileges that the machine lacks.
-pub fn missing() -> Vec<String> {
+pub fn missing(options: &Options) -> Vec<String> {
     let mut missing = Vec::new();
     let root = output("id", &["-u"]).is_some_and(|uid| uid.trim() == "0");
     if !root {
@@ -39,6 +41,9 @@ pub fn missing() -> Vec<String> {
         if !has_tool(tool) {
             missing.push(tool.to_owned());
         }
+    }
+    if options.nats && !Path::new(crate::nats::PROGRAM).exists() {
+        missing.push("nats-server (tests/nats/install)".to_owned());
     }
     let preloads = preloads();
     if preloads.faketime.as_os_str().is_empty() {

@@ -30,7 +30,7 @@ impl Report {
         };
         print_row("asked", ops.len());
         print_row("acknowledged", acknowledged);
-        print_row("  by two nodes or more", copies(2));
+        print_row("  with two copies or more", copies(2));
         print_row("messages in the end", self.messages);
         let Recorder {
             retries,
@@ -85,15 +85,26 @@ impl Report {
 }
 
 fn print_faults(done: &[InjectedFault], gaps: &[Duration]) {
-    let mut kinds: BTreeMap<String, (usize, Duration)> = BTreeMap::new();
+    let mut kinds: BTreeMap<String, (usize, Duration, Option<Duration>)> = BTreeMap::new();
     for (fault, gap) in done.iter().zip(gaps) {
-        let (count, worst) = kinds.entry(fault.fault.name()).or_default();
+        let (count, worst, caught_up) = kinds.entry(fault.fault.name()).or_default();
         *count += 1;
         *worst = (*worst).max(*gap);
+        *caught_up = (*caught_up).max(fault.caught_up);
     }
     println!("{:<12} {:>5}   worst wait for an answer", "fault", "times");
-    for (kind, (count, worst)) in kinds {
-        println!("{kind:<12} {count:>5}   {:.2} s", worst.as_secs_f64());
+    for (kind, (count, worst, caught_up)) in kinds {
+        let caught_up = caught_up.map(|took| {
+            format!(
+                "   all nodes had caught up {:.2} s after the heal",
+                took.as_secs_f64()
+            )
+        });
+        println!(
+            "{kind:<12} {count:>5}   {:.2} s{}",
+            worst.as_secs_f64(),
+            caught_up.unwrap_or_default()
+        );
     }
     println!();
 }

@@ -1,6 +1,6 @@
 //! Runs a fault test inside the sandbox: nodes, writers, readers, faults and the final checks.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -8,7 +8,7 @@ use anyhow::Result;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 
-use crate::cluster::{Cluster, NODES};
+use crate::cluster::Cluster;
 use crate::convergence::{self, Auditor};
 use crate::judge::Violation;
 use crate::judge::final_state;
@@ -36,19 +36,21 @@ pub async fn run(options: &Options, seed: u64, folder: &Path) -> Result<bool> {
     let preloads = preloads();
     let preload = if options.self_test {
         preloads.eatmydata
-    } else {
+    } else if options.faults().iter().any(|fault| fault.changes_clock()) {
         preloads.faketime
+    } else {
+        // The library reads a file at each access to the clock, which makes the nodes much slower.
+        PathBuf::new()
     };
-    let seconds = options.duration + 60;
-    let ops = seconds * u64::from(options.rate);
+    let nodes = options.nodes();
     let clock = Arc::clone(&record);
-    let mut world = Cluster::start(folder, clock, chance.fork(1), &preload, ops).await?;
+    let mut world = Cluster::start(folder, clock, chance.fork(1), &preload, options).await?;
     record.log(&format!(
-        "{NODES} nodes serve; {} writes a second",
+        "{nodes} nodes serve; {} writes a second",
         options.rate
     ));
-    let (mut writers, mut readers) = new_clients(&chance, &record);
-    let mut auditor = Auditor::new();
+    let (mut writers, mut readers) = new_clients(nodes, &chance, &record);
+    let mut auditor = Auditor::new(nodes);
     let members = writers.iter_mut().map(|writer| &mut writer.user);
     let inside = readers.iter_mut().filter(|reader| reader.is_member());
     let members = members.chain(inside.map(|reader| &mut reader.user));
@@ -88,14 +90,14 @@ fn write_violations(record: &Recorder, folder: &Path) -> Result<()> {
     Ok(std::fs::write(folder.join("violations.txt"), text)?)
 }
 
-fn new_clients(chance: &Rng, record: &Arc<Recorder>) -> (Vec<Writer>, Vec<Reader>) {
+fn new_clients(nodes: usize, chance: &Rng, record: &Arc<Recorder>) -> (Vec<Writer>, Vec<Reader>) {
     let writer = |index| {
         let chance = chance.fork(100 + index as u64);
-        Writer::new(index, NODES, chance, Arc::clone(record))
+        Writer::new(index, nodes, chance, Arc::clone(record))
     };
     let reader = |index| {
         let chance = chance.fork(200 + index as u64);
-        Reader::new(index, NODES, chance, Arc::clone(record))
+        Reader::new(index, nodes, chance, Arc::clone(record))
     };
     (
         (0..WRITERS).map(writer).collect(),
@@ -139,7 +141,11 @@ async fn converge_and_check(
     let mut report = Report {
         stalls: Vec::new(),
         converged,
-        memory_kib: world.nodes.iter().map(|node| node.memory_kib()).collect(),
+        memory_kib: world
+            .nodes
+            .iter()
+            .map(|node| node.process.memory_kib())
+            .collect(),
         readers: crate::judge::room_view::Counters::default(),
         stale_reactions: 0,
         messages: convergence::messages_by_room(&ends)
@@ -154,7 +160,7 @@ async fn converge_and_check(
         std::fs::write(path, reader.trace.join("\n"))?;
     }
     for node in &mut world.nodes {
-        node.stop().await?;
+        node.process.stop().await?;
     }
     convergence::read_logs(world, &mut ends)?;
     let ops = record.ops();

@@ -18,6 +18,8 @@ use crate::options::Options;
 /// The time that a run may take beyond `--duration`, to create disks, start nodes and run the final checks. A run that
 /// takes longer is killed.
 const OVERHEAD: Duration = Duration::from_secs(120);
+/// The extra time for a run with NATS, whose last fault may take over a minute.
+const NATS_OVERHEAD: Duration = Duration::from_secs(180);
 /// The extra time that a run may take for each power cut that `--power-cuts` requests.
 const BLACKOUT_TIME: Duration = Duration::from_secs(15);
 /// The pause between two checks whether a process has ended.
@@ -28,8 +30,10 @@ const SHUTDOWN_GRACE: Duration = Duration::from_secs(5);
 /// Runs this program inside the sandbox and returns its exit code.
 pub async fn enter(options: &Options, seed: u64) -> Result<ExitCode> {
     let folder = tempfile::Builder::new().prefix("chat-faults-").tempdir()?;
-    let limit =
-        Duration::from_secs(options.duration) + OVERHEAD + BLACKOUT_TIME * options.power_cuts;
+    let limit = Duration::from_secs(options.duration)
+        + OVERHEAD
+        + BLACKOUT_TIME * options.power_cuts
+        + NATS_OVERHEAD * u32::from(options.nats);
     let mut child = start_inside(options, seed, folder.path())?;
     let status = wait(&mut child, Instant::now() + limit).await?;
     let passed = status == Some(0);
@@ -63,6 +67,9 @@ fn start_inside(options: &Options, seed: u64, folder: &Path) -> Result<Child> {
     command.args(["--rate", &options.rate.to_string()]);
     let names: Vec<String> = options.faults().iter().map(|fault| fault.name()).collect();
     command.args(["--only", &names.join(",")]);
+    if options.nats {
+        command.arg("--nats");
+    }
     if options.self_test {
         command.arg("--self-test");
     }

@@ -11,7 +11,7 @@ use crate::judge::history::{Action, Event, Position, VersionVector};
 pub fn vector(data: &Path) -> Result<VersionVector> {
     let conn = open(data)?;
     let mut select = conn.prepare(
-        "SELECT o.name, max(e.seq) FROM events e JOIN origins o USING (oid) GROUP BY oid",
+        "SELECT name, (SELECT max(seq) FROM events e WHERE e.oid = o.oid) AS last FROM origins o WHERE last > 0",
     )?;
     let rows = select.query_map([], |row| Ok((row.get(0)?, row.get::<_, i64>(1)? as u64)))?;
     Ok(rows.collect::<Result<_, _>>()?)

@@ -51,6 +51,7 @@ mod metrics;
 mod moderation;
 mod monitor;
 mod moving_in;
+mod nats;
 mod node_failover;
 mod node_process;
 mod own_rooms;

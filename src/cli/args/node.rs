@@ -7,6 +7,7 @@ use clap::Parser;
 
 use super::{Common, Ready};
 use crate::cli::value_parsers::{listen_address, node_name, peer_address, port};
+use crate::node::cluster::nats::NatsServer;
 
 /// A chat node: it keeps every message, and shares them with the other nodes.
 #[derive(Debug, Parser)]
@@ -31,6 +32,10 @@ pub struct Node {
     /// Join the node that has this --peer address; repeatable
     #[arg(long, value_name = "ADDR:PORT", value_delimiter = ',', value_parser = peer_address)]
     pub join: Vec<String>,
+    /// For more than about seven nodes: replicate through this NATS server, and not over links between the nodes;
+    /// repeatable. With --peer or --join, the node does both
+    #[arg(long, value_name = "URL", value_delimiter = ',')]
+    pub nats: Vec<NatsServer>,
     /// The node's data folder; with several nodes, the parent of their folders [default: in the XDG data folder]
     #[arg(long, value_name = "DIR")]
     pub data: Option<PathBuf>,

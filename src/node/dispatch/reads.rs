@@ -152,12 +152,9 @@ pub(super) fn move_read_marker(
     let rows: Vec<SoftRow> = rows.collect();
     Handling::Alone(Box::pin(async move {
         let shared = Arc::clone(&context.shared);
-        match shared.store.merge_soft(rows).await {
+        match shared.store_rows(rows).await {
             Ok(news) if news.is_empty() => {}
-            Ok(_) => {
-                shared.replicator().soft_changed();
-                shared.show_read(&uid, &room, since, Some(context.user.session));
-            }
+            Ok(_) => shared.show_read(&uid, &room, since, Some(context.user.session)),
             Err(error) => return context.store_failure(error),
         }
         Answer::frame(context.ok_frame())

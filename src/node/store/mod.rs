@@ -105,7 +105,7 @@ pub use stats::Figures;
 use super::lock::lock;
 use crate::protocol::fact::Fact;
 pub use crate::protocol::soft::{SoftPage, SoftRow};
-use crate::protocol::{Event, Origin, RoomKey, Ts, VersionVector};
+use crate::protocol::{Event, Origin, RoomKey, Seq, Ts, VersionVector};
 use high_water_mark::HighWaterMark;
 use log::Log;
 use reader_pool::ReaderPool;
@@ -405,6 +405,11 @@ impl Store {
     /// An origin is the name under which one store numbers its events.
     pub fn held(&self) -> VersionVector {
         lock(&self.shared.held).clone()
+    }
+
+    /// Returns the `seq` of the last committed event of the log `origin`; 0 if there is none.
+    pub fn last_seq(&self, origin: &Origin) -> Seq {
+        lock(&self.shared.held).get(origin)
     }
 
     /// Returns the time of the last event that this node wrote under its current origin, or 0 if there is no such

@@ -3,7 +3,7 @@
 use anyhow::Result;
 use tokio::time::Instant;
 
-use crate::cluster::{Cluster, NODES};
+use crate::cluster::Cluster;
 use crate::network::{self, NetworkFault};
 
 /// Makes the clock of a running node wrong by `offset`, for one to three seconds.
@@ -27,11 +27,13 @@ pub async fn start_skewed(world: &mut Cluster) -> Result<Option<Instant>> {
     let seconds = world.rng.between(1, 4);
     let sign = ["-", "+"][world.rng.below(2)];
     let at = world.random_node();
-    let others = (0..NODES).filter(|other| *other != at);
+    let others = (0..world.nodes.len())
+        .chain(network::SERVER_HOSTS)
+        .filter(|other| *other != at);
     let cuts: Vec<NetworkFault> = others
         .flat_map(|other| [NetworkFault::FromNode(other), NetworkFault::ToNode(other)])
         .collect();
-    world.nodes[at].kill().await?;
+    world.nodes[at].process.kill().await?;
     network::cut(at, &cuts)?;
     restart_with_offset(world, at, &format!("{sign}{seconds}s")).await?;
     world.wait_random(1_500, 2_500).await;
@@ -57,7 +59,7 @@ pub async fn start_far_off(world: &mut Cluster) -> Result<Option<Instant>> {
 
 async fn restart_with_offset(world: &mut Cluster, at: usize, offset: &str) -> Result<()> {
     let node = &mut world.nodes[at];
-    node.kill().await?;
+    node.process.kill().await?;
     node.set_clock(offset)?;
     node.start().await?;
     let name = node.name.clone();

@@ -3,6 +3,8 @@
 
 mod clock;
 mod disk_full;
+mod lag;
+mod nats_servers;
 mod network_faults;
 mod power_loss;
 mod processes;
@@ -14,8 +16,13 @@ use anyhow::{Context, Result};
 use tokio::time::{Instant, sleep};
 
 use crate::cluster::{Cluster, InjectedFault};
+use crate::convergence::{CONVERGE_MAX, GIVE_UP_AFTER};
 use crate::judge::Violation;
+use crate::judge::history::covers;
 use crate::options::{Fault, Options};
+use crate::store;
+
+pub use lag::{BULK_ROOM, LAG_EVENTS};
 
 /// The shortest and the longest pause before each fault, in milliseconds.
 const PAUSE_MS: (u64, u64) = (700, 1_500);
@@ -75,12 +82,27 @@ pub async fn inject(world: &mut Cluster, fault: Fault) -> Result<()> {
         Fault::Rollback => restore::restore_disk(world).await,
         Fault::PowerCut => power_loss::cut_one(world).await,
         Fault::Blackout => power_loss::cut_all(world).await,
+        Fault::LeaderKill => nats_servers::kill_leader(world).await,
+        Fault::LeaderPause => nats_servers::pause_leader(world).await,
+        Fault::Split => nats_servers::split(world).await,
+        Fault::Majority => nats_servers::lose_majority(world).await,
+        Fault::Lag => lag::fall_behind(world).await,
+        Fault::Forget => lag::outlast_stream(world).await,
+        Fault::Outage => nats_servers::cut_power(world).await,
+        Fault::Replace => nats_servers::replace(world).await,
+        Fault::Delete => nats_servers::delete_stream(world).await,
     };
     let reachable = reachable.with_context(|| format!("the fault {}", fault.name()))?;
+    let healed = Instant::now();
+    let caught_up = match world.is_on_nats() {
+        true => wait_caught_up(world, fault).await?,
+        false => None,
+    };
     world.faults.push(InjectedFault {
         fault,
         begun,
-        healed: Instant::now(),
+        healed,
+        caught_up,
         reachable: reachable.unwrap_or(begun),
     });
     for (name, how) in world.crashed_nodes() {
@@ -88,6 +110,35 @@ pub async fn inject(world: &mut Cluster, fault: Fault) -> Result<()> {
         world.recorder.add_violation(Violation::new("fallen", what));
     }
     Ok(())
+}
+
+/// Waits until all nodes have the events that any of them has now. Returns how long that took.
+async fn wait_caught_up(world: &Cluster, fault: Fault) -> Result<Option<Duration>> {
+    let vectors = || -> Result<Vec<_>> {
+        world
+            .nodes
+            .iter()
+            .map(|node| store::vector(&node.disk.data()))
+            .collect()
+    };
+    let wanted = vectors()?;
+    let has_all = |held| {
+        wanted
+            .iter()
+            .flatten()
+            .all(|(origin, seq)| covers(&held, origin, *seq))
+    };
+    let took = wait_for(GIVE_UP_AFTER, || Ok(vectors()?.into_iter().all(has_all))).await?;
+    if took.is_none_or(|took| took > CONVERGE_MAX) {
+        let what = format!(
+            "after {}, the nodes took {took:?} to catch up",
+            fault.name()
+        );
+        world
+            .recorder
+            .add_violation(Violation::new("unconverged", what));
+    }
+    Ok(took)
 }
 
 /// Polls the given condition until it is true. Returns how long that took, or None if the deadline passes first.

@@ -36,7 +36,7 @@ pub async fn cut_all(world: &mut Cluster) -> Result<Option<Instant>> {
 
 async fn cut(world: &mut Cluster, at: &[usize]) -> Result<()> {
     for node in at {
-        world.nodes[*node].pause().await?;
+        world.nodes[*node].process.pause().await?;
     }
     let names: Vec<&str> = at
         .iter()
@@ -46,7 +46,7 @@ async fn cut(world: &mut Cluster, at: &[usize]) -> Result<()> {
     for node in at {
         let node = &mut world.nodes[*node];
         let copy = node.disk.copy_at_power_cut("cut").await?;
-        node.kill().await?;
+        node.process.kill().await?;
         node.disk
             .replace_with(&copy)
             .with_context(|| format!("the disk of {}", node.name))?;

@@ -33,7 +33,7 @@ pub async fn restore_folder(world: &mut Cluster) -> Result<Option<Instant>> {
         .copy_name("backup")
         .display()
         .to_string();
-    world.nodes[at].stop().await?;
+    world.nodes[at].process.stop().await?;
     shell::run_line(&format!("rm -rf {copy}"))?;
     shell::run_line(&format!("cp -a {data} {copy}"))?;
     world.nodes[at].start().await?;
@@ -57,7 +57,7 @@ pub async fn restore_folder(world: &mut Cluster) -> Result<Option<Instant>> {
 /// cannot detect the restore from these numbers.
 pub async fn restore_disk(world: &mut Cluster) -> Result<Option<Instant>> {
     let at = world.random_node();
-    world.nodes[at].stop().await?;
+    world.nodes[at].process.stop().await?;
     let copy = world.nodes[at].disk.copy_name("snapshot");
     world.nodes[at].disk.unmount()?;
     world.nodes[at].disk.copy_image(&copy)?;
@@ -81,7 +81,7 @@ pub async fn restore_disk(world: &mut Cluster) -> Result<Option<Instant>> {
 async fn stop_when_replicated(world: &mut Cluster, at: usize, fault: &str) -> Result<bool> {
     network::cut(at, &[NetworkFault::FromClients])?;
     let settled = wait_for(SYNC_DEADLINE, || is_replicated(world, at)).await?;
-    world.nodes[at].stop().await?;
+    world.nodes[at].process.stop().await?;
     network::heal(at)?;
     if settled.is_none() {
         let name = &world.nodes[at].name;

@@ -8,6 +8,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use chat::node::{Config, Node, StartError, Tuning};
+use chat::protocol::MessageId;
 use futures_util::future::join_all;
 use serde_json::{Value, json};
 use tempfile::TempDir;
@@ -18,6 +19,9 @@ use crate::support::{self, Client};
 /// Starts nodes with one engine (the part of a node that connects it with the other nodes), and cuts links between
 /// them. The same tests run with each engine.
 pub trait EngineUnderTest {
+    /// The number of copies of a message while no other node runs. A broker that stores messages is one of them.
+    const COPIES_WITHOUT_PEERS: u64 = 1;
+
     /// Starts a node that is linked with the `others`. A restarted node keeps its address.
     fn start(
         &self,
@@ -26,7 +30,7 @@ pub trait EngineUnderTest {
         others: &[&Node],
     ) -> impl Future<Output = Result<Node, StartError>>;
 
-    /// Tries to start a node with the name or the port of `other`, which the engine must refuse.
+    /// Tries to start a node that the engine must refuse, for example because it has the name or the port of `other`.
     fn refused(
         &self,
         config: Config,
@@ -36,13 +40,28 @@ pub trait EngineUnderTest {
     /// Blocks the traffic between the two nodes without closing their connections.
     fn cut(&self, one: &Node, other: &Node);
 
-    /// Restores the link that `cut` has blocked.
+    /// Blocks all of a node's traffic with the `others`, and with a broker.
+    fn isolate(&self, node: &Node, others: &[&Node]) {
+        for other in others {
+            self.cut(node, other);
+        }
+    }
+
+    /// Restores the traffic that `cut` or `isolate` has blocked.
     fn heal(&self, one: &Node, other: &Node);
+
+    /// Returns whether an acknowledged message is on a second disk. `other` is the only node besides the writer.
+    fn has_second_copy(&self, other: &Node, sent: &Value) -> impl Future<Output = bool> {
+        has_message(other, sent)
+    }
+
+    /// Stops or resumes the disks that the engine has besides those of the nodes.
+    fn hang_own_disks(&self, _hang: bool) {}
 }
 
 /// The nodes of one test scenario.
 pub struct Cluster<G> {
-    engine: G,
+    pub engine: G,
     tuning: Tuning,
     members: BTreeMap<&'static str, NodeSlot>,
 }
@@ -140,9 +159,8 @@ impl<G: EngineUnderTest> Cluster<G> {
     /// Cuts the node off from all others, and waits until all have noticed.
     pub async fn cut(&self, name: &str) {
         let off = self.node(name);
-        for other in self.running().filter(|node| node.name != name) {
-            self.engine.cut(off, other);
-        }
+        let others: Vec<&Node> = self.running().filter(|node| node.name != name).collect();
+        self.engine.isolate(off, &others);
         wait_until("the node is cut off", async || {
             self.running().all(|node| {
                 let up = nodes_up(node);
@@ -249,6 +267,13 @@ impl NodeSlot {
             ..support::config(&self.folder)
         }
     }
+}
+
+/// Returns whether the node's store has the acknowledged message.
+pub async fn has_message(node: &Node, sent: &Value) -> bool {
+    let id = MessageId::parse(sent["id"].as_str().unwrap()).unwrap();
+    let read = node.shared().store.read(move |store| store.message(&id));
+    read.await.unwrap().is_some()
 }
 
 /// Returns the other nodes that this node lists as up.

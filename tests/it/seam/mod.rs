@@ -2,15 +2,25 @@
 //! its contract.
 //!
 //! A scenario uses an [`EngineUnderTest`], which can start nodes, cut one off and reconnect it. Each scenario runs on
-//! the mesh, over real sockets, and on an [in-memory engine](in_memory), which shares nothing with the mesh. Each
+//! the mesh, over real sockets; on real NATS servers; and on an [in-memory engine](in_memory), which shares nothing
+//! with either. Each
 //! scenario tests a rule for engines, and must fail with an engine that breaks this rule ([`broken_engines`]). To test
-//! a third engine, implement [`EngineUnderTest`] for it and add it to `on_every_engine!`.
+//! another engine, implement [`EngineUnderTest`] for it and add it to `on_every_engine!`.
+//!
+//! Two words mean something else with a broker:
+//!
+//! | | in the mesh | with a broker |
+//! |---|---|---|
+//! | the second *copy* of a message | another node's store | the broker's stream, however many servers hold it |
+//! | a node is *cut off* | it reaches no other node | it does not reach the broker |
+//! | a *cut between* two nodes | their link is blocked | neither gets the other's messages, live or from the stream |
 
 mod broken_engines;
 mod engine_handling;
-mod harness;
+pub mod harness;
 mod in_memory;
 mod mesh;
+pub mod nats;
 mod scenarios;
 
 /// Defines each scenario as one test per engine, named after both.
@@ -21,6 +31,15 @@ macro_rules! on_every_engine {
                 #[tokio::test]
                 async fn $scenario() {
                     super::scenarios::$topic::$scenario(super::mesh::MeshUnderTest::default()).await;
+                }
+            )+)+
+        }
+        mod on_nats {
+            $($(
+                #[tokio::test]
+                #[ignore = "needs the NATS servers: ./test nats"]
+                async fn $scenario() {
+                    super::scenarios::$topic::$scenario(super::nats::NatsUnderTest::new().await).await;
                 }
             )+)+
         }

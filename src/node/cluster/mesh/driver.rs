@@ -14,12 +14,14 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
 use super::acks::Acks;
-use super::fact_gate::{FactGate, needs_facts};
-use super::figures::FigureRequests;
 use super::ingest::{BATCHES_MAX, ingest_all};
 use super::input::{Input, InputSender};
-use super::known_nodes::KnownNodes;
-use super::soft_sync::{BeatTimer, SoftProgress};
+use crate::node::cluster::common::fact_gate::{FactGate, needs_facts};
+use crate::node::cluster::common::figures::FigureRequests;
+use crate::node::cluster::common::known_nodes::KnownNodes;
+use crate::node::cluster::common::origin_renewal::OriginRenewal;
+use crate::node::cluster::common::snapshot_parts::SnapshotParts;
+use crate::node::cluster::common::soft_sync::{BeatTimer, SoftProgress, beat};
 use crate::node::cluster::links::{LinkEvent, LinkOut, Links};
 use crate::node::cluster::replication::limits::COPIES_WAIT;
 use crate::node::cluster::replication::{Effect, LinkId, Moment, Replication};
@@ -33,7 +35,6 @@ use crate::spawn::SpawnBoxed;
 
 mod fact_frames;
 mod log_reads;
-mod new_origin;
 
 /// Interval at which the driver checks timeouts and does its periodic work.
 const TICK_INTERVAL: Duration = Duration::from_millis(50);
@@ -58,9 +59,7 @@ pub(super) struct Driver {
     /// Unanswered requests for how many nodes have stored an event, each with its deadline. A request is answered when
     /// enough nodes have the event, or at the deadline.
     copies_requests: Vec<(Moment, CopiesRequest)>,
-    /// True after the driver has asked the store to start a new event log for this node. The driver makes no second
-    /// attempt before `Input::OriginRetryAllowed`.
-    pub(super) is_changing_origin: bool,
+    origin_renewal: OriginRenewal,
     /// True if this node stores any account facts, such as the removal of a user. It then refuses links to nodes of
     /// older versions that cannot store facts, because removed users could still sign in there.
     pub(super) has_facts: Arc<AtomicBool>,
@@ -84,6 +83,7 @@ pub(super) struct LinkedPeer {
     pub(super) origin: Origin,
     pub(super) out: LinkOut,
     pub(super) fact_gate: FactGate,
+    pub(super) snapshot_parts: SnapshotParts,
     /// True if this node has told the peer which account facts it has. Until then, this node sends the peer no events,
     /// because facts decide who may see an event.
     knows_our_facts: bool,
@@ -117,13 +117,13 @@ impl Driver {
         tasks.spawn_boxed(ingest_all(node.clone(), batches, inputs.clone()));
         Driver {
             announced_facts: node.facts_revision(),
+            origin_renewal: OriginRenewal::new(node.clone(), Arc::clone(&nodes), tasks.clone()),
             node,
             links,
             inputs,
             nodes,
             acks,
             copies_requests: Vec::new(),
-            is_changing_origin: false,
             has_facts,
             tasks,
             started: Instant::now(),
@@ -185,7 +185,7 @@ impl Driver {
     fn tick(&mut self) {
         let now = self.now();
         self.sync_origin(now);
-        self.update_clock();
+        self.origin_renewal.update_clock();
         self.sync_missed_commits(now);
         let effects = self.core.tick(now);
         self.apply_effects(now, effects);
@@ -204,8 +204,7 @@ impl Driver {
                 .iter()
                 .map(|(link, peer)| (*link, peer.out.queued()));
             let queued: Vec<(LinkId, u32)> = queued.collect();
-            let beat = self.beat();
-            self.broadcast(&beat);
+            self.broadcast(&beat(&self.node));
             self.update_has_facts();
             let mut nodes = lock(&self.nodes);
             nodes.update_seen(self.node.clock().now());
@@ -218,6 +217,19 @@ impl Driver {
                 tracing::warn!("{shared_name}");
             }
         }
+    }
+
+    /// If the store has started a new event log for this node, tells the replication core and opens all links again,
+    /// because peers identify this node by the name of its log.
+    fn sync_origin(&mut self, now: Moment) {
+        let origin = self.node.origin();
+        if origin == *self.core.origin() {
+            return;
+        }
+        tracing::info!(%origin, "the node writes under a new origin");
+        let effects = self.core.begin_origin(now, origin.clone());
+        self.apply_effects(now, effects);
+        self.links.renew(origin);
     }
 
     /// Tells the replication core which events the store has now, if some commits were not reported to the core.
@@ -265,6 +277,7 @@ impl Driver {
             origin: hello.origin.clone(),
             out,
             fact_gate: FactGate::default(),
+            snapshot_parts: SnapshotParts::default(),
             knows_our_facts: false,
         };
         self.peers.insert(link, peer);
@@ -318,8 +331,6 @@ impl Driver {
                 let effects = self.core.hashed(piece, of, hash);
                 self.apply_effects(now, effects);
             }
-            Input::OriginBegun => self.sync_origin(now),
-            Input::OriginRetryAllowed => self.is_changing_origin = false,
             Input::Presence(changes) => self.broadcast(&PeerFrame::Presence(changes)),
             Input::Typing(typist) => self.broadcast(&PeerFrame::Typing {
                 room: typist.room,
@@ -414,8 +425,9 @@ impl Driver {
                 } => self.hash_piece((origin, after, up_to), of),
                 Effect::Diverged { link, piece } => self.report_diverged(link, &piece),
                 Effect::Acknowledge(word) => self.acks.acknowledge(&word),
-                Effect::OwnLogIsBehind { held, peer_holds } => {
-                    self.handle_log_rollback(held, peer_holds)
+                Effect::OwnLogIsBehind { peer_holds, .. } => {
+                    self.origin_renewal
+                        .check_log(self.core.origin(), peer_holds);
                 }
             }
         }

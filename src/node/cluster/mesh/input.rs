@@ -35,10 +35,6 @@ pub enum Input {
         of: Option<LinkId>,
         hash: Option<String>,
     },
-    /// The store has started a new event log for this node, or failed to.
-    OriginBegun,
-    /// The pause after an attempt to start a new event log is over, so the driver may try again.
-    OriginRetryAllowed,
     /// Requests the number of nodes that have an event. The driver answers when enough nodes have it, or after a
     /// timeout.
     Copies {

@@ -6,21 +6,12 @@
 //! from the store. Slow work runs in separate tasks, which send their results to the driver as inputs.
 
 mod acks;
-mod alarms;
 mod driver;
-mod fact_gate;
-pub(super) mod fact_sync;
-mod figures;
 mod ingest;
 mod input;
-pub(super) mod known_nodes;
 pub(crate) mod legacy_gossip;
 mod peer_frames;
 pub(crate) mod saved_peers;
-mod seen_nodes;
-pub(super) mod soft_sync;
-#[cfg(test)]
-mod tests;
 
 use std::net::SocketAddr;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -32,6 +23,9 @@ use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
+use super::common::figures::collect_figures;
+use super::common::known_nodes::KnownNodes;
+use super::common::seen_nodes::SeenNodes;
 use super::links::{EVENTS_MAX, Links, Me, PeerTls, SEARCHED_PORTS, Search, Timing, bind};
 use crate::node::clock::NodeClock;
 use crate::node::config::{Config, PeerPort};
@@ -50,9 +44,7 @@ use crate::spawn::SpawnBoxed;
 use acks::{AckWait, Acks};
 use driver::Driver;
 use input::{Input, InputSender};
-use known_nodes::KnownNodes;
 use saved_peers::SavedPeers;
-use seen_nodes::SeenNodes;
 
 pub use saved_peers::FILE_NAME;
 
@@ -370,7 +362,8 @@ impl Replicator for Mesh {
     }
 
     fn figures(&self, node: Option<&str>) -> Later<Vec<NodeFigures>> {
-        figures::request_figures(&self.inputs, node)
+        let node = node.map(str::to_owned);
+        collect_figures(|reply| self.inputs.try_send(Input::Figures { node, reply }))
     }
 
     fn address(&self) -> Option<SocketAddr> {

@@ -5,29 +5,17 @@ use std::sync::Arc;
 
 use super::driver::{Driver, LinkedPeer};
 use super::input::Input;
-use super::soft_sync::SOFT_ROWS_MAX;
+use crate::node::cluster::common::soft_sync::SOFT_ROWS_MAX;
 use crate::node::cluster::replication::{LinkId, Moment};
 use crate::node::lock::lock;
 use crate::node::replicator::Typist;
 use crate::protocol::peer::PeerFrame;
-use crate::protocol::presence::{PresenceChanges, PresencePlace};
+use crate::protocol::presence::{PresenceChanges, PresencePlace, PresenceSnapshot};
 use crate::protocol::soft::SoftPage;
 use crate::protocol::{Event, Origin};
 use crate::spawn::SpawnBoxed;
 
 impl Driver {
-    /// Returns the heartbeat frame. It contains the latest revisions of this node's presence, soft rows and account
-    /// facts, so that peers can request the changes that they lack. It also contains the URL of the web page that this
-    /// node's web bridges serve.
-    pub(super) fn beat(&self) -> PeerFrame {
-        PeerFrame::Beat {
-            presence: self.node.place(),
-            soft: self.node.soft_rev(),
-            facts: self.node.facts_held(),
-            public_url: self.node.public_url().map(|url| url.to_string()),
-        }
-    }
-
     pub(super) fn handle_frame(&mut self, now: Moment, link: LinkId, frame: PeerFrame) {
         let Some(peer) = self.peers.get_mut(&link) else {
             return;
@@ -66,7 +54,7 @@ impl Driver {
             PeerFrame::FactsAsk { held } => self.send_facts(link, &held),
             PeerFrame::Facts { facts, more } => self.store_facts(link, facts, more),
             PeerFrame::PresenceAsk {} => self.send_presence_snapshot(link),
-            PeerFrame::PresenceAll(part) => self.node.everybody_there(&origin, part),
+            PeerFrame::PresenceAll(part) => self.handle_presence_snapshot(link, part),
             PeerFrame::Presence(changes) => self.handle_presence_changes(link, &origin, changes),
             PeerFrame::SoftAsk { since } => self.send_soft_page(link, since),
             PeerFrame::Soft(page) => self.store_soft_page(link, page),
@@ -135,6 +123,14 @@ impl Driver {
     fn send_presence_snapshot(&self, link: LinkId) {
         for part in self.node.everybody_here() {
             self.send(link, &PeerFrame::PresenceAll(part));
+        }
+    }
+
+    fn handle_presence_snapshot(&mut self, link: LinkId, part: PresenceSnapshot) {
+        if let Some(peer) = self.peers.get_mut(&link)
+            && let Some(snapshot) = peer.snapshot_parts.add(part)
+        {
+            self.node.everybody_there(&peer.origin, snapshot);
         }
     }
 

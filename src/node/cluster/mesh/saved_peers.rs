@@ -1,32 +1,27 @@
 //! The last known addresses of other nodes, saved in the data folder so that a restarted node finds its peers without
 //! `--join`.
 
-use std::fs::{self, File, OpenOptions};
-use std::io::{self, Write};
+use std::io;
 use std::net::SocketAddr;
-use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use tokio_util::sync::CancellationToken;
 
-use super::known_nodes::KnownNodes;
+use crate::node::cluster::common::json_file::{read_file, write_file};
+use crate::node::cluster::common::known_nodes::KnownNodes;
 use crate::node::lock::lock;
 use crate::protocol::Origin;
+use crate::protocol::peer::Hello;
 
 /// The name, in the data folder, of the file with the addresses of other nodes.
 pub const FILE_NAME: &str = "peers.json";
 
 /// Maximum number of saved addresses; the one that was added first is dropped first.
 const PEERS_MAX: usize = 64;
-
-/// Maximum size in bytes of a saved file that the node reads. A longer file counts as damaged, and the node starts with
-/// an empty list.
-const FILE_BYTES_MAX: u64 = 64 * 1024;
 
 /// Pause between a failed attempt to write the file and the next one.
 const RETRY_AFTER: Duration = Duration::from_secs(1);
@@ -129,29 +124,25 @@ pub async fn keep_saved(
     }
 }
 
-/// Reads a JSON file of at most `FILE_BYTES_MAX` bytes.
-pub(super) fn read_file<T: DeserializeOwned>(path: &Path) -> io::Result<T> {
-    if fs::metadata(path)?.len() > FILE_BYTES_MAX {
-        return Err(io::Error::other("it is too long"));
+impl KnownNodes {
+    /// Returns the current addresses of the linked nodes.
+    pub fn reachable_peers(&self) -> Vec<SavedPeer> {
+        let saved = |hello: &Hello| {
+            Some(SavedPeer {
+                name: hello.node.clone(),
+                origin: hello.origin.clone(),
+                address: hello.peer_address.parse().ok()?,
+            })
+        };
+        self.linked().filter_map(saved).collect()
     }
-    Ok(serde_json::from_slice(&fs::read(path)?)?)
-}
-
-/// Writes a new JSON file and then renames it, so that a crash leaves either the old content or the new.
-pub(super) fn write_file(folder: &Path, name: &str, content: &impl Serialize) -> io::Result<()> {
-    let (path, new) = (folder.join(name), folder.join(format!("{name}.new")));
-    let mut options = OpenOptions::new();
-    options.write(true).create(true).truncate(true).mode(0o600);
-    let mut file = options.open(&new)?;
-    file.write_all(&serde_json::to_vec(content)?)?;
-    file.sync_all()?;
-    fs::rename(&new, &path)?;
-    File::open(folder)?.sync_all()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::node::cluster::common::json_file::FILE_BYTES_MAX;
+    use std::fs;
     use std::os::unix::fs::PermissionsExt;
 
     fn peer(name: &str, port: u16) -> SavedPeer {

@@ -22,7 +22,7 @@ mod peer;
 mod peer_frames;
 mod pulls;
 mod recent_events;
-mod scrub;
+pub(super) mod scrub;
 
 #[cfg(test)]
 mod test_cluster;

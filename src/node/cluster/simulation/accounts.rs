@@ -14,9 +14,9 @@ use tokio::sync::oneshot;
 
 use crate::node::account_changes::lacks_facts;
 use crate::node::account_store::{AccountStore, DecideError, FactLog};
-use crate::node::cluster::mesh::fact_sync::{self, FACTS_READ};
-use crate::node::cluster::mesh::known_nodes::KnownNodes;
-use crate::node::cluster::mesh::soft_sync::BeatTimer;
+use crate::node::cluster::common::fact_sync::{self, FACTS_READ};
+use crate::node::cluster::common::known_nodes::KnownNodes;
+use crate::node::cluster::common::soft_sync::BeatTimer;
 use crate::node::cluster::replication::{LinkId, Moment};
 use crate::node::lock::lock;
 use crate::node::replicator::{Later, Replicator, Typist};

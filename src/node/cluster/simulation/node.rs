@@ -10,7 +10,7 @@ use tokio::sync::oneshot;
 use super::Rng;
 use super::accounts::{AccountOutput, AccountProcess};
 use crate::node::clock::{Discipline, OWN_LOG_AHEAD_US};
-use crate::node::cluster::mesh::known_nodes::KnownNodes;
+use crate::node::cluster::common::known_nodes::KnownNodes;
 use crate::node::cluster::replication::{Effect, LinkId, Moment, Replication};
 use crate::node::store::simulated::{SimulatedDisk, SimulatedStore};
 use crate::node::store::{

@@ -5,7 +5,8 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use super::{Driver, encode};
-use crate::node::cluster::mesh::fact_sync::{self, FACTS_READ};
+use crate::node::cluster::common::fact_sync::{self, FACTS_READ};
+use crate::node::cluster::common::soft_sync::beat;
 use crate::node::cluster::mesh::input::Input;
 use crate::node::cluster::replication::{LinkId, Moment};
 use crate::node::lock::lock;
@@ -24,10 +25,7 @@ impl Driver {
     ) {
         lock(&self.nodes).set_facts(link, theirs);
         let held = self.node.facts_held();
-        let has_lost_facts = fact_sync::has_lost_facts(&self.node.origin(), &held, theirs);
-        if has_lost_facts && !self.is_changing_origin {
-            self.begin_new_origin();
-        }
+        self.origin_renewal.check_facts(&held, theirs);
         if let Some(peer) = self.peers.get_mut(&link) {
             peer.fact_gate.announce(now, &held, theirs);
         }
@@ -79,7 +77,7 @@ impl Driver {
         if self.peers.values().all(|peer| peer.knows_our_facts) {
             return;
         }
-        if let Some(beat) = encode(&self.beat()) {
+        if let Some(beat) = encode(&beat(&self.node)) {
             let peers = self.peers.values_mut();
             for peer in peers.filter(|peer| !peer.knows_our_facts) {
                 peer.knows_our_facts = peer.out.send_encoded(beat.clone());

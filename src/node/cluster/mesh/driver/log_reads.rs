@@ -48,14 +48,8 @@ impl Driver {
     }
 
     pub(super) fn report_diverged(&self, link: LinkId, piece: &Piece) {
-        let Some(peer) = self.peers.get(&link) else {
-            return;
-        };
-        let (origin, node) = (&piece.origin, &peer.node);
-        let new = lock(&self.nodes).report_diverged(node, origin);
-        if new {
-            let (first, last) = (piece.after + 1, piece.up_to);
-            tracing::error!(%origin, first, last, node, "a log is not the same on two nodes");
+        if let Some(peer) = self.peers.get(&link) {
+            lock(&self.nodes).report_diverged_piece(&peer.node, piece);
         }
     }
 }

@@ -6,7 +6,6 @@ use std::time::Duration;
 use tokio::sync::mpsc;
 use tokio::time::timeout;
 
-use super::input::{Input, InputSender};
 use crate::node::cluster::replication::Moment;
 use crate::node::replicator::Later;
 use crate::protocol::stats::NodeFigures;
@@ -20,11 +19,13 @@ const RESPONSES_MAX: usize = 256;
 /// Maximum number of requests for statistics that peers have not answered.
 const REQUESTS_MAX: usize = 1024;
 
-/// Requests the statistics of all other nodes, or of the named one, and collects the responses that arrive in time.
-pub fn request_figures(inputs: &InputSender, node: Option<&str>) -> Later<Vec<NodeFigures>> {
+/// Collects the statistics of other nodes that arrive in time. `ask` gets the sender for the responses, and returns
+/// whether it has passed the request on.
+pub fn collect_figures(
+    ask: impl FnOnce(mpsc::Sender<NodeFigures>) -> bool,
+) -> Later<Vec<NodeFigures>> {
     let (reply, mut answers) = mpsc::channel(RESPONSES_MAX);
-    let node = node.map(str::to_owned);
-    let asked = inputs.try_send(Input::Figures { node, reply });
+    let asked = ask(reply);
     Box::pin(async move {
         let mut all = Vec::new();
         if !asked {

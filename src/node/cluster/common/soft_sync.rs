@@ -6,7 +6,9 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use crate::node::cluster::replication::Moment;
+use crate::node::replicator::NodeHandle;
 use crate::protocol::Origin;
+use crate::protocol::peer::PeerFrame;
 
 /// Time between two `Beat` frames when nothing changes. A `Beat` frame tells the peers the latest revisions of this
 /// node's presence and soft rows (rooms, names, read markers).
@@ -22,6 +24,18 @@ pub const SOFT_ROWS_MAX: usize = 1000;
 
 /// Time after which an unanswered request for soft rows (rooms, names, read markers) counts as lost.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// Returns the heartbeat frame. It contains the latest revisions of this node's presence, soft rows and account
+/// facts, so that peers can request the changes that they lack. It also contains the URL of the web page that this
+/// node's web bridges serve.
+pub fn beat(node: &NodeHandle) -> PeerFrame {
+    PeerFrame::Beat {
+        presence: node.place(),
+        soft: node.soft_rev(),
+        facts: node.facts_held(),
+        public_url: node.public_url().map(|url| url.to_string()),
+    }
+}
 
 /// Tracks, for each peer, up to which revision this node has stored the peer's soft rows (rooms, names, read markers).
 #[derive(Debug, Default)]

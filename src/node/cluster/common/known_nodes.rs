@@ -10,12 +10,11 @@ use std::time::Duration;
 use tokio::sync::Notify;
 
 use super::alarms::RefusalRate;
-use super::saved_peers::SavedPeer;
 use super::seen_nodes::SeenNodes;
 use crate::node::cluster::links::PingStats;
 use crate::node::cluster::replication::{LinkId, Moment};
 use crate::protocol::accounts::UnconfirmedNode;
-use crate::protocol::peer::Hello;
+use crate::protocol::peer::{Hello, Piece};
 use crate::protocol::public_url::PublicUrl;
 use crate::protocol::stats::{NodeInfo, PeerFigures};
 use crate::protocol::{Origin, Ts, VersionVector};
@@ -39,9 +38,9 @@ pub struct KnownNodes {
     pub(super) reported_names: BTreeSet<String>,
     pub(super) now: Moment,
     /// All nodes to which this node had a link in the last 30 days.
-    pub(in crate::node::cluster) seen: SeenNodes,
+    pub seen: SeenNodes,
     /// Wakes the task that saves the known nodes to the disk, whenever a link opens or `seen` changes.
-    pub(super) changed: Arc<Notify>,
+    pub changed: Arc<Notify>,
 }
 
 /// Another node, which has a link to this one or had one recently.
@@ -300,6 +299,14 @@ impl KnownNodes {
             && self.diverged.insert((node.to_owned(), origin.clone()))
     }
 
+    /// Raises an alarm because a piece of a log differs between this node and `node`, and logs it the first time.
+    pub fn report_diverged_piece(&mut self, node: &str, piece: &Piece) {
+        let (origin, first, last) = (&piece.origin, piece.after + 1, piece.up_to);
+        if self.report_diverged(node, origin) {
+            tracing::error!(%origin, first, last, node, "a log is not the same on two nodes");
+        }
+    }
+
     /// Returns the linked nodes and the nodes that were lost unexpectedly. Leaves out nodes that have shut down
     /// normally.
     pub(super) fn listed(&self) -> impl Iterator<Item = &KnownNode> {
@@ -324,17 +331,10 @@ impl KnownNodes {
         self.listed().map(KnownNode::figures).collect()
     }
 
-    /// Returns the current addresses of the linked nodes.
-    pub fn reachable_peers(&self) -> Vec<SavedPeer> {
-        let here = self.nodes.iter().filter(|(_, known)| known.is_linked());
-        here.filter_map(|(origin, known)| {
-            Some(SavedPeer {
-                name: known.hello.node.clone(),
-                origin: origin.clone(),
-                address: known.hello.peer_address.parse().ok()?,
-            })
-        })
-        .collect()
+    /// Returns the `Hello` frames of the linked nodes.
+    pub fn linked(&self) -> impl Iterator<Item = &Hello> {
+        let linked = self.nodes.values().filter(|known| known.is_linked());
+        linked.map(|known| &known.hello)
     }
 }
 

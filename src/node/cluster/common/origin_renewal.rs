@@ -1,0 +1,102 @@
+//! Starts a new event log for this node, with a new name (*origin*). This is necessary if the old log was restored to
+//! an earlier state, or if its timestamps are far in the future.
+
+use std::sync::{Arc, Mutex};
+use std::time::{Duration, Instant};
+
+use tokio_util::task::TaskTracker;
+
+use super::fact_sync;
+use super::known_nodes::KnownNodes;
+use crate::node::clock::OWN_LOG_AHEAD_US;
+use crate::node::lock::lock;
+use crate::node::replicator::NodeHandle;
+use crate::node::store::Clock;
+use crate::protocol::{Origin, Seq, VersionVector};
+use crate::spawn::SpawnBoxed;
+
+/// After an attempt to start a new event log, successful or not, the node makes no other attempt for this long.
+const NEW_ORIGIN_PAUSE: Duration = Duration::from_secs(5);
+
+/// A node whose log is dated in the future starts a new log only if it can compare at least this many nodes' clocks,
+/// including its own. With only two clocks, it could not tell which one is wrong.
+const CLOCKS_MIN: usize = 3;
+
+/// Decides when the node needs a new origin, and asks the store for it. The engine notices the result by reading
+/// `NodeHandle::origin`.
+pub struct OriginRenewal {
+    node: NodeHandle,
+    nodes: Arc<Mutex<KnownNodes>>,
+    tasks: TaskTracker,
+    attempt: Arc<Mutex<LastAttempt>>,
+}
+
+enum LastAttempt {
+    Never,
+    Running,
+    Ended(Instant),
+}
+
+impl OriginRenewal {
+    pub fn new(node: NodeHandle, nodes: Arc<Mutex<KnownNodes>>, tasks: TaskTracker) -> Self {
+        OriginRenewal {
+            node,
+            nodes,
+            tasks,
+            attempt: Arc::new(Mutex::new(LastAttempt::Never)),
+        }
+    }
+
+    /// Starts a new log if this node has lost events of its own log, which exists elsewhere up to `elsewhere`. This
+    /// happens when the data folder is restored to an earlier state. In the old log, new events would reuse the
+    /// sequence numbers of the lost ones.
+    pub fn check_log(&self, origin: &Origin, elsewhere: Seq) {
+        let held = self.node.last_seq(origin);
+        if held < elsewhere && *origin == self.node.origin() && self.begin() {
+            lock(&self.nodes).report_log_rollback();
+            let folder = self.node.config().data.display();
+            tracing::error!(held, elsewhere, %folder, "the node's log was set back");
+        }
+    }
+
+    /// Starts a new log if a peer has facts of this node that this node has lost. `held` is this node's version vector
+    /// of facts, and `theirs` is the peer's.
+    pub fn check_facts(&self, held: &VersionVector, theirs: &VersionVector) {
+        if fact_sync::has_lost_facts(&self.node.origin(), held, theirs) {
+            self.begin();
+        }
+    }
+
+    /// Adjusts the node's clock to the other nodes' clocks. Starts a new log if the last event of the current one is
+    /// dated far in the future: timestamps in a log always increase, so all later events would be dated in the future
+    /// too.
+    pub fn update_clock(&self) {
+        let clock = self.node.clock();
+        for (node, offset_us) in lock(&self.nodes).clock_offsets_us() {
+            clock.record_offset(node, offset_us);
+        }
+        clock.keep();
+        let ahead_us = self.node.last_written().0 - clock.now().0;
+        if clock.clock_count() >= CLOCKS_MIN && ahead_us > OWN_LOG_AHEAD_US && self.begin() {
+            tracing::warn!(ahead_us, "the node's log is dated ahead of the time");
+        }
+    }
+
+    /// Asks the store for a new origin. Returns false and does nothing if the last attempt is too recent.
+    fn begin(&self) -> bool {
+        let mut attempt = lock(&self.attempt);
+        match *attempt {
+            LastAttempt::Running => return false,
+            LastAttempt::Ended(at) if at.elapsed() < NEW_ORIGIN_PAUSE => return false,
+            LastAttempt::Never | LastAttempt::Ended(_) => *attempt = LastAttempt::Running,
+        }
+        let (node, attempt) = (self.node.clone(), Arc::clone(&self.attempt));
+        self.tasks.spawn_boxed(async move {
+            if let Err(error) = node.begin_new_origin().await {
+                tracing::warn!(%error, "cannot begin a new origin yet");
+            }
+            *lock(&attempt) = LastAttempt::Ended(Instant::now());
+        });
+        true
+    }
+}

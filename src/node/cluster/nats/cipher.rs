@@ -1,0 +1,96 @@
+//! Encrypts and authenticates everything that a node publishes, so that other users of the NATS servers can neither
+//! read nor forge it.
+//!
+//! A message consists of a version byte, a random salt, and the content in ChaCha20-Poly1305. Each message has its own
+//! key, which is derived from the cluster's secret and the salt. With one key for all, random nonces of 96 bits would be
+//! safe for only 2^32 messages. The subject is authenticated too, so a message is valid on no other subject.
+
+use bytes::Bytes;
+use ring::aead::{Aad, CHACHA20_POLY1305, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
+
+use crate::protocol::cluster_secret::Secret;
+
+const VERSION: u8 = 1;
+const SALT_BYTES: usize = 24;
+
+#[derive(Clone)]
+pub struct Cipher([u8; 32]);
+
+impl Cipher {
+    pub fn new(secret: &Secret) -> Cipher {
+        Cipher(secret.nats_key())
+    }
+
+    /// Returns the message for this content; `None` if the system gives no random numbers.
+    pub fn seal(&self, subject: &str, content: &[u8]) -> Option<Bytes> {
+        let mut message =
+            Vec::with_capacity(1 + SALT_BYTES + content.len() + CHACHA20_POLY1305.tag_len());
+        message.resize(1 + SALT_BYTES, VERSION);
+        getrandom::fill(&mut message[1..]).ok()?;
+        message.extend_from_slice(content);
+        let (salt, content) = message[1..].split_at_mut(SALT_BYTES);
+        let key = self.message_key(salt)?;
+        let tag = key.seal_in_place_separate_tag(zero_nonce(), Aad::from(subject), content);
+        message.extend_from_slice(tag.ok()?.as_ref());
+        Some(message.into())
+    }
+
+    /// Returns the content of a message; `None` unless a node of this cluster has made it for this subject.
+    pub fn open(&self, subject: &str, message: &[u8]) -> Option<Vec<u8>> {
+        let (salt, sealed) = message
+            .strip_prefix(&[VERSION])?
+            .split_at_checked(SALT_BYTES)?;
+        let mut content = sealed.to_vec();
+        let key = self.message_key(salt)?;
+        let opened = key.open_in_place(zero_nonce(), Aad::from(subject), &mut content);
+        let length = opened.ok()?.len();
+        content.truncate(length);
+        Some(content)
+    }
+
+    fn message_key(&self, salt: &[u8]) -> Option<LessSafeKey> {
+        let key = blake3::keyed_hash(&self.0, salt);
+        let key = UnboundKey::new(&CHACHA20_POLY1305, key.as_bytes());
+        key.ok().map(LessSafeKey::new)
+    }
+}
+
+/// A key encrypts only one message, so the nonce can be constant.
+fn zero_nonce() -> Nonce {
+    Nonce::assume_unique_for_key([0; NONCE_LEN])
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn cipher(letter: u8) -> Cipher {
+        Cipher::new(&Secret::new(&[letter; 32]).unwrap())
+    }
+
+    #[test]
+    fn a_message_opens_only_with_its_secret_and_on_its_subject() {
+        let message = cipher(b'a').seal("one", b"a secret").unwrap();
+        assert_eq!(cipher(b'a').open("one", &message).unwrap(), b"a secret");
+        assert_eq!(cipher(b'b').open("one", &message), None);
+        assert_eq!(cipher(b'a').open("other", &message), None);
+    }
+
+    #[test]
+    fn a_message_shows_neither_its_content_nor_that_it_repeats_another() {
+        let [one, other] = [(); 2].map(|()| cipher(b'a').seal("one", b"a secret").unwrap());
+        assert!(!one.windows(6).any(|part| part == b"secret"));
+        assert_ne!(one[1 + SALT_BYTES..], other[1 + SALT_BYTES..]);
+    }
+
+    #[test]
+    fn a_changed_or_shortened_message_does_not_open() {
+        let message = cipher(b'a').seal("one", b"a secret").unwrap();
+        for at in 0..message.len() {
+            let mut changed = message.to_vec();
+            changed[at] ^= 1;
+            assert_eq!(cipher(b'a').open("one", &changed), None, "byte {at}");
+            assert_eq!(cipher(b'a').open("one", &message[..at]), None, "{at} bytes");
+        }
+    }
+}

@@ -1,0 +1,483 @@
+//! The task that keeps the links to the other nodes. NATS has no connection between two nodes, so a *link* means that
+//! the other node answers this one's pings, and that none of its broadcasts was lost.
+//!
+//! When this node hears an unknown node, or misses a broadcast, it sends that node a ping. The answer is a *greeting*:
+//! the pong, the node's name, and all that it holds. The link is then up, and broadcasts carry only changes. A recorded
+//! greeting opens no link, because its pong is too old.
+
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex};
+use std::time::{Duration, Instant};
+
+use async_nats::Subscriber;
+use futures_util::StreamExt;
+use tokio::sync::{Semaphore, mpsc};
+use tokio::time::{MissedTickBehavior, interval};
+use tokio_util::sync::CancellationToken;
+
+use super::intake::Intake;
+use super::packet::{self, Fragment, Reassembly};
+use super::parts::EngineParts;
+use crate::node::cluster::common::fact_gate::FactGate;
+use crate::node::cluster::common::figures::FigureRequests;
+use crate::node::cluster::common::soft_sync::{SoftProgress, beat};
+use crate::node::cluster::links::PingStats;
+use crate::node::cluster::replication::limits::PIECE_EVERY;
+use crate::node::cluster::replication::scrub::Scrub;
+use crate::node::cluster::replication::{LinkId, Moment};
+use crate::node::lock::lock;
+use crate::node::replicator::Typist;
+use crate::node::store::Clock;
+use crate::protocol::peer::{Hello, PEER_PROTOCOL_WITH_FACTS, PeerFrame};
+use crate::protocol::presence::PresenceChanges;
+use crate::protocol::soft::SoftRow;
+use crate::protocol::stats::NodeFigures;
+use crate::protocol::{Origin, Ts, VersionVector};
+use presence::PeerPresence;
+
+mod frames;
+mod presence;
+mod ring;
+
+/// Interval at which the driver checks timeouts and does its periodic work.
+const TICK_INTERVAL: Duration = Duration::from_millis(100);
+
+/// Interval at which a node pings all others, and tells them what it has stored.
+const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(1);
+
+/// A link ends if no pong has come for this long. An older pong does not count either.
+const SILENCE_MAX: Duration = Duration::from_secs(4);
+
+/// Shortest time between two requests for a node's greeting.
+const GREETING_INTERVAL: Duration = Duration::from_millis(500);
+
+/// A node is forgotten after it has sent nothing for this long.
+const SENDER_KEPT: Duration = Duration::from_secs(60);
+
+/// How long a stopping node waits at most until the others have its facts and events, and then for NATS.
+const LEAVE_WAIT_MAX: Duration = Duration::from_secs(1);
+
+/// Maximum reads and writes of the store that run for peers at the same time.
+const STORE_JOBS_MAX: usize = 256;
+
+/// What the node passes to the driver.
+pub enum NodeInput {
+    Presence(PresenceChanges),
+    Typing(Typist),
+    SoftRows(Vec<SoftRow>),
+    /// A request for the statistics of all other nodes, or of the named one.
+    Figures {
+        node: Option<String>,
+        reply: mpsc::Sender<NodeFigures>,
+    },
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Delivery {
+    Broadcast,
+    Direct,
+}
+
+/// A node whose packets have arrived, with or without a link.
+#[derive(Default)]
+struct PacketSender {
+    broadcasts: Reassembly,
+    direct: Reassembly,
+    heard_at: Moment,
+    greeting_asked_at: Option<Moment>,
+}
+
+/// A node to which this one has a link.
+struct NatsPeer {
+    name: String,
+    origin: Origin,
+    pings: Arc<PingStats>,
+    pong_at: Moment,
+    fact_gate: FactGate,
+    presence: PeerPresence,
+}
+
+pub struct NatsDriver {
+    parts: Arc<EngineParts>,
+    intake: Arc<Intake>,
+    inputs: mpsc::Receiver<NodeInput>,
+    started: Instant,
+    started_at: Ts,
+    senders: BTreeMap<LinkId, PacketSender>,
+    peers: BTreeMap<LinkId, NatsPeer>,
+    /// This node's log, events and revision of facts, as the other nodes last heard of them.
+    announced_origin: Origin,
+    announced_events: VersionVector,
+    announced_facts: u64,
+    heartbeat_due: Moment,
+    /// This node's changed soft rows. They are broadcast together at the next tick.
+    soft_rows: Vec<SoftRow>,
+    /// True if soft rows have changed, and the previous node in the ring has not been told.
+    soft_changed: Arc<AtomicBool>,
+    soft_progress: Arc<Mutex<SoftProgress>>,
+    scrub: Scrub,
+    figure_requests: FigureRequests,
+    store_jobs: Arc<Semaphore>,
+}
+
+impl NatsDriver {
+    pub fn new(
+        parts: Arc<EngineParts>,
+        intake: Arc<Intake>,
+        inputs: mpsc::Receiver<NodeInput>,
+        soft_changed: Arc<AtomicBool>,
+    ) -> NatsDriver {
+        let node = &parts.node;
+        NatsDriver {
+            started: Instant::now(),
+            started_at: node.clock().now(),
+            senders: BTreeMap::new(),
+            peers: BTreeMap::new(),
+            announced_origin: node.origin(),
+            announced_events: node.held(),
+            announced_facts: node.facts_revision(),
+            heartbeat_due: Moment::ZERO,
+            soft_rows: Vec::new(),
+            soft_progress: Arc::default(),
+            scrub: Scrub::new(node.tuning().compare_every.unwrap_or(PIECE_EVERY)),
+            figure_requests: FigureRequests::default(),
+            store_jobs: Arc::new(Semaphore::new(STORE_JOBS_MAX)),
+            soft_changed,
+            inputs,
+            intake,
+            parts,
+        }
+    }
+
+    /// Runs until `stop`. Then tells the other nodes that this one leaves, and ends the engine.
+    pub async fn run(
+        mut self,
+        mut direct: Subscriber,
+        mut broadcasts: Subscriber,
+        stop: CancellationToken,
+    ) {
+        let mut ticks = interval(TICK_INTERVAL);
+        ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        let mut leaves_by = None;
+        while leaves_by.is_none_or(|by| self.now() < by && !self.has_handed_over()) {
+            // Direct packets come first, so that a greeting is read before the broadcasts that follow it.
+            tokio::select! {
+                biased;
+                () = stop.cancelled(), if leaves_by.is_none() => leaves_by = Some(self.now() + LEAVE_WAIT_MAX),
+                _ = ticks.tick() => self.tick(),
+                Some(message) = direct.next() => self.handle_message(Delivery::Direct, &message),
+                Some(input) = self.inputs.recv() => self.handle_input(input),
+                Some(message) = broadcasts.next() => self.handle_message(Delivery::Broadcast, &message),
+            }
+        }
+        self.send_heartbeat();
+        self.broadcast_soft_rows();
+        self.parts.outbox.broadcast(&[PeerFrame::Leaving {}]);
+        let _ = tokio::time::timeout(LEAVE_WAIT_MAX, self.flush()).await;
+        self.parts.end.cancel();
+    }
+
+    /// Returns whether the linked nodes have this node's facts, and the stream has its events if it can take them.
+    fn has_handed_over(&self) -> bool {
+        let EngineParts {
+            node,
+            nodes,
+            holdings,
+            ..
+        } = &*self.parts;
+        let (facts, origin) = (node.facts_held(), node.origin());
+        (facts.is_empty() || lock(nodes).peers_have_facts(&facts))
+            && !holdings.is_stream_behind(node.last_seq(&origin))
+    }
+
+    async fn flush(&self) {
+        while !self.parts.outbox.is_empty() {
+            tokio::time::sleep(Duration::from_millis(1)).await;
+        }
+        if self.parts.broker.is_connected() {
+            // If this fails, the other nodes show this one as lost.
+            let _ = self.parts.broker.client.flush().await;
+        }
+    }
+
+    fn now(&self) -> Moment {
+        self.started.elapsed()
+    }
+
+    fn tick(&mut self) {
+        let now = self.now();
+        let is_connected = self.parts.broker.is_connected();
+        let silent = self
+            .peers
+            .iter()
+            .filter(|(_, peer)| !is_connected || now > peer.pong_at + SILENCE_MAX);
+        for id in silent.map(|(id, _)| *id).collect::<Vec<_>>() {
+            self.link_down(id);
+        }
+        self.senders
+            .retain(|_, sender| now < sender.heard_at + SENDER_KEPT);
+        self.parts.origin_renewal.update_clock();
+        self.announce_new_origin();
+        self.announce_new_facts();
+        self.release_held_back_frames();
+        self.broadcast_soft_rows();
+        self.figure_requests.expire(now);
+        if self.soft_changed.swap(false, Ordering::AcqRel) {
+            self.announce_soft_revision();
+        }
+        self.send_next_piece();
+        if now >= self.heartbeat_due {
+            self.heartbeat_due = now + HEARTBEAT_INTERVAL;
+            if is_connected {
+                self.send_heartbeat();
+            }
+            self.update_known_nodes();
+        }
+    }
+
+    fn update_known_nodes(&self) {
+        let EngineParts {
+            node,
+            nodes,
+            holdings,
+            ..
+        } = &*self.parts;
+        let mut nodes = lock(nodes);
+        nodes.update_seen(node.clock().now());
+        nodes.refresh(self.now(), |id| holdings.lag(id, &self.announced_events));
+        for shared_name in nodes.new_duplicate_names() {
+            tracing::warn!("{shared_name}");
+        }
+    }
+
+    fn send_heartbeat(&mut self) {
+        let events = self.parts.node.held();
+        let changed = events
+            .iter()
+            .filter(|(origin, seq)| !self.announced_events.covers(origin, *seq));
+        let held = changed.map(|(origin, seq)| (origin.clone(), seq)).collect();
+        self.announced_events = events;
+        let beat = beat(&self.parts.node);
+        // The beat names the last presence change, so all changes must leave before it. Otherwise each node would
+        // request the whole list of this node's users.
+        while let Ok(input) = self.inputs.try_recv() {
+            self.handle_input(input);
+        }
+        let vector = PeerFrame::Vector {
+            held,
+            linked: Vec::new(),
+        };
+        self.parts.outbox.broadcast(&[self.ping(), beat, vector]);
+    }
+
+    fn ping(&self) -> PeerFrame {
+        PeerFrame::Ping {
+            sent: self.now().as_micros() as u64,
+        }
+    }
+
+    /// If the store has begun a new log, opens all links again, because peers identify this node by its log.
+    fn announce_new_origin(&mut self) {
+        let origin = self.parts.node.origin();
+        if origin != self.announced_origin {
+            tracing::info!(%origin, "the node writes under a new origin");
+            self.announced_origin = origin;
+            self.parts.outbox.skip_broadcast();
+            self.heartbeat_due = Moment::ZERO;
+            // The other nodes may have more of the old log than this one. Their greetings tell.
+            for id in self.peers.keys().copied().collect::<Vec<_>>() {
+                self.link_down(id);
+                self.ask_for_greeting(id);
+            }
+        }
+    }
+
+    /// Tells the other nodes which facts this node has, if they have changed. Call it before sending anything that facts
+    /// may hide from a user.
+    fn announce_new_facts(&mut self) {
+        let revision = self.parts.node.facts_revision();
+        if std::mem::replace(&mut self.announced_facts, revision) != revision {
+            self.parts.outbox.broadcast(&[beat(&self.parts.node)]);
+        }
+    }
+
+    fn handle_input(&mut self, input: NodeInput) {
+        let frame = match input {
+            NodeInput::Presence(changes) => PeerFrame::Presence(changes),
+            NodeInput::Typing(Typist {
+                room,
+                uid,
+                name,
+                on,
+            }) => PeerFrame::Typing {
+                room,
+                uid,
+                name,
+                on,
+            },
+            NodeInput::SoftRows(rows) => return self.queue_soft_rows(rows),
+            NodeInput::Figures { node, reply } => {
+                return self.request_figures(node.as_deref(), &reply);
+            }
+        };
+        self.announce_new_facts();
+        self.parts.outbox.broadcast(&[frame]);
+    }
+
+    fn handle_message(&mut self, delivery: Delivery, message: &async_nats::Message) {
+        let content = self.parts.broker.open(message);
+        let Some(fragment) = content.as_deref().and_then(Fragment::parse) else {
+            self.parts.node.refusals().links.inc();
+            return;
+        };
+        let (id, now) = (fragment.sender, self.now());
+        let sender = self.senders.entry(id).or_default();
+        sender.heard_at = now;
+        let whole = match delivery {
+            Delivery::Broadcast if !self.peers.contains_key(&id) => {
+                return self.ask_for_greeting(id);
+            }
+            Delivery::Broadcast => sender.broadcasts.add(&fragment),
+            Delivery::Direct => sender.direct.add(&fragment),
+        };
+        let Some(whole) = whole else { return };
+        if delivery == Delivery::Broadcast && !whole.is_next {
+            self.link_down(id);
+            return self.ask_for_greeting(id);
+        }
+        match packet::decode_frames(&whole.bytes) {
+            Ok(frames) => self.handle_packet(id, delivery, frames),
+            Err(error) => {
+                self.parts.node.refusals().links.inc();
+                tracing::debug!(%error, "a packet of another node cannot be read");
+            }
+        }
+    }
+
+    fn handle_packet(&mut self, id: LinkId, delivery: Delivery, frames: Vec<PeerFrame>) {
+        match (delivery, frames.as_slice()) {
+            (Delivery::Direct, [PeerFrame::Ping { sent }]) => {
+                self.greet(id, *sent);
+                if !self.peers.contains_key(&id) {
+                    self.ask_for_greeting(id);
+                }
+                return;
+            }
+            (Delivery::Direct, [PeerFrame::Pong { sent, .. }, PeerFrame::Hello(hello), ..])
+                if self.is_recent(*sent) =>
+            {
+                self.link_up(id, hello);
+            }
+            _ => {}
+        }
+        let is_heartbeat = matches!(
+            frames.first(),
+            Some(PeerFrame::Ping { .. } | PeerFrame::Pong { .. })
+        );
+        for frame in frames {
+            self.handle_frame(id, delivery, is_heartbeat, frame);
+        }
+    }
+
+    /// Returns whether this node has sent the ping with the time `sent` a moment ago.
+    fn is_recent(&self, sent: u64) -> bool {
+        self.now()
+            .checked_sub(Duration::from_micros(sent))
+            .is_some_and(|age| age < SILENCE_MAX)
+    }
+
+    fn ask_for_greeting(&mut self, id: LinkId) {
+        let now = self.now();
+        let asked_at = &mut self.senders.entry(id).or_default().greeting_asked_at;
+        if asked_at.is_none_or(|at| now >= at + GREETING_INTERVAL) {
+            *asked_at = Some(now);
+            self.parts.outbox.send(id, &[self.ping()]);
+        }
+    }
+
+    fn greet(&self, id: LinkId, sent: u64) {
+        let node = &self.parts.node;
+        let (address, time) = (client_address(&self.parts), node.clock().own());
+        let hello = Hello {
+            protocol: PEER_PROTOCOL_WITH_FACTS,
+            node: node.name().to_owned(),
+            incarnation: node.incarnation(),
+            origin: self.announced_origin.clone(),
+            client_address: address.to_string(),
+            // The node has no port for peers. Alarms show this address to tell nodes apart.
+            peer_address: address.to_string(),
+            // The link begins after this broadcast.
+            dial: self.parts.outbox.last_broadcast(),
+            time,
+            server: node.server().to_owned(),
+            started: self.started_at,
+            known: Vec::new(),
+            facts: true,
+        };
+        let vector = PeerFrame::Vector {
+            held: node.held(),
+            linked: Vec::new(),
+        };
+        let greeting = [
+            PeerFrame::Pong { sent, time },
+            PeerFrame::Hello(Box::new(hello)),
+            beat(node),
+            vector,
+        ];
+        self.parts.outbox.send(id, &greeting);
+    }
+
+    fn link_up(&mut self, id: LinkId, hello: &Hello) {
+        if self.peers.contains_key(&id) {
+            return;
+        }
+        let sender = self.senders.entry(id).or_default();
+        (sender.broadcasts, sender.greeting_asked_at) = (Reassembly::after(hello.dial), None);
+        let peer = NatsPeer {
+            name: hello.node.clone(),
+            origin: hello.origin.clone(),
+            pings: Arc::default(),
+            pong_at: self.now(),
+            fact_gate: FactGate::default(),
+            presence: PeerPresence::default(),
+        };
+        lock(&self.parts.nodes).link_up(id, hello, Arc::clone(&peer.pings));
+        self.parts.holdings.add_peer(id, hello.origin.clone());
+        // A node that was killed and has started again still has the link of its former process.
+        if let Some((&former, _)) = self
+            .peers
+            .iter()
+            .find(|(_, other)| other.origin == peer.origin)
+        {
+            self.link_down(former);
+        }
+        self.peers.insert(id, peer);
+    }
+
+    fn link_down(&mut self, id: LinkId) {
+        let Some(peer) = self.peers.remove(&id) else {
+            return;
+        };
+        self.parts.holdings.remove_peer(id);
+        lock(&self.soft_progress).link_lost(&peer.origin);
+        if lock(&self.parts.nodes).link_down(self.now(), id, &peer.origin) {
+            self.parts.node.lost(&peer.origin);
+        }
+    }
+}
+
+/// Returns the address at which others reach this node's client port. If the node listens on all addresses, that is the
+/// one from which it connects to NATS.
+fn client_address(parts: &EngineParts) -> SocketAddr {
+    let mut address = parts.node.client_address();
+    if let Some(ip) = parts
+        .broker
+        .own_ip()
+        .filter(|_| address.ip().is_unspecified())
+    {
+        address.set_ip(ip);
+    }
+    address
+}

@@ -1,0 +1,131 @@
+//! The work that a node does with one neighbour only. The linked nodes form a ring, in the order of their logs' names.
+//! If each node did this work with all others, it would grow with the square of their number.
+//!
+//! A node broadcasts the soft rows (rooms, names, read markers) that its own users change. It also requests all changed
+//! rows from the next node in the ring, so a missed row travels around the ring. And it sends hashes of its logs to the
+//! next node, which compares them with its own.
+
+use std::sync::Arc;
+
+use super::{Delivery, NatsDriver};
+use crate::node::cluster::common::soft_sync::{SOFT_ROWS_MAX, beat};
+use crate::node::cluster::replication::LinkId;
+use crate::node::cluster::replication::limits::PIECE_EVENTS;
+use crate::node::lock::lock;
+use crate::protocol::peer::{PeerFrame, Piece};
+use crate::protocol::soft::{SoftPage, SoftRow};
+
+impl NatsDriver {
+    /// Returns the linked nodes in the order of the ring, beginning after this one.
+    fn ring(&self) -> Vec<LinkId> {
+        let own = &self.announced_origin;
+        let mut ring: Vec<_> = self.peers.iter().collect();
+        ring.sort_unstable_by_key(|(_, peer)| (peer.origin < *own, &peer.origin));
+        ring.into_iter().map(|(id, _)| *id).collect()
+    }
+
+    pub(super) fn queue_soft_rows(&mut self, rows: Vec<SoftRow>) {
+        for row in rows {
+            self.soft_rows.push(row);
+            if self.soft_rows.len() == SOFT_ROWS_MAX {
+                self.broadcast_soft_rows();
+            }
+        }
+    }
+
+    pub(super) fn broadcast_soft_rows(&mut self) {
+        if !self.soft_rows.is_empty() {
+            let rows = std::mem::take(&mut self.soft_rows);
+            let page = SoftPage {
+                rows,
+                ..SoftPage::default()
+            };
+            self.parts.outbox.broadcast(&[PeerFrame::Soft(page)]);
+        }
+    }
+
+    /// Tells the previous node in the ring that this one has new soft rows, so that it need not wait for a heartbeat.
+    pub(super) fn announce_soft_revision(&self) {
+        if let Some(previous) = self.ring().last() {
+            self.parts.outbox.send(*previous, &[beat(&self.parts.node)]);
+        }
+    }
+
+    /// Requests a peer's new soft rows, if the peer is the next node in the ring.
+    pub(super) fn handle_soft_revision(&self, id: LinkId, rev: u64) {
+        if self.ring().first() == Some(&id)
+            && let Some(since) =
+                lock(&self.soft_progress).next_request(self.now(), &self.peers[&id].origin, rev)
+        {
+            self.parts.outbox.send(id, &[PeerFrame::SoftAsk { since }]);
+        }
+    }
+
+    pub(super) fn send_soft_page(&self, id: LinkId, since: u64) {
+        self.spawn_job(move |parts| async move {
+            match parts.node.soft_since(since, SOFT_ROWS_MAX).await {
+                Ok(page) => parts.outbox.send(id, &[PeerFrame::Soft(page)]),
+                Err(error) => tracing::warn!(%error, "cannot read soft rows for a peer"),
+            }
+        });
+    }
+
+    /// Stores broadcast rows, or a requested page. After a page, requests the next one.
+    pub(super) fn store_soft_rows(&self, id: LinkId, delivery: Delivery, page: SoftPage) {
+        let (origin, progress, started) = (
+            self.peers[&id].origin.clone(),
+            Arc::clone(&self.soft_progress),
+            self.started,
+        );
+        self.spawn_job(move |parts| async move {
+            if let Err(error) = parts.node.take_soft(page.rows).await {
+                tracing::warn!(%error, "cannot store soft rows of a peer; it is asked again");
+            } else if delivery == Delivery::Direct
+                && let Some(since) =
+                    lock(&progress).rows_stored(started.elapsed(), &origin, page.rev, page.more)
+            {
+                parts.outbox.send(id, &[PeerFrame::SoftAsk { since }]);
+            }
+        });
+    }
+
+    /// Sends the hash of the next piece of a log to the next node, if one is due.
+    pub(super) fn send_next_piece(&mut self) {
+        if let Some((origin, after, up_to)) =
+            self.scrub.next_piece(self.now(), &self.announced_events)
+            && let Some(&next) = self.ring().first()
+        {
+            self.spawn_job(move |parts| async move {
+                if let Ok(hash) = parts.node.hash(&origin, after, up_to).await {
+                    parts.outbox.send(
+                        next,
+                        &[PeerFrame::Piece(Piece {
+                            origin,
+                            after,
+                            up_to,
+                            hash,
+                        })],
+                    );
+                }
+            });
+        }
+    }
+
+    /// Raises an alarm if this node's copy of a piece differs from a peer's.
+    pub(super) fn compare_piece(&self, id: LinkId, piece: Piece) {
+        let is_held = self.parts.node.last_seq(&piece.origin) >= piece.up_to;
+        if !is_held || !(1..=PIECE_EVENTS).contains(&piece.up_to.saturating_sub(piece.after)) {
+            return;
+        }
+        let peer = self.peers[&id].name.clone();
+        self.spawn_job(move |parts| async move {
+            let hash = parts
+                .node
+                .hash(&piece.origin, piece.after, piece.up_to)
+                .await;
+            if hash.is_ok_and(|hash| piece.differs_from(&hash)) {
+                lock(&parts.nodes).report_diverged_piece(&peer, &piece);
+            }
+        });
+    }
+}

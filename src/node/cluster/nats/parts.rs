@@ -1,0 +1,44 @@
+//! What the tasks of the engine share.
+
+use std::sync::{Arc, Mutex};
+
+use tokio::sync::watch;
+use tokio_util::sync::CancellationToken;
+use tokio_util::task::TaskTracker;
+
+use super::broker::Broker;
+use super::holdings::Holdings;
+use super::outbox::PacketOutbox;
+use super::stream::{EventStream, StreamHealth, StreamProblem};
+use crate::node::cluster::common::known_nodes::KnownNodes;
+use crate::node::cluster::common::origin_renewal::OriginRenewal;
+use crate::node::cluster::replication::LinkId;
+use crate::node::replicator::NodeHandle;
+use crate::spawn::SpawnBoxed;
+
+/// The result of the last check of the stream.
+pub type StreamState = Result<StreamHealth, StreamProblem>;
+
+pub struct EngineParts {
+    pub node: NodeHandle,
+    /// The id by which other nodes address this one. It is the node's incarnation, so it changes with each start.
+    pub id: LinkId,
+    pub broker: Broker,
+    pub outbox: PacketOutbox,
+    pub stream: EventStream,
+    pub stream_state: watch::Receiver<StreamState>,
+    pub holdings: Arc<Holdings>,
+    pub nodes: Arc<Mutex<KnownNodes>>,
+    pub origin_renewal: OriginRenewal,
+    pub tasks: TaskTracker,
+    /// Ends all tasks. The driver cancels it after it has told the other nodes that this one leaves.
+    pub end: CancellationToken,
+}
+
+impl EngineParts {
+    /// Runs a task until it finishes or the engine ends.
+    pub fn spawn(&self, task: impl Future<Output = ()> + Send + 'static) {
+        self.tasks
+            .spawn_boxed(self.end.clone().run_until_cancelled_owned(task));
+    }
+}

@@ -1,0 +1,85 @@
+//! Runs the scenarios with the engine for NATS, on three real servers. The nodes are spread over the servers.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex};
+
+use chat::node::{Config, Node, StartError, Tuning};
+use serde_json::Value;
+
+use super::harness::EngineUnderTest;
+use crate::nats::relay::NatsRelay;
+use crate::nats::servers::NatsServers;
+
+/// Clones share the servers.
+#[derive(Clone)]
+pub struct NatsUnderTest {
+    pub servers: Arc<NatsServers>,
+    relays: Arc<Mutex<BTreeMap<String, NatsRelay>>>,
+    copies: u32,
+}
+
+impl NatsUnderTest {
+    pub async fn new() -> NatsUnderTest {
+        NatsUnderTest::with_copies(2).await
+    }
+
+    /// Starts the servers for nodes that want this many copies of a message.
+    pub async fn with_copies(copies: u32) -> NatsUnderTest {
+        NatsUnderTest {
+            servers: Arc::new(NatsServers::started().await),
+            relays: Arc::default(),
+            copies,
+        }
+    }
+
+    /// Restores an isolated node's connection to its server.
+    pub fn reconnect(&self, node: &Node) {
+        self.relays.lock().unwrap()[&node.name].heal();
+    }
+}
+
+impl EngineUnderTest for NatsUnderTest {
+    const COPIES_WITHOUT_PEERS: u64 = 2;
+
+    async fn start(&self, config: Config, tuning: Tuning, _: &[&Node]) -> Result<Node, StartError> {
+        let number: usize = config.name[1..].parse().unwrap();
+        let relay = NatsRelay::start(self.servers.address(number - 1)).await;
+        let server = relay.server();
+        self.relays
+            .lock()
+            .unwrap()
+            .insert(config.name.clone(), relay);
+        let copies = self.copies;
+        Node::start_on_nats(Config { copies, ..config }, tuning, &[server]).await
+    }
+
+    /// Tries to start a node with a wrong password.
+    async fn refused(&self, config: Config, _: &Node) -> Result<Node, StartError> {
+        let server = format!("chat:wrong@{}", self.servers.address(0));
+        Node::start_on_nats(config, Tuning::default(), &[server.parse().unwrap()]).await
+    }
+
+    fn cut(&self, one: &Node, other: &Node) {
+        let relays = self.relays.lock().unwrap();
+        relays[&one.name].drop_messages_of(&other.name);
+        relays[&other.name].drop_messages_of(&one.name);
+    }
+
+    fn isolate(&self, node: &Node, _: &[&Node]) {
+        self.relays.lock().unwrap()[&node.name].isolate();
+    }
+
+    fn heal(&self, one: &Node, other: &Node) {
+        self.reconnect(one);
+        self.reconnect(other);
+    }
+
+    /// The stream's content is encrypted. But the scenario has one writer, so each of its events is one message there.
+    async fn has_second_copy(&self, _: &Node, sent: &Value) -> bool {
+        self.servers.stored_messages().await >= sent["seq"].as_u64()
+    }
+
+    fn hang_own_disks(&self, hang: bool) {
+        self.servers.suspend_majority(hang);
+    }
+}
