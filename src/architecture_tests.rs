@@ -99,6 +99,7 @@ const NODE_LAYERS: &[&str] = &[
     "rooms",
     "replicator_trait",
     "shared",
+    "short_vectors",
     "room_access",
     "retention",
     "account_changes",

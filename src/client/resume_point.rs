@@ -24,7 +24,7 @@ impl ResumePoint {
     /// older messages, which the client does not need.
     pub fn take_room(&mut self, room: &Room, resumed: bool) {
         if resumed {
-            self.since.merge(&room.since);
+            self.since.take_answer(&room.since);
         } else {
             self.since = room.since.clone();
         }
@@ -37,7 +37,7 @@ impl ResumePoint {
     /// Updates the position from a response to `history`. Only a response to a request with `since` advances it.
     pub fn take_page(&mut self, page: &History) {
         if let Some(since) = &page.since {
-            self.since.merge(since);
+            self.since.take_answer(since);
             self.more = page.more;
         }
         for message in &page.messages {

@@ -22,7 +22,8 @@ const TICKS_SWEEP: u64 = 20;
 /// Ticks between two updates of the users' last-seen times (5 seconds).
 const TICKS_LAST_SEEN: u64 = 10;
 
-/// Ticks between two updates of the devices' last-seen times (2 minutes).
+/// Ticks between two updates of the devices' last-seen times (2 minutes). Every node stores each update, so the
+/// interval is multiplied by the thousands of users online.
 const TICKS_DEVICES: u64 = 240;
 
 /// Ticks between two sweeps that drop long-absent users from memory (1 hour).
@@ -32,6 +33,7 @@ const TICKS_FORGET: u64 = 7_200;
 pub async fn run(shared: Arc<Shared>) {
     let mut interval = tokio::time::interval(TICK);
     interval.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let mut devices_due = TICKS_DEVICES;
     for tick in 1u64.. {
         tokio::select! {
             () = shared.stop.cancelled() => return,
@@ -47,7 +49,8 @@ pub async fn run(shared: Arc<Shared>) {
         if tick % TICKS_SWEEP == 0 {
             shared.hub.sweep();
         }
-        if tick % TICKS_DEVICES == 0 {
+        if tick == devices_due {
+            devices_due += TICKS_DEVICES * shared.people().presence.thousands_online();
             shared.update_devices_seen();
         }
         if tick % TICKS_FORGET == 0 {

@@ -73,7 +73,7 @@ impl Import {
         if let Some(origin) = &self.origin {
             return Ok(origin.clone());
         }
-        if shared.store.held().len() >= ORIGINS_MAX {
+        if shared.since_entries() >= ORIGINS_MAX {
             let message = format!("this chat has {ORIGINS_MAX} logs, and each import adds one");
             return Err(Refusal::new(ErrorCode::Unavailable, message));
         }

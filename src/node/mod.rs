@@ -59,6 +59,7 @@ mod room_access;
 pub mod rooms;
 pub mod session;
 pub mod shared;
+mod short_vectors;
 mod sign_in_pauses;
 mod start;
 pub mod stats;

@@ -16,6 +16,7 @@ use super::config::Config;
 use super::metrics::PeerPortRefusals;
 use super::presence::Heard;
 use super::replicator_trait::Typist;
+use super::rooms::ChannelKey;
 use super::shared::{SERVER, Shared, Tuning};
 use super::stats::own_figures;
 use super::store::{BeforeCommit, Ingested, Reader, StoreError};
@@ -348,12 +349,38 @@ impl NodeHandle {
             }
         }
         for ((uid, room), since) in read {
-            self.shared.show_read(uid, room, since, None);
+            self.show_read(uid, room, since).await;
         }
         if !news.is_empty() {
             self.shared.replicator().soft_changed();
         }
         Ok(())
+    }
+
+    /// Tells a user's sessions on this node that the entries `changed` of a read marker have moved on another node.
+    async fn show_read(&self, uid: &Uid, room: &RoomKey, changed: VersionVector) {
+        let shared = &self.shared;
+        if shared
+            .hub
+            .find(&ChannelKey::Personal(uid.clone()))
+            .is_none()
+        {
+            return;
+        }
+        let logs = shared.held_logs(Arc::new(shared.store.held()));
+        if logs.are_few() {
+            return shared.show_read(uid, room, changed, None);
+        }
+        let (user, key) = (uid.clone(), room.clone());
+        let read = move |reader: &Reader| {
+            reader.marker_to_show(&key, reader.read_marker(&user, &key)?, &logs)
+        };
+        shared.show_read(
+            uid,
+            room,
+            shared.store.read(read).await.unwrap_or(changed),
+            None,
+        );
     }
 }
 

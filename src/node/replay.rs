@@ -234,6 +234,7 @@ impl ReplayTask {
 
     fn gap_line(&self, room: String, since: VersionVector) -> Line {
         self.shared.metrics.gaps.inc();
+        let since = self.shared.retirement().shorten(&since);
         Line::passing(ServerFrame::Gap(Gap { room, since }).encode(), None)
     }
 

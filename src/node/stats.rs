@@ -10,7 +10,7 @@ use crate::protocol::RoomName;
 use crate::protocol::limits::SINCE_ORIGINS_MAX;
 use crate::protocol::stats::{NodeFigures, NodeInfo, Quantiles, RoomFigures, Stats};
 
-/// The node raises an alarm if it stores events from more than this many origins (log ids). The value is half the
+/// The node raises an alarm if a client has to name more than this many origins (log ids). The value is half the
 /// maximum number of entries in a client's version vector. Each node has one origin, and gets a new one when its data
 /// is copied or restored from a backup.
 const ORIGINS_ALARM: usize = SINCE_ORIGINS_MAX / 2;
@@ -105,10 +105,10 @@ pub fn own_figures(shared: &Shared) -> NodeFigures {
     if store.queue > STORE_QUEUE_ALARM {
         alarms.push(format!("{} requests wait for the store", store.queue));
     }
-    let origins = shared.store.held().len();
+    let origins = shared.since_entries();
     if origins > ORIGINS_ALARM {
         alarms.push(format!(
-            "the log has {origins} origins, and clients can name {SINCE_ORIGINS_MAX}: \
+            "the log has {origins} origins that are not retired, and clients can name {SINCE_ORIGINS_MAX}: \
              nodes begin new ones too often; is /dev/shm kept between their starts?"
         ));
     }

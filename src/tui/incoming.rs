@@ -51,7 +51,7 @@ pub(super) fn room_entered(state: &mut State, frame: RoomFrame) -> Vec<Effect> {
         }
         responses::show_replaced_password(state);
     } else {
-        room.received.merge(&frame.since);
+        room.received.take_answer(&frame.since);
         // After a history request has failed, the room sends no further ones on the same connection. This is a new
         // connection, so allow them again.
         clear_page_requests(room);
@@ -222,7 +222,7 @@ pub(super) fn history_page(state: &mut State, page: History) -> Vec<Effect> {
     };
     match (&page.since, asked) {
         (Some(since), _) => {
-            state.rooms[at].received.merge(since);
+            state.rooms[at].received.take_answer(since);
             add_missed(state, at, page.messages, &page.updates);
             Vec::new()
         }

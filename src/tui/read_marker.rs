@@ -6,6 +6,7 @@ use super::room::{Room, ScrollPosition};
 use super::state::{Overlay, RoomRequest, State};
 use super::unread;
 use crate::protocol::ClientFrame;
+use crate::protocol::retired::RetiredEntry;
 
 /// The shortest interval, in microseconds, between two read markers that the client sends while new messages arrive in
 /// the shown room.
@@ -115,8 +116,13 @@ pub fn before_closing(state: &mut State, at: usize) -> Option<Effect> {
 }
 
 fn marker_frame(room: &Room) -> Option<ClientFrame> {
+    // The marker keeps the entries of retired logs, to look old messages up. The node does not need them again.
+    let since = match RetiredEntry::of(&room.received) {
+        Some(_) => room.read.only_logs_of(&room.received),
+        None => room.read.clone(),
+    };
     Some(ClientFrame::Read {
         room: room.to_room_ref()?,
-        since: room.read.clone(),
+        since,
     })
 }

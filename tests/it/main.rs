@@ -68,6 +68,7 @@ mod remote_machine;
 mod reserved_names;
 mod resume;
 mod retention;
+mod retired_logs;
 mod rooms;
 mod seam;
 mod search;

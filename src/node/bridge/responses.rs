@@ -97,7 +97,8 @@ impl BridgeLink {
                 ..entry.clone()
             });
             let heard = self.channels.insert(slot, key.clone());
-            heard.write_handle(&entry.cursor.held, self.output.buffer());
+            let held = self.shared.retirement().shorten(&entry.cursor.held);
+            heard.write_handle(&held, self.output.buffer());
             return true;
         };
         let level = |link: &BridgeLink| {
@@ -124,7 +125,7 @@ impl BridgeLink {
         match heard.handle() {
             Some(handle) => ToBridge::Entered { handle, id }.write(self.output.buffer()),
             None => {
-                let held = entry.cursor.held.as_ref().clone();
+                let held = self.shared.retirement().shorten(&entry.cursor.held);
                 ToBridge::HeldDirect { id, held }.write(self.output.buffer());
             }
         }
@@ -160,7 +161,7 @@ impl BridgeLink {
             && let Some(room) = channel.key.room_label()
         {
             // The ring buffer has dropped frames that the session missed, so the client must request them.
-            let since = entry.cursor.held.as_ref().clone();
+            let since = self.shared.retirement().shorten(&entry.cursor.held);
             self.send_frame(id, &ServerFrame::Gap(Gap { room, since }));
         }
     }

@@ -17,15 +17,16 @@ use crate::protocol::{RoomName, ServerFrame, VersionVector};
 
 impl BridgeLink {
     /// Puts sessions that were in a room on another node into the same room here. All of these sessions have already
-    /// received the room's events up to `held`.
-    pub(super) fn resume(&mut self, ids: &[SessionId], name: &RoomName, held: VersionVector) {
+    /// received the room's events up to `since`.
+    pub(super) fn resume(&mut self, ids: &[SessionId], name: &RoomName, since: VersionVector) {
         let (room, label) = name.split_label();
+        let held = self.shared.retirement().expand(since.clone());
         for id in ids {
             let Some(bridged) = self.sessions.get_mut(id) else {
                 continue;
             };
             let Some(user) = bridged.session.user() else {
-                let waits = Resumption::Room(name.clone(), held.clone());
+                let waits = Resumption::Room(name.clone(), since.clone());
                 bridged.to_resume.push(waits);
                 continue;
             };
@@ -50,7 +51,7 @@ impl BridgeLink {
                 let held = Arc::new(held.clone());
                 self.subscriptions.go_back(slot, Arc::clone(&held));
                 let heard = self.channels.insert(slot, entry.channel.key.clone());
-                heard.write_handle(&held, self.output.buffer());
+                heard.write_handle(&since, self.output.buffer());
                 let members = BTreeSet::new();
                 heard.ahead = Some(AheadSessions { held, members });
             }
@@ -68,7 +69,7 @@ impl BridgeLink {
                 // The link already reads this room for another session, from a position other than `held`. So this
                 // session may miss messages, and the `Gap` frame tells its client to request them.
                 Some(_) | None => {
-                    let (room, since) = (label.to_owned(), held.clone());
+                    let (room, since) = (label.to_owned(), since.clone());
                     self.send_frame(*id, &ServerFrame::Gap(Gap { room, since }));
                 }
             }
@@ -102,6 +103,7 @@ impl BridgeLink {
             bridged.to_resume.push(Resumption::Direct(held));
             return;
         };
+        let held = self.shared.retirement().expand(held);
         let Some(slot) = self.subscriptions.slot(&ChannelKey::Personal(uid)) else {
             return;
         };
@@ -149,7 +151,10 @@ impl BridgeLink {
         let Some(heard) = self.channels.get_mut(slot) else {
             return;
         };
-        heard.write_held(held, self.output.buffer());
+        heard.write_held(
+            &self.shared.retirement().shorten(held),
+            self.output.buffer(),
+        );
         let moved = heard.ahead.is_some();
         if heard
             .ahead

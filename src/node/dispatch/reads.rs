@@ -8,8 +8,9 @@ use std::sync::Arc;
 use super::RequestContext;
 use super::published_changes::PublishedChanges;
 use crate::node::rooms::ChannelKey;
-use crate::node::session::{Answer, Handling};
-use crate::node::store::{Page, Reader, RoomSummary, SoftRow, StoreError};
+use crate::node::session::{Answer, Handling, User};
+use crate::node::shared::Shared;
+use crate::node::store::{HeldLogs, Page, Reader, RoomSummary, SoftRow, StoreError};
 use crate::protocol::limits::{HISTORY_DEFAULT, HISTORY_MAX, SERVER_LINE_BYTES_MAX};
 use crate::protocol::server::{History, MessageUpdate, OtherSide, RoomInfo, RoomList};
 use crate::protocol::{HistoryRange, RoomKey, RoomName, RoomRef, ServerFrame, Uid, VersionVector};
@@ -17,6 +18,10 @@ use crate::protocol::{HistoryRange, RoomKey, RoomName, RoomRef, ServerFrame, Uid
 /// The node stops counting a room's unread messages at this number; the list then says "1,000 or
 /// more".
 pub const UNREAD_MAX: u32 = 1_000;
+
+/// The list of rooms counts the unread messages of this many rooms, those with the newest messages. Beyond them, it counts
+/// only in the rooms that concern the user, because each client asks for the list when it connects.
+const COUNTED_ROOMS_MAX: usize = 200;
 
 /// Maximum bytes of a room's entry in the list of rooms, without its names and topic. The list must fit into one line
 /// of the protocol.
@@ -33,6 +38,12 @@ pub(super) fn history(
         Err(denied) => return context.deny(denied),
     };
     let limit = limit.unwrap_or(HISTORY_DEFAULT).clamp(1, HISTORY_MAX);
+    let range = match range {
+        HistoryRange::Since(since) => {
+            HistoryRange::Since(context.shared.retirement().expand(since))
+        }
+        range => range,
+    };
     Handling::Alone(Box::pin(async move {
         if let HistoryRange::Since(since) = &range {
             context.shared.reach(since).await;
@@ -78,9 +89,13 @@ async fn read_current(
         let changes = PublishedChanges::record(shared, &context.user.uid, [room]);
         // The page covers all events that the store has on disk now. So it includes all acknowledged messages of this
         // session.
-        let held = shared.store.held();
-        let (asked, wanted, up_to) = (rooms.clone(), range.clone(), held.clone());
-        let read = move |reader: &Reader| read_range(reader, &asked, &wanted, limit, &up_to);
+        let held = Arc::new(shared.store.held());
+        let (asked, wanted, logs) = (
+            rooms.clone(),
+            range.clone(),
+            shared.held_logs(Arc::clone(&held)),
+        );
+        let read = move |reader: &Reader| read_range(reader, &asked, &wanted, limit, &logs);
         let mut read = shared.store.read(read).await?;
         if changes.apply_to(&mut read.page.messages, &held) {
             return Ok(read);
@@ -102,15 +117,16 @@ fn read_range(
     rooms: &[RoomKey],
     range: &HistoryRange,
     limit: usize,
-    held: &VersionVector,
+    logs: &HeldLogs,
 ) -> Result<RangeRead, StoreError> {
+    let held = &*logs.held;
     let page = match range {
         HistoryRange::Newest => reader.newest(rooms, limit, held)?,
         HistoryRange::Before(ts) => reader.before(rooms, *ts, limit, held)?,
         HistoryRange::After(ts) => reader.after(rooms, *ts, limit, held)?,
         HistoryRange::UpTo(id) => reader.up_to(rooms, id, limit, held)?,
         HistoryRange::Since(since) => {
-            let missed = reader.since(rooms, since, limit, held)?;
+            let missed = reader.since_for_client(rooms, since, limit, logs)?;
             return Ok(RangeRead {
                 page: Page {
                     messages: missed.messages,
@@ -139,26 +155,43 @@ pub(super) fn move_read_marker(
         Err(denied) => return context.deny(denied),
     };
     let uid = context.user.uid.clone();
-    // Ignores logs of which this node has no events, because a faulty client could have made up their names. Each log
-    // adds a row to the read marker, and all nodes keep these rows forever.
-    let held = context.shared.store.held();
-    let rows = since.iter().filter(|(origin, _)| held.get(origin) > 0);
-    let rows = rows.map(|(origin, seq)| SoftRow::Read {
-        uid: uid.clone(),
-        room: room.clone(),
-        origin: origin.clone(),
-        seq,
-    });
-    let rows: Vec<SoftRow> = rows.collect();
     Handling::Alone(Box::pin(async move {
         let shared = Arc::clone(&context.shared);
-        match shared.store_rows(rows).await {
+        match store_marker(&shared, &uid, &room, &since).await {
             Ok(news) if news.is_empty() => {}
             Ok(_) => shared.show_read(&uid, &room, since, Some(context.user.session)),
             Err(error) => return context.store_failure(error),
         }
         Answer::frame(context.ok_frame())
     }))
+}
+
+/// Stores the marker that a client has sent, and returns the rows that have changed.
+async fn store_marker(
+    shared: &Shared,
+    uid: &Uid,
+    room: &RoomKey,
+    sent: &VersionVector,
+) -> Result<Vec<SoftRow>, StoreError> {
+    let logs = shared.held_logs(Arc::new(shared.store.held()));
+    // Both ways ignore logs of which this node has no events, because a faulty client could have made up their names.
+    // Each would add a row to the marker on all nodes.
+    let marker = if logs.are_few() {
+        sent.only_logs_of(&logs.held)
+    } else {
+        let (uid, room, sent) = (uid.clone(), room.clone(), sent.clone());
+        shared
+            .store
+            .read(move |reader| reader.marker_to_store(&uid, &room, &sent, &logs))
+            .await?
+    };
+    let rows = marker.iter().map(|(origin, seq)| SoftRow::Read {
+        uid: uid.clone(),
+        room: room.clone(),
+        origin: origin.clone(),
+        seq,
+    });
+    shared.store_rows(rows.collect()).await
 }
 
 /// A room in the user's list of rooms.
@@ -173,26 +206,13 @@ struct ListedRoom {
 pub(super) fn rooms(context: RequestContext) -> Handling {
     Handling::Alone(Box::pin(async move {
         let identities = context.shared.people().identities(&context.user.uid);
-        let held = context.shared.store.held();
-        let shared = Arc::clone(&context.shared);
+        let logs = context
+            .shared
+            .held_logs(Arc::new(context.shared.store.held()));
+        let (shared, user) = (Arc::clone(&context.shared), context.user.clone());
         let read = context.shared.store.read(move |reader| {
-            let used = |room: &RoomKey| online_count(&shared.people(), room) > 0;
-            let uid = &identities[0];
-            let mut rooms = reader.rooms_and(used)?;
-            rooms.retain(|room| shared.may_see(&room.room, uid));
-            let with_unread = rooms.into_iter().map(|room| {
-                let (marker, own) = reader.read_marker_and_own(uid, &room.room)?;
-                let unread = reader.unread(&room.room, uid, &marker, &held, UNREAD_MAX)?;
-                let is_own = own % 2 == 1;
-                Ok(ListedRoom {
-                    room,
-                    unread,
-                    is_visited: is_own || (own == 0 && !marker.is_empty()),
-                    is_own,
-                })
-            });
-            let mut rooms = with_unread.collect::<Result<Vec<_>, StoreError>>()?;
-            let directs = directs(reader, &identities, &held)?.into_iter();
+            let mut rooms = listed_rooms(reader, &shared, &user, &logs)?;
+            let directs = directs(reader, &identities, &logs)?.into_iter();
             rooms.extend(directs.map(|(room, unread)| ListedRoom {
                 room,
                 unread,
@@ -239,13 +259,46 @@ pub(super) fn rooms(context: RequestContext) -> Handling {
     }))
 }
 
+/// Returns the rooms that the user may see, each with its number of unread messages.
+fn listed_rooms(
+    reader: &Reader,
+    shared: &Shared,
+    user: &User,
+    logs: &HeldLogs,
+) -> Result<Vec<ListedRoom>, StoreError> {
+    let uid = &user.uid;
+    let mut rooms = reader.rooms_and(|room| online_count(&shared.people(), room) > 0)?;
+    rooms.retain(|room| shared.may_see(&room.room, uid));
+    rooms.sort_by_key(|room| Reverse(room.last));
+    let listed = rooms.into_iter().enumerate().map(|(rank, room)| {
+        let (marker, own) = reader.read_marker_and_own(uid, &room.room)?;
+        let is_own = own % 2 == 1;
+        let is_visited = is_own || (own == 0 && !marker.is_empty());
+        let concerns_user = |name| user.is_in(name) || shared.is_private(name);
+        let unread = match rank < COUNTED_ROOMS_MAX
+            || is_visited
+            || room_name(&room.room).is_some_and(concerns_user)
+        {
+            true => reader.unread_after_marker(&room.room, uid, &marker, logs, UNREAD_MAX)?,
+            false => 0,
+        };
+        Ok(ListedRoom {
+            room,
+            unread,
+            is_visited,
+            is_own,
+        })
+    });
+    listed.collect()
+}
+
 /// Returns the direct conversations of a user, with the number of unread messages in each. `identities` are the user,
 /// and the guest accounts that the same person used earlier. If several of these accounts talked with the same partner,
 /// the result has one conversation for all of them.
 fn directs(
     reader: &Reader,
     identities: &[Uid],
-    held: &VersionVector,
+    logs: &HeldLogs,
 ) -> Result<Vec<(RoomSummary, u32)>, StoreError> {
     let uid = &identities[0];
     let mut found: BTreeMap<RoomKey, (RoomSummary, u32)> = BTreeMap::new();
@@ -261,7 +314,8 @@ fn directs(
             if !is_own {
                 marker.merge(&reader.read_marker(identity, &stored.room)?);
             }
-            let unread = reader.unread(&stored.room, identity, &marker, held, UNREAD_MAX)?;
+            let unread =
+                reader.unread_after_marker(&stored.room, identity, &marker, logs, UNREAD_MAX)?;
             let known = found.entry(shown.clone()).or_insert_with(|| {
                 let summary = RoomSummary {
                     room: shown,

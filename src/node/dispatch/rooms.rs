@@ -10,7 +10,7 @@ use crate::node::replicator_trait::Typist;
 use crate::node::rooms::{ChannelKey, Entry};
 use crate::node::session::{Answer, Effect, Handling, User};
 use crate::node::shared::Shared;
-use crate::node::store::{Reader, SincePage, SoftRow, StoreError};
+use crate::node::store::{HeldLogs, Reader, SincePage, SoftRow, StoreError};
 use crate::protocol::limits::{
     HISTORY_DEFAULT, HISTORY_MAX, ROOM_USERS_LISTED, SERVER_LINE_BYTES_MAX, SESSION_ROOMS_MAX,
 };
@@ -122,6 +122,7 @@ pub(super) async fn enter(
     if !context.user.enter(&channel, SESSION_ROOMS_MAX) {
         return context.refusal_response(too_many_rooms());
     }
+    let since = since.map(|since| context.shared.retirement().expand(since));
     if let Some(since) = &since {
         context.shared.reach(since).await;
     }
@@ -208,8 +209,8 @@ async fn load_room(
 ) -> Result<LoadedRoom, StoreError> {
     let shared = &context.shared;
     let (uid, key) = (context.user.uid.clone(), RoomKey::Room(name.clone()));
-    let held = Arc::clone(&entry.cursor.held);
-    let read = move |reader: &Reader| read_room(reader, &key, &uid, since.as_ref(), limit, &held);
+    let logs = shared.held_logs(Arc::clone(&entry.cursor.held));
+    let read = move |reader: &Reader| read_room(reader, &key, &uid, since.as_ref(), limit, &logs);
     let mut room = shared.store.read(read).await?;
     // Some messages may have changed while the store read the page. A session that was already in the room has received
     // these changes, so the page must include them too. `apply_to` returns false if the room's ring buffer has dropped
@@ -287,16 +288,16 @@ fn read_room(
     uid: &Uid,
     since: Option<&VersionVector>,
     limit: usize,
-    held: &VersionVector,
+    logs: &HeldLogs,
 ) -> Result<LoadedRoom, StoreError> {
     let missed = match since {
-        Some(since) => reader.since(room, since, limit, held)?,
+        Some(since) => reader.since_for_client(room, since, limit, logs)?,
         None => {
-            let page = reader.newest(room, limit, held)?;
+            let page = reader.newest(room, limit, &logs.held)?;
             SincePage {
                 messages: page.messages,
                 updates: Vec::new(),
-                since: held.clone(),
+                since: logs.retirement.shorten(&logs.held),
                 more: page.more,
             }
         }
@@ -313,7 +314,7 @@ fn read_room(
         updates: missed.updates,
         more: missed.more,
         since: missed.since,
-        read,
+        read: reader.marker_to_show(room, read, logs)?,
         own,
     })
 }

@@ -40,7 +40,8 @@ pub const NAME_KEPT_US: i64 = 10 * 60 * 1_000_000;
 /// sessions.
 const BRIEF_SEEN_AGE_US: i64 = 2 * NAME_KEPT_US;
 
-/// Microseconds between two updates of an online user's stored last-seen time.
+/// Microseconds between two updates of an online user's stored last-seen time. Every node stores each update, so the
+/// interval is multiplied by the thousands of users online.
 pub const SEEN_INTERVAL_US: i64 = 60 * 1_000_000;
 
 /// Maximum users in memory, about 60 MB. Beyond this number, the users who were seen longest ago are removed.
@@ -364,8 +365,9 @@ impl Names {
     }
 
     /// Updates the last-seen time of all online users. Call it every few seconds. Returns the records that the caller
-    /// must store: those of this node's users whose name has changed or whose stored time is at least a minute old.
+    /// must store: those of this node's users whose name has changed or whose stored time is too old.
     pub fn seen(&mut self, presence: &Presence, now: Ts) -> Vec<UserRecord> {
+        let interval_us = SEEN_INTERVAL_US * presence.thousands_online() as i64;
         let mut due = Vec::new();
         for face in presence.faces() {
             let mut record = record_of(face);
@@ -383,7 +385,7 @@ impl Names {
                 let merged = self.users.get(&face.uid).map(|known| known.record.clone());
                 self.insert(merged.unwrap_or(record));
             }
-            let stale = renamed || now.0 - stored_seen.0 >= SEEN_INTERVAL_US;
+            let stale = renamed || now.0 - stored_seen.0 >= interval_us;
             if stale
                 && presence.is_local(&face.uid)
                 && let Some(known) = self.users.get_mut(&face.uid)

@@ -382,6 +382,17 @@ fn the_last_seen_time_of_online_users_is_stored_once_a_minute() {
 }
 
 #[test]
+fn with_over_a_thousand_users_online_it_is_stored_every_two_minutes() {
+    let mut node = NodeFixture::new("n1");
+    for n in 0..1001 {
+        node.join_guest(&format!("u{n:07}"), &format!("guest{n}"), 0)
+            .unwrap();
+    }
+    assert_eq!(node.names.seen(&node.presence, Ts(2 * MINUTE - 1)), []);
+    assert_eq!(node.names.seen(&node.presence, Ts(2 * MINUTE)).len(), 1001);
+}
+
+#[test]
 fn a_user_record_from_another_node_is_merged_only_if_newer() {
     let mut names = Names::default();
     let record = |text: &str, claimed: i64, seen: i64| UserRecord {

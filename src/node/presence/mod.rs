@@ -306,6 +306,11 @@ impl Presence {
         self.roster.faces()
     }
 
+    /// Returns the number of online users on all nodes in thousands, rounded up; at least 1.
+    pub(crate) fn thousands_online(&self) -> u64 {
+        self.faces().count().div_ceil(1000).max(1) as u64
+    }
+
     /// Returns the rooms that a user is in, on any node.
     pub fn rooms_of(&self, uid: &Uid) -> impl Iterator<Item = &RoomName> {
         self.roster.rooms_of(uid)

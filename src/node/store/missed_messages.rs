@@ -10,6 +10,7 @@ use super::interner::Rid;
 use super::message_id_index::MessagePosition;
 use super::missed_events::{MissedEvents, VisibleChange};
 use super::pages::sort;
+use super::read_markers::HeldLogs;
 use super::reader::Reader;
 use super::registers;
 use crate::node::injected_faults::{InjectedFault, is_injected};
@@ -111,6 +112,23 @@ impl Reader {
             page.since.merge(up_to);
         }
         sort(&mut page.messages);
+        Ok(page)
+    }
+
+    /// Like [`Reader::since`], but the page's `since` is shortened for a client.
+    pub fn since_for_client(
+        &self,
+        rooms: &(impl AsRef<[RoomKey]> + ?Sized),
+        since: &VersionVector,
+        limit: usize,
+        logs: &HeldLogs,
+    ) -> Result<SincePage, StoreError> {
+        let mut page = self.since(rooms, since, limit, &logs.held)?;
+        if let Some(newest) = page.messages.last().filter(|_| page.more) {
+            logs.retirement
+                .skip_to(&mut page.since, newest.ts, &logs.held);
+        }
+        page.since = logs.retirement.shorten(&page.since);
         Ok(page)
     }
 

@@ -47,6 +47,7 @@ pub mod clock;
 mod commit;
 mod current_message;
 mod data_folder;
+mod day_index;
 mod device_rows;
 mod dump;
 mod error;
@@ -62,11 +63,13 @@ mod missed_events;
 mod missed_messages;
 mod origin;
 mod pages;
+mod read_markers;
 mod reader;
 mod reader_pool;
 mod registers;
 mod removed_rooms;
 mod replay;
+mod retirement;
 mod schema;
 mod search;
 #[cfg(test)]
@@ -97,8 +100,10 @@ pub use expiry::Expired;
 pub use high_water_mark::MARKS;
 pub use missed_messages::SincePage;
 pub use pages::Page;
+pub use read_markers::HeldLogs;
 pub use reader::{Reader, RoomSummary, Topic};
 pub use replay::{Replay, Replayed};
+pub use retirement::Retirement;
 pub use search::{Found, Query, Scope};
 pub use stats::Figures;
 
@@ -165,12 +170,14 @@ impl Store {
             before_commit: OnceLock::new(),
             origin: Mutex::new(log.origin().clone()),
             held: Mutex::new(held),
+            day_index: Arc::default(),
             soft_rev: watch::Sender::new(log.soft_rev as u64),
             counters: stats::Counters::new(&path),
             events: AtomicU64::new(events),
             last_written: AtomicI64::new(log.last_written().0),
         });
         shown.counters.set_event_count(events);
+        shown.update_day_index(&log, &[]);
         let (requests, waiting) = mpsc::channel(QUEUE_MAX);
         let (commits, committed) = mpsc::channel(COMMITS_WAITING_MAX);
         let writer = Writer {
@@ -405,6 +412,12 @@ impl Store {
     /// An origin is the name under which one store numbers its events.
     pub fn held(&self) -> VersionVector {
         lock(&self.shared.held).clone()
+    }
+
+    /// Returns the translator for the version vectors of clients. `is_allowed` says whether all nodes understand retired
+    /// logs; it is called only if the store has many logs.
+    pub fn retirement(&self, now: Ts, is_allowed: impl FnOnce() -> bool) -> Retirement {
+        Retirement::new(&self.shared.day_index, now, is_allowed)
     }
 
     /// Returns the `seq` of the last committed event of the log `origin`; 0 if there is none.

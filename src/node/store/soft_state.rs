@@ -13,6 +13,7 @@ use super::error::StoreError;
 use super::log::Log;
 use super::reader::Reader;
 use crate::protocol::presence::UserRecord;
+use crate::protocol::retired::{RETIRED, RetiredEntry};
 use crate::protocol::soft::{OWN_ROOMS, SoftPage, SoftRow};
 use crate::protocol::{NameKey, Origin, RoomKey, RoomName, Seq, Ts, Uid, UserName, VersionVector};
 
@@ -124,6 +125,9 @@ impl Log {
             return Ok(None);
         }
         self.soft_rev = rev;
+        if origin == *RETIRED {
+            self.delete_retired_rows(&uid, rid, RetiredEntry::from_seq(seq))?;
+        }
         Ok(Some(SoftRow::Read {
             uid,
             room,

@@ -10,9 +10,11 @@ use tokio::sync::{mpsc, oneshot, watch};
 
 use super::commit::{BeforeCommit, Committed, Ingested, NewEvent, WriteReceipt};
 use super::data_folder::FolderLock;
+use super::day_index::DayIndex;
 use super::error::StoreError;
 use super::expiry::Expired;
 use super::log::{Appended, Log};
+use super::retirement::{INDEXED_FROM_LOGS, SharedDayIndex};
 use super::stats::Counters;
 use super::wal::Checkpointer;
 use crate::node::lock::lock;
@@ -81,6 +83,7 @@ pub(super) struct SharedState {
     /// time.
     pub(super) before_commit: OnceLock<Box<dyn BeforeCommit>>,
     pub(super) held: Mutex<VersionVector>,
+    pub(super) day_index: SharedDayIndex,
     pub(super) origin: Mutex<Origin>,
     pub(super) soft_rev: watch::Sender<u64>,
     pub(super) counters: Counters,
@@ -215,6 +218,7 @@ impl Writer {
                 held.advance(&item.event.origin, item.event.seq);
             }
         }
+        self.shared.update_day_index(&self.log, &committed);
         *lock(&self.shared.origin) = self.log.origin().clone();
         let last = self.log.last_written().0;
         self.shared.last_written.store(last, Ordering::Release);
@@ -280,6 +284,22 @@ impl Writer {
             #[cfg(test)]
             WriteRequest::LimitPages(more, reply) => {
                 batch.run(reply, |_| log.limit_pages(more).map(Ok));
+            }
+        }
+    }
+}
+
+impl SharedState {
+    /// Adds committed events to the index of days. Reads the index from the log once there are enough origins for one.
+    pub(super) fn update_day_index(&self, log: &Log, committed: &[Committed]) {
+        if let Some(index) = &mut *lock(&self.day_index) {
+            return committed.iter().for_each(|item| index.add(&item.event));
+        }
+        if lock(&self.held).len() > INDEXED_FROM_LOGS {
+            let held = lock(&self.held).clone();
+            match DayIndex::load(&log.conn, &held) {
+                Ok(index) => *lock(&self.day_index) = Some(index),
+                Err(error) => tracing::warn!(%error, "the store cannot read the days of its logs"),
             }
         }
     }

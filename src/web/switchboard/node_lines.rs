@@ -53,12 +53,12 @@ impl Core {
                     .get(&handle)
                     .and_then(|r| self.rooms.get_mut(r))
                 {
-                    room.held.merge(&held);
+                    room.held.take_answer(&held);
                 }
             }
             ToBridge::HeldDirect { id, held } => {
                 if let Some(session) = self.sessions.get_mut(&id) {
-                    session.direct_held.merge(&held);
+                    session.direct_held.take_answer(&held);
                 }
             }
             ToBridge::Closed { id } => {

@@ -1,0 +1,142 @@
+//! Records how far each log went at the end of each day. With this, [`Retirement`](super::Retirement) translates
+//! between a day and a version vector without reading the database. A store has the index only if it has many logs.
+
+use std::collections::{BTreeMap, VecDeque};
+
+use rusqlite::Connection;
+
+use super::error::StoreError;
+use crate::protocol::retired::EpochDay;
+use crate::protocol::{Event, Origin, Seq, Ts, VersionVector};
+
+/// Maximum entries in [`DayIndex::late`].
+const LATE_RUNS_MAX: usize = 4096;
+
+#[derive(Debug, Default)]
+pub(super) struct DayIndex {
+    /// For each log, the days on which it has events, each with its last `seq`. Imports are left out: they add events
+    /// with old dates at any time.
+    logs: BTreeMap<Origin, Vec<(EpochDay, Seq)>>,
+    newest: EpochDay,
+    /// The events that have arrived after events of a later day, in the order of their arrival since the node's start.
+    late: VecDeque<LateRun>,
+}
+
+/// Consecutive events of one log and one day.
+#[derive(Debug)]
+struct LateRun {
+    origin: Origin,
+    day: EpochDay,
+    first: Seq,
+    last: Seq,
+}
+
+impl DayIndex {
+    /// Reads the index of the logs in `held` from the database.
+    pub(super) fn load(conn: &Connection, held: &VersionVector) -> Result<DayIndex, StoreError> {
+        let mut select = conn.prepare("SELECT ts FROM events WHERE oid = (SELECT oid FROM origins WHERE name = ?1) AND seq = ?2")?;
+        let mut index = DayIndex::default();
+        for (origin, head) in held.iter().filter(|(origin, _)| !origin.is_of_import()) {
+            let mut day_of = |seq: Seq| -> Result<EpochDay, StoreError> {
+                let ts = select.query_row((origin.as_str(), seq as i64), |row| row.get(0))?;
+                Ok(EpochDay::of(Ts(ts)))
+            };
+            let (mut days, mut first) = (Vec::new(), 1);
+            while first <= head {
+                // Times rise with `seq`, so a binary search finds the day's last event.
+                let (day, mut last, mut high) = (day_of(first)?, first, head);
+                while last < high {
+                    let middle = last + (high - last).div_ceil(2);
+                    match day_of(middle)? == day {
+                        true => last = middle,
+                        false => high = middle - 1,
+                    }
+                }
+                days.push((day, last));
+                index.newest = index.newest.max(day);
+                first = last + 1;
+            }
+            index.logs.insert(origin.clone(), days);
+        }
+        Ok(index)
+    }
+
+    /// Adds the next event of a log.
+    pub(super) fn add(&mut self, event: &Event) {
+        let (origin, seq, day) = (&event.origin, event.seq, EpochDay::of(event.ts));
+        if origin.is_of_import() {
+            return;
+        }
+        let days = self.logs.entry(origin.clone()).or_default();
+        days.pop_if(|(last_day, _)| *last_day == day);
+        days.push((day, seq));
+        self.newest = self.newest.max(day);
+        if day == self.newest {
+            return;
+        }
+        match self
+            .late
+            .back_mut()
+            .filter(|run| run.origin == *origin && run.day == day)
+        {
+            Some(run) => run.last = seq,
+            None => self.late.push_back(LateRun {
+                origin: origin.clone(),
+                day,
+                first: seq,
+                last: seq,
+            }),
+        }
+        if self.late.len() > LATE_RUNS_MAX {
+            self.late.pop_front();
+        }
+    }
+
+    pub(super) fn log_count(&self) -> usize {
+        self.logs.len()
+    }
+
+    /// Returns the last event of a log before this day; 0 if there is none.
+    pub(super) fn last_before(&self, origin: &Origin, day: EpochDay) -> Seq {
+        self.logs
+            .get(origin)
+            .map_or(0, |days| last_before(days, day))
+    }
+
+    /// Returns, for each log, its last event before this day.
+    pub(super) fn all_before(&self, day: EpochDay) -> impl Iterator<Item = (&Origin, Seq)> {
+        self.logs
+            .iter()
+            .map(move |(origin, days)| (origin, last_before(days, day)))
+    }
+
+    /// Returns the day of the oldest event that `held` does not cover.
+    pub(super) fn first_missing_day(&self, held: &VersionVector) -> Option<EpochDay> {
+        let first_missing = |(origin, days): (&Origin, &Vec<(EpochDay, Seq)>)| {
+            let held = held.get(origin);
+            days.get(days.partition_point(|(_, last)| *last <= held))
+                .map(|(day, _)| *day)
+        };
+        self.logs.iter().filter_map(first_missing).min()
+    }
+
+    /// Returns where the last `count` events from before this day begin that have arrived late: the first `seq` for each
+    /// of their logs. The result lacks those that arrived before the node's start.
+    pub(super) fn last_late_events(&self, day: EpochDay, mut count: u64) -> BTreeMap<&Origin, Seq> {
+        let mut firsts = BTreeMap::new();
+        for run in self.late.iter().rev().filter(|run| run.day < day) {
+            if count == 0 {
+                break;
+            }
+            let taken = count.min(run.last - run.first + 1);
+            firsts.insert(&run.origin, run.last + 1 - taken);
+            count -= taken;
+        }
+        firsts
+    }
+}
+
+fn last_before(days: &[(EpochDay, Seq)], day: EpochDay) -> Seq {
+    let earlier = &days[..days.partition_point(|(of, _)| *of < day)];
+    earlier.last().map_or(0, |(_, last)| *last)
+}
