@@ -36,6 +36,7 @@ macro_rules! functions {
 }
 
 pub mod node;
+mod node_methods;
 pub mod tui;
 pub mod tui_monitor;
 

@@ -41,11 +41,72 @@ mod presence {
 }
 
 pub mod rooms {
+    use std::time::Instant;
+
+    use crate::node::rooms::{ChannelKey, Line};
+    use crate::protocol::RoomKey;
+
     pub use self::memberships::*;
+    pub use self::newest::*;
     pub use self::replay::*;
+
+    /// The result of `Signal::take`.
+    #[doc(hidden)]
+    pub type Slots = smallvec::SmallVec<[u32; 4]>;
+
+    /// The argument of `Signal::tell`.
+    #[doc(hidden)]
+    #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+    pub enum When {
+        Now,
+        Soon,
+    }
+
+    /// Several lines in one buffer. Nothing makes one any more.
+    #[doc(hidden)]
+    #[derive(Clone, Debug)]
+    pub struct Piece {
+        pub bytes: bytes::Bytes,
+        pub lines: u64,
+        pub received_at: Option<Instant>,
+    }
+
+    /// What `Subscriptions::drain_due` passes on.
+    #[doc(hidden)]
+    #[derive(Debug)]
+    pub enum Due<'a> {
+        Line(&'a Line),
+        Piece(Piece),
+    }
+
+    #[doc(hidden)]
+    #[deprecated = "use `Shared::channels_of`, which knows private rooms"]
+    pub fn keys_of(room: &RoomKey) -> Vec<ChannelKey> {
+        let mut keys = match room {
+            RoomKey::Room(name) => vec![ChannelKey::Room(name.clone())],
+            RoomKey::Direct(one, other) => [one, other]
+                .map(|uid| ChannelKey::Personal(uid.clone()))
+                .into(),
+        };
+        keys.dedup();
+        keys
+    }
+
+    /// The former cache of a room's newest messages.
+    #[doc(hidden)]
+    pub mod newest {
+        #[derive(Clone, Debug, PartialEq)]
+        pub struct Newest {
+            pub limit: usize,
+            pub messages: Vec<crate::protocol::server::Message>,
+            pub more: bool,
+            pub topic: String,
+        }
+    }
 
     /// The former name of the module `subscriptions`.
     pub mod memberships {
+        pub use super::Due;
         pub use crate::node::rooms::subscriptions::{Drained, Entry};
         use crate::node::rooms::subscriptions::{SubscriptionId, Subscriptions};
 
@@ -98,6 +159,13 @@ pub mod store {
         Deed = NewEvent;
         Placed = WriteReceipt;
         Ticket = PendingReceipt;
+    }
+
+    /// The argument of `Store::set_answering`.
+    #[doc(hidden)]
+    pub trait Answering: Send + Sync + 'static {
+        fn begin(&self);
+        fn end(&self, events: usize);
     }
 }
 

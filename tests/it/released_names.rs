@@ -45,18 +45,19 @@ released! {
     node::presence { BATCH_INTERVAL_US BATCH_USERS_MAX CHANGES_MAX CHANGES_WAITING_MAX Heard NODE_SILENT_US_MAX Notice
         ONE_BY_ONE_MAX Presence SNAPSHOT_ENTRIES_MAX SessionId }
     node::replicator { Alone COPIES_WAIT_MAX Engine EngineError Later NodeHandle Replicator Together Typist }
-    node::rooms { Channel ChannelKey Cursor Drained Entry Except Hub Line Memberships Page Publishing Reach Replaying
+    node::rooms { Channel ChannelKey Cursor Drained Due Entry Except Hub Line Memberships Newest Page Piece When keys_of Publishing Reach Replaying
         Signal Slot lock }
-    node::rooms::channel { Channel ChannelKey Signal lock }
-    node::rooms::memberships { Drained Entry Memberships Slot }
+    node::rooms::channel { Channel ChannelKey Signal Slots lock }
+    node::rooms::memberships { Drained Due Entry Memberships Slot }
+    node::rooms::newest { Newest }
     node::rooms::render { line }
     node::rooms::replay { Page REPLAY_EVENTS_MAX Replaying }
-    node::rooms::ring { Cursor Except Line RING_BYTES_MAX RING_LINES_MAX Reach Ring }
+    node::rooms::ring { Cursor Except Line Piece RING_BYTES_MAX RING_LINES_MAX Reach Ring }
     node::session { Answer AnswerFuture AnswerQueue Effect FLOOD_REFUSALS FLOOD_WINDOW Handling IN_FLIGHT_MAX Kind
         Limits Session StatsEvery User Verdict }
     node::shared { Parts SERVER Shared Tuning }
     node::stats { for_anyone in_full own_figures }
-    node::store { Clock Commits Committed Deed Early Figures Found Ingested MARKS ManualClock Outcome Page Placed Query
+    node::store { Answering Clock Commits Committed Deed Early Figures Found Ingested MARKS ManualClock Outcome Page Placed Query
         Reader Replay Replayed RoomSummary Scope SincePage Slot SoftPage SoftRow Store StoreError Ticket Topic
         UpdateKind message_bytes }
     node::store::clock { Clock Hybrid ManualClock }
@@ -126,4 +127,33 @@ released! {
     tui::view::monitor::detail { draw last_row }
     web { Bridge Config StartError Tls TlsError Tuning }
     web::config { Config NODES_DEFAULT Tuning }
+}
+
+#[test]
+#[allow(deprecated)]
+fn a_program_reads_a_channel_with_the_former_methods() {
+    use chat::node::rooms::{ChannelKey, Due, Hub, Line, Memberships, Signal};
+    use chat::protocol::{RoomKey, RoomName};
+
+    let (hub, lobby) = (Hub::default(), RoomName::parse("lobby").unwrap());
+    let mut entry = hub.enter(&ChannelKey::Room(lobby.clone()));
+    let mut memberships = Memberships::of(Signal::to_task().into());
+    memberships.enter(entry.clone());
+    assert!(hub.is_read(&RoomKey::Room(lobby.clone())));
+    entry
+        .channel
+        .push_passing(Line::passing(b"hello\n".to_vec(), None));
+    assert!(
+        entry
+            .channel
+            .read_piece(&mut entry.cursor, usize::MAX)
+            .is_none()
+    );
+    let mut read = Vec::new();
+    memberships.drain_due(usize::MAX, true, |_, due| match due {
+        Due::Line(line) => read.extend_from_slice(&line.bytes),
+        Due::Piece(piece) => read.extend_from_slice(&piece.bytes),
+    });
+    assert_eq!(read, b"hello\n");
+    assert_eq!(memberships.leave_all(), [ChannelKey::Room(lobby)]);
 }

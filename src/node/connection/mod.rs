@@ -27,6 +27,7 @@ use tokio::time::Instant;
 
 use self::deadlines::JoinDeadline;
 use self::input::Input;
+pub(crate) use self::run_loop::greeting;
 use super::bridge;
 use super::client_socket::ClientSocket;
 use super::output::Output;

@@ -36,6 +36,21 @@ enum Wakeup {
     Deadline,
 }
 
+/// Returns the `connect` frame, without what depends on the connection.
+pub(crate) fn greeting(shared: &Shared) -> Connect {
+    Connect {
+        protocol: PROTOCOL_VERSION,
+        server: SERVER.to_owned(),
+        node: shared.config.name.clone(),
+        time: shared.now(),
+        limits: Limits::CURRENT,
+        secure: false,
+        access: shared.accounts.look(|accounts| accounts.access()),
+        tls: None,
+        hint: Some(HINT.to_owned()),
+    }
+}
+
 impl Connection {
     pub(super) fn new(shared: Arc<Shared>, stream: TcpStream, address: SocketAddr) -> Connection {
         Connection {
@@ -62,15 +77,9 @@ impl Connection {
     /// Writes the `connect` frame. The server speaks first in this protocol.
     pub(super) fn greet(&mut self) {
         self.output.push(&ServerFrame::Connect(Connect {
-            protocol: PROTOCOL_VERSION,
-            server: SERVER.to_owned(),
-            node: self.shared.config.name.clone(),
-            time: self.shared.now(),
-            limits: Limits::CURRENT,
             secure: self.session.is_secure(),
-            access: self.shared.accounts.look(|accounts| accounts.access()),
             tls: (!self.socket.is_tls()).then(|| self.shared.tls.fingerprint.clone()),
-            hint: Some(HINT.to_owned()),
+            ..greeting(&self.shared)
         }));
     }
 

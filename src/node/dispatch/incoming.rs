@@ -46,7 +46,7 @@ pub(crate) fn handle_request(session: &mut Session, request: Request) -> Handlin
 }
 
 /// Returns the next frame for a client that asked for periodic `stats` frames.
-pub(in crate::node) fn repeated_stats(session: &Session, every: &StatsEvery) -> Handling {
+pub(crate) fn repeated_stats(session: &Session, every: &StatsEvery) -> Handling {
     let admin = session.user().is_some_and(|user| user.admin);
     stats(
         session.shared(),

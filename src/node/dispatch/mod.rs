@@ -22,8 +22,7 @@ use std::sync::Arc;
 
 use accounts::deleter;
 pub(super) use accounts::{Actor, administrate, claim, import_people, imported_people, random_uid};
-pub(super) use incoming::repeated_stats;
-pub(crate) use incoming::{handle_line, handle_request, handle_skipped};
+pub(crate) use incoming::{handle_line, handle_request, handle_skipped, repeated_stats};
 pub(super) use login::sign_in;
 pub(super) use rooms::{leave_room, resume};
 

@@ -311,6 +311,11 @@ impl Names {
         name.or_else(former).or_else(imported)
     }
 
+    /// Returns the key of the user's name, by which names that look alike are equal.
+    pub fn key_of(&self, uid: &Uid) -> Option<&NameKey> {
+        self.users.get(uid).map(|known| &known.key)
+    }
+
     /// Returns when the user last had an open session. After brief sessions (for a message or two), the returned time
     /// is backdated, so that the name is not reserved.
     pub fn last_seen(&self, uid: &Uid) -> Option<Ts> {

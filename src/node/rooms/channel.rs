@@ -11,6 +11,7 @@ use smallvec::SmallVec;
 
 use super::ring::{Cursor, Line, Reach, Ring};
 use super::subscriptions::SubscriptionId;
+pub use crate::deprecated_aliases::node::rooms::Slots;
 // Programs import `lock` from here, its former place.
 pub use crate::node::lock::lock;
 use crate::protocol::names::PRIVATE_PREFIX;
@@ -83,7 +84,7 @@ pub struct Signal {
     /// Each subscription is in this queue at most once. A short queue is stored inline, because an idle connection is
     /// not in the processor's cache, and each further allocation would cost every delivery a cache miss.
     ready: Mutex<SmallVec<[SubscriptionId; 2]>>,
-    task: AtomicWaker,
+    pub(crate) task: AtomicWaker,
 }
 
 impl Channel {

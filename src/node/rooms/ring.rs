@@ -10,6 +10,7 @@ use std::time::Instant;
 
 use bytes::Bytes;
 
+pub use crate::deprecated_aliases::node::rooms::Piece;
 use crate::node::presence::SessionId;
 use crate::protocol::{Origin, Seq, Uid, VersionVector};
 

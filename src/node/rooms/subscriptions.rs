@@ -51,12 +51,12 @@ pub enum Drained {
 /// All subscriptions of one connection.
 #[derive(Debug, Default)]
 pub struct Subscriptions {
-    signal: Arc<Signal>,
+    pub(crate) signal: Arc<Signal>,
     all: Slab<Subscription>,
     by_key: HashMap<ChannelKey, SubscriptionId>,
     /// Subscriptions whose ring buffers have dropped lines that the connection has not read. These lines must be read
     /// from the log, and that read has not started yet.
-    behind: VecDeque<SubscriptionId>,
+    pub(crate) behind: VecDeque<SubscriptionId>,
 }
 
 #[derive(Debug)]
@@ -226,11 +226,12 @@ impl Subscriptions {
         }
     }
 
-    pub fn leave_all(&mut self) {
-        self.by_key.clear();
+    /// Ends all subscriptions, and returns the keys of their channels.
+    pub fn leave_all(&mut self) -> Vec<ChannelKey> {
         for subscription in self.all.drain() {
             subscription.channel.leave(&self.signal);
         }
+        self.by_key.drain().map(|(key, _)| key).collect()
     }
 }
 

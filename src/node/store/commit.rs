@@ -115,7 +115,7 @@ pub struct Ingested {
 ///
 /// The channel is bounded: if nobody reads from it, the store soon stops writing.
 #[derive(Debug)]
-pub struct Commits(pub(super) mpsc::Receiver<Vec<Committed>>);
+pub struct Commits(pub(crate) mpsc::Receiver<Vec<Committed>>);
 
 impl Commits {
     /// Returns the next transaction's events; `None` once the store is closed.
