@@ -196,12 +196,28 @@ impl Source<'_> {
 
 /// Shortens a text from the file, to quote it in an error.
 fn truncate(text: &str) -> String {
+    let text = &*without_credentials(text);
     if text.chars().count() <= EXCERPT_CHARS_MAX {
         return text.to_owned();
     }
     let mut text: String = text.chars().take(EXCERPT_CHARS_MAX).collect();
     text.push('…');
     text
+}
+
+/// Leaves out the user and the password of the URLs in a text.
+fn without_credentials(text: &str) -> Cow<'_, str> {
+    let Some((before, after)) = text.rsplit_once('@') else {
+        return text.into();
+    };
+    match before
+        .find("://")
+        .map(|at| at + "://".len())
+        .or_else(|| before.find(':'))
+    {
+        Some(end) => format!("{}…@{after}", &before[..end]).into(),
+        None => text.into(),
+    }
 }
 
 fn find_option<'a>(key: &str, commands: &[&'a Command]) -> Option<(&'a Command, &'a Arg)> {

@@ -272,7 +272,13 @@ impl ConfigLayers {
             let is_this = option.split([' ', '=']).next() == Some(&format!("--{long}"));
             (is_this && given.layer == Layer::Variable).then(|| self.variable_name(long))
         });
+        let may_show = !option.starts_with("--nats");
         let place = of_variable.unwrap_or(option);
+        if !may_show {
+            // The URL of a NATS server can contain a password.
+            let why = config_file::error_reason(error);
+            return Some(usage_error(format!("invalid value for '{place}': {why}")));
+        }
         let (value, why) = (
             escape_invisible(OsStr::new(&value)),
             config_file::error_reason(error),

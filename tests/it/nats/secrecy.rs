@@ -96,3 +96,26 @@ async fn recorded_and_altered_messages_change_nothing_and_the_altered_ones_raise
     assert_eq!(node.shared().replicator().nodes(), []);
     cluster.stop_all().await;
 }
+
+#[tokio::test]
+#[ignore = "needs the NATS servers: ./test nats"]
+async fn a_node_whose_messages_are_echoed_does_not_link_with_itself() {
+    let nats = NatsUnderTest::new().await;
+    let client = nats.servers.client().await;
+    let mut all = client.subscribe("chat.>").await.unwrap();
+    let cluster = Cluster::start_nodes(nats, &["n1"]).await;
+    let mut echoed = Vec::new();
+    // The node sends a heartbeat each second. It would answer the first echo with a request for a greeting.
+    while echoed.len() < 3 {
+        let message = all.next().await.unwrap();
+        assert_eq!(message.subject.as_str(), "chat.main.all.n1");
+        if !echoed.contains(&message.payload) {
+            client
+                .publish(message.subject, message.payload.clone())
+                .await
+                .unwrap();
+            echoed.push(message.payload);
+        }
+    }
+    cluster.stop_all().await;
+}

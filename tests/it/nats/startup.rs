@@ -8,7 +8,7 @@ use serde_json::json;
 
 use super::servers::{NatsServers, STREAM, ServerProcess};
 use crate::cluster::wait_until;
-use crate::programs::{ProgramOutput, Workspace};
+use crate::programs::{ProgramOutput, Workspace, path_str};
 use crate::support::{Client, reusable_address};
 
 fn try_to_start(urls: &str) -> ProgramOutput {
@@ -90,6 +90,13 @@ async fn a_stream_with_other_settings_is_refused_in_one_line() {
             ["retention", "stream rm"],
         ),
         (Config { storage, ..right() }, ["in memory", "stream rm"]),
+        (
+            Config {
+                max_messages: 10,
+                ..right()
+            },
+            ["before their week is over", "stream rm"],
+        ),
     ] {
         jetstream.create_stream(config).await.unwrap();
         try_to_start(&servers.urls()).assert_error(1, &words);
@@ -127,4 +134,24 @@ async fn a_node_starts_while_nats_is_down_and_uses_it_when_it_is_back() {
 #[test]
 fn a_url_that_names_no_nats_server_is_wrong_usage() {
     try_to_start("http://127.0.0.1:4222").assert_error(2, &["--nats", "nats:// or tls://"]);
+}
+
+#[test]
+fn an_error_about_a_url_does_not_show_its_password() {
+    const URL: &str = "nats://chat:hunter/2@127.0.0.1";
+    let workspace = Workspace::new();
+    let by_variable = workspace
+        .command("chat-node", &[])
+        .env("CHAT_NODE_NATS", URL)
+        .output();
+    let file = workspace.path("config.toml");
+    std::fs::write(&file, format!("[node]\nnats = [\"{URL}\"]\n")).unwrap();
+    for output in [
+        try_to_start(URL),
+        ProgramOutput::from_output(&by_variable.unwrap()),
+        workspace.run("chat-node", &["--config", path_str(&file)]),
+    ] {
+        output.assert_error(2, &["nats://10.0.0.5:4222"]);
+        assert!(!output.err.contains("hunter"), "{}", output.err);
+    }
 }

@@ -5,12 +5,10 @@
 use std::collections::BTreeMap;
 use std::io;
 use std::path::Path;
-use std::sync::Mutex;
 
 use serde::{Deserialize, Serialize};
 
 use super::json_file::{read_file, write_file};
-use crate::node::lock::lock;
 use crate::protocol::Ts;
 
 /// The name, in the data folder, of the file that lists the nodes of the last 30 days.
@@ -61,9 +59,6 @@ impl SeenNodes {
     /// # Errors
     /// The system's error, if the file cannot be written.
     pub fn save(&self, folder: &Path) -> io::Result<()> {
-        // On a node that runs two engines, both write this file.
-        static WRITING: Mutex<()> = Mutex::new(());
-        let _writing = lock(&WRITING);
         write_file(folder, FILE_NAME, self)
     }
 

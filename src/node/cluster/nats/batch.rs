@@ -16,9 +16,9 @@ pub struct EventBatch {
     pub events: Vec<Arc<Event>>,
     /// When the batch was sent, the stream had acknowledged all events of the log up to this one.
     pub acknowledged: Seq,
-    /// The facts that a node must have before it stores the events. Absent if the previous batch needed the same facts.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub facts: Option<VersionVector>,
+    /// The facts that a node must have before it stores the events. Those that earlier events need may be left out.
+    #[serde(default, skip_serializing_if = "VersionVector::is_empty")]
+    pub facts: VersionVector,
     /// The ids of the nodes that are to tell the sender when they have stored the events.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub confirmers: Vec<u64>,
@@ -105,7 +105,7 @@ mod tests {
         EventBatch {
             events,
             acknowledged,
-            facts: None,
+            facts: VersionVector::new(),
             confirmers: Vec::new(),
         }
     }

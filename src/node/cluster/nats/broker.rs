@@ -29,7 +29,7 @@ const PING_INTERVAL: Duration = Duration::from_secs(1);
 const RECONNECT_PAUSE: Duration = Duration::from_millis(200);
 
 /// Maximum messages of a subscription that wait for the node. The library drops further ones.
-const SUBSCRIPTION_MESSAGES_MAX: usize = 8192;
+const SUBSCRIPTION_MESSAGES_MAX: usize = 4096;
 
 /// Maximum messages that wait for the socket. At this limit, publishing waits.
 const PUBLISHED_MESSAGES_MAX: usize = 256;

@@ -234,6 +234,10 @@ impl NatsDriver {
                 self.send_heartbeat();
             }
             self.update_known_nodes();
+            // Heartbeats name only what has changed. If a fetch or a change of logs has failed, this repeats it.
+            if let Some((id, held)) = self.parts.holdings.events_of_peer(now.as_secs() as usize) {
+                self.handle_held_events(id, held);
+            }
         }
     }
 
@@ -284,7 +288,7 @@ impl NatsDriver {
         if origin != self.announced_origin {
             tracing::info!(%origin, "the node writes under a new origin");
             self.announced_origin = origin;
-            self.parts.outbox.skip_broadcast();
+            self.parts.outbox.renew_links();
             self.heartbeat_due = Moment::ZERO;
             // The other nodes may have more of the old log than this one. Their greetings tell.
             for id in self.peers.keys().copied().collect::<Vec<_>>() {
@@ -333,6 +337,10 @@ impl NatsDriver {
             return;
         };
         let (id, now) = (fragment.sender, self.now());
+        if id == self.parts.id {
+            // Somebody has published this node's own packet again. A link with itself would count as a second disk.
+            return;
+        }
         let sender = self.senders.entry(id).or_default();
         sender.heard_at = now;
         let whole = match delivery {
@@ -372,6 +380,7 @@ impl NatsDriver {
             }
             _ => {}
         }
+        // A heartbeat begins with a ping, and a greeting with a pong.
         let is_heartbeat = matches!(
             frames.first(),
             Some(PeerFrame::Ping { .. } | PeerFrame::Pong { .. })
@@ -408,7 +417,7 @@ impl NatsDriver {
             client_address: address.to_string(),
             // The node has no port for peers. Alarms show this address to tell nodes apart.
             peer_address: address.to_string(),
-            // The link begins after this broadcast.
+            // In place of the mesh's number of the connection: the broadcast after which the link begins.
             dial: self.parts.outbox.last_broadcast(),
             time,
             server: node.server().to_owned(),

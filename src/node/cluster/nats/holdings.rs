@@ -3,7 +3,7 @@
 //!
 //! The stream counts as one copy. With the default of two copies, an acknowledgement therefore waits for the stream
 //! alone. With more, some nodes confirm each batch too. A disk that has let one acknowledgement wait in vain is *slow*:
-//! no acknowledgement waits for it until it has caught up.
+//! no acknowledgement waits for it until it has caught up. The stream is also slow while it is down or being refilled.
 
 use std::collections::BTreeMap;
 use std::pin::pin;
@@ -143,6 +143,16 @@ impl Holdings {
         facts
     }
 
+    /// Returns one of the linked nodes and the events that it has announced. Each `turn` gives the next node.
+    pub fn events_of_peer(&self, turn: usize) -> Option<(LinkId, VersionVector)> {
+        let disks = lock(&self.disks);
+        let (id, peer) = disks
+            .peers
+            .iter()
+            .nth(turn.checked_rem(disks.peers.len())?)?;
+        Some((*id, peer.events.clone()))
+    }
+
     /// Returns the logs that the linked nodes write.
     pub fn peer_origins(&self) -> Vec<Origin> {
         let disks = lock(&self.disks);
@@ -189,7 +199,7 @@ impl Holdings {
     }
 
     /// Returns the nodes that are to confirm the next batch of the node `own`: those with the next higher ids, so that
-    /// all nodes share this work. They are enough even without the stream.
+    /// all nodes share this work. There are none if the stream is the only further copy that is wanted.
     pub fn confirmers(&self, own: LinkId) -> Vec<u64> {
         if !needs_peers(self.copies_wanted) {
             return Vec::new();

@@ -28,7 +28,7 @@ pub struct Intake {
     /// Limits the bytes of all live batches that wait for the store.
     space: Arc<Semaphore>,
     /// Limits the number of logs whose missing events are fetched at the same time.
-    fetches: Semaphore,
+    fetches: Arc<Semaphore>,
 }
 
 #[derive(Default)]
@@ -48,7 +48,7 @@ impl Intake {
             parts,
             logs: Mutex::default(),
             space: Arc::new(Semaphore::new(HANDED_BYTES_MAX)),
-            fetches: Semaphore::new(PULLS_MAX),
+            fetches: Arc::new(Semaphore::new(PULLS_MAX)),
         })
     }
 

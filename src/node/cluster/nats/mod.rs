@@ -19,6 +19,7 @@ mod cipher;
 mod driver;
 mod holdings;
 mod intake;
+mod needed_facts;
 mod outbox;
 mod packet;
 mod parts;
@@ -180,7 +181,10 @@ impl Engine for NatsEngine {
         ));
         parts.spawn(outbox::publish_all(parts.broker.clone(), packets));
         parts.spawn(stream_watch::run(Arc::clone(&parts), intake, state));
-        parts.spawn(save_seen_nodes(Arc::clone(&parts)));
+        // A mesh beside this engine saves the file itself.
+        if parts.node.config().peer.is_none() {
+            parts.spawn(save_seen_nodes(Arc::clone(&parts)));
+        }
         Ok(Arc::new(replicator))
     }
 }

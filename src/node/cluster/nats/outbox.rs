@@ -63,7 +63,7 @@ impl PacketOutbox {
     }
 
     /// Leaves out a number, so that all other nodes ask this one to introduce itself again.
-    pub fn skip_broadcast(&self) {
+    pub fn renew_links(&self) {
         *lock(&self.last_broadcast) += 1;
     }
 

@@ -14,6 +14,7 @@ use tokio::sync::mpsc;
 use tokio::time::{MissedTickBehavior, interval};
 
 use super::batch::{self, EventBatch};
+use super::needed_facts::NeededFacts;
 use super::packet::MESSAGE_BYTES_MAX;
 use super::parts::EngineParts;
 use super::stream::{KEPT_FOR, StreamProblem};
@@ -33,6 +34,13 @@ const TICK_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Pause between a failure and the next request for the subject's last message.
 const RETRY_PAUSE: Duration = Duration::from_millis(200);
+
+/// This node's events of one commit.
+pub struct OwnCommit {
+    pub events: Vec<Arc<Event>>,
+    /// When the store received the last of them.
+    pub received_at: Instant,
+}
 
 /// How far the stream has this node's log.
 enum StreamPosition {
@@ -59,8 +67,7 @@ pub struct Publisher {
     acks: FuturesOrdered<Later<BatchAck>>,
     /// When the stream was created to which `position` refers.
     stream_created: Option<i128>,
-    /// The revisions of this node's facts at the last two commits.
-    facts_revisions: [Option<u64>; 2],
+    needed_facts: NeededFacts,
 }
 
 impl Publisher {
@@ -72,14 +79,14 @@ impl Publisher {
             stored_at_last_tick: 0,
             acks: FuturesOrdered::new(),
             stream_created: None,
-            facts_revisions: [None; 2],
+            needed_facts: NeededFacts::default(),
             origin,
             parts,
         }
     }
 
-    /// Publishes this node's commits. Each item of `commits` has consecutive events of one log.
-    pub async fn run(mut self, mut commits: mpsc::Receiver<Vec<Arc<Event>>>) {
+    /// Publishes this node's commits.
+    pub async fn run(mut self, mut commits: mpsc::Receiver<OwnCommit>) {
         let mut ticks = interval(TICK_INTERVAL);
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
@@ -94,8 +101,8 @@ impl Publisher {
                 _ = ticks.tick() => self.tick(),
                 Some(ack) = self.acks.next() => self.handle_ack(ack),
                 answer = self.position.answer() => self.handle_position(answer),
-                Some(events) = commits.recv(), if unacknowledged < UNACKNOWLEDGED_EVENTS_MAX => {
-                    self.publish_commit(events).await;
+                Some(commit) = commits.recv(), if unacknowledged < UNACKNOWLEDGED_EVENTS_MAX => {
+                    self.publish_commit(commit).await;
                 }
                 () = std::future::ready(()), if is_behind && unacknowledged < REFILL_EVENTS_MAX => self.refill().await,
             }
@@ -137,7 +144,7 @@ impl Publisher {
             self.head = self.parts.node.last_seq(&origin);
             self.stored_at_last_tick = 0;
             self.origin = origin;
-            self.facts_revisions = [None; 2];
+            self.needed_facts = NeededFacts::default();
             self.acks.clear();
             self.parts.holdings.set_stream(&self.origin, 0);
             self.position = ask_stream(&self.parts, &self.origin, Duration::ZERO);
@@ -185,23 +192,34 @@ impl Publisher {
 
     fn fail(&mut self, problem: &StreamProblem) {
         tracing::warn!("{problem}; the node keeps its new events for it");
-        self.acks.clear();
         self.ask_again();
     }
 
     fn ask_again(&mut self) {
+        self.acks.clear();
         self.parts.holdings.set_stream_slow(true);
         self.position = ask_stream(&self.parts, &self.origin, RETRY_PAUSE);
     }
 
-    async fn publish_commit(&mut self, mut events: Vec<Arc<Event>>) {
+    async fn publish_commit(
+        &mut self,
+        OwnCommit {
+            mut events,
+            received_at,
+        }: OwnCommit,
+    ) {
         self.follow_origin();
-        let facts = self.changed_facts();
         let sent = self.position.sent();
         // A refill may have read these events from the store already.
         events.retain(|event| {
             event.origin == self.origin && sent.is_none_or(|sent| event.seq > sent)
         });
+        if events.is_empty() {
+            return;
+        }
+        let facts =
+            self.needed_facts
+                .for_commit(self.parts.node.facts_held(), received_at, Instant::now());
         for events in batch::split(events) {
             let batch = self.batch(events, facts.clone());
             self.head = self.head.max(batch.last());
@@ -212,15 +230,6 @@ impl Publisher {
         }
     }
 
-    /// Returns this node's facts if a commit has to name them. A node that has the previous commit has the facts from
-    /// before that commit. A fact that this task noticed at the previous commit may be younger, so two commits name it.
-    fn changed_facts(&mut self) -> Option<VersionVector> {
-        let revision = Some(self.parts.node.facts_revision());
-        let [earlier, last] = self.facts_revisions;
-        self.facts_revisions = [last, revision];
-        (earlier != revision).then(|| self.parts.node.facts_held())
-    }
-
     /// Publishes the next batch that the stream lacks.
     async fn refill(&mut self) {
         let (node, sent) = (&self.parts.node, self.position.sent().unwrap_or_default());
@@ -229,7 +238,7 @@ impl Publisher {
             .await
         {
             Ok(events) if !events.is_empty() => {
-                let batch = self.batch(events, Some(node.facts_held()));
+                let batch = self.batch(events, node.facts_held());
                 self.append(&batch).await;
             }
             Ok(_) => self.ask_again(),
@@ -240,7 +249,7 @@ impl Publisher {
         }
     }
 
-    fn batch(&self, events: Vec<Arc<Event>>, facts: Option<VersionVector>) -> EventBatch {
+    fn batch(&self, events: Vec<Arc<Event>>, facts: VersionVector) -> EventBatch {
         EventBatch {
             events,
             acknowledged: match self.position {

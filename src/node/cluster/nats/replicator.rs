@@ -12,7 +12,7 @@ use super::broker::Broker;
 use super::driver::NodeInput;
 use super::holdings::{CountedEvent, Holdings};
 use super::parts::{EngineParts, StreamState};
-use super::publisher::is_old;
+use super::publisher::{OwnCommit, is_old};
 use super::subjects::STREAM;
 use crate::node::clock::NodeClock;
 use crate::node::cluster::common::figures::collect_figures;
@@ -20,18 +20,18 @@ use crate::node::cluster::common::known_nodes::KnownNodes;
 use crate::node::lock::lock;
 use crate::node::replicator::{Later, Replicator, Typist};
 use crate::node::store::{Clock, Committed, WriteReceipt};
+use crate::protocol::VersionVector;
 use crate::protocol::accounts::UnconfirmedNode;
 use crate::protocol::presence::PresenceChanges;
 use crate::protocol::public_url::PublicUrl;
 use crate::protocol::soft::SoftRow;
 use crate::protocol::stats::{NodeFigures, NodeInfo, PeerFigures};
-use crate::protocol::{Event, VersionVector};
 
 /// Time that the other nodes have to answer a starting node's first heartbeat. Nobody knows how many there are.
 const GREETINGS_WAIT: Duration = Duration::from_millis(150);
 
 pub struct NatsReplicator {
-    commits: mpsc::Sender<Vec<Arc<Event>>>,
+    commits: mpsc::Sender<OwnCommit>,
     inputs: mpsc::Sender<NodeInput>,
     pub(super) soft_changed: Arc<AtomicBool>,
     broker: Broker,
@@ -46,7 +46,7 @@ pub struct NatsReplicator {
 impl NatsReplicator {
     pub fn new(
         parts: &EngineParts,
-        commits: mpsc::Sender<Vec<Arc<Event>>>,
+        commits: mpsc::Sender<OwnCommit>,
         inputs: mpsc::Sender<NodeInput>,
     ) -> NatsReplicator {
         NatsReplicator {
@@ -84,9 +84,11 @@ impl NatsReplicator {
 impl Replicator for NatsReplicator {
     fn committed(&self, events: &[Committed]) {
         let own = events.iter().filter(|committed| committed.local);
-        let own: Vec<Arc<Event>> = own.map(|committed| Arc::clone(&committed.event)).collect();
-        if !own.is_empty() {
-            let _ = self.commits.try_send(own);
+        if let Some(last) = own.clone().next_back() {
+            let _ = self.commits.try_send(OwnCommit {
+                events: own.map(|committed| Arc::clone(&committed.event)).collect(),
+                received_at: last.received_at,
+            });
         }
     }
 
@@ -97,6 +99,7 @@ impl Replicator for NatsReplicator {
             is_old: placed.repeated && is_old(placed.place.ts, self.clock.now()),
         };
         let holdings = Arc::clone(&self.holdings);
+        // The event of a new write is in the current log, even if the publisher has not noticed a change of logs yet.
         let is_own = !placed.repeated || holdings.is_own_log(&event.origin);
         Box::pin(async move { holdings.wait_for_copies(&event, is_own).await })
     }

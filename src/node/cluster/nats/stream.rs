@@ -9,7 +9,7 @@ use async_nats::jetstream::consumer::{AckPolicy, DeliverPolicy, PullConsumer, pu
 use async_nats::jetstream::context::{CreateStreamErrorKind, GetStreamErrorKind};
 use async_nats::jetstream::message::StreamMessage;
 use async_nats::jetstream::stream::{
-    self, LastRawMessageErrorKind, RawMessageError, RetentionPolicy, StorageType,
+    self, DiscardPolicy, LastRawMessageErrorKind, RawMessageError, RetentionPolicy, StorageType,
 };
 use async_nats::jetstream::{self, ErrorCode};
 use futures_util::StreamExt;
@@ -192,7 +192,7 @@ impl EventStream {
         }))
     }
 
-    /// Returns the stream's number of the message from which on the subject has the event `seq`. The stream's numbers say
+    /// Returns the stream's number at which to start reading the subject, in order to get the event `seq`. The stream's numbers say
     /// nothing about events, so this is a binary search.
     async fn find(&self, subject: &str, seq: Seq) -> Result<Option<u64>, StreamProblem> {
         let reaches = |message: &StreamMessage| {
@@ -325,6 +325,11 @@ fn check_config(config: &stream::Config) -> Result<(), String> {
             seconds => format!("for {seconds} s"),
         };
         format!("keeps messages {kept}, not for a week: run nats stream edit {STREAM} --max-age 7d")
+    } else if config.discard == DiscardPolicy::Old
+        && (config.max_bytes > 0 || config.max_messages > 0)
+        || config.max_messages_per_subject > 0
+    {
+        format!("has a limit at which it deletes messages before their week is over: {recreate}")
     } else if config.storage != StorageType::File {
         format!("is kept in memory, not in files: {recreate}")
     } else if config.subjects != [KEPT_EVENTS] {

@@ -176,7 +176,7 @@ impl NatsDriver {
         self.link_down(id);
     }
 
-    fn handle_held_events(&self, id: LinkId, held: VersionVector) {
+    pub(super) fn handle_held_events(&self, id: LinkId, held: VersionVector) {
         let Ok(held) = held.check_up_to(PEER_ORIGINS_MAX) else {
             return;
         };

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use tokio::sync::{Notify, oneshot};
+use tokio::sync::{Notify, OwnedSemaphorePermit, oneshot};
 use tokio::time::{sleep, timeout};
 
 use super::{FollowedLog, Intake};
@@ -31,7 +31,7 @@ const FACTS_WAIT_MAX: Duration = Duration::from_secs(5);
 /// Longest wait for facts that no linked node has. Their node is down, and may never return.
 const MISSING_FACTS_WAIT_MAX: Duration = Duration::from_secs(60 * 60);
 
-/// After this many checks for facts in vain, the task logs why it waits, and checks less often.
+/// After this many checks for facts in vain, the task logs why it waits, lets other logs fetch, and checks less often.
 const FACTS_POLLS_QUICK: u32 = 1000;
 
 pub struct LogFollower {
@@ -43,6 +43,8 @@ pub struct LogFollower {
     lost_facts: VersionVector,
     /// Chooses the peer to ask. It begins at a different number on each node, and grows when a peer does not answer.
     peer_turn: usize,
+    /// Held while the task fetches events.
+    fetch_turn: Option<OwnedSemaphorePermit>,
 }
 
 /// The store could not take the events.
@@ -58,6 +60,7 @@ impl LogFollower {
             origin,
             arrived,
             lost_facts: VersionVector::new(),
+            fetch_turn: None,
         }
     }
 
@@ -123,13 +126,13 @@ impl LogFollower {
 
     /// Fetches the events up to `wanted`, as far as the stream and the linked nodes have them.
     async fn fetch(&mut self, wanted: Seq) -> Result<(), StoreRefused> {
-        let intake = Arc::clone(&self.intake);
-        let _turn = intake.fetches.acquire().await;
+        self.fetch_turn = Arc::clone(&self.intake.fetches).acquire_owned().await.ok();
         let before = self.held();
         let mut result = self.read_stream(wanted).await;
         if result.is_ok() {
             result = self.pull_from_peers(wanted).await;
         }
+        self.fetch_turn = None;
         self.parts.node.note_merged(self.held() - before);
         result
     }
@@ -176,7 +179,7 @@ impl LogFollower {
                 peers.extend(self.parts.holdings.writer_of(&self.origin));
             }
             if peers.is_empty() {
-                // A node that has the events announces them when it is linked, and the stream is searched regularly.
+                // The peers' version vectors and the stream are searched regularly, so the events are wanted again later.
                 self.with_log(|log| log.wanted = after);
                 break;
             }
@@ -211,8 +214,9 @@ impl LogFollower {
             if !(batch.first()..=batch.last()).contains(&(last + 1)) {
                 continue;
             }
-            if let Some(facts) = &batch.facts {
-                self.wait_for_facts(facts).await;
+            if !self.has_facts(&batch.facts) {
+                self.store(std::mem::take(&mut events)).await?;
+                self.wait_for_facts(&batch.facts).await;
             }
             events.extend(
                 batch
@@ -244,12 +248,15 @@ impl LogFollower {
     async fn wait_for_facts(&mut self, facts: &VersionVector) {
         let (began, mut offered_at) = (Instant::now(), None);
         for polls in 1.. {
-            let mut held = self.parts.node.facts_held();
-            held.merge(&self.lost_facts);
-            if held.includes(facts) {
+            if self.has_facts(facts) {
                 return;
             }
-            let is_offered = self.parts.holdings.has_peer_with_facts(facts);
+            // A node that has the next event has its facts too, or has given up on them.
+            let holdings = &self.parts.holdings;
+            let is_offered = holdings.has_peer_with_facts(facts)
+                || !holdings
+                    .peers_with(&self.origin, self.held() + 1)
+                    .is_empty();
             offered_at = is_offered.then(|| offered_at.unwrap_or_else(Instant::now));
             if offered_at.is_some_and(|at| at.elapsed() > FACTS_WAIT_MAX)
                 || began.elapsed() > MISSING_FACTS_WAIT_MAX
@@ -257,6 +264,7 @@ impl LogFollower {
                 break;
             }
             if polls == FACTS_POLLS_QUICK {
+                self.fetch_turn = None;
                 tracing::warn!(origin = %self.origin, "events wait for decisions about people that only their node has");
             }
             sleep(if polls < FACTS_POLLS_QUICK {
@@ -268,6 +276,15 @@ impl LogFollower {
         }
         tracing::warn!(origin = %self.origin, "events are stored without the decisions about people before them");
         self.lost_facts.merge(facts);
+    }
+
+    fn has_facts(&self, facts: &VersionVector) -> bool {
+        if facts.is_empty() {
+            return true;
+        }
+        let mut held = self.parts.node.facts_held();
+        held.merge(&self.lost_facts);
+        held.includes(facts)
     }
 
     fn held(&self) -> Seq {
