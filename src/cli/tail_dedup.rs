@@ -85,7 +85,9 @@ impl TailDedup {
     /// or a reaction.
     fn missed_messages(&mut self, page: &[Message]) -> Vec<Message> {
         let since = &self.held.since;
-        let is_old = |m: &&Message| is_changed(m) && since.covers(&m.origin, m.seq);
+        let is_old = |m: &&Message| {
+            is_changed(m) && (since.covers(&m.origin, m.seq) || since.has_retired(m.ts))
+        };
         let missed = page.iter().filter(|m| !is_old(m)).cloned().collect();
         self.unprinted(missed)
     }

@@ -9,7 +9,7 @@ use crate::protocol::VersionVector;
 
 impl Shared {
     pub(crate) fn retirement(&self) -> Retirement {
-        // The entry for retired logs came after facts, so a node that is too old for facts does not understand it.
+        // Facts and the entry for retired logs came in the same release.
         let is_allowed = || self.replicator().nodes_without_facts().is_empty();
         self.store.retirement(self.now(), is_allowed)
     }

@@ -118,7 +118,7 @@ pub fn before_closing(state: &mut State, at: usize) -> Option<Effect> {
 fn marker_frame(room: &Room) -> Option<ClientFrame> {
     // The marker keeps the entries of retired logs, to look old messages up. The node does not need them again.
     let since = match RetiredEntry::of(&room.received) {
-        Some(_) => room.read.only_logs_of(&room.received),
+        Some(_) => room.read.restricted_to(&room.received),
         None => room.read.clone(),
     };
     Some(ClientFrame::Read {

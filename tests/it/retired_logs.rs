@@ -143,22 +143,79 @@ async fn a_retired_log_that_continues_and_a_very_late_one_are_not_skipped() {
     );
 }
 
-#[tokio::test]
-async fn a_client_pages_through_a_room_from_its_beginning() {
-    let node = old_node().await;
-    let mut alice = node.user_in("alice", "lobby").await;
-    let (mut since, mut all) = (json!({}), Vec::new());
+/// Requests all pages after `since`, and returns their texts.
+async fn page_through(client: &mut Client, mut since: Value) -> Vec<String> {
+    let mut all = Vec::new();
     loop {
-        let page = alice
+        let page = client
             .request(json!({"type": "history", "room": "lobby", "since": since}))
             .await;
         all.extend(texts(&page));
         since = page["since"].clone();
-        assert!(entries(&since) <= ENTRIES_MAX, "{}", entries(&since));
+        assert!(
+            entries(&since) <= SINCE_ORIGINS_MAX / 2,
+            "{}",
+            entries(&since)
+        );
         if page["more"] == false {
-            break;
+            return all;
         }
     }
+}
+
+#[tokio::test]
+async fn a_node_that_no_longer_knows_which_event_came_late_sends_a_month_again() {
+    let node = old_node().await;
+    let since = node.user("alice").await.join("lobby").await["since"].clone();
+    store(
+        &node.node,
+        vec![event("away-1", 1, days_ago(&node.node, 10), "lobby")],
+    )
+    .await;
+    let node = node.restart().await;
+    let again = page_through(&mut node.user_in("bob", "lobby").await, since).await;
+    assert!(again.contains(&"away-1.1".to_owned()));
+    assert!(!again.contains(&"c0-35.1".to_owned()));
+}
+
+#[tokio::test]
+async fn many_late_messages_of_long_ago_come_in_pages_whose_since_is_accepted() {
+    let node = old_node().await;
+    let mut alice = node.user("alice").await;
+    let since = alice.join("lobby").await["since"].clone();
+    let long_ago = days_ago(&node.node, DAYS - 1);
+    store(
+        &node.node,
+        (1..=120)
+            .map(|seq| event("away-1", seq, long_ago + seq as i64, "lobby"))
+            .collect(),
+    )
+    .await;
+    let all = page_through(&mut alice, since).await;
+    assert_eq!(
+        all.iter().filter(|text| text.starts_with("away")).count(),
+        120
+    );
+}
+
+#[tokio::test]
+async fn a_node_that_lacks_retired_events_leaves_the_clients_entry_as_it_is() {
+    let (complete, lagging) = (old_node().await, old_node().await);
+    store(
+        &complete.node,
+        vec![event("away-1", 1, days_ago(&complete.node, 10), "lobby")],
+    )
+    .await;
+    let since = complete.user("alice").await.join("lobby").await["since"].clone();
+    let answer = missed(&mut lagging.user("alice").await, "lobby", &since).await;
+    assert_eq!((texts(&answer), &answer["since"]), (Vec::new(), &since));
+}
+
+#[tokio::test]
+async fn a_client_pages_through_a_room_from_its_beginning() {
+    let node = old_node().await;
+    let mut alice = node.user_in("alice", "lobby").await;
+    let all = page_through(&mut alice, json!({})).await;
     let days = (1..=DAYS).rev();
     let written = days.flat_map(|day| (0..NODES).map(move |index| format!("c{index}-{day}.1")));
     assert_eq!(all, written.collect::<Vec<_>>());
@@ -169,7 +226,7 @@ async fn a_since_from_a_clock_that_is_years_ahead_hides_no_new_message() {
     let node = old_node().await;
     let mut alice = node.user_in("alice", "quiet").await;
     alice.say("quiet", "new").await;
-    let answer = missed(&mut alice, "quiet", &json!({"retired": 90_000_u64 << 32})).await;
+    let answer = missed(&mut alice, "quiet", &json!({"retired": 60_000_u64 << 37})).await;
     assert_eq!(texts(&answer).last().unwrap(), "new");
 }
 

@@ -6,6 +6,7 @@ use super::outbox::REFUSALS_MAX;
 use super::pending_leaves::PendingLeaves;
 use crate::client::resume_point::ResumePoint;
 use crate::protocol::limits::HISTORY_MAX;
+use crate::protocol::limits::SINCE_ORIGINS_MAX;
 use crate::protocol::server::ServerFrame;
 use crate::protocol::{ClientFrame, HistoryRange, Origin, RoomRef, Seq, Ts, Uid, VersionVector};
 
@@ -341,10 +342,13 @@ impl Rooms {
         let Some(held) = &mut state.cursor else {
             return;
         };
+        let is_new_log = held.since.get(origin) == 0;
         held.take_live(origin, seq, ts);
+        // Only an answer of the node drops retired logs from the position.
+        let has_grown_long = is_new_log && held.since.len() == SINCE_ORIGINS_MAX / 2;
         // The client had stopped requesting this conversation, because the node did not know the other user. This event
         // shows that the node now knows the user, so the client requests the conversation again.
-        if state.sync_state == SyncState::Live && held.more {
+        if state.sync_state == SyncState::Live && (held.more || has_grown_long) {
             state.sync_state = SyncState::Due(0);
         }
     }

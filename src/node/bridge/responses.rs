@@ -122,10 +122,18 @@ impl BridgeLink {
         let Some(heard) = self.channels.join(slot, id) else {
             return;
         };
+        let retirement = self.shared.retirement();
+        if retirement.is_active() && heard.handle().is_some() {
+            // The bridge compares the session's vector with the room's, so both must leave out the same logs.
+            heard.write_held(
+                &retirement.shorten(&entry.cursor.held),
+                self.output.buffer(),
+            );
+        }
         match heard.handle() {
             Some(handle) => ToBridge::Entered { handle, id }.write(self.output.buffer()),
             None => {
-                let held = self.shared.retirement().shorten(&entry.cursor.held);
+                let held = retirement.shorten(&entry.cursor.held);
                 ToBridge::HeldDirect { id, held }.write(self.output.buffer());
             }
         }

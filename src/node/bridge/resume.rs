@@ -51,7 +51,10 @@ impl BridgeLink {
                 let held = Arc::new(held.clone());
                 self.subscriptions.go_back(slot, Arc::clone(&held));
                 let heard = self.channels.insert(slot, entry.channel.key.clone());
-                heard.write_handle(&since, self.output.buffer());
+                heard.write_handle(
+                    &self.shared.retirement().shorten(&held),
+                    self.output.buffer(),
+                );
                 let members = BTreeSet::new();
                 heard.ahead = Some(AheadSessions { held, members });
             }
@@ -69,7 +72,7 @@ impl BridgeLink {
                 // The link already reads this room for another session, from a position other than `held`. So this
                 // session may miss messages, and the `Gap` frame tells its client to request them.
                 Some(_) | None => {
-                    let (room, since) = (label.to_owned(), since.clone());
+                    let (room, since) = (label.to_owned(), self.shared.retirement().shorten(&held));
                     self.send_frame(*id, &ServerFrame::Gap(Gap { room, since }));
                 }
             }

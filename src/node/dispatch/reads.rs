@@ -174,10 +174,10 @@ async fn store_marker(
     sent: &VersionVector,
 ) -> Result<Vec<SoftRow>, StoreError> {
     let logs = shared.held_logs(Arc::new(shared.store.held()));
-    // Both ways ignore logs of which this node has no events, because a faulty client could have made up their names.
+    // The marker leaves out logs of which this node has no events, because a faulty client could have made up their names.
     // Each would add a row to the marker on all nodes.
     let marker = if logs.are_few() {
-        sent.only_logs_of(&logs.held)
+        sent.restricted_to(&logs.held)
     } else {
         let (uid, room, sent) = (uid.clone(), room.clone(), sent.clone());
         shared

@@ -35,6 +35,8 @@ pub struct Worker {
     problems: Problems,
     /// The events that need no delivery any more.
     done: VersionVector,
+    /// The part of `done` that this task has stored, or that the webhook began with.
+    saved: VersionVector,
     /// When this task first skipped a message that the saved marker does not cover yet.
     skipped_at: Option<Instant>,
     /// When the webhook's node was last reachable.
@@ -51,6 +53,7 @@ impl Worker {
     ) -> Worker {
         Worker {
             done: webhook.since.clone(),
+            saved: webhook.since.clone(),
             skipped_at: None,
             node_seen: Instant::now(),
             retry_pause: RETRY_MIN,
@@ -198,13 +201,18 @@ impl Worker {
     }
 
     async fn save_marker(&mut self) -> Result<(), StoreError> {
-        let rows = self.done.iter().map(|(origin, seq)| SoftRow::Read {
+        let moved = self
+            .done
+            .iter()
+            .filter(|(origin, seq)| !self.saved.covers(origin, *seq));
+        let rows = moved.map(|(origin, seq)| SoftRow::Read {
             uid: self.webhook.id.clone(),
             room: self.room(),
             origin: origin.clone(),
             seq,
         });
         self.shared.store_rows(rows.collect()).await?;
+        self.saved.clone_from(&self.done);
         self.skipped_at = None;
         Ok(())
     }

@@ -9,8 +9,8 @@ use super::error::StoreError;
 use crate::protocol::retired::EpochDay;
 use crate::protocol::{Event, Origin, Seq, Ts, VersionVector};
 
-/// Maximum entries in [`DayIndex::late`].
-const LATE_RUNS_MAX: usize = 4096;
+/// Maximum entries in [`DayIndex::backdated`].
+const BACKDATED_RUNS_MAX: usize = 4096;
 
 #[derive(Debug, Default)]
 pub(super) struct DayIndex {
@@ -19,12 +19,12 @@ pub(super) struct DayIndex {
     logs: BTreeMap<Origin, Vec<(EpochDay, Seq)>>,
     newest: EpochDay,
     /// The events that have arrived after events of a later day, in the order of their arrival since the node's start.
-    late: VecDeque<LateRun>,
+    backdated: VecDeque<BackdatedRun>,
 }
 
 /// Consecutive events of one log and one day.
 #[derive(Debug)]
-struct LateRun {
+struct BackdatedRun {
     origin: Origin,
     day: EpochDay,
     first: Seq,
@@ -75,20 +75,20 @@ impl DayIndex {
             return;
         }
         match self
-            .late
+            .backdated
             .back_mut()
             .filter(|run| run.origin == *origin && run.day == day)
         {
             Some(run) => run.last = seq,
-            None => self.late.push_back(LateRun {
+            None => self.backdated.push_back(BackdatedRun {
                 origin: origin.clone(),
                 day,
                 first: seq,
                 last: seq,
             }),
         }
-        if self.late.len() > LATE_RUNS_MAX {
-            self.late.pop_front();
+        if self.backdated.len() > BACKDATED_RUNS_MAX {
+            self.backdated.pop_front();
         }
     }
 
@@ -104,10 +104,15 @@ impl DayIndex {
     }
 
     /// Returns, for each log, its last event before this day.
-    pub(super) fn all_before(&self, day: EpochDay) -> impl Iterator<Item = (&Origin, Seq)> {
+    pub(super) fn all_before(&self, day: EpochDay) -> VersionVector {
+        let last = |(origin, days): (&Origin, &Vec<_>)| (origin.clone(), last_before(days, day));
+        self.logs.iter().map(last).collect()
+    }
+
+    pub(super) fn has_events_on(&self, origin: &Origin, day: EpochDay) -> bool {
         self.logs
-            .iter()
-            .map(move |(origin, days)| (origin, last_before(days, day)))
+            .get(origin)
+            .is_some_and(|days| days.iter().any(|(of, _)| *of == day))
     }
 
     /// Returns the day of the oldest event that `held` does not cover.
@@ -120,11 +125,15 @@ impl DayIndex {
         self.logs.iter().filter_map(first_missing).min()
     }
 
-    /// Returns where the last `count` events from before this day begin that have arrived late: the first `seq` for each
+    /// Returns where the last `count` backdated events from before this day begin: the first `seq` for each
     /// of their logs. The result lacks those that arrived before the node's start.
-    pub(super) fn last_late_events(&self, day: EpochDay, mut count: u64) -> BTreeMap<&Origin, Seq> {
+    pub(super) fn last_backdated_events(
+        &self,
+        day: EpochDay,
+        mut count: u64,
+    ) -> BTreeMap<&Origin, Seq> {
         let mut firsts = BTreeMap::new();
-        for run in self.late.iter().rev().filter(|run| run.day < day) {
+        for run in self.backdated.iter().rev().filter(|run| run.day < day) {
             if count == 0 {
                 break;
             }

@@ -16,7 +16,7 @@ use super::registers;
 use crate::node::injected_faults::{InjectedFault, is_injected};
 use crate::protocol::limits::{HISTORY_MAX, PAGE_BYTES};
 use crate::protocol::server::{Message, MessageUpdate};
-use crate::protocol::{RoomKey, Seq, VersionVector};
+use crate::protocol::{RoomKey, Seq, Ts, VersionVector};
 
 /// Maximum events that are scanned for one page, so that a page is built quickly. A scan of many events can yield few
 /// messages, for example if one message has thousands of reactions.
@@ -49,6 +49,17 @@ impl Reader {
         limit: usize,
         up_to: &VersionVector,
     ) -> Result<SincePage, StoreError> {
+        Ok(self.missed_page(rooms.as_ref(), since, limit, up_to)?.0)
+    }
+
+    /// Returns the page for [`Reader::since`], and the time of the first event after it.
+    fn missed_page(
+        &self,
+        rooms: &[RoomKey],
+        since: &VersionVector,
+        limit: usize,
+        up_to: &VersionVector,
+    ) -> Result<(SincePage, Option<Ts>), StoreError> {
         let limit = limit.clamp(1, HISTORY_MAX);
         let mut page = SincePage {
             since: since.clone(),
@@ -59,7 +70,7 @@ impl Reader {
         // Maps each message to the position of the last missed event that created or changed it. The loop adds a
         // message to the page only at that event, so that the client gets each message once.
         let mut last_places = HashMap::new();
-        let mut missed = MissedEvents::open(self, rooms.as_ref(), since, up_to)?;
+        let mut missed = MissedEvents::open(self, rooms, since, up_to)?;
         while let Some((_, event)) = missed.peek() {
             if looked_at == EVENTS_SCANNED_MAX {
                 page.more = true;
@@ -112,7 +123,7 @@ impl Reader {
             page.since.merge(up_to);
         }
         sort(&mut page.messages);
-        Ok(page)
+        Ok((page, missed.peek().map(|(_, next)| Ts(next.position.ts))))
     }
 
     /// Like [`Reader::since`], but the page's `since` is shortened for a client.
@@ -123,10 +134,10 @@ impl Reader {
         limit: usize,
         logs: &HeldLogs,
     ) -> Result<SincePage, StoreError> {
-        let mut page = self.since(rooms, since, limit, &logs.held)?;
-        if let Some(newest) = page.messages.last().filter(|_| page.more) {
+        let (mut page, next) = self.missed_page(rooms.as_ref(), since, limit, &logs.held)?;
+        if let Some(next) = next {
             logs.retirement
-                .skip_to(&mut page.since, newest.ts, &logs.held);
+                .add_days_before(&mut page.since, next, &logs.held);
         }
         page.since = logs.retirement.shorten(&page.since);
         Ok(page)

@@ -19,7 +19,7 @@ use crate::protocol::{Origin, RoomKey, Seq, Uid, VersionVector};
 const FEW_LOGS: usize = 16;
 
 /// A marker for a client names a log for this many days after its retirement. A client that connected before still has
-/// the log in its own vector, and compares the two.
+/// the log in its own vector, and takes the room for unread unless the marker covers that vector.
 const NAMED_FOR_DAYS: u32 = 4;
 
 /// The logs of the store at one moment.
@@ -46,7 +46,7 @@ impl Reader {
     ) -> Result<VersionVector, StoreError> {
         let (stored, rid) = (self.read_marker(uid, room)?, self.rid(room)?);
         let mut new = VersionVector::new();
-        let read = self.widen(rid, sent, &logs.held, &logs.retirement)?;
+        let read = self.read_until_next_unread(rid, sent, &logs.held, &logs.retirement)?;
         if let Some(entry) = logs.retirement.entry_for(&read) {
             new.advance(&RETIRED, entry.to_seq());
         }
@@ -79,7 +79,7 @@ impl Reader {
         }
         let (rid, retirement) = (self.rid(room)?, &logs.retirement);
         let recent = retirement.logs_since(&logs.held, retirement.horizon().minus(NAMED_FOR_DAYS));
-        let mut marker = self.widen(rid, &stored, &recent, retirement)?;
+        let mut marker = self.read_until_next_unread(rid, &stored, &recent, retirement)?;
         marker.merge(&stored);
         if let Some(entry) = RetiredEntry::of(&stored) {
             // Clients look each message up in the marker. So it names the logs of the last page of retired messages.
@@ -125,14 +125,14 @@ impl Reader {
     }
 
     /// Returns, for each log in `up_to`, the last event before the first one in the room that the marker does not cover.
-    fn widen(
+    fn read_until_next_unread(
         &self,
         rid: Option<Rid>,
         marker: &VersionVector,
         up_to: &VersionVector,
         retirement: &Retirement,
     ) -> Result<VersionVector, StoreError> {
-        let widened = |(origin, last): (&Origin, Seq)| {
+        let until_unread = |(origin, last): (&Origin, Seq)| {
             let read = retirement.read_up_to(marker, origin);
             let unread = match read < last && !origin.is_of_import() {
                 true => self.next_in_room(rid, origin, read)?,
@@ -143,7 +143,7 @@ impl Reader {
                 unread.map_or(last, |unread| last.min(unread - 1)),
             ))
         };
-        up_to.iter().map(widened).collect()
+        up_to.iter().map(until_unread).collect()
     }
 
     /// Returns the first event of a log in the room after `seq`.

@@ -18,6 +18,13 @@ pub(super) const INDEXED_FROM_LOGS: usize = 96;
 /// Events are retired when they are this many days old. Nodes rarely get an event later than that.
 const RETIRED_AFTER_DAYS: u32 = 3;
 
+/// If a node cannot tell which old events a client lacks, it sends this many days before the client's entry again. A node
+/// that has been away for longer is no longer part of the cluster.
+const RESENT_DAYS: u32 = 30;
+
+/// Maximum entries of a shortened vector. The rest up to the protocol's limit is for the logs of live events.
+const ENTRIES_MAX: usize = 400;
+
 /// The store's index, if it has enough logs for one.
 pub(super) type SharedDayIndex = Arc<Mutex<Option<DayIndex>>>;
 
@@ -26,8 +33,8 @@ pub struct Retirement {
     index: SharedDayIndex,
     /// Only events before this day are retired.
     horizon: EpochDay,
-    /// False while the cluster has a node that is too old to understand the entry.
-    is_allowed: bool,
+    /// True if the store has many logs, and all nodes understand the entry.
+    is_active: bool,
 }
 
 impl Retirement {
@@ -42,12 +49,12 @@ impl Retirement {
         Retirement {
             index: Arc::clone(index),
             horizon: EpochDay::of(now).minus(RETIRED_AFTER_DAYS),
-            is_allowed: has_many_logs && is_allowed(),
+            is_active: has_many_logs && is_allowed(),
         }
     }
 
-    /// Returns the events that a client with this `since` holds. If old events have arrived after the client got its
-    /// entry, leaves them out, so that the client gets them.
+    /// Returns the events that a client with this `since` holds. If this node lacks some of its retired events, the
+    /// result still has the entry.
     pub fn expand(&self, since: VersionVector) -> VersionVector {
         let Some(entry) = RetiredEntry::of(&since) else {
             return since;
@@ -56,34 +63,67 @@ impl Retirement {
         let Some(index) = &*index else {
             return since;
         };
-        let day = self.believed_day(entry);
-        let surplus = count_events(index, day).wrapping_sub(entry.events) as i32;
-        let late = index.last_late_events(day, u64::try_from(surplus).unwrap_or(0));
-        let retired = index
-            .all_before(day)
-            .map(|(origin, last)| (origin, late.get(origin).map_or(last, |first| first - 1)));
-        let listed = since.iter().filter(|(origin, _)| **origin != *RETIRED);
-        retired
-            .chain(listed)
-            .map(|(origin, seq)| (origin.clone(), seq))
-            .collect()
+        let day = self.plausible_day(entry);
+        let mut held = index.all_before(day);
+        let extra_events = RetiredEntry::new(day, &held).events_more_than(entry);
+        if extra_events < 0 && day == entry.before {
+            held.merge(&since);
+            return held;
+        }
+        if extra_events > 0 {
+            // Old events have arrived after the client got its entry. Probably they are the last ones that came here.
+            let firsts = index.last_backdated_events(day, extra_events.unsigned_abs().into());
+            let without = |(origin, last): (&Origin, Seq)| {
+                (
+                    origin.clone(),
+                    firsts.get(origin).map_or(last, |first| first - 1),
+                )
+            };
+            held = held.iter().map(without).collect();
+        }
+        if RetiredEntry::new(day, &held) != entry {
+            held = index.all_before(day.minus(RESENT_DAYS));
+        }
+        for (origin, seq) in since.iter().filter(|(origin, _)| **origin != *RETIRED) {
+            held.advance(origin, seq);
+        }
+        held
     }
 
     /// Returns the vector for a client that holds these events.
     pub fn shorten(&self, held: &VersionVector) -> VersionVector {
-        let Some(entry) = self.entry_for(held) else {
+        let Some(entry) = RetiredEntry::of(held).or_else(|| self.entry_for(held)) else {
             return held.clone();
         };
         let mut short = self.logs_since(held, entry.before);
+        if short.len() > ENTRIES_MAX
+            && let Some(index) = &*lock(&self.index)
+        {
+            // The client lacks an event of long ago, and has most later ones. It gets the days in between again.
+            let is_needed = |(origin, seq): &(&Origin, Seq)| {
+                *seq > index.last_before(origin, self.horizon)
+                    || index.has_events_on(origin, entry.before)
+            };
+            short = short
+                .iter()
+                .filter(is_needed)
+                .map(|(origin, seq)| (origin.clone(), seq))
+                .collect();
+        }
         short.advance(&RETIRED, entry.to_seq());
         short
     }
 
+    /// Returns whether this node retires logs.
+    pub fn is_active(&self) -> bool {
+        self.is_active
+    }
+
     /// Adds all events of the days before `ts` to the vector of a client that pages through a room and has come to this
     /// time. Other rooms' events do not matter to it. `up_to` are the events that the pages are read from.
-    pub fn skip_to(&self, since: &mut VersionVector, ts: Ts, up_to: &VersionVector) {
-        if let Some(index) = lock(&self.index).as_ref().filter(|_| self.is_allowed) {
-            for (origin, last) in index.all_before(EpochDay::of(ts).min(self.horizon)) {
+    pub fn add_days_before(&self, since: &mut VersionVector, ts: Ts, up_to: &VersionVector) {
+        if let Some(index) = lock(&self.index).as_ref().filter(|_| self.is_active) {
+            for (origin, last) in index.all_before(EpochDay::of(ts).min(self.horizon)).iter() {
                 since.advance(origin, last.min(up_to.get(origin)));
             }
         }
@@ -92,12 +132,12 @@ impl Retirement {
     /// Returns the entry for the latest day before which `held` has all events; `None` if no event can be retired.
     pub(super) fn entry_for(&self, held: &VersionVector) -> Option<RetiredEntry> {
         let index = lock(&self.index);
-        let index = index.as_ref().filter(|_| self.is_allowed)?;
+        let index = index.as_ref().filter(|_| self.is_active)?;
         let before = index
             .first_missing_day(held)
             .map_or(self.horizon, |day| day.min(self.horizon));
-        let events = count_events(index, before);
-        (events > 0).then_some(RetiredEntry { before, events })
+        let events = index.all_before(before);
+        (!events.is_empty()).then(|| RetiredEntry::new(before, &events))
     }
 
     /// Returns the entries of `held` that cover an event of this day or a later one, and those of imports.
@@ -120,7 +160,7 @@ impl Retirement {
             Some(
                 lock(&self.index)
                     .as_ref()?
-                    .last_before(origin, self.believed_day(entry)),
+                    .last_before(origin, self.plausible_day(entry)),
             )
         });
         marker.get(origin).max(retired.unwrap_or(0))
@@ -131,12 +171,8 @@ impl Retirement {
     }
 
     /// Returns the day of a client's entry. A day from a wrong clock is moved back, or it would hide new messages.
-    fn believed_day(&self, entry: RetiredEntry) -> EpochDay {
+    fn plausible_day(&self, entry: RetiredEntry) -> EpochDay {
         // Around midnight, another node's horizon can be a day ahead.
         entry.before.min(EpochDay(self.horizon.0 + 1))
     }
-}
-
-fn count_events(index: &DayIndex, before: EpochDay) -> u32 {
-    index.all_before(before).map(|(_, last)| last).sum::<Seq>() as u32
 }

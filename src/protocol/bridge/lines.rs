@@ -45,6 +45,7 @@ use std::net::IpAddr;
 
 pub use crate::deprecated_aliases::protocol_bridge::*;
 use crate::protocol::ids::{Origin, Seq, VersionVector};
+use crate::protocol::limits::PEER_ORIGINS_MAX;
 use crate::protocol::names::RoomName;
 
 /// The number that stands for one browser session on the link between a web bridge and a node.
@@ -425,7 +426,8 @@ fn room_and_vector(text: &str) -> Option<(RoomName, VersionVector)> {
 
 fn vector(text: &str) -> Option<VersionVector> {
     let vector: VersionVector = serde_json::from_str(text).ok()?;
-    vector.check().ok()
+    // A bridge adds the log of each live event to its vectors, so they can outgrow the limit for clients.
+    vector.check_up_to(PEER_ORIGINS_MAX).ok()
 }
 
 fn json_of(vector: &VersionVector) -> String {

@@ -32,6 +32,16 @@ describe("the timeline", () => {
     expect(client.texts()).toEqual(["upper", "lower"]);
   });
 
+  test("a page that has seen 512 logs asks for a shorter version vector", () => {
+    const client = TestClient.inLobby([wireMessage(1)]);
+    const askedAfter = (log: number) => {
+      client.receive(newMessageFrame(log, { origin: `n${log}-a` }));
+      return client.takeSent().some((frame) => frame.type === "history");
+    };
+    const logs = Array.from({ length: 511 }, (_, index) => index + 2);
+    expect(logs.filter(askedAfter)).toEqual([512]);
+  });
+
   test("a message that arrives twice appears once", () => {
     const client = TestClient.inLobby(wireMessages(1, 3));
     client.receive(newMessageFrame(2));

@@ -1,8 +1,14 @@
 /** Handles new messages, and edits, deletions and reactions, as the server sends them. */
 import type { Frame, WireMessage, WireUpdate } from "../protocol/frames";
-import { DEFERRED_MAX, BELOW_ITEMS_MAX, WINDOW_ITEMS_KEPT, WINDOW_ITEMS_MAX } from "../protocol/limits";
+import {
+  DEFERRED_MAX,
+  SINCE_ORIGINS_LONG,
+  BELOW_ITEMS_MAX,
+  WINDOW_ITEMS_KEPT,
+  WINDOW_ITEMS_MAX,
+} from "../protocol/limits";
 import { isIgnored, shouldAlert, clearMentions, addMention } from "./mentions";
-import { isLoadingHistory } from "./history";
+import { isLoadingHistory, requestMissed } from "./history";
 import { notifyMessage } from "./notifications";
 import { sanitizeLine } from "../text/sanitize";
 import { findOutboxEntry, confirmEntry } from "./outbox";
@@ -53,7 +59,7 @@ export function onNewMessage(context: UpdateContext, frame: Frame<"new_message">
   if (!room) return;
   // Saves the list of rooms with the new direct conversation, so that the conversation stays open after a reload.
   if (isFirst) saveJoined(context);
-  advanceSince(room, frame.origin, frame.seq);
+  advanceSince(context, room, frame.origin, frame.seq);
   stopTyping(room, frame.uid);
   const message = fromWire(frame);
   const isOwn = frame.uid === context.state.me?.uid;
@@ -133,7 +139,7 @@ export function onSent(context: UpdateContext, frame: Frame<"sent">): void {
 export function onMessageUpdate(context: UpdateContext, frame: Frame<"message_update">): void {
   const room = findRoom(context.state, frame.room);
   if (!room) return;
-  advanceSince(room, frame.origin, frame.seq);
+  advanceSince(context, room, frame.origin, frame.seq);
   const change = changeOf(frame);
   applyUpdate(room, frame.id, change);
   if (change.deleted) clearMentions(context, room.name, [frame.id]);
@@ -156,7 +162,7 @@ export function applyUpdate(room: Room, id: string, change: MessageChange): void
 export function onTopic(context: UpdateContext, frame: Frame<"topic">): void {
   const room = findRoom(context.state, frame.room);
   if (!room) return;
-  advanceSince(room, frame.origin, frame.seq);
+  advanceSince(context, room, frame.origin, frame.seq);
   room.topic = frame.topic;
 }
 
@@ -164,8 +170,12 @@ export function onTopic(context: UpdateContext, frame: Frame<"topic">): void {
  * Advances `since` to a live event, which marks that event and all earlier ones as received. Does nothing while the
  * page is still loading missed events, because some earlier events are then missing.
  */
-function advanceSince(room: Room, origin: string, seq: number): void {
-  if (room.phase === "open" && room.catchUpPages === null) advance(room.since, origin, seq);
+function advanceSince(context: UpdateContext, room: Room, origin: string, seq: number): void {
+  if (room.phase !== "open" || room.catchUpPages !== null) return;
+  const isNewLog = !room.since[origin];
+  advance(room.since, origin, seq);
+  // Only an answer of the server drops retired logs from the vector.
+  if (isNewLog && Object.keys(room.since).length === SINCE_ORIGINS_LONG) requestMissed(context, room);
 }
 
 /**

@@ -127,7 +127,7 @@ export function sendReadMarker(context: UpdateContext, room: Room): void {
   if (!isAdvanced) return;
   room.readSentAt = context.now;
   merge(room.readMarker, room.since);
-  context.request({ type: "read", room: room.name, since: { ...room.readMarker } }, { kind: "other" });
+  context.request({ type: "read", room: room.name, since: { ...room.since } }, { kind: "other" });
 }
 
 /** Applies a read marker from the server: the user has read messages in another client. */

@@ -158,3 +158,6 @@ export const OUTBOX_ADOPT_AFTER_MS = 10_000;
 
 /** While the user types in this tab, and for this time afterwards, the draft ignores changes from other tabs. */
 export const DRAFT_SYNC_PAUSE_MS = 2000;
+
+/** When a version vector has this many entries, the page asks for a shorter one. The server accepts twice as many. */
+export const SINCE_ORIGINS_LONG = 512;

@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use super::{ClientHarness, error, room, sent};
+use super::{ClientHarness, error, message, room, sent};
 use crate::client::event::{ClientEvent, Command, Input};
 use crate::client::machine::outbox::REFUSALS_MAX;
 use crate::client::machine::rooms::RETRY_JOIN_MS;
@@ -94,4 +94,18 @@ fn the_client_changes_nodes_when_joining_a_room_repeatedly_fails() {
         harness.has_event(|event| matches!(event, ClientEvent::PutOff { nonce, error }
         if nonce.as_str() == "one" && error.message == "no"))
     );
+}
+
+#[test]
+fn a_client_that_has_seen_512_logs_asks_for_a_shorter_position() {
+    let mut harness = ClientHarness::in_lobby();
+    for log in 2..512 {
+        harness.receive(message("lobby", &format!("n{log}-a"), 1, log));
+    }
+    assert!(!harness.has_written("history"));
+    harness.receive(message("lobby", "n512-a", 1, 512));
+    let request = harness.take_written("history");
+    let short = json!({"retired": 20_000_u64 << 37, "n512-a": 1});
+    harness.respond(&request, super::history("lobby", short.clone(), true));
+    assert_eq!(harness.take_written("history")["since"], short);
 }
