@@ -4,10 +4,10 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use anyhow::{Context, Result};
+use anyhow::Result;
 use tokio::time::{Instant, sleep};
 
-use crate::nats::NatsCluster;
+use crate::nats::{self, BrokerServer};
 use crate::network::{self, SERVER_HOSTS};
 use crate::node::{Node, Setup};
 use crate::options::{Fault, Options};
@@ -19,7 +19,8 @@ const SECRET: &str = "three nodes that are hurt on purpose\n";
 
 pub struct Cluster {
     pub nodes: Vec<Node>,
-    nats: Option<NatsCluster>,
+    /// The NATS servers; none if the nodes run the mesh.
+    pub servers: Vec<BrokerServer>,
     pub recorder: Arc<Recorder>,
     pub rng: Rng,
     pub faults: Vec<InjectedFault>,
@@ -49,9 +50,9 @@ impl Cluster {
     ) -> Result<Cluster> {
         let (count, ops) = (options.nodes(), options.expected_writes());
         network::create((0..count).chain(SERVER_HOSTS.into_iter().filter(|_| options.nats)))?;
-        let nats = match options.nats {
-            true => Some(NatsCluster::start(folder, ops).await?),
-            false => None,
+        let servers = match options.nats {
+            true => nats::start_servers(folder)?,
+            false => Vec::new(),
         };
         let secret = folder.join("secret");
         std::fs::write(&secret, SECRET)?;
@@ -71,19 +72,11 @@ impl Cluster {
         }
         Ok(Cluster {
             nodes,
-            nats,
+            servers,
             recorder: record,
             rng: chance,
             faults: Vec::new(),
         })
-    }
-
-    pub fn nats(&mut self) -> Result<&mut NatsCluster> {
-        self.nats.as_mut().context("this fault needs --nats")
-    }
-
-    pub fn is_on_nats(&self) -> bool {
-        self.nats.is_some()
     }
 
     pub fn random_node(&mut self) -> usize {

@@ -55,7 +55,7 @@ pub struct Options {
     pub inside: Option<PathBuf>,
 }
 
-/// A kind of fault; a run injects one at a time. Those from `LeaderKill` on need NATS.
+/// A kind of fault; a run injects one at a time. Those from `ServerKill` on need NATS.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
 pub enum Fault {
     /// Kill a node with SIGKILL and start it again
@@ -88,24 +88,18 @@ pub enum Fault {
     PowerCut,
     /// Cut the power of all nodes at once
     Blackout,
-    /// Kill the NATS server that leads the stream
-    LeaderKill,
-    /// Suspend the NATS server that leads the stream
-    LeaderPause,
-    /// Cut the leading NATS server off from the other two
+    /// Kill a NATS server and start it again
+    ServerKill,
+    /// Suspend a NATS server and resume it
+    ServerPause,
+    /// Cut a NATS server off from the other two
     Split,
     /// Kill two of the three NATS servers for a minute
     Majority,
+    /// Kill all NATS servers at once
+    Outage,
     /// Cut a node off while the others write 100,000 events
     Lag,
-    /// Cut a node off until the NATS stream has forgotten what it has missed
-    Forget,
-    /// Cut the power of all NATS servers at once
-    Outage,
-    /// Replace a NATS server by one with an empty disk
-    Replace,
-    /// Delete the NATS stream
-    Delete,
 }
 
 impl Options {
@@ -139,7 +133,7 @@ impl Fault {
     fn applies(self, is_on_nats: bool) -> bool {
         match self {
             Fault::Partition | Fault::OneWay => !is_on_nats,
-            fault => is_on_nats || fault < Fault::LeaderKill,
+            fault => is_on_nats || fault < Fault::ServerKill,
         }
     }
 

@@ -42,8 +42,8 @@ pub fn missing(options: &Options) -> Vec<String> {
             missing.push(tool.to_owned());
         }
     }
-    if options.nats && !Path::new(crate::nats::PROGRAM).exists() {
-        missing.push("nats-server (tests/nats/install)".to_owned());
+    if options.nats && !Path::new(&crate::documented_config::server_program()).exists() {
+        missing.push("nats-server".to_owned());
     }
     let preloads = preloads();
     if preloads.faketime.as_os_str().is_empty() {

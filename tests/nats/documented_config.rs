@@ -2,7 +2,6 @@
 //! The tests of the programs, the fault tests and the benchmark share this file.
 
 use std::net::SocketAddr;
-use std::path::Path;
 
 const PAGE: &str = include_str!("../../docs/SCALE.md");
 
@@ -21,6 +20,11 @@ pub struct ServerAddresses {
     pub monitoring: SocketAddr,
 }
 
+/// Returns the server's program: Debian's, or the one that `NATS_SERVER` names.
+pub fn server_program() -> String {
+    std::env::var("NATS_SERVER").unwrap_or_else(|_| "/usr/sbin/nats-server".to_owned())
+}
+
 /// Returns the name of the server with this index.
 pub fn server_name(index: usize) -> String {
     format!("nats{}", index + 1)
@@ -31,8 +35,8 @@ pub fn server_url(clients: SocketAddr) -> String {
     format!("nats://{NATS_USER}:{NATS_PASSWORD}@{clients}")
 }
 
-/// Returns the configuration of the server with this index, which keeps its streams in `store`.
-pub fn documented_config(index: usize, servers: &[ServerAddresses; 3], store: &Path) -> String {
+/// Returns the configuration of the server with this index.
+pub fn documented_config(index: usize, servers: &[ServerAddresses; 3]) -> String {
     let (_, rest) = PAGE
         .split_once("```nats\n")
         .expect("the page has a configuration");
@@ -46,7 +50,6 @@ pub fn documented_config(index: usize, servers: &[ServerAddresses; 3], store: &P
         ("listen: 10.0.0.5:4222", format!("listen: {}", own.clients)),
         ("listen: 10.0.0.5:6222", format!("listen: {}", own.routes)),
         ("127.0.0.1:8222", own.monitoring.to_string()),
-        ("/var/lib/nats", format!("\"{}\"", store.display())),
     ];
     changes.extend(
         DOCUMENTED_ROUTES

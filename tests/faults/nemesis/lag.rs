@@ -1,4 +1,4 @@
-//! Cuts a node off until it lags far behind, or until the NATS stream has forgotten what the node has missed.
+//! Cuts a node off until it lags far behind.
 
 use anyhow::{Result, anyhow};
 use serde_json::json;
@@ -7,7 +7,6 @@ use tokio::time::{Duration, Instant};
 use crate::cluster::Cluster;
 use crate::connection::{Connection, ConnectionLost, User};
 use crate::judge::history::{Ack, Action, Op, parse_position};
-use crate::nats::{STREAM, retry};
 use crate::network::{self, NetworkFault};
 use crate::recorder::{Recorder, now_us};
 
@@ -35,20 +34,6 @@ pub async fn fall_behind(world: &mut Cluster) -> Result<Option<Instant>> {
     })?;
     network::heal(at)?;
     world.log(format!("lag       healed, {LAG_EVENTS} events later"));
-    Ok(None)
-}
-
-pub async fn outlast_stream(world: &mut Cluster) -> Result<Option<Instant>> {
-    let at = world.random_node();
-    network::cut(at, &[NetworkFault::Everything])?;
-    world.log(format!("forget    {} hears nobody", world.nodes[at].name));
-    world.wait_random(3_000, 6_000).await;
-    // Emptying the stream has the same effect as waiting for a week.
-    let stream = world.nats()?.jetstream.get_stream_no_info(STREAM).await?;
-    retry("emptying the stream", async || stream.purge().await.ok()).await?;
-    world.wait_random(1_000, 2_000).await;
-    network::heal(at)?;
-    world.log("forget    healed, after the stream has forgotten");
     Ok(None)
 }
 

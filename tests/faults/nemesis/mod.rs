@@ -21,6 +21,7 @@ use crate::judge::Violation;
 use crate::judge::history::covers;
 use crate::options::{Fault, Options};
 use crate::store;
+use nats_servers::{A_MINUTE_MS, BRIEFLY_MS};
 
 pub use lag::{BULK_ROOM, LAG_EVENTS};
 
@@ -82,21 +83,18 @@ pub async fn inject(world: &mut Cluster, fault: Fault) -> Result<()> {
         Fault::Rollback => restore::restore_disk(world).await,
         Fault::PowerCut => power_loss::cut_one(world).await,
         Fault::Blackout => power_loss::cut_all(world).await,
-        Fault::LeaderKill => nats_servers::kill_leader(world).await,
-        Fault::LeaderPause => nats_servers::pause_leader(world).await,
+        Fault::ServerKill => nats_servers::kill(world, 1, BRIEFLY_MS).await,
+        Fault::ServerPause => nats_servers::pause(world).await,
         Fault::Split => nats_servers::split(world).await,
-        Fault::Majority => nats_servers::lose_majority(world).await,
+        Fault::Majority => nats_servers::kill(world, 2, A_MINUTE_MS).await,
+        Fault::Outage => nats_servers::kill(world, 3, BRIEFLY_MS).await,
         Fault::Lag => lag::fall_behind(world).await,
-        Fault::Forget => lag::outlast_stream(world).await,
-        Fault::Outage => nats_servers::cut_power(world).await,
-        Fault::Replace => nats_servers::replace(world).await,
-        Fault::Delete => nats_servers::delete_stream(world).await,
     };
     let reachable = reachable.with_context(|| format!("the fault {}", fault.name()))?;
     let healed = Instant::now();
-    let caught_up = match world.is_on_nats() {
-        true => wait_caught_up(world, fault).await?,
-        false => None,
+    let caught_up = match world.servers.is_empty() {
+        true => None,
+        false => wait_caught_up(world, fault).await?,
     };
     world.faults.push(InjectedFault {
         fault,

@@ -81,7 +81,7 @@ async fn talk(users: &mut [Client], when: &str) {
 }
 
 #[tokio::test]
-#[ignore = "needs the NATS servers: ./test nats"]
+#[ignore = "needs nats-server: ./test nats"]
 async fn a_cluster_changes_to_nats_and_back_node_by_node_while_people_talk() {
     let nats = NatsServers::started().await;
     let servers: Vec<NatsServer> = nats

@@ -1,11 +1,11 @@
-//! Tests of nodes on real NATS servers. `./test nats` installs the servers and runs these tests, together with the
+//! Tests of nodes on real NATS servers. `./test nats` installs the server and runs these tests, together with the
 //! scenarios for all engines in [`seam`](crate::seam).
 
 #[path = "../../nats/documented_config.rs"]
 mod documented_config;
 mod migration;
 pub mod relay;
+mod replication;
 mod secrecy;
 pub mod servers;
 mod startup;
-mod stream;

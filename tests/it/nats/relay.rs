@@ -22,6 +22,8 @@ struct RelayCuts {
     is_isolated: bool,
     /// The nodes whose messages do not pass.
     unheard: BTreeSet<String>,
+    /// The beginning of the subjects that do not pass.
+    dropped: Option<&'static str>,
 }
 
 impl NatsRelay {
@@ -46,10 +48,14 @@ impl NatsRelay {
         self.cuts.send_modify(|cuts| cuts.is_isolated = true);
     }
 
-    /// Drops the messages of the named node, whether they come live or from the stream.
+    /// Drops the messages of the named node.
     pub fn drop_messages_of(&self, node: &str) {
         self.cuts
             .send_modify(|cuts| drop(cuts.unheard.replace(node.to_owned())));
+    }
+
+    pub fn drop_subjects(&self, prefix: &'static str) {
+        self.cuts.send_modify(|cuts| cuts.dropped = Some(prefix));
     }
 
     pub fn heal(&self) {
@@ -96,7 +102,11 @@ async fn filter_messages(
                 .rsplit('.')
                 .next()
                 .and_then(|last| last.split('-').next());
-            passes = !cuts.borrow().unheard.contains(sender.unwrap());
+            let cuts = cuts.borrow();
+            passes = !cuts.unheard.contains(sender.unwrap())
+                && !cuts
+                    .dropped
+                    .is_some_and(|prefix| subject.starts_with(prefix));
         }
         if passes {
             to.write_all(&[line.as_bytes(), &payload].concat()).await?;

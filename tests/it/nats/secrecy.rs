@@ -10,7 +10,7 @@ use crate::seam::nats::NatsUnderTest;
 
 /// Records all messages of two nodes, on which two users type and talk. Then stops n2.
 async fn record_talk(nats: &NatsUnderTest) -> (Cluster<NatsUnderTest>, Vec<Message>) {
-    let client = nats.servers.client().await;
+    let client = nats.servers.client(0).await;
     let mut all = client.subscribe("chat.>").await.unwrap();
     let mut cluster = Cluster::start_nodes(nats.clone(), &["n1", "n2"]).await;
     let mut alice = cluster.user_in("n1", "alice", "merger").await;
@@ -38,7 +38,7 @@ async fn record_talk(nats: &NatsUnderTest) -> (Cluster<NatsUnderTest>, Vec<Messa
 }
 
 #[tokio::test]
-#[ignore = "needs the NATS servers: ./test nats"]
+#[ignore = "needs nats-server: ./test nats"]
 async fn no_message_on_nats_shows_a_text_a_user_or_a_room() {
     let (cluster, recorded) = record_talk(&NatsUnderTest::new().await).await;
     for message in recorded {
@@ -55,14 +55,14 @@ async fn no_message_on_nats_shows_a_text_a_user_or_a_room() {
 }
 
 #[tokio::test]
-#[ignore = "needs the NATS servers: ./test nats"]
+#[ignore = "needs nats-server: ./test nats"]
 async fn recorded_and_altered_messages_change_nothing_and_the_altered_ones_raise_an_alarm() {
     let nats = NatsUnderTest::new().await;
     let (cluster, recorded) = record_talk(&nats).await;
     let node = cluster.node("n1");
     wait_until("n2 has left", async || nodes_up(node).is_empty()).await;
     let mut carol = cluster.user_in("n1", "carol", "merger").await;
-    let client = nats.servers.client().await;
+    let client = nats.servers.client(0).await;
     for message in &recorded {
         client
             .publish(message.subject.clone(), message.payload.clone())
@@ -98,10 +98,10 @@ async fn recorded_and_altered_messages_change_nothing_and_the_altered_ones_raise
 }
 
 #[tokio::test]
-#[ignore = "needs the NATS servers: ./test nats"]
+#[ignore = "needs nats-server: ./test nats"]
 async fn a_node_whose_messages_are_echoed_does_not_link_with_itself() {
     let nats = NatsUnderTest::new().await;
-    let client = nats.servers.client().await;
+    let client = nats.servers.client(0).await;
     let mut all = client.subscribe("chat.>").await.unwrap();
     let cluster = Cluster::start_nodes(nats, &["n1"]).await;
     let mut echoed = Vec::new();

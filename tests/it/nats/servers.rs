@@ -1,23 +1,18 @@
-//! Starts NATS servers on loopback, and looks at the chat's stream as an operator does.
+//! Starts NATS servers on loopback.
 
 use std::net::SocketAddr;
-use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
 use async_nats::ConnectOptions;
-use async_nats::jetstream::{self, stream};
-use nix::sys::signal::{Signal, kill};
-use nix::unistd::Pid;
+use futures_util::StreamExt;
 use tempfile::TempDir;
 
 use super::documented_config::{
-    NATS_PASSWORD, NATS_USER, ServerAddresses, documented_config, server_url,
+    NATS_PASSWORD, NATS_USER, ServerAddresses, documented_config, server_program, server_url,
 };
 use crate::cluster::wait_until;
 use crate::support::reusable_address;
-
-pub const STREAM: &str = "chat-main";
 
 /// A running server, which is killed when this value is dropped.
 pub struct ServerProcess {
@@ -26,28 +21,19 @@ pub struct ServerProcess {
 }
 
 impl ServerProcess {
-    /// Starts the `current` or the `old` server. `config` gets the folder for the server's files.
-    pub fn start(version: &str, config: impl FnOnce(&Path) -> String) -> ServerProcess {
+    pub fn start(config: &str) -> ServerProcess {
         let folder = tempfile::tempdir().unwrap();
         let file = folder.path().join("nats.conf");
-        std::fs::write(&file, config(folder.path())).unwrap();
-        let program = format!(
-            "{}/target/nats/{version}/bin/nats-server",
-            env!("CARGO_MANIFEST_DIR")
-        );
-        let child = Command::new(program)
+        std::fs::write(&file, config).unwrap();
+        let child = Command::new(server_program())
             .arg("--config")
             .arg(file)
             .stderr(Stdio::null())
             .spawn();
         ServerProcess {
-            child: child.expect("tests/nats/install installs the server"),
+            child: child.expect("nats-server is installed"),
             _folder: folder,
         }
-    }
-
-    fn signal(&self, signal: Signal) {
-        kill(Pid::from_raw(self.child.id() as i32), signal).unwrap();
     }
 }
 
@@ -84,24 +70,21 @@ impl NatsServers {
         servers
     }
 
-    /// Starts the servers, and waits until they can make a stream with three replicas.
+    /// Starts the servers, and waits until each passes messages on to the next.
     pub async fn start(&mut self) {
-        let start = |index| {
-            ServerProcess::start("current", |store| {
-                documented_config(index, &self.addresses, store)
-            })
-        };
+        let start = |index| ServerProcess::start(&documented_config(index, &self.addresses));
         self.processes = (0..3).map(start).collect();
-        let jetstream = self.jetstream().await;
-        let trial = stream::Config {
-            name: "trial".to_owned(),
-            num_replicas: 3,
-            ..stream::Config::default()
-        };
-        wait_until("JetStream works", async || {
-            jetstream.create_stream(&trial).await.is_ok()
-        })
-        .await;
+        for index in 0..3 {
+            let (sender, receiver) = (self.client(index).await, self.client(index + 1).await);
+            let mut messages = receiver.subscribe("trial").await.unwrap();
+            wait_until("the servers are connected", async || {
+                sender.publish("trial", "".into()).await.unwrap();
+                tokio::time::timeout(Duration::from_millis(20), messages.next())
+                    .await
+                    .is_ok()
+            })
+            .await;
+        }
     }
 
     /// Returns the address at which the server with this index accepts clients.
@@ -116,47 +99,16 @@ impl NatsServers {
             .join(",")
     }
 
-    /// Connects to the first server, in the chat's account.
-    pub async fn client(&self) -> async_nats::Client {
+    /// Connects to a server, in the chat's account.
+    pub async fn client(&self, index: usize) -> async_nats::Client {
         let options =
             ConnectOptions::with_user_and_password(NATS_USER.to_owned(), NATS_PASSWORD.to_owned());
         let options = options
             .ignore_discovered_servers()
             .retry_on_initial_connect();
-        options.connect(self.address(0).to_string()).await.unwrap()
-    }
-
-    pub async fn jetstream(&self) -> jetstream::Context {
-        let mut jetstream = jetstream::new(self.client().await);
-        jetstream.set_timeout(Duration::from_millis(500));
-        jetstream
-    }
-
-    /// Returns the number of messages in the chat's stream; `None` if the stream does not answer.
-    pub async fn stored_messages(&self) -> Option<u64> {
-        let stream = self.jetstream().await.get_stream(STREAM).await.ok()?;
-        Some(stream.cached_info().state.messages)
-    }
-
-    /// Empties the chat's stream, as a week without new messages would.
-    pub async fn forget_all(&self) {
-        let stream = self
-            .jetstream()
+        options
+            .connect(self.address(index).to_string())
             .await
-            .get_stream_no_info(STREAM)
-            .await
-            .unwrap();
-        wait_until("the stream is empty", async || stream.purge().await.is_ok()).await;
-    }
-
-    /// Suspends or resumes the second and the third server. The first one alone cannot store a message.
-    pub fn suspend_majority(&self, is_suspended: bool) {
-        for process in &self.processes[1..] {
-            process.signal(if is_suspended {
-                Signal::SIGSTOP
-            } else {
-                Signal::SIGCONT
-            });
-        }
+            .unwrap()
     }
 }

@@ -1,12 +1,10 @@
 //! Tests how `chat-node --nats` starts if NATS is wrongly set up, or down.
 
-use std::net::SocketAddr;
-use std::time::Duration;
-
-use async_nats::jetstream::stream::{Config, RetentionPolicy, StorageType};
 use serde_json::json;
+use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
+use tokio::net::TcpListener;
 
-use super::servers::{NatsServers, STREAM, ServerProcess};
+use super::servers::{NatsServers, ServerProcess};
 use crate::cluster::wait_until;
 use crate::programs::{ProgramOutput, Workspace, path_str};
 use crate::support::{Client, reusable_address};
@@ -15,117 +13,68 @@ fn try_to_start(urls: &str) -> ProgramOutput {
     Workspace::new().run("chat-node", &["--listen", "127.0.0.1:0", "--nats", urls])
 }
 
-/// Starts a server that is in no cluster. `settings` are further lines of its configuration.
-async fn single_server(
-    version: &str,
-    has_jetstream: bool,
-    settings: &str,
-) -> (ServerProcess, SocketAddr) {
-    let address = reusable_address();
-    let process = ServerProcess::start(version, |store| {
-        let jetstream = format!("jetstream {{ enabled: {has_jetstream}, store_dir: {store:?} }}");
-        format!("listen: {address}\n{jetstream}\n{settings}")
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn an_old_server_is_refused_in_one_line() {
+    // No package has such an old server, so the test speaks its side of the handshake.
+    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let address = listener.local_addr().unwrap();
+    tokio::spawn(async move {
+        let mut node = BufReader::new(listener.accept().await.unwrap().0);
+        let info =
+            json!({"server_name": "old", "version": "2.1.9", "proto": 1, "max_payload": 1 << 20});
+        node.write_all(format!("INFO {info}\r\n").as_bytes())
+            .await
+            .unwrap();
+        let mut line = String::new();
+        while node.read_line(&mut line).await.is_ok_and(|bytes| bytes > 0) {
+            if std::mem::take(&mut line).starts_with("PING") {
+                let _ = node.write_all(b"PONG\r\n").await;
+            }
+        }
     });
+    try_to_start(&address.to_string()).assert_error(1, &["version 2.1.9", "2.9.0 or later"]);
+}
+
+#[tokio::test]
+#[ignore = "needs nats-server: ./test nats"]
+async fn a_server_that_takes_only_small_messages_is_refused_in_one_line() {
+    let address = reusable_address().to_string();
+    let _server = ServerProcess::start(&format!("listen: {address}\nmax_payload: 65536"));
     wait_until("the server accepts clients", async || {
-        async_nats::connect(address.to_string()).await.is_ok()
+        async_nats::connect(&address).await.is_ok()
     })
     .await;
-    (process, address)
+    try_to_start(&address).assert_error(1, &["max_payload of 65536", "1MB"]);
 }
 
 #[tokio::test]
-#[ignore = "needs the NATS servers: ./test nats"]
-async fn a_server_that_cannot_keep_the_promises_is_refused_in_one_line() {
-    for (version, has_jetstream, settings, words) in [
-        ("old", true, "", ["version 2.14.6", "2.15.1 or later"]),
-        ("current", true, "", ["a single server", "3 replicas"]),
-        ("current", false, "", ["no JetStream", "enable it"]),
-        (
-            "current",
-            true,
-            "max_payload: 65536",
-            ["max_payload of 65536", "1MB"],
-        ),
-    ] {
-        let (_process, address) = single_server(version, has_jetstream, settings).await;
-        try_to_start(&address.to_string()).assert_error(1, &words);
-    }
-}
-
-#[tokio::test]
-#[ignore = "needs the NATS servers: ./test nats"]
-async fn a_stream_with_other_settings_is_refused_in_one_line() {
-    let servers = NatsServers::started().await;
-    let mut jetstream = servers.jetstream().await;
-    jetstream.set_timeout(Duration::from_secs(10));
-    let right = || Config {
-        name: STREAM.to_owned(),
-        subjects: vec!["chat.main.events.kept.*".to_owned()],
-        max_age: Duration::from_secs(7 * 24 * 3600),
-        num_replicas: 3,
-        ..Config::default()
-    };
-    let (max_age, retention, storage) = (
-        Duration::from_secs(3600),
-        RetentionPolicy::Interest,
-        StorageType::Memory,
-    );
-    for (config, words) in [
-        (
-            Config {
-                num_replicas: 1,
-                ..right()
-            },
-            ["1 of 3 replicas", "--replicas 3"],
-        ),
-        (
-            Config { max_age, ..right() },
-            ["for 3600 s", "--max-age 7d"],
-        ),
-        (
-            Config {
-                retention,
-                ..right()
-            },
-            ["retention", "stream rm"],
-        ),
-        (Config { storage, ..right() }, ["in memory", "stream rm"]),
-        (
-            Config {
-                max_messages: 10,
-                ..right()
-            },
-            ["before their week is over", "stream rm"],
-        ),
-    ] {
-        jetstream.create_stream(config).await.unwrap();
-        try_to_start(&servers.urls()).assert_error(1, &words);
-        jetstream.delete_stream(STREAM).await.unwrap();
-    }
-}
-
-#[tokio::test]
-#[ignore = "needs the NATS servers: ./test nats"]
-async fn a_node_starts_while_nats_is_down_and_uses_it_when_it_is_back() {
+#[ignore = "needs nats-server: ./test nats"]
+async fn nodes_start_while_nats_is_down_and_meet_when_it_is_back() {
     let (mut servers, workspace) = (NatsServers::stopped(), Workspace::new());
-    let node = workspace.start(
-        "chat-node",
-        &[
-            "--listen",
-            "127.0.0.1:0",
-            "--rate",
-            "0",
-            "--nats",
-            &servers.urls(),
-        ],
-    );
-    let mut alice = Client::connect(node.address().parse().unwrap()).await;
+    let urls = servers.urls();
+    let start = |name| {
+        workspace.start(
+            "chat-node",
+            &[
+                "--name",
+                name,
+                "--listen",
+                "127.0.0.1:0",
+                "--rate",
+                "0",
+                "--nats",
+                &urls,
+            ],
+        )
+    };
+    let nodes = ["n1", "n2"].map(start);
+    let mut alice = Client::connect(nodes[0].address().parse().unwrap()).await;
     alice.user_join(json!({"name": "alice"})).await;
     alice.join("lobby").await;
     let send = json!({"type": "send", "room": "lobby", "text": "anybody there?", "nonce": "n"});
     assert_eq!(alice.request(send.clone()).await["copies"], 1);
     servers.start().await;
-    wait_until("the stream has it", async || {
+    wait_until("n2 has it", async || {
         alice.request(send.clone()).await["copies"] == 2
     })
     .await;

@@ -8,7 +8,6 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use chat::node::{Config, Node, StartError, Tuning};
-use chat::protocol::MessageId;
 use futures_util::future::join_all;
 use serde_json::{Value, json};
 use tempfile::TempDir;
@@ -19,9 +18,6 @@ use crate::support::{self, Client};
 /// Starts nodes with one engine (the part of a node that connects it with the other nodes), and cuts links between
 /// them. The same tests run with each engine.
 pub trait EngineUnderTest {
-    /// The number of copies of a message while no other node runs. A broker that stores messages is one of them.
-    const COPIES_WITHOUT_PEERS: u64 = 1;
-
     /// Starts a node that is linked with the `others`. A restarted node keeps its address.
     fn start(
         &self,
@@ -49,19 +45,11 @@ pub trait EngineUnderTest {
 
     /// Restores the traffic that `cut` or `isolate` has blocked.
     fn heal(&self, one: &Node, other: &Node);
-
-    /// Returns whether an acknowledged message is on a second disk. `other` is the only node besides the writer.
-    fn has_second_copy(&self, other: &Node, sent: &Value) -> impl Future<Output = bool> {
-        has_message(other, sent)
-    }
-
-    /// Stops or resumes the disks that the engine has besides those of the nodes.
-    fn hang_own_disks(&self, _hang: bool) {}
 }
 
 /// The nodes of one test scenario.
 pub struct Cluster<G> {
-    pub engine: G,
+    engine: G,
     tuning: Tuning,
     members: BTreeMap<&'static str, NodeSlot>,
 }
@@ -267,13 +255,6 @@ impl NodeSlot {
             ..support::config(&self.folder)
         }
     }
-}
-
-/// Returns whether the node's store has the acknowledged message.
-pub async fn has_message(node: &Node, sent: &Value) -> bool {
-    let id = MessageId::parse(sent["id"].as_str().unwrap()).unwrap();
-    let read = node.shared().store.read(move |store| store.message(&id));
-    read.await.unwrap().is_some()
 }
 
 /// Returns the other nodes that this node lists as up.

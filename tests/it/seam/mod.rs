@@ -7,13 +7,13 @@
 //! scenario tests a rule for engines, and must fail with an engine that breaks this rule ([`broken_engines`]). To test
 //! another engine, implement [`EngineUnderTest`] for it and add it to `on_every_engine!`.
 //!
-//! Two words mean something else with a broker:
+//! With a broker, the words of the scenarios mean this:
 //!
 //! | | in the mesh | with a broker |
 //! |---|---|---|
-//! | the second *copy* of a message | another node's store | the broker's stream, however many servers hold it |
+//! | the second *copy* of a message | another node's store | the same; the broker stores nothing |
 //! | a node is *cut off* | it reaches no other node | it does not reach the broker |
-//! | a *cut between* two nodes | their link is blocked | neither gets the other's messages, live or from the stream |
+//! | a *cut between* two nodes | their link is blocked | neither gets the other's messages |
 
 mod broken_engines;
 mod engine_handling;
@@ -37,7 +37,7 @@ macro_rules! on_every_engine {
         mod on_nats {
             $($(
                 #[tokio::test]
-                #[ignore = "needs the NATS servers: ./test nats"]
+                #[ignore = "needs nats-server: ./test nats"]
                 async fn $scenario() {
                     super::scenarios::$topic::$scenario(super::nats::NatsUnderTest::new().await).await;
                 }

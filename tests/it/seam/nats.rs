@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
 use chat::node::{Config, Node, StartError, Tuning};
-use serde_json::Value;
 
 use super::harness::EngineUnderTest;
 use crate::nats::relay::NatsRelay;
@@ -32,15 +31,13 @@ impl NatsUnderTest {
         }
     }
 
-    /// Restores an isolated node's connection to its server.
-    pub fn reconnect(&self, node: &Node) {
-        self.relays.lock().unwrap()[&node.name].heal();
+    /// Keeps the messages whose subject begins like this from a node.
+    pub fn drop_subjects(&self, node: &Node, prefix: &'static str) {
+        self.relays.lock().unwrap()[&node.name].drop_subjects(prefix);
     }
 }
 
 impl EngineUnderTest for NatsUnderTest {
-    const COPIES_WITHOUT_PEERS: u64 = 2;
-
     async fn start(&self, config: Config, tuning: Tuning, _: &[&Node]) -> Result<Node, StartError> {
         let number: usize = config.name[1..].parse().unwrap();
         let relay = NatsRelay::start(self.servers.address(number - 1)).await;
@@ -70,16 +67,8 @@ impl EngineUnderTest for NatsUnderTest {
     }
 
     fn heal(&self, one: &Node, other: &Node) {
-        self.reconnect(one);
-        self.reconnect(other);
-    }
-
-    /// The stream's content is encrypted. But the scenario has one writer, so each of its events is one message there.
-    async fn has_second_copy(&self, _: &Node, sent: &Value) -> bool {
-        self.servers.stored_messages().await >= sent["seq"].as_u64()
-    }
-
-    fn hang_own_disks(&self, hang: bool) {
-        self.servers.suspend_majority(hang);
+        let relays = self.relays.lock().unwrap();
+        relays[&one.name].heal();
+        relays[&other.name].heal();
     }
 }

@@ -9,13 +9,10 @@ use crate::node::cluster::replication::limits::SEQ_END;
 use crate::protocol::peer::event_bytes_max;
 use crate::protocol::{Event, Origin, Seq, VersionVector};
 
-/// Consecutive events of one log; at least one. The stream keeps batches for a week, so later versions must still read
-/// this form.
+/// Consecutive events of one log; at least one.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct EventBatch {
     pub events: Vec<Arc<Event>>,
-    /// When the batch was sent, the stream had acknowledged all events of the log up to this one.
-    pub acknowledged: Seq,
     /// The facts that a node must have before it stores the events. Those that earlier events need may be left out.
     #[serde(default, skip_serializing_if = "VersionVector::is_empty")]
     pub facts: VersionVector,
@@ -55,18 +52,9 @@ impl EventBatch {
     pub fn last(&self) -> Seq {
         self.events[self.events.len() - 1].seq
     }
-
-    /// If this is the last batch of its subject in the stream, returns up to which event the stream has the log without
-    /// a gap. A batch that was on its way at the same time may be missing, so only acknowledged events count for sure.
-    pub fn complete_up_to(&self) -> Seq {
-        match self.first() <= self.acknowledged + 1 {
-            true => self.acknowledged.max(self.last()),
-            false => self.acknowledged,
-        }
-    }
 }
 
-/// Splits events into parts that each fit into a NATS message.
+/// Splits events into parts that each belong to one log and fit into a NATS message.
 pub fn split(events: Vec<Arc<Event>>) -> Vec<Vec<Arc<Event>>> {
     let mut parts: Vec<Vec<Arc<Event>>> = Vec::new();
     let mut bytes = 0;
@@ -74,7 +62,7 @@ pub fn split(events: Vec<Arc<Event>>) -> Vec<Vec<Arc<Event>>> {
         let size = event_bytes_max(&event);
         match parts
             .last_mut()
-            .filter(|_| bytes + size <= MESSAGE_BYTES_MAX)
+            .filter(|part| bytes + size <= MESSAGE_BYTES_MAX && part[0].origin == event.origin)
         {
             Some(part) => {
                 bytes += size;
@@ -101,10 +89,9 @@ mod tests {
         serde_json::from_value(event).unwrap()
     }
 
-    fn batch(events: Vec<Arc<Event>>, acknowledged: Seq) -> EventBatch {
+    fn batch(events: Vec<Arc<Event>>) -> EventBatch {
         EventBatch {
             events,
-            acknowledged,
             facts: VersionVector::new(),
             confirmers: Vec::new(),
         }
@@ -118,22 +105,15 @@ mod tests {
         assert_eq!(parts.concat(), events);
         assert_eq!(parts.len(), 7);
         for part in parts {
-            assert!(batch(part, 0).to_json().len() <= MESSAGE_BYTES_MAX);
+            assert!(batch(part).to_json().len() <= MESSAGE_BYTES_MAX);
         }
-    }
-
-    #[test]
-    fn a_restarted_node_sends_again_what_may_be_missing_before_its_last_batch() {
-        let events = || vec![event("n1-a", 8, "x"), event("n1-a", 9, "x")];
-        assert_eq!(batch(events(), 7).complete_up_to(), 9);
-        assert_eq!(batch(events(), 4).complete_up_to(), 4);
     }
 
     #[test]
     fn only_consecutive_events_of_one_log_are_a_batch() {
         let parses = |places: &[(&str, Seq)]| {
             let events = places.iter().map(|(origin, seq)| event(origin, *seq, "x"));
-            EventBatch::parse(&batch(events.collect(), 0).to_json()).is_some()
+            EventBatch::parse(&batch(events.collect()).to_json()).is_some()
         };
         assert!(parses(&[("n1-a", 1), ("n1-a", 2)]));
         assert!(!parses(&[]));

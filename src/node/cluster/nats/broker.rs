@@ -1,11 +1,12 @@
 //! The connection to NATS. The library reconnects by itself, to any of the servers that the operator has named.
 
 use std::net::IpAddr;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use async_nats::connection::State;
-use async_nats::{Client, ConnectErrorKind, ConnectOptions, ServerAddr, Subscriber};
+use async_nats::{Client, ConnectErrorKind, ConnectOptions, Event, ServerAddr, Subscriber};
 
 use super::cipher::Cipher;
 use super::server::{NatsCredentials, NatsServer};
@@ -13,8 +14,8 @@ use crate::node::lock::lock;
 use crate::node::replicator::EngineError;
 use crate::protocol::cluster_secret::Secret;
 
-/// The oldest server that the node accepts. Older ones sync each message by itself, and store only 130 a second.
-const SERVER_VERSION_MIN: (i64, i64, i64) = (2, 15, 1);
+/// The oldest server that the node accepts. It is the one in Debian 12, with which the tests run.
+const SERVER_VERSION_MIN: (i64, i64, i64) = (2, 9, 0);
 
 /// The least `max_payload` that a server must allow, which is the default of NATS.
 const PAYLOAD_BYTES_MIN: usize = 1024 * 1024;
@@ -41,7 +42,7 @@ const FOREIGN_ALARM_FOR: Duration = Duration::from_secs(60);
 #[derive(Clone)]
 pub struct Broker {
     pub client: Client,
-    pub cipher: Cipher,
+    cipher: Cipher,
     /// The servers' URLs without credentials, for messages to the operator.
     servers: Arc<str>,
     /// When the last message arrived that no node of this cluster has made.
@@ -73,13 +74,13 @@ impl Broker {
                 "all servers must have the same user and password".into(),
             ));
         }
-        let options = || connect_options(name, credentials);
-        let mut connected = options().connect(addresses.clone()).await;
+        let options = |was_down| connect_options(name, credentials, was_down);
+        let mut connected = options(false).connect(addresses.clone()).await;
         if connected
             .as_ref()
             .is_err_and(|error| is_temporary(error.kind()))
         {
-            connected = options()
+            connected = options(true)
                 .retry_on_initial_connect()
                 .connect(addresses)
                 .await;
@@ -166,7 +167,7 @@ impl Broker {
     }
 
     pub fn alarms(&self) -> Vec<String> {
-        let mut alarms = Vec::new();
+        let mut alarms = Vec::from_iter(self.check_server().err());
         if !self.is_connected() {
             alarms.push(format!("there is no connection to NATS ({})", self.servers));
         }
@@ -179,10 +180,20 @@ impl Broker {
     }
 }
 
-fn connect_options(name: &str, credentials: Option<&NatsCredentials>) -> ConnectOptions {
+/// `was_down` says that an earlier attempt has found no server.
+fn connect_options(
+    name: &str,
+    credentials: Option<&NatsCredentials>,
+    was_down: bool,
+) -> ConnectOptions {
+    let was_down = AtomicBool::new(was_down);
     let options = ConnectOptions::new()
         .name(format!("chat-node {name}"))
         .no_echo()
+        .event_callback(move |event| {
+            log_event(&event, &was_down);
+            std::future::ready(())
+        })
         // Servers advertise addresses that may not be reachable from here, and each wrong one delays a reconnect.
         .ignore_discovered_servers()
         .connection_timeout(CONNECT_TIMEOUT)
@@ -196,6 +207,18 @@ fn connect_options(name: &str, credentials: Option<&NatsCredentials>) -> Connect
         Some(NatsCredentials::Password { user, password }) => {
             options.user_and_password(user, password)
         }
+    }
+}
+
+fn log_event(event: &Event, was_down: &AtomicBool) {
+    match event {
+        Event::Connected if was_down.load(Ordering::Relaxed) => tracing::info!("NATS is back"),
+        Event::Disconnected => {
+            was_down.store(true, Ordering::Relaxed);
+            tracing::warn!("the connection to NATS is lost; connecting again");
+        }
+        Event::ServerError(error) => tracing::warn!(%error, "NATS reports an error"),
+        event => tracing::debug!(%event, "an event of the connection to NATS"),
     }
 }
 

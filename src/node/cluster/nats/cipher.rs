@@ -1,5 +1,5 @@
 //! Encrypts and authenticates everything that a node publishes, so that other users of the NATS servers can neither
-//! read nor forge it. The stream's acknowledgements come from NATS, and are not protected.
+//! read nor forge it.
 //!
 //! A message consists of a version byte, a random salt, and the content in ChaCha20-Poly1305. Each message has its own
 //! key, which is derived from the cluster's secret and the salt. With one key for all, random nonces of 96 bits would be

@@ -50,7 +50,8 @@ const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(1);
 /// A link ends if no pong has come for this long. An older pong does not count either.
 const SILENCE_MAX: Duration = Duration::from_secs(4);
 
-/// Shortest time between two requests for a node's greeting.
+/// Shortest time between two requests for a node's greeting. It does not apply when that node asks for this one's greeting
+/// for the first time, so that both directions of a link come up together.
 const GREETING_INTERVAL: Duration = Duration::from_millis(500);
 
 /// A node is forgotten after it has sent nothing for this long.
@@ -87,6 +88,8 @@ struct PacketSender {
     direct: Reassembly,
     heard_at: Moment,
     greeting_asked_at: Option<Moment>,
+    /// True if the node has asked for this one's greeting since the last link.
+    has_asked: bool,
 }
 
 /// A node to which this one has a link.
@@ -179,7 +182,7 @@ impl NatsDriver {
         self.parts.end.cancel();
     }
 
-    /// Returns whether the linked nodes have this node's facts, and the stream has its events if it can take them.
+    /// Returns whether the linked nodes have this node's facts, and enough of them its events.
     fn has_handed_over(&self) -> bool {
         let EngineParts {
             node,
@@ -189,7 +192,7 @@ impl NatsDriver {
         } = &*self.parts;
         let (facts, origin) = (node.facts_held(), node.origin());
         (facts.is_empty() || lock(nodes).peers_have_facts(&facts))
-            && !holdings.is_stream_behind(node.last_seq(&origin))
+            && !holdings.expects_copy(&origin, node.last_seq(&origin))
     }
 
     async fn flush(&self) {
@@ -369,6 +372,10 @@ impl NatsDriver {
             (Delivery::Direct, [PeerFrame::Ping { sent }]) => {
                 self.greet(id, *sent);
                 if !self.peers.contains_key(&id) {
+                    let sender = self.senders.entry(id).or_default();
+                    if !std::mem::replace(&mut sender.has_asked, true) {
+                        sender.greeting_asked_at = None;
+                    }
                     self.ask_for_greeting(id);
                 }
                 return;
@@ -444,6 +451,7 @@ impl NatsDriver {
         }
         let sender = self.senders.entry(id).or_default();
         (sender.broadcasts, sender.greeting_asked_at) = (Reassembly::after(hello.dial), None);
+        sender.has_asked = false;
         let peer = NatsPeer {
             name: hello.node.clone(),
             origin: hello.origin.clone(),

@@ -1,5 +1,5 @@
 //! Brings the events of the other nodes into the store. Each log that has new events gets a task, a
-//! [`LogFollower`]. This module passes it the live batches, and tells it of events that other nodes or the stream have.
+//! [`LogFollower`]. This module passes it the live batches, and tells it of events that other nodes have.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Mutex};
@@ -15,6 +15,7 @@ use crate::node::critical_task;
 use crate::node::lock::lock;
 use crate::protocol::{Event, Origin, Seq};
 use follower::LogFollower;
+pub use follower::PULL_EVENTS_MAX;
 
 mod follower;
 
@@ -28,7 +29,7 @@ pub struct Intake {
     /// Limits the bytes of all live batches that wait for the store.
     space: Arc<Semaphore>,
     /// Limits the number of logs whose missing events are fetched at the same time.
-    fetches: Arc<Semaphore>,
+    fetches: Semaphore,
 }
 
 #[derive(Default)]
@@ -48,7 +49,7 @@ impl Intake {
             parts,
             logs: Mutex::default(),
             space: Arc::new(Semaphore::new(HANDED_BYTES_MAX)),
-            fetches: Arc::new(Semaphore::new(PULLS_MAX)),
+            fetches: Semaphore::new(PULLS_MAX),
         })
     }
 

@@ -2,15 +2,15 @@
 //! event once, however many nodes there are.
 //!
 //! ```text
-//! store ─► publisher ─► NATS ─┬─ subscription ───────────────► intake ─► store of each other node
-//!                             └─ stream ── after a gap ──────►   ▲
-//!                  store of any node ── what the stream lacks ───┘
+//! store ─► publisher ─► NATS ─► intake ─► store of each other node
+//!                                 ▲
+//!        store of any node ─ NATS ┘ after a gap
 //! ```
 //!
 //! Reading order: `publisher` and `intake` for events, `holdings` for acknowledgements, and `driver` for everything else
-//! that nodes tell each other. `broker`, `stream`, `packet` and `cipher` are the layers below them.
+//! that nodes tell each other. `broker`, `packet` and `cipher` are the layers below them.
 //!
-//! Invariant: no promise depends on NATS keeping a message. Nodes compare their version vectors, and fetch what is
+//! Invariant: NATS stores nothing, and may lose any message. Nodes compare their version vectors, and fetch what is
 //! missing from each other's stores.
 
 mod batch;
@@ -26,14 +26,12 @@ mod parts;
 mod publisher;
 mod replicator;
 mod server;
-mod stream;
-mod stream_watch;
 mod subjects;
 
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use tokio::sync::{mpsc, watch};
+use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
@@ -52,14 +50,12 @@ use driver::NatsDriver;
 use holdings::Holdings;
 use intake::Intake;
 use outbox::PacketOutbox;
-use parts::{EngineParts, StreamState};
-use publisher::Publisher;
+use parts::EngineParts;
 use replicator::NatsReplicator;
-use stream::{EventStream, StreamProblem};
 
 pub use server::NatsServer;
 
-/// Maximum commits that wait for the publisher. It reads further ones from the store.
+/// Maximum commits that wait for the publisher. Further ones are dropped, and the other nodes fetch them.
 const COMMITS_MAX: usize = 1024;
 
 /// Maximum inputs that wait for the driver. The other nodes notice if one is dropped, and ask for what they lack.
@@ -73,13 +69,7 @@ pub struct NatsEngine {
     servers: Vec<NatsServer>,
     name: String,
     secret: Secret,
-    claimed: Option<CheckedConnection>,
-}
-
-struct CheckedConnection {
-    broker: Broker,
-    stream: EventStream,
-    state: StreamState,
+    claimed: Option<Broker>,
 }
 
 impl NatsEngine {
@@ -93,28 +83,19 @@ impl NatsEngine {
         }
     }
 
-    /// Connects and checks the stream. Only wrong settings are an error: the node also starts while NATS is down.
-    async fn connect(&self) -> Result<CheckedConnection, EngineError> {
+    /// Connects and checks the server. Only wrong settings are an error: the node also starts while NATS is down.
+    async fn connect(&self) -> Result<Broker, EngineError> {
         let broker = Broker::connect(&self.servers, &self.name, &self.secret).await?;
-        let stream = EventStream::new(broker.clone());
-        let state = stream.check().await;
-        match &state {
-            Err(StreamProblem::Misconfigured(reason)) => {
-                return Err(EngineError::new(format!(
-                    "--nats {}: {reason}",
-                    broker.servers()
-                )));
-            }
-            Err(problem) => {
-                tracing::warn!("{problem}; the node starts without it and keeps trying")
-            }
-            Ok(_) => {}
+        let servers = broker.servers();
+        broker
+            .check_server()
+            .map_err(|reason| EngineError::new(format!("--nats {servers}: {reason}")))?;
+        if !broker.is_connected() {
+            tracing::warn!(
+                "no NATS server answers ({servers}); the node starts alone and keeps trying"
+            );
         }
-        Ok(CheckedConnection {
-            broker,
-            stream,
-            state,
-        })
+        Ok(broker)
     }
 }
 
@@ -125,12 +106,8 @@ impl Engine for NatsEngine {
     }
 
     async fn start(mut self, node: NodeHandle) -> Result<Arc<dyn Replicator>, EngineError> {
-        let CheckedConnection {
-            broker,
-            stream,
-            state,
-        } = match self.claimed.take() {
-            Some(connection) => connection,
+        let broker = match self.claimed.take() {
+            Some(broker) => broker,
             None => self.connect().await?,
         };
         let id = LinkId(node.incarnation().0);
@@ -144,17 +121,14 @@ impl Engine for NatsEngine {
         nodes.seen = SeenNodes::load(&node.config().data, node.clock().now(), std::iter::empty());
         let (nodes, tasks) = (Arc::new(Mutex::new(nodes)), TaskTracker::new());
         let (outbox, packets) = PacketOutbox::new(id, node.name());
-        let (state, stream_state) = watch::channel(state);
         let parts = Arc::new(EngineParts {
             origin_renewal: OriginRenewal::new(node.clone(), Arc::clone(&nodes), tasks.clone()),
-            holdings: Arc::new(Holdings::new(node.copies_wanted(), node.origin())),
+            holdings: Arc::new(Holdings::new(node.copies_wanted())),
             end: CancellationToken::new(),
             node,
             id,
             broker,
             outbox,
-            stream,
-            stream_state,
             nodes,
             tasks,
         });
@@ -169,18 +143,16 @@ impl Engine for NatsEngine {
             received,
             soft_changed,
         );
-        let publisher = Publisher::new(Arc::clone(&parts));
         parts.spawn(run_or_abort(
             "the replication",
             driver.run(direct, broadcasts, replicator.stop.clone()),
         ));
-        parts.spawn(run_or_abort("the replication", publisher.run(committed)));
         parts.spawn(run_or_abort(
             "the replication",
-            Arc::clone(&intake).receive_live(events),
+            publisher::publish_commits(Arc::clone(&parts), committed),
         ));
+        parts.spawn(run_or_abort("the replication", intake.receive_live(events)));
         parts.spawn(outbox::publish_all(parts.broker.clone(), packets));
-        parts.spawn(stream_watch::run(Arc::clone(&parts), intake, state));
         // A mesh beside this engine saves the file itself.
         if parts.node.config().peer.is_none() {
             parts.spawn(save_seen_nodes(Arc::clone(&parts)));

@@ -2,22 +2,17 @@
 
 use std::sync::{Arc, Mutex};
 
-use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
 use super::broker::Broker;
 use super::holdings::Holdings;
 use super::outbox::PacketOutbox;
-use super::stream::{EventStream, StreamHealth, StreamProblem};
 use crate::node::cluster::common::known_nodes::KnownNodes;
 use crate::node::cluster::common::origin_renewal::OriginRenewal;
 use crate::node::cluster::replication::LinkId;
 use crate::node::replicator::NodeHandle;
 use crate::spawn::SpawnBoxed;
-
-/// The result of the last check of the stream.
-pub type StreamState = Result<StreamHealth, StreamProblem>;
 
 pub struct EngineParts {
     pub node: NodeHandle,
@@ -25,8 +20,6 @@ pub struct EngineParts {
     pub id: LinkId,
     pub broker: Broker,
     pub outbox: PacketOutbox,
-    pub stream: EventStream,
-    pub stream_state: watch::Receiver<StreamState>,
     pub holdings: Arc<Holdings>,
     pub nodes: Arc<Mutex<KnownNodes>>,
     pub origin_renewal: OriginRenewal,

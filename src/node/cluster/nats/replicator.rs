@@ -4,16 +4,15 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use tokio::sync::{mpsc, watch};
+use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
 use super::broker::Broker;
 use super::driver::NodeInput;
-use super::holdings::{CountedEvent, Holdings};
-use super::parts::{EngineParts, StreamState};
-use super::publisher::{OwnCommit, is_old};
-use super::subjects::STREAM;
+use super::holdings::Holdings;
+use super::parts::EngineParts;
+use super::publisher::OwnCommit;
 use crate::node::clock::NodeClock;
 use crate::node::cluster::common::figures::collect_figures;
 use crate::node::cluster::common::known_nodes::KnownNodes;
@@ -35,7 +34,6 @@ pub struct NatsReplicator {
     inputs: mpsc::Sender<NodeInput>,
     pub(super) soft_changed: Arc<AtomicBool>,
     broker: Broker,
-    stream_state: watch::Receiver<StreamState>,
     holdings: Arc<Holdings>,
     nodes: Arc<Mutex<KnownNodes>>,
     clock: Arc<NodeClock>,
@@ -54,29 +52,11 @@ impl NatsReplicator {
             inputs,
             soft_changed: Arc::default(),
             broker: parts.broker.clone(),
-            stream_state: parts.stream_state.clone(),
             holdings: Arc::clone(&parts.holdings),
             nodes: Arc::clone(&parts.nodes),
             clock: Arc::clone(parts.node.clock()),
             stop: CancellationToken::new(),
             tasks: parts.tasks.clone(),
-        }
-    }
-
-    fn stream_alarms(&self) -> Vec<String> {
-        match &*self.stream_state.borrow() {
-            Err(problem) => vec![problem.to_string()],
-            Ok(_) if self.holdings.is_stream_slow() => vec![format!(
-                "the NATS stream {STREAM} does not store this node's messages in time: they are acknowledged without it"
-            )],
-            Ok(health) => {
-                let alarm = |server| {
-                    format!(
-                        "the NATS server {server}, which has a copy of the stream {STREAM}, does not answer"
-                    )
-                };
-                health.silent_servers.iter().map(alarm).collect()
-            }
         }
     }
 }
@@ -93,15 +73,11 @@ impl Replicator for NatsReplicator {
     }
 
     fn copies(&self, placed: &WriteReceipt) -> Later<u32> {
-        let event = CountedEvent {
-            origin: placed.place.origin.clone(),
-            seq: placed.place.seq,
-            is_old: placed.repeated && is_old(placed.place.ts, self.clock.now()),
-        };
+        let (origin, seq) = (placed.place.origin.clone(), placed.place.seq);
         let holdings = Arc::clone(&self.holdings);
-        // The event of a new write is in the current log, even if the publisher has not noticed a change of logs yet.
-        let is_own = !placed.repeated || holdings.is_own_log(&event.origin);
-        Box::pin(async move { holdings.wait_for_copies(&event, is_own).await })
+        // Nobody is asked to confirm a repeated event, so nobody is slow if no confirmation comes.
+        let is_asked = !placed.repeated;
+        Box::pin(async move { holdings.wait_for_copies(&origin, seq, is_asked).await })
     }
 
     fn presence(&self, changes: PresenceChanges) {
@@ -130,8 +106,8 @@ impl Replicator for NatsReplicator {
 
     fn alarms(&self) -> Vec<String> {
         let mut alarms = self.broker.alarms();
-        if self.broker.is_connected() {
-            alarms.extend(self.stream_alarms());
+        if self.holdings.are_all_slow() {
+            alarms.push("no other node confirms this node's messages in time: they are acknowledged with one copy".to_owned());
         }
         alarms.extend(lock(&self.nodes).alarms());
         alarms

@@ -1,4 +1,4 @@
-//! The names of the stream and of the subjects. `docs/SCALE.md` lists them for operators.
+//! The names of the subjects. `docs/SCALE.md` lists them for operators.
 //!
 //! The word `main` in all of them is the name of a *cell*: a group of nodes that all store the same rooms. There is only
 //! this one cell; the word keeps the place for more.
@@ -8,24 +8,13 @@ use std::fmt::Write;
 use crate::node::cluster::replication::LinkId;
 use crate::protocol::Origin;
 
-pub const STREAM: &str = "chat-main";
-
-/// The subjects whose messages the stream stores.
-pub const KEPT_EVENTS: &str = "chat.main.events.kept.*";
-
-/// The subjects of all events, whether the stream stores them or not.
-pub const ALL_EVENTS: &str = "chat.main.events.*.*";
+pub const ALL_EVENTS: &str = "chat.main.events.*";
 
 pub const ALL_BROADCASTS: &str = "chat.main.all.*";
 
-/// Returns the subject for the events of one log that the stream is to store.
-pub fn kept_events(origin: &Origin) -> String {
-    format!("chat.main.events.kept.{}", token(origin.as_str()))
-}
-
-/// Returns the subject for the events of one log while the stream cannot store them.
-pub fn live_events(origin: &Origin) -> String {
-    format!("chat.main.events.live.{}", token(origin.as_str()))
+/// Returns the subject for the events of one log.
+pub fn events(origin: &Origin) -> String {
+    format!("chat.main.events.{}", token(origin.as_str()))
 }
 
 /// Returns the subject on which the node named `sender` speaks to all nodes.
@@ -65,9 +54,6 @@ mod tests {
     fn a_name_is_one_word_of_a_subject_whatever_it_contains() {
         assert_eq!(broadcast("n1"), "chat.main.all.n1");
         let origin = Origin::parse("a.*>_-1").unwrap();
-        assert_eq!(
-            kept_events(&origin),
-            "chat.main.events.kept.a_2e_2a_3e_5f-1"
-        );
+        assert_eq!(events(&origin), "chat.main.events.a_2e_2a_3e_5f-1");
     }
 }

@@ -1,16 +1,25 @@
-//! Tests acknowledgements: their field `copies` is the number of disks that have the event.
+//! Tests acknowledgements: their field `copies` is the number of nodes that have stored the event.
 
 use std::time::{Duration, Instant};
 
+use chat::node::Node;
 use chat::node::replicator::COPIES_WAIT_MAX;
-use serde_json::json;
+use chat::protocol::MessageId;
+use serde_json::{Value, json};
 
 use crate::cluster::wait_until;
-use crate::seam::harness::{Cluster, EngineUnderTest, has_message, nodes_up};
+use crate::seam::harness::{Cluster, EngineUnderTest, nodes_up};
 
 /// A tolerance for busy machines, added to [`COPIES_WAIT_MAX`]: the longest time that a node delays an acknowledgement
 /// while it waits for other nodes to store the message.
 const SLACK: Duration = Duration::from_millis(1_500);
+
+/// Returns whether the node's store has the acknowledged message.
+async fn has_message(node: &Node, sent: &Value) -> bool {
+    let id = MessageId::parse(sent["id"].as_str().unwrap()).unwrap();
+    let read = node.shared().store.read(move |store| store.message(&id));
+    read.await.unwrap().is_some()
+}
 
 pub async fn an_acknowledgement_counts_the_nodes_that_have_stored_the_message(
     engine: impl EngineUnderTest,
@@ -20,8 +29,7 @@ pub async fn an_acknowledgement_counts_the_nodes_that_have_stored_the_message(
     for n in 0..20 {
         let sent = alice.say("lobby", &format!("m{n}")).await;
         assert_eq!(sent["copies"], 2, "message {n}");
-        let is_stored = cluster.engine.has_second_copy(cluster.node("n2"), &sent);
-        assert!(is_stored.await, "message {n}");
+        assert!(has_message(cluster.node("n2"), &sent).await, "message {n}");
     }
     let send = json!({"type": "send", "room": "lobby", "text": "again", "nonce": "n"});
     for time in ["the first", "the second"] {
@@ -44,7 +52,6 @@ pub async fn a_node_with_a_hanging_disk_is_not_counted_as_a_copy(engine: impl En
         disk.execute_batch("BEGIN IMMEDIATE").is_ok()
     })
     .await;
-    cluster.engine.hang_own_disks(true);
     let send = json!({"type": "send", "room": "lobby", "text": "one writes", "nonce": "n"});
     let began = Instant::now();
     let sent = alice.request(send.clone()).await;
@@ -54,21 +61,25 @@ pub async fn a_node_with_a_hanging_disk_is_not_counted_as_a_copy(engine: impl En
     assert!(!has_message(cluster.node("n2"), &sent).await);
     disk.execute_batch("ROLLBACK").unwrap();
     drop(disk);
-    cluster.engine.hang_own_disks(false);
     wait_until("n2 has it", async || {
         has_message(cluster.node("n2"), &sent).await
     })
     .await;
     // n2 has stored the message by now, but n1 may learn that a moment later. So the test repeats the request.
-    wait_until("it is said again, and on two disks by now", async || {
-        alice.request(send.clone()).await["copies"] == 2
-    })
-    .await;
+    let mut copies = json!(1);
+    for _ in 0..200 {
+        copies = alice.request(send.clone()).await["copies"].clone();
+        if copies == 2 {
+            break;
+        }
+        tokio::time::sleep(Duration::from_millis(10)).await;
+    }
+    assert_eq!(copies, 2, "it is said again, and on two disks by now");
     cluster.stop_all().await;
 }
 
-pub async fn a_node_without_other_nodes_acknowledges_messages_promptly<G: EngineUnderTest>(
-    engine: G,
+pub async fn a_node_without_other_nodes_acknowledges_messages_promptly(
+    engine: impl EngineUnderTest,
 ) {
     let mut cluster = Cluster::start_nodes(engine, &["n1"]).await;
     let mut alice = cluster.user_in("n1", "alice", "lobby").await;
@@ -76,7 +87,7 @@ pub async fn a_node_without_other_nodes_acknowledges_messages_promptly<G: Engine
         let began = Instant::now();
         let sent = alice.say("lobby", when).await;
         let took = began.elapsed();
-        assert_eq!(sent["copies"], G::COPIES_WITHOUT_PEERS, "{when}");
+        assert_eq!(sent["copies"], 1, "{when}");
         assert!(took < COPIES_WAIT_MAX + SLACK, "{when}: {took:?}");
     };
     alone("the others were never there").await;

@@ -39,9 +39,7 @@ pub async fn a_stopped_node_frees_its_memory_and_continues_its_log_after_restart
     cluster.stop_all().await;
 }
 
-pub async fn an_engine_that_cannot_start_causes_one_clear_error_line<G: EngineUnderTest>(
-    engine: G,
-) {
+pub async fn an_engine_that_cannot_start_causes_one_clear_error_line(engine: impl EngineUnderTest) {
     let cluster = Cluster::start_nodes(engine, &["n1"]).await;
     let (line, left) = cluster.start_refused("n2", "n1").await;
     assert!(line.lines().count() == 1 && line.contains("--"), "{line}");
@@ -49,9 +47,6 @@ pub async fn an_engine_that_cannot_start_causes_one_clear_error_line<G: EngineUn
     let node = Node::start(left.config.clone()).await.unwrap();
     node.stop().await;
     let mut alice = cluster.user_in("n1", "alice", "lobby").await;
-    assert_eq!(
-        alice.say("lobby", "still here").await["copies"],
-        G::COPIES_WITHOUT_PEERS
-    );
+    assert_eq!(alice.say("lobby", "still here").await["copies"], 1);
     cluster.stop_all().await;
 }

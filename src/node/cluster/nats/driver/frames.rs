@@ -7,9 +7,10 @@ use tokio::sync::mpsc;
 use super::{Delivery, NatsDriver};
 use crate::node::cluster::common::fact_sync::{self, FACTS_READ};
 use crate::node::cluster::common::soft_sync::beat;
+use crate::node::cluster::nats::intake::PULL_EVENTS_MAX;
 use crate::node::cluster::nats::parts::EngineParts;
 use crate::node::cluster::replication::LinkId;
-use crate::node::cluster::replication::limits::{BATCH_BYTES_MAX, BATCH_EVENTS_MAX, SEQ_END};
+use crate::node::cluster::replication::limits::{BATCH_BYTES_MAX, SEQ_END};
 use crate::node::lock::lock;
 use crate::node::replicator::Typist;
 use crate::protocol::fact::Fact;
@@ -198,7 +199,7 @@ impl NatsDriver {
 
     fn send_range(&self, id: LinkId, origin: Origin, after: Seq, limit: usize) {
         self.spawn_job(move |parts| async move {
-            let (node, limit) = (&parts.node, limit.clamp(1, BATCH_EVENTS_MAX));
+            let (node, limit) = (&parts.node, limit.clamp(1, PULL_EVENTS_MAX));
             let read = node.events_after(&origin, after.min(SEQ_END), limit, BATCH_BYTES_MAX);
             let events = read.await.unwrap_or_else(|error| {
                 tracing::warn!(%error, "cannot read the log for a peer");

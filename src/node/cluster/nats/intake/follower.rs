@@ -1,20 +1,22 @@
-//! The task that stores the events of one log in order. It takes them from three sources: live batches; the stream, if
-//! there is a gap; and another node, if the stream does not have them.
+//! The task that stores the events of one log in order. It takes them from live batches, and after a gap from another
+//! node's store.
 
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
-use tokio::sync::{Notify, OwnedSemaphorePermit, oneshot};
+use tokio::sync::{Notify, oneshot};
 use tokio::time::{sleep, timeout};
 
 use super::{FollowedLog, Intake};
 use crate::node::cluster::nats::batch::EventBatch;
 use crate::node::cluster::nats::parts::EngineParts;
-use crate::node::cluster::nats::stream::{StreamProblem, StreamReader};
 use crate::node::cluster::replication::limits::{BATCH_EVENTS_MAX, REFUSED_PAUSE};
 use crate::node::lock::lock;
 use crate::protocol::peer::PeerFrame;
 use crate::protocol::{Event, Origin, Seq, VersionVector};
+
+/// Maximum events that a node requests, or sends, at a time. They are stored in one transaction.
+pub const PULL_EVENTS_MAX: usize = 1024;
 
 /// An announcement of events can overtake the events. So the task waits this long for a live batch before it fetches.
 const LIVE_WAIT: Duration = Duration::from_millis(200);
@@ -22,29 +24,19 @@ const LIVE_WAIT: Duration = Duration::from_millis(200);
 /// Time that a peer has to answer a request for events. Then the task asks the next one.
 const PULL_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// Interval at which a waiting task checks whether the facts for its events have arrived.
-const FACTS_POLL_INTERVAL: Duration = Duration::from_millis(5);
+/// Longest time that a live batch waits for its facts. Then it is dropped, and its events are fetched like missed ones.
+const FACTS_WAIT_MAX: Duration = Duration::from_millis(200);
 
-/// Longest wait for facts that a linked node has. Then the events are stored without them, as in the mesh.
-const FACTS_WAIT_MAX: Duration = Duration::from_secs(5);
-
-/// Longest wait for facts that no linked node has. Their node is down, and may never return.
-const MISSING_FACTS_WAIT_MAX: Duration = Duration::from_secs(60 * 60);
-
-/// After this many checks for facts in vain, the task logs why it waits, lets other logs fetch, and checks less often.
-const FACTS_POLLS_QUICK: u32 = 1000;
+/// Interval at which a waiting task checks whether the facts have arrived.
+const FACTS_POLL_INTERVAL: Duration = Duration::from_millis(2);
 
 pub struct LogFollower {
     intake: Arc<Intake>,
     parts: Arc<EngineParts>,
     origin: Origin,
     arrived: Arc<Notify>,
-    /// The facts for which the task has given up waiting.
-    lost_facts: VersionVector,
     /// Chooses the peer to ask. It begins at a different number on each node, and grows when a peer does not answer.
     peer_turn: usize,
-    /// Held while the task fetches events.
-    fetch_turn: Option<OwnedSemaphorePermit>,
 }
 
 /// The store could not take the events.
@@ -59,45 +51,33 @@ impl LogFollower {
             parts,
             origin,
             arrived,
-            lost_facts: VersionVector::new(),
-            fetch_turn: None,
         }
     }
 
     /// Runs until the store has all known events of the log, and no live batch has come for a moment.
     pub async fn run(mut self) {
         loop {
-            let is_quiet = timeout(LIVE_WAIT, self.arrived.notified()).await.is_err();
-            if is_quiet && self.end_if_done() {
-                return;
-            }
-            if self.store_next(is_quiet).await.is_err() {
+            let result = match timeout(LIVE_WAIT, self.arrived.notified()).await {
+                Ok(()) => self.store_live().await,
+                Err(_) if self.end_if_done() => return,
+                Err(_) => self.fetch(self.with_log(|log| log.wanted)).await,
+            };
+            if result.is_err() {
                 sleep(REFUSED_PAUSE).await;
             }
         }
     }
 
-    async fn store_next(&mut self, is_quiet: bool) -> Result<(), StoreRefused> {
+    /// Stores the waiting batches, and confirms them if their sender has asked this node to.
+    async fn store_live(&mut self) -> Result<(), StoreRefused> {
         let live = self.with_log(|log| {
             log.live_bytes = 0;
             std::mem::take(&mut log.live)
         });
         let (batches, _space): (Vec<EventBatch>, Vec<_>) = live.into_iter().unzip();
-        let last = batches.iter().map(EventBatch::last).max().unwrap_or(0);
         self.store_batches(&batches).await?;
-        if is_quiet || self.held() < last {
-            let wanted = if is_quiet {
-                self.with_log(|log| log.wanted)
-            } else {
-                last
-            };
-            // The live batches after the gap are here, so only the events before them are missing.
-            let after_gap = batches
-                .iter()
-                .map(EventBatch::first)
-                .find(|first| *first > self.held());
-            self.fetch(after_gap.map_or(wanted, |first| first - 1))
-                .await?;
+        if let Some(next) = batches.iter().find(|batch| batch.last() > self.held()) {
+            self.fetch(next.last()).await?;
             self.store_batches(&batches).await?;
         }
         let is_asked = |batch: &EventBatch| batch.confirmers.contains(&self.parts.id.0);
@@ -124,99 +104,72 @@ impl LogFollower {
         is_done
     }
 
-    /// Fetches the events up to `wanted`, as far as the stream and the linked nodes have them.
+    /// Fetches the events up to `wanted` from the linked nodes, as far as they have them.
     async fn fetch(&mut self, wanted: Seq) -> Result<(), StoreRefused> {
-        self.fetch_turn = Arc::clone(&self.intake.fetches).acquire_owned().await.ok();
-        let before = self.held();
-        let mut result = self.read_stream(wanted).await;
-        if result.is_ok() {
-            result = self.pull_from_peers(wanted).await;
-        }
-        self.fetch_turn = None;
-        self.parts.node.note_merged(self.held() - before);
-        result
-    }
-
-    async fn read_stream(&mut self, wanted: Seq) -> Result<(), StoreRefused> {
-        let works =
-            self.parts.stream_state.borrow().is_ok() && !self.parts.holdings.is_stream_slow();
-        if !works || self.held() >= wanted {
-            return Ok(());
-        }
-        let reader = self
-            .parts
-            .stream
-            .read_from(&self.origin, self.held() + 1)
-            .await;
-        let Ok(Some(reader)) = reader.inspect_err(log_problem) else {
-            return Ok(());
-        };
-        let result = self.read_until(&reader, wanted).await;
-        self.parts.spawn(reader.close());
-        result
-    }
-
-    async fn read_until(&mut self, reader: &StreamReader, wanted: Seq) -> Result<(), StoreRefused> {
-        while self.held() < wanted
-            && let Ok(batches) = reader.next_batches().await.inspect_err(log_problem)
-            && let Some(last) = batches.last()
-        {
-            self.store_batches(&batches).await?;
-            if last.acknowledged > self.held() {
-                // The stream has acknowledged the next event, and has lost it since.
-                break;
-            }
-        }
-        Ok(())
-    }
-
-    async fn pull_from_peers(&mut self, wanted: Seq) -> Result<(), StoreRefused> {
-        while self.held() < wanted {
-            let after = self.held();
-            let mut peers = self.parts.holdings.peers_with(&self.origin, after + 1);
-            if peers.is_empty() {
-                // The writer announces its events only once a second.
-                peers.extend(self.parts.holdings.writer_of(&self.origin));
-            }
-            if peers.is_empty() {
-                // The peers' version vectors and the stream are searched regularly, so the events are wanted again later.
-                self.with_log(|log| log.wanted = after);
-                break;
-            }
-            let (answer, events) = oneshot::channel();
-            self.with_log(|log| log.pull = Some((after, answer)));
-            let (origin, limit) = (self.origin.clone(), BATCH_EVENTS_MAX as u32);
-            let peer = peers[self.peer_turn % peers.len()];
-            self.parts.outbox.send(
-                peer,
-                &[PeerFrame::Pull {
-                    origin,
-                    after,
-                    limit,
-                }],
-            );
-            if let Ok(Ok(events)) = timeout(PULL_TIMEOUT, events).await {
-                self.store(events).await?;
-            }
-            if self.held() == after {
+        let intake = Arc::clone(&self.intake);
+        let _turn = intake.fetches.acquire().await;
+        let mut request = self.request(self.held(), wanted);
+        while let Some(answer) = request {
+            let events = timeout(PULL_TIMEOUT, answer)
+                .await
+                .ok()
+                .and_then(Result::ok)
+                .unwrap_or_default();
+            let Some(last) = events.last().map(|event| event.seq) else {
                 self.peer_turn += 1;
                 break;
+            };
+            // The peer reads the next events while this node stores these.
+            request = self.request(last, wanted);
+            let stored = self.store(events).await?;
+            self.parts.node.note_merged(stored as u64);
+            if self.held() < last {
+                break;
             }
         }
         Ok(())
     }
 
-    /// Stores the events that follow the stored ones without a gap, once the node has their facts.
-    async fn store_batches(&mut self, batches: &[EventBatch]) -> Result<(), StoreRefused> {
+    /// Asks a peer for the events after `after`, if they are wanted and a peer has them.
+    fn request(&self, after: Seq, wanted: Seq) -> Option<oneshot::Receiver<Vec<Arc<Event>>>> {
+        if after >= wanted {
+            return None;
+        }
+        let mut peers = self.parts.holdings.peers_with(&self.origin, after + 1);
+        if peers.is_empty() {
+            // The writer announces its events only once a second.
+            peers.extend(self.parts.holdings.writer_of(&self.origin));
+        }
+        if peers.is_empty() {
+            // The driver wants the events again when a node announces them.
+            self.with_log(|log| log.wanted = after);
+            return None;
+        }
+        let (answer, events) = oneshot::channel();
+        self.with_log(|log| log.pull = Some((after, answer)));
+        let (origin, limit) = (self.origin.clone(), PULL_EVENTS_MAX as u32);
+        let peer = peers[self.peer_turn % peers.len()];
+        self.parts.outbox.send(
+            peer,
+            &[PeerFrame::Pull {
+                origin,
+                after,
+                limit,
+            }],
+        );
+        Some(events)
+    }
+
+    /// Stores the events that follow the stored ones without a gap, as far as the node has their facts.
+    async fn store_batches(&self, batches: &[EventBatch]) -> Result<(), StoreRefused> {
         let mut last = self.held();
         let mut events = Vec::new();
         for batch in batches {
             if !(batch.first()..=batch.last()).contains(&(last + 1)) {
                 continue;
             }
-            if !self.has_facts(&batch.facts) {
-                self.store(std::mem::take(&mut events)).await?;
-                self.wait_for_facts(&batch.facts).await;
+            if !self.wait_for_facts(&batch.facts).await {
+                break;
             }
             events.extend(
                 batch
@@ -231,60 +184,30 @@ impl LogFollower {
                 self.store(std::mem::take(&mut events)).await?;
             }
         }
-        self.store(events).await
+        self.store(events).await.map(drop)
     }
 
-    async fn store(&self, events: Vec<Arc<Event>>) -> Result<(), StoreRefused> {
-        if !events.is_empty()
-            && let Err(error) = self.parts.node.ingest(events).await
-        {
+    /// Returns how many of the events were new.
+    async fn store(&self, events: Vec<Arc<Event>>) -> Result<usize, StoreRefused> {
+        if events.is_empty() {
+            return Ok(0);
+        }
+        let ingested = self.parts.node.ingest(events).await.map_err(|error| {
             tracing::warn!(%error, "cannot store data from other nodes; trying again");
-            return Err(StoreRefused);
-        }
-        Ok(())
+            StoreRefused
+        })?;
+        Ok(ingested.stored)
     }
 
-    /// Waits until the node has these facts. One of them may remove a user from the private room of the next event.
-    async fn wait_for_facts(&mut self, facts: &VersionVector) {
-        let (began, mut offered_at) = (Instant::now(), None);
-        for polls in 1.. {
-            if self.has_facts(facts) {
-                return;
+    /// Returns whether the node has these facts, after a short wait. One of them may remove a user from the private room
+    /// of the next event.
+    async fn wait_for_facts(&self, facts: &VersionVector) -> bool {
+        let waiting = async {
+            while !self.parts.node.facts_held().includes(facts) {
+                sleep(FACTS_POLL_INTERVAL).await;
             }
-            // A node that has the next event has its facts too, or has given up on them.
-            let holdings = &self.parts.holdings;
-            let is_offered = holdings.has_peer_with_facts(facts)
-                || !holdings
-                    .peers_with(&self.origin, self.held() + 1)
-                    .is_empty();
-            offered_at = is_offered.then(|| offered_at.unwrap_or_else(Instant::now));
-            if offered_at.is_some_and(|at| at.elapsed() > FACTS_WAIT_MAX)
-                || began.elapsed() > MISSING_FACTS_WAIT_MAX
-            {
-                break;
-            }
-            if polls == FACTS_POLLS_QUICK {
-                self.fetch_turn = None;
-                tracing::warn!(origin = %self.origin, "events wait for decisions about people that only their node has");
-            }
-            sleep(if polls < FACTS_POLLS_QUICK {
-                FACTS_POLL_INTERVAL
-            } else {
-                LIVE_WAIT
-            })
-            .await;
-        }
-        tracing::warn!(origin = %self.origin, "events are stored without the decisions about people before them");
-        self.lost_facts.merge(facts);
-    }
-
-    fn has_facts(&self, facts: &VersionVector) -> bool {
-        if facts.is_empty() {
-            return true;
-        }
-        let mut held = self.parts.node.facts_held();
-        held.merge(&self.lost_facts);
-        held.includes(facts)
+        };
+        facts.is_empty() || timeout(FACTS_WAIT_MAX, waiting).await.is_ok()
     }
 
     fn held(&self) -> Seq {
@@ -298,8 +221,4 @@ impl LogFollower {
                 .expect("only the follower removes its log"),
         )
     }
-}
-
-fn log_problem(problem: &StreamProblem) {
-    tracing::debug!("{problem}; asking another node");
 }
