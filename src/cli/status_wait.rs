@@ -21,6 +21,9 @@ const PROGRAM: &str = "chat status";
 /// Pause between two attempts to connect to a node.
 const RETRY_DELAY: Duration = Duration::from_millis(500);
 
+/// How long a node may take from its first answer to its record in the registry of local nodes.
+const REGISTRATION_WAIT_MAX: Duration = Duration::from_secs(2);
+
 /// The node reports the state of all nodes once a second. The program waits until this many reports in a row say that
 /// all nodes are up and have all messages. One report is not enough, because a node that has just started does not know
 /// all other nodes in its first second.
@@ -38,8 +41,8 @@ const PROGRESS_INTERVAL: Duration = Duration::from_secs(10);
 /// # Errors
 /// When the nodes do not grant the OS user administrator rights, or a signal arrives.
 pub(super) async fn wait(args: &Status) -> Result<(), ExitError> {
-    wait_for_node(args).await;
-    let admin = local_nodes::admin_tokens();
+    let node = wait_for_node(args).await;
+    let admin = wait_for_admin_token(&node).await;
     let mut script = ScriptClient::connect_as_unseen_admin(PROGRAM, &args.node, admin).await?;
     let (mut complete, mut recent) = (0, EventCounts::default());
     let (mut told, mut told_at) = (String::new(), Instant::now());
@@ -79,19 +82,32 @@ pub(super) async fn wait(args: &Status) -> Result<(), ExitError> {
     Ok(())
 }
 
-/// Waits until a node answers, because the node on this machine may be restarting.
-async fn wait_for_node(args: &Status) {
+/// Waits until a node answers, because the node on this machine may be restarting. Returns the node's name.
+async fn wait_for_node(args: &Status) -> String {
     let nodes = node_choice::choose_nodes(&args.node).await.all_nodes();
     let mut is_told = false;
     loop {
         for node in &nodes {
-            if let Ok(Ok(_)) = timeout(query::QUERY_TIMEOUT, query::greeting(node)).await {
-                return;
+            if let Ok(Ok(greeting)) = timeout(query::QUERY_TIMEOUT, query::greeting(node)).await {
+                return greeting.node;
             }
         }
         if !is_told {
             print_notice(PROGRAM, "no node answers yet");
             is_told = true;
+        }
+        sleep(RETRY_DELAY).await;
+    }
+}
+
+/// Returns the OS user's admin tokens. A node that is starting answers a moment before it registers, so this waits a
+/// little if the token of `node` is missing.
+async fn wait_for_admin_token(node: &str) -> BTreeMap<String, String> {
+    let started = Instant::now();
+    loop {
+        let tokens = local_nodes::admin_tokens();
+        if tokens.contains_key(node) || started.elapsed() >= REGISTRATION_WAIT_MAX {
+            return tokens;
         }
         sleep(RETRY_DELAY).await;
     }

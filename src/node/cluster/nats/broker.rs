@@ -1,14 +1,14 @@
 //! The connection to NATS. The library reconnects by itself, to any of the servers that the operator has named.
 
 use std::net::IpAddr;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use async_nats::connection::State;
-use async_nats::{Client, ConnectErrorKind, ConnectOptions, Event, ServerAddr, Subscriber};
+use async_nats::{Client, ConnectErrorKind, ConnectOptions, ServerAddr, Subscriber};
 
 use super::cipher::Cipher;
+use super::connection_log::ConnectionLog;
 use super::server::{NatsCredentials, NatsServer};
 use crate::node::lock::lock;
 use crate::node::replicator::EngineError;
@@ -37,6 +37,9 @@ const PUBLISHED_MESSAGES_MAX: usize = 256;
 
 /// The alarm about a message that cannot be decrypted lasts this long.
 const FOREIGN_ALARM_FOR: Duration = Duration::from_secs(60);
+
+/// Maximum characters of a foreign message's subject in the log.
+const SUBJECT_SHOWN_MAX: usize = 100;
 
 /// Clones share the connection.
 #[derive(Clone)]
@@ -74,13 +77,14 @@ impl Broker {
                 "all servers must have the same user and password".into(),
             ));
         }
-        let options = |was_down| connect_options(name, credentials, was_down);
-        let mut connected = options(false).connect(addresses.clone()).await;
-        if connected
-            .as_ref()
-            .is_err_and(|error| is_temporary(error.kind()))
+        let log = Arc::new(ConnectionLog::default());
+        let options = || connect_options(name, credentials, Arc::clone(&log));
+        let mut connected = options().connect(addresses.clone()).await;
+        if let Err(error) = &connected
+            && is_temporary(error.kind())
         {
-            connected = options(true)
+            log.failed_at_start(&shown, &error.to_string());
+            connected = options()
                 .retry_on_initial_connect()
                 .connect(addresses)
                 .await;
@@ -161,9 +165,18 @@ impl Broker {
     pub fn open(&self, message: &async_nats::Message) -> Option<Vec<u8>> {
         let content = self.cipher.open(&message.subject, &message.payload);
         if content.is_none() {
+            // Anybody on NATS can choose the subject, so it is shortened and escaped.
+            let subject: String = message.subject.chars().take(SUBJECT_SHOWN_MAX).collect();
+            if !self.has_foreign_messages() {
+                tracing::warn!(?subject, "a message on NATS cannot be decrypted");
+            }
             *lock(&self.foreign_at) = Some(Instant::now());
         }
         content
+    }
+
+    fn has_foreign_messages(&self) -> bool {
+        lock(&self.foreign_at).is_some_and(|at| at.elapsed() < FOREIGN_ALARM_FOR)
     }
 
     pub fn alarms(&self) -> Vec<String> {
@@ -171,7 +184,7 @@ impl Broker {
         if !self.is_connected() {
             alarms.push(format!("there is no connection to NATS ({})", self.servers));
         }
-        if lock(&self.foreign_at).is_some_and(|at| at.elapsed() < FOREIGN_ALARM_FOR) {
+        if self.has_foreign_messages() {
             alarms.push(
                 "messages on NATS cannot be decrypted: a node with another secret, or somebody who is no node".to_owned(),
             );
@@ -180,18 +193,16 @@ impl Broker {
     }
 }
 
-/// `was_down` says that an earlier attempt has found no server.
 fn connect_options(
     name: &str,
     credentials: Option<&NatsCredentials>,
-    was_down: bool,
+    log: Arc<ConnectionLog>,
 ) -> ConnectOptions {
-    let was_down = AtomicBool::new(was_down);
     let options = ConnectOptions::new()
         .name(format!("chat-node {name}"))
         .no_echo()
         .event_callback(move |event| {
-            log_event(&event, &was_down);
+            log.record(&event);
             std::future::ready(())
         })
         // Servers advertise addresses that may not be reachable from here, and each wrong one delays a reconnect.
@@ -207,18 +218,6 @@ fn connect_options(
         Some(NatsCredentials::Password { user, password }) => {
             options.user_and_password(user, password)
         }
-    }
-}
-
-fn log_event(event: &Event, was_down: &AtomicBool) {
-    match event {
-        Event::Connected if was_down.load(Ordering::Relaxed) => tracing::info!("NATS is back"),
-        Event::Disconnected => {
-            was_down.store(true, Ordering::Relaxed);
-            tracing::warn!("the connection to NATS is lost; connecting again");
-        }
-        Event::ServerError(error) => tracing::warn!(%error, "NATS reports an error"),
-        event => tracing::debug!(%event, "an event of the connection to NATS"),
     }
 }
 

@@ -217,7 +217,7 @@ impl NatsDriver {
             .iter()
             .filter(|(_, peer)| !is_connected || now > peer.pong_at + SILENCE_MAX);
         for id in silent.map(|(id, _)| *id).collect::<Vec<_>>() {
-            self.link_down(id);
+            self.link_down(id, "the node does not answer");
         }
         self.senders
             .retain(|_, sender| now < sender.heard_at + SENDER_KEPT);
@@ -295,7 +295,7 @@ impl NatsDriver {
             self.heartbeat_due = Moment::ZERO;
             // The other nodes may have more of the old log than this one. Their greetings tell.
             for id in self.peers.keys().copied().collect::<Vec<_>>() {
-                self.link_down(id);
+                self.link_down(id, "this node begins a new log");
                 self.ask_for_greeting(id);
             }
         }
@@ -355,7 +355,7 @@ impl NatsDriver {
         };
         let Some(whole) = whole else { return };
         if delivery == Delivery::Broadcast && !whole.is_next {
-            self.link_down(id);
+            self.link_down(id, "NATS has lost a message");
             return self.ask_for_greeting(id);
         }
         match packet::decode_frames(&whole.bytes) {
@@ -468,15 +468,17 @@ impl NatsDriver {
             .iter()
             .find(|(_, other)| other.origin == peer.origin)
         {
-            self.link_down(former);
+            self.link_down(former, "the node has started again");
         }
+        tracing::info!(node = peer.name, "linked through NATS");
         self.peers.insert(id, peer);
     }
 
-    fn link_down(&mut self, id: LinkId) {
+    fn link_down(&mut self, id: LinkId, reason: &str) {
         let Some(peer) = self.peers.remove(&id) else {
             return;
         };
+        tracing::info!(node = peer.name, reason, "link through NATS ended");
         self.parts.holdings.remove_peer(id);
         lock(&self.soft_progress).link_lost(&peer.origin);
         if lock(&self.parts.nodes).link_down(self.now(), id, &peer.origin) {

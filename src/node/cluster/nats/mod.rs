@@ -16,6 +16,7 @@
 mod batch;
 mod broker;
 mod cipher;
+mod connection_log;
 mod driver;
 mod holdings;
 mod intake;
@@ -90,11 +91,6 @@ impl NatsEngine {
         broker
             .check_server()
             .map_err(|reason| EngineError::new(format!("--nats {servers}: {reason}")))?;
-        if !broker.is_connected() {
-            tracing::warn!(
-                "no NATS server answers ({servers}); the node starts alone and keeps trying"
-            );
-        }
         Ok(broker)
     }
 }

@@ -27,7 +27,8 @@ impl FromStr for NatsServer {
     type Err = &'static str;
 
     fn from_str(text: &str) -> Result<NatsServer, &'static str> {
-        const EXPECTED: &str = "expected the URL of a NATS server, such as nats://10.0.0.5:4222";
+        const EXPECTED: &str = "expected the URL of a NATS server, such as nats://10.0.0.5:4222; \
+                                in a password, write / as %2F and # as %23";
         let url = match text.contains("://") {
             true => Url::parse(text),
             false => Url::parse(&format!("nats://{text}")),

@@ -174,7 +174,7 @@ impl NatsDriver {
         if let Some(peer) = self.peers.get(&id) {
             lock(&self.parts.nodes).mark_leaving(&peer.origin);
         }
-        self.link_down(id);
+        self.link_down(id, "the node stops");
     }
 
     pub(super) fn handle_held_events(&self, id: LinkId, held: VersionVector) {
