@@ -133,8 +133,6 @@ pub enum ClientEvent {
     Online {
         session: Box<Session>,
         address: String,
-        /// The fingerprint of the key that the node has presented; `None` on a connection without TLS.
-        key: Option<String>,
     },
     /// The node refused this name, and the client waits for [`Command::Name`]. If the error is `name_taken`,
     /// `error.suggestion` holds a free name. If `error.member` is true, the name belongs to a user with a password, and

@@ -37,6 +37,7 @@ macro_rules! functions {
 
 pub mod node;
 mod node_methods;
+pub mod signatures;
 pub mod tui;
 pub mod tui_monitor;
 
@@ -68,6 +69,10 @@ pub mod client {
 }
 
 pub mod protocol {
+    /// The former place of `Request::encode`.
+    #[doc(hidden)]
+    pub mod encode {}
+
     /// The former name of the module `cluster_secret`.
     pub mod secret {
         pub use crate::protocol::cluster_secret::*;

@@ -22,6 +22,18 @@ pub mod cluster_links {
     types! { Health = PingStats; }
 }
 
+pub mod metrics {
+    use crate::node::metrics::DeliveryLatencies;
+
+    types! { Latencies = DeliveryLatencies; }
+}
+
+pub mod replication_limits {
+    #[doc(hidden)]
+    #[deprecated = "events that arrive early are not kept, but pulled again"]
+    pub const AHEAD_BYTES_MAX: usize = 4 * 1024 * 1024;
+}
+
 mod presence {
     use crate::node::presence::{Notice, Presence, SessionId};
     use crate::protocol::NameKey;
@@ -41,9 +53,10 @@ mod presence {
 }
 
 pub mod rooms {
+    use std::sync::Arc;
     use std::time::Instant;
 
-    use crate::node::rooms::{ChannelKey, Line};
+    use crate::node::rooms::{ChannelKey, Line, Signal, SubscriptionId};
     use crate::protocol::RoomKey;
 
     pub use self::memberships::*;
@@ -53,6 +66,23 @@ pub mod rooms {
     /// The result of `Signal::take`.
     #[doc(hidden)]
     pub type Slots = smallvec::SmallVec<[u32; 4]>;
+
+    /// The result of `Channel::enter`.
+    #[doc(hidden)]
+    #[derive(Debug)]
+    pub struct Member {
+        pub(crate) signal: Arc<Signal>,
+        pub(crate) id: SubscriptionId,
+    }
+
+    impl Member {
+        pub fn mark(&self, _: When) {
+            self.signal.push(self.id);
+            self.signal.task.wake();
+        }
+
+        pub fn begin(&self) {}
+    }
 
     /// The argument of `Signal::tell`.
     #[doc(hidden)]

@@ -68,25 +68,11 @@ pub mod composer {
 }
 
 pub mod event {
-    use crate::private_file::OnDisk;
-    use crate::protocol::{RoomRef, UserName};
-    use crate::tui::attention::Quiet;
-    use crate::tui::event::{Effect, OutboxContent, OutboxEntry};
+    use crate::tui::event::{OutboxContent, OutboxEntry};
 
     types! {
         Unsent = OutboxEntry;
         What = OutboxContent;
-    }
-
-    impl Effect {
-        functions! {
-            Keep(entries: Vec<OutboxEntry>) -> Self = Self::SaveOutbox;
-            KeepDrafts(drafts: OnDisk) -> Self = Self::SaveDrafts;
-            KeepIgnored(users: Vec<UserName>) -> Self = Self::SaveIgnored;
-            KeepMuted(rooms: Vec<RoomRef>) -> Self = Self::SaveMuted;
-            KeepQuiet(quiet: Option<Quiet>) -> Self = Self::SaveQuietHours;
-            KeepRooms(rooms: Vec<RoomRef>) -> Self = Self::SaveRooms;
-        }
     }
 }
 
@@ -99,13 +85,6 @@ pub mod keys {
         Edit = TextEdit;
         Pane = MonitorAction;
         Topic = HelpSection;
-    }
-
-    impl Action {
-        functions! {
-            Choice(action: ListAction) -> Self = Self::List;
-            Deed(action: MessageAction) -> Self = Self::Message;
-        }
     }
 
     impl MessageAction {
@@ -244,16 +223,11 @@ pub mod state {
 
 pub mod switcher {
     use crate::protocol::server::RoomInfo;
-    use crate::tui::keys::Action;
     use crate::tui::state::State;
     use crate::tui::switcher::{EntryTarget, Switcher, apply_rooms, in_sight};
 
     types! { Target = EntryTarget; }
     functions! { take(state: &mut State, rooms: &[RoomInfo]) = apply_rooms; }
-
-    impl EntryTarget {
-        functions! { Act(action: Action) -> Self = Self::Action; }
-    }
 
     impl Switcher {
         #[deprecated = "use `list.move_by`"]

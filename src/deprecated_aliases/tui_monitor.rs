@@ -86,7 +86,6 @@ pub mod events {
 
     impl ClusterEventKind {
         functions! {
-            Over(alarm: String) -> Self = Self::AlarmCleared;
             weight(self: &Self) -> Severity = Self::severity;
             words(self: &Self) -> String = Self::text;
         }

@@ -13,9 +13,12 @@ use prometheus_client::metrics::gauge::Gauge;
 use prometheus_client::registry::Registry;
 
 use super::busy_rooms::BusyRooms;
-use super::latencies::Latencies;
+use super::latencies;
 use super::linked_bridges::LinkedBridges;
 use super::lock::lock;
+use crate::protocol::stats::Quantiles;
+
+pub use crate::deprecated_aliases::node::metrics::*;
 
 pub struct Metrics {
     registry: Registry,
@@ -49,7 +52,7 @@ pub struct Metrics {
     pub gaps: Counter,
     pub peer_port: PeerPortRefusals,
     /// The latency from an event's arrival in the store until its frame is written to a client.
-    pub delivery: Mutex<Latencies>,
+    pub delivery: DeliveryLatencies,
     pub busy_rooms: BusyRooms,
     pub bridges: LinkedBridges,
     rates: Mutex<Rates>,
@@ -124,7 +127,7 @@ impl Metrics {
                 ),
                 ..PeerPortRefusals::default()
             },
-            delivery: Mutex::default(),
+            delivery: DeliveryLatencies::default(),
             busy_rooms: BusyRooms::default(),
             bridges: LinkedBridges::default(),
             rates: Mutex::default(),
@@ -154,15 +157,6 @@ impl Metrics {
         match encode(&mut text, &self.registry) {
             Ok(()) => text,
             Err(error) => format!("# {error}\n"),
-        }
-    }
-
-    /// Records how long a frame took to reach a client.
-    pub fn delivered(&self, latency: Duration) {
-        // Skips this sample if another thread holds the lock. The statistics do not need all
-        // samples.
-        if let Ok(mut delivery) = self.delivery.try_lock() {
-            delivery.record(latency);
         }
     }
 
@@ -210,6 +204,23 @@ struct Rates {
     deliveries: u64,
     messages_per_s: f64,
     deliveries_per_s: f64,
+}
+
+/// How long frames take to reach clients.
+#[derive(Debug, Default)]
+pub struct DeliveryLatencies(Mutex<latencies::Latencies>);
+
+impl DeliveryLatencies {
+    /// Skips the sample if another thread holds the lock, because the statistics do not need all samples.
+    pub fn record(&self, latency: Duration) {
+        if let Ok(mut latencies) = self.0.try_lock() {
+            latencies.record(latency);
+        }
+    }
+
+    pub fn quantiles(&self) -> Quantiles {
+        lock(&self.0).quantiles()
+    }
 }
 
 #[cfg(test)]

@@ -23,7 +23,7 @@ pub mod account_store;
 pub mod admin;
 pub mod bridge;
 pub mod busy_rooms;
-mod client_socket;
+pub(crate) mod client_socket;
 pub mod clock;
 pub mod cluster;
 pub mod config;

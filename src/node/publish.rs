@@ -61,7 +61,7 @@ fn publish_grouped(shared: &Shared, batch: &[Committed], stored: &VersionVector)
             group.encode();
         }
     }
-    shared.hub.publish(stored, |hub| {
+    shared.hub.try_publish(stored, |hub| {
         let is_current = shared.accounts.revision() == revision;
         if is_current {
             for group in &mut groups {
@@ -109,7 +109,7 @@ impl ChannelBatch<'_> {
     fn encode(&mut self) {
         let lines = self.events.iter();
         let lines = lines.filter_map(|(view, c)| {
-            let line = render::line(&c.event, &c.outcome, view)?;
+            let line = render::event_line(&c.event, &c.outcome, view)?;
             let received_at = Some(c.received_at);
             Some(Line {
                 received_at,

@@ -64,7 +64,7 @@ pub struct ReplayPage {
     pub lines: Vec<Line>,
     /// Set only in the last page: the position in the ring buffer at which the subscription
     /// continues.
-    pub resume_at: Option<Cursor>,
+    pub caught_up: Option<Cursor>,
 }
 
 impl LogReplay {
@@ -108,7 +108,7 @@ impl LogReplay {
             return std::future::pending().await;
         };
         let (task, page) = reading.await;
-        if page.resume_at.is_none() {
+        if page.caught_up.is_none() {
             self.state = ReplayState::Idle(task);
         } else {
             self.state = ReplayState::Done;
@@ -153,7 +153,7 @@ impl ReplayTask {
         }
         if self.rooms.is_empty() {
             page.lines.extend(self.user_list_line());
-            page.resume_at = Some(to);
+            page.caught_up = Some(to);
         }
         Ok(page)
     }
@@ -255,7 +255,7 @@ impl ReplayTask {
         let cursor = self.target.clone();
         ReplayPage {
             lines,
-            resume_at: Some(cursor.unwrap_or_else(|| self.shared.hub.now(&self.channel))),
+            caught_up: Some(cursor.unwrap_or_else(|| self.shared.hub.now(&self.channel))),
         }
     }
 }
@@ -263,6 +263,6 @@ impl ReplayTask {
 fn lines(replay: &Replay, view: &RoomView) -> Vec<Line> {
     let shown = replay.items.iter();
     shown
-        .filter_map(|item| render::line(&item.event, &item.outcome, view))
+        .filter_map(|item| render::event_line(&item.event, &item.outcome, view))
         .collect()
 }

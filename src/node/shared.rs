@@ -347,13 +347,13 @@ impl Shared {
         for room in notice.rooms() {
             for (key, view) in self.channels_of(&RoomKey::Room(room.clone())) {
                 let except = notice.except().cloned().map(Except::User);
-                let frame = notice.frame(view.label);
+                let frame = notice.to_frame(view.label);
                 self.hub.say(&key, &frame, except);
             }
         }
         if let Notice::Renamed { uid, .. } = notice {
             // The `Renamed` frame has no room field, so an empty room name is passed.
-            let frame = notice.frame(String::new());
+            let frame = notice.to_frame(String::new());
             self.hub
                 .say(&ChannelKey::Personal(uid.clone()), &frame, None);
             if let Some(shared) = self.weak_self.upgrade() {

@@ -128,7 +128,7 @@ pub fn own_figures(shared: &Shared) -> NodeFigures {
             p50: store.commit_us_p50,
             p99: store.commit_us_p99,
         },
-        delivery_us: lock(&metrics.delivery).quantiles(),
+        delivery_us: metrics.delivery.quantiles(),
         store_queue: u32::try_from(store.queue).unwrap_or(u32::MAX),
         slow_readers: count(metrics.slow_readers.get()),
         memory_bytes,

@@ -111,9 +111,19 @@ pub enum ClientFrame {
         #[serde(skip_serializing_if = "std::ops::Not::not")]
         #[cfg_attr(test, ts(optional, as = "Option<bool>"))]
         brief: bool,
-        /// A description such as `Firefox on Linux`, for the user's list of devices.
+    },
+    /// A `user_join` that has the field `device`.
+    #[serde(rename = "user_join")]
+    UserJoinWithDevice {
+        #[serde(flatten)]
+        claim: Claim,
         #[serde(skip_serializing_if = "Option::is_none")]
-        device: Option<String>,
+        admin: Option<String>,
+        #[serde(skip_serializing_if = "std::ops::Not::not")]
+        #[cfg_attr(test, ts(optional, as = "Option<bool>"))]
+        brief: bool,
+        /// A description such as `Firefox on Linux`, for the user's list of devices.
+        device: String,
     },
     /// Enters `room`, and creates it if necessary. With `since`, the answer contains the events that the client missed.
     Join {
@@ -247,6 +257,28 @@ impl HistoryRange {
 }
 
 impl ClientFrame {
+    /// Returns the `user_join` with these fields.
+    pub fn user_join(
+        claim: Claim,
+        admin: Option<String>,
+        brief: bool,
+        device: Option<String>,
+    ) -> ClientFrame {
+        match device {
+            None => ClientFrame::UserJoin {
+                claim,
+                admin,
+                brief,
+            },
+            Some(device) => ClientFrame::UserJoinWithDevice {
+                claim,
+                admin,
+                brief,
+                device,
+            },
+        }
+    }
+
     /// Returns whether the frame writes an event to the log. Nodes have one rate limit for such writes, and another for
     /// all other requests.
     pub fn is_write(&self) -> bool {

@@ -160,12 +160,12 @@ fn client_frame(flat: &RawFrame<'_>) -> Result<ClientFrame, Refusal> {
     let kind: String = required("type", flat.kind)?;
     Ok(match kind.as_str() {
         "send" | "edit" | "delete" | "react" | "topic" => return write_frame(&kind, flat),
-        "user_join" => ClientFrame::UserJoin {
-            claim: claim(flat)?,
-            admin: optional("admin", flat.admin)?,
-            brief: optional("brief", flat.brief)?.unwrap_or(false),
-            device: optional::<String>("device", flat.device)?.map(|name| device_name(&name)),
-        },
+        "user_join" => ClientFrame::user_join(
+            claim(flat)?,
+            optional("admin", flat.admin)?,
+            optional("brief", flat.brief)?.unwrap_or(false),
+            optional::<String>("device", flat.device)?.map(|name| device_name(&name)),
+        ),
         "join" => ClientFrame::Join {
             room: room(flat)?,
             since: vector(flat.since)?,

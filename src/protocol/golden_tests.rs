@@ -29,7 +29,7 @@ macro_rules! named {
 
 named!(client_frame, CLIENT_FRAMES, ClientFrame:
     UserJoin, Join, Leave, Send, Edit, Delete, React, Topic, History, Typing, Read, Search, Rooms,
-    Who, Away, Ping, Stats, Quit, RemoveRoom, Account,
+    Who, Away, Ping, Stats, Quit, RemoveRoom, Account, UserJoinWithDevice,
 );
 
 named!(claim, CLAIMS, Claim: Name, Token, Ticket);

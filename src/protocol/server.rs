@@ -129,6 +129,10 @@ pub struct Session {
     /// HTTP only: the value for `Authorization: Bearer` in later requests.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub poll: Option<String>,
+    /// Not on the wire: the client library fills in the fingerprint of the key that the node has presented. `None` on a
+    /// connection without TLS.
+    #[serde(skip)]
+    pub node_key: Option<String>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

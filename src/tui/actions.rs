@@ -47,7 +47,7 @@ pub(super) fn perform(state: &mut State, action: Action) -> Vec<Effect> {
         Action::Switcher => return switcher::open(state),
         // Other modules handle these actions, because their keys work only in the monitoring pane, in a list or while a
         // message is selected.
-        Action::Pane(_) | Action::List(_) | Action::Message(_) => {}
+        Action::Pane(_) | Action::Choice(_) | Action::Deed(_) => {}
         Action::Help => state.overlay = Overlay::Help { row: 0 },
         Action::Redraw => return vec![Effect::Redraw],
         Action::Cancel => state.composer_mut().leave(),
@@ -64,7 +64,7 @@ pub(super) fn perform(state: &mut State, action: Action) -> Vec<Effect> {
 fn line_up(state: &mut State) {
     let last_is_stored = !sending::has_pending(state);
     let last_own = sending::last_own(state).ok().filter(|_| last_is_stored);
-    let browses = state.input_history.is_browsing();
+    let browses = state.sent_lines.is_browsing();
     let composer = state.composer_mut();
     if composer.up() {
         return;
@@ -78,13 +78,13 @@ fn line_up(state: &mut State) {
     }
     let waits = !last_is_stored && composer.is_empty() && !browses;
     let shown = composer.text();
-    let Some(at) = state.input_history.previous(&shown) else {
+    let Some(at) = state.sent_lines.previous(&shown) else {
         return;
     };
     if waits {
         state.show_flash("your last message is not sent yet: this will be another one");
     }
-    if let Some(line) = state.input_history.recall(at) {
+    if let Some(line) = state.sent_lines.recall(at) {
         state.composer_mut().recall(&line);
     }
 }
@@ -95,17 +95,17 @@ fn line_down(state: &mut State) {
         return;
     }
     let composer = state.composer();
-    if !state.input_history.is_browsing() || !(composer.is_empty() || composer.is_recalled()) {
+    if !state.sent_lines.is_browsing() || !(composer.is_empty() || composer.is_recalled()) {
         return;
     }
-    match state.input_history.forward() {
+    match state.sent_lines.forward() {
         Some(line) => state.composer_mut().recall(&line),
         None => state.composer_mut().reset(),
     }
 }
 
 fn newest_or_end(state: &mut State) -> Vec<Effect> {
-    let elsewhere = |room: &Room| room.top_item().is_some() || room.jumped_to.is_some();
+    let elsewhere = |room: &Room| room.top_item().is_some() || room.found.is_some();
     if state.room().is_some_and(elsewhere) {
         return navigation::to_newest(state);
     }
@@ -121,11 +121,11 @@ fn interrupt(state: &mut State) -> Vec<Effect> {
         Purpose::Edit(_) => composer.leave(),
         Purpose::New if composer.has_only_stashed_text() => {
             composer.reset();
-            state.input_history.stop_browsing();
+            state.sent_lines.stop_browsing();
         }
         Purpose::New | Purpose::Reply(_) if !composer.is_empty() => {
             composer.set_text("");
-            state.input_history.stop_browsing();
+            state.sent_lines.stop_browsing();
         }
         Purpose::Reply(_) => composer.leave(),
         Purpose::New => return interrupt_twice(state),
@@ -136,12 +136,12 @@ fn interrupt(state: &mut State) -> Vec<Effect> {
 pub(super) fn interrupt_twice(state: &mut State) -> Vec<Effect> {
     let now = state.now;
     let again = state
-        .interrupted_at
+        .interrupted
         .is_some_and(|before| before.is_within(DOUBLE_INTERRUPT_US, now));
     if again {
         return vec![Effect::Quit];
     }
-    state.interrupted_at = Some(now);
+    state.interrupted = Some(now);
     let key = state.keys.first(Action::Interrupt);
     let word = format!("{} again quits", key.unwrap_or_default());
     state.show_flash_for(DOUBLE_INTERRUPT_US, word);

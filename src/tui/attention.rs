@@ -93,15 +93,15 @@ pub fn ring(state: &mut State, at: usize, message: &Message) -> Vec<Effect> {
     let words = message.text.as_deref().unwrap_or_default();
     let notice = Notice {
         title: truncate(&from, TITLE_CELLS_MAX),
-        body: truncate(words, BODY_CELLS_MAX),
+        words: truncate(words, BODY_CELLS_MAX),
     };
     if rang_recently(state) {
         let room = room.name.clone();
         let others = state
-            .deferred_notices
+            .held_back
             .take()
             .map_or(0, |held| held.earlier_count + 1);
-        state.deferred_notices = Some(HeldBack {
+        state.held_back = Some(HeldBack {
             room,
             notice,
             earlier_count: others,
@@ -116,7 +116,7 @@ pub fn catch_up(state: &mut State) -> Vec<Effect> {
     if rang_recently(state) {
         return Vec::new();
     }
-    let Some(held) = state.deferred_notices.take() else {
+    let Some(held) = state.held_back.take() else {
         return Vec::new();
     };
     let at = state.index_of(&held.room);
@@ -131,7 +131,7 @@ pub fn catch_up(state: &mut State) -> Vec<Effect> {
 }
 
 fn notice_effects(state: &mut State, notice: Notice) -> Vec<Effect> {
-    state.rang_at = Some(state.now);
+    state.rung = Some(state.now);
     vec![Effect::Bell, Effect::Notify(notice)]
 }
 
@@ -139,13 +139,13 @@ fn notice_effects(state: &mut State, notice: Notice) -> Vec<Effect> {
 /// reads the room. A user who has pressed no key for `IDLE_US` does not count as reading.
 fn needs_attention(state: &State, at: usize) -> bool {
     let idle = state
-        .key_pressed_at
+        .pressed
         .is_some_and(|pressed| !pressed.is_within(IDLE_US, state.now));
     (!read_marker::is_reading(state, at) || idle) && !is_quiet(state)
 }
 
 fn rang_recently(state: &State) -> bool {
-    let rung = state.rang_at;
+    let rung = state.rung;
     rung.is_some_and(|rung| rung.is_within(RING_INTERVAL_US, state.now))
 }
 

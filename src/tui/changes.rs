@@ -119,7 +119,7 @@ fn remove(state: &mut State, nonce: &Nonce) -> Option<(String, Change)> {
     match outbox::remove(state, nonce)? {
         OutboxEntry {
             room,
-            content: OutboxContent::Change { change },
+            what: OutboxContent::Change { change },
             ..
         } => Some((room, change)),
         OutboxEntry { .. } => None,

@@ -25,18 +25,18 @@ pub fn handle(state: &mut State, event: ClientEvent) -> Vec<Effect> {
     }
     match event {
         ClientEvent::Connecting { node, attempt } => {
-            state.connection = ConnectionState::Connecting {
+            state.link = ConnectionState::Connecting {
                 address: node,
                 attempt,
             };
             Vec::new()
         }
-        ClientEvent::Online { session, key, .. } => connected(state, *session, key),
+        ClientEvent::Online { session, .. } => connected(state, *session),
         ClientEvent::NameRefused { name, error } => name_refused(state, &name, error),
         ClientEvent::Offline { reason, retry_in } => {
             let wait_us = i64::try_from(retry_in.as_micros()).unwrap_or(i64::MAX);
             let retry_at = Ts(state.now.0.saturating_add(wait_us));
-            let reason = match &state.connection {
+            let reason = match &state.link {
                 // If the client has never been connected, the user may have mistyped the address, so the message shows
                 // the address.
                 ConnectionState::Connecting { address, .. } if state.last_node.is_none() => {
@@ -54,7 +54,7 @@ pub fn handle(state: &mut State, event: ClientEvent) -> Vec<Effect> {
         ClientEvent::Frame(frame) => handle_frame(state, *frame),
         ClientEvent::CaughtUp { room } => {
             if let Some(room) = state.find(&room.to_string()) {
-                (room.caught_up, room.has_gap) = (true, false);
+                (room.caught_up, room.holes) = (true, false);
             }
             Vec::new()
         }
@@ -71,7 +71,7 @@ pub fn handle(state: &mut State, event: ClientEvent) -> Vec<Effect> {
         ClientEvent::Failed { nonce, error } => sending::failed(state, &nonce, error),
         ClientEvent::JoinRefused { room, error } => join_refused(state, &room, error),
         ClientEvent::Unanswered { re } => {
-            if let Some(asked) = state.requests.remove(&re) {
+            if let Some(asked) = state.asked.remove(&re) {
                 responses::request_lost(state, asked);
             }
             Vec::new()
@@ -79,7 +79,7 @@ pub fn handle(state: &mut State, event: ClientEvent) -> Vec<Effect> {
     }
 }
 
-fn connected(state: &mut State, session: Session, key: Option<String>) -> Vec<Effect> {
+fn connected(state: &mut State, session: Session) -> Vec<Effect> {
     let first = state.me.is_none();
     let former = former_user::session_opened(state, &session);
     let away = state.me.as_ref().is_some_and(|me| me.away);
@@ -94,10 +94,10 @@ fn connected(state: &mut State, session: Session, key: Option<String>) -> Vec<Ef
         away,
         member: !session.guest,
         admin: session.role == Role::Admin,
-        keywords: match &session.former {
-            None => Arc::clone(&state.highlight_words),
+        words: match &session.former {
+            None => Arc::clone(&state.words),
             Some(former) => {
-                let words = state.highlight_words.iter().chain([former]);
+                let words = state.words.iter().chain([former]);
                 words.cloned().collect()
             }
         },
@@ -125,17 +125,17 @@ fn connected(state: &mut State, session: Session, key: Option<String>) -> Vec<Ef
     if renamed {
         state.flash_news(format!("you are {} now", session.user));
     }
-    state.connection = ConnectionState::Online {
+    state.link = ConnectionState::Online {
         node: session.node,
         round_trip_us: None,
-        key,
     };
+    state.node_key = session.node_key;
     state.rank = session.rank;
     state.ticket = None;
     if matches!(state.overlay, Overlay::Name { .. } | Overlay::Password(_)) {
         state.overlay = Overlay::None;
     }
-    state.pinged_at = None;
+    state.pinged = None;
     // Pending history requests were lost with the old connection. Clear them for direct conversations, so that the
     // client can repeat them. A room's requests are cleared later, when the client has rejoined that room.
     let direct = state.rooms.iter_mut().filter(|room| room.is_direct());
@@ -171,12 +171,12 @@ fn connected(state: &mut State, session: Session, key: Option<String>) -> Vec<Ef
 fn forget_previous_user(state: &mut State) {
     state.is_new_device = true;
     for room in &mut state.rooms {
-        (room.read, room.marker_unconfirmed) = (VersionVector::new(), false);
+        (room.read, room.read_lost) = (VersionVector::new(), false);
     }
 }
 
 fn disconnected(state: &mut State, link: ConnectionState) {
-    state.connection = link;
+    state.link = link;
     monitor::connection_lost(state);
     for room in &mut state.rooms {
         room.typing.clear();
@@ -205,13 +205,13 @@ fn name_refused(state: &mut State, name: &UserName, error: ErrorFrame) -> Vec<Ef
         former_user::stay(state);
     }
     if has_prompt {
-        state.connection = ConnectionState::NeedsName;
+        state.link = ConnectionState::NeedsName;
         return effects;
     }
     let suggested = error.suggestion.as_deref().map(UserName::parse);
     let name = suggested.and_then(Result::ok).unwrap_or(name.clone());
     state.ask_name(name.as_str(), error.message);
-    state.connection = ConnectionState::NeedsName;
+    state.link = ConnectionState::NeedsName;
     effects
 }
 
@@ -231,7 +231,7 @@ fn join_refused(state: &mut State, room: &RoomRef, error: ErrorFrame) -> Vec<Eff
         state.rooms[at].timeline.add_note(now, text, true);
         return Vec::new();
     }
-    let back = state.previous_room.clone();
+    let back = state.shown_before.clone();
     let (_, mut effects) = membership::close(state, at, back.as_deref());
     effects.push(state.save_rooms());
     if let Some(shown) = state.room_mut() {
@@ -283,7 +283,7 @@ fn handle_frame(state: &mut State, frame: ServerFrame) -> Vec<Effect> {
         }
         ServerFrame::Gap(gap) => {
             if let Some(room) = state.find(&gap.room) {
-                (room.caught_up, room.has_gap) = (false, true);
+                (room.caught_up, room.holes) = (false, true);
             }
             Vec::new()
         }
@@ -300,7 +300,7 @@ fn handle_frame(state: &mut State, frame: ServerFrame) -> Vec<Effect> {
                 Some(PendingRequest::Search { serial }) => {
                     search::apply_results(state, serial, results)
                 }
-                Some(PendingRequest::InRoom {
+                Some(PendingRequest::In {
                     room,
                     about: RoomRequest::Whois(name),
                 }) => people::show_whois(state, &room, &name, results.messages.first()),

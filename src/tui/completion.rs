@@ -21,18 +21,18 @@ pub fn complete_next(state: &mut State, back: bool) {
             // always restores the typed word, however many candidates the user has seen.
             state.composer_mut().undo();
             let count = going.words.len();
-            going.selected = (going.selected + if back { count - 1 } else { 1 }) % count;
+            going.at = (going.at + if back { count - 1 } else { 1 }) % count;
             going
         }
         None => match start(state) {
             Some(mut first) => {
-                first.selected = if back { first.words.len() - 1 } else { 0 };
+                first.at = if back { first.words.len() - 1 } else { 0 };
                 first
             }
             None => return,
         },
     };
-    let word = &completion.words[completion.selected].text;
+    let word = &completion.words[completion.at].text;
     let composer = state.composer_mut();
     composer.replace_before(completion.chars, word);
     state.completion = Some(completion);
@@ -61,7 +61,7 @@ fn start(state: &State) -> Option<Completion> {
     let (words, typed) = find_candidates(state, begun, rest.trim_end(), at_start);
     (!words.is_empty()).then(|| Completion {
         words,
-        selected: 0,
+        at: 0,
         chars: typed.chars().count(),
     })
 }

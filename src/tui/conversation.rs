@@ -82,7 +82,7 @@ pub fn apply_identity(
         (Some(_), Some(_)) | (None, _) => {}
     }
     if let Some(name) = other.and_then(|other| other.name.clone()) {
-        state.rooms[at].last_seen_name = Some(name);
+        state.rooms[at].called = Some(name);
     }
     Some(set_label(state, at, label))
 }
@@ -100,7 +100,7 @@ pub fn open(state: &mut State, label: &str, other: Option<&OtherUser>) -> usize 
     let at = state.open(label);
     let room = &mut state.rooms[at];
     room.with = uid_of(label).or_else(|| other.map(|other| other.uid.clone()));
-    room.last_seen_name = other.and_then(|other| other.name.clone());
+    room.called = other.and_then(|other| other.name.clone());
     drafts::restore(state, at);
     if before.is_some() {
         add_different_user_note(state, at);
@@ -123,7 +123,7 @@ pub fn warn_if_name_reused(state: &mut State, name: &str) {
             .is_some_and(|me| !me.is_author_of(message))
     };
     let is_new = !room.timeline.messages_newest_first().any(theirs);
-    if std::mem::take(&mut state.rooms[at].opened_by_name) && is_new {
+    if std::mem::take(&mut state.rooms[at].is_begun) && is_new {
         add_different_user_note(state, at);
     }
 }
@@ -180,7 +180,7 @@ pub fn room_of_update(state: &mut State, update: &MessageUpdate) -> Option<usize
 /// Updates a conversation after its other user has changed their name.
 pub fn user_renamed(state: &mut State, uid: &Uid, to: &str) {
     if let Some(at) = find_by_uid(state, uid) {
-        state.rooms[at].last_seen_name = Some(to.to_owned());
+        state.rooms[at].called = Some(to.to_owned());
         set_label(state, at, &format!("@{to}"));
     }
 }
@@ -194,7 +194,7 @@ pub fn show(state: &mut State, opened: impl FnOnce(&mut State) -> usize) -> Vec<
     );
     let at = opened(state);
     if state.rooms.len() > count {
-        state.rooms[at].opened_from = from;
+        state.rooms[at].way_back = from;
     }
     navigation::show_room(state, at)
 }
@@ -227,20 +227,20 @@ fn set_label(state: &mut State, at: usize, label: &str) -> usize {
         add_former_name_note(state, at);
         // Another user has the old name now, and may have sent messages while this client was offline. The room list
         // shows whether they did, so request it.
-        state.needs_room_list = true;
+        state.lists_rooms = true;
     }
     rename(state, at, label);
     at
 }
 
-/// Saves the outbox if `must_save_outbox` is set, and requests the room list if `needs_room_list` is set. The client
+/// Saves the outbox if `keeps_anew` is set, and requests the room list if `lists_rooms` is set. The client
 /// calls this after each event.
 pub fn follow_up(state: &mut State) -> Vec<Effect> {
     let mut effects = Vec::new();
-    if std::mem::take(&mut state.must_save_outbox) {
+    if std::mem::take(&mut state.keeps_anew) {
         effects.push(state.save_outbox());
     }
-    if state.is_online() && std::mem::take(&mut state.needs_room_list) {
+    if state.is_online() && std::mem::take(&mut state.lists_rooms) {
         effects.push(state.send_request(PendingRequest::Rooms, ClientFrame::Rooms));
     }
     effects
@@ -248,9 +248,9 @@ pub fn follow_up(state: &mut State) -> Vec<Effect> {
 
 fn update_outbox(state: &mut State, at: usize) {
     let room = &state.rooms[at];
-    for own in state.outbox.iter_mut().filter(|own| own.room == room.name) {
+    for own in state.unsent.iter_mut().filter(|own| own.room == room.name) {
         own.with.clone_from(&room.with);
-        state.must_save_outbox = true;
+        state.keeps_anew = true;
     }
 }
 
@@ -271,21 +271,21 @@ fn add_former_name_note(state: &mut State, at: usize) {
         sanitize_text(&name, false)
     );
     room.timeline.add_note(now, text, true);
-    room.last_seen_name.get_or_insert(name);
+    room.called.get_or_insert(name);
 }
 
 fn rename(state: &mut State, at: usize, label: &str) {
     let old = std::mem::replace(&mut state.rooms[at].name, label.to_owned());
-    for asked in state.requests.values_mut() {
+    for asked in state.asked.values_mut() {
         if let Some(room) = asked.room_mut().filter(|room| **room == old) {
             label.clone_into(room);
         }
     }
-    for own in state.outbox.iter_mut().filter(|own| own.room == old) {
+    for own in state.unsent.iter_mut().filter(|own| own.room == old) {
         label.clone_into(&mut own.room);
     }
-    let ways_back = state.rooms.iter_mut().map(|room| &mut room.opened_from);
-    for way in ways_back.chain([&mut state.previous_room]) {
+    let ways_back = state.rooms.iter_mut().map(|room| &mut room.way_back);
+    for way in ways_back.chain([&mut state.shown_before]) {
         if way.as_ref() == Some(&old) {
             *way = Some(label.to_owned());
         }
@@ -301,7 +301,7 @@ fn merge(state: &mut State, from: usize, into: usize) -> usize {
     // Drop the pending history requests of `from`: their pages would not be contiguous with the messages loaded in
     // `into`.
     state
-        .requests
+        .asked
         .retain(|_, asked| asked.room_mut().is_none_or(|room| *room != old));
     rename(state, from, &name);
     let gone = state.rooms.remove(from);
@@ -319,7 +319,7 @@ fn merge(state: &mut State, from: usize, into: usize) -> usize {
     room.unread += gone.unread;
     room.unread_set.extend(gone.unread_set);
     room.counted_to = room.counted_to.max(gone.counted_to);
-    room.received.merge(&gone.received);
+    room.held.merge(&gone.held);
     let said: Vec<Message> = gone.timeline.messages_newest_first().cloned().collect();
     for message in said {
         room.timeline.insert_live(message);
@@ -329,6 +329,6 @@ fn merge(state: &mut State, from: usize, into: usize) -> usize {
     } else if let Some(written) = gone.composer.snapshot() {
         room.composer.restore(written);
     }
-    room.opened_from = room.opened_from.take().or(gone.opened_from);
+    room.way_back = room.way_back.take().or(gone.way_back);
     at
 }

@@ -95,7 +95,7 @@ impl Speaks {
         // Replace semicolons in the title, because they separate the fields of the sequence. If the title begins with a
         // number and a semicolon, as in `4;3`, some terminals would even take the notification for another command.
         let title = notice.title.replace(';', ",");
-        let words = &notice.body;
+        let words = &notice.words;
         let mut told = String::new();
         if self.osc_9 {
             told += &wrap_for(
@@ -119,7 +119,7 @@ impl Speaks {
     /// because either may be disabled: the plain form needs `set-clipboard on`, and the wrapped form needs
     /// `allow-passthrough on`. `is_in_tmux` means that the text is already in a `tmux` buffer; the plain form is then
     /// left out.
-    pub fn clipboard(&self, text: &str, is_in_tmux: bool) -> String {
+    pub fn copy_sequence(&self, text: &str, is_in_tmux: bool) -> String {
         let sequence = format!("\x1b]52;c;{}\x1b\\", BASE64_STANDARD.encode(text));
         let mut told = String::new();
         for (at, between) in self.multiplexers.iter().enumerate() {
@@ -242,7 +242,7 @@ mod tests {
     fn a_notification_uses_the_escape_sequence_that_the_terminal_supports() {
         let notice = Notice {
             title: "4;3".to_owned(),
-            body: "a; b".to_owned(),
+            words: "a; b".to_owned(),
         };
         let told = |set: &[(&str, &str)]| speaks(set, &[]).notification(&notice);
         let (nine, triple) = ("\x1b]9;4,3: a; b\x1b\\", "\x1b]777;notify;4,3;a; b\x1b\\");
@@ -281,14 +281,14 @@ mod tests {
     #[test]
     fn copied_text_is_sent_as_base64_and_also_through_tmux() {
         let plain = "\x1b]52;c;w6Q7Cg==\x1b\\";
-        assert_eq!(speaks(&[], &[]).clipboard("ä;\n", false), plain);
+        assert_eq!(speaks(&[], &[]).copy_sequence("ä;\n", false), plain);
         let through_tmux = "\x1bPtmux;\x1b\x1b]52;c;w6Q7Cg==\x1b\x1b\\\x1b\\";
         let in_tmux = speaks(&[TMUX], &[]);
         assert_eq!(
-            in_tmux.clipboard("ä;\n", false),
+            in_tmux.copy_sequence("ä;\n", false),
             format!("{plain}{through_tmux}")
         );
-        assert_eq!(in_tmux.clipboard("ä;\n", true), through_tmux);
+        assert_eq!(in_tmux.copy_sequence("ä;\n", true), through_tmux);
     }
 
     /// Returns the part of a program's output that GNU screen passes on to its terminal.
@@ -307,17 +307,20 @@ mod tests {
     #[test]
     fn a_long_copied_text_passes_through_screen_and_tmux_in_pieces() {
         let text = "long ".repeat(1000);
-        let plain = speaks(&[], &[]).clipboard(&text, false);
+        let plain = speaks(&[], &[]).copy_sequence(&text, false);
         let in_screen = speaks(&[STY], &[]);
-        assert_eq!(through_screen(&in_screen.clipboard(&text, false)), plain);
-        let through_tmux = speaks(&[TMUX], &[]).clipboard(&text, false);
+        assert_eq!(
+            through_screen(&in_screen.copy_sequence(&text, false)),
+            plain
+        );
+        let through_tmux = speaks(&[TMUX], &[]).copy_sequence(&text, false);
         let screen_in_tmux = speaks(&[TMUX, STY], &[9, 88, 1]);
         assert_eq!(
-            through_screen(&screen_in_tmux.clipboard(&text, false)),
+            through_screen(&screen_in_tmux.copy_sequence(&text, false)),
             through_tmux
         );
         let tmux_in_screen = speaks(&[TMUX, STY], &[9, 77, 1]);
-        let told = tmux_in_screen.clipboard(&text, false);
+        let told = tmux_in_screen.copy_sequence(&text, false);
         let wrapped = told.strip_prefix(&plain).unwrap();
         let wrapped = wrapped.strip_prefix("\x1bPtmux;").unwrap();
         let unwrapped = wrapped

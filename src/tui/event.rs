@@ -42,11 +42,11 @@ pub enum Effect {
     /// Send a command to the task that handles the connection to the node.
     Net(Command),
     /// Overwrite the saved outbox: the user's messages and changes that no node has acknowledged.
-    SaveOutbox(Vec<OutboxEntry>),
+    Keep(Vec<OutboxEntry>),
     /// Save the user's rooms for the next start.
-    SaveRooms(Vec<RoomRef>),
+    KeepRooms(Vec<RoomRef>),
     /// Save the drafts, so that they survive even a crash.
-    SaveDrafts(OnDisk),
+    KeepDrafts(OnDisk),
     /// Ring the terminal's bell.
     Bell,
     /// Show a desktop notification.
@@ -54,13 +54,13 @@ pub enum Effect {
     /// Set the window's title.
     Title(String),
     /// Save the quiet hours for the next start.
-    SaveQuietHours(Option<Quiet>),
+    KeepQuiet(Option<Quiet>),
     /// Save the muted rooms for the next start.
-    SaveMuted(Vec<RoomRef>),
+    KeepMuted(Vec<RoomRef>),
     /// Save the ignored users for the next start.
-    SaveIgnored(Vec<UserName>),
+    KeepIgnored(Vec<UserName>),
     /// Save the user's previous guest account, so that the user can switch back to it.
-    SaveFormerUser(Option<FormerUser>),
+    KeepFormerUser(Option<FormerUser>),
     /// Copy this text to the terminal's clipboard. The text is already sanitized.
     Copy(String),
     /// Redraw the whole screen.
@@ -72,7 +72,8 @@ pub enum Effect {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Notice {
     pub title: String,
-    pub body: String,
+    /// The text below the title.
+    pub words: String,
 }
 
 /// A message or change that the user has submitted and no node has acknowledged, as the outbox file stores it.
@@ -94,7 +95,7 @@ pub struct OutboxEntry {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub failed: Option<String>,
     #[serde(flatten)]
-    pub content: OutboxContent,
+    pub what: OutboxContent,
 }
 
 /// A new message, or a change to an existing message or room.

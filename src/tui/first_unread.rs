@@ -16,10 +16,10 @@ pub fn go(state: &mut State) -> Vec<Effect> {
         (Some(place), Some(sheet)) => sheet.position_at(place, height),
         (None, _) | (_, None) => return go_to_mention(state),
     };
-    let before = state.room().map(|room| room.scroll.clone());
+    let before = state.room().map(|room| room.position.clone());
     navigation::set_scroll(state, position);
     let room = state.room();
-    if room.map(|room| room.scroll.clone()) == before
+    if room.map(|room| room.position.clone()) == before
         && room.is_some_and(|room| unseen_mentions::in_room(state, &room.name).next().is_some())
     {
         // The first unread message is on the screen already, so go on to a mention that the user has not seen.
@@ -29,7 +29,7 @@ pub fn go(state: &mut State) -> Vec<Effect> {
     if let (Some(place), Some(room)) = (place, state.room_mut())
         && may_begin_before(room, me.as_ref(), &place)
     {
-        room.scroll = ScrollPosition::At { top: place, row: 0 };
+        room.position = ScrollPosition::At { top: place, row: 0 };
         state.destination = Some(Destination::FirstUnread);
     }
     Vec::new()
@@ -56,7 +56,7 @@ pub fn locate(room: &mut Room, me: Option<&Me>, count: u32) {
     room.read_before = room.read.clone();
     if room.is_direct() && room.read.is_empty() {
         room.first_unread = None;
-        room.unread_before_window = count;
+        room.unread_back = count;
         count_back(room, me, None);
     } else {
         room.first_unread = first(room, me);
@@ -64,7 +64,7 @@ pub fn locate(room: &mut Room, me: Option<&Me>, count: u32) {
 }
 
 /// Finds the first unread message from the number of unread messages alone: counts back from the newest message, or
-/// from `before` if it is given. That number is in `unread_before_window`, which afterwards holds how many unread
+/// from `before` if it is given. That number is in `unread_back`, which afterwards holds how many unread
 /// messages are not loaded yet.
 fn count_back(room: &mut Room, me: Option<&Me>, before: Option<&ItemPosition>) {
     let posts = room.timeline.iter().rev();
@@ -78,9 +78,9 @@ fn count_back(room: &mut Room, me: Option<&Me>, before: Option<&ItemPosition>) {
     });
     let mut found: Vec<&ItemPosition> = unread
         .map(|(place, _)| place)
-        .take(room.unread_before_window as usize)
+        .take(room.unread_back as usize)
         .collect();
-    room.unread_before_window -= u32::try_from(found.len()).unwrap_or(0);
+    room.unread_back -= u32::try_from(found.len()).unwrap_or(0);
     if let Some(first) = found.pop() {
         room.first_unread = Some(first.clone());
     }
@@ -126,7 +126,7 @@ fn can_be_unread(item: &Item, me: Option<&Me>) -> bool {
 pub fn older_loaded(state: &mut State, at: usize, oldest: Option<ItemPosition>) -> bool {
     let me = state.me.clone();
     let room = &mut state.rooms[at];
-    if room.unread_before_window > 0 {
+    if room.unread_back > 0 {
         count_back(room, me.as_ref(), oldest.as_ref());
     } else if room.first_unread.is_none() || room.first_unread != oldest {
         return false;
@@ -142,6 +142,6 @@ pub fn older_loaded(state: &mut State, at: usize, oldest: Option<ItemPosition>) 
     if !may_begin_before(room, me.as_ref(), &top) {
         state.destination = None;
     }
-    room.scroll = ScrollPosition::At { top, row: 0 };
+    room.position = ScrollPosition::At { top, row: 0 };
     true
 }

@@ -131,14 +131,14 @@ pub fn session_opened(state: &mut State, session: &Session) -> Vec<Effect> {
             return Vec::new();
         }
         state.former.saved = None;
-        return vec![Effect::SaveFormerUser(None)];
+        return vec![Effect::KeepFormerUser(None)];
     }
     let must_repeat = std::mem::take(&mut state.former.must_repeat) && !is_other;
     if let Some(guest) = state.former.leaving.take().filter(|_| is_other) {
         state.former.saved = Some(guest.clone());
         return vec![
             request_conversations(state, &guest),
-            Effect::SaveFormerUser(Some(guest)),
+            Effect::KeepFormerUser(Some(guest)),
         ];
     }
     match state.former.saved.clone().filter(|_| must_repeat) {

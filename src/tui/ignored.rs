@@ -30,7 +30,7 @@ impl IgnoredUsers {
     /// Returns whether the room is a conversation with an ignored user.
     pub fn includes_room(&self, room: &Room) -> bool {
         let name = room.name.strip_prefix('@');
-        name.is_some_and(|name| self.contains(room.last_seen_name.as_deref().unwrap_or(name)))
+        name.is_some_and(|name| self.contains(room.called.as_deref().unwrap_or(name)))
     }
 
     /// Adds the name, or removes it if present. Returns whether the name is ignored afterwards.

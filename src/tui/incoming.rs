@@ -30,18 +30,17 @@ pub(super) fn room_entered(state: &mut State, frame: RoomFrame) -> Vec<Effect> {
     // previously connected node may have failed to replicate the marker.
     let untold = !frame.read.includes(&room.read);
     room.read.merge(&frame.read);
-    room.has_gap = !room.needs_full_load && frame.more;
-    let is_new =
-        room.needs_full_load && frame.created && !frame.private && frame.room != FIRST_ROOM;
-    if std::mem::take(&mut room.needs_full_load) {
-        room.received = frame.since;
+    room.holes = !room.fresh && frame.more;
+    let is_new = room.fresh && frame.created && !frame.private && frame.room != FIRST_ROOM;
+    if std::mem::take(&mut room.fresh) {
+        room.held = frame.since;
         let older = if frame.more {
             HistoryEdge::More
         } else {
             HistoryEdge::End
         };
         room.timeline.reset(older, HistoryEdge::End);
-        room.refresh = Refresh::NotNeeded;
+        room.again = Refresh::NotNeeded;
         room.to_newest();
         add_first(state, at, frame.messages);
         if is_new {
@@ -51,7 +50,7 @@ pub(super) fn room_entered(state: &mut State, frame: RoomFrame) -> Vec<Effect> {
         }
         responses::show_replaced_password(state);
     } else {
-        room.received.take_answer(&frame.since);
+        room.held.take_answer(&frame.since);
         // After a history request has failed, the room sends no further ones on the same connection. This is a new
         // connection, so allow them again.
         clear_page_requests(room);
@@ -222,11 +221,11 @@ pub(super) fn history_page(state: &mut State, page: History) -> Vec<Effect> {
     };
     match (&page.since, asked) {
         (Some(since), _) => {
-            state.rooms[at].received.take_answer(since);
+            state.rooms[at].held.take_answer(since);
             add_missed(state, at, page.messages, &page.updates);
             Vec::new()
         }
-        (None, Some(PendingRequest::InRoom { about, .. })) => {
+        (None, Some(PendingRequest::In { about, .. })) => {
             responses::history_page(state, at, about, page)
         }
         (None, _) => Vec::new(),

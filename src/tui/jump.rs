@@ -81,7 +81,7 @@ pub fn apply_page(
         if !room.timeline.replace_window(page.messages, page.more, mark) {
             return request_page(state, at, id).into_iter().collect();
         }
-        state.rooms[at].unread_before_window = 0;
+        state.rooms[at].unread_back = 0;
         state.drop_page_requests(&name);
     }
     if let Some(place) = state.rooms[at].timeline.position(id).cloned() {
@@ -98,12 +98,12 @@ fn scroll_into_view(state: &mut State, at: usize, id: &MessageId, place: ItemPos
         selection::choose(state, MessageTarget::Post(id.clone()));
     }
     let room = &mut state.rooms[at];
-    room.scroll = ScrollPosition::At { top: place, row: 0 };
+    room.position = ScrollPosition::At { top: place, row: 0 };
     if at == state.active {
         let above = isize::try_from(navigation::message_rows(state) / 3).unwrap_or(0);
         navigation::scroll(state, -above);
     }
-    // `jumped_to` highlights the message. Set the field last, because scrolling to the newest message clears it, and
+    // `found` highlights the message. Set the field last, because scrolling to the newest message clears it, and
     // the code above may scroll that far.
-    state.rooms[at].jumped_to = Some(id.clone());
+    state.rooms[at].found = Some(id.clone());
 }

@@ -71,14 +71,14 @@ impl Keymap {
         let mut map = Keymap::default();
         for (nth, change) in changes.iter().enumerate() {
             let name = BINDINGS[change.binding_index].name;
-            let here = context_of(BINDINGS[change.binding_index].section);
+            let here = context_of(BINDINGS[change.binding_index].topic);
             for before in &changes[..nth] {
                 let other = &BINDINGS[before.binding_index];
                 if before.binding_index == change.binding_index {
                     return Err(format!("\"{name}\" is bound twice"));
                 }
                 let shared = change.keys.iter().find(|key| before.keys.contains(key));
-                if let Some(key) = shared.filter(|_| context_of(other.section) == here) {
+                if let Some(key) = shared.filter(|_| context_of(other.topic) == here) {
                     return Err(format!(
                         "\"{key}\" is bound to both \"{}\" and \"{name}\"",
                         other.name
@@ -86,7 +86,7 @@ impl Keymap {
                 }
             }
             for (binding, keys) in BINDINGS.iter().zip(&mut map.keys) {
-                if context_of(binding.section) == here {
+                if context_of(binding.topic) == here {
                     keys.retain(|key| !change.keys.contains(key));
                 }
             }
@@ -109,7 +109,7 @@ impl Keymap {
     /// Returns the action of a key in a list, such as the results of a search.
     pub fn choice(&self, event: &KeyEvent) -> Option<ListAction> {
         match self.find_action(event, |topic| topic == HelpSection::Choosing) {
-            Some(Action::List(choice)) => Some(choice),
+            Some(Action::Choice(choice)) => Some(choice),
             Some(_) | None => None,
         }
     }
@@ -129,8 +129,7 @@ impl Keymap {
     fn find_action(&self, event: &KeyEvent, here: impl Fn(HelpSection) -> bool) -> Option<Action> {
         let pressed = Key::from_event(event);
         let mut bindings = BINDINGS.iter().zip(&self.keys);
-        let bound =
-            bindings.find(|(binding, keys)| here(binding.section) && keys.contains(&pressed));
+        let bound = bindings.find(|(binding, keys)| here(binding.topic) && keys.contains(&pressed));
         bound.map(|(binding, _)| binding.action)
     }
 
@@ -186,7 +185,7 @@ impl Rebinding {
             return Err(format!("there is no action \"{name}\"; {wanted}"));
         };
         let writes = matches!(
-            context_of(BINDINGS[at].section),
+            context_of(BINDINGS[at].topic),
             KeyContext::Chat | KeyContext::List
         );
         let mut parsed: Vec<Key> = Vec::new();
@@ -433,7 +432,7 @@ mod tests {
             KeyContext::Message,
         ] {
             let mut keys: Vec<Key> = Vec::new();
-            let bindings = BINDINGS.iter().filter(|b| context_of(b.section) == here);
+            let bindings = BINDINGS.iter().filter(|b| context_of(b.topic) == here);
             for key in bindings.flat_map(|binding| binding.keys) {
                 assert!(!keys.contains(key), "{key} is bound twice");
                 keys.push(*key);

@@ -48,9 +48,9 @@ pub enum Action {
     /// An action in the monitor, the pane with the nodes' statistics.
     Pane(MonitorAction),
     /// An action in a list, such as the results of a search.
-    List(ListAction),
+    Choice(ListAction),
     /// An action on the selected message.
-    Message(MessageAction),
+    Deed(MessageAction),
     Redraw,
     /// Closes a dialog, or cancels a reply or an edit.
     Cancel,
@@ -65,7 +65,7 @@ impl Action {
     pub fn is_writing(self) -> bool {
         let mut bindings = BINDINGS.iter();
         let binding = bindings.find(|binding| binding.action == self);
-        binding.is_some_and(|binding| binding.section == HelpSection::Writing)
+        binding.is_some_and(|binding| binding.topic == HelpSection::Writing)
     }
 }
 
@@ -184,7 +184,7 @@ impl HelpSection {
 }
 
 pub struct Binding {
-    pub section: HelpSection,
+    pub topic: HelpSection,
     /// The name of the action in the settings, such as `page-up`.
     pub name: &'static str,
     pub keys: &'static [Key],
@@ -252,28 +252,28 @@ pub const BINDINGS: &[Binding] = {
         bind(Program, "redraw", &[ctrl('l')], Redraw, "redraw the screen"),
         bind(Program, "interrupt", &[ctrl('c')], Interrupt, "clear the line; twice on an empty one: quit"),
         bind(Program, "quit", &[ctrl('q')], Quit, "quit"),
-        bind(Choosing, "choose-up", &[plain(K::Up), ctrl('p')], List(self::ListAction::Up), "previous entry"),
-        bind(Choosing, "choose-down", &[plain(K::Down), ctrl('n')], List(self::ListAction::Down), "next entry"),
-        bind(Choosing, "choose-page-up", &[plain(K::PageUp)], List(self::ListAction::PageUp), ""),
-        bind(Choosing, "choose-page-down", &[plain(K::PageDown)], List(self::ListAction::PageDown), ""),
-        bind(Choosing, "choose-take", &[plain(K::Enter)], List(self::ListAction::Take), "open it, or run it"),
-        bind(Choosing, "choose-leave", &[plain(K::Esc)], List(self::ListAction::Leave), "close the list"),
-        bind(Selecting, "message-up", &[plain(K::Up), plain(K::Char('k')), ctrl_code(K::Up)], Message(self::MessageAction::Up), "message above"),
-        bind(Selecting, "message-down", &[plain(K::Down), plain(K::Char('j')), ctrl_code(K::Down)], Message(self::MessageAction::Down), "message below"),
-        bind(Selecting, "message-page-up", &[plain(K::PageUp)], Message(self::MessageAction::PageUp), ""),
-        bind(Selecting, "message-page-down", &[plain(K::PageDown)], Message(self::MessageAction::PageDown), ""),
-        bind(Selecting, "message-first", &[plain(K::Char('g')), plain(K::Home)], Message(self::MessageAction::First), "oldest message loaded; again: load more"),
-        bind(Selecting, "message-last", &[plain(K::Char('G')), plain(K::End)], Message(self::MessageAction::Last), "newest message"),
-        bind(Selecting, "message-answered", &[plain(K::Char('o'))], Message(self::MessageAction::RepliedTo), "message that it replies to"),
-        bind(Selecting, "message-reply", &[plain(K::Char('r'))], Message(self::MessageAction::Reply), "reply to it"),
-        bind(Selecting, "message-react", &[plain(K::Char('+')), plain(K::Char(':'))], Message(self::MessageAction::React), "react to it, or take that back"),
-        bind(Selecting, "message-copy", &[plain(K::Char('y'))], Message(self::MessageAction::Copy), "copy its text to the clipboard (OSC 52)"),
-        bind(Selecting, "message-copy-links", &[plain(K::Char('l'))], Message(self::MessageAction::CopyLinks), "copy the links in it"),
-        bind(Selecting, "message-edit", &[plain(K::Char('e'))], Message(self::MessageAction::Edit), "edit it, if it is yours"),
-        bind(Selecting, "message-delete", &[plain(K::Char('d')), plain(K::Delete)], Message(self::MessageAction::Delete), "delete it, if you may; press twice"),
-        bind(Selecting, "message-resend", &[plain(K::Char('R'))], Message(self::MessageAction::Resend), "send it again, if it failed"),
-        bind(Selecting, "message-discard", &[plain(K::Char('x'))], Message(self::MessageAction::Discard), "drop it, if it failed"),
-        bind(Selecting, "message-leave", &[plain(K::Esc), plain(K::Enter), plain(K::Char('q'))], Message(self::MessageAction::Leave), "back to writing"),
+        bind(Choosing, "choose-up", &[plain(K::Up), ctrl('p')], Choice(self::ListAction::Up), "previous entry"),
+        bind(Choosing, "choose-down", &[plain(K::Down), ctrl('n')], Choice(self::ListAction::Down), "next entry"),
+        bind(Choosing, "choose-page-up", &[plain(K::PageUp)], Choice(self::ListAction::PageUp), ""),
+        bind(Choosing, "choose-page-down", &[plain(K::PageDown)], Choice(self::ListAction::PageDown), ""),
+        bind(Choosing, "choose-take", &[plain(K::Enter)], Choice(self::ListAction::Take), "open it, or run it"),
+        bind(Choosing, "choose-leave", &[plain(K::Esc)], Choice(self::ListAction::Leave), "close the list"),
+        bind(Selecting, "message-up", &[plain(K::Up), plain(K::Char('k')), ctrl_code(K::Up)], Deed(self::MessageAction::Up), "message above"),
+        bind(Selecting, "message-down", &[plain(K::Down), plain(K::Char('j')), ctrl_code(K::Down)], Deed(self::MessageAction::Down), "message below"),
+        bind(Selecting, "message-page-up", &[plain(K::PageUp)], Deed(self::MessageAction::PageUp), ""),
+        bind(Selecting, "message-page-down", &[plain(K::PageDown)], Deed(self::MessageAction::PageDown), ""),
+        bind(Selecting, "message-first", &[plain(K::Char('g')), plain(K::Home)], Deed(self::MessageAction::First), "oldest message loaded; again: load more"),
+        bind(Selecting, "message-last", &[plain(K::Char('G')), plain(K::End)], Deed(self::MessageAction::Last), "newest message"),
+        bind(Selecting, "message-answered", &[plain(K::Char('o'))], Deed(self::MessageAction::RepliedTo), "message that it replies to"),
+        bind(Selecting, "message-reply", &[plain(K::Char('r'))], Deed(self::MessageAction::Reply), "reply to it"),
+        bind(Selecting, "message-react", &[plain(K::Char('+')), plain(K::Char(':'))], Deed(self::MessageAction::React), "react to it, or take that back"),
+        bind(Selecting, "message-copy", &[plain(K::Char('y'))], Deed(self::MessageAction::Copy), "copy its text to the clipboard (OSC 52)"),
+        bind(Selecting, "message-copy-links", &[plain(K::Char('l'))], Deed(self::MessageAction::CopyLinks), "copy the links in it"),
+        bind(Selecting, "message-edit", &[plain(K::Char('e'))], Deed(self::MessageAction::Edit), "edit it, if it is yours"),
+        bind(Selecting, "message-delete", &[plain(K::Char('d')), plain(K::Delete)], Deed(self::MessageAction::Delete), "delete it, if you may; press twice"),
+        bind(Selecting, "message-resend", &[plain(K::Char('R'))], Deed(self::MessageAction::Resend), "send it again, if it failed"),
+        bind(Selecting, "message-discard", &[plain(K::Char('x'))], Deed(self::MessageAction::Discard), "drop it, if it failed"),
+        bind(Selecting, "message-leave", &[plain(K::Esc), plain(K::Enter), plain(K::Char('q'))], Deed(self::MessageAction::Leave), "back to writing"),
         bind(Monitoring, "pane-next-list", &[plain(K::Tab)], Pane(self::MonitorAction::NextList), "next list: nodes, rooms, links, events"),
         bind(Monitoring, "pane-previous-list", &[plain(K::BackTab)], Pane(self::MonitorAction::PreviousList), "list before"),
         bind(Monitoring, "pane-up", &[plain(K::Up), plain(K::Char('k'))], Pane(self::MonitorAction::Up), "row above"),
@@ -307,7 +307,7 @@ const fn bind(
     help: &'static str,
 ) -> Binding {
     Binding {
-        section: topic,
+        topic,
         name,
         keys,
         action,

@@ -36,7 +36,7 @@ pub struct Regions {
     /// The line with the names of typing users and the number of new messages further down.
     pub notice: Rect,
     /// The line that shows the message being replied to or edited.
-    pub composer_context: Rect,
+    pub aside: Rect,
     pub composer: Rect,
     pub status: Rect,
 }
@@ -68,7 +68,7 @@ pub fn regions(size: (u16, u16), composer_rows: usize, aside: bool, status_rows:
         messages: between(messages),
         people: beside(screen.width - people_width, people_width),
         notice: between(notice),
-        composer_context: between(aside),
+        aside: between(aside),
         composer: between(composer),
         status,
     }
@@ -231,7 +231,7 @@ mod tests {
                     all.messages,
                     all.people,
                     all.notice,
-                    all.composer_context,
+                    all.aside,
                     all.composer,
                     all.status,
                 ] {

@@ -60,7 +60,7 @@ pub fn retry_refused(state: &mut State) -> Vec<Effect> {
 /// Requests to join the room and to get its newest messages.
 pub fn join(room: &mut Room, name: &RoomRef) -> Effect {
     room.membership = Membership::Joining;
-    room.needs_full_load = true;
+    room.fresh = true;
     Effect::Net(Command::Join {
         room: name.clone(),
         limit: Some(JOIN_MESSAGES),
@@ -77,7 +77,7 @@ pub fn check_closable(state: &State, at: usize) -> Result<(), String> {
             "your draft in {title} would be lost: send or clear it first"
         ));
     }
-    let here = state.outbox.iter().filter(|own| own.room == left.name);
+    let here = state.unsent.iter().filter(|own| own.room == left.name);
     let (failed, waiting): (Vec<_>, Vec<_>) = here.partition(|own| own.failed.is_some());
     let messages = waiting.iter().filter(|own| own.is_message()).count();
     let lost = match messages {
@@ -108,8 +108,8 @@ pub fn open_conversation(state: &mut State, name: &UserName) -> Vec<Effect> {
     if let Some(begun) = state.rooms.get_mut(open) {
         // The name may have belonged to another user before. The room list reveals an earlier conversation with such a
         // previous owner, so request the list in order to show a warning.
-        begun.opened_by_name = true;
-        state.needs_room_list = true;
+        begun.is_begun = true;
+        state.lists_rooms = true;
     }
     effects
 }
@@ -120,7 +120,7 @@ pub fn close(state: &mut State, at: usize, back: Option<&str>) -> (Room, Vec<Eff
     let mut effects: Vec<Effect> = read_marker::before_closing(state, at).into_iter().collect();
     let room = state.rooms.remove(at);
     state.drop_room_requests(&room.name);
-    state.outbox.retain(|own| own.room != room.name);
+    state.unsent.retain(|own| own.room != room.name);
     if let (true, Some(newest)) = (room.is_direct(), room.timeline.newest_ts()) {
         state.closed_conversations.insert(room.name.clone(), newest);
     }

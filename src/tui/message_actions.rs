@@ -57,7 +57,7 @@ pub fn perform(state: &mut State, message_action: MessageAction) -> Outcome {
         MessageAction::Delete => {
             deletable_message(state)?;
             if let Some(selection) = &mut state.selection {
-                selection.confirms_delete = true;
+                selection.deleting = true;
             }
         }
         MessageAction::Resend => {
@@ -192,7 +192,7 @@ fn edit(state: &mut State) -> Outcome {
         }
         // The text has moved from the outbox (the unsent messages) into the composer, where it is a draft. Save the
         // drafts first, so that a crash before the outbox is saved does not lose the text.
-        effects.extend([Effect::SaveDrafts(OnDisk::Now), state.save_outbox()]);
+        effects.extend([Effect::KeepDrafts(OnDisk::Now), state.save_outbox()]);
         return Ok(effects);
     }
     let id = own_message(state)?;

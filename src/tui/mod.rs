@@ -44,7 +44,7 @@ mod mouse;
 mod navigation;
 mod outbox;
 mod password_prompt;
-mod picker;
+pub(crate) mod picker;
 mod private_rooms;
 pub mod reaction_picker;
 mod read_marker;

@@ -26,15 +26,15 @@ pub fn show_room(state: &mut State, at: usize) -> Vec<Effect> {
         && let Some(left) = state.room_mut()
     {
         left.first_unread = None;
-        left.unread_before_window = 0;
-        left.jumped_to = None;
+        left.unread_back = 0;
+        left.found = None;
         left.typing_sent = None;
-        state.previous_room = Some(left.name.clone());
+        state.shown_before = Some(left.name.clone());
     }
     state.active = at;
     state.destination = None;
     state.completion = None;
-    state.input_history.stop_browsing();
+    state.sent_lines.stop_browsing();
     let me = state.me.clone();
     if let Some(room) = state.room_mut() {
         room.timeline.reset_skipped();
@@ -57,7 +57,7 @@ pub fn show_adjacent(state: &mut State, by: isize) -> Vec<Effect> {
 
 /// Shows the room that was shown before this one.
 pub fn show_previous(state: &mut State) -> Vec<Effect> {
-    let before = state.previous_room.as_deref();
+    let before = state.shown_before.as_deref();
     match before.and_then(|name| state.index_of(name)) {
         Some(at) => show_room(state, at),
         None => {
@@ -143,11 +143,11 @@ pub fn to_newest(state: &mut State) -> Vec<Effect> {
 fn drop_window(state: &mut State) {
     let Some(room) = state.room_mut() else { return };
     let reaches_it = room.timeline.newer == HistoryEdge::End;
-    if room.scroll != ScrollPosition::Newest || reaches_it || waits_for_join(room) {
+    if room.position != ScrollPosition::Newest || reaches_it || waits_for_join(room) {
         return;
     }
     let name = room.name.clone();
-    room.unread_before_window = 0;
+    room.unread_back = 0;
     room.timeline.reset(HistoryEdge::More, HistoryEdge::End);
     state.drop_page_requests(&name);
 }
@@ -200,7 +200,7 @@ pub fn request_page(state: &mut State, at: usize, older: bool) -> Option<Effect>
 /// Returns whether the client still waits for the response to its join. The node accepts requests for the room only
 /// after the join.
 fn waits_for_join(room: &Room) -> bool {
-    !room.is_direct() && (room.needs_full_load || room.membership != Membership::Joined)
+    !room.is_direct() && (room.fresh || room.membership != Membership::Joined)
 }
 
 /// Returns the number of rows for messages on the screen.
@@ -249,6 +249,6 @@ pub fn set_scroll(state: &mut State, position: ScrollPosition) {
     if position == ScrollPosition::Newest {
         room.to_newest();
     } else {
-        room.scroll = position;
+        room.position = position;
     }
 }

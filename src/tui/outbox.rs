@@ -16,7 +16,7 @@ impl SavedItem for OutboxEntry {
     }
 
     fn is_valid(&self) -> bool {
-        let is_change = match &self.content {
+        let is_change = match &self.what {
             OutboxContent::Message { .. } => true,
             OutboxContent::Change { change } => change.is_valid(),
         };
@@ -28,18 +28,18 @@ impl OutboxEntry {
     /// Returns whether this entry is a new message. The other entries are changes such as edits, which are shown on the
     /// affected message instead of as a separate row.
     pub fn is_message(&self) -> bool {
-        matches!(self.content, OutboxContent::Message { .. })
+        matches!(self.what, OutboxContent::Message { .. })
     }
 
     pub fn text(&self) -> &str {
-        match &self.content {
+        match &self.what {
             OutboxContent::Message { text, .. } => text.as_str(),
             OutboxContent::Change { .. } => "",
         }
     }
 
     pub fn reply_to(&self) -> Option<&MessageId> {
-        match &self.content {
+        match &self.what {
             OutboxContent::Message { reply_to, .. } => reply_to.as_ref(),
             OutboxContent::Change { .. } => None,
         }
@@ -49,7 +49,7 @@ impl OutboxEntry {
         let uid = self.with.clone().map(RoomRef::DirectUid);
         let room = uid.or_else(|| RoomRef::parse(&self.room).ok())?;
         let nonce = Some(self.nonce.clone());
-        let frame = match self.content.clone() {
+        let frame = match self.what.clone() {
             OutboxContent::Message { text, reply_to } => ClientFrame::Send {
                 room,
                 text,
@@ -68,27 +68,27 @@ pub fn messages_in<'a>(
     state: &'a State,
     room: &'a str,
 ) -> impl DoubleEndedIterator<Item = &'a OutboxEntry> {
-    let unsent = state.outbox.iter();
+    let unsent = state.unsent.iter();
     unsent.filter(move |own| own.room == room && own.is_message())
 }
 
 /// Returns the changes that this user has made, in all rooms, and that no node has acknowledged.
 pub fn changes(state: &State) -> impl DoubleEndedIterator<Item = (&OutboxEntry, &Change)> {
-    state.outbox.iter().filter_map(|own| match &own.content {
+    state.unsent.iter().filter_map(|own| match &own.what {
         OutboxContent::Change { change } => Some((own, change)),
         OutboxContent::Message { .. } => None,
     })
 }
 
 pub fn find<'a>(state: &'a State, nonce: &Nonce) -> Option<&'a OutboxEntry> {
-    state.outbox.iter().find(|own| own.nonce == *nonce)
+    state.unsent.iter().find(|own| own.nonce == *nonce)
 }
 
 /// Removes the message or change with this nonce (a unique id) from the outbox, and returns it.
 pub fn remove(state: &mut State, nonce: &Nonce) -> Option<OutboxEntry> {
-    let mut unsent = state.outbox.iter();
+    let mut unsent = state.unsent.iter();
     let at = unsent.position(|own| own.nonce == *nonce)?;
-    Some(state.outbox.remove(at))
+    Some(state.unsent.remove(at))
 }
 
 /// Submits a message or a change in the shown room.
@@ -105,10 +105,10 @@ pub fn submit(state: &mut State, what: OutboxContent) -> Result<Vec<Effect>, Str
         nonce,
         ts: state.now,
         failed: None,
-        content: what,
+        what,
     };
     let write = own.send_effect();
-    state.outbox.push(own);
+    state.unsent.push(own);
     let effects = write.into_iter().chain([state.save_outbox()]).collect();
     Ok(hold_until_first_session(state, effects))
 }
@@ -119,7 +119,7 @@ pub fn resend(state: &mut State, wanted: impl Fn(&OutboxEntry) -> bool) -> Vec<E
     let room = state.room().map(|room| room.name.clone());
     let uid = state.me.as_ref().map(|me| me.uid.clone());
     let mut effects = Vec::new();
-    for own in &mut state.outbox {
+    for own in &mut state.unsent {
         if own.failed.is_some() && Some(&own.room) == room.as_ref() && wanted(own) {
             own.failed = None;
             // Before the first sign-in of this run, `uid` is `None`, so keep the author's id that was saved with the
@@ -141,10 +141,10 @@ pub fn discard(state: &mut State, dropped: impl Fn(&OutboxEntry) -> bool) -> Vec
     let Some(room) = state.room().map(|room| room.name.clone()) else {
         return Vec::new();
     };
-    let before = state.outbox.len();
+    let before = state.unsent.len();
     let stays = |own: &OutboxEntry| own.failed.is_none() || own.room != room || !dropped(own);
-    state.outbox.retain(stays);
-    let count = before - state.outbox.len();
+    state.unsent.retain(stays);
+    let count = before - state.unsent.len();
     if count == 0 {
         state.show_flash("nothing has failed here");
         return Vec::new();
@@ -165,7 +165,7 @@ fn hold_until_first_session(state: &State, mut effects: Vec<Effect>) -> Vec<Effe
 /// Opens the rooms that have unsent messages or changes from an earlier run.
 pub fn open_rooms(state: &mut State) -> Vec<Effect> {
     let mut joins = Vec::new();
-    for mut own in std::mem::take(&mut state.outbox) {
+    for mut own in std::mem::take(&mut state.unsent) {
         let is_open = state.index_of(&own.room).is_some();
         let at = match own.with.take() {
             Some(uid) => {
@@ -181,7 +181,7 @@ pub fn open_rooms(state: &mut State) -> Vec<Effect> {
         {
             joins.push(membership::join(room, &name));
         }
-        state.outbox.push(own);
+        state.unsent.push(own);
     }
     joins
 }
@@ -195,15 +195,15 @@ pub fn send_all(state: &mut State) -> Vec<Effect> {
     let mut effects = open_rooms(state);
     let uid = state.me.as_ref().map(|me| me.uid.clone());
     let is_anothers = |own: &OutboxEntry| own.uid.is_some() && own.uid != uid;
-    let before = state.outbox.len();
+    let before = state.unsent.len();
     state
-        .outbox
+        .unsent
         .retain(|own| own.is_message() || !is_anothers(own));
-    if state.outbox.len() < before {
+    if state.unsent.len() < before {
         state.flash_news("changes that were not sent are dropped: you are another user now");
         effects.push(state.save_outbox());
     }
-    for own in &mut state.outbox {
+    for own in &mut state.unsent {
         if is_anothers(own) {
             own.failed = Some("you are another user now".to_owned());
         } else if own.failed.is_none() {
@@ -263,7 +263,7 @@ mod tests {
             with: None,
             nonce: nonce(n),
             ts: Ts(5),
-            content: what,
+            what,
         };
         let all: Vec<OutboxEntry> = all.into_iter().enumerate().map(unsent).collect();
         let (mut kept, _) = open(&path);
@@ -279,7 +279,7 @@ mod tests {
         std::fs::write(&path, format!("{line}\n")).unwrap();
         let (_, unsent) = open(&path);
         assert!(
-            matches!(&unsent[..], [OutboxEntry { content: OutboxContent::Message { text, .. }, .. }] if text.as_str() == "x"),
+            matches!(&unsent[..], [OutboxEntry { what: OutboxContent::Message { text, .. }, .. }] if text.as_str() == "x"),
             "{unsent:?}"
         );
     }

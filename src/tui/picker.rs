@@ -13,9 +13,10 @@ use crate::protocol::limits::QUERY_CHARS_MAX;
 #[derive(Clone, Debug)]
 pub struct Picker<T> {
     pub input: Composer,
-    pub items: Vec<T>,
-    /// The index of the selected entry in `items`.
-    pub selected: usize,
+    /// The entries of the list.
+    pub found: Vec<T>,
+    /// The index of the selected entry in `found`.
+    pub at: usize,
     /// The index of the first visible entry.
     first_visible: usize,
 }
@@ -40,8 +41,8 @@ impl<T> Default for Picker<T> {
     fn default() -> Picker<T> {
         Picker {
             input: Composer::default(),
-            items: Vec::new(),
-            selected: 0,
+            found: Vec::new(),
+            at: 0,
             first_visible: 0,
         }
     }
@@ -50,30 +51,30 @@ impl<T> Default for Picker<T> {
 impl<T> Picker<T> {
     /// Replaces the entries and selects the first one.
     pub fn set_items(&mut self, found: Vec<T>) {
-        self.items = found;
-        (self.selected, self.first_visible) = (0, 0);
+        self.found = found;
+        (self.at, self.first_visible) = (0, 0);
     }
 
     pub fn chosen(&self) -> Option<&T> {
-        self.items.get(self.selected)
+        self.found.get(self.at)
     }
 
     /// Moves the selection within the list. `in_sight` is the number of visible entries.
     pub fn move_by(&mut self, by: isize, in_sight: usize) {
-        let last = self.items.len().saturating_sub(1);
-        self.choose(self.selected.saturating_add_signed(by).min(last), in_sight);
+        let last = self.found.len().saturating_sub(1);
+        self.choose(self.at.saturating_add_signed(by).min(last), in_sight);
     }
 
     pub fn choose(&mut self, at: usize, in_sight: usize) {
-        self.selected = at;
+        self.at = at;
         self.first_visible = self.visible_start(in_sight);
     }
 
     /// Returns the index of the first visible entry, so that the selected one is visible too. `in_sight` is the number
     /// of entries that fit.
     pub fn visible_start(&self, in_sight: usize) -> usize {
-        let lowest = (self.selected + 1).saturating_sub(in_sight);
-        self.first_visible.clamp(lowest, self.selected.max(lowest))
+        let lowest = (self.at + 1).saturating_sub(in_sight);
+        self.first_visible.clamp(lowest, self.at.max(lowest))
     }
 
     pub fn press(&mut self, keys: &Keymap, key: &KeyEvent, in_sight: usize) -> PickerAction {
@@ -124,10 +125,10 @@ impl<T> Picker<T> {
         let in_sight = (usize::from(parts.list.height) / rows).max(1);
         let row = usize::from(at.y.saturating_sub(parts.list.y));
         let clicked = self.visible_start(in_sight) + row / rows;
-        if !parts.list.contains(at) || clicked >= self.items.len() {
+        if !parts.list.contains(at) || clicked >= self.found.len() {
             return PickerAction::Nothing;
         }
-        self.selected = clicked;
+        self.at = clicked;
         PickerAction::Accept
     }
 }

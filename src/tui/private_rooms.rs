@@ -122,7 +122,7 @@ pub fn expelled(state: &mut State, room: &str, now: Option<&str>) -> Vec<Effect>
                 false => "",
             };
             if has_draft {
-                state.input_history.push(draft);
+                state.sent_lines.push(draft);
             }
             let text = format!("you are not in {title} any more.{kept}{now}");
             let typed = false;

@@ -53,7 +53,7 @@ pub fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
     let pressed = match (state.keys.action(key), number) {
         (Some(Action::Complete), _) => PickerAction::Accept,
         (None, Some(at)) => {
-            over.list.selected = at;
+            over.list.at = at;
             PickerAction::Accept
         }
         _ => over.list.press(&state.keys, key, in_sight),
@@ -116,7 +116,7 @@ pub fn parts(state: &State) -> PickerParts {
     let first = rows.iter().position(|seen| *seen == target);
     let last = rows.iter().rposition(|seen| *seen == target);
     let row = |at: Option<usize>| u16::try_from(at.unwrap_or(0)).unwrap_or(0);
-    reaction_picker(within, over.list.items.len(), (row(first), row(last)))
+    reaction_picker(within, over.list.found.len(), (row(first), row(last)))
 }
 
 impl ReactionPicker {
@@ -129,7 +129,7 @@ impl ReactionPicker {
     /// Returns the index of the entry that this digit key picks. Returns `None` once the user has begun to type a name.
     fn numbered(&self, digit: char) -> Option<usize> {
         let at = digit.to_digit(10)?.checked_sub(1)? as usize;
-        (self.are_numbered() && at < self.list.items.len()).then_some(at)
+        (self.are_numbered() && at < self.list.found.len()).then_some(at)
     }
 
     /// Lists emoji that match the input. Without input, lists the quick reactions and the message's existing reactions.
@@ -198,12 +198,12 @@ fn accept_typed_name(state: &mut State) -> Vec<Effect> {
     };
     match over
         .list
-        .items
+        .found
         .iter()
         .position(|offer| offer.emoji == emoji)
     {
         Some(at) => {
-            over.list.selected = at;
+            over.list.at = at;
             accept(state)
         }
         None => Vec::new(),

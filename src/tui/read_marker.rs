@@ -15,7 +15,7 @@ const MARKER_INTERVAL_US: i64 = 1_000_000;
 /// Returns whether the user sees the newest messages of the room.
 pub fn is_reading(state: &State, at: usize) -> bool {
     let room = state.rooms.get(at);
-    is_looking(state, at) && room.is_some_and(|room| room.scroll == ScrollPosition::Newest)
+    is_looking(state, at) && room.is_some_and(|room| room.position == ScrollPosition::Newest)
 }
 
 /// Returns whether the user sees any messages of the room.
@@ -43,7 +43,7 @@ pub fn mark_read(state: &mut State) -> Vec<Effect> {
     if !is_reading(state, at) {
         return Vec::new();
     }
-    let sent = state.marker_sent_at;
+    let sent = state.read_sent;
     if sent.is_some_and(|sent| sent.is_within(MARKER_INTERVAL_US, state.now)) {
         return Vec::new();
     }
@@ -63,28 +63,28 @@ pub fn mark_before_hiding(state: &mut State) -> Option<Effect> {
 fn move_marker(state: &mut State) -> Option<Effect> {
     let (online, at) = (state.is_online(), state.active);
     let room = state.room_mut()?;
-    if room.has_gap || (room.read.includes(&room.received) && !room.marker_unconfirmed) {
+    if room.holes || (room.read.includes(&room.held) && !room.read_lost) {
         return None;
     }
-    room.read.merge(&room.received);
-    room.marker_unconfirmed = true;
+    room.read.merge(&room.held);
+    room.read_lost = true;
     if !online || !room.caught_up {
         return None;
     }
-    state.marker_sent_at = Some(state.now);
+    state.read_sent = Some(state.now);
     send_marker(state, at)
 }
 
 /// Resends the read markers of direct conversations after a reconnect. If the client has switched nodes (`another` is
 /// true), resends all of them. Otherwise resends only those that the node had not confirmed.
 pub fn resend_markers(state: &mut State, another: bool) -> Vec<Effect> {
-    let untold = |room: &Room| room.marker_unconfirmed || (another && !room.read.is_empty());
+    let untold = |room: &Room| room.read_lost || (another && !room.read.is_empty());
     let rooms = state.rooms.iter().enumerate();
     let untold = rooms.filter(|(_, room)| room.is_direct() && untold(room));
     let untold: Vec<usize> = untold.map(|(at, _)| at).collect();
     let told = untold.into_iter().map(|at| send_marker(state, at));
     let mut told: Vec<Effect> = told.flatten().collect();
-    let closed = std::mem::take(&mut state.pending_markers).into_iter();
+    let closed = std::mem::take(&mut state.read_and_closed).into_iter();
     told.extend(closed.map(|frame| state.send_frame(frame)));
     told
 }
@@ -92,7 +92,7 @@ pub fn resend_markers(state: &mut State, another: bool) -> Vec<Effect> {
 pub fn send_marker(state: &mut State, at: usize) -> Option<Effect> {
     let room = state.rooms.get_mut(at)?;
     let frame = marker_frame(room)?;
-    room.marker_unconfirmed = false;
+    room.read_lost = false;
     let about = RoomRequest::Read.in_room(&room.name);
     Some(state.send_request(about, frame))
 }
@@ -104,21 +104,21 @@ pub fn before_closing(state: &mut State, at: usize) -> Option<Effect> {
         .then(|| mark_before_hiding(state))
         .flatten();
     let room = &state.rooms[at];
-    if !room.is_direct() || !room.marker_unconfirmed {
+    if !room.is_direct() || !room.read_lost {
         return shown;
     }
     if state.is_online() {
         return send_marker(state, at);
     }
     let frame = marker_frame(room)?;
-    state.pending_markers.push(frame);
+    state.read_and_closed.push(frame);
     None
 }
 
 fn marker_frame(room: &Room) -> Option<ClientFrame> {
     // The marker keeps the entries of retired logs, to look old messages up. The node does not need them again.
-    let since = match RetiredEntry::of(&room.received) {
-        Some(_) => room.read.restricted_to(&room.received),
+    let since = match RetiredEntry::of(&room.held) {
+        Some(_) => room.read.restricted_to(&room.held),
         None => room.read.clone(),
     };
     Some(ClientFrame::Read {

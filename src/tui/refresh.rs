@@ -17,7 +17,7 @@ use crate::protocol::{ClientFrame, HistoryRange, Ts};
 /// reactions may differ from those of the current node.
 pub fn mark_stale(state: &mut State) {
     for room in &mut state.rooms {
-        room.refresh = Refresh::Due(None);
+        room.again = Refresh::Due(None);
     }
 }
 
@@ -28,7 +28,7 @@ pub fn request_page(state: &mut State) -> Vec<Effect> {
     let Some(room) = state.room_mut() else {
         return Vec::new();
     };
-    let (Refresh::Due(before), Some(reference)) = (&room.refresh, room.to_room_ref()) else {
+    let (Refresh::Due(before), Some(reference)) = (&room.again, room.to_room_ref()) else {
         return Vec::new();
     };
     let is_in = room.is_direct() || room.membership == Membership::Joined;
@@ -39,10 +39,10 @@ pub fn request_page(state: &mut State) -> Vec<Effect> {
     let before = before.map_or(end, |before| before.min(end));
     let limit = messages_before(room, before).min(HISTORY_MAX);
     if limit == 0 {
-        room.refresh = Refresh::NotNeeded;
+        room.again = Refresh::NotNeeded;
         return Vec::new();
     }
-    room.refresh = Refresh::Requested {
+    room.again = Refresh::Asked {
         before,
         changed: Default::default(),
     };
@@ -58,14 +58,14 @@ pub fn request_page(state: &mut State) -> Vec<Effect> {
 /// Records that a message has changed while a refresh request is in flight, because the response may hold a stale copy
 /// of that message.
 pub fn message_changed(room: &mut Room, update: &MessageUpdate) {
-    if let Refresh::Requested { changed, .. } = &mut room.refresh {
+    if let Refresh::Asked { changed, .. } = &mut room.again {
         changed.insert(update.id.clone());
     }
 }
 
 /// Replaces loaded messages with those in `page`, which the client has requested because they may have changed.
 pub fn apply_page(room: &mut Room, page: History) {
-    let Refresh::Requested { before, changed } = std::mem::take(&mut room.refresh) else {
+    let Refresh::Asked { before, changed } = std::mem::take(&mut room.again) else {
         return;
     };
     let oldest = page.messages.first().map(|message| message.ts);
@@ -78,7 +78,7 @@ pub fn apply_page(room: &mut Room, page: History) {
     }
     // Next, request the messages before this page. Stop if there are none, or if this page made no progress: it is
     // empty, or no older than the previous page.
-    room.refresh = match oldest {
+    room.again = match oldest {
         Some(oldest) if page.more && oldest < before => Refresh::Due(Some(oldest)),
         Some(_) | None => Refresh::NotNeeded,
     };
@@ -86,7 +86,7 @@ pub fn apply_page(room: &mut Room, page: History) {
 
 /// Abandons the refresh, because the node has refused a page request. The messages stay as they are.
 pub fn page_refused(room: &mut Room) {
-    room.refresh = Refresh::NotNeeded;
+    room.again = Refresh::NotNeeded;
 }
 
 fn messages_before(room: &Room, before: Ts) -> usize {

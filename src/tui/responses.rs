@@ -63,7 +63,7 @@ pub fn history_page(
         RoomRequest::Newer => room.timeline.insert_newer(page.messages, page.more),
         RoomRequest::Newest => {
             for message in &page.messages {
-                room.received.advance(&message.origin, message.seq);
+                room.held.advance(&message.origin, message.seq);
             }
             room.timeline.insert_newest(page.messages, page.more);
             if page.with.is_some_and(|with| !with.here) {
@@ -157,8 +157,8 @@ pub fn room_list(
             None => conversation::open(state, &info.room, None),
             Some(at) => at,
         };
-        if state.rooms[at].last_seen_name.is_none() {
-            state.rooms[at].last_seen_name.clone_from(&info.user);
+        if state.rooms[at].called.is_none() {
+            state.rooms[at].called.clone_from(&info.user);
         }
         unread::apply_node_count(state, at, info);
     }
@@ -166,7 +166,7 @@ pub fn room_list(
         switcher::apply_rooms(state, list);
         return effects;
     }
-    if let Some(PendingRequest::InRoom { room, about }) = asked
+    if let Some(PendingRequest::In { room, about }) = asked
         && about == RoomRequest::Rooms
     {
         let lines = list.iter().filter(|info| !is_ignored(state, info));
@@ -194,7 +194,7 @@ pub fn people_list(
     asked: Option<PendingRequest>,
     members: Option<&[MemberInfo]>,
 ) {
-    let Some(PendingRequest::InRoom {
+    let Some(PendingRequest::In {
         room,
         about: RoomRequest::Who,
     }) = asked
@@ -251,7 +251,7 @@ pub fn acknowledged(state: &mut State, asked: Option<PendingRequest>) -> Vec<Eff
             former_user::accepted(state);
             Vec::new()
         }
-        Some(PendingRequest::InRoom {
+        Some(PendingRequest::In {
             room,
             about: RoomRequest::Removing,
         }) => room_removed(state, &room),
@@ -287,7 +287,7 @@ pub fn account_answer(state: &mut State, answer: &AccountAnswer) {
 /// right after sign-in. A note in a room that is not loaded yet would be lost, so the client calls this function again
 /// after it has loaded a room.
 pub fn show_replaced_password(state: &mut State) {
-    let is_loaded = state.room().is_some_and(|room| !room.needs_full_load);
+    let is_loaded = state.room().is_some_and(|room| !room.fresh);
     if let Some(notice) = state.replaced_password.as_mut()
         && is_loaded
         && !std::mem::replace(&mut notice.is_shown, true)
@@ -353,7 +353,7 @@ fn room_removed(state: &mut State, room: &str) -> Vec<Effect> {
 pub fn pong(state: &mut State, asked: Option<PendingRequest>) -> Vec<Effect> {
     let now = state.now;
     if let (Some(PendingRequest::Ping { sent }), ConnectionState::Online { round_trip_us, .. }) =
-        (asked, &mut state.connection)
+        (asked, &mut state.link)
     {
         *round_trip_us = Some((now.0 - sent.0).max(0));
     }
@@ -362,7 +362,7 @@ pub fn pong(state: &mut State, asked: Option<PendingRequest>) -> Vec<Effect> {
 
 pub fn error(state: &mut State, asked: Option<PendingRequest>, error: ErrorFrame) -> Vec<Effect> {
     match asked {
-        Some(PendingRequest::InRoom { room, about }) => {
+        Some(PendingRequest::In { room, about }) => {
             return room_request_failed(state, &room, &about, error);
         }
         Some(PendingRequest::Search { serial }) => search::refused(state, serial, &error),
@@ -410,7 +410,7 @@ fn room_request_failed(
             };
             room.timeline.add_note(now, error.message, true);
         }
-        (RoomRequest::Read, Some(room)) => room.marker_unconfirmed = error.code.is_passing(),
+        (RoomRequest::Read, Some(room)) => room.read_lost = error.code.is_passing(),
         (RoomRequest::Refresh, Some(room)) => refresh::page_refused(room),
         (
             RoomRequest::Older | RoomRequest::Newest | RoomRequest::Read | RoomRequest::Refresh,
@@ -450,12 +450,12 @@ fn room_request_failed(
 /// If the user is waiting for the response, tells the user that it was lost.
 pub fn request_lost(state: &mut State, asked: PendingRequest) {
     match asked {
-        PendingRequest::InRoom { room, about } => match (&about, state.find(&room)) {
+        PendingRequest::In { room, about } => match (&about, state.find(&room)) {
             (RoomRequest::Older | RoomRequest::Newest, Some(room)) => {
                 room.timeline.older = HistoryEdge::More
             }
             (RoomRequest::Newer, Some(room)) => room.timeline.newer = HistoryEdge::More,
-            (RoomRequest::Read, Some(room)) => room.marker_unconfirmed = true,
+            (RoomRequest::Read, Some(room)) => room.read_lost = true,
             (RoomRequest::Around { .. }, _) => {
                 state.flash_news("the connection was lost before the message came");
             }

@@ -20,7 +20,7 @@ pub fn handle_frame(state: &mut State, frame: &AccountAnswer) {
     let text = sanitize_text(&account_lines(state, frame).concat(), false);
     if let (None, Some(room)) = (re, room) {
         limit_changed(state, room, *days, text);
-    } else if let Some(PendingRequest::InRoom {
+    } else if let Some(PendingRequest::In {
         room: typed_in,
         about: RoomRequest::Retention { days: requested },
     }) = state.take_request(re.as_ref())

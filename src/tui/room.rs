@@ -23,9 +23,9 @@ pub struct Room {
     pub with: Option<Uid>,
     /// Whether the user has opened this conversation by typing the other user's name. If the next room list shows that
     /// the name used to belong to somebody else, the client warns the user.
-    pub opened_by_name: bool,
+    pub is_begun: bool,
     /// In a direct conversation, the last known name of the other user.
-    pub last_seen_name: Option<String>,
+    pub called: Option<String>,
     pub topic: String,
     /// The number of days after which the room's messages are deleted. `None` if they are kept for good.
     pub retention: Option<u32>,
@@ -35,12 +35,12 @@ pub struct Room {
     pub membership: Membership,
     /// Whether the messages in the next response to a `join` replace all loaded messages. If false, the response has
     /// only the messages that the client has missed, and the client adds them to the loaded ones.
-    pub needs_full_load: bool,
+    pub fresh: bool,
     /// Whether the client has received everything that it missed, so that only new messages follow.
     pub caught_up: bool,
     /// Whether messages are missing between the loaded history and the newest live messages. Until they are loaded,
     /// showing the room does not mark it as read.
-    pub has_gap: bool,
+    pub holes: bool,
     pub people: People,
     /// The members of a private room, as soon as the client knows them.
     pub members: Option<Vec<MemberInfo>>,
@@ -48,8 +48,10 @@ pub struct Room {
     /// omits their first join notice, which would be redundant.
     pub announced_members: BTreeSet<Uid>,
     pub timeline: Timeline,
-    pub refresh: Refresh,
-    pub scroll: ScrollPosition,
+    /// Whether the loaded messages must be fetched again.
+    pub again: Refresh,
+    /// Where the user has scrolled to.
+    pub position: ScrollPosition,
     /// The number of messages that arrived while the user was scrolled up.
     pub new_below: u32,
     /// The number of unread messages, as far as the client knows.
@@ -70,21 +72,21 @@ pub struct Room {
     /// "new" above it.
     pub first_unread: Option<ItemPosition>,
     /// The number of unread messages that are older than the loaded ones. The client knows only their number.
-    pub unread_before_window: u32,
+    pub unread_back: u32,
     /// A copy of the read marker (how far the user has read) from the moment when the client looked for `first_unread`.
     /// It still tells which messages were unread at that moment, after `read` has advanced.
     pub read_before: VersionVector,
     /// The message to which the user has jumped, for example from a search result. The timeline shows a marker beside
     /// it.
-    pub jumped_to: Option<MessageId>,
+    pub found: Option<MessageId>,
     /// The read marker: how far this user has read the room.
     pub read: VersionVector,
     /// Whether the client still has to send the read marker to a node, because the marker has moved or the last attempt
     /// failed.
-    pub marker_unconfirmed: bool,
+    pub read_lost: bool,
     /// How far this client has received the room's messages and changes. When the user sees the newest message, the
     /// read marker moves to this point.
-    pub received: VersionVector,
+    pub held: VersionVector,
     /// The typing users, each with the time when the notice expires.
     pub typing: BTreeMap<Uid, (String, Ts)>,
     pub composer: Composer,
@@ -92,7 +94,7 @@ pub struct Room {
     pub draft: Option<Draft>,
     /// The room from which the user opened this conversation. The client returns there if the node reports that the
     /// other user does not exist.
-    pub opened_from: Option<String>,
+    pub way_back: Option<String>,
     /// When this client last sent a typing notice. The client uses this time to throttle the notices.
     pub typing_sent: Option<Ts>,
 }
@@ -117,7 +119,7 @@ pub enum Refresh {
     /// messages.
     Due(Option<Ts>),
     /// The client has requested a page of the messages before this time.
-    Requested {
+    Asked {
         before: Ts,
         /// Messages that have changed since the request. The response may hold stale copies of them.
         changed: HashSet<MessageId>,
@@ -150,21 +152,21 @@ impl Room {
         Room {
             name: name.to_owned(),
             with: None,
-            opened_by_name: false,
-            last_seen_name: None,
+            is_begun: false,
+            called: None,
             topic: String::new(),
             retention: None,
             awaits_retention_notice: false,
             membership: Membership::Joining,
-            needs_full_load: !name.starts_with('@'),
+            fresh: !name.starts_with('@'),
             caught_up: name.starts_with('@'),
-            has_gap: false,
+            holes: false,
             people: People::default(),
             members: None,
             announced_members: BTreeSet::new(),
             timeline,
-            refresh: Refresh::NotNeeded,
-            scroll: ScrollPosition::Newest,
+            again: Refresh::NotNeeded,
+            position: ScrollPosition::Newest,
             new_below: 0,
             unread: 0,
             unread_set: UnreadSet::new(),
@@ -173,16 +175,16 @@ impl Room {
             passed_mentions: 0,
             muted: false,
             first_unread: None,
-            unread_before_window: 0,
+            unread_back: 0,
             read_before: VersionVector::new(),
-            jumped_to: None,
+            found: None,
             read: VersionVector::new(),
-            marker_unconfirmed: false,
-            received: VersionVector::new(),
+            read_lost: false,
+            held: VersionVector::new(),
             typing: BTreeMap::new(),
             composer: Composer::default(),
             draft: None,
-            opened_from: None,
+            way_back: None,
             typing_sent: None,
         }
     }
@@ -219,7 +221,7 @@ impl Room {
     /// Returns the name for the screen, with `#` before a room's name and `@` before a person's. The result is one line
     /// without control characters.
     pub fn title(&self) -> String {
-        let title = match &self.last_seen_name {
+        let title = match &self.called {
             _ if !self.is_direct() => room_title(&self.name),
             // Another user has this name now, so the title says that it is a former name.
             Some(called) if self.name.starts_with("@=") => former_title(called),
@@ -243,21 +245,21 @@ impl Room {
     }
 
     pub fn mark_received(&mut self, origin: &Origin, seq: Seq) {
-        self.received.advance(origin, seq);
+        self.held.advance(origin, seq);
     }
 
     /// Returns the item (a message or a note) at the top of the view, or `None` if the view is at the newest message.
     pub fn top_item(&self) -> Option<&ItemPosition> {
-        match &self.scroll {
+        match &self.position {
             ScrollPosition::Newest => None,
             ScrollPosition::At { top, .. } => Some(top),
         }
     }
 
     pub fn to_newest(&mut self) {
-        self.scroll = ScrollPosition::Newest;
+        self.position = ScrollPosition::Newest;
         self.new_below = 0;
-        self.jumped_to = None;
+        self.found = None;
     }
 
     /// Returns the names of the users who are typing.

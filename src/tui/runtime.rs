@@ -138,13 +138,13 @@ impl Runtime {
         state.quiet = config.quiet;
         state.muted.clone_from(&config.muted);
         state.ignored = config.ignored.iter().cloned().collect();
-        state.highlight_words = config.words.clone().into();
+        state.words = config.words.clone().into();
         (state.plain, state.hides_joins) = (config.plain, config.hides_joins);
         state.former = FormerUsers::load(&config.kept.former_user());
         let (unsent, messages, wrong) = SavedItems::open(&config.kept.unsent);
         let (drafts, written, wrong_too) = SavedItems::open(&config.kept.drafts);
         let (mentions, unseen, wrong_again) = SavedItems::open(&config.kept.mentions());
-        (state.outbox, state.drafts, state.mentions) = (messages, written, unseen);
+        (state.unsent, state.drafts, state.mentions) = (messages, written, unseen);
         let words = [wrong, wrong_too, wrong_again].into_iter().flatten();
         let words: Vec<String> = words.collect();
         if !words.is_empty() {
@@ -217,7 +217,7 @@ impl Runtime {
                 _ = ticks.tick() => {
                     self.save_shown_room();
                     if self.outbox_file_is_stale {
-                        self.save_unsent(&self.state.outbox.clone());
+                        self.save_unsent(&self.state.unsent.clone());
                     }
                     if let Some(zone) = self.zone.take_change() {
                         self.handle_event(Event::Zone(zone));
@@ -294,7 +294,7 @@ impl Runtime {
                         self.commands.push_back(command);
                     }
                 }
-                Effect::SaveOutbox(unsent) => {
+                Effect::Keep(unsent) => {
                     // Save a new message or change at once, so that a crash cannot lose it. Removing an acknowledged
                     // entry from the file can wait until the next tick: if the client resends the entry after a crash,
                     // nodes deduplicate it by its nonce.
@@ -304,24 +304,24 @@ impl Runtime {
                         self.save_unsent(&unsent);
                     }
                 }
-                Effect::SaveDrafts(on_disk) => self.save_drafts(on_disk),
-                Effect::SaveRooms(rooms) => {
+                Effect::KeepDrafts(on_disk) => self.save_drafts(on_disk),
+                Effect::KeepRooms(rooms) => {
                     let kept = (self.config.keep_rooms)(&rooms);
                     self.report_save_error("the list of rooms", kept);
                 }
-                Effect::SaveQuietHours(hours) => {
+                Effect::KeepQuiet(hours) => {
                     let kept = (self.config.keep_quiet)(hours);
                     self.report_save_error("the quiet hours", kept);
                 }
-                Effect::SaveMuted(rooms) => {
+                Effect::KeepMuted(rooms) => {
                     let kept = (self.config.keep_muted)(&rooms);
                     self.report_save_error("the muted rooms", kept);
                 }
-                Effect::SaveIgnored(people) => {
+                Effect::KeepIgnored(people) => {
                     let kept = (self.config.keep_ignored)(&people);
                     self.report_save_error("the people who are ignored", kept);
                 }
-                Effect::SaveFormerUser(guest) => {
+                Effect::KeepFormerUser(guest) => {
                     let path = self.config.kept.former_user();
                     let kept = former_user::save(&path, guest.as_ref());
                     self.report_save_error("the user that you were before", kept);
@@ -346,7 +346,7 @@ impl Runtime {
     /// Copies a text to the clipboard and reports the result to the user.
     fn copy(&mut self, text: &str) {
         let is_in_tmux = self.terminal_features.load_into_tmux(text);
-        self.write_sequence(&self.terminal_features.clipboard(text, is_in_tmux));
+        self.write_sequence(&self.terminal_features.copy_sequence(text, is_in_tmux));
         self.handle_event(Event::Copied {
             chars: text.chars().count(),
             arrives: self.terminal_features.has_clipboard(),

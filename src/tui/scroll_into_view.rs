@@ -61,7 +61,7 @@ impl TimelineView<'_> {
             }
         };
         let place = self.room.timeline.position(id)?;
-        let is_above = match &self.room.scroll {
+        let is_above = match &self.room.position {
             ScrollPosition::At { top, row } => place < top || (place == top && *row > 0),
             ScrollPosition::Newest => true,
         };

@@ -100,8 +100,8 @@ pub fn go(state: &mut State, by: isize) -> Vec<Effect> {
     let in_sight = layout::visible_results(state.size);
     let search = &mut state.search;
     search.list.move_by(by, in_sight);
-    let found = &search.list.items;
-    let near_end = search.list.selected + PREFETCH_RESULTS.max(in_sight) >= found.len();
+    let found = &search.list.found;
+    let near_end = search.list.at + PREFETCH_RESULTS.max(in_sight) >= found.len();
     let wants = by > 0 && near_end && search.more && search.phase != Phase::Asked;
     match found.last() {
         Some(last) if wants && found.len() < FOUND_MAX => {
@@ -118,11 +118,11 @@ fn accept(state: &mut State) -> Vec<Effect> {
     let search = &state.search;
     let typed = search.list.input.text();
     let is_new = typed.trim() != search.query;
-    if !is_new && search.phase == Phase::Asked && search.list.items.is_empty() {
+    if !is_new && search.phase == Phase::Asked && search.list.found.is_empty() {
         // The response to this search has not arrived yet, so do not search again.
         return Vec::new();
     }
-    if is_new || search.list.items.is_empty() {
+    if is_new || search.list.found.is_empty() {
         return start_search(state);
     }
     open_selected(state)
@@ -182,17 +182,17 @@ pub fn apply_results(state: &mut State, serial: u32, results: Results) {
     }
     let known: HashSet<_> = search
         .list
-        .items
+        .found
         .iter()
         .map(|found| found.id.clone())
         .collect();
-    let before = search.list.items.len();
+    let before = search.list.found.len();
     let fresh = results.messages.into_iter();
     let fresh = fresh.filter(|message| !known.contains(&message.id) && message.text.is_some());
-    search.list.items.extend(fresh);
+    search.list.found.extend(fresh);
     // If a response adds no result, request no older ones, even if the node says that there are more. Otherwise the
     // client could repeat the same request without end.
-    search.more = results.more && search.list.items.len() > before;
+    search.more = results.more && search.list.found.len() > before;
     search.partial = results.indexed == Some(false);
     search.phase = Phase::Done;
 }

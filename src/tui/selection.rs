@@ -25,7 +25,7 @@ pub(super) use self::targets::{is_selectable, targets_above, targets_below};
 /// flood of messages cheap. It applies only to checks after incoming messages and clock ticks.
 const CHECK_INTERVAL_US: i64 = 200_000;
 
-const LEAVE: Action = Action::Message(MessageAction::Leave);
+const LEAVE: Action = Action::Deed(MessageAction::Leave);
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Selection {
@@ -33,7 +33,7 @@ pub struct Selection {
     /// When the client last checked that the message is visible, so that it does not check again at every clock tick.
     checked_at: Ts,
     /// Whether the user has pressed the delete key once. Pressed again, it deletes the message.
-    pub confirms_delete: bool,
+    pub deleting: bool,
     /// The position at which the view was pinned for the selection, so that new messages do not scroll it. If the
     /// position is unchanged when the selection ends, the view follows new messages again.
     held_position: Option<ScrollPosition>,
@@ -68,7 +68,7 @@ pub fn rows(state: &State) -> Vec<Option<MessageTarget>> {
     };
     let targets = sheet.visible_targets(height);
     // If the messages do not fill the area, they are aligned to the bottom, and the rows above them are blank.
-    let free = match sheet.room.scroll {
+    let free = match sheet.room.position {
         ScrollPosition::Newest => height.saturating_sub(targets.len()),
         ScrollPosition::At { .. } => 0,
     };
@@ -81,7 +81,7 @@ pub fn leave(state: &mut State) -> Vec<Effect> {
     let Some(selection) = state.selection.take() else {
         return Vec::new();
     };
-    let position = state.room().map(|room| &room.scroll);
+    let position = state.room().map(|room| &room.position);
     if selection.held_position.as_ref() == position {
         return navigation::to_newest(state);
     }
@@ -106,7 +106,7 @@ pub fn keep_visible(state: &mut State, frequent: bool) {
         return;
     }
     let room = state.room();
-    let is_held = room.is_some_and(|room| room.scroll != ScrollPosition::Newest);
+    let is_held = room.is_some_and(|room| room.position != ScrollPosition::Newest);
     let just_looked = selection.checked_at.is_within(CHECK_INTERVAL_US, state.now);
     if !just_looked {
         selection.checked_at = state.now;
@@ -117,10 +117,12 @@ pub fn keep_visible(state: &mut State, frequent: bool) {
     }
     navigation::snap_to_newest(state);
     let height = navigation::message_rows(state);
-    if let Some(held) = navigation::timeline_view(state).and_then(|sheet| match sheet.room.scroll {
-        ScrollPosition::Newest => sheet.held_position(height),
-        ScrollPosition::At { .. } => None,
-    }) {
+    if let Some(held) =
+        navigation::timeline_view(state).and_then(|sheet| match sheet.room.position {
+            ScrollPosition::Newest => sheet.held_position(height),
+            ScrollPosition::At { .. } => None,
+        })
+    {
         selection.held_position = Some(held.clone());
         set_position(state, held);
     }
@@ -143,14 +145,14 @@ pub fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
     let Some(selection) = &mut state.selection else {
         return Vec::new();
     };
-    let sure = std::mem::take(&mut selection.confirms_delete);
+    let sure = std::mem::take(&mut selection.deleting);
     match action {
-        Some(Action::Message(MessageAction::Delete)) if sure => {
+        Some(Action::Deed(MessageAction::Delete)) if sure => {
             run_or_flash(state, message_actions::delete)
         }
         // While a deletion waits for confirmation, any other key only cancels it.
         _ if sure => Vec::new(),
-        Some(Action::Message(message_action)) => run_or_flash(state, |state| {
+        Some(Action::Deed(message_action)) => run_or_flash(state, |state| {
             message_actions::perform(state, message_action)
         }),
         Some(Action::Cancel | Action::Select) => leave(state),
@@ -225,13 +227,13 @@ pub(super) fn choose(state: &mut State, target: MessageTarget) {
     state.selection = Some(Selection {
         target,
         checked_at: Ts(0),
-        confirms_delete: false,
+        deleting: false,
         held_position: held,
     });
 }
 
 fn set_position(state: &mut State, position: ScrollPosition) {
     if let Some(room) = state.room_mut() {
-        room.scroll = position;
+        room.position = position;
     }
 }

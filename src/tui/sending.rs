@@ -62,9 +62,9 @@ pub fn submit(state: &mut State) -> Vec<Effect> {
         Ok(mut effects) => {
             let here = room.and_then(|name| state.find(&name));
             let draft = here.and_then(|room| room.draft.take());
-            effects.extend(draft.map(|_| Effect::SaveDrafts(OnDisk::Later)));
+            effects.extend(draft.map(|_| Effect::KeepDrafts(OnDisk::Later)));
             if !commands::may_contain_password(&text) {
-                state.input_history.push(text);
+                state.sent_lines.push(text);
             }
             effects
         }
@@ -74,7 +74,7 @@ pub fn submit(state: &mut State) -> Vec<Effect> {
         }
         Err(why) => {
             *state.composer_mut() = previous;
-            state.refused_command = text.starts_with('/').then_some(text);
+            state.refused = text.starts_with('/').then_some(text);
             state.flash_error(why);
             Vec::new()
         }
@@ -105,7 +105,7 @@ pub fn send(state: &mut State, text: &str, reply_to: Option<MessageId>) -> Outco
     let Some(room) = state.room_mut() else {
         return Err("there is no room to say this in: /join ROOM enters one".to_owned());
     };
-    (room.first_unread, room.unread_before_window) = (None, 0);
+    (room.first_unread, room.unread_back) = (None, 0);
     room.typing_sent = None;
     let mut effects = navigation::to_newest(state);
     let mut reply_to = reply_to;
@@ -261,7 +261,7 @@ pub fn sent(state: &mut State, sent: Sent) -> Vec<Effect> {
 /// Handles the node's permanent rejection of an outbox entry. A new message stays in the outbox, marked as failed. An
 /// edit, deletion, reaction or topic change is dropped.
 pub fn failed(state: &mut State, nonce: &Nonce, error: ErrorFrame) -> Vec<Effect> {
-    let mut unsent = state.outbox.iter_mut();
+    let mut unsent = state.unsent.iter_mut();
     let Some(own) = unsent.find(|own| own.nonce == *nonce && own.is_message()) else {
         return changes::refused(state, nonce, &error);
     };

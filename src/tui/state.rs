@@ -74,7 +74,8 @@ pub struct State {
     /// Whether the machine or the program was suspended, and the user has done nothing since. The user may be away, so
     /// messages that arrive then count as unread even in the shown room.
     pub has_slept: bool,
-    pub connection: ConnectionState,
+    /// The connection to a node.
+    pub link: ConnectionState,
     /// The name of the node that the client was last connected to. If the next connection leads to another node, the
     /// client tells the user.
     pub last_node: Option<String>,
@@ -85,10 +86,10 @@ pub struct State {
     /// The index of the shown room.
     pub active: usize,
     /// The room that was shown before the current one. `Action::LastRoom` switches back to it.
-    pub previous_room: Option<String>,
+    pub shown_before: Option<String>,
     /// The composer (the text field) that the client shows while no room is open. In it, the user can only run
     /// commands.
-    pub roomless_composer: Composer,
+    pub roomless: Composer,
     /// The selected message of the shown room. While a message is selected, keys act on this message instead of writing
     /// text.
     pub selection: Option<Selection>,
@@ -108,21 +109,23 @@ pub struct State {
     /// Whether the timeline hides who joins and leaves.
     pub hides_joins: bool,
     /// A message that contains one of these words counts as a mention of the user.
-    pub highlight_words: Arc<[String]>,
+    pub words: Arc<[String]>,
     /// When the bell last rang, so that many messages at once ring it only once.
-    pub rang_at: Option<Ts>,
-    pub deferred_notices: Option<HeldBack>,
-    pub key_pressed_at: Option<Ts>,
+    pub rung: Option<Ts>,
+    /// The notification that waits because the bell rang only a moment ago.
+    pub held_back: Option<HeldBack>,
+    /// When the user last pressed a key.
+    pub pressed: Option<Ts>,
     /// The time of the first key press since the drafts were last saved. Two seconds later, the client saves the drafts
     /// again.
-    pub draft_changed_at: Option<Ts>,
+    pub touched: Option<Ts>,
     /// The window's title.
     pub title: String,
     /// The short message to the user on the bottom line of the screen.
     pub flash: Option<Flash>,
     /// The command line that has just failed and is still in the composer. If the next key is a slash, the client
     /// clears the line to start a new command. Any other key resets this field.
-    pub refused_command: Option<String>,
+    pub refused: Option<String>,
     /// The target of a command that waits for confirmation by a second Enter: the private room to leave for good, or
     /// the person whose messages to delete.
     pub to_confirm: Option<String>,
@@ -135,6 +138,8 @@ pub struct State {
     pub reused_names: Vec<String>,
     /// Whether the connection to the node is safe from eavesdroppers. Only then does the client send passwords.
     pub is_secure: bool,
+    /// The fingerprint of the key that the node has presented; `None` on a connection without TLS.
+    pub node_key: Option<String>,
     /// The password that the user has just chosen. Some users type it a second time into the composer, and the client
     /// must not send it as a message.
     pub chosen_password: Option<Password>,
@@ -157,28 +162,29 @@ pub struct State {
     /// the client uses this name with the code.
     pub refused_name: Option<UserName>,
     /// When the user last pressed Ctrl+C in an empty composer. A second Ctrl+C soon after that quits.
-    pub interrupted_at: Option<Ts>,
-    pub input_history: InputHistory,
+    pub interrupted: Option<Ts>,
+    pub sent_lines: InputHistory,
     /// The parsed markup of message texts, so that the client does not parse a text for each draw.
-    pub markup_cache: MarkupCache,
+    pub memo: MarkupCache,
     /// The candidates that Tab cycles through.
     pub completion: Option<Completion>,
     /// The names of the rooms in the node's latest room list, which Tab completes.
     pub known_rooms: Vec<String>,
     /// Requests that the node has not answered yet, by their id.
-    pub requests: HashMap<i64, PendingRequest>,
+    pub asked: HashMap<i64, PendingRequest>,
     /// This user's messages and changes that no node has acknowledged, oldest first.
-    pub outbox: Vec<OutboxEntry>,
+    pub unsent: Vec<OutboxEntry>,
     /// Saved drafts of rooms that the client has not opened yet. When it opens a room, the draft moves into the room's
     /// composer.
     pub drafts: Vec<Draft>,
     /// Whether to request the list of rooms as soon as there is a connection, for example because an unread count may
     /// be wrong.
-    pub needs_room_list: bool,
+    pub lists_rooms: bool,
     /// Whether to save the outbox (the unacknowledged messages and changes) again, because the client has learned a
     /// recipient's user id or new name.
-    pub must_save_outbox: bool,
-    pub pinged_at: Option<Ts>,
+    pub keeps_anew: bool,
+    /// When the client last sent a ping.
+    pub pinged: Option<Ts>,
     /// Mentions of this user that the user has not seen yet, the oldest first.
     pub mentions: Vec<Mention>,
     /// For each direct conversation that the user has closed, the time of its newest message. The user's own messages
@@ -187,9 +193,9 @@ pub struct State {
     pub closed_conversations: HashMap<String, Ts>,
     /// Read markers (how far the user has read) of conversations that the user has closed while offline. The client
     /// sends them when it is connected again.
-    pub pending_markers: Vec<ClientFrame>,
+    pub read_and_closed: Vec<ClientFrame>,
     /// When the client last sent a read marker. The client uses this time to avoid sending one for every new message.
-    pub marker_sent_at: Option<Ts>,
+    pub read_sent: Option<Ts>,
     pub nonces: Nonces,
     next_request_id: i64,
 }
@@ -217,8 +223,6 @@ pub enum ConnectionState {
         node: String,
         /// The round trip time in microseconds.
         round_trip_us: Option<i64>,
-        /// The fingerprint of the node's key; `None` if the connection is not encrypted.
-        key: Option<String>,
     },
     Offline {
         reason: String,
@@ -273,7 +277,8 @@ pub struct NewLink {
 #[derive(Clone, Debug)]
 pub struct Completion {
     pub words: Vec<Candidate>,
-    pub selected: usize,
+    /// The index of the selected candidate.
+    pub at: usize,
     /// The length of the typed word in Unicode scalar values.
     pub chars: usize,
 }
@@ -301,13 +306,13 @@ impl State {
             focused: true,
             focused_at: None,
             has_slept: false,
-            connection: ConnectionState::NeedsName,
+            link: ConnectionState::NeedsName,
             last_node: None,
             me: None,
             rooms: Vec::new(),
             active: 0,
-            previous_room: None,
-            roomless_composer: Composer::default(),
+            shown_before: None,
+            roomless: Composer::default(),
             selection: None,
             overlay: Overlay::None,
             monitor: Monitor::default(),
@@ -318,18 +323,19 @@ impl State {
             ignored: IgnoredUsers::default(),
             plain: false,
             hides_joins: false,
-            highlight_words: Arc::default(),
-            rang_at: None,
-            deferred_notices: None,
-            key_pressed_at: Some(now),
-            draft_changed_at: None,
+            words: Arc::default(),
+            rung: None,
+            held_back: None,
+            pressed: Some(now),
+            touched: None,
             title: String::new(),
             flash: None,
-            refused_command: None,
+            refused: None,
             to_confirm: None,
             people_to_add: Vec::new(),
             rank: Rank::Guest,
             is_secure: false,
+            node_key: None,
             chosen_password: None,
             is_new_device: false,
             opens_own_rooms: false,
@@ -339,21 +345,21 @@ impl State {
             looked_up: None,
             former: FormerUsers::default(),
             refused_name: None,
-            interrupted_at: None,
-            input_history: InputHistory::default(),
-            markup_cache: MarkupCache::default(),
+            interrupted: None,
+            sent_lines: InputHistory::default(),
+            memo: MarkupCache::default(),
             completion: None,
             known_rooms: Vec::new(),
-            requests: HashMap::new(),
-            outbox: Vec::new(),
+            asked: HashMap::new(),
+            unsent: Vec::new(),
             drafts: Vec::new(),
-            needs_room_list: false,
-            must_save_outbox: false,
-            pinged_at: None,
+            lists_rooms: false,
+            keeps_anew: false,
+            pinged: None,
             mentions: Vec::new(),
             closed_conversations: HashMap::new(),
-            pending_markers: Vec::new(),
-            marker_sent_at: None,
+            read_and_closed: Vec::new(),
+            read_sent: None,
             nonces: Nonces::new(seed),
             next_request_id: 1,
         }
@@ -369,14 +375,13 @@ impl State {
 
     /// Returns the composer of the shown room, or the one for commands if no room is open.
     pub fn composer(&self) -> &Composer {
-        self.room()
-            .map_or(&self.roomless_composer, |room| &room.composer)
+        self.room().map_or(&self.roomless, |room| &room.composer)
     }
 
     pub fn composer_mut(&mut self) -> &mut Composer {
         match self.rooms.get_mut(self.active) {
             Some(room) => &mut room.composer,
-            None => &mut self.roomless_composer,
+            None => &mut self.roomless,
         }
     }
 
@@ -419,7 +424,7 @@ impl State {
     }
 
     pub fn is_online(&self) -> bool {
-        matches!(self.connection, ConnectionState::Online { .. })
+        matches!(self.link, ConnectionState::Online { .. })
     }
 
     pub fn is_me(&self, uid: &Uid) -> bool {
@@ -457,13 +462,13 @@ impl State {
     }
 
     pub fn save_outbox(&self) -> Effect {
-        Effect::SaveOutbox(self.outbox.clone())
+        Effect::Keep(self.unsent.clone())
     }
 
     /// Returns the effect that saves the joined rooms. Conversations are not saved, because the node lists them.
     pub fn save_rooms(&self) -> Effect {
         let rooms = self.rooms.iter().filter(|room| !room.is_direct());
-        Effect::SaveRooms(rooms.filter_map(Room::to_room_ref).collect())
+        Effect::KeepRooms(rooms.filter_map(Room::to_room_ref).collect())
     }
 
     /// Returns whether the user may try to delete others' messages in the shown room. Nodes allow this to

@@ -34,8 +34,8 @@ pub struct Switcher {
 impl Switcher {
     /// Moves the selection. A single step past an end of the list wraps around.
     fn move_by(&mut self, by: isize, size: (u16, u16)) {
-        let last = self.list.items.len().saturating_sub(1);
-        match (by, self.list.selected) {
+        let last = self.list.found.len().saturating_sub(1);
+        match (by, self.list.at) {
             (-1, 0) => self.list.choose(last, in_sight(size)),
             (1, at) if at == last => self.list.choose(0, in_sight(size)),
             _ => self.list.move_by(by, in_sight(size)),
@@ -76,13 +76,10 @@ pub fn open_with(state: &mut State, typed: &str) -> Vec<Effect> {
 pub fn apply_rooms(state: &mut State, rooms: &[RoomInfo]) {
     update_switcher(state, |switcher, state| {
         switcher.server_rooms = rooms.to_vec();
-        let chosen = switcher
-            .list
-            .chosen()
-            .filter(|_| switcher.list.selected > 0);
+        let chosen = switcher.list.chosen().filter(|_| switcher.list.at > 0);
         let chosen = chosen.map(|entry| entry.target.clone());
         switcher.find(state);
-        let mut found = switcher.list.items.iter();
+        let mut found = switcher.list.found.iter();
         let at = found.position(|entry| Some(&entry.target) == chosen.as_ref());
         switcher.list.choose(at.unwrap_or(0), in_sight(state.size));
     });
@@ -171,7 +168,7 @@ fn accept(state: &mut State) -> Vec<Effect> {
 fn open_target(state: &mut State, target: &EntryTarget, line: &str) -> Outcome {
     let in_pane = matches!(
         target,
-        EntryTarget::Action(Action::Monitor | Action::Help | Action::Redraw | Action::Quit)
+        EntryTarget::Act(Action::Monitor | Action::Help | Action::Redraw | Action::Quit)
     );
     if state.monitor.open && !in_pane {
         monitor::toggle(state);
@@ -185,16 +182,16 @@ fn open_target(state: &mut State, target: &EntryTarget, line: &str) -> Outcome {
             let name = UserName::parse(name).map_err(|refusal| refusal.message)?;
             Ok(membership::open_conversation(state, &name))
         }
-        EntryTarget::FormerConversation { room, name } => Ok(conversation::show(state, |state| {
+        EntryTarget::Former { room, name } => Ok(conversation::show(state, |state| {
             let at = conversation::open(state, room, None);
-            state.rooms[at].last_seen_name = Some(name.clone());
+            state.rooms[at].called = Some(name.clone());
             at
         })),
         EntryTarget::Enter(name) => {
             let name = RoomRef::parse(name).map_err(|refusal| refusal.message)?;
             Ok(membership::enter(state, &name))
         }
-        EntryTarget::Action(action) => Ok(perform(state, *action)),
+        EntryTarget::Act(action) => Ok(perform(state, *action)),
         EntryTarget::Command(name) => {
             let arguments = arguments(line, name).unwrap_or_default();
             commands::run(state, &format!("{name} {arguments}"))

@@ -126,11 +126,11 @@ impl TestClient {
             rooms: Vec::new(),
             former: None,
             poll: None,
+            node_key: None,
         };
         self.client_event(ClientEvent::Online {
             session: Box::new(session),
             address: "127.0.0.1:9001".to_owned(),
-            key: None,
         });
     }
 
@@ -219,7 +219,7 @@ impl TestClient {
 
     /// Restores the unsent messages of an earlier run.
     pub fn restore_outbox(&mut self, unsent: &[OutboxEntry]) {
-        self.state.outbox = unsent.to_vec();
+        self.state.unsent = unsent.to_vec();
         let effects = super::outbox::open_rooms(&mut self.state);
         self.effects.extend(effects);
     }

@@ -68,7 +68,8 @@ impl Item {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Note {
     pub text: String,
-    pub is_error: bool,
+    /// Whether the note reports an error.
+    pub wrong: bool,
 }
 
 /// Whether the history continues beyond the oldest or the newest loaded message.

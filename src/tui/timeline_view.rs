@@ -65,7 +65,7 @@ impl<'a> TimelineView<'a> {
             theme: state.theme,
             keys: &state.keys,
             rooms: &state.rooms,
-            markup_cache: &state.markup_cache,
+            markup_cache: &state.memo,
             selected: state.selection.as_ref().map(|selection| &selection.target),
             cells,
             name_cells,
@@ -103,12 +103,12 @@ impl<'a> TimelineView<'a> {
             }
             Item::Presence { came, went } => self.push_presence(came, went, &mut rows),
             Item::Note(note) => {
-                let style = if note.is_error {
+                let style = if note.wrong {
                     self.theme.wrong()
                 } else {
                     self.theme.quiet()
                 };
-                let sign = if note.is_error { "!" } else { "·" };
+                let sign = if note.wrong { "!" } else { "·" };
                 self.push_sentence(sign, &note.text, style, &mut rows);
             }
         }
@@ -214,7 +214,7 @@ impl<'a> TimelineView<'a> {
             None => self.text_rows("message deleted", theme.quiet(), None, &tail),
         });
         let writer = (!continued).then_some((message.from.as_str(), &message.uid));
-        let found = self.room.jumped_to.as_ref() == Some(&message.id);
+        let found = self.room.found.as_ref() == Some(&message.id);
         self.push_body(Some(message.ts), writer, text, found, rows);
         self.push_reactions(message, rows);
     }

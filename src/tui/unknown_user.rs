@@ -19,7 +19,7 @@ pub fn close_conversation(state: &mut State, room: &str) -> Option<Vec<Effect>> 
         return None;
     }
     let name = closing.name.strip_prefix('@')?.to_owned();
-    let way_back = closing.opened_from.clone();
+    let way_back = closing.way_back.clone();
     let waiting: Vec<&OutboxEntry> = outbox::messages_in(state, room).collect();
     let text = match &waiting[..] {
         [] => None,
@@ -33,7 +33,7 @@ pub fn close_conversation(state: &mut State, room: &str) -> Option<Vec<Effect>> 
     let back = way_back.as_deref().and_then(|back| state.find(back));
     let line = match back {
         Some(room) => Some(&room.composer),
-        None => (state.rooms.len() == 1).then_some(&state.roomless_composer),
+        None => (state.rooms.len() == 1).then_some(&state.roomless),
     };
     if text.is_some() && !line.is_some_and(Composer::is_idle) {
         return None;
@@ -44,13 +44,13 @@ pub fn close_conversation(state: &mut State, room: &str) -> Option<Vec<Effect>> 
         let back = way_back.as_deref().and_then(|back| state.index_of(back));
         let line = match back {
             Some(back) => &mut state.rooms[back].composer,
-            None => &mut state.roomless_composer,
+            None => &mut state.roomless,
         };
         line.insert(&format!("/msg {name} {text}"));
         state.flash_error(word);
     } else {
         state.flash_news(word);
     }
-    effects.extend([Effect::SaveDrafts(OnDisk::Now), state.save_outbox()]);
+    effects.extend([Effect::KeepDrafts(OnDisk::Now), state.save_outbox()]);
     Some(effects)
 }

@@ -162,7 +162,7 @@ pub fn uncount_removed(room: &mut Room, id: &MessageId) {
 pub fn uncount_ignored(room: &mut Room, me: Option<&Me>, ignored: &IgnoredUsers) {
     if ignored.includes_room(room) {
         mark_all_read(room);
-        (room.first_unread, room.unread_before_window) = (None, 0);
+        (room.first_unread, room.unread_back) = (None, 0);
         return;
     }
     let gone = room.timeline.posts_mut().filter(|post| post.ignored);
@@ -222,7 +222,7 @@ pub fn read_in_other_session(state: &mut State, read: &ReadMoved) {
         return;
     };
     room.read.merge(&read.since);
-    if !room.is_direct() && room.read.includes(&room.received) {
+    if !room.is_direct() && room.read.includes(&room.held) {
         mark_all_read(room);
         let name = room.name.clone();
         return state.mentions.retain(|mention| mention.room != name);
@@ -230,7 +230,7 @@ pub fn read_in_other_session(state: &mut State, read: &ReadMoved) {
     let seen = remove_read(room);
     if room.is_direct() && room.unread as usize > room.unread_set.len() {
         // The client knows only the number of some unread messages. The room list has the node's new count.
-        state.needs_room_list = true;
+        state.lists_rooms = true;
     }
     state.mentions.retain(|mention| !seen.contains(&mention.id));
 }

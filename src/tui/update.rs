@@ -44,13 +44,13 @@ pub fn update(state: &mut State, event: Event) -> Vec<Effect> {
     let mut effects = match event {
         Event::Key(key) if key.kind == KeyEventKind::Release => Vec::new(),
         Event::Key(key) => {
-            state.draft_changed_at.get_or_insert(state.now);
+            state.touched.get_or_insert(state.now);
             let mut effects = before_key(state, &key);
             effects.extend(press(state, &key));
             effects
         }
         Event::Paste(text) => {
-            state.draft_changed_at.get_or_insert(state.now);
+            state.touched.get_or_insert(state.now);
             paste(state, &text)
         }
         Event::Mouse(mouse) => mouse::handle_mouse(state, &mouse),
@@ -104,16 +104,16 @@ fn tick(state: &mut State, now: Ts) -> Vec<Effect> {
         room.typing.retain(|_, (_, until)| now < *until);
     }
     let mut effects = attention::catch_up(state);
-    let touched = state.draft_changed_at;
+    let touched = state.touched;
     if touched.is_some_and(|touched| !touched.is_within(SAVE_DRAFTS_AFTER_US, now)) {
-        state.draft_changed_at = None;
-        effects.push(Effect::SaveDrafts(OnDisk::Later));
+        state.touched = None;
+        effects.push(Effect::KeepDrafts(OnDisk::Later));
     }
     let ping_due = state
-        .pinged_at
+        .pinged
         .is_none_or(|pinged| !pinged.is_within(PING_INTERVAL_US, now));
     if state.is_online() && ping_due {
-        state.pinged_at = Some(now);
+        state.pinged = Some(now);
         effects.push(state.send_request(PendingRequest::Ping { sent: now }, ClientFrame::Ping));
     }
     effects
@@ -133,16 +133,16 @@ fn before_key(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
 }
 
 fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
-    state.key_pressed_at = Some(state.now);
+    state.pressed = Some(state.now);
     let action = state.keys.action(key);
     let completed = state.completion.is_some();
     if !matches!(action, Some(Action::Complete | Action::CompleteBack)) {
         state.completion = None;
     }
-    let refused = std::mem::take(&mut state.refused_command);
+    let refused = std::mem::take(&mut state.refused);
     flash::key_pressed(state, is_writing(state, action));
     if action != Some(Action::Interrupt) {
-        state.interrupted_at = None;
+        state.interrupted = None;
     }
     if action != Some(Action::Send) {
         state.to_confirm = None;
@@ -319,7 +319,7 @@ fn insert_text(state: &mut State, text: &str) -> Vec<Effect> {
         return Vec::new();
     }
     state.composer_mut().insert(text);
-    state.input_history.stop_browsing();
+    state.sent_lines.stop_browsing();
     sending::send_typing(state)
 }
 
@@ -368,5 +368,5 @@ pub fn changes_with_time(state: &State) -> bool {
     flash::is_timed(state)
         || state.monitor.open
         || writers
-        || matches!(state.connection, ConnectionState::Offline { .. })
+        || matches!(state.link, ConnectionState::Offline { .. })
 }

@@ -103,7 +103,7 @@ pub(super) fn user_renamed(state: &mut State, renamed: &Renamed) -> Vec<Effect> 
         if me.member {
             // The former name stays reserved for the user, and other people may still address the user by it. So that
             // name must still count as a mention.
-            me.keywords = me.keywords.iter().chain([from]).cloned().collect();
+            me.words = me.words.iter().chain([from]).cloned().collect();
         }
         me.name.clone_from(to);
         state.flash_news(format!(
@@ -132,7 +132,7 @@ pub(super) fn topic_changed(state: &mut State, topic: TopicChanged) -> Vec<Effec
     if let Some(room) = state.find(&topic.room) {
         // The user who set the topic receives the change twice: as the response and as the broadcast. Ignore the second
         // copy.
-        if room.received.covers(&topic.origin, topic.seq) {
+        if room.held.covers(&topic.origin, topic.seq) {
             return Vec::new();
         }
         room.mark_received(&topic.origin, topic.seq);

@@ -44,7 +44,7 @@ impl Row {
 impl<'a> TimelineView<'a> {
     /// Returns the rows that a view of this height shows, from top to bottom.
     pub fn visible_rows(&self, height: usize) -> Vec<Row> {
-        match &self.room.scroll {
+        match &self.room.position {
             ScrollPosition::Newest => self.last_rows(height),
             ScrollPosition::At { top, row } => self.rows_from(top, *row, height),
         }
@@ -52,7 +52,7 @@ impl<'a> TimelineView<'a> {
 
     /// Returns the scroll position `rows` further up.
     pub fn scrolled_up(&self, rows: usize, height: usize) -> ScrollPosition {
-        match &self.room.scroll {
+        match &self.room.position {
             ScrollPosition::At { top, row } if rows <= *row => {
                 let (top, row) = (top.clone(), row - rows);
                 ScrollPosition::At { top, row }
@@ -99,7 +99,7 @@ impl<'a> TimelineView<'a> {
 
     /// Returns the scroll position `rows` further down.
     pub fn scrolled_down(&self, rows: usize, height: usize) -> ScrollPosition {
-        let ScrollPosition::At { top, row } = &self.room.scroll else {
+        let ScrollPosition::At { top, row } = &self.room.position else {
             return ScrollPosition::Newest;
         };
         let mut wanted = row + rows;
@@ -147,7 +147,7 @@ impl<'a> TimelineView<'a> {
         if timeline.older != HistoryEdge::More || timeline.has_skipped_many() {
             return false;
         }
-        match &self.room.scroll {
+        match &self.room.position {
             ScrollPosition::Newest => {
                 let wanted = height.max(AHEAD_ITEMS);
                 timeline.iter().rev().take(wanted).count() < wanted
@@ -164,7 +164,7 @@ impl<'a> TimelineView<'a> {
             return false;
         }
         let ahead = height + AHEAD_ITEMS;
-        match &self.room.scroll {
+        match &self.room.position {
             ScrollPosition::Newest => true,
             ScrollPosition::At { top, .. } => timeline.from(top).take(ahead).count() < ahead,
         }

@@ -175,7 +175,7 @@ async fn a_node_without_tls_is_used_only_if_another_one_calls_it_old() {
         let mut keys = Vec::new();
         let refused = loop {
             match timeout(DEADLINE, events.recv()).await.unwrap().unwrap() {
-                ClientEvent::Online { key, .. } => keys.push(key),
+                ClientEvent::Online { session, .. } => keys.push(session.node_key),
                 ClientEvent::Frame(frame) => {
                     let is_secure = |frame| matches!(frame, ServerFrame::Connect(c) if c.secure);
                     assert!(!is_secure(*frame), "the relay is believed");

@@ -63,6 +63,7 @@ mod private_room_members;
 mod private_rooms;
 mod public_url;
 mod rate_limits;
+mod released_fields;
 mod released_names;
 mod remote_machine;
 mod reserved_names;

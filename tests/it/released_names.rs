@@ -33,13 +33,14 @@ released! {
     node::cluster::membership { FILE_NAME SavedPeer SavedPeers advertised }
     node::cluster::mesh { Mesh MeshEngine MeshError }
     node::cluster::replication { Acknowledged Effect LinkId Moment Replication }
-    node::cluster::replication::limits { AVOID_EMPTY_FOR AVOID_FOR BATCH_BYTES_MAX BATCH_EVENTS_MAX COPIES_WAIT
+    node::cluster::replication::limits { AHEAD_BYTES_MAX
+        AVOID_EMPTY_FOR AVOID_FOR BATCH_BYTES_MAX BATCH_EVENTS_MAX COPIES_WAIT
         FIRST_HAND_GRACE HANDED_BYTES_MAX HANDED_TIMEOUT IN_FLIGHT_BYTES_MAX IN_FLIGHT_EVENTS_MAX PIECE_EVENTS
         PIECE_EVERY PULLS_MAX PULL_TIMEOUT PUSH_TIMEOUT READS_MAX RECENT_BYTES_MAX REFUSED_PAUSE REFUSED_PAUSE_MAX
         SEQ_END VECTOR_EVERY }
     node::config { Config PeerPort }
     node::connection { OUTPUT_BYTES_HIGH run }
-    node::metrics { Counted Metrics PeerPortRefusals }
+    node::metrics { Counted Latencies Metrics PeerPortRefusals }
     node::names { NAME_KEPT_US Names RECORDS_MAX SEEN_INTERVAL_US Stay new_uid }
     node::people { People }
     node::presence { BATCH_INTERVAL_US BATCH_USERS_MAX CHANGES_MAX CHANGES_WAITING_MAX Heard NODE_SILENT_US_MAX Notice
@@ -47,10 +48,10 @@ released! {
     node::replicator { Alone COPIES_WAIT_MAX Engine EngineError Later NodeHandle Replicator Together Typist }
     node::rooms { Channel ChannelKey Cursor Drained Due Entry Except Hub Line Memberships Newest Page Piece When keys_of Publishing Reach Replaying
         Signal Slot lock }
-    node::rooms::channel { Channel ChannelKey Signal Slots lock }
+    node::rooms::channel { Channel ChannelKey Member Signal Slots lock }
     node::rooms::memberships { Drained Due Entry Memberships Slot }
     node::rooms::newest { Newest }
-    node::rooms::render { line }
+    node::rooms::render { line new_message topic update }
     node::rooms::replay { Page REPLAY_EVENTS_MAX Replaying }
     node::rooms::ring { Cursor Except Line Piece RING_BYTES_MAX RING_LINES_MAX Reach Ring }
     node::session { Answer AnswerFuture AnswerQueue Effect FLOOD_REFUSALS FLOOD_WINDOW Handling IN_FLIGHT_MAX Kind

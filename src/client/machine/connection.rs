@@ -210,12 +210,7 @@ impl Machine {
         };
         self.send_request(
             RequestPurpose::OpenSession,
-            ClientFrame::UserJoin {
-                claim,
-                admin,
-                brief: self.brief,
-                device: self.device.clone(),
-            },
+            ClientFrame::user_join(claim, admin, self.brief, self.device.clone()),
         );
     }
 

@@ -189,13 +189,12 @@ impl Machine {
         };
         let address = self.nodes.current().to_owned();
         self.confirm_node();
-        let session = Box::new(session);
-        let key = self.node_key.clone();
-        self.emit(ClientEvent::Online {
-            session,
-            address,
-            key,
+        let node_key = self.node_key.clone();
+        let session = Box::new(Session {
+            node_key,
+            ..session
         });
+        self.emit(ClientEvent::Online { session, address });
         let stats = ClientFrame::Stats {
             every: None,
             node: None,

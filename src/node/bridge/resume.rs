@@ -141,7 +141,7 @@ impl BridgeLink {
                 .deliveries
                 .inc_by(heard.write(slot, line, output) as u64);
         }
-        let Some(cursor) = page.resume_at else { return };
+        let Some(cursor) = page.caught_up else { return };
         self.replays.swap_remove(at);
         self.finish_replay(slot, &cursor.held);
         self.subscriptions.resume(slot, cursor);

@@ -116,7 +116,7 @@ impl BridgeLink {
             return;
         }
         *here += 1;
-        let mut session = Session::new(&self.shared, address, secure && self.is_secure);
+        let mut session = Session::for_client(&self.shared, address, secure && self.is_secure);
         session.set_knows_private_rooms(self.knows_private_rooms);
         let bridged = BridgedSession {
             session,

@@ -51,7 +51,7 @@ impl Connection {
         if self.output.is_empty()
             && let Some(received_at) = self.newest_received_at.take()
         {
-            self.shared.metrics.delivered(received_at.elapsed());
+            self.shared.metrics.delivery.record(received_at.elapsed());
         }
     }
 
@@ -143,7 +143,7 @@ impl Connection {
         }
         let lines = page.lines.len() as u64;
         self.shared.metrics.deliveries.inc_by(lines);
-        if let Some(cursor) = page.resume_at {
+        if let Some(cursor) = page.caught_up {
             self.replay = None;
             self.subscriptions.resume(slot, cursor);
         }

@@ -126,7 +126,7 @@ async fn finish(mut connection: Connection) {
     if let Phase::Bridge(hello) = connection.phase.clone() {
         let shared = Arc::clone(&connection.shared);
         if let Some(socket) = connection.into_bridge().await {
-            bridge::run(shared, socket, *hello).await;
+            bridge::serve(shared, socket, *hello).await;
         }
     } else {
         connection.shutdown().await;

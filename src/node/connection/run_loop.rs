@@ -54,7 +54,7 @@ pub(crate) fn greeting(shared: &Shared) -> Connect {
 impl Connection {
     pub(super) fn new(shared: Arc<Shared>, stream: TcpStream, address: SocketAddr) -> Connection {
         Connection {
-            session: Session::new(
+            session: Session::for_client(
                 &shared,
                 address.ip(),
                 address.ip().to_canonical().is_loopback(),

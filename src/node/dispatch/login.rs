@@ -360,6 +360,7 @@ pub(super) fn session_frame(shared: &Shared, record: &UserRecord, user: &User) -
         rooms: Vec::new(),
         former,
         poll: None,
+        node_key: None,
     }
 }
 

@@ -56,13 +56,11 @@ fn handle(session: &mut Session, request: Request) -> Handling {
     if let Err(refusal) = check_rights(session.shared(), &user, &frame) {
         return Handling::refused(re, refusal);
     }
-    let context = RequestContext {
-        shared: Arc::clone(session.shared()),
-        user,
-        re,
-    };
+    let shared = Arc::clone(session.shared());
+    let context = RequestContext { shared, user, re };
     match frame {
         frame @ (ClientFrame::UserJoin { .. }
+        | ClientFrame::UserJoinWithDevice { .. }
         | ClientFrame::Ping
         | ClientFrame::Stats { .. }
         | ClientFrame::Quit
@@ -143,9 +141,17 @@ fn handle_without_user(session: &mut Session, re: Option<Re>, frame: ClientFrame
             claim,
             admin,
             brief,
+        } => {
+            session.set_device_name(String::new());
+            login::user_join(session, re, claim, admin, brief)
+        }
+        ClientFrame::UserJoinWithDevice {
+            claim,
+            admin,
+            brief,
             device,
         } => {
-            session.set_device_name(device.unwrap_or_default());
+            session.set_device_name(device);
             login::user_join(session, re, claim, admin, brief)
         }
         ClientFrame::Account(AccountRequest::TicketLookup { ticket }) => {

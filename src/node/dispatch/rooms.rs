@@ -80,7 +80,7 @@ pub(super) fn check_knows_private_rooms(context: &RequestContext) -> Result<(), 
 /// Lets a send-only app enter the room, so that it can send there. The response contains neither messages nor users.
 fn enter_to_send(context: RequestContext, name: &RoomName) -> Handling {
     let channel = context.shared.channel_of(name, &context.user.uid);
-    if !context.user.enter(&channel, SESSION_ROOMS_MAX) {
+    if !context.user.enter_room(&channel, SESSION_ROOMS_MAX) {
         return context.refuse(too_many_rooms());
     }
     let frame = ServerFrame::Room(Box::new(server::Room {
@@ -119,7 +119,7 @@ pub(super) async fn enter(
     }
     let was_in = context.user.is_in(&name);
     let channel = channel_to_enter(&context.shared, &context.user, &name);
-    if !context.user.enter(&channel, SESSION_ROOMS_MAX) {
+    if !context.user.enter_room(&channel, SESSION_ROOMS_MAX) {
         return context.refusal_response(too_many_rooms());
     }
     let since = since.map(|since| context.shared.retirement().expand(since));
@@ -260,7 +260,7 @@ fn subscribe(
 pub(in crate::node) fn resume(shared: &Shared, user: &User, room: &RoomName) -> Option<Entry> {
     shared.visible_channel(room, &user.uid)?;
     let channel = channel_to_enter(shared, user, room);
-    let may = user.enter(&channel, SESSION_ROOMS_MAX) && !user.rights.only_sends();
+    let may = user.enter_room(&channel, SESSION_ROOMS_MAX) && !user.rights.only_sends();
     may.then(|| subscribe(shared, user, room, &channel).0)
 }
 
@@ -346,7 +346,7 @@ pub(in crate::node) fn leave_room(
     user: &User,
     room: &RoomName,
 ) -> Option<ChannelKey> {
-    let channel = user.leave(room);
+    let channel = user.leave_room(room);
     shared.change_people(|people| ((), people.presence.leave(user.session, room)));
     channel
 }

@@ -43,7 +43,7 @@ fn text(answer: &Answer) -> String {
 }
 
 async fn user(node: &Node, name: &str) -> Session {
-    let mut session = Session::new(&node.shared, IpAddr::V4(Ipv4Addr::LOCALHOST), true);
+    let mut session = Session::for_client(&node.shared, IpAddr::V4(Ipv4Addr::LOCALHOST), true);
     let join = format!(r#"{{"type":"user_join","name":"{name}"}}"#);
     for effect in begin(&mut session, &join).await.effects {
         if let Effect::SignIn(checked) = effect {

@@ -73,7 +73,7 @@ impl Notice {
     }
 
     /// Returns the frame for the clients. `label` is the room's name as these clients see it.
-    pub fn frame(&self, label: String) -> ServerFrame {
+    pub fn to_frame(&self, label: String) -> ServerFrame {
         match self.clone() {
             Notice::Joined { user, total, .. } => ServerFrame::UserJoin(UserJoined {
                 room: label,

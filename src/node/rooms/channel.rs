@@ -11,7 +11,7 @@ use smallvec::SmallVec;
 
 use super::ring::{Cursor, Line, Reach, Ring};
 use super::subscriptions::SubscriptionId;
-pub use crate::deprecated_aliases::node::rooms::Slots;
+pub use crate::deprecated_aliases::node::rooms::{Member, Slots};
 // Programs import `lock` from here, its former place.
 pub use crate::node::lock::lock;
 use crate::protocol::names::PRIVATE_PREFIX;
@@ -126,13 +126,13 @@ impl Channel {
     }
 
     /// Adds a reader, without notifying it of the lines that are already in the ring buffer.
-    pub fn enter(&self, signal: &Arc<Signal>, id: SubscriptionId) {
+    pub fn subscribe(&self, signal: &Arc<Signal>, id: SubscriptionId) {
         let signal = Arc::clone(signal);
         lock(&self.subscribers).push(Subscriber { signal, id });
     }
 
     /// Removes the reader that has this signal.
-    pub fn leave(&self, signal: &Arc<Signal>) {
+    pub fn unsubscribe(&self, signal: &Arc<Signal>) {
         let mut subscribers = lock(&self.subscribers);
         let is_leaving = |subscriber: &Subscriber| Arc::ptr_eq(&subscriber.signal, signal);
         if let Some(at) = subscribers.iter().position(is_leaving) {

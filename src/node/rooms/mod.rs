@@ -134,7 +134,7 @@ impl Hub {
     /// Publishes committed events: `push` adds their frames to the channels, and then `stored` is merged into the
     /// published version vector. Nobody can subscribe in between. Returns the result of `push`. A result of false means
     /// that `push` added nothing, and the version vector then stays unchanged.
-    pub fn publish(
+    pub fn try_publish(
         &self,
         stored: &VersionVector,
         push: impl FnOnce(&mut Publishing<'_>) -> bool,
@@ -154,7 +154,7 @@ impl Hub {
     }
 }
 
-/// Access to the channels (the ring buffers of rooms and users) while [`Hub::publish`] adds the frames of committed
+/// Access to the channels (the ring buffers of rooms and users) while [`Hub::try_publish`] adds the frames of committed
 /// events.
 pub struct Publishing<'a> {
     hub: &'a Hub,

@@ -7,12 +7,14 @@ use crate::protocol::{Body, Event, ServerFrame};
 
 use super::ring::Line;
 
+pub use crate::deprecated_aliases::signatures::render::*;
+
 /// Encodes the frame that announces a committed event to clients; `None` if the event is invisible to clients. `view`
 /// is the room as these clients see it.
-pub fn line(event: &Event, outcome: &Outcome, view: &RoomView) -> Option<Line> {
+pub fn event_line(event: &Event, outcome: &Outcome, view: &RoomView) -> Option<Line> {
     let room = &view.label;
     let frame = match outcome {
-        Outcome::Message(message) | Outcome::Moved(message) => new_message(message.clone(), view),
+        Outcome::Message(message) | Outcome::Moved(message) => message_frame(message.clone(), view),
         Outcome::Updated { kind, view } => update(event, *kind, view, room),
         Outcome::Early(early) => ServerFrame::MessageUpdate(MessageUpdate {
             room: room.clone(),
@@ -30,13 +32,13 @@ pub fn line(event: &Event, outcome: &Outcome, view: &RoomView) -> Option<Line> {
 }
 
 /// Returns the frame that shows a new message to clients. `view` is the room as these clients see it.
-fn new_message(mut message: Message, view: &RoomView) -> ServerFrame {
+fn message_frame(mut message: Message, view: &RoomView) -> ServerFrame {
     view.apply_to(&mut message);
     ServerFrame::NewMessage(message)
 }
 
 /// Returns the frame that announces an edit, deletion or reaction. `view` is the message with `event` already applied.
-fn update(event: &Event, kind: UpdateKind, view: &Message, room: &str) -> ServerFrame {
+pub fn update(event: &Event, kind: UpdateKind, view: &Message, room: &str) -> ServerFrame {
     let mut update = MessageUpdate {
         room: room.to_owned(),
         id: view.id.clone(),
@@ -60,7 +62,7 @@ fn update(event: &Event, kind: UpdateKind, view: &Message, room: &str) -> Server
 }
 
 /// Returns the frame for the topic that `event` sets; `None` for other events.
-fn topic(event: &Event, room: &str) -> Option<ServerFrame> {
+pub fn topic(event: &Event, room: &str) -> Option<ServerFrame> {
     let Body::Topic { topic } = &event.body else {
         return None;
     };

@@ -94,7 +94,7 @@ impl Subscriptions {
         let slot = place.key();
         self.by_key.insert(entry.channel.key.clone(), slot);
         self.signal.push(slot);
-        entry.channel.enter(&self.signal, slot);
+        entry.channel.subscribe(&self.signal, slot);
         place.insert(Subscription {
             channel: entry.channel,
             cursor: entry.cursor,
@@ -129,7 +129,7 @@ impl Subscriptions {
     pub fn leave(&mut self, key: &ChannelKey) -> Option<SubscriptionId> {
         let slot = self.by_key.remove(key)?;
         let subscription = self.all.remove(slot);
-        subscription.channel.leave(&self.signal);
+        subscription.channel.unsubscribe(&self.signal);
         Some(slot)
     }
 
@@ -229,7 +229,7 @@ impl Subscriptions {
     /// Ends all subscriptions, and returns the keys of their channels.
     pub fn leave_all(&mut self) -> Vec<ChannelKey> {
         for subscription in self.all.drain() {
-            subscription.channel.leave(&self.signal);
+            subscription.channel.unsubscribe(&self.signal);
         }
         self.by_key.drain().map(|(key, _)| key).collect()
     }

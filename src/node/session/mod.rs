@@ -102,7 +102,7 @@ pub struct User {
 }
 
 impl Session {
-    pub fn new(shared: &Arc<Shared>, address: IpAddr, secure: bool) -> Session {
+    pub fn for_client(shared: &Arc<Shared>, address: IpAddr, secure: bool) -> Session {
         Session {
             id: shared.new_session_id(),
             limits: Limits::new(shared.config.rate),
@@ -432,7 +432,7 @@ impl User {
 
     /// Adds the session to a room, given by the key of the room's channel, unless the session is already in `max` other
     /// rooms. Returns whether the session is in the room now.
-    pub fn enter(&self, room: &ChannelKey, max: usize) -> bool {
+    pub fn enter_room(&self, room: &ChannelKey, max: usize) -> bool {
         let mut rooms = lock(&self.rooms);
         if rooms.contains(room) {
             return true;
@@ -445,7 +445,7 @@ impl User {
     }
 
     /// Removes the session from a room. Returns the channel (the ring buffer) from which the session has read the room.
-    pub fn leave(&self, room: &RoomName) -> Option<ChannelKey> {
+    pub fn leave_room(&self, room: &RoomName) -> Option<ChannelKey> {
         let mut rooms = lock(&self.rooms);
         let at = rooms.iter().position(|key| key.room() == Some(room))?;
         Some(rooms.remove(at))

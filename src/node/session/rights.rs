@@ -87,6 +87,7 @@ pub fn needs_no_user(frame: &ClientFrame) -> bool {
     matches!(
         frame,
         ClientFrame::UserJoin { .. }
+            | ClientFrame::UserJoinWithDevice { .. }
             | ClientFrame::Ping
             | ClientFrame::Stats { .. }
             | ClientFrame::Quit

@@ -144,7 +144,6 @@ pub(super) fn sign_in(mode: &mut TextMode, arguments: &str, out: &mut Vec<u8>) {
                 },
                 admin: None,
                 brief: false,
-                device: None,
             },
         ),
         Err(refusal) => write_notice(out, &refusal.message),
@@ -198,7 +197,6 @@ fn send_claim(mode: &mut TextMode, name: UserName) {
         claim,
         admin: None,
         brief: false,
-        device: None,
     };
     mode.send_and_wait(AwaitedRequest::ClaimName, join);
 }

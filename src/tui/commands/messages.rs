@@ -82,7 +82,7 @@ fn delete_all_of(state: &mut State, name: &str) -> Outcome {
     for id in ids {
         // Each deletion returns an effect that saves the whole outbox. Keep only the last of these effects, because it
         // includes all deletions.
-        effects.retain(|effect| !matches!(effect, Effect::SaveOutbox(_)));
+        effects.retain(|effect| !matches!(effect, Effect::Keep(_)));
         effects.extend(sending::delete(state, id)?);
     }
     Ok(effects)

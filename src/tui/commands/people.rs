@@ -77,12 +77,10 @@ pub fn show_whois(state: &mut State, room: &str, name: &UserName, newest: Option
 pub(super) fn whoami(state: &mut State, _: &str) -> Outcome {
     let name = state.me.as_ref();
     let name = name.map_or("nobody yet", |me| me.name.as_str());
-    let connection = match &state.connection {
-        ConnectionState::Online {
-            node,
-            key: Some(key),
-            ..
-        } => format!("the connection to {node} is encrypted, and the key of its cluster is {key}"),
+    let connection = match &state.link {
+        ConnectionState::Online { node, .. } if let Some(key) = &state.node_key => {
+            format!("the connection to {node} is encrypted, and the key of its cluster is {key}")
+        }
         ConnectionState::Online { node, .. } if state.is_secure => {
             format!("nobody can read the connection to {node} on the way")
         }
@@ -140,13 +138,13 @@ pub(super) fn ignore(state: &mut State, arguments: &str) -> Outcome {
     let mut effects = selection::leave(state);
     // The client does not open conversations with ignored users. So request the room list when a person is no longer
     // ignored. If that person has sent unread direct messages, the response opens the conversation.
-    state.needs_room_list |= !ignored;
+    state.lists_rooms |= !ignored;
     state.show_flash(if ignored {
         format!("messages of {name} are hidden; /ignore {name} shows them again")
     } else {
         format!("{name} is not ignored any more")
     });
-    effects.push(Effect::SaveIgnored(state.ignored.names()));
+    effects.push(Effect::KeepIgnored(state.ignored.names()));
     Ok(effects)
 }
 

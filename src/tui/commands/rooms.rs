@@ -136,7 +136,7 @@ pub(super) fn topic(state: &mut State, arguments: &str) -> Outcome {
     if arguments.is_empty() {
         if state
             .room()
-            .is_some_and(|room| room.needs_full_load && room.membership == Membership::Joining)
+            .is_some_and(|room| room.fresh && room.membership == Membership::Joining)
         {
             return reject(format!(
                 "the topic of {} is not loaded yet",

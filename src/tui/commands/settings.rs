@@ -64,7 +64,7 @@ pub(super) fn quiet(state: &mut State, arguments: &str) -> Outcome {
         Some(hours) => format!("quiet hours: {hours}"),
         None => "quiet hours are off".to_owned(),
     });
-    Ok(vec![Effect::SaveQuietHours(hours)])
+    Ok(vec![Effect::KeepQuiet(hours)])
 }
 
 pub(super) fn mute(state: &mut State, arguments: &str) -> Outcome {
@@ -90,7 +90,7 @@ pub(super) fn mute(state: &mut State, arguments: &str) -> Outcome {
     }
     let muted = state.muted.iter().map(|name| RoomRef::parse(name));
     let muted = muted.filter_map(Result::ok).collect();
-    Ok(vec![Effect::SaveMuted(muted)])
+    Ok(vec![Effect::KeepMuted(muted)])
 }
 
 pub(super) fn plain(state: &mut State, _: &str) -> Outcome {

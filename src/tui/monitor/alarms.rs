@@ -58,7 +58,8 @@ impl Level {
 pub struct Alarm {
     pub level: Level,
     pub node: String,
-    pub text: String,
+    /// The alarm's text.
+    pub words: String,
 }
 
 /// Returns all current alarms, the worst first.
@@ -67,15 +68,11 @@ pub fn alarms(cluster: &Cluster) -> Vec<Alarm> {
     for node in cluster.nodes.values() {
         let mut add = |level, words: String| {
             let node = node.name.clone();
-            all.push(Alarm {
-                level,
-                node,
-                text: words,
-            });
+            all.push(Alarm { level, node, words });
         };
         match node.state {
             NodeState::Down => {
-                let now = cluster.updated_at.unwrap_or(node.since);
+                let now = cluster.at.unwrap_or(node.since);
                 let down_s = now.0.saturating_sub(node.since.0) / 1_000_000;
                 let down_s = u64::try_from(down_s).unwrap_or(0);
                 add(
@@ -147,7 +144,7 @@ fn expiring_certificates(
 ) {
     let bridges = node.figures.iter().flat_map(|figures| &figures.bridges);
     for bridge in bridges.take(ALARMS_MAX) {
-        let (Some(now), Some(expires)) = (cluster.updated_at, bridge.certificate_expires) else {
+        let (Some(now), Some(expires)) = (cluster.at, bridge.certificate_expires) else {
             continue;
         };
         let left_s = expires.0.saturating_sub(now.0) / 1_000_000;

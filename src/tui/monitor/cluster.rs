@@ -38,9 +38,9 @@ const FORGOTTEN_AFTER_US: i64 = 3_600_000_000;
 #[derive(Clone, Debug, Default)]
 pub struct Cluster {
     /// The node that sent the latest statistics, which cover all nodes.
-    pub source_node: String,
+    pub asked: String,
     /// When the latest statistics arrived. After a long gap, the client deletes the older samples.
-    pub updated_at: Option<Ts>,
+    pub at: Option<Ts>,
     pub nodes: BTreeMap<String, MonitoredNode>,
     /// The recent events of the nodes, such as restarts and new alarms. The newest one comes last.
     pub events: VecDeque<ClusterEvent>,
@@ -77,17 +77,12 @@ pub struct MonitoredRoom {
 impl Cluster {
     /// Applies new statistics, which one node sends for all nodes.
     pub fn update(&mut self, now: Ts, stats: Stats) {
-        let first = self.updated_at.is_none();
+        let first = self.at.is_none();
         self.clear_after_gap(now);
-        let moved = (!first && self.source_node != stats.node).then(|| self.source_node.clone());
+        let moved = (!first && self.asked != stats.node).then(|| self.asked.clone());
         if let Some(from) = moved {
             let to = stats.node.clone();
-            record(
-                &mut self.events,
-                now,
-                &to,
-                ClusterEventKind::SourceChanged { from },
-            );
+            record(&mut self.events, now, &to, ClusterEventKind::Moved { from });
         }
         let newly_started = stats.uptime_s < NEWLY_STARTED_S;
         let mut figures: BTreeMap<String, NodeFigures> = stats
@@ -112,14 +107,14 @@ impl Cluster {
         self.update_unlisted(now, newly_started, &listed);
         self.record_totals();
         record_caught_up(self, now);
-        self.source_node = stats.node;
-        self.updated_at = Some(now);
+        self.asked = stats.node;
+        self.at = Some(now);
     }
 
     /// Clears the history if no update has come for a long time, because the pane was closed or the connection was
     /// lost. Otherwise the charts would show the new samples as if they directly followed the old ones.
     fn clear_after_gap(&mut self, now: Ts) {
-        let passed = self.updated_at.map_or(0, |at| now.0.saturating_sub(at.0));
+        let passed = self.at.map_or(0, |at| now.0.saturating_sub(at.0));
         if (0..=HISTORY_GAP_US).contains(&passed) {
             return;
         }
@@ -172,7 +167,7 @@ impl Cluster {
         }
         for what in happenings {
             match what {
-                ClusterEventKind::Returned { .. } => self.catching_up.insert(info.name.clone()),
+                ClusterEventKind::Back { .. } => self.catching_up.insert(info.name.clone()),
                 ClusterEventKind::Lost => self.catching_up.remove(&info.name),
                 _ => false,
             };

@@ -20,7 +20,7 @@ pub struct Column<T: 'static> {
     /// The value to sort by; `None` for columns that sort as text.
     pub value: Option<fn(&T) -> f64>,
     /// Returns whether to highlight the value as a warning.
-    pub is_warning: fn(&T) -> bool,
+    pub warns: fn(&T) -> bool,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -57,48 +57,48 @@ const fn never<T>(_: &T) -> bool {
 /// All columns of the table of nodes, the most important first, because a narrow screen shows only the first ones.
 #[rustfmt::skip]
 pub const NODES: &[Column<MonitoredNode>] = &[
-    Column { title: "NODE", cells: 8, text: |r| r.name.clone(), value: None, is_warning: never },
-    Column { title: "STATE", cells: 6, text: |r| r.state.label().to_owned(), value: Some(state_rank), is_warning: |r| r.state != NodeState::Up },
-    Column { title: "MSG/S", cells: 5, text: |r| format::rate(figure!(r, f => f.messages_per_s)), value: Some(|r| figure!(r, f => f.messages_per_s)), is_warning: never },
-    Column { title: "DLV/S", cells: 6, text: |r| format::rate(figure!(r, f => f.deliveries_per_s)), value: Some(|r| figure!(r, f => f.deliveries_per_s)), is_warning: never },
-    Column { title: "CPU", cells: 5, text: |r| r.cpu_percent().map_or("…".to_owned(), format::percent), value: Some(|r| r.cpu_percent().unwrap_or(0.0)), is_warning: |r| r.cpu_percent().is_some_and(|p| p > CPU_WARNING) },
-    Column { title: "SESS", cells: 5, text: |r| format::count(figure!(r, f => f.sessions) as u64), value: Some(|r| figure!(r, f => f.sessions)), is_warning: never },
-    Column { title: "MEM", cells: 6, text: |r| format::bytes(figure!(r, f => f.memory_bytes) as u64), value: Some(|r| figure!(r, f => f.memory_bytes)), is_warning: never },
-    Column { title: "CMT99", cells: 6, text: |r| format::micros(figure!(r, f => f.commit_us.p99) as u64), value: Some(|r| figure!(r, f => f.commit_us.p99)), is_warning: |r| figure!(r, f => f.commit_us.p99) as u64 > COMMIT_P99_WARNING_US },
-    Column { title: "DLV99", cells: 6, text: |r| format::micros(figure!(r, f => f.delivery_us.p99) as u64), value: Some(|r| figure!(r, f => f.delivery_us.p99)), is_warning: |r| figure!(r, f => f.delivery_us.p99) as u64 > DELIVERY_P99_WARNING_US },
-    Column { title: "LAG", cells: 5, text: |r| format::count(lag(r)), value: Some(|r| lag(r) as f64), is_warning: |r| lag(r) > LAG_WARNING },
-    Column { title: "QUEUE", cells: 5, text: |r| format::count(figure!(r, f => f.store_queue) as u64), value: Some(|r| figure!(r, f => f.store_queue)), is_warning: |r| figure!(r, f => f.store_queue) > f64::from(STORE_QUEUE_WARNING) },
-    Column { title: "SLOW", cells: 5, text: |r| format::count(figure!(r, f => f.slow_readers) as u64), value: Some(|r| figure!(r, f => f.slow_readers)), is_warning: never },
-    Column { title: "STORE", cells: 6, text: |r| format::bytes(figure!(r, f => f.store_bytes) as u64), value: Some(|r| figure!(r, f => f.store_bytes)), is_warning: never },
-    Column { title: "GROWTH", cells: 8, text: |r| growth_text(r), value: Some(|r| r.growth_per_hour().unwrap_or(0) as f64), is_warning: never },
-    Column { title: "ROOMS", cells: 5, text: |r| format::count(figure!(r, f => f.rooms) as u64), value: Some(|r| figure!(r, f => f.rooms)), is_warning: never },
-    Column { title: "CMT50", cells: 6, text: |r| format::micros(figure!(r, f => f.commit_us.p50) as u64), value: Some(|r| figure!(r, f => f.commit_us.p50)), is_warning: never },
-    Column { title: "DLV50", cells: 6, text: |r| format::micros(figure!(r, f => f.delivery_us.p50) as u64), value: Some(|r| figure!(r, f => f.delivery_us.p50)), is_warning: never },
-    Column { title: "MERGED", cells: 6, text: |r| format::count(figure!(r, f => f.merged) as u64), value: Some(|r| figure!(r, f => f.merged)), is_warning: never },
-    Column { title: "LATE", cells: 5, text: |r| format::count(figure!(r, f => f.late) as u64), value: Some(|r| figure!(r, f => f.late)), is_warning: never },
-    Column { title: "REFUSED", cells: 7, text: |r| format::count(figure!(r, f => f.refused) as u64), value: Some(|r| figure!(r, f => f.refused)), is_warning: never },
-    Column { title: "THROTTL", cells: 7, text: |r| format::count(figure!(r, f => f.throttled) as u64), value: Some(|r| figure!(r, f => f.throttled)), is_warning: |r| r.increase_last_minute(|s| s.throttled) > 0 },
-    Column { title: "CONN", cells: 5, text: |r| format::count(figure!(r, f => f.connections) as u64), value: Some(|r| figure!(r, f => f.connections)), is_warning: never },
-    Column { title: "UPTIME", cells: 7, text: |r| format::duration(figure!(r, f => f.uptime_s) as u64), value: Some(|r| figure!(r, f => f.uptime_s)), is_warning: never },
-    Column { title: "EVENTS", cells: 6, text: |r| format::count(figure!(r, f => f.events) as u64), value: Some(|r| figure!(r, f => f.events)), is_warning: never },
-    Column { title: "VERSION", cells: 12, text: |r| r.figures.as_ref().map_or_else(String::new, |f| f.server.clone()), value: None, is_warning: never },
+    Column { title: "NODE", cells: 8, text: |r| r.name.clone(), value: None, warns: never },
+    Column { title: "STATE", cells: 6, text: |r| r.state.label().to_owned(), value: Some(state_rank), warns: |r| r.state != NodeState::Up },
+    Column { title: "MSG/S", cells: 5, text: |r| format::rate(figure!(r, f => f.messages_per_s)), value: Some(|r| figure!(r, f => f.messages_per_s)), warns: never },
+    Column { title: "DLV/S", cells: 6, text: |r| format::rate(figure!(r, f => f.deliveries_per_s)), value: Some(|r| figure!(r, f => f.deliveries_per_s)), warns: never },
+    Column { title: "CPU", cells: 5, text: |r| r.cpu_percent().map_or("…".to_owned(), format::percent), value: Some(|r| r.cpu_percent().unwrap_or(0.0)), warns: |r| r.cpu_percent().is_some_and(|p| p > CPU_WARNING) },
+    Column { title: "SESS", cells: 5, text: |r| format::count(figure!(r, f => f.sessions) as u64), value: Some(|r| figure!(r, f => f.sessions)), warns: never },
+    Column { title: "MEM", cells: 6, text: |r| format::bytes(figure!(r, f => f.memory_bytes) as u64), value: Some(|r| figure!(r, f => f.memory_bytes)), warns: never },
+    Column { title: "CMT99", cells: 6, text: |r| format::micros(figure!(r, f => f.commit_us.p99) as u64), value: Some(|r| figure!(r, f => f.commit_us.p99)), warns: |r| figure!(r, f => f.commit_us.p99) as u64 > COMMIT_P99_WARNING_US },
+    Column { title: "DLV99", cells: 6, text: |r| format::micros(figure!(r, f => f.delivery_us.p99) as u64), value: Some(|r| figure!(r, f => f.delivery_us.p99)), warns: |r| figure!(r, f => f.delivery_us.p99) as u64 > DELIVERY_P99_WARNING_US },
+    Column { title: "LAG", cells: 5, text: |r| format::count(lag(r)), value: Some(|r| lag(r) as f64), warns: |r| lag(r) > LAG_WARNING },
+    Column { title: "QUEUE", cells: 5, text: |r| format::count(figure!(r, f => f.store_queue) as u64), value: Some(|r| figure!(r, f => f.store_queue)), warns: |r| figure!(r, f => f.store_queue) > f64::from(STORE_QUEUE_WARNING) },
+    Column { title: "SLOW", cells: 5, text: |r| format::count(figure!(r, f => f.slow_readers) as u64), value: Some(|r| figure!(r, f => f.slow_readers)), warns: never },
+    Column { title: "STORE", cells: 6, text: |r| format::bytes(figure!(r, f => f.store_bytes) as u64), value: Some(|r| figure!(r, f => f.store_bytes)), warns: never },
+    Column { title: "GROWTH", cells: 8, text: |r| growth_text(r), value: Some(|r| r.growth_per_hour().unwrap_or(0) as f64), warns: never },
+    Column { title: "ROOMS", cells: 5, text: |r| format::count(figure!(r, f => f.rooms) as u64), value: Some(|r| figure!(r, f => f.rooms)), warns: never },
+    Column { title: "CMT50", cells: 6, text: |r| format::micros(figure!(r, f => f.commit_us.p50) as u64), value: Some(|r| figure!(r, f => f.commit_us.p50)), warns: never },
+    Column { title: "DLV50", cells: 6, text: |r| format::micros(figure!(r, f => f.delivery_us.p50) as u64), value: Some(|r| figure!(r, f => f.delivery_us.p50)), warns: never },
+    Column { title: "MERGED", cells: 6, text: |r| format::count(figure!(r, f => f.merged) as u64), value: Some(|r| figure!(r, f => f.merged)), warns: never },
+    Column { title: "LATE", cells: 5, text: |r| format::count(figure!(r, f => f.late) as u64), value: Some(|r| figure!(r, f => f.late)), warns: never },
+    Column { title: "REFUSED", cells: 7, text: |r| format::count(figure!(r, f => f.refused) as u64), value: Some(|r| figure!(r, f => f.refused)), warns: never },
+    Column { title: "THROTTL", cells: 7, text: |r| format::count(figure!(r, f => f.throttled) as u64), value: Some(|r| figure!(r, f => f.throttled)), warns: |r| r.increase_last_minute(|s| s.throttled) > 0 },
+    Column { title: "CONN", cells: 5, text: |r| format::count(figure!(r, f => f.connections) as u64), value: Some(|r| figure!(r, f => f.connections)), warns: never },
+    Column { title: "UPTIME", cells: 7, text: |r| format::duration(figure!(r, f => f.uptime_s) as u64), value: Some(|r| figure!(r, f => f.uptime_s)), warns: never },
+    Column { title: "EVENTS", cells: 6, text: |r| format::count(figure!(r, f => f.events) as u64), value: Some(|r| figure!(r, f => f.events)), warns: never },
+    Column { title: "VERSION", cells: 12, text: |r| r.figures.as_ref().map_or_else(String::new, |f| f.server.clone()), value: None, warns: never },
 ];
 
 #[rustfmt::skip]
 pub const ROOMS: &[Column<RoomRow>] = &[
-    Column { title: "ROOM", cells: 12, text: |r| r.name.clone(), value: None, is_warning: never },
-    Column { title: "MSG/MIN", cells: 7, text: |r| format::count(r.messages), value: Some(|r| r.messages as f64), is_warning: never },
-    Column { title: "USERS", cells: 6, text: |r| format::count(r.users.into()), value: Some(|r| f64::from(r.users)), is_warning: never },
+    Column { title: "ROOM", cells: 12, text: |r| r.name.clone(), value: None, warns: never },
+    Column { title: "MSG/MIN", cells: 7, text: |r| format::count(r.messages), value: Some(|r| r.messages as f64), warns: never },
+    Column { title: "USERS", cells: 6, text: |r| format::count(r.users.into()), value: Some(|r| f64::from(r.users)), warns: never },
 ];
 
 #[rustfmt::skip]
 pub const LINKS: &[Column<LinkRow>] = &[
-    Column { title: "LINK", cells: 12, text: LinkRow::name, value: None, is_warning: never },
-    Column { title: "STATE", cells: 6, text: |r| link_state(&r.peer).to_owned(), value: Some(|r| f64::from(u8::from(r.peer.up))), is_warning: |r| !r.peer.up },
-    Column { title: "RTT", cells: 6, text: |r| link_text(r, format::micros(r.peer.rtt_us)), value: Some(|r| r.peer.rtt_us as f64), is_warning: never },
-    Column { title: "LAG", cells: 5, text: |r| link_text(r, format::count(r.peer.lag_events)), value: Some(|r| r.peer.lag_events as f64), is_warning: |r| r.peer.up && r.peer.lag_events > LAG_WARNING },
-    Column { title: "SKEW", cells: 7, text: |r| link_text(r, format::signed_micros(r.peer.clock_offset_us)), value: Some(|r| r.peer.clock_offset_us.unsigned_abs() as f64), is_warning: |r| r.peer.up && r.peer.clock_offset_us.unsigned_abs() > 2_000_000 },
-    Column { title: "QUEUE", cells: 5, text: |r| format::count(r.peer.queued.into()), value: Some(|r| f64::from(r.peer.queued)), is_warning: never },
+    Column { title: "LINK", cells: 12, text: LinkRow::name, value: None, warns: never },
+    Column { title: "STATE", cells: 6, text: |r| link_state(&r.peer).to_owned(), value: Some(|r| f64::from(u8::from(r.peer.up))), warns: |r| !r.peer.up },
+    Column { title: "RTT", cells: 6, text: |r| link_text(r, format::micros(r.peer.rtt_us)), value: Some(|r| r.peer.rtt_us as f64), warns: never },
+    Column { title: "LAG", cells: 5, text: |r| link_text(r, format::count(r.peer.lag_events)), value: Some(|r| r.peer.lag_events as f64), warns: |r| r.peer.up && r.peer.lag_events > LAG_WARNING },
+    Column { title: "SKEW", cells: 7, text: |r| link_text(r, format::signed_micros(r.peer.clock_offset_us)), value: Some(|r| r.peer.clock_offset_us.unsigned_abs() as f64), warns: |r| r.peer.up && r.peer.clock_offset_us.unsigned_abs() > 2_000_000 },
+    Column { title: "QUEUE", cells: 5, text: |r| format::count(r.peer.queued.into()), value: Some(|r| f64::from(r.peer.queued)), warns: never },
 ];
 
 /// Returns `words` if the link is up. If it is down, returns a dash, because the link's last statistics are stale.

@@ -29,7 +29,7 @@ pub struct ClusterEvent {
     pub number: u64,
     pub at: Ts,
     pub node: String,
-    pub kind: ClusterEventKind,
+    pub what: ClusterEventKind,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -37,7 +37,7 @@ pub enum ClusterEventKind {
     Joined,
     Lost,
     /// The node returned after being down for this many seconds.
-    Returned {
+    Back {
         after_s: u64,
     },
     /// The node was down, and has now exchanged the missed messages and changes with the other nodes.
@@ -53,10 +53,11 @@ pub enum ClusterEventKind {
         to: String,
     },
     Alarm(String),
-    AlarmCleared(String),
+    /// The alarm with this text has ended.
+    Over(String),
     /// This node has become the client's source of the cluster's statistics. The field `from` names the previous
     /// source.
-    SourceChanged {
+    Moved {
         from: String,
     },
 }
@@ -72,16 +73,16 @@ impl ClusterEventKind {
     pub fn severity(&self) -> Severity {
         match self {
             ClusterEventKind::Joined
-            | ClusterEventKind::Returned { .. }
+            | ClusterEventKind::Back { .. }
             | ClusterEventKind::CaughtUp => Severity::Good,
             ClusterEventKind::Lost | ClusterEventKind::Forgotten | ClusterEventKind::Alarm(_) => {
                 Severity::Wrong
             }
-            ClusterEventKind::AlarmCleared(_) => Severity::Good,
+            ClusterEventKind::Over(_) => Severity::Good,
             ClusterEventKind::Left
             | ClusterEventKind::Restarted
             | ClusterEventKind::Version { .. }
-            | ClusterEventKind::SourceChanged { .. } => Severity::Neutral,
+            | ClusterEventKind::Moved { .. } => Severity::Neutral,
         }
     }
 
@@ -91,7 +92,7 @@ impl ClusterEventKind {
         match self {
             ClusterEventKind::Joined => "joined".to_owned(),
             ClusterEventKind::Lost => "lost".to_owned(),
-            ClusterEventKind::Returned { after_s } => {
+            ClusterEventKind::Back { after_s } => {
                 format!("back after {}", format::duration(*after_s))
             }
             ClusterEventKind::CaughtUp => "has caught up".to_owned(),
@@ -102,8 +103,8 @@ impl ClusterEventKind {
             ClusterEventKind::Restarted => "was started again".to_owned(),
             ClusterEventKind::Version { from, to } => format!("runs {to} now, before {from}"),
             ClusterEventKind::Alarm(alarm) => format!("alarm: {alarm}"),
-            ClusterEventKind::AlarmCleared(alarm) => format!("over: {alarm}"),
-            ClusterEventKind::SourceChanged { from } => {
+            ClusterEventKind::Over(alarm) => format!("over: {alarm}"),
+            ClusterEventKind::Moved { from } => {
                 format!("gives the figures now, instead of {from}")
             }
         }
@@ -125,7 +126,7 @@ pub(super) fn record(
         number,
         at,
         node,
-        kind: what,
+        what,
     });
 }
 
@@ -147,14 +148,14 @@ pub(super) fn detect_changes(
         (Some(NodeState::Down), NodeState::Up | NodeState::Silent) => {
             let since = before.map_or(now, |before| before.since);
             let after_s = u64::try_from(now.0.saturating_sub(since.0) / 1_000_000).unwrap_or(0);
-            all.push(ClusterEventKind::Returned { after_s });
+            all.push(ClusterEventKind::Back { after_s });
         }
         (None | Some(_), _) => {}
     }
     let Some(figures) = figures else { return all };
     let last = before.and_then(|before| before.figures.as_ref());
     if let Some(last) = last {
-        let known_gone = matches!(all.first(), Some(ClusterEventKind::Returned { .. }));
+        let known_gone = matches!(all.first(), Some(ClusterEventKind::Back { .. }));
         if figures.uptime_s < last.uptime_s && !known_gone && info.up {
             all.push(ClusterEventKind::Restarted);
         }
@@ -174,9 +175,7 @@ pub(super) fn alarm_changes(before: &[String], now: &[String]) -> Vec<ClusterEve
         others.map(|(_, words)| words.clone()).collect::<Vec<_>>()
     };
     let come = others(&new, &old).into_iter().map(ClusterEventKind::Alarm);
-    let over = others(&old, &new)
-        .into_iter()
-        .map(ClusterEventKind::AlarmCleared);
+    let over = others(&old, &new).into_iter().map(ClusterEventKind::Over);
     come.chain(over).collect()
 }
 

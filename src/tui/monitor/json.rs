@@ -18,12 +18,12 @@ pub fn to_json_line(cluster: &Cluster, told: u64) -> String {
         .into_iter()
         .map(|alarm| {
             let level = alarm.level.label().to_lowercase();
-            json!({"level": level, "node": alarm.node, "words": alarm.text})
+            json!({"level": level, "node": alarm.node, "words": alarm.words})
         })
         .collect();
     json!({
-        "time": cluster.updated_at.map(|at| at.0),
-        "asked": cluster.source_node,
+        "time": cluster.at.map(|at| at.0),
+        "asked": cluster.asked,
         "nodes": nodes,
         "alarms": alarms,
         "events": events,
@@ -44,5 +44,5 @@ fn node_json(node: &MonitoredNode) -> Value {
 }
 
 fn event_json(event: &ClusterEvent) -> Value {
-    json!({"time": event.at.0, "node": event.node, "words": event.kind.text()})
+    json!({"time": event.at.0, "node": event.node, "words": event.what.text()})
 }

@@ -93,13 +93,14 @@ impl List {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Table {
     pub sort: Sort,
-    pub selected: Option<String>,
+    /// The name of the selected row.
+    pub chosen: Option<String>,
 }
 
 impl Table {
     /// Returns the index of the selected row among `names`.
     pub fn selected_index(&self, names: &[String]) -> usize {
-        let chosen = self.selected.as_ref();
+        let chosen = self.chosen.as_ref();
         chosen.map_or(0, |chosen| {
             names.iter().position(|name| name == chosen).unwrap_or(0)
         })
@@ -107,7 +108,7 @@ impl Table {
 
     fn select_by(&mut self, names: &[String], to: isize) {
         let at = self.selected_index(names).saturating_add_signed(to);
-        self.selected = names.get(at.min(names.len().saturating_sub(1))).cloned();
+        self.chosen = names.get(at.min(names.len().saturating_sub(1))).cloned();
     }
 }
 
@@ -134,7 +135,7 @@ impl Default for Monitor {
             nodes: Table::default(),
             rooms: Table {
                 sort: busiest,
-                selected: None,
+                chosen: None,
             },
             links: Table::default(),
             events_row: 0,

@@ -16,11 +16,11 @@ const ROOMS_MAX: usize = 20;
 /// interpret.
 pub fn text_report(cluster: &Cluster, zone: &TimeZone) -> String {
     let at = cluster
-        .updated_at
+        .at
         .map_or(String::new(), |at| format::clock(at, zone));
     let mut text = format!(
         "{at}  as {} sees it\n\n",
-        sanitize_text(&cluster.source_node, false)
+        sanitize_text(&cluster.asked, false)
     );
     let by = Sort::default();
     let nodes = node_rows(cluster, by);
@@ -47,12 +47,7 @@ pub fn text_report(cluster: &Cluster, zone: &TimeZone) -> String {
     if !alarms.is_empty() {
         text.push('\n');
     }
-    for Alarm {
-        level,
-        node,
-        text: words,
-    } in alarms
-    {
+    for Alarm { level, node, words } in alarms {
         let line = format!("{}  {node}: {words}", level.label());
         text += &sanitize_text(&line, false);
         text.push('\n');
@@ -65,7 +60,7 @@ pub fn down_state(node: &MonitoredNode, cluster: &Cluster, zone: &TimeZone) -> O
     if node.state != NodeState::Down {
         return None;
     }
-    let now = cluster.updated_at.unwrap_or(node.since);
+    let now = cluster.at.unwrap_or(node.since);
     let down_s = u64::try_from((now.0 - node.since.0) / 1_000_000).unwrap_or(0);
     let since = format::clock(node.since, zone);
     let mut line = format!("down since {since} ({})", format::duration(down_s));

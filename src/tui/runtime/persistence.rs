@@ -62,7 +62,7 @@ impl Runtime {
         self.save_error = None;
         let marker = read_marker::mark_before_hiding(&mut self.state);
         self.run_effects(marker.into_iter().collect());
-        self.save_unsent(&self.state.outbox.clone());
+        self.save_unsent(&self.state.unsent.clone());
         self.save_drafts(OnDisk::Now);
         self.saved_active_room = None;
         self.save_shown_room();

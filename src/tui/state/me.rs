@@ -19,7 +19,7 @@ pub struct Me {
     /// Whether the session may see the nodes' statistics.
     pub admin: bool,
     /// Words that count as mentions of this user, such as `oncall`.
-    pub keywords: Arc<[String]>,
+    pub words: Arc<[String]>,
 }
 
 impl Me {
@@ -36,7 +36,7 @@ impl Me {
     /// Returns the byte ranges at which a text mentions this user. The text must not contain code or links, because
     /// names in them do not count as mentions.
     pub fn mentions_in(&self, text: &str) -> Vec<Range<usize>> {
-        let names = std::iter::once(&self.name).chain(self.keywords.iter());
+        let names = std::iter::once(&self.name).chain(self.words.iter());
         let mut found: Vec<Range<usize>> = names.flat_map(|name| mentions_in(text, name)).collect();
         found.sort_by_key(|call| (call.start, call.end));
         let mut end = 0;
@@ -79,7 +79,7 @@ mod tests {
             uid: Uid::parse("uidalice").unwrap(),
             away: false,
             admin: false,
-            keywords: words.iter().map(|word| (*word).to_owned()).collect(),
+            words: words.iter().map(|word| (*word).to_owned()).collect(),
         }
     }
 

@@ -14,7 +14,7 @@ const PENDING_REQUESTS_MAX: usize = 1000;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum PendingRequest {
     /// A request about one room.
-    InRoom {
+    In {
         room: String,
         about: RoomRequest,
     },
@@ -87,7 +87,7 @@ pub enum RoomRequest {
 
 impl RoomRequest {
     pub fn in_room(self, room: impl Into<String>) -> PendingRequest {
-        PendingRequest::InRoom {
+        PendingRequest::In {
             room: room.into(),
             about: self,
         }
@@ -97,21 +97,21 @@ impl RoomRequest {
 impl PendingRequest {
     pub fn room(&self) -> Option<&String> {
         match self {
-            PendingRequest::InRoom { room, .. } => Some(room),
+            PendingRequest::In { room, .. } => Some(room),
             _ => None,
         }
     }
 
     pub fn room_mut(&mut self) -> Option<&mut String> {
         match self {
-            PendingRequest::InRoom { room, .. } => Some(room),
+            PendingRequest::In { room, .. } => Some(room),
             _ => None,
         }
     }
 }
 
 fn is_room_request(asked: &PendingRequest, what: &RoomRequest) -> bool {
-    matches!(asked, PendingRequest::InRoom { about, .. } if about == what)
+    matches!(asked, PendingRequest::In { about, .. } if about == what)
 }
 
 impl State {
@@ -124,20 +124,20 @@ impl State {
 
     /// Sends a request, and remembers its purpose until the response arrives.
     pub fn send_request(&mut self, about: PendingRequest, frame: ClientFrame) -> Effect {
-        if self.requests.len() >= PENDING_REQUESTS_MAX {
-            self.requests
+        if self.asked.len() >= PENDING_REQUESTS_MAX {
+            self.asked
                 .retain(|_, asked| is_room_request(asked, &RoomRequest::Leaving));
         }
         let re = self.next_request_id;
         self.next_request_id += 1;
-        self.requests.insert(re, about);
+        self.asked.insert(re, about);
         Effect::Net(Command::Ask { re, frame })
     }
 
     /// Removes and returns the request that a response answers.
     pub fn take_request(&mut self, re: Option<&Re>) -> Option<PendingRequest> {
         match re {
-            Some(Re::Number(re)) => self.requests.remove(re),
+            Some(Re::Number(re)) => self.asked.remove(re),
             Some(Re::Text(_)) | None => None,
         }
     }
@@ -145,13 +145,13 @@ impl State {
     /// Returns whether an event is about a room that the user is leaving. Such events still arrive until both the
     /// client's network task and the node have handled the request to leave.
     pub fn is_for_left_room(&self, event: &ClientEvent) -> bool {
-        let mut asked = self.requests.values();
+        let mut asked = self.asked.values();
         if !asked.any(|asked| is_room_request(asked, &RoomRequest::Leaving)) {
             return false;
         }
         let room = event.room();
         room.is_some_and(|room| {
-            self.requests
+            self.asked
                 .values()
                 .any(|asked| *asked == RoomRequest::Leaving.in_room(&room))
         })
@@ -161,14 +161,14 @@ impl State {
     /// that arrives before the confirmation has an outdated unread count for the room.
     pub fn has_pending_read(&self, room: &str) -> bool {
         let read = RoomRequest::Read.in_room(room);
-        self.requests.values().any(|asked| *asked == read)
+        self.asked.values().any(|asked| *asked == read)
     }
 
     /// Drops the requests about a closed room. Otherwise, if the user reopened the room, a late page of history might
     /// not be contiguous with the newly loaded messages.
     pub fn drop_room_requests(&mut self, closed: &str) {
-        self.requests.retain(|_, asked| match asked {
-            PendingRequest::InRoom { room, about } => {
+        self.asked.retain(|_, asked| match asked {
+            PendingRequest::In { room, about } => {
                 let of_it = !matches!(
                     about,
                     // Keep these requests: the user still waits for `Whois`, `Rooms` and `Retention`, and `Read` and
@@ -188,8 +188,8 @@ impl State {
     /// Drops a room's pending requests for older or newer pages. Call this when discarding the room's loaded messages,
     /// because those pages are contiguous only with the discarded messages.
     pub fn drop_page_requests(&mut self, of: &str) {
-        self.requests.retain(|_, asked| match asked {
-            PendingRequest::InRoom { room, about } => {
+        self.asked.retain(|_, asked| match asked {
+            PendingRequest::In { room, about } => {
                 let next_to_it = matches!(
                     about,
                     RoomRequest::Older | RoomRequest::Newer | RoomRequest::Newest

@@ -18,17 +18,17 @@ const ENTRIES_MAX: usize = 300;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Entry {
     pub target: EntryTarget,
-    /// The entry's name, already sanitized for display, so that the indexes in `matched_chars` refer to the shown text.
+    /// The entry's name, already sanitized for display, so that the indexes in `marks` refer to the shown text.
     pub label: String,
     /// The indexes of the label's visible characters that match the query.
-    pub matched_chars: Vec<usize>,
+    pub marks: Vec<usize>,
     /// A short description.
     pub note: String,
     /// The keyboard shortcut of the entry's action; empty if there is none.
     pub keys: String,
     pub unread: u32,
     /// The number of unread messages that are meant for this user, such as mentions.
-    pub mentions: u32,
+    pub urgent: u32,
 }
 
 /// The place or action that an entry leads to.
@@ -38,13 +38,13 @@ pub enum EntryTarget {
     Open(String),
     Person(String),
     /// A direct conversation with a user whose `name` now belongs to somebody else.
-    FormerConversation {
+    Former {
         room: String,
         name: String,
     },
     /// A room that the user has yet to join.
     Enter(String),
-    Action(Action),
+    Act(Action),
     /// A slash command, by its name.
     Command(&'static str),
 }
@@ -92,7 +92,7 @@ fn rank_matches(all: Vec<Entry>, query: &Query) -> Vec<Entry> {
     }
     let fits = all.into_iter().filter_map(|mut entry| {
         let fit = query.match_name(&entry.label)?;
-        entry.matched_chars = fit.positions;
+        entry.marks = fit.positions;
         Some((fit.score, entry))
     });
     let mut fits: Vec<(u32, Entry)> = fits.collect();
@@ -118,7 +118,7 @@ fn open_rooms(state: &State) -> Vec<Entry> {
             room.topic.clone()
         },
         unread: room.attention_count(),
-        mentions: room.personal_unread(),
+        urgent: room.personal_unread(),
         ..entry(EntryTarget::Open(room.name.clone()), &room.title())
     });
     entries.collect()
@@ -171,7 +171,7 @@ fn former_conversations<'a>(
         .filter(|info| state.index_of(&info.room).is_none());
     closed.filter_map(|info| {
         let name = info.user.as_ref()?;
-        let target = EntryTarget::FormerConversation {
+        let target = EntryTarget::Former {
             room: info.room.clone(),
             name: name.clone(),
         };
@@ -233,7 +233,7 @@ fn unlisted_entry(wanted: &str, found: &[Entry]) -> Option<Entry> {
 /// Returns the actions from the table of key bindings, except those that edit the text being typed.
 fn actions(state: &State) -> Vec<Entry> {
     let listed = state.keys.labelled().filter(|(binding, _)| {
-        let wanted = match binding.section {
+        let wanted = match binding.topic {
             HelpSection::Reading | HelpSection::Rooms | HelpSection::Program => true,
             HelpSection::Writing => matches!(binding.action, Action::EditLast | Action::Resend),
             HelpSection::Monitoring | HelpSection::Choosing | HelpSection::Selecting => false,
@@ -250,7 +250,7 @@ fn actions(state: &State) -> Vec<Entry> {
     });
     let entries = listed.map(|(binding, keys)| Entry {
         keys,
-        ..entry(EntryTarget::Action(binding.action), binding.help)
+        ..entry(EntryTarget::Act(binding.action), binding.help)
     });
     entries.collect()
 }
@@ -270,11 +270,11 @@ fn entry(target: EntryTarget, label: &str) -> Entry {
     Entry {
         target,
         label: sanitize_text(label, false),
-        matched_chars: Vec::new(),
+        marks: Vec::new(),
         note: String::new(),
         keys: String::new(),
         unread: 0,
-        mentions: 0,
+        urgent: 0,
     }
 }
 

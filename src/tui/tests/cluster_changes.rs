@@ -94,7 +94,7 @@ fn a_lost_link_alarm_is_hidden_only_for_the_node_shown_as_down() {
     receive_stats(&mut alice, now);
     let shown: Vec<String> = alarms(alice.state.monitor.cluster())
         .into_iter()
-        .map(|alarm| format!("{}: {}", alarm.node, alarm.text))
+        .map(|alarm| format!("{}: {}", alarm.node, alarm.words))
         .collect();
     assert_eq!(
         shown,
@@ -118,10 +118,10 @@ fn two_nodes_that_never_linked_are_reported_through_a_third() {
             stats(names.map(|name| info(name, true)).into(), all),
         );
         let mut shown = alarms(alice.state.monitor.cluster());
-        shown.retain(|alarm| alarm.text.contains("never"));
+        shown.retain(|alarm| alarm.words.contains("never"));
         shown
             .into_iter()
-            .map(|alarm| (alarm.node, alarm.text))
+            .map(|alarm| (alarm.node, alarm.words))
             .collect::<Vec<_>>()
     };
     assert_eq!(told(5), [], "they may still be finding each other");

@@ -143,7 +143,7 @@ fn a_name_typed_in_another_case_leads_to_the_same_conversation() {
             .into_iter()
             .rev()
             .find_map(|effect| match effect {
-                Effect::SaveOutbox(unsent) => Some(unsent),
+                Effect::Keep(unsent) => Some(unsent),
                 _ => None,
             });
         assert_eq!(kept, Some(Vec::new()));
@@ -409,11 +409,11 @@ fn an_unsent_direct_message_keeps_its_recipient_after_a_restart() {
         .into_iter()
         .rev()
         .find_map(|effect| match effect {
-            Effect::SaveOutbox(unsent) => Some(unsent),
+            Effect::Keep(unsent) => Some(unsent),
             _ => None,
         });
     let mut later = TestClient::new(80, 24);
-    later.state.outbox = kept.unwrap();
+    later.state.unsent = kept.unwrap();
     later.online("n1");
     assert_eq!(names(&later), ["lobby", "@bob"]);
     assert_eq!(sent_to(&mut later), ["@=uidbob"]);

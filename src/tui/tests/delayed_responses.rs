@@ -314,7 +314,7 @@ impl Simulation {
         open.sort_unstable();
         let members: Vec<&str> = self.node.members.iter().map(String::as_str).collect();
         assert_eq!(open, members, "rooms on the screen, and at the node");
-        assert_eq!(state.outbox, []);
+        assert_eq!(state.unsent, []);
         for room in &state.rooms {
             let is_in = room.is_direct() || room.membership == Membership::Joined;
             assert!(is_in && room.caught_up, "{room:#?}");

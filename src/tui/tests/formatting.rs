@@ -268,9 +268,5 @@ fn scrolling_keeps_only_a_limited_number_of_parsed_messages() {
         alice.press(KeyCode::PageUp);
         alice.screen();
     }
-    assert!(
-        alice.state.markup_cache.len() <= 400,
-        "{}",
-        alice.state.markup_cache.len()
-    );
+    assert!(alice.state.memo.len() <= 400, "{}", alice.state.memo.len());
 }

@@ -11,12 +11,11 @@ use crate::protocol::server::{
 use crate::protocol::{ClientFrame, HistoryRange, Re, UserName};
 use crate::tui::event::{Effect, Event};
 use crate::tui::selection::MessageTarget;
-use crate::tui::state::ConnectionState;
 use crate::tui::test_support::{TestClient, message, origin, uid, user};
 
 fn save_ignored(names: &[&str]) -> Effect {
     let names = names.iter().map(|name| UserName::parse(name).unwrap());
-    Effect::SaveIgnored(names.collect())
+    Effect::KeepIgnored(names.collect())
 }
 
 fn search_request(effect: &Effect) -> Option<i64> {
@@ -362,10 +361,7 @@ fn whoami_tells_how_the_connection_is_protected() {
     alice.submit("/whoami");
     let said = "you are alice; the connection to n1 is not encrypted";
     assert!(alice.screen().contains(said), "{}", alice.screen());
-    let ConnectionState::Online { key, .. } = &mut alice.state.connection else {
-        panic!("not online");
-    };
-    *key = Some("5f1c".repeat(16));
+    alice.state.node_key = Some("5f1c".repeat(16));
     alice.submit("/whoami");
     assert!(
         alice.screen().contains(&"5f1c".repeat(16)),

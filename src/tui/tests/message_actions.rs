@@ -261,7 +261,7 @@ fn a_failed_message_can_be_resent_discarded_or_edited() {
     select(&mut alice);
     keys(&mut alice, "x");
     assert_eq!(alice.pending_messages(0).len(), 1);
-    let keeps = |effect: &Effect| matches!(effect, Effect::SaveOutbox(kept) if kept.len() == 1);
+    let keeps = |effect: &Effect| matches!(effect, Effect::Keep(kept) if kept.len() == 1);
     assert!(alice.take_effects().iter().any(keeps));
 }
 

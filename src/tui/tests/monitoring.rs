@@ -37,9 +37,9 @@ fn online_as(alice: &mut TestClient, node: &str, role: Role) {
             rooms: Vec::new(),
             former: None,
             poll: None,
+            node_key: None,
         }),
         address: "127.0.0.1:9001".to_owned(),
-        key: None,
     });
 }
 
@@ -165,7 +165,7 @@ pub fn event_texts(alice: &TestClient) -> Vec<String> {
     let events = &alice.state.monitor.cluster().events;
     let words = events
         .iter()
-        .map(|e| format!("{} {}", e.node, e.kind.text()));
+        .map(|e| format!("{} {}", e.node, e.what.text()));
     words.collect()
 }
 
@@ -228,7 +228,7 @@ fn the_monitoring_pane_warns_two_weeks_before_a_bridges_certificate_expires() {
         let alarms = crate::tui::monitor::alarms::alarms(alice.state.monitor.cluster());
         let lines = alarms
             .into_iter()
-            .map(|alarm| format!("{} {}", alarm.level.label(), alarm.text));
+            .map(|alarm| format!("{} {}", alarm.level.label(), alarm.words));
         lines.collect::<Vec<_>>()
     };
     assert_eq!(alarms(&mut alice, 15), [""; 0]);
@@ -273,7 +273,7 @@ fn the_client_requests_statistics_only_while_the_monitoring_pane_is_open() {
     late.node = "n2".to_owned();
     receive_stats(&mut alice, late);
     assert_eq!(
-        alice.state.monitor.cluster().source_node,
+        alice.state.monitor.cluster().asked,
         "n1",
         "nobody looks any more"
     );

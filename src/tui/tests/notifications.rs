@@ -47,7 +47,7 @@ fn a_mention_causes_a_notification_only_if_nobody_is_looking_at_it() {
     alice.receive_message(message(3, "bob", "alice: look\nhere"));
     let notice = |title: &str, words: &str| Notice {
         title: title.to_owned(),
-        body: words.to_owned(),
+        words: words.to_owned(),
     };
     assert_eq!(
         notifications(&mut alice),
@@ -95,11 +95,7 @@ fn quiet_hours_are_set_by_command_and_kept() {
         quiet.map(|hours| hours.to_string()).as_deref(),
         Some("22:00-09:30")
     );
-    assert!(
-        alice
-            .take_effects()
-            .contains(&Effect::SaveQuietHours(quiet))
-    );
+    assert!(alice.take_effects().contains(&Effect::KeepQuiet(quiet)));
     receive_direct(&mut alice, 1, "psst");
     assert_eq!(notifications(&mut alice), []);
     alice.wait(30 * 60);
@@ -115,7 +111,7 @@ fn quiet_hours_are_set_by_command_and_kept() {
     assert_eq!(alice.state.quiet, quiet);
     alice.ctrl('u');
     alice.submit("/quiet off");
-    assert!(alice.take_effects().contains(&Effect::SaveQuietHours(None)));
+    assert!(alice.take_effects().contains(&Effect::KeepQuiet(None)));
 }
 
 #[test]
@@ -147,7 +143,7 @@ fn only_mentions_count_as_unread_in_a_muted_room() {
     alice.handle_event(Event::Focus(false));
     alice.submit("/mute");
     let muted = vec![RoomRef::parse("lobby").unwrap()];
-    assert!(alice.take_effects().contains(&Effect::SaveMuted(muted)));
+    assert!(alice.take_effects().contains(&Effect::KeepMuted(muted)));
     alice.receive_message(message(1, "bob", "one"));
     assert_eq!(titles(&mut alice), [""; 0]);
     alice.receive_message(message(2, "bob", "alice: two"));
@@ -156,7 +152,7 @@ fn only_mentions_count_as_unread_in_a_muted_room() {
     assert!(
         alice
             .take_effects()
-            .contains(&Effect::SaveMuted(Vec::new()))
+            .contains(&Effect::KeepMuted(Vec::new()))
     );
     alice.submit("/mute nowhere");
     assert!(alice.screen().contains("you are not in nowhere"));
@@ -165,7 +161,7 @@ fn only_mentions_count_as_unread_in_a_muted_room() {
 #[test]
 fn a_highlight_word_from_the_settings_counts_as_a_mention() {
     let mut alice = TestClient::new(80, 24);
-    alice.state.highlight_words = ["oncall".to_owned()].into();
+    alice.state.words = ["oncall".to_owned()].into();
     alice.online("n1");
     alice.enter_lobby(Vec::new(), false);
     alice.handle_event(Event::Focus(false));
@@ -191,7 +187,7 @@ fn escape_sequences_in_messages_never_reach_the_title_or_notifications() {
         let effects = alice.take_effects();
         let told = effects.iter().flat_map(|effect| match effect {
             Effect::Title(title) => vec![title.clone()],
-            Effect::Notify(notice) => vec![notice.title.clone(), notice.body.clone()],
+            Effect::Notify(notice) => vec![notice.title.clone(), notice.words.clone()],
             _ => Vec::new(),
         });
         let told: Vec<String> = told.collect();

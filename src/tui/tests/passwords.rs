@@ -326,7 +326,7 @@ fn a_code_takes_the_conversations_of_a_guest_along_and_the_guest_can_come_back()
     let back = Effect::Net(Command::SignInAgain { name, token });
     assert!(phone.take_effects().contains(&back));
     phone.online("n1");
-    assert!(phone.take_effects().contains(&Effect::SaveFormerUser(None)));
+    assert!(phone.take_effects().contains(&Effect::KeepFormerUser(None)));
     phone.submit("/former");
     assert!(phone.screen().contains("nobody else"), "{}", phone.screen());
 

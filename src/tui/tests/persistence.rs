@@ -15,7 +15,7 @@ use crate::tui::test_support::{TestClient, message, uid};
 fn saved_unsent(alice: &mut TestClient) -> Vec<OutboxEntry> {
     let effects = alice.take_effects().into_iter().rev();
     let mut kept = effects.filter_map(|effect| match effect {
-        Effect::SaveOutbox(kept) => Some(kept),
+        Effect::Keep(kept) => Some(kept),
         _ => None,
     });
     kept.next().unwrap()
@@ -51,10 +51,7 @@ fn changes_made_offline_are_sent_with_the_same_nonces_after_a_restart() {
             _ => None,
         })
         .collect();
-    let Some(Effect::SaveOutbox(unsent)) = left
-        .iter()
-        .rev()
-        .find(|e| matches!(e, Effect::SaveOutbox(_)))
+    let Some(Effect::Keep(unsent)) = left.iter().rev().find(|e| matches!(e, Effect::Keep(_)))
     else {
         panic!("{left:?}");
     };
@@ -84,7 +81,7 @@ fn a_room_with_an_unsent_change_cannot_be_left() {
         "{}",
         alice.screen()
     );
-    let nonce = alice.state.outbox[0].nonce.clone();
+    let nonce = alice.state.unsent[0].nonce.clone();
     alice.client_event(ClientEvent::Done { nonce, place: None });
     alice.press(KeyCode::Enter);
     assert!(alice.screen().contains("left #lobby"), "{}", alice.screen());
@@ -101,7 +98,7 @@ fn unsent_changes_of_another_user_are_dropped_at_the_start() {
         kept.uid = Some(uid("mallory"));
     }
     let mut next = TestClient::new(160, 24);
-    next.state.outbox = unsent;
+    next.state.unsent = unsent;
     next.online("n2");
     let screen = next.screen();
     assert!(
@@ -361,7 +358,7 @@ fn a_draft_is_saved_every_two_seconds_while_the_user_types() {
     let keeps = |alice: &mut TestClient| {
         alice
             .take_effects()
-            .contains(&Effect::SaveDrafts(OnDisk::Later))
+            .contains(&Effect::KeepDrafts(OnDisk::Later))
     };
     alice.wait(10);
     assert!(!keeps(&mut alice), "nobody has touched a key");

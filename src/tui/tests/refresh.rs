@@ -28,7 +28,7 @@ fn change_node(alice: &mut TestClient) {
     alice.offline();
     alice.online("n2");
     alice.take_effects();
-    let held = alice.state.rooms[0].received.clone();
+    let held = alice.state.rooms[0].held.clone();
     alice.rejoin_lobby(held);
 }
 

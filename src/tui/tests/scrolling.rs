@@ -146,7 +146,7 @@ fn the_whole_history_can_be_scrolled_with_few_messages_in_memory() {
     }
     assert!(seen.into_iter().eq(0..=3_000), "a line was never in sight");
     alice.press(KeyCode::PageDown);
-    assert_eq!(alice.state.rooms[0].scroll, ScrollPosition::Newest);
+    assert_eq!(alice.state.rooms[0].position, ScrollPosition::Newest);
 }
 
 #[test]
@@ -173,7 +173,7 @@ fn the_wheel_scrolls_three_rows_and_comes_back_to_the_end() {
     assert_eq!(up[4..], end[1..end.len() - 3]);
     alice.wheel(MouseEventKind::ScrollDown);
     assert_eq!(alice.message_rows(), end);
-    assert_eq!(alice.state.rooms[0].scroll, ScrollPosition::Newest);
+    assert_eq!(alice.state.rooms[0].position, ScrollPosition::Newest);
 }
 
 #[test]

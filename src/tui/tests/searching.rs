@@ -100,7 +100,7 @@ fn scrolling_down_the_search_results_loads_older_ones_without_duplicates() {
     let (re, _, before) = search_request(&mut alice).unwrap();
     assert_eq!(before, Some(message(70, "bob", "").ts));
     answer(&mut alice, re, page(41..71), false);
-    assert_eq!(alice.state.search.list.items.len(), 59);
+    assert_eq!(alice.state.search.list.found.len(), 59);
     for _ in 0..100 {
         alice.press(KeyCode::PageDown);
     }
@@ -111,7 +111,7 @@ fn scrolling_down_the_search_results_loads_older_ones_without_duplicates() {
         "{screen}"
     );
     alice.wheel(MouseEventKind::ScrollUp);
-    assert_eq!(alice.state.search.list.selected, 57);
+    assert_eq!(alice.state.search.list.at, 57);
 }
 
 /// Returns the only request for history that the client has sent since the last call.
@@ -203,7 +203,7 @@ fn a_late_search_jump_is_ignored_if_the_user_has_moved_on() {
         let before = alice.screen();
         history(&mut alice, re, lines(350..501), true);
         assert_eq!(alice.screen(), before);
-        assert!(alice.state.rooms[0].jumped_to.is_none());
+        assert!(alice.state.rooms[0].found.is_none());
     }
 }
 
@@ -229,7 +229,7 @@ fn a_found_message_that_is_already_loaded_is_shown_without_a_request() {
     }
     alice.press(KeyCode::PageUp);
     assert!(matches!(
-        alice.state.rooms[0].scroll,
+        alice.state.rooms[0].position,
         ScrollPosition::At { .. }
     ));
     assert!(
@@ -263,7 +263,7 @@ fn search_errors_are_shown_in_plain_words() {
     assert!(refused(ErrorCode::Unavailable, "x").contains("does not work at the moment"));
     alice.submit("/search gone");
     alice.offline();
-    let unanswered = alice.state.requests.keys().copied().collect::<Vec<_>>();
+    let unanswered = alice.state.asked.keys().copied().collect::<Vec<_>>();
     for re in unanswered {
         alice.client_event(crate::client::ClientEvent::Unanswered { re });
     }

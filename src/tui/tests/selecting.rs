@@ -249,14 +249,14 @@ fn ending_the_selection_near_the_end_returns_to_the_newest_message() {
     alice.receive_message(message(60, "bob", "news"));
     assert!(!alice.message_rows().concat().contains("news"));
     alice.press(KeyCode::Esc);
-    assert_eq!(alice.state.rooms[0].scroll, ScrollPosition::Newest);
+    assert_eq!(alice.state.rooms[0].position, ScrollPosition::Newest);
     assert!(alice.message_rows().concat().contains("news"));
     // If the user has scrolled further up, Esc does not go back to the newest message.
     select(&mut alice);
     keys(&mut alice, &"k".repeat(30));
     let before = alice.message_rows().len();
     alice.press(KeyCode::Esc);
-    assert_ne!(alice.state.rooms[0].scroll, ScrollPosition::Newest);
+    assert_ne!(alice.state.rooms[0].position, ScrollPosition::Newest);
     assert_eq!(alice.message_rows().len(), before);
 }
 

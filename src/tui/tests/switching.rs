@@ -75,7 +75,7 @@ fn opened(columns: u16, rows: u16) -> TestClient {
 
 fn labels(alice: &TestClient) -> Vec<&str> {
     match &alice.state.overlay {
-        Overlay::Switcher(over) => over.list.items.iter().map(|e| e.label.as_str()).collect(),
+        Overlay::Switcher(over) => over.list.found.iter().map(|e| e.label.as_str()).collect(),
         _ => Vec::new(),
     }
 }
@@ -234,7 +234,7 @@ fn the_selected_entry_stays_selected_when_more_rooms_are_loaded() {
         let Overlay::Switcher(over) = &alice.state.overlay else {
             panic!("it is closed");
         };
-        over.list.items[over.list.selected].target.clone()
+        over.list.found[over.list.at].target.clone()
     };
     let before = chosen(&alice);
     receive_rooms(&mut alice);

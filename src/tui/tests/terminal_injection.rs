@@ -234,9 +234,9 @@ fn fill_all_fields(alice: &mut TestClient, payload: &str) {
             rooms: Vec::new(),
             former: None,
             poll: None,
+            node_key: None,
         }),
         address: text(),
-        key: None,
     });
     fill_rooms(alice, payload);
     fill_retention(alice, payload);

@@ -295,7 +295,7 @@ fn selecting_the_newest_message_loads_it_if_necessary() {
     page(&mut alice, *re, lines(200..260), true);
     has_row_starting(&alice, "line 259.");
     alice.press(KeyCode::Esc);
-    assert_eq!(alice.state.rooms[0].scroll, ScrollPosition::Newest);
+    assert_eq!(alice.state.rooms[0].position, ScrollPosition::Newest);
 }
 
 #[test]

@@ -86,13 +86,7 @@ impl Timeline {
     pub fn add_note(&mut self, now: Ts, text: String, wrong: bool) {
         if self.newer == HistoryEdge::End {
             let place = self.end_position(now);
-            self.items.insert(
-                place,
-                Item::Note(Note {
-                    text,
-                    is_error: wrong,
-                }),
-            );
+            self.items.insert(place, Item::Note(Note { text, wrong }));
         }
     }
 

@@ -63,7 +63,7 @@ fn text(state: &State, cells: usize) -> Vec<Line<'static>> {
     let entry = |label: &str, help: &str| entry(state.theme, label, help, cells);
     let keys = |topic: HelpSection| {
         let bindings = state.keys.labelled().filter(|(binding, label)| {
-            binding.section == topic && !binding.help.is_empty() && !label.is_empty()
+            binding.topic == topic && !binding.help.is_empty() && !label.is_empty()
         });
         let mut lines = vec![heading(topic.title())];
         lines.extend(bindings.flat_map(|(binding, label)| entry(&label, binding.help)));

@@ -97,7 +97,7 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
         return draw_empty(empty_reason(state, room), state, area, buffer);
     }
     // If the messages do not fill the area, align them at the bottom, and leave the top rows empty.
-    let free = match room.scroll {
+    let free = match room.position {
         ScrollPosition::Newest => height.saturating_sub(rows.len()),
         ScrollPosition::At { .. } => 0,
     };
@@ -112,7 +112,7 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
 
 fn empty_reason(state: &State, room: &Room) -> &'static str {
     let waiting = room.timeline.older != HistoryEdge::End;
-    match (&state.connection, room.membership) {
+    match (&state.link, room.membership) {
         (ConnectionState::Online { .. }, Membership::Joined) if !waiting => {
             "nobody has said anything yet"
         }
@@ -174,7 +174,7 @@ fn candidates(theme: Theme, completion: &Completion, cells: usize) -> Line<'stat
     let mut left = cells;
     let mut spans = Vec::new();
     for by in 0..count {
-        let at = (completion.selected + by) % count;
+        let at = (completion.at + by) % count;
         let label = truncate(&completion.words[at].label, left);
         let style = if by == 0 {
             theme.chosen()
@@ -192,7 +192,7 @@ fn candidates(theme: Theme, completion: &Completion, cells: usize) -> Line<'stat
 }
 
 fn new_below_text(room: &Room, key: &str) -> String {
-    match (room.new_below, &room.scroll) {
+    match (room.new_below, &room.position) {
         (0, ScrollPosition::Newest) => String::new(),
         (0, ScrollPosition::At { .. }) => format!("{key}: newest ↓"),
         (count, _) => format!("{count} new ↓ ({key})"),

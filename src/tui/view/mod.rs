@@ -44,7 +44,7 @@ pub fn draw(state: &State, frame: &mut Frame<'_>) {
     messages::draw_topic(state, parts.topic, frame.buffer_mut());
     messages::draw(state, parts.messages, frame.buffer_mut());
     messages::draw_notice(state, parts.notice, frame.buffer_mut());
-    composer::draw_context(state, parts.composer_context, frame.buffer_mut());
+    composer::draw_context(state, parts.aside, frame.buffer_mut());
     let cursor = composer::draw(state, parts.composer, frame.buffer_mut());
     status::draw(state, parts.status, frame.buffer_mut());
     draw_overlay(state, cursor, frame);

@@ -21,14 +21,14 @@ pub fn draw<'a, T>(
     buffer: &mut Buffer,
 ) -> Option<Position> {
     let rows = usize::from(parts.list.height);
-    let entries = picker.items.iter().enumerate();
+    let entries = picker.found.iter().enumerate();
     let in_sight = entries.skip(picker.visible_start(rows)).take(rows);
     super::draw_lines(
         in_sight.map(|(at, entry)| row(at, entry)),
         parts.list,
         buffer,
     );
-    if picker.items.is_empty() {
+    if picker.found.is_empty() {
         let words = truncate("  nothing has that name", usize::from(parts.list.width));
         let words = Span::styled(words, state.theme.quiet());
         super::draw_lines([Line::from(words)], parts.list, buffer);

@@ -56,7 +56,7 @@ fn row(
         format!(":{}:", sanitize_text(&offer.name, false))
     };
     let used = width(&number) + width(&emoji) + width(&count);
-    let style = if at == over.list.selected {
+    let style = if at == over.list.at {
         theme.chosen()
     } else {
         theme.plain()

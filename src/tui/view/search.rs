@@ -62,7 +62,7 @@ fn result_count(state: &State) -> String {
     } else {
         ""
     };
-    match (&search.phase, search.list.items.len()) {
+    match (&search.phase, search.list.found.len()) {
         (Phase::Asked, _) => " searching … ".to_owned(),
         (Phase::Failed(why), 1..) => format!(" {why} "),
         (Phase::Idle | Phase::Failed(_), _) | (_, 0) => String::new(),
@@ -75,9 +75,9 @@ fn result_count(state: &State) -> String {
 
 /// Returns two versions of the line of key hints: the full one, then a shorter one.
 fn hints(state: &State) -> [String; 2] {
-    let first = |choice| state.keys.first(Action::List(choice)).unwrap_or_default();
+    let first = |choice| state.keys.first(Action::Choice(choice)).unwrap_or_default();
     let search = &state.search;
-    let takes = if search.list.input.text().trim() != search.query || search.list.items.is_empty() {
+    let takes = if search.list.input.text().trim() != search.query || search.list.found.is_empty() {
         "searches"
     } else {
         "goes there"
@@ -93,7 +93,7 @@ fn result_lines(state: &State, area: Rect) -> Vec<Line<'static>> {
     let theme = state.theme;
     let search = &state.search;
     let cells = usize::from(area.width);
-    if !search.list.items.is_empty() {
+    if !search.list.found.is_empty() {
         return results(state, cells);
     }
     let sentence = |text: &str, style: Style| wrap(&[(text, style)], cells);
@@ -124,14 +124,9 @@ fn results(state: &State, cells: usize) -> Vec<Line<'static>> {
     let words = query_words(&search.query);
     let count = visible_results(state.size);
     let first = search.list.visible_start(count);
-    let in_sight = search.list.items.iter().enumerate().skip(first).take(count);
+    let in_sight = search.list.found.iter().enumerate().skip(first).take(count);
     let rows = in_sight.flat_map(|(at, message)| {
-        let mut rows = vec![result_heading(
-            state,
-            message,
-            at == search.list.selected,
-            cells,
-        )];
+        let mut rows = vec![result_heading(state, message, at == search.list.at, cells)];
         rows.extend(result_text(state, message, &words, cells));
         rows
     });
@@ -194,7 +189,7 @@ fn result_text(
     let rows = result_rows(state.size) - 1;
     let room = cells.saturating_sub(3);
     let plain = state
-        .markup_cache
+        .memo
         .plain_text(message.text.as_deref().unwrap_or_default());
     let pieces = highlight(&plain, words, room);
     let pieces: Vec<(&str, Style)> = pieces

@@ -103,8 +103,8 @@ pub fn keys(state: &State, cells: usize) -> Line<'static> {
     let Some(selection) = &state.selection else {
         return Line::default();
     };
-    let key = |message_action| state.keys.first(Action::Message(message_action));
-    if selection.confirms_delete {
+    let key = |message_action| state.keys.first(Action::Deed(message_action));
+    if selection.deleting {
         let key = key(MessageAction::Delete).unwrap_or_default();
         let mut words = format!("{key} again deletes it for good · any other key keeps it");
         if let Some(SelectedMessage::Post(post)) = chosen(state)

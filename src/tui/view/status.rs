@@ -125,7 +125,7 @@ fn fit_words(text: &str, cells: usize) -> String {
 /// caller shows the longest text that fits.
 fn connection_text(state: &State) -> (&'static str, Vec<String>, Style) {
     let theme = state.theme;
-    match &state.connection {
+    match &state.link {
         ConnectionState::NeedsName => ("○", vec!["not connected".to_owned()], theme.warning()),
         ConnectionState::Connecting { address, attempt } => {
             let mut words = vec![
@@ -185,9 +185,9 @@ fn connection_text(state: &State) -> (&'static str, Vec<String>, Style) {
 /// Counts the user's unsent messages, edits and other writes in all rooms. Returns how many await an acknowledgement,
 /// and how many a node has refused.
 fn unsent_counts(state: &State) -> (usize, usize) {
-    let failed = state.outbox.iter().filter(|own| own.failed.is_some());
+    let failed = state.unsent.iter().filter(|own| own.failed.is_some());
     let failed = failed.count();
-    (state.outbox.len() - failed, failed)
+    (state.unsent.len() - failed, failed)
 }
 
 fn milliseconds(us: i64) -> String {

@@ -26,7 +26,7 @@ pub fn draw(state: &State, over: &Switcher, buffer: &mut Buffer) -> Option<Posit
     let theme = state.theme;
     let parts = switcher(state.size);
     Clear.render(parts.frame, buffer);
-    let leave = state.keys.first(Action::List(ListAction::Leave));
+    let leave = state.keys.first(Action::Choice(ListAction::Leave));
     let leave = leave.map_or(String::new(), |key| format!("· {key} leaves "));
     Block::bordered()
         .border_style(theme.quiet())
@@ -34,7 +34,7 @@ pub fn draw(state: &State, over: &Switcher, buffer: &mut Buffer) -> Option<Posit
         .title_bottom(Line::from(leave.trim_start_matches("· ").to_owned()).right_aligned())
         .render(parts.frame, buffer);
     let cells = usize::from(parts.list.width);
-    let row = |at, entry| row(state, entry, at == over.list.selected, cells);
+    let row = |at, entry| row(state, entry, at == over.list.at, cells);
     picker::draw(state, &over.list, "", &parts, row, buffer)
 }
 
@@ -47,7 +47,7 @@ fn row(state: &State, entry: &Entry, chosen: bool, cells: usize) -> Line<'static
             style
         }
     };
-    let count = unread_label(entry.unread, entry.mentions, false);
+    let count = unread_label(entry.unread, entry.urgent, false);
     let tail = if count.is_empty() {
         &entry.keys
     } else {
@@ -110,7 +110,7 @@ fn highlight_label(
             break;
         }
         used += cells;
-        let is_marked = entry.matched_chars.binary_search(&at).is_ok();
+        let is_marked = entry.marks.binary_search(&at).is_ok();
         let style = if is_marked { matched } else { plain };
         match spans.last_mut() {
             Some(last) if last.style == style => last.content.to_mut().push_str(grapheme),

@@ -204,7 +204,7 @@ impl Core {
         let mark = self.last_request_id;
         let mut marked =
             frame_edit::tag_request(text, mark, nonce).expect("decode has found it an object");
-        if let ClientFrame::UserJoin { device: None, .. } = &request.frame
+        if let ClientFrame::UserJoin { .. } = &request.frame
             && let Some(browser) = session.browser
         {
             marked.json = add_field(&marked.json, "device", &format!("\"{browser}\""));

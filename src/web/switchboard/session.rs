@@ -188,7 +188,9 @@ impl Session {
 impl RequestKind {
     pub fn of(frame: &ClientFrame) -> RequestKind {
         match frame {
-            ClientFrame::UserJoin { brief, .. } => RequestKind::UserJoin { brief: *brief },
+            ClientFrame::UserJoin { brief, .. } | ClientFrame::UserJoinWithDevice { brief, .. } => {
+                RequestKind::UserJoin { brief: *brief }
+            }
             // The node answers a new password with a `session` frame, as it answers a `user_join`.
             ClientFrame::Account(AccountRequest::Password { .. }) => {
                 RequestKind::UserJoin { brief: false }

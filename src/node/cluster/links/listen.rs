@@ -25,7 +25,7 @@ const HANDSHAKES_MAX: usize = 64;
 ///
 /// # Errors
 /// The system's error; `AddrInUse` if all ports are in use.
-pub async fn bind(port: PeerPort) -> io::Result<TcpListener> {
+pub async fn bind_listener(port: PeerPort) -> io::Result<TcpListener> {
     let mut address = port.address;
     loop {
         match TcpListener::bind(address).await {
@@ -96,11 +96,13 @@ mod tests {
 
     #[tokio::test]
     async fn binding_a_taken_port_outside_the_searched_range_fails() {
-        let taken = bind(any_port(false)).await.unwrap();
+        let taken = bind_listener(any_port(false)).await.unwrap();
         let address = taken.local_addr().unwrap();
         for search in [false, true] {
-            // The port is outside the searched range, so `bind` tries no lower one.
-            let error = bind(PeerPort { address, search }).await.unwrap_err();
+            // The port is outside the searched range, so `bind_listener` tries no lower one.
+            let error = bind_listener(PeerPort { address, search })
+                .await
+                .unwrap_err();
             assert_eq!(error.kind(), io::ErrorKind::AddrInUse);
         }
     }

@@ -28,13 +28,14 @@ use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
-pub use listen::{SEARCHED_PORTS, bind};
+pub use listen::{SEARCHED_PORTS, bind_listener};
 pub use outbox::LinkOut;
 pub use ping_stats::PingStats;
 pub use tls::{PeerTls, TlsError};
 
 use super::replication::LinkId;
 pub use crate::deprecated_aliases::node::cluster_links::*;
+pub use crate::deprecated_aliases::signatures::links::*;
 use crate::node::clock::NodeClock;
 use crate::node::lock::lock;
 use crate::node::metrics::PeerPortRefusals;

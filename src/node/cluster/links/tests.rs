@@ -41,7 +41,7 @@ async fn start_searching_node(name: &str, secret: char, search: Search) -> TestN
         address: SocketAddr::from(([127, 0, 0, 1], 0)),
         search: false,
     };
-    let listener = bind(port).await.unwrap();
+    let listener = bind_listener(port).await.unwrap();
     let address = listener.local_addr().unwrap();
     let me = Me {
         node: name.to_owned(),

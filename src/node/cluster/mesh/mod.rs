@@ -26,7 +26,7 @@ use tokio_util::task::TaskTracker;
 use super::common::figures::collect_figures;
 use super::common::known_nodes::KnownNodes;
 use super::common::seen_nodes::SeenNodes;
-use super::links::{EVENTS_MAX, Links, Me, PeerTls, SEARCHED_PORTS, Search, Timing, bind};
+use super::links::{EVENTS_MAX, Links, Me, PeerTls, SEARCHED_PORTS, Search, Timing, bind_listener};
 use crate::node::clock::NodeClock;
 use crate::node::config::{Config, PeerPort};
 use crate::node::critical_task;
@@ -136,7 +136,7 @@ impl PeerListener {
             std::io::ErrorKind::AddrInUse => MeshError::PortInUse { address },
             _ => MeshError::CannotListen { address, reason },
         };
-        let listener = bind(port).await.map_err(failed)?;
+        let listener = bind_listener(port).await.map_err(failed)?;
         let address = listener.local_addr().map_err(failed)?;
         Ok(PeerListener {
             listener,

@@ -127,14 +127,14 @@ fn join_and_leave_notices_are_not_sent_to_their_own_user() {
     };
     assert_eq!(joined.except(), Some(&uid("aaaa")));
     assert_eq!(joined.rooms(), [lobby()]);
-    let line = String::from_utf8(joined.frame("lobby".to_owned()).encode()).unwrap();
+    let line = String::from_utf8(joined.to_frame("lobby".to_owned()).encode()).unwrap();
     assert_eq!(
         line.trim_end(),
         r#"{"type":"user_join","room":"lobby","user":{"name":"alice","uid":"aaaa"},"total":1}"#
     );
     let notices = n1.close(SessionId(1), LeaveReason::ShuttingDown);
     assert_eq!(notices[0].except(), Some(&uid("aaaa")));
-    let line = String::from_utf8(notices[0].frame("lobby".to_owned()).encode()).unwrap();
+    let line = String::from_utf8(notices[0].to_frame("lobby".to_owned()).encode()).unwrap();
     assert_eq!(
         line.trim_end(),
         r#"{"type":"user_leave","room":"lobby","user":"alice","uid":"aaaa","reason":"shutting_down","total":0}"#

@@ -17,7 +17,6 @@ fn typing_a_name_signs_in_and_joins_the_lobby() {
             claim,
             admin,
             brief: false,
-            device: None
         }]
     );
     assert!(

@@ -133,6 +133,7 @@ fn session(user: &str) -> ServerFrame {
         rooms: Vec::new(),
         former: None,
         poll: None,
+        node_key: None,
     })
 }
 

@@ -86,19 +86,22 @@ impl FakeNode {
             return self.respond(ServerFrame::Error(ErrorFrame::new(re, refusal)));
         }
         match frame {
-            ClientFrame::UserJoin { .. } => self.respond(ServerFrame::Session(Session {
-                re,
-                user: "alice".to_owned(),
-                uid: uid("alice"),
-                guest: true,
-                rank: Rank::Guest,
-                role: Role::User,
-                token: "token".to_owned(),
-                node: "n1".to_owned(),
-                rooms: Vec::new(),
-                former: None,
-                poll: None,
-            })),
+            ClientFrame::UserJoin { .. } | ClientFrame::UserJoinWithDevice { .. } => {
+                self.respond(ServerFrame::Session(Session {
+                    re,
+                    user: "alice".to_owned(),
+                    uid: uid("alice"),
+                    guest: true,
+                    rank: Rank::Guest,
+                    role: Role::User,
+                    token: "token".to_owned(),
+                    node: "n1".to_owned(),
+                    rooms: Vec::new(),
+                    former: None,
+                    poll: None,
+                    node_key: None,
+                }))
+            }
             ClientFrame::Join { room, since, .. } => self.handle_join(re, &label(&room), since),
             ClientFrame::Away { .. } => self.respond(done(re)),
             ClientFrame::Leave { room } => {

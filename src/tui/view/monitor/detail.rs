@@ -80,11 +80,7 @@ impl DetailLines {
         let Some(figures) = &node.figures else { return };
         let uptime = format::duration(figures.uptime_s);
         // The time of the node's last statistics. For a node that is down, this can be long ago.
-        let told = node
-            .samples
-            .back()
-            .map(|sample| sample.at)
-            .or(cluster.updated_at);
+        let told = node.samples.back().map(|sample| sample.at).or(cluster.at);
         let started = told.unwrap_or_default().0;
         let uptime_us = i64::try_from(figures.uptime_s).unwrap_or(i64::MAX);
         let started = Ts(started.saturating_sub(uptime_us.saturating_mul(1_000_000)));

@@ -91,12 +91,12 @@ fn pane_layout(screen: Rect, alarms: usize, status: u16) -> PaneLayout {
 
 /// Returns in one line why there are no statistics.
 fn missing_reason(state: &State) -> Option<String> {
-    if state.monitor.cluster().updated_at.is_some() {
+    if state.monitor.cluster().at.is_some() {
         // Keep showing the last statistics, even if they came before a reconnect. The pane marks them as stale.
         return None;
     }
     if state.is_online() && state.me.as_ref().is_some_and(|me| !me.admin) {
-        let node = match &state.connection {
+        let node = match &state.link {
             ConnectionState::Online { node, .. } => node.as_str(),
             ConnectionState::NeedsName
             | ConnectionState::Connecting { .. }
@@ -121,7 +121,7 @@ fn header(state: &State, alarms: &[Alarm], area: Rect, buffer: &mut Buffer) {
     let count = |state: NodeState| cluster.nodes.values().filter(|n| n.state == state).count();
     let (up, down) = (count(NodeState::Up), count(NodeState::Down));
     let mut spans = vec![Span::styled(" monitor ", theme.chosen())];
-    if let Some(at) = cluster.updated_at {
+    if let Some(at) = cluster.at {
         let old =
             !state.monitor.is_paused() && !(0..=STALE_AFTER_US).contains(&(state.now.0 - at.0));
         if state.monitor.is_paused() || old {
@@ -235,7 +235,7 @@ fn alarm_lines(theme: Theme, alarms: &[Alarm], area: Rect, buffer: &mut Buffer) 
         } else {
             String::new()
         };
-        let words = format!(" {} {}: {}", alarm.level.label(), alarm.node, alarm.text);
+        let words = format!(" {} {}: {}", alarm.level.label(), alarm.node, alarm.words);
         let words = truncate(&words, cells.saturating_sub(width(&more)));
         Line::from(vec![
             Span::styled(words, style),

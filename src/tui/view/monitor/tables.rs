@@ -102,12 +102,12 @@ pub fn events(state: &State, area: Rect, buffer: &mut Buffer) {
 fn event_line(state: &State, event: &ClusterEvent, cells: usize) -> Line<'static> {
     let theme = state.theme;
     let clock = format!(" {} ", format::clock(event.at, &state.zone));
-    let style = match event.kind.severity() {
+    let style = match event.what.severity() {
         Severity::Good => theme.good(),
         Severity::Neutral => theme.plain(),
         Severity::Wrong => theme.wrong(),
     };
-    let words = format!("{} {}", event.node, event.kind.text());
+    let words = format!("{} {}", event.node, event.what.text());
     let words = truncate(&words, cells.saturating_sub(width(&clock)));
     Line::from(vec![
         Span::styled(clock, theme.quiet()),
@@ -210,7 +210,7 @@ impl<T> TableView<'_, T> {
         let mut spans = vec![Span::raw(" ")];
         for at in shown {
             let column = &self.columns[*at];
-            let style = if (column.is_warning)(row) {
+            let style = if (column.warns)(row) {
                 self.theme.warning()
             } else {
                 self.theme.plain()

@@ -1,0 +1,176 @@
+//! Former functions whose successors take or return something else, and fields that have moved into a part of their
+//! struct.
+#![allow(deprecated)]
+
+use std::net::IpAddr;
+use std::ops::{Deref, DerefMut};
+use std::sync::Arc;
+
+use super::node::rooms::Member;
+use crate::cli::args::{Reached, Web};
+use crate::node::Shared;
+use crate::node::presence::Notice;
+use crate::node::rooms::{Channel, ChannelKey, Hub, Publishing, Signal, SubscriptionId};
+use crate::node::session::{Session, User};
+use crate::protocol::server::Message;
+use crate::protocol::{RoomName, ServerFrame, VersionVector};
+use crate::tui::picker::Picker;
+use crate::tui::reaction_picker::{ReactionOption, ReactionPicker};
+use crate::tui::search::Search;
+use crate::tui::state::Me;
+use crate::tui::switcher::{Entry, Switcher};
+use crate::tui::terminal::Speaks;
+
+/// Declares `Outer.field: Part;`, after which the fields of `Part` can be used as fields of `Outer`.
+macro_rules! moved_fields {
+    ($($outer:ident.$field:ident: $part:ty;)*) => {$(
+        #[doc(hidden)]
+        impl Deref for $outer {
+            type Target = $part;
+
+            fn deref(&self) -> &$part {
+                &self.$field
+            }
+        }
+
+        #[doc(hidden)]
+        impl DerefMut for $outer {
+            fn deref_mut(&mut self) -> &mut $part {
+                &mut self.$field
+            }
+        }
+    )*};
+}
+
+moved_fields! {
+    Web.reached: Reached;
+    ReactionPicker.list: Picker<ReactionOption>;
+    Search.list: Picker<Message>;
+    Switcher.list: Picker<Entry>;
+}
+
+pub mod bridge {
+    use std::sync::Arc;
+
+    use tokio::net::TcpStream;
+
+    use crate::node::Shared;
+    use crate::node::bridge::serve;
+    use crate::node::client_socket::ClientSocket;
+    use crate::protocol::bridge::Hello;
+
+    #[doc(hidden)]
+    #[deprecated = "use `serve`, which also takes a connection with TLS"]
+    pub async fn run(shared: Arc<Shared>, socket: TcpStream, hello: Hello) {
+        serve(shared, ClientSocket::new(socket), hello).await;
+    }
+}
+
+pub mod links {
+    use tokio::net::{TcpListener, UdpSocket};
+
+    use crate::node::cluster::links::bind_listener;
+    use crate::node::config::PeerPort;
+
+    #[doc(hidden)]
+    #[deprecated = "use `bind_listener`; the links need no UDP"]
+    pub async fn bind(port: PeerPort) -> std::io::Result<(TcpListener, UdpSocket)> {
+        let listener = bind_listener(port).await?;
+        let socket = UdpSocket::bind(listener.local_addr()?).await?;
+        Ok((listener, socket))
+    }
+}
+
+pub mod render {
+    use crate::node::people::RoomView;
+    use crate::node::rooms::Line;
+    use crate::node::rooms::render::event_line;
+    use crate::node::store::Outcome;
+    use crate::protocol::server::Message;
+    use crate::protocol::{Event, ServerFrame};
+
+    #[doc(hidden)]
+    #[deprecated = "use `event_line`"]
+    pub fn line(event: &Event, outcome: &Outcome, room: &str) -> Option<Line> {
+        event_line(event, outcome, &RoomView::named(room.to_owned()))
+    }
+
+    #[doc(hidden)]
+    #[deprecated = "use `event_line`"]
+    pub fn new_message(message: Message, room: &str) -> ServerFrame {
+        let room = room.to_owned();
+        ServerFrame::NewMessage(Message { room, ..message })
+    }
+}
+
+#[doc(hidden)]
+impl Channel {
+    #[deprecated = "use `subscribe`"]
+    pub fn enter(&self, signal: &Arc<Signal>, id: SubscriptionId) -> Arc<Member> {
+        self.subscribe(signal, id);
+        let signal = Arc::clone(signal);
+        Arc::new(Member { signal, id })
+    }
+
+    #[deprecated = "use `unsubscribe`"]
+    pub fn leave(&self, member: &Member) {
+        self.unsubscribe(&member.signal);
+    }
+}
+
+#[doc(hidden)]
+impl Hub {
+    #[deprecated = "use `try_publish`"]
+    pub fn publish(&self, stored: &VersionVector, push: impl FnOnce(&mut Publishing<'_>)) {
+        self.try_publish(stored, |publishing| {
+            push(publishing);
+            true
+        });
+    }
+}
+
+#[doc(hidden)]
+impl Notice {
+    #[deprecated = "use `to_frame`, which can name private rooms"]
+    pub fn frame(&self) -> ServerFrame {
+        let room = self.rooms().first();
+        self.to_frame(room.map(RoomName::to_string).unwrap_or_default())
+    }
+}
+
+#[doc(hidden)]
+impl Session {
+    #[deprecated = "use `for_client`; this counts only a connection from this machine as secure"]
+    pub fn new(shared: &Arc<Shared>, address: IpAddr) -> Session {
+        Session::for_client(shared, address, address.is_loopback())
+    }
+}
+
+#[doc(hidden)]
+impl User {
+    #[deprecated = "use `enter_room`, which knows private rooms"]
+    pub fn enter(&self, room: &RoomName, max: usize) -> bool {
+        self.enter_room(&ChannelKey::Room(room.clone()), max)
+    }
+
+    #[deprecated = "use `leave_room`"]
+    pub fn leave(&self, room: &RoomName) -> bool {
+        self.leave_room(room).is_some()
+    }
+}
+
+#[doc(hidden)]
+impl Me {
+    #[deprecated = "use `mentions_in`"]
+    pub fn is_called(&self, word: &str) -> bool {
+        !self.mentions_in(word.trim_matches('_')).is_empty() || !self.mentions_in(word).is_empty()
+    }
+}
+
+#[doc(hidden)]
+impl Speaks {
+    #[deprecated = "use `copy_sequence`"]
+    pub fn clipboard(&self, text: &str) -> String {
+        self.copy_sequence(text, false)
+    }
+}
