@@ -42,7 +42,8 @@ const PROGRESS_INTERVAL: Duration = Duration::from_secs(10);
 /// When the nodes do not grant the OS user administrator rights, or a signal arrives.
 pub(super) async fn wait(args: &Status) -> Result<(), ExitError> {
     let node = wait_for_node(args).await;
-    let admin = wait_for_admin_token(&node).await;
+    wait_for_registration(&node).await;
+    let admin = local_nodes::admin_tokens();
     let mut script = ScriptClient::connect_as_unseen_admin(PROGRAM, &args.node, admin).await?;
     let (mut complete, mut recent) = (0, EventCounts::default());
     let (mut told, mut told_at) = (String::new(), Instant::now());
@@ -100,15 +101,16 @@ async fn wait_for_node(args: &Status) -> String {
     }
 }
 
-/// Returns the OS user's admin tokens. A node that is starting answers a moment before it registers, so this waits a
-/// little if the token of `node` is missing.
-async fn wait_for_admin_token(node: &str) -> BTreeMap<String, String> {
+/// A node that is starting answers a moment before it registers, and only its record leads to its admin token. A node
+/// of another machine never registers here, so the wait is short.
+async fn wait_for_registration(name: &str) {
     let started = Instant::now();
-    loop {
-        let tokens = local_nodes::admin_tokens();
-        if tokens.contains_key(node) || started.elapsed() >= REGISTRATION_WAIT_MAX {
-            return tokens;
-        }
+    let is_registered = || {
+        local_nodes::registered_nodes()
+            .iter()
+            .any(|node| node.node == name)
+    };
+    while !is_registered() && started.elapsed() < REGISTRATION_WAIT_MAX {
         sleep(RETRY_DELAY).await;
     }
 }

@@ -57,7 +57,7 @@ impl Broker {
     /// serve its clients while NATS is down.
     ///
     /// # Errors
-    /// If a server refuses the credentials, or TLS fails.
+    /// If a server refuses the credentials, offers no TLS for a `tls://` URL, or has a certificate for another name.
     pub async fn connect(
         servers: &[NatsServer],
         name: &str,

@@ -216,8 +216,12 @@ impl NatsDriver {
             .peers
             .iter()
             .filter(|(_, peer)| !is_connected || now > peer.pong_at + SILENCE_MAX);
+        let reason = match is_connected {
+            true => "the node does not answer",
+            false => "this node has no connection to NATS",
+        };
         for id in silent.map(|(id, _)| *id).collect::<Vec<_>>() {
-            self.link_down(id, "the node does not answer");
+            self.link_down(id, reason);
         }
         self.senders
             .retain(|_, sender| now < sender.heard_at + SENDER_KEPT);
