@@ -81,6 +81,7 @@ pub mod rooms {
             self.signal.task.wake();
         }
 
+        /// Does nothing: `mark` needs no reset any more.
         pub fn begin(&self) {}
     }
 

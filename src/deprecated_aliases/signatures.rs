@@ -72,12 +72,21 @@ pub mod links {
     use crate::node::cluster::links::bind_listener;
     use crate::node::config::PeerPort;
 
+    const ATTEMPTS_MAX: usize = 16;
+
     #[doc(hidden)]
     #[deprecated = "use `bind_listener`; the links need no UDP"]
     pub async fn bind(port: PeerPort) -> std::io::Result<(TcpListener, UdpSocket)> {
-        let listener = bind_listener(port).await?;
-        let socket = UdpSocket::bind(listener.local_addr()?).await?;
-        Ok((listener, socket))
+        // Holds the TCP ports whose UDP port is in use, so that the next attempt gets another one.
+        let mut unusable = Vec::new();
+        let may_choose = port.search || port.address.port() == 0;
+        loop {
+            let listener = bind_listener(port).await?;
+            match UdpSocket::bind(listener.local_addr()?).await {
+                Err(_) if may_choose && unusable.len() < ATTEMPTS_MAX => unusable.push(listener),
+                socket => return Ok((listener, socket?)),
+            }
+        }
     }
 }
 
@@ -142,7 +151,7 @@ impl Notice {
 impl Session {
     #[deprecated = "use `for_client`; this counts only a connection from this machine as secure"]
     pub fn new(shared: &Arc<Shared>, address: IpAddr) -> Session {
-        Session::for_client(shared, address, address.is_loopback())
+        Session::for_client(shared, address, address.to_canonical().is_loopback())
     }
 }
 
@@ -163,7 +172,11 @@ impl User {
 impl Me {
     #[deprecated = "use `mentions_in`"]
     pub fn is_called(&self, word: &str) -> bool {
-        !self.mentions_in(word.trim_matches('_')).is_empty() || !self.mentions_in(word).is_empty()
+        let word = word.trim_end_matches('.');
+        let is_whole = |word: &str| {
+            !word.starts_with('@') && self.mentions_in(word).contains(&(0..word.len()))
+        };
+        is_whole(word) || is_whole(word.trim_matches('_'))
     }
 }
 

@@ -112,7 +112,8 @@ pub enum ClientFrame {
         #[cfg_attr(test, ts(optional, as = "Option<bool>"))]
         brief: bool,
     },
-    /// A `user_join` that has the field `device`.
+    /// A `user_join` that has the field `device`. It is a second variant, because programs write out all fields of the
+    /// first. A match for `user_join` has to name both.
     #[serde(rename = "user_join")]
     UserJoinWithDevice {
         #[serde(flatten)]

@@ -163,6 +163,7 @@ pub struct State {
     pub refused_name: Option<UserName>,
     /// When the user last pressed Ctrl+C in an empty composer. A second Ctrl+C soon after that quits.
     pub interrupted: Option<Ts>,
+    /// The lines that the user has sent, which the Up key brings back.
     pub sent_lines: InputHistory,
     /// The parsed markup of message texts, so that the client does not parse a text for each draw.
     pub memo: MarkupCache,

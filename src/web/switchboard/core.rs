@@ -204,6 +204,7 @@ impl Core {
         let mark = self.last_request_id;
         let mut marked =
             frame_edit::tag_request(text, mark, nonce).expect("decode has found it an object");
+        // If the client has not described its device, the bridge names the browser.
         if let ClientFrame::UserJoin { .. } = &request.frame
             && let Some(browser) = session.browser
         {
