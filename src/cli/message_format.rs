@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use jiff::civil::Date;
 use jiff::{Timestamp, Zoned};
 
-use crate::protocol::markdown;
+use crate::protocol::outgoing_text;
 use crate::protocol::server::Message;
 use crate::protocol::text::{clean, clean_to_edit};
 
@@ -60,7 +60,7 @@ impl Transcript {
         let indented = |text: &str| clean_to_edit(text).replace('\n', &format!("\n{INDENT}"));
         let text = match message.text.as_deref() {
             // A code block starts on a new line, so that its first line stays aligned with the others.
-            Some(text) => match markdown::code(text) {
+            Some(text) => match outgoing_text::code(text) {
                 Some(code) => format!("\n{INDENT}{}", indented(code)),
                 None => format!(" {}", indented(text)),
             },

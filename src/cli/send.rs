@@ -11,7 +11,7 @@ use super::script_client::ScriptClient;
 use super::stdin;
 use crate::client::ClientEvent;
 use crate::protocol::accounts::AccountAnswer;
-use crate::protocol::markdown::{messages, verbatim};
+use crate::protocol::outgoing_text::{messages, verbatim};
 use crate::protocol::printed::printed;
 use crate::protocol::{ClientFrame, Nonce, ServerFrame, account_text};
 

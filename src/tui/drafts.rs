@@ -4,8 +4,8 @@ use serde::{Deserialize, Serialize};
 
 use super::composer::ComposerSnapshot;
 use super::conversation::{self, OtherUser};
-use super::saved_items::SavedItem;
 use super::state::State;
+use super::state_files::SavedItem;
 use crate::protocol::{Nonce, RoomRef, Ts, Uid};
 
 /// Maximum number of drafts to save. If there are more, those of rooms that are not open are dropped first.

@@ -55,13 +55,13 @@ pub mod room;
 mod room_members;
 pub mod runtime;
 pub mod sanitize;
-mod saved_items;
 mod scroll_into_view;
 pub mod search;
 mod search_highlight;
 pub mod selection;
 mod sending;
 pub mod state;
+mod state_files;
 
 pub mod switcher;
 pub mod terminal;

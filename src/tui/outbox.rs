@@ -5,8 +5,8 @@
 use super::conversation::{self, OtherUser};
 use super::event::{Change, Effect, OutboxContent, OutboxEntry};
 use super::membership;
-use super::saved_items::SavedItem;
 use super::state::State;
+use super::state_files::SavedItem;
 use crate::client::Command;
 use crate::protocol::{ClientFrame, MessageId, Nonce, RoomRef};
 
@@ -218,7 +218,7 @@ pub fn send_all(state: &mut State) -> Vec<Effect> {
 mod tests {
     use super::*;
     use crate::protocol::{Text, Ts};
-    use crate::tui::saved_items::SavedItems;
+    use crate::tui::state_files::SavedItems;
     use crate::tui::test_support::uid;
 
     fn open(path: &std::path::Path) -> (SavedItems<OutboxEntry>, Vec<OutboxEntry>) {

@@ -19,8 +19,8 @@ use super::event::{Effect, Event, OutboxEntry};
 use super::former_user::{self, FormerUsers};
 use super::keyboard::Keyboard;
 use super::sanitize::{Emoji, set_emoji_mode};
-use super::saved_items::{self, SavedItems};
 use super::state::State;
+use super::state_files::{self, SavedItems};
 use super::terminal::{self, Guard, Screen, Speaks, TerminalError};
 use super::theme::Theme;
 use super::unseen_mentions::Mention;
@@ -49,7 +49,7 @@ const CLIENT_EVENTS_BUDGET: Duration = Duration::from_millis(8);
 
 /// Maximum number of commands, such as messages to send, that wait here until the network task has space in its own
 /// queue. At startup, the unsent messages of an earlier run can overflow the network task's queue.
-const COMMANDS_MAX: usize = saved_items::LINES_MAX + 1024;
+const COMMANDS_MAX: usize = state_files::LINES_MAX + 1024;
 
 /// Runs until the user quits or a signal ends the program.
 ///

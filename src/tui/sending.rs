@@ -12,7 +12,7 @@ use super::timeline::{HistoryEdge, Item};
 use super::{navigation, outbox, room_members, unknown_user};
 use crate::private_file::OnDisk;
 use crate::protocol::error::ErrorCode;
-use crate::protocol::markdown::messages;
+use crate::protocol::outgoing_text::messages;
 use crate::protocol::password::Password;
 use crate::protocol::server::{ErrorFrame, Message, Sent};
 use crate::protocol::{ClientFrame, MessageId, Nonce, Text};

@@ -4,8 +4,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::saved_items::SavedItem;
 use super::state::State;
+use super::state_files::SavedItem;
 use crate::protocol::{MessageId, RoomRef};
 
 /// Maximum number of mentions to remember. If there are more, the oldest ones are dropped.

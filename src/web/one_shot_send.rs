@@ -14,7 +14,7 @@ use super::http_error::HttpError;
 use super::send::{ask, ask_first, open_session};
 use super::switchboard::{BrowserSession, add_field, without_token};
 use super::trusted_proxies::{AddressSource, Caller};
-use crate::protocol::markdown::verbatim;
+use crate::protocol::outgoing_text::verbatim;
 use crate::protocol::{ErrorCode, NameKey, Nonce, Refusal, ServerFrame, UserName};
 
 /// How long requests with the same sender name and IP address count as the same user. A script retries within minutes

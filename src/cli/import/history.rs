@@ -1,4 +1,4 @@
-//! The result of reading all files: what goes to the node, and what cannot come.
+//! The result of reading all files: what goes to the node, and what cannot be imported.
 
 use std::collections::{BTreeMap, HashSet};
 
@@ -15,7 +15,7 @@ pub(super) struct History {
     pub skipped: BTreeMap<Skipped, usize>,
 }
 
-/// The kinds of things that cannot come.
+/// The kinds of things that cannot be imported.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Skipped {
     UnlistedMessages,

@@ -69,7 +69,7 @@ pub struct App {
 }
 
 impl Account {
-    /// Returns when the user's current password or token was set. A device that signs in now records this time as its
+    /// Returns when the user's current password or token was set. When a device signs in, it records this time as its
     /// [`DeviceSignIn::password_at`](super::DeviceSignIn::password_at), so that the node can tell later whether the
     /// device signed in with an old password.
     pub(super) fn password_at(&self) -> Ts {

@@ -24,7 +24,7 @@ use crate::protocol::fact::Forward;
 pub(super) use requests::{create, end, list};
 use worker::Worker;
 
-/// For each webhook that this node cannot post at the moment, the reason.
+/// The reason for each webhook to which this node cannot post at the moment.
 #[derive(Clone, Default)]
 pub struct Problems(Arc<Mutex<HashMap<Uid, String>>>);
 

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use smallvec::SmallVec;
 
 use super::SessionId;
-use super::room_counts::RoomCounts;
+use super::user_rooms::UserRooms;
 use crate::protocol::Uid;
 use crate::protocol::names::RoomName;
 
@@ -25,7 +25,7 @@ struct LocalSession {
 struct LocalUser {
     sessions: u32,
     /// The number of the user's sessions in each room.
-    rooms: RoomCounts,
+    rooms: UserRooms,
 }
 
 impl LocalSessions {

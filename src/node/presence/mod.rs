@@ -16,10 +16,10 @@
 mod local;
 mod notice;
 mod remote;
-mod room_counts;
 mod roster;
 #[cfg(test)]
 mod tests;
+mod user_rooms;
 
 use std::collections::HashMap;
 use std::sync::Arc;

@@ -9,7 +9,7 @@ use smallvec::SmallVec;
 use self::online_user::{NodeReports, OnlineUser};
 use self::room_users::{ListPlace, PendingChange, RoomUsers};
 use super::notice::Notice;
-use super::room_counts::RoomCounts;
+use super::user_rooms::UserRooms;
 use crate::protocol::limits::ROOM_USERS_LISTED;
 use crate::protocol::names::{NameKey, RoomName};
 use crate::protocol::presence::{Face, LeaveReason};
@@ -56,7 +56,7 @@ impl Roster {
             face: face.clone(),
             name_key: key,
             reports: NodeReports::One(Arc::clone(node)),
-            nodes_by_room: RoomCounts::default(),
+            nodes_by_room: UserRooms::default(),
         };
         self.users.insert(face.uid.clone(), user);
     }

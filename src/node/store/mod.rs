@@ -37,7 +37,7 @@
 //!
 //! `commit` (input and output), `writer` (the thread), `log` (appending events), `merge` and `registers` (the effects
 //! of events), `message_id_index`, `clock`; `schema`, `event_rows`, `interner` (the tables); `reader`, `pages`,
-//! `missed_events`, `missed_messages`, `replay`, `current_message` (reading); `soft_state`, `device_rows`,
+//! `missed_events`, `missed_messages`, `slow_reader_replay`, `current_message` (reading); `soft_state`, `device_rows`,
 //! `removed_rooms`, `fact_rows`, `expiry`; `dump`, `backup`; `data_folder`, `origin`, `high_water_mark`, `wal`, `reader_pool`,
 //! `stats`; `search` (full-text search).
 
@@ -68,12 +68,12 @@ mod reader;
 mod reader_pool;
 mod registers;
 mod removed_rooms;
-mod replay;
 mod retirement;
 mod schema;
 mod search;
 #[cfg(test)]
 pub(in crate::node) mod simulated;
+mod slow_reader_replay;
 mod soft_state;
 mod stats;
 mod wal;
@@ -102,9 +102,9 @@ pub use missed_messages::SincePage;
 pub use pages::Page;
 pub use read_markers::HeldLogs;
 pub use reader::{Reader, RoomSummary, Topic};
-pub use replay::{Replay, Replayed};
 pub use retirement::Retirement;
 pub use search::{Found, Query, Scope};
+pub use slow_reader_replay::{Replay, Replayed};
 pub use stats::Figures;
 
 use super::lock::lock;

@@ -146,7 +146,7 @@ impl Reader {
         up_to.iter().map(until_unread).collect()
     }
 
-    /// Returns the first event of a log in the room after `seq`.
+    /// Searches the log `origin` after `seq`, and returns its first event that belongs to the room.
     fn next_in_room(
         &self,
         rid: Option<Rid>,

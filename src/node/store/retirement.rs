@@ -53,8 +53,8 @@ impl Retirement {
         }
     }
 
-    /// Returns the events that a client with this `since` holds. If this node lacks some of its retired events, the
-    /// result still has the entry.
+    /// Turns a client's `since` into a full version vector, by replacing its [`RetiredEntry`] with the old logs that
+    /// the entry stands for. The entry stays if this node lacks some events of those logs.
     pub fn expand(&self, since: VersionVector) -> VersionVector {
         let Some(entry) = RetiredEntry::of(&since) else {
             return since;

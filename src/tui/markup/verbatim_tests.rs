@@ -5,7 +5,7 @@ use proptest::prelude::*;
 
 use super::blocks::{Block, parse_blocks};
 use super::inline::Inline;
-use crate::protocol::markdown::{code, verbatim};
+use crate::protocol::outgoing_text::{code, verbatim};
 
 /// Returns the displayed text, or `None` if any of it would look different from what was written.
 fn displayed_text(text: &str) -> Option<String> {

@@ -14,7 +14,7 @@ use tokio::time::Instant;
 
 use super::{Incident, Notice};
 use crate::protocol::limits::TEXT_CHARS_MAX;
-use crate::protocol::markdown::messages;
+use crate::protocol::outgoing_text::messages;
 use crate::protocol::server::{Sent, Session};
 use crate::protocol::{ErrorCode, ServerFrame};
 use crate::web::app::App;

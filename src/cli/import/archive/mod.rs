@@ -10,7 +10,7 @@ use crate::protocol::fact::ImportedPerson;
 use crate::protocol::limits::TOPIC_CHARS_MAX;
 use crate::protocol::text::{clean, parse_emoji, parse_topic};
 use crate::protocol::{
-    Body, MessageId, Nonce, RoomKey, RoomName, Text, Ts, Uid, UserName, markdown,
+    Body, MessageId, Nonce, RoomKey, RoomName, Text, Ts, Uid, UserName, outgoing_text,
 };
 
 /// The content of all files of one import. Readers name people and rooms by ids from [`ids::uid`].
@@ -129,9 +129,9 @@ impl Archive {
         }
     }
 
-    /// Adds a message with its edit and its reactions. Returns the id for replies; `None` if the message cannot come.
+    /// Adds a message with its edit and its reactions. Returns the id for replies; `None` if it cannot be imported.
     pub(super) fn add_post(&mut self, mut post: Post) -> Option<MessageId> {
-        let texts = markdown::messages(&post.markdown);
+        let texts = outgoing_text::messages(&post.markdown);
         if texts.is_empty() {
             self.skip(Skipped::EmptyMessages, 1);
             return None;

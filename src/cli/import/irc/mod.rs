@@ -23,7 +23,7 @@ use super::files::{self, ReadError};
 use super::history::Skipped;
 use super::ids::{self, Occurrences};
 use crate::cli::args::Import;
-use crate::protocol::markdown::verbatim;
+use crate::protocol::outgoing_text::verbatim;
 use crate::protocol::text::act;
 use crate::protocol::{RoomKey, RoomName, Uid};
 

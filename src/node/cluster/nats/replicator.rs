@@ -1,4 +1,5 @@
-//! The node's side of the engine: it queues the node's data for the engine's tasks, and reports what they know.
+//! Implements [`Replicator`] for NATS. It queues the node's events and presence for the tasks that talk to NATS, and
+//! tells the node which other nodes are up and what they have stored.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::node::presence::room_counts::RoomCounts;
+use crate::node::presence::user_rooms::UserRooms;
 use crate::protocol::names::NameKey;
 use crate::protocol::presence::Face;
 
@@ -12,7 +12,7 @@ pub(super) struct OnlineUser {
     pub(super) name_key: NameKey,
     pub(super) reports: NodeReports,
     /// For each room, the number of nodes on which the user is in that room.
-    pub(super) nodes_by_room: RoomCounts,
+    pub(super) nodes_by_room: UserRooms,
 }
 
 /// A user's name and away state as reported by each node on which the user has sessions. The visible state is merged

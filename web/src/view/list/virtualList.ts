@@ -11,7 +11,7 @@ import { createSignal, untrack, type Accessor } from "solid-js";
 import type { TimelineItem } from "../../machine/state";
 import type { Timeline } from "../../machine/timeline";
 import { keyOf } from "../../machine/mergeMessages";
-import { setRows, setSpacing } from "./rowElements";
+import { setRows, setSpacing } from "./placeRows";
 import { coversViewport, rowsToRender, type Viewport, type RowRange } from "./rowRange";
 import { PrefixSums } from "./prefixSums";
 import type { RowEntry, ListSource, VirtualList, RenderedRows } from "./types";

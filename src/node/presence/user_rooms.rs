@@ -4,9 +4,9 @@
 use crate::protocol::names::RoomName;
 
 #[derive(Debug, Default)]
-pub(super) struct RoomCounts(Vec<(RoomName, u32)>);
+pub(super) struct UserRooms(Vec<(RoomName, u32)>);
 
-impl RoomCounts {
+impl UserRooms {
     /// Adds one to the room's count, and returns whether the room is new in the list.
     pub(super) fn add(&mut self, room: &RoomName) -> bool {
         match self.0.iter_mut().find(|(known, _)| known == room) {
