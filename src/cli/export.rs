@@ -7,7 +7,7 @@ use tokio::time::sleep;
 
 use super::args::Export;
 use super::exit_error::{ExitError, failure, print_notice};
-use super::export_format::Writer;
+use super::export_format::ExportWriter;
 use super::script_client::ScriptClient;
 use crate::client::{ClientEvent, Command};
 use crate::protocol::limits::HISTORY_MAX;
@@ -22,7 +22,7 @@ const RETRY_DELAY: Duration = Duration::from_secs(1);
 pub(super) async fn run(args: &Export) -> Result<(), ExitError> {
     let mut script = ScriptClient::connect_briefly(PROGRAM, &args.person).await?;
     let rooms = choose_rooms(&mut script, args).await?;
-    let mut writer = Writer::new(args.format, BufWriter::new(io::stdout().lock()));
+    let mut writer = ExportWriter::new(args.format, BufWriter::new(io::stdout().lock()));
     let written = write_rooms(&mut script, &rooms, args.since, &mut writer).await;
     script.client.close().await;
     match written {
@@ -89,7 +89,7 @@ async fn write_rooms<W: Write>(
     script: &mut ScriptClient,
     rooms: &[RoomInfo],
     since: Option<Ts>,
-    writer: &mut Writer<W>,
+    writer: &mut ExportWriter<W>,
 ) -> Result<usize, ExportError> {
     writer.begin()?;
     let mut count = 0;

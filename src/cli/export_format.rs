@@ -31,7 +31,7 @@ time, .quoted, .reactions { color: #666; font-size: .85rem } pre { background: #
 ";
 
 /// Writes rooms and their messages in one of the formats.
-pub(super) struct Writer<W: Write> {
+pub(super) struct ExportWriter<W: Write> {
     format: ExportFormat,
     output: W,
     zone: TimeZone,
@@ -39,9 +39,9 @@ pub(super) struct Writer<W: Write> {
     day: Option<Date>,
 }
 
-impl<W: Write> Writer<W> {
-    pub(super) fn new(format: ExportFormat, output: W) -> Writer<W> {
-        Writer {
+impl<W: Write> ExportWriter<W> {
+    pub(super) fn new(format: ExportFormat, output: W) -> ExportWriter<W> {
+        ExportWriter {
             format,
             output,
             zone: TimeZone::system(),
@@ -272,7 +272,7 @@ mod tests {
 
     fn export(format: ExportFormat, message: &Message) -> String {
         let mut output = Vec::new();
-        let mut writer = Writer::new(format, &mut output);
+        let mut writer = ExportWriter::new(format, &mut output);
         writer.message(message).unwrap();
         String::from_utf8(output).unwrap()
     }

@@ -20,7 +20,7 @@ const NAME_DEFAULT: &str = "guest";
 
 /// The name and the token with which a user signs in at a node.
 #[derive(Clone, Debug)]
-pub(super) struct Identity {
+pub(super) struct SavedIdentity {
     /// The name to ask for. The node assigns a different name if this one is taken.
     pub(super) name: UserName,
     /// The token of an earlier session.
@@ -41,15 +41,15 @@ pub(super) enum TokenStored {
     Separately(PathBuf),
 }
 
-impl Identity {
+impl SavedIdentity {
     /// Finds the token for `nodes`, which all belong to one cluster. If `name` is `None`, uses the login name.
-    pub(super) fn find(name: Option<UserName>, nodes: &[String]) -> Identity {
+    pub(super) fn find(name: Option<UserName>, nodes: &[String]) -> SavedIdentity {
         let name = name
             .or_else(login_name)
             .unwrap_or_else(|| UserName::parse(NAME_DEFAULT).expect("letters are a name"));
         match dirs::state_dir() {
-            Ok(state) => Identity::find_in(&state.join("tokens"), name, nodes),
-            Err(_) => Identity {
+            Ok(state) => SavedIdentity::find_in(&state.join("tokens"), name, nodes),
+            Err(_) => SavedIdentity {
                 name,
                 token: None,
                 file: None,
@@ -59,8 +59,8 @@ impl Identity {
     }
 
     /// Returns the identity of an app (a script with its own token). Reads and writes no file.
-    pub(super) fn of_app(token: String) -> Identity {
-        Identity {
+    pub(super) fn of_app(token: String) -> SavedIdentity {
+        SavedIdentity {
             name: UserName::parse("app").expect("letters are a name"),
             token: Some(token),
             file: None,
@@ -68,7 +68,7 @@ impl Identity {
         }
     }
 
-    fn find_in(folder: &Path, name: UserName, nodes: &[String]) -> Identity {
+    fn find_in(folder: &Path, name: UserName, nodes: &[String]) -> SavedIdentity {
         let usual = name.as_str().to_lowercase();
         let of_node = |node: &String| folder.join(format!("{usual}@{}", node.replace('/', "_")));
         let cluster_file = nodes.first().map(of_node);
@@ -86,7 +86,7 @@ impl Identity {
                 (folder.join(&usual), read_token(&earlier))
             }
         };
-        Identity {
+        SavedIdentity {
             name,
             token,
             file: Some(file),
@@ -150,12 +150,12 @@ fn write_token(path: &Path, token: &str) -> io::Result<()> {
 
 /// The claims of a token. Only nodes can verify them.
 #[derive(Deserialize)]
-struct Payload {
+struct UnverifiedClaims {
     uid: Uid,
     issued: i64,
 }
 
-fn decode_payload(token: &str) -> Option<Payload> {
+fn decode_payload(token: &str) -> Option<UnverifiedClaims> {
     let (payload, _) = token.split_once('.')?;
     serde_json::from_slice(&URL_SAFE_NO_PAD.decode(payload).ok()?).ok()
 }
@@ -224,9 +224,9 @@ mod tests {
         format!("{}.c2ln", URL_SAFE_NO_PAD.encode(payload.to_string()))
     }
 
-    fn find(folder: &TempDir, name: &str, node: &str) -> Identity {
+    fn find(folder: &TempDir, name: &str, node: &str) -> SavedIdentity {
         let name = UserName::parse(name).unwrap();
-        Identity::find_in(folder.path(), name, &[node.to_owned()])
+        SavedIdentity::find_in(folder.path(), name, &[node.to_owned()])
     }
 
     fn files(folder: &TempDir) -> Vec<String> {

@@ -21,51 +21,51 @@ const FILE_BYTES_MAX: u64 = 1024 * 1024;
 const DEFAULT_MARKER: &str = "* ";
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct KnownNodes {
+pub(super) struct SavedNodes {
     /// The clusters, most recently added first. No address belongs to two clusters.
-    clusters: Vec<Cluster>,
+    clusters: Vec<SavedCluster>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-struct Cluster {
+struct SavedCluster {
     is_default: bool,
     /// The fingerprint of the cluster's secret, if a node of the cluster has run on this machine.
     fingerprint: Option<String>,
     nodes: Vec<String>,
 }
 
-impl KnownNodes {
+impl SavedNodes {
     /// Reads the file of known nodes, which earlier runs have written. An unreadable file counts as empty.
-    pub(super) fn read() -> KnownNodes {
+    pub(super) fn read() -> SavedNodes {
         use std::io::Read;
         let mut text = String::new();
         let file = file_path().and_then(|path| std::fs::File::open(path).ok());
         let read = file.map(|file| file.take(FILE_BYTES_MAX).read_to_string(&mut text));
         match read {
-            Some(Ok(_)) => KnownNodes::parse(&text),
-            Some(Err(_)) | None => KnownNodes::default(),
+            Some(Ok(_)) => SavedNodes::parse(&text),
+            Some(Err(_)) | None => SavedNodes::default(),
         }
     }
 
-    fn parse(text: &str) -> KnownNodes {
+    fn parse(text: &str) -> SavedNodes {
         let system = |line: &str| {
             let rest = line.strip_prefix(DEFAULT_MARKER);
             let words = words(rest.unwrap_or(line)).into_iter();
             let (nodes, other): (Vec<_>, Vec<_>) = words.partition(|word| word.contains(':'));
-            Cluster {
+            SavedCluster {
                 is_default: rest.is_some(),
                 fingerprint: other.into_iter().next(),
                 nodes,
             }
         };
         let systems = text.lines().map(system);
-        KnownNodes {
+        SavedNodes {
             clusters: systems.filter(|system| !system.nodes.is_empty()).collect(),
         }
     }
 
     fn to_text(&self) -> String {
-        let line = |system: &Cluster| {
+        let line = |system: &SavedCluster| {
             let star = if system.is_default {
                 DEFAULT_MARKER
             } else {
@@ -93,7 +93,7 @@ impl KnownNodes {
         self.default_cluster()?.fingerprint.as_deref()
     }
 
-    fn default_cluster(&self) -> Option<&Cluster> {
+    fn default_cluster(&self) -> Option<&SavedCluster> {
         self.clusters.iter().find(|system| system.is_default)
     }
 
@@ -107,7 +107,7 @@ impl KnownNodes {
     /// Returns `nodes` and all other known nodes of their clusters.
     pub(super) fn with_cluster_nodes(&self, nodes: &[String]) -> Vec<String> {
         let mut all = nodes.to_vec();
-        let same = |system: &&Cluster| system.nodes.iter().any(|node| nodes.contains(node));
+        let same = |system: &&SavedCluster| system.nodes.iter().any(|node| nodes.contains(node));
         for node in self.clusters.iter().filter(same).flat_map(|s| &s.nodes) {
             if !all.contains(node) {
                 all.push(node.clone());
@@ -123,13 +123,13 @@ impl KnownNodes {
         let Some(teller) = told.first() else {
             return;
         };
-        let knows_all = |system: &Cluster| told.iter().all(|node| system.nodes.contains(node));
+        let knows_all = |system: &SavedCluster| told.iter().all(|node| system.nodes.contains(node));
         if self.clusters.iter().any(knows_all) {
             return;
         }
-        let mut learnt = Cluster {
+        let mut learnt = SavedCluster {
             nodes: told.to_vec(),
-            ..Cluster::default()
+            ..SavedCluster::default()
         };
         for system in &mut self.clusters {
             let same = system.nodes.contains(teller);
@@ -184,8 +184,8 @@ pub(super) fn save_default(node: &str, cluster: Option<&str>) {
     update_file(|known| known.set_default(node, cluster));
 }
 
-fn update_file(change: impl FnOnce(&mut KnownNodes)) {
-    let before = KnownNodes::read();
+fn update_file(change: impl FnOnce(&mut SavedNodes)) {
+    let before = SavedNodes::read();
     let mut known = before.clone();
     change(&mut known);
     if known != before
@@ -210,8 +210,8 @@ fn words(line: &str) -> Vec<String> {
 mod tests {
     use super::*;
 
-    fn known(text: &str) -> KnownNodes {
-        let known = KnownNodes::parse(text);
+    fn known(text: &str) -> SavedNodes {
+        let known = SavedNodes::parse(text);
         assert_eq!(known.to_text(), text, "it is written as it was read");
         known
     }
@@ -225,7 +225,7 @@ mod tests {
         );
         assert_eq!(known.with_cluster_nodes(&words("x:1")), words("x:1"));
         assert_eq!(known.default_nodes(), words("d:1 e:1"));
-        assert_eq!(KnownNodes::default().default_nodes(), words(""));
+        assert_eq!(SavedNodes::default().default_nodes(), words(""));
     }
 
     #[test]

@@ -115,7 +115,7 @@ impl Program {
     fn options(self) -> clap::Command {
         match self {
             Program::Chat => Chat::command(),
-            Program::Node => args::Node::command(),
+            Program::Node => args::NodeArgs::command(),
             Program::Web => args::Web::command(),
             Program::Tui => args::Tui::command(),
         }
@@ -140,7 +140,7 @@ fn clap_definition(program: Program) -> clap::Command {
                 })
             })
         }
-        Program::Node => layers.definition::<args::Node>(),
+        Program::Node => layers.definition::<args::NodeArgs>(),
         Program::Web => layers.definition::<args::Web>(),
         Program::Tui => layers.definition::<args::Tui>(),
     }
@@ -163,7 +163,7 @@ fn run_program(program: Program, arguments: Vec<OsString>) -> Result<(), ExitErr
             run_command(layers.read::<Chat>(&arguments)?.command)
         }
         Program::Node => {
-            let node: args::Node = layers.read(&arguments)?;
+            let node: args::NodeArgs = layers.read(&arguments)?;
             let ready = node.ready.open_notifier()?;
             run_async(&node.common, "info", node::run(&node, ready))
         }

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use super::address::PEER_PORT;
-use super::args::Node as Args;
+use super::args::NodeArgs;
 use super::exit_error::{ExitError, failure, usage_error};
 use super::port_check::{self, PortRequest, Service};
 use super::ready_notice::{ReadyNotifier, ServingInfo, ServingNode};
@@ -36,7 +36,7 @@ const JOIN_TIMEOUT: Duration = Duration::from_secs(2);
 
 const LOCALHOST: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
 
-pub(super) async fn run(args: &Args, ready: ReadyNotifier) -> Result<(), ExitError> {
+pub(super) async fn run(args: &NodeArgs, ready: ReadyNotifier) -> Result<(), ExitError> {
     let configs = node_configs(args)?;
     if args.check_config {
         return super::report_valid_config();
@@ -158,7 +158,7 @@ fn local_address(listen: SocketAddr) -> String {
     SocketAddr::new(ip, listen.port()).to_string()
 }
 
-fn node_configs(args: &Args) -> Result<Vec<Config>, ExitError> {
+fn node_configs(args: &NodeArgs) -> Result<Vec<Config>, ExitError> {
     let far = [args
         .peer
         .filter(|peer| !peer.ip().is_loopback())

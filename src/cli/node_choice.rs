@@ -15,7 +15,7 @@ use futures_util::stream::FuturesUnordered;
 use tokio::time::timeout;
 
 use super::exit_error::{ExitError, print_notice};
-use super::known_nodes::{self, KnownNodes};
+use super::known_nodes::{self, SavedNodes};
 use super::local_nodes::{self, LocalNode};
 use super::{address_prompt, dirs, identity, node_keys, token_issuers, value_parsers};
 use crate::client::{Found, KnownKeys, Seek, query};
@@ -35,25 +35,25 @@ const FOLDERS_MAX: usize = 64;
 pub(super) struct StartNodes {
     pub(super) nodes: Vec<String>,
     /// Finds the nodes that the client tries after `nodes`.
-    pub(super) search: Search,
+    pub(super) search: NodeSearch,
 }
 
 impl StartNodes {
     /// Creates the list of nodes to try first. `named` is true if the user chose them, as with `--node`. If `usual` is
     /// true, the cluster that the client reaches becomes the default for programs that are started without an address.
     fn new(nodes: Vec<String>, named: bool, usual: bool) -> StartNodes {
-        let search = Search {
+        let search = NodeSearch {
             start_nodes: nodes.clone(),
             is_explicit: named,
             is_default: usual,
-            ..Search::default()
+            ..NodeSearch::default()
         };
         StartNodes { nodes, search }
     }
 
     /// Returns these nodes and all known nodes of the same cluster.
     pub(super) fn cluster_nodes(&self) -> Vec<String> {
-        let known = KnownNodes::read();
+        let known = SavedNodes::read();
         let mut nodes = known.with_cluster_nodes(&self.nodes);
         let usual = known
             .default_fingerprint()
@@ -103,7 +103,7 @@ pub(super) async fn choose_nodes(named: &[String]) -> StartNodes {
     if !named.is_empty() {
         return StartNodes::new(named.to_vec(), true, false);
     }
-    let nodes = match KnownNodes::read().default_nodes().first() {
+    let nodes = match SavedNodes::read().default_nodes().first() {
         Some(node) => vec![node.clone()],
         None => find_local_nodes().await,
     };
@@ -118,7 +118,7 @@ pub(super) fn bridge_nodes(named: &[String]) -> (Vec<String>, Vec<String>) {
     } else {
         named.to_vec()
     };
-    let others = KnownNodes::read()
+    let others = SavedNodes::read()
         .with_cluster_nodes(&first)
         .split_off(first.len());
     (first, others)
@@ -137,7 +137,7 @@ async fn find_local_nodes() -> Vec<String> {
         warn_other_cluster(&address).await;
         return vec![address];
     }
-    match KnownNodes::read().latest_nodes().first() {
+    match SavedNodes::read().latest_nodes().first() {
         Some(node) => vec![node.clone()],
         None => default_nodes(),
     }
@@ -175,7 +175,7 @@ async fn warn_other_cluster(chosen: &str) {
 /// Finds more nodes for a client when none of its nodes answers, and saves the addresses for later starts. Once the
 /// client has reached a node, the search returns only nodes of that node's cluster.
 #[derive(Debug, Default)]
-pub(super) struct Search {
+pub(super) struct NodeSearch {
     start_nodes: Vec<String>,
     /// True if the user chose the nodes, as with `--node`. The client then does not try this machine's nodes.
     is_explicit: bool,
@@ -191,9 +191,9 @@ pub(super) struct Search {
     data_folders: BTreeSet<PathBuf>,
 }
 
-impl Search {
+impl NodeSearch {
     fn nodes(&self) -> Vec<String> {
-        let known = KnownNodes::read();
+        let known = SavedNodes::read();
         let begun_at: &[String] = match &self.reached {
             Some(reached) => std::slice::from_ref(reached),
             None => &self.start_nodes,
@@ -231,7 +231,7 @@ impl Search {
     }
 }
 
-impl Seek for Search {
+impl Seek for NodeSearch {
     fn reached(&mut self, address: &str) {
         let is_new = self.reached.as_deref() != Some(address);
         self.reached = Some(address.to_owned());

@@ -2,7 +2,7 @@
 
 use std::io::Write;
 
-use super::args::{Claim, Forward, Shell};
+use super::args::{ClaimArgs, ForwardArgs, Shell};
 use super::control_client::ControlClient;
 use super::exit_error::{ExitError, failure};
 use super::manage_people::local_time;
@@ -11,7 +11,7 @@ use crate::protocol::accounts::AccountAnswer;
 use crate::protocol::control::{ControlAnswer, ControlRequest, ForwardInfo, ImportedPersonInfo};
 use crate::protocol::text::clean;
 
-pub(super) async fn forward(args: &Forward) -> Result<(), ExitError> {
+pub(super) async fn forward(args: &ForwardArgs) -> Result<(), ExitError> {
     let request = match (args.name.clone(), args.room.clone(), args.to.clone()) {
         (None, ..) => ControlRequest::Forwards,
         (Some(name), Some(room), Some(url)) => ControlRequest::Forward {
@@ -26,7 +26,7 @@ pub(super) async fn forward(args: &Forward) -> Result<(), ExitError> {
     run(&args.shell, &request).await
 }
 
-pub(super) async fn claim(args: &Claim) -> Result<(), ExitError> {
+pub(super) async fn claim(args: &ClaimArgs) -> Result<(), ExitError> {
     let request = match &args.name {
         None => ControlRequest::ImportedPeople,
         Some(name) => ControlRequest::Claim {

@@ -11,7 +11,7 @@ use tokio_util::sync::CancellationToken;
 
 use super::args::Person;
 use super::exit_error::{ExitError, failure, print_notice, usage_error};
-use super::identity::{Identity, TokenStored};
+use super::identity::{SavedIdentity, TokenStored};
 use super::node_choice::StartNodes;
 use super::{address_prompt, node_choice, stop_signal};
 use crate::client::{Client, ClientEvent, Handle, Options};
@@ -38,7 +38,7 @@ pub(super) struct ScriptClient {
     unreachable: Vec<(String, String)>,
     /// The address to which the client is connecting.
     current_address: String,
-    identity: Identity,
+    identity: SavedIdentity,
     program: &'static str,
     was_online: bool,
 }
@@ -64,7 +64,7 @@ impl ScriptClient {
         person: &Person,
     ) -> Result<ScriptClient, ExitError> {
         let start = node_choice::choose_nodes(&person.node).await;
-        let identity = Identity::find(person.name.clone(), &start.cluster_nodes());
+        let identity = SavedIdentity::find(person.name.clone(), &start.cluster_nodes());
         ScriptClient::start(program, identity, start, |options, search| {
             Client::connect_briefly(options, search)
         })
@@ -82,7 +82,7 @@ impl ScriptClient {
     ) -> Result<ScriptClient, ExitError> {
         let token = read_app_token(token_file)?;
         let start = node_choice::choose_nodes(nodes).await;
-        let identity = Identity::of_app(token);
+        let identity = SavedIdentity::of_app(token);
         let mut script = ScriptClient::start(program, identity, start, |options, search| {
             Client::connect_briefly(options, search)
         })?;
@@ -101,7 +101,7 @@ impl ScriptClient {
         admin: BTreeMap<String, String>,
     ) -> Result<ScriptClient, ExitError> {
         let start = node_choice::choose_nodes(&person.node).await;
-        let identity = Identity::find(person.name.clone(), &start.cluster_nodes());
+        let identity = SavedIdentity::find(person.name.clone(), &start.cluster_nodes());
         ScriptClient::start(program, identity, start, |mut options, mut search| {
             use_admin_tokens(admin, &mut options, &mut search);
             Client::connect_seeking(options, search)
@@ -118,7 +118,7 @@ impl ScriptClient {
         admin: BTreeMap<String, String>,
     ) -> Result<ScriptClient, ExitError> {
         let start = node_choice::choose_nodes(nodes).await;
-        let identity = Identity::find(None, &start.cluster_nodes());
+        let identity = SavedIdentity::find(None, &start.cluster_nodes());
         let mut script =
             ScriptClient::start(program, identity, start, |mut options, mut search| {
                 use_admin_tokens(admin, &mut options, &mut search);
@@ -130,9 +130,12 @@ impl ScriptClient {
 
     fn start(
         program: &'static str,
-        identity: Identity,
+        identity: SavedIdentity,
         start: StartNodes,
-        connect: impl FnOnce(Options, Box<node_choice::Search>) -> (Handle, mpsc::Receiver<ClientEvent>),
+        connect: impl FnOnce(
+            Options,
+            Box<node_choice::NodeSearch>,
+        ) -> (Handle, mpsc::Receiver<ClientEvent>),
     ) -> Result<ScriptClient, ExitError> {
         let stop = stop_signal::stop_signal()?;
         let options = Options {
@@ -313,7 +316,7 @@ impl ScriptClient {
 fn use_admin_tokens(
     admin: BTreeMap<String, String>,
     options: &mut Options,
-    search: &mut node_choice::Search,
+    search: &mut node_choice::NodeSearch,
 ) {
     search.admin = !admin.is_empty();
     options.stays_here = search.admin;

@@ -44,7 +44,7 @@ pub(super) async fn run(args: &Tail, ready: ReadyNotifier) -> Result<(), ExitErr
     let mut roll = TailDedup::default();
     let mut name = args.room.clone();
     let (backlog, live) = load_backlog(&mut script, args.lines, &mut name, &mut roll).await?;
-    let mut output = Output::new(args.json);
+    let mut output = TailPrinter::new(args.json);
     let mut reader_gone = !output.print(&roll.unprinted(backlog))?;
     if args.follow {
         ready.notify(&ServingInfo {
@@ -215,18 +215,18 @@ async fn next_messages(
 }
 
 /// Prints messages to standard output.
-struct Output {
+struct TailPrinter {
     /// Formats the messages as lines for people. `None` if the output is JSON.
     transcript: Option<Transcript>,
     clock: LocalClock,
 }
 
-impl Output {
-    fn new(json: bool) -> Output {
+impl TailPrinter {
+    fn new(json: bool) -> TailPrinter {
         let out = std::io::stdout().as_fd().try_clone_to_owned();
         let out = out.and_then(|out| File::from(out).metadata());
         let transcript = Transcript::new(out.is_ok_and(|out| out.is_file()));
-        Output {
+        TailPrinter {
             transcript: (!json).then_some(transcript),
             clock: LocalClock::default(),
         }

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use super::args::Tui;
 use super::exit_error::{ExitError, failure, usage_error};
-use super::identity::{Identity, login_name};
+use super::identity::{SavedIdentity, login_name};
 use super::{dirs, local_nodes, monitor_output, node_choice};
 use crate::private_file::{self, OnDisk};
 use crate::protocol::accounts::TicketCode;
@@ -35,12 +35,12 @@ pub(super) async fn run(args: &Tui, ticket: Option<TicketCode>) -> Result<(), Ex
         None => prompt_name(&mut std::io::stdin().lock(), std::io::stdin().is_terminal())?,
     };
     let mut start = node_choice::choose_nodes(&args.person.node).await;
-    let mut identity = Identity::find(Some(name.clone()), &start.cluster_nodes());
+    let mut identity = SavedIdentity::find(Some(name.clone()), &start.cluster_nodes());
     // Only a new user is asked for an address if no node answers. For a returning user, the client starts anyway, and
     // sends messages once a node answers.
     if identity.token.is_none() {
         start = start.or_prompt().await?;
-        identity = Identity::find(Some(name.clone()), &start.cluster_nodes());
+        identity = SavedIdentity::find(Some(name.clone()), &start.cluster_nodes());
     }
     start.search.admin = true;
     let key = identity.name.key();

@@ -9,7 +9,7 @@ use super::port_check::{self, PortRequest, Service};
 use super::ready_notice::{ReadyNotifier, ServingInfo};
 use super::stop_signal;
 use super::{known_nodes, node_choice, secret, tls};
-use crate::web::{Bridge, Config, Options};
+use crate::web::{Bridge, BridgeOptions, Config};
 
 pub(super) async fn run(args: &Args, ready: ReadyNotifier) -> Result<(), ExitError> {
     let (nodes, others) = node_choice::bridge_nodes(&args.node);
@@ -35,7 +35,7 @@ pub(super) async fn run(args: &Args, ready: ReadyNotifier) -> Result<(), ExitErr
         secret,
         tls,
     };
-    let options = Options {
+    let options = BridgeOptions {
         other_nodes: Some(others),
         ..args.reached.options()
     };

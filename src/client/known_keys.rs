@@ -15,19 +15,19 @@ const PLAIN: &str = "plain=";
 /// address marks a node without TLS.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct KnownKeys {
-    clusters: Vec<Cluster>,
+    clusters: Vec<KnownCluster>,
     /// The file that stores the keys. Error messages name it, so that the user can delete an outdated key there.
     pub file: Option<PathBuf>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Cluster {
+struct KnownCluster {
     key: String,
-    nodes: Vec<KnownNode>,
+    nodes: Vec<KeyOfNode>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct KnownNode {
+struct KeyOfNode {
     address: String,
     is_plain: bool,
 }
@@ -75,7 +75,7 @@ impl KnownKeys {
     pub fn parse(text: &str) -> KnownKeys {
         let node = |word: &str| {
             let plain = word.strip_prefix(PLAIN);
-            KnownNode {
+            KeyOfNode {
                 address: plain.unwrap_or(word).to_owned(),
                 is_plain: plain.is_some(),
             }
@@ -84,7 +84,7 @@ impl KnownKeys {
             let mut words = line.split_whitespace();
             let key = words.next()?.to_owned();
             let nodes = words.map(node).collect();
-            Some(Cluster { key, nodes })
+            Some(KnownCluster { key, nodes })
         };
         KnownKeys {
             clusters: text.lines().filter_map(cluster).collect(),
@@ -133,13 +133,13 @@ impl KnownKeys {
             return;
         }
         let known = self.clusters.iter_mut().find(|cluster| cluster.key == key);
-        let node = KnownNode {
+        let node = KeyOfNode {
             address: address.to_owned(),
             is_plain,
         };
         let Some(cluster) = known else {
             let (key, nodes) = (key.to_owned(), vec![node]);
-            return self.clusters.push(Cluster { key, nodes });
+            return self.clusters.push(KnownCluster { key, nodes });
         };
         let nodes = &mut cluster.nodes;
         match nodes.iter().position(|known| known.address == address) {

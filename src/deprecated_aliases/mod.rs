@@ -37,6 +37,7 @@ macro_rules! functions {
 
 pub mod node;
 mod node_methods;
+pub mod shared_type_names;
 pub mod signatures;
 pub mod tui;
 pub mod tui_monitor;

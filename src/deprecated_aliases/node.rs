@@ -56,7 +56,7 @@ pub mod rooms {
     use std::sync::Arc;
     use std::time::Instant;
 
-    use crate::node::rooms::{ChannelKey, Line, Signal, SubscriptionId};
+    use crate::node::rooms::{ChannelKey, RingLine, Signal, SubscriptionId};
     use crate::protocol::RoomKey;
 
     pub use self::memberships::*;
@@ -106,7 +106,7 @@ pub mod rooms {
     #[doc(hidden)]
     #[derive(Debug)]
     pub enum Due<'a> {
-        Line(&'a Line),
+        Line(&'a RingLine),
         Piece(Piece),
     }
 
@@ -138,7 +138,9 @@ pub mod rooms {
     /// The former name of the module `subscriptions`.
     pub mod memberships {
         pub use super::Due;
-        pub use crate::node::rooms::subscriptions::{Drained, Entry};
+        #[allow(deprecated)]
+        pub use crate::deprecated_aliases::shared_type_names::rooms::Entry;
+        pub use crate::node::rooms::subscriptions::Drained;
         use crate::node::rooms::subscriptions::{SubscriptionId, Subscriptions};
 
         types! {
@@ -171,10 +173,10 @@ pub mod rooms {
 
 mod session {
     use crate::node::dispatch::{handle_line, handle_request, handle_skipped};
-    use crate::node::session::{Handling, Session};
+    use crate::node::session::{Handling, NodeSession};
     use crate::protocol::{Refusal, Request};
 
-    impl Session {
+    impl NodeSession {
         functions! {
             take(self: &mut Self, line: &str) -> Handling = handle_line;
             skipped(self: &mut Self, refusal: Refusal) -> Handling = handle_skipped;

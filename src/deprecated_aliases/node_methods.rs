@@ -11,7 +11,7 @@ use crate::node::dispatch::repeated_stats;
 use crate::node::people::People;
 use crate::node::rooms::ring::Ring;
 use crate::node::rooms::{Channel, Cursor, Drained, Hub, Signal, SubscriptionId, Subscriptions};
-use crate::node::session::{Handling, Session, StatsEvery};
+use crate::node::session::{Handling, NodeSession, StatsEvery};
 use crate::node::store::{Commits, Store};
 use crate::protocol::{ErrorCode, Refusal, RoomKey, RoomRef, ServerFrame, Uid};
 
@@ -140,7 +140,7 @@ impl Links {
     functions! { expect(self: &Self, addresses: &[String]) = Self::learn; }
 }
 
-impl Session {
+impl NodeSession {
     functions! { stats(self: &Self, every: &StatsEvery) -> Handling = repeated_stats; }
 }
 

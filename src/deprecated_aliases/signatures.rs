@@ -11,14 +11,14 @@ use crate::cli::args::{Reached, Web};
 use crate::node::Shared;
 use crate::node::presence::Notice;
 use crate::node::rooms::{Channel, ChannelKey, Hub, Publishing, Signal, SubscriptionId};
-use crate::node::session::{Session, User};
+use crate::node::session::{NodeSession, User};
 use crate::protocol::server::Message;
 use crate::protocol::{RoomName, ServerFrame, VersionVector};
 use crate::tui::picker::Picker;
 use crate::tui::reaction_picker::{ReactionOption, ReactionPicker};
 use crate::tui::search::Search;
 use crate::tui::state::Me;
-use crate::tui::switcher::{Entry, Switcher};
+use crate::tui::switcher::{Switcher, SwitcherEntry};
 use crate::tui::terminal::Speaks;
 
 /// Declares `Outer.field: Part;`, after which the fields of `Part` can be used as fields of `Outer`.
@@ -46,7 +46,7 @@ moved_fields! {
     Web.reached: Reached;
     ReactionPicker.list: Picker<ReactionOption>;
     Search.list: Picker<Message>;
-    Switcher.list: Picker<Entry>;
+    Switcher.list: Picker<SwitcherEntry>;
 }
 
 pub mod bridge {
@@ -57,11 +57,11 @@ pub mod bridge {
     use crate::node::Shared;
     use crate::node::bridge::serve;
     use crate::node::client_socket::ClientSocket;
-    use crate::protocol::bridge::Hello;
+    use crate::protocol::bridge::BridgeHello;
 
     #[doc(hidden)]
     #[deprecated = "use `serve`, which also takes a connection with TLS"]
-    pub async fn run(shared: Arc<Shared>, socket: TcpStream, hello: Hello) {
+    pub async fn run(shared: Arc<Shared>, socket: TcpStream, hello: BridgeHello) {
         serve(shared, ClientSocket::new(socket), hello).await;
     }
 }
@@ -92,7 +92,7 @@ pub mod links {
 
 pub mod render {
     use crate::node::people::RoomView;
-    use crate::node::rooms::Line;
+    use crate::node::rooms::RingLine;
     use crate::node::rooms::render::event_line;
     use crate::node::store::Outcome;
     use crate::protocol::server::Message;
@@ -100,7 +100,7 @@ pub mod render {
 
     #[doc(hidden)]
     #[deprecated = "use `event_line`"]
-    pub fn line(event: &Event, outcome: &Outcome, room: &str) -> Option<Line> {
+    pub fn line(event: &Event, outcome: &Outcome, room: &str) -> Option<RingLine> {
         event_line(event, outcome, &RoomView::named(room.to_owned()))
     }
 
@@ -148,10 +148,10 @@ impl Notice {
 }
 
 #[doc(hidden)]
-impl Session {
+impl NodeSession {
     #[deprecated = "use `for_client`; this counts only a connection from this machine as secure"]
-    pub fn new(shared: &Arc<Shared>, address: IpAddr) -> Session {
-        Session::for_client(shared, address, address.to_canonical().is_loopback())
+    pub fn new(shared: &Arc<Shared>, address: IpAddr) -> NodeSession {
+        NodeSession::for_client(shared, address, address.to_canonical().is_loopback())
     }
 }
 

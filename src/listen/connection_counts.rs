@@ -25,7 +25,7 @@ pub struct Counts(Arc<Mutex<HashMap<IpAddr, usize>>>);
 
 /// One counted connection. Dropping this value removes it from the count.
 #[derive(Debug)]
-pub struct Counted {
+pub struct CountedConnection {
     counts: Counts,
     /// The address in canonical form: an IPv4 address mapped to IPv6 counts as IPv4.
     pub address: IpAddr,
@@ -34,7 +34,7 @@ pub struct Counted {
 impl Counts {
     /// Counts one more connection from this address. Returns `None` if the address, or its IPv6 network, already has
     /// `max` connections.
-    pub fn enter(&self, address: IpAddr, max: usize) -> Option<Counted> {
+    pub fn enter(&self, address: IpAddr, max: usize) -> Option<CountedConnection> {
         let address = address.to_canonical();
         let mut by_address = self.lock();
         let count = by_address.entry(counted_address(address)).or_default();
@@ -43,7 +43,7 @@ impl Counts {
         }
         *count += 1;
         let counts = self.clone();
-        Some(Counted { counts, address })
+        Some(CountedConnection { counts, address })
     }
 
     fn lock(&self) -> MutexGuard<'_, HashMap<IpAddr, usize>> {
@@ -51,7 +51,7 @@ impl Counts {
     }
 }
 
-impl Drop for Counted {
+impl Drop for CountedConnection {
     fn drop(&mut self) {
         let mut by_address = self.counts.lock();
         let address = counted_address(self.address);

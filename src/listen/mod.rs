@@ -6,6 +6,7 @@
 
 mod connection_counts;
 
+pub use crate::deprecated_aliases::shared_type_names::listen::*;
 use std::io;
 use std::net::SocketAddr;
 use std::time::Duration;
@@ -14,7 +15,7 @@ use socket2::{SockRef, TcpKeepalive};
 use tokio::net::{TcpListener, TcpStream};
 use tokio_util::sync::CancellationToken;
 
-pub use connection_counts::{Counted, Counts, counted_address};
+pub use connection_counts::{CountedConnection, Counts, counted_address};
 
 /// First pause after a failed `accept`. If the process has no free file descriptor, for example, only waiting helps.
 const BACK_OFF_MIN: Duration = Duration::from_millis(10);

@@ -16,7 +16,7 @@ use tokio::time::{sleep, timeout};
 
 use super::dispatch::{self, Actor, administrate};
 use super::forwarding::{self, Problems};
-use super::import::Import;
+use super::import::ImportState;
 use super::shared::Shared;
 use crate::protocol::accounts::UserRef;
 use crate::protocol::control::{ControlAnswer, ControlRequest, REQUEST_BYTES_MAX};
@@ -65,7 +65,7 @@ pub async fn run(shared: Arc<Shared>, listener: UnixListener, problems: Problems
             let connection = ControlConnection {
                 shared: Arc::clone(&shared),
                 problems: problems.clone(),
-                import: Import::default(),
+                import: ImportState::default(),
             };
             shared.tasks.spawn_boxed(async move {
                 if let Err(error) = connection.serve(stream).await {
@@ -89,7 +89,7 @@ fn is_own_user(stream: &UnixStream) -> bool {
 struct ControlConnection {
     shared: Arc<Shared>,
     problems: Problems,
-    import: Import,
+    import: ImportState,
 }
 
 impl ControlConnection {

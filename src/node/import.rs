@@ -18,7 +18,7 @@ const ORIGINS_MAX: usize = SINCE_ORIGINS_MAX / 2;
 
 /// The state of one import, which lasts as long as its connection to the control socket.
 #[derive(Default)]
-pub struct Import {
+pub struct ImportState {
     /// The import's log; `None` until the first new event, so that a repeated import adds no log.
     origin: Option<Origin>,
     last_seq: Seq,
@@ -29,7 +29,7 @@ pub struct Import {
     arrived_ts: Ts,
 }
 
-impl Import {
+impl ImportState {
     /// Stores the events that the chat does not have yet. With `dry_run`, only counts them.
     ///
     /// # Errors

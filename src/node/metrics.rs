@@ -19,6 +19,7 @@ use super::lock::lock;
 use crate::protocol::stats::Quantiles;
 
 pub use crate::deprecated_aliases::node::metrics::*;
+pub use crate::deprecated_aliases::shared_type_names::metrics::*;
 
 pub struct Metrics {
     registry: Registry,
@@ -79,7 +80,7 @@ impl PeerPortRefusals {
 }
 
 /// Adds one to a gauge for as long as this value exists.
-pub struct Counted(Gauge);
+pub struct GaugeGuard(Gauge);
 
 impl Metrics {
     pub fn new(node: &str) -> Metrics {
@@ -136,19 +137,19 @@ impl Metrics {
     }
 
     /// Counts a connection until the returned value is dropped.
-    pub fn connected(&self) -> Counted {
-        Counted::new(&self.connections)
+    pub fn connected(&self) -> GaugeGuard {
+        GaugeGuard::new(&self.connections)
     }
 
     /// Counts a session until the returned value is dropped.
-    pub fn joined(&self) -> Counted {
-        Counted::new(&self.sessions)
+    pub fn joined(&self) -> GaugeGuard {
+        GaugeGuard::new(&self.sessions)
     }
 
     /// Counts a slow reader, which has missed events of a room and reads them from the log, until the returned value is
     /// dropped.
-    pub fn reads_from_log(&self) -> Counted {
-        Counted::new(&self.slow_readers)
+    pub fn reads_from_log(&self) -> GaugeGuard {
+        GaugeGuard::new(&self.slow_readers)
     }
 
     /// Returns all counters as Prometheus text.
@@ -184,14 +185,14 @@ impl Metrics {
     }
 }
 
-impl Counted {
-    fn new(gauge: &Gauge) -> Counted {
+impl GaugeGuard {
+    fn new(gauge: &Gauge) -> GaugeGuard {
         gauge.inc();
-        Counted(gauge.clone())
+        GaugeGuard(gauge.clone())
     }
 }
 
-impl Drop for Counted {
+impl Drop for GaugeGuard {
     fn drop(&mut self) {
         self.0.dec();
     }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use super::people::RoomView;
 use super::rooms::ring::RING_LINES_MAX;
-use super::rooms::{ChannelKey, Line, Publishing, render};
+use super::rooms::{ChannelKey, Publishing, RingLine, render};
 use super::shared::Shared;
 use super::store::{Commits, Committed, Outcome};
 use crate::protocol::{RoomKey, RoomName, VersionVector};
@@ -22,7 +22,7 @@ struct ChannelBatch<'a> {
     key: ChannelKey,
     /// Each event, with its room's name as the channel's readers see it.
     events: Vec<(Arc<RoomView>, &'a Committed)>,
-    lines: Option<Vec<Line>>,
+    lines: Option<Vec<RingLine>>,
 }
 
 /// Publishes committed events until the store is closed.
@@ -111,7 +111,7 @@ impl ChannelBatch<'_> {
         let lines = lines.filter_map(|(view, c)| {
             let line = render::event_line(&c.event, &c.outcome, view)?;
             let received_at = Some(c.received_at);
-            Some(Line {
+            Some(RingLine {
                 received_at,
                 ..line
             })

@@ -12,9 +12,9 @@ use std::pin::Pin;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::metrics::Counted;
+use super::metrics::GaugeGuard;
 use super::people::RoomView;
-use super::rooms::{Channel, ChannelKey, Cursor, Line, SubscriptionId, Subscriptions, render};
+use super::rooms::{Channel, ChannelKey, Cursor, RingLine, SubscriptionId, Subscriptions, render};
 use super::shared::Shared;
 use super::store::{Replay, StoreError};
 use crate::protocol::server::Gap;
@@ -36,7 +36,7 @@ pub struct LogReplay {
     slot: SubscriptionId,
     shared: Arc<Shared>,
     state: ReplayState,
-    _counted: Counted,
+    _counted: GaugeGuard,
 }
 
 enum ReplayState {
@@ -61,7 +61,7 @@ struct ReplayTask {
 /// One page of the encoded frames that the reader has missed.
 #[derive(Debug, Default)]
 pub struct ReplayPage {
-    pub lines: Vec<Line>,
+    pub lines: Vec<RingLine>,
     /// Set only in the last page: the position in the ring buffer at which the subscription
     /// continues.
     pub caught_up: Option<Cursor>,
@@ -226,16 +226,16 @@ impl ReplayTask {
 
     /// Returns a frame that lists the room's current users. The reader needs it because missed joins and leaves are not
     /// in the log.
-    fn user_list_line(&self) -> Option<Line> {
+    fn user_list_line(&self) -> Option<RingLine> {
         let (name, label) = (self.channel.key.room()?, self.channel.key.room_label()?);
         let frame = self.shared.people().present(name, label);
-        Some(Line::passing(frame.encode(), None))
+        Some(RingLine::passing(frame.encode(), None))
     }
 
-    fn gap_line(&self, room: String, since: VersionVector) -> Line {
+    fn gap_line(&self, room: String, since: VersionVector) -> RingLine {
         self.shared.metrics.gaps.inc();
         let since = self.shared.retirement().shorten(&since);
-        Line::passing(ServerFrame::Gap(Gap { room, since }).encode(), None)
+        RingLine::passing(ServerFrame::Gap(Gap { room, since }).encode(), None)
     }
 
     fn gap_page(&mut self) -> ReplayPage {
@@ -260,7 +260,7 @@ impl ReplayTask {
     }
 }
 
-fn lines(replay: &Replay, view: &RoomView) -> Vec<Line> {
+fn lines(replay: &Replay, view: &RoomView) -> Vec<RingLine> {
     let shown = replay.items.iter();
     shown
         .filter_map(|item| render::event_line(&item.event, &item.outcome, view))

@@ -5,7 +5,7 @@
 //! member sees it; for anybody else, the room does not exist. A direct conversation appears to each of its two users
 //! under the other user's name.
 
-use super::facts::Membership;
+use super::facts::PrivateRoomMember;
 use super::people::{People, RoomView};
 use super::rooms::ChannelKey;
 use super::shared::Shared;
@@ -85,7 +85,7 @@ impl Shared {
         self.accounts.look(|accounts| {
             let members = accounts.rooms.get(name)?.members();
             let members = members.filter(|(uid, _)| !accounts.is_removed(uid));
-            let info = |(uid, member): (&Uid, &Membership)| MemberInfo {
+            let info = |(uid, member): (&Uid, &PrivateRoomMember)| MemberInfo {
                 name: people
                     .name(uid)
                     .map(ToString::to_string)

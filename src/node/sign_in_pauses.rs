@@ -28,11 +28,11 @@ const OTHERS: IpAddr = IpAddr::V4(Ipv4Addr::UNSPECIFIED);
 /// The IP addresses from which a wrong code or password has come in the last second.
 #[derive(Debug, Default)]
 pub struct SignInPauses {
-    by_address: HashMap<IpAddr, Pause>,
+    by_address: HashMap<IpAddr, SignInPause>,
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Pause {
+struct SignInPause {
     ends: Ts,
     /// The number of sign-in attempts that are waiting for this pause to end.
     waiting: u32,
@@ -69,10 +69,11 @@ impl SignInPauses {
             self.by_address.retain(|_, pause| now < pause.ends);
         }
         let key = self.key(address);
-        let is_paused = |pause: &Pause| now < pause.ends;
+        let is_paused = |pause: &SignInPause| now < pause.ends;
         if !self.by_address.get(&key).is_some_and(is_paused) {
             let ends = Ts(now.0 + PAUSE_US);
-            self.by_address.insert(key, Pause { ends, waiting: 0 });
+            self.by_address
+                .insert(key, SignInPause { ends, waiting: 0 });
         }
     }
 

@@ -29,7 +29,7 @@ use super::{
 use crate::protocol::peer::Incarnation;
 use crate::protocol::presence::UserRecord;
 use crate::spawn::SpawnBoxed;
-use crate::starttls::{ClusterKey, KeyError};
+use crate::starttls::{ClusterKey, KeyCreationError};
 
 /// How long a starting node waits, at most, to synchronize its clock with the other nodes. The node serves clients only
 /// after this wait, so that their messages get correct timestamps.
@@ -57,7 +57,7 @@ pub enum StartError {
     #[error("cannot keep the administrator's token in {}: {reason}", path.display())]
     AdminToken { path: PathBuf, reason: io::Error },
     #[error(transparent)]
-    Tls(#[from] KeyError),
+    Tls(#[from] KeyCreationError),
     #[error("the system gives no random numbers: {0}")]
     NoRandom(String),
 }

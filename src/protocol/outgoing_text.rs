@@ -95,7 +95,7 @@ fn has_inline_markup(line: &str) -> bool {
 pub fn code(text: &str) -> Option<&str> {
     let (first, rest) = text.split_once('\n')?;
     let (code, last) = rest.rsplit_once('\n')?;
-    let fence = Fence::parse(first).filter(|fence| fence.opening() == first)?;
+    let fence = OpeningFence::parse(first).filter(|fence| fence.opening() == first)?;
     let ends_before = code.lines().any(|line| ticks_at_end(line) >= fence.ticks);
     (last == fence.closing() && fence.quotes.is_empty() && !ends_before).then_some(code)
 }
@@ -114,7 +114,7 @@ pub fn messages(text: &str) -> Vec<Text> {
     let mut unclosed = usize::MAX;
     let mut at = 0;
     while at < lines.len() {
-        if let Some(fence) = Fence::parse(lines[at]).filter(|fence| fence.ticks < unclosed) {
+        if let Some(fence) = OpeningFence::parse(lines[at]).filter(|fence| fence.ticks < unclosed) {
             if let Some(length) = fence.block_length(&lines[at + 1..]) {
                 parts.push_code(&fence, &lines[at..=at + length]);
                 at += length + 1;
@@ -129,7 +129,7 @@ pub fn messages(text: &str) -> Vec<Text> {
 }
 
 /// The line that begins a code block, parsed by the same rules as in the clients.
-struct Fence<'a> {
+struct OpeningFence<'a> {
     /// The leading `>` marks, if the code block is inside a block quote.
     quotes: &'a str,
     indent: &'a str,
@@ -138,8 +138,8 @@ struct Fence<'a> {
     info: &'a str,
 }
 
-impl<'a> Fence<'a> {
-    fn parse(line: &'a str) -> Option<Fence<'a>> {
+impl<'a> OpeningFence<'a> {
+    fn parse(line: &'a str) -> Option<OpeningFence<'a>> {
         let mut inner = line;
         while let Some(quoted) = inner.trim_start_matches(' ').strip_prefix("> ") {
             inner = quoted;
@@ -149,7 +149,7 @@ impl<'a> Fence<'a> {
         let info = marks.trim_start_matches('`');
         let (indent, ticks) = (inner.len() - marks.len(), marks.len() - info.len());
         let is_fence = indent <= FENCE_INDENT_MAX && ticks >= TICKS_MIN && !info.contains('`');
-        is_fence.then_some(Fence {
+        is_fence.then_some(OpeningFence {
             quotes,
             indent: &inner[..indent],
             ticks,
@@ -221,7 +221,7 @@ impl MessageSplitter {
     }
 
     /// Adds a code block. `block` contains all its lines, with the fences.
-    fn push_code(&mut self, fence: &Fence<'_>, block: &[&str]) {
+    fn push_code(&mut self, fence: &OpeningFence<'_>, block: &[&str]) {
         let (opening, closing) = (fence.opening(), fence.closing());
         let frame = opening.chars().count() + closing.chars().count() + 2;
         let [first, code @ .., last] = block else {

@@ -31,7 +31,7 @@ pub struct ClusterKey {
 
 /// A library has failed to create the key. This is not expected, because the inputs are always valid.
 #[derive(Debug, thiserror::Error)]
-pub enum KeyError {
+pub enum KeyCreationError {
     #[error("the key of the client port is not accepted: {0}")]
     Key(#[from] rcgen::Error),
     #[error("the certificate of the client port is not accepted: {0}")]
@@ -43,7 +43,7 @@ impl ClusterKey {
     ///
     /// # Errors
     /// If the libraries reject the key.
-    pub fn new(secret: &Secret) -> Result<ClusterKey, KeyError> {
+    pub fn new(secret: &Secret) -> Result<ClusterKey, KeyCreationError> {
         let (key, chain) = certify(secret)?;
         let fingerprint = fingerprint(&chain[0])?;
         let provider = Arc::new(rustls::crypto::ring::default_provider());
@@ -66,7 +66,7 @@ impl ClusterKey {
 ///
 /// # Errors
 /// If the libraries reject the key.
-pub fn cluster_fingerprint(secret: &Secret) -> Result<String, KeyError> {
+pub fn cluster_fingerprint(secret: &Secret) -> Result<String, KeyCreationError> {
     Ok(fingerprint(&certify(secret)?.1[0])?)
 }
 
@@ -75,7 +75,7 @@ pub fn cluster_fingerprint(secret: &Secret) -> Result<String, KeyError> {
 /// former key can trust the new one.
 fn certify(
     secret: &Secret,
-) -> Result<(PrivatePkcs8KeyDer<'static>, Vec<CertificateDer<'static>>), KeyError> {
+) -> Result<(PrivatePkcs8KeyDer<'static>, Vec<CertificateDer<'static>>), KeyCreationError> {
     let (key, pair) = key_pair(secret)?;
     let params = rcgen::CertificateParams::new([CERTIFICATE_NAME.to_owned()])?;
     let Some(former) = secret.former() else {
@@ -89,7 +89,9 @@ fn certify(
     Ok((key, vec![certificate, former_certificate]))
 }
 
-fn key_pair(secret: &Secret) -> Result<(PrivatePkcs8KeyDer<'static>, rcgen::KeyPair), KeyError> {
+fn key_pair(
+    secret: &Secret,
+) -> Result<(PrivatePkcs8KeyDer<'static>, rcgen::KeyPair), KeyCreationError> {
     let pkcs8 = [&PKCS8_PREFIX[..], &secret.client_port_seed()].concat();
     let key = PrivatePkcs8KeyDer::from(pkcs8);
     let pair = rcgen::KeyPair::try_from(&key)?;

@@ -10,4 +10,4 @@ mod client;
 mod key;
 
 pub use client::{is_local, read_greeting, secure};
-pub use key::{ClusterKey, KeyError, cluster_fingerprint};
+pub use key::{ClusterKey, KeyCreationError, cluster_fingerprint};

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use super::event::{Effect, Notice};
+use super::event::{DesktopNotification, Effect};
 use super::read_marker;
 use super::room::total_attention;
 use super::sanitize::truncate;
@@ -74,7 +74,7 @@ fn minutes(text: &str) -> Option<u16> {
 pub struct HeldBack {
     /// The room of the message that the notification shows.
     room: String,
-    notice: Notice,
+    notice: DesktopNotification,
     /// The number of earlier held-back notifications that this one has replaced. The title shows it as "(and N more)".
     earlier_count: u32,
 }
@@ -91,7 +91,7 @@ pub fn ring(state: &mut State, at: usize, message: &Message) -> Vec<Effect> {
         format!("{} in {}", message.from, room.title())
     };
     let words = message.text.as_deref().unwrap_or_default();
-    let notice = Notice {
+    let notice = DesktopNotification {
         title: truncate(&from, TITLE_CELLS_MAX),
         words: truncate(words, BODY_CELLS_MAX),
     };
@@ -130,7 +130,7 @@ pub fn catch_up(state: &mut State) -> Vec<Effect> {
     notice_effects(state, notice)
 }
 
-fn notice_effects(state: &mut State, notice: Notice) -> Vec<Effect> {
+fn notice_effects(state: &mut State, notice: DesktopNotification) -> Vec<Effect> {
     state.rung = Some(state.now);
     vec![Effect::Bell, Effect::Notify(notice)]
 }
@@ -166,7 +166,7 @@ fn is_quiet(state: &State) -> bool {
 pub fn title(state: &mut State) -> Option<Effect> {
     let (unread, urgent) = total_attention(&state.rooms);
     let counts = view::unread_label(unread, urgent, false);
-    let room = state.room().map(super::room::Room::title);
+    let room = state.room().map(super::room::OpenRoom::title);
     let shown = match (&room, unread) {
         (Some(room), 0) => format!("{room} · chat"),
         (Some(room), _) => format!("({counts}) {room} · chat"),

@@ -3,10 +3,10 @@
 //! change only once.
 
 use super::commands::Outcome;
-use super::event::{Change, Effect, OutboxContent, OutboxEntry};
+use super::event::{Effect, OutboxChange, OutboxContent, OutboxEntry};
 use super::outbox;
 use super::refresh;
-use super::room::Room;
+use super::room::OpenRoom;
 use super::state::State;
 use super::timeline::HistoryEdge;
 use crate::protocol::server::{ErrorFrame, MessageUpdate, Place};
@@ -21,7 +21,7 @@ const USUAL_RESPONSE_US: i64 = 500_000;
 ///
 /// # Errors
 /// If no room is shown.
-pub fn submit(state: &mut State, change: Change) -> Outcome {
+pub fn submit(state: &mut State, change: OutboxChange) -> Outcome {
     outbox::submit(state, OutboxContent::Change { change })
 }
 
@@ -32,13 +32,13 @@ pub fn pending_labels(state: &State, id: &MessageId) -> Vec<&'static str> {
         |own: &OutboxEntry| !state.is_online() || state.now.0 - own.ts.0 > USUAL_RESPONSE_US;
     let slow = outbox::changes(state).filter(|(own, _)| is_slow(own));
     let words = slow.filter_map(|(_, change)| match change {
-        Change::Edit { id: of, .. } if of == id => Some(" … changing"),
-        Change::Delete { id: of } if of == id => Some(" … deleting"),
-        Change::React { id: of, .. } if of == id => Some(" … reacting"),
-        Change::Edit { .. }
-        | Change::Delete { .. }
-        | Change::React { .. }
-        | Change::Topic { .. } => None,
+        OutboxChange::Edit { id: of, .. } if of == id => Some(" … changing"),
+        OutboxChange::Delete { id: of } if of == id => Some(" … deleting"),
+        OutboxChange::React { id: of, .. } if of == id => Some(" … reacting"),
+        OutboxChange::Edit { .. }
+        | OutboxChange::Delete { .. }
+        | OutboxChange::React { .. }
+        | OutboxChange::Topic { .. } => None,
     });
     words.collect()
 }
@@ -47,7 +47,7 @@ pub fn pending_labels(state: &State, id: &MessageId) -> Vec<&'static str> {
 pub fn pending_text<'a>(state: &'a State, id: &MessageId) -> Option<&'a str> {
     let mut changes = outbox::changes(state).rev();
     changes.find_map(|(_, change)| match change {
-        Change::Edit { id: of, text } if of == id => Some(text.as_str()),
+        OutboxChange::Edit { id: of, text } if of == id => Some(text.as_str()),
         _ => None,
     })
 }
@@ -57,7 +57,7 @@ pub fn pending_text<'a>(state: &'a State, id: &MessageId) -> Option<&'a str> {
 pub fn pending_reaction(state: &State, id: &MessageId, emoji: &str) -> Option<bool> {
     let mut changes = outbox::changes(state).rev();
     changes.find_map(|(_, change)| match change {
-        Change::React {
+        OutboxChange::React {
             id: of,
             emoji: with,
             on,
@@ -68,7 +68,7 @@ pub fn pending_reaction(state: &State, id: &MessageId, emoji: &str) -> Option<bo
 
 pub fn is_being_deleted(state: &State, id: &MessageId) -> bool {
     let mut changes = outbox::changes(state);
-    changes.any(|(_, change)| matches!(change, Change::Delete { id: of } if of == id))
+    changes.any(|(_, change)| matches!(change, OutboxChange::Delete { id: of } if of == id))
 }
 
 /// Removes an acknowledged change from the outbox and applies it to the timeline at once, because the update that the
@@ -100,7 +100,7 @@ pub fn refused(state: &mut State, nonce: &Nonce, error: &ErrorFrame) -> Vec<Effe
             .and_then(|at| state.rooms[at].timeline.message(id));
         held.is_some_and(|message| message.deleted)
     };
-    if matches!(&change, Change::Delete { id } if gone(id)) {
+    if matches!(&change, OutboxChange::Delete { id } if gone(id)) {
         return vec![state.save_outbox()];
     }
     let text = format!("{} was refused: {}", change.name(), error.message);
@@ -115,7 +115,7 @@ pub fn refused(state: &mut State, nonce: &Nonce, error: &ErrorFrame) -> Vec<Effe
 }
 
 /// Removes a change from the outbox and returns it with its room.
-fn remove(state: &mut State, nonce: &Nonce) -> Option<(String, Change)> {
+fn remove(state: &mut State, nonce: &Nonce) -> Option<(String, OutboxChange)> {
     match outbox::remove(state, nonce)? {
         OutboxEntry {
             room,
@@ -126,14 +126,14 @@ fn remove(state: &mut State, nonce: &Nonce) -> Option<(String, Change)> {
     }
 }
 
-impl Change {
+impl OutboxChange {
     /// Returns the name of this kind of change, for error messages.
     fn name(&self) -> &'static str {
         match self {
-            Change::Edit { .. } => "the edit",
-            Change::Delete { .. } => "deleting",
-            Change::React { .. } => "the reaction",
-            Change::Topic { .. } => "the topic",
+            OutboxChange::Edit { .. } => "the edit",
+            OutboxChange::Delete { .. } => "deleting",
+            OutboxChange::React { .. } => "the reaction",
+            OutboxChange::Topic { .. } => "the topic",
         }
     }
 
@@ -141,15 +141,21 @@ impl Change {
     /// edited.
     pub fn is_valid(&self) -> bool {
         match self {
-            Change::Edit { .. } | Change::Delete { .. } => true,
-            Change::React { emoji, .. } => parse_emoji(emoji).is_ok_and(|parsed| parsed == *emoji),
-            Change::Topic { topic } => parse_topic(topic).is_ok_and(|parsed| parsed == *topic),
+            OutboxChange::Edit { .. } | OutboxChange::Delete { .. } => true,
+            OutboxChange::React { emoji, .. } => {
+                parse_emoji(emoji).is_ok_and(|parsed| parsed == *emoji)
+            }
+            OutboxChange::Topic { topic } => {
+                parse_topic(topic).is_ok_and(|parsed| parsed == *topic)
+            }
         }
     }
 
     /// Converts this edit, deletion or reaction into a `MessageUpdate`. Returns `None` if its message is not loaded.
-    fn into_update(self, room: &Room, place: Place, me: &str) -> Option<MessageUpdate> {
-        let (Change::Edit { id, .. } | Change::Delete { id } | Change::React { id, .. }) = &self
+    fn into_update(self, room: &OpenRoom, place: Place, me: &str) -> Option<MessageUpdate> {
+        let (OutboxChange::Edit { id, .. }
+        | OutboxChange::Delete { id }
+        | OutboxChange::React { id, .. }) = &self
         else {
             return None;
         };
@@ -166,11 +172,11 @@ impl Change {
             reactions: None,
         };
         match self {
-            Change::Edit { text, .. } => {
+            OutboxChange::Edit { text, .. } => {
                 (update.text, update.edited) = (Some(text.as_str().to_owned()), Some(place.ts));
             }
-            Change::Delete { .. } => update.deleted = true,
-            Change::React { emoji, on, .. } => {
+            OutboxChange::Delete { .. } => update.deleted = true,
+            OutboxChange::React { emoji, on, .. } => {
                 let mut reactions = message.reactions.clone();
                 let names = reactions.entry(emoji.clone()).or_default();
                 names.retain(|name| name != me);
@@ -182,7 +188,7 @@ impl Change {
                 }
                 update.reactions = Some(reactions);
             }
-            Change::Topic { .. } => {}
+            OutboxChange::Topic { .. } => {}
         }
         Some(update)
     }
@@ -190,20 +196,20 @@ impl Change {
     pub fn frame(self, room: RoomRef, nonce: Option<Nonce>) -> ClientFrame {
         let after = None;
         match self {
-            Change::Edit { id, text } => ClientFrame::Edit {
+            OutboxChange::Edit { id, text } => ClientFrame::Edit {
                 room,
                 id,
                 text,
                 nonce,
                 after,
             },
-            Change::Delete { id } => ClientFrame::Delete {
+            OutboxChange::Delete { id } => ClientFrame::Delete {
                 room,
                 id,
                 nonce,
                 after,
             },
-            Change::React { id, emoji, on } => ClientFrame::React {
+            OutboxChange::React { id, emoji, on } => ClientFrame::React {
                 room,
                 id,
                 emoji,
@@ -211,7 +217,7 @@ impl Change {
                 nonce,
                 after,
             },
-            Change::Topic { topic } => ClientFrame::Topic {
+            OutboxChange::Topic { topic } => ClientFrame::Topic {
                 room,
                 topic,
                 nonce,

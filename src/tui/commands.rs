@@ -2,6 +2,7 @@
 
 use super::event::Effect;
 use super::state::State;
+pub use crate::deprecated_aliases::shared_type_names::commands::*;
 use crate::nearest_word::nearest;
 
 mod administration;
@@ -12,7 +13,7 @@ mod retention;
 mod rooms;
 mod settings;
 
-pub struct Command {
+pub struct SlashCommand {
     /// The names that the user can type after the slash. Help shows only the first one.
     pub names: &'static [&'static str],
     /// The arguments as help shows them, such as `NAME [TEXT]`.
@@ -23,7 +24,7 @@ pub struct Command {
 
 /// All commands, in the order in which help shows them.
 #[rustfmt::skip]
-pub const COMMANDS: &[Command] = &[
+pub const COMMANDS: &[SlashCommand] = &[
     command(&["join", "j"], "ROOM", "enter a room, or create one with this name", rooms::join),
     command(&["leave", "part", "close"], "[ROOM]", "leave a room, or close a conversation", rooms::leave),
     command(&["create"], "&ROOM [NAME…]", "create a private room, which only you and these people see", private_rooms::create),
@@ -93,8 +94,8 @@ const fn command(
     arguments: &'static str,
     help: &'static str,
     run: fn(&mut State, &str) -> Outcome,
-) -> Command {
-    Command {
+) -> SlashCommand {
+    SlashCommand {
         names,
         arguments,
         help,
@@ -124,7 +125,7 @@ pub fn may_contain_password(line: &str) -> bool {
 }
 
 /// Finds a command by its name without the slash, ignoring case.
-pub fn find(typed: &str) -> Option<&'static Command> {
+pub fn find(typed: &str) -> Option<&'static SlashCommand> {
     let typed = typed.to_lowercase();
     let mut commands = COMMANDS.iter();
     commands.find(|command| command.names.contains(&typed.as_str()))

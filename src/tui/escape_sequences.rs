@@ -10,7 +10,7 @@ use std::process::{Command, Stdio};
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 
-use super::event::Notice;
+use super::event::DesktopNotification;
 
 /// Maximum number of bytes that GNU screen forwards to the terminal in one passthrough string, delimiters included. It
 /// truncates longer strings.
@@ -91,7 +91,7 @@ impl Speaks {
             && (programs.contains(&program.as_str()) || terms.iter().any(|t| term.starts_with(t)))
     }
 
-    pub fn notification(&self, notice: &Notice) -> String {
+    pub fn notification(&self, notice: &DesktopNotification) -> String {
         // Replace semicolons in the title, because they separate the fields of the sequence. If the title begins with a
         // number and a semicolon, as in `4;3`, some terminals would even take the notification for another command.
         let title = notice.title.replace(';', ",");
@@ -240,7 +240,7 @@ mod tests {
 
     #[test]
     fn a_notification_uses_the_escape_sequence_that_the_terminal_supports() {
-        let notice = Notice {
+        let notice = DesktopNotification {
             title: "4;3".to_owned(),
             words: "a; b".to_owned(),
         };

@@ -7,13 +7,14 @@ use serde::{Deserialize, Serialize};
 use super::attention::Quiet;
 use super::former_user::FormerUser;
 use crate::client::{ClientEvent, Command};
+pub use crate::deprecated_aliases::shared_type_names::event::*;
 pub use crate::deprecated_aliases::tui::event::*;
 use crate::private_file::OnDisk;
 use crate::protocol::{MessageId, Nonce, RoomRef, Text, Ts, Uid, UserName};
 
-/// An input of the state machine, `update`. The state machine reads no clock: it learns the time from [`Event::Tick`].
+/// An input of the state machine, `update`. The state machine reads no clock: it learns the time from [`TuiEvent::Tick`].
 #[derive(Clone, Debug)]
-pub enum Event {
+pub enum TuiEvent {
     Key(KeyEvent),
     /// Pasted text, in one piece.
     Paste(String),
@@ -50,7 +51,7 @@ pub enum Effect {
     /// Ring the terminal's bell.
     Bell,
     /// Show a desktop notification.
-    Notify(Notice),
+    Notify(DesktopNotification),
     /// Set the window's title.
     Title(String),
     /// Save the quiet hours for the next start.
@@ -70,7 +71,7 @@ pub enum Effect {
 
 /// A notification. Both texts are sanitized for a terminal.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Notice {
+pub struct DesktopNotification {
     pub title: String,
     /// The text below the title.
     pub words: String,
@@ -107,14 +108,14 @@ pub enum OutboxContent {
         reply_to: Option<MessageId>,
     },
     Change {
-        change: Change,
+        change: OutboxChange,
     },
 }
 
 /// A change that the user has made to a message or a room, as the outbox file stores it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(tag = "type", rename_all = "snake_case")]
-pub enum Change {
+pub enum OutboxChange {
     Edit {
         id: MessageId,
         text: Text,

@@ -12,7 +12,7 @@ const LETTERS_MAX: usize = 128;
 
 /// A search query: words that must all match the name.
 #[derive(Clone, Debug, Default)]
-pub struct Query(Pattern);
+pub struct FuzzyQuery(Pattern);
 
 /// How well a name matches.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -23,11 +23,11 @@ pub struct Match {
     pub positions: Vec<usize>,
 }
 
-impl Query {
-    pub fn new(text: &str) -> Query {
+impl FuzzyQuery {
+    pub fn new(text: &str) -> FuzzyQuery {
         let (case, accents) = (CaseMatching::Ignore, Normalization::Smart);
         let text: String = text.nfc().map(normalize).take(LETTERS_MAX).collect();
-        Query(Pattern::new(&text, case, accents, AtomKind::Fuzzy))
+        FuzzyQuery(Pattern::new(&text, case, accents, AtomKind::Fuzzy))
     }
 
     pub fn is_empty(&self) -> bool {
@@ -57,11 +57,13 @@ mod tests {
     use super::*;
 
     fn marks(query: &str, name: &str) -> Option<Vec<usize>> {
-        Query::new(query).match_name(name).map(|fit| fit.positions)
+        FuzzyQuery::new(query)
+            .match_name(name)
+            .map(|fit| fit.positions)
     }
 
     fn order<'a>(query: &str, names: &[&'a str]) -> Vec<&'a str> {
-        let query = Query::new(query);
+        let query = FuzzyQuery::new(query);
         let mut found: Vec<(u32, &str)> = names
             .iter()
             .filter_map(|name| Some((query.match_name(name)?.score, *name)))

@@ -3,7 +3,7 @@
 //! after the next start.
 
 use super::conversation::{self, OtherUser};
-use super::event::{Change, Effect, OutboxContent, OutboxEntry};
+use super::event::{Effect, OutboxChange, OutboxContent, OutboxEntry};
 use super::membership;
 use super::state::State;
 use super::state_files::SavedItem;
@@ -73,7 +73,7 @@ pub fn messages_in<'a>(
 }
 
 /// Returns the changes that this user has made, in all rooms, and that no node has acknowledged.
-pub fn changes(state: &State) -> impl DoubleEndedIterator<Item = (&OutboxEntry, &Change)> {
+pub fn changes(state: &State) -> impl DoubleEndedIterator<Item = (&OutboxEntry, &OutboxChange)> {
     state.unsent.iter().filter_map(|own| match &own.what {
         OutboxContent::Change { change } => Some((own, change)),
         OutboxContent::Message { .. } => None,
@@ -237,17 +237,17 @@ mod tests {
         let on = true;
         let emoji = "👍".to_owned();
         let changes = [
-            Change::Edit {
+            OutboxChange::Edit {
                 id: id.clone(),
                 text: text.clone(),
             },
-            Change::Delete { id: id.clone() },
-            Change::React {
+            OutboxChange::Delete { id: id.clone() },
+            OutboxChange::React {
                 id: id.clone(),
                 emoji,
                 on,
             },
-            Change::Topic {
+            OutboxChange::Topic {
                 topic: String::new(),
             },
         ];

@@ -21,7 +21,7 @@ const NOT_SECURE: &str = "others could read a password on the way to this node; 
 
 #[derive(Clone, Debug)]
 pub struct PasswordPrompt {
-    pub purpose: Purpose,
+    pub purpose: PasswordPurpose,
     /// The reason for the prompt, or what was wrong with the last password.
     pub why: String,
     typed: String,
@@ -34,7 +34,7 @@ pub struct PasswordPrompt {
 
 /// The purpose of the typed password.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Purpose {
+pub enum PasswordPurpose {
     /// To sign in as the member (a user with a password) who has this name. `free` is a similar, unused name to suggest
     /// in case the user is not that member.
     SignIn { name: UserName, free: UserName },
@@ -47,7 +47,7 @@ pub enum Purpose {
 }
 
 impl PasswordPrompt {
-    fn new(purpose: Purpose, why: impl Into<String>) -> Box<PasswordPrompt> {
+    fn new(purpose: PasswordPurpose, why: impl Into<String>) -> Box<PasswordPrompt> {
         Box::new(PasswordPrompt {
             purpose,
             why: why.into(),
@@ -93,15 +93,15 @@ pub fn ask_after_refusal(state: &mut State, name: &UserName, error: &ErrorFrame)
         state.ticket = None;
     }
     let purpose = match (&state.ticket, error.code) {
-        (Some(ticket), ErrorCode::BadPassword) => Purpose::Ticket {
+        (Some(ticket), ErrorCode::BadPassword) => PasswordPurpose::Ticket {
             ticket: ticket.clone(),
             name: name.clone(),
         },
-        (None, ErrorCode::BadPassword) => Purpose::SignIn {
+        (None, ErrorCode::BadPassword) => PasswordPurpose::SignIn {
             free: free.unwrap_or_else(|| name.clone()),
             name: name.clone(),
         },
-        (None, _) if error.member => Purpose::SignIn {
+        (None, _) if error.member => PasswordPurpose::SignIn {
             free: free.unwrap_or_else(|| name.numbered(2)),
             name: name.clone(),
         },
@@ -109,7 +109,7 @@ pub fn ask_after_refusal(state: &mut State, name: &UserName, error: &ErrorFrame)
     };
     if !state.is_secure {
         let free = match &purpose {
-            Purpose::SignIn { free, .. } => free.clone(),
+            PasswordPurpose::SignIn { free, .. } => free.clone(),
             _ => name.clone(),
         };
         state.ask_name(free.as_str(), format!("{}: {NOT_SECURE}", error.message));
@@ -204,11 +204,11 @@ pub fn ask_for_new(state: &mut State) -> Result<(), String> {
     let is_member = state.me.as_ref().is_some_and(|me| me.member);
     state.overlay = Overlay::Password(match is_member {
         true => PasswordPrompt::new(
-            Purpose::Current,
+            PasswordPurpose::Current,
             "Your current password, to change it. If you have lost it, press Enter.",
         ),
         false => PasswordPrompt::new(
-            Purpose::New { old: None },
+            PasswordPurpose::New { old: None },
             format!(
                 "With a password, your name stays yours, and you can sign in on other devices. Those that are signed in \
                  already will ask for it. It has {PASSWORD_CHARS_MIN} characters at least; Tab shows them."
@@ -254,7 +254,8 @@ pub fn press(
 fn cancel(state: &mut State) -> Vec<Effect> {
     let overlay = std::mem::take(&mut state.overlay);
     if let Overlay::Password(prompt) = overlay
-        && let Purpose::SignIn { name, .. } | Purpose::Ticket { name, .. } = &prompt.purpose
+        && let PasswordPurpose::SignIn { name, .. } | PasswordPurpose::Ticket { name, .. } =
+            &prompt.purpose
     {
         let present = state.me.as_ref().map(|me| UserName::parse(&me.name));
         let present = present.and_then(Result::ok);
@@ -264,7 +265,7 @@ fn cancel(state: &mut State) -> Vec<Effect> {
         }
         let name = match &prompt.purpose {
             _ if let Some(present) = &present => present,
-            Purpose::SignIn { free, .. } => free,
+            PasswordPurpose::SignIn { free, .. } => free,
             _ => name,
         };
         let why = "Another name, or a code: /code CODE";
@@ -278,14 +279,16 @@ fn submit(state: &mut State) -> Vec<Effect> {
         return Vec::new();
     };
     if prompt.typed.is_empty() {
-        if prompt.purpose == Purpose::Current {
+        if prompt.purpose == PasswordPurpose::Current {
             let why = "The new password. Your other devices stay signed in.";
-            *prompt = PasswordPrompt::new(Purpose::New { old: None }, why);
+            *prompt = PasswordPrompt::new(PasswordPurpose::New { old: None }, why);
         }
         return Vec::new();
     }
     let typed = std::mem::take(&mut prompt.typed);
-    if let (Some(code), Purpose::SignIn { name, .. }) = (typed_code(&typed), &prompt.purpose) {
+    if let (Some(code), PasswordPurpose::SignIn { name, .. }) =
+        (typed_code(&typed), &prompt.purpose)
+    {
         let name = name.clone();
         return use_code(state, code, name);
     }
@@ -297,12 +300,12 @@ fn submit(state: &mut State) -> Vec<Effect> {
         }
     };
     match &prompt.purpose {
-        Purpose::SignIn { name, .. } => {
+        PasswordPurpose::SignIn { name, .. } => {
             let name = name.clone();
             state.overlay = Overlay::None;
             vec![Effect::Net(Command::SignIn { name, password })]
         }
-        Purpose::Ticket { ticket, name } => {
+        PasswordPurpose::Ticket { ticket, name } => {
             let (ticket, name) = (ticket.clone(), name.clone());
             state.overlay = Overlay::None;
             vec![Effect::Net(Command::UseTicket {
@@ -311,13 +314,13 @@ fn submit(state: &mut State) -> Vec<Effect> {
                 password: Some(password),
             })]
         }
-        Purpose::Current => {
+        PasswordPurpose::Current => {
             let old = Some(password);
             let why = "The new password. It signs out your other devices.";
-            *prompt = PasswordPrompt::new(Purpose::New { old }, why);
+            *prompt = PasswordPrompt::new(PasswordPurpose::New { old }, why);
             Vec::new()
         }
-        Purpose::New { old } => {
+        PasswordPurpose::New { old } => {
             let (new, old) = (password, old.clone());
             state.overlay = Overlay::None;
             state.chosen_password = Some(new.clone());

@@ -7,6 +7,7 @@ use super::drafts::Draft;
 use super::sanitize::sanitize_text;
 use super::timeline::{HistoryEdge, ItemPosition, Timeline};
 use super::unread::UnreadSet;
+pub use crate::deprecated_aliases::shared_type_names::room::*;
 pub use crate::deprecated_aliases::tui::room::*;
 use crate::protocol::names::PRIVATE_PREFIX;
 use crate::protocol::server::{MemberInfo, UserInfo};
@@ -16,7 +17,7 @@ use crate::protocol::{MessageId, Origin, RoomRef, Seq, Ts, Uid, VersionVector};
 pub const TYPING_ENDS_US: i64 = 6_000_000;
 
 #[derive(Clone, Debug)]
-pub struct Room {
+pub struct OpenRoom {
     /// The name that the nodes use for the room, such as `lobby` or `@bob`.
     pub name: String,
     /// The other user of a direct conversation, as soon as the client knows their id. `None` for a room.
@@ -41,7 +42,7 @@ pub struct Room {
     /// Whether messages are missing between the loaded history and the newest live messages. Until they are loaded,
     /// showing the room does not mark it as read.
     pub holes: bool,
-    pub people: People,
+    pub people: OnlinePeople,
     /// The members of a private room, as soon as the client knows them.
     pub members: Option<Vec<MemberInfo>>,
     /// Members whom the timeline has announced with "is a member now", and who have not come online since. The timeline
@@ -128,7 +129,7 @@ pub enum Refresh {
 
 /// The people online in the room.
 #[derive(Clone, Debug, Default)]
-pub struct People {
+pub struct OnlinePeople {
     pub list: HashMap<Uid, UserInfo>,
     /// The number of people online. In a large room, `list` holds only some of them.
     pub total: u32,
@@ -145,11 +146,11 @@ pub enum ScrollPosition {
     At { top: ItemPosition, row: usize },
 }
 
-impl Room {
-    pub fn new(name: &str) -> Room {
+impl OpenRoom {
+    pub fn new(name: &str) -> OpenRoom {
         let mut timeline = Timeline::default();
         timeline.reset(HistoryEdge::More, HistoryEdge::End);
-        Room {
+        OpenRoom {
             name: name.to_owned(),
             with: None,
             is_begun: false,
@@ -161,7 +162,7 @@ impl Room {
             fresh: !name.starts_with('@'),
             caught_up: name.starts_with('@'),
             holes: false,
-            people: People::default(),
+            people: OnlinePeople::default(),
             members: None,
             announced_members: BTreeSet::new(),
             timeline,
@@ -283,14 +284,14 @@ pub fn former_title(name: &str) -> String {
 }
 
 /// Returns the sum of all rooms' unread counts, and how many of these messages are mentions or direct messages.
-pub fn total_attention(rooms: &[Room]) -> (u32, u32) {
+pub fn total_attention(rooms: &[OpenRoom]) -> (u32, u32) {
     rooms.iter().fold((0, 0), |(calling, urgent), room| {
         let urgent = u32::saturating_add(urgent, room.personal_unread());
         (calling.saturating_add(room.attention_count()), urgent)
     })
 }
 
-impl People {
+impl OnlinePeople {
     pub fn replace(&mut self, users: Vec<UserInfo>, total: u32) {
         self.list = users.into_iter().map(|u| (u.uid.clone(), u)).collect();
         self.total = total;

@@ -15,7 +15,7 @@ use tokio::time::{Instant, MissedTickBehavior, interval, sleep_until};
 
 use super::aligned_backend::AmbiguousRows;
 use super::drafts::Draft;
-use super::event::{Effect, Event, OutboxEntry};
+use super::event::{Effect, OutboxEntry, TuiEvent};
 use super::former_user::{self, FormerUsers};
 use super::keyboard::Keyboard;
 use super::sanitize::{Emoji, set_emoji_mode};
@@ -220,11 +220,11 @@ impl Runtime {
                         self.save_unsent(&self.state.unsent.clone());
                     }
                     if let Some(zone) = self.zone.take_change() {
-                        self.handle_event(Event::Zone(zone));
+                        self.handle_event(TuiEvent::Zone(zone));
                         self.needs_draw = true;
                     }
                     self.needs_draw |= changes_with_time(&self.state);
-                    self.handle_event(Event::Tick(now()));
+                    self.handle_event(TuiEvent::Tick(now()));
                 }
                 () = sleep_until(draw_at), if self.needs_draw => {}
                 _ = goes_on.recv() => {
@@ -232,7 +232,7 @@ impl Runtime {
                     terminal::wipe(&mut self.screen)?;
                     // The window may have changed its size while the program was stopped.
                     let size = self.screen.size()?;
-                    self.handle_event(Event::Resize(size.width, size.height));
+                    self.handle_event(TuiEvent::Resize(size.width, size.height));
                     self.needs_draw = true;
                 }
                 _ = terminate.recv() => self.quit = true,
@@ -249,14 +249,14 @@ impl Runtime {
         panic_if_asked(&event);
         let event = match event {
             TerminalEvent::Key(key) if key.kind == KeyEventKind::Release => return Ok(()),
-            TerminalEvent::Key(key) => Event::Key(key),
-            TerminalEvent::Paste(text) => Event::Paste(text),
-            TerminalEvent::Mouse(mouse) => Event::Mouse(mouse),
-            TerminalEvent::Resize(columns, rows) => Event::Resize(columns, rows),
-            TerminalEvent::FocusGained => Event::Focus(true),
-            TerminalEvent::FocusLost => Event::Focus(false),
+            TerminalEvent::Key(key) => TuiEvent::Key(key),
+            TerminalEvent::Paste(text) => TuiEvent::Paste(text),
+            TerminalEvent::Mouse(mouse) => TuiEvent::Mouse(mouse),
+            TerminalEvent::Resize(columns, rows) => TuiEvent::Resize(columns, rows),
+            TerminalEvent::FocusGained => TuiEvent::Focus(true),
+            TerminalEvent::FocusLost => TuiEvent::Focus(false),
         };
-        self.handle_event(Event::Tick(now()));
+        self.handle_event(TuiEvent::Tick(now()));
         self.handle_event(event);
         self.draw()
     }
@@ -270,8 +270,8 @@ impl Runtime {
                 let kept = (self.config.keep_session)(session);
                 self.report_save_error("the session's token", kept);
             }
-            self.handle_event(Event::Tick(now()));
-            self.handle_event(Event::Net(event));
+            self.handle_event(TuiEvent::Tick(now()));
+            self.handle_event(TuiEvent::Net(event));
             let goes_on = begun.elapsed() < CLIENT_EVENTS_BUDGET;
             next = goes_on
                 .then(|| self.client_events.try_recv().ok())
@@ -280,7 +280,7 @@ impl Runtime {
         self.needs_draw = true;
     }
 
-    fn handle_event(&mut self, event: Event) {
+    fn handle_event(&mut self, event: TuiEvent) {
         let effects = update(&mut self.state, event);
         self.needs_draw |= !effects.is_empty();
         self.run_effects(effects);
@@ -347,7 +347,7 @@ impl Runtime {
     fn copy(&mut self, text: &str) {
         let is_in_tmux = self.terminal_features.load_into_tmux(text);
         self.write_sequence(&self.terminal_features.copy_sequence(text, is_in_tmux));
-        self.handle_event(Event::Copied {
+        self.handle_event(TuiEvent::Copied {
             chars: text.chars().count(),
             arrives: self.terminal_features.has_clipboard(),
         });

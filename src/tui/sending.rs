@@ -4,7 +4,7 @@ use super::changes;
 use super::commands::{self, Outcome};
 use super::composer::Purpose;
 use super::conversation;
-use super::event::{Change, Effect, OutboxContent};
+use super::event::{Effect, OutboxChange, OutboxContent};
 use super::keys::Action;
 use super::room::Membership;
 use super::state::State;
@@ -128,12 +128,12 @@ pub fn edit(state: &mut State, id: MessageId, text: &str) -> Outcome {
     if changes::pending_text(state, &id).or(held) == Some(text.as_str()) {
         return Ok(Vec::new());
     }
-    changes::submit(state, Change::Edit { id, text })
+    changes::submit(state, OutboxChange::Edit { id, text })
 }
 
 /// Deletes a message permanently.
 pub fn delete(state: &mut State, id: MessageId) -> Outcome {
-    changes::submit(state, Change::Delete { id })
+    changes::submit(state, OutboxChange::Delete { id })
 }
 
 /// Adds the user's reaction to a message of the shown room. If the user has already reacted with this emoji, removes
@@ -144,7 +144,7 @@ pub fn react(state: &mut State, id: MessageId, emoji: String) -> Outcome {
     let names = message.reactions.get(&emoji);
     let stored = names.zip(me).is_some_and(|(names, me)| names.contains(me));
     let on = !changes::pending_reaction(state, &id, &emoji).unwrap_or(stored);
-    changes::submit(state, Change::React { id, emoji, on })
+    changes::submit(state, OutboxChange::React { id, emoji, on })
 }
 
 fn room_message<'a>(state: &'a State, id: &MessageId) -> Option<&'a Message> {

@@ -16,17 +16,18 @@ use super::layout;
 use super::picker::{Picker, PickerAction};
 use super::state::{Overlay, PendingRequest, State};
 use super::{conversation, membership, monitor, navigation};
+pub use crate::deprecated_aliases::shared_type_names::switcher::*;
 pub use crate::deprecated_aliases::tui::switcher::*;
 use crate::protocol::server::RoomInfo;
 use crate::protocol::{ClientFrame, RoomRef, UserName};
 
 mod entries;
 
-pub use self::entries::{Entry, EntryTarget};
+pub use self::entries::{EntryTarget, SwitcherEntry};
 
 #[derive(Clone, Debug, Default)]
 pub struct Switcher {
-    pub list: Picker<Entry>,
+    pub list: Picker<SwitcherEntry>,
     /// The rooms that the node has listed.
     server_rooms: Vec<RoomInfo>,
 }

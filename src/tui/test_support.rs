@@ -12,7 +12,7 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
 use super::drafts::Draft;
-use super::event::{Effect, Event, OutboxEntry};
+use super::event::{Effect, OutboxEntry, TuiEvent};
 use super::state::State;
 use super::theme::{Ground, Theme};
 use super::update::update;
@@ -224,19 +224,19 @@ impl TestClient {
         self.effects.extend(effects);
     }
 
-    pub fn handle_event(&mut self, event: Event) {
+    pub fn handle_event(&mut self, event: TuiEvent) {
         let effects = update(&mut self.state, event);
         for effect in &effects {
             if let Effect::Copy(text) = effect {
                 let (chars, arrives) = (text.chars().count(), true);
-                update(&mut self.state, Event::Copied { chars, arrives });
+                update(&mut self.state, TuiEvent::Copied { chars, arrives });
             }
         }
         self.effects.extend(effects);
     }
 
     pub fn client_event(&mut self, event: ClientEvent) {
-        self.handle_event(Event::Net(event));
+        self.handle_event(TuiEvent::Net(event));
     }
 
     pub fn receive_frame(&mut self, frame: ServerFrame) {
@@ -268,16 +268,16 @@ impl TestClient {
     }
 
     pub fn press(&mut self, code: KeyCode) {
-        self.handle_event(Event::Key(KeyEvent::new(code, KeyModifiers::NONE)));
+        self.handle_event(TuiEvent::Key(KeyEvent::new(code, KeyModifiers::NONE)));
     }
 
     pub fn ctrl(&mut self, c: char) {
         let key = KeyEvent::new(KeyCode::Char(c), KeyModifiers::CONTROL);
-        self.handle_event(Event::Key(key));
+        self.handle_event(TuiEvent::Key(key));
     }
 
     pub fn alt(&mut self, code: KeyCode) {
-        self.handle_event(Event::Key(KeyEvent::new(code, KeyModifiers::ALT)));
+        self.handle_event(TuiEvent::Key(KeyEvent::new(code, KeyModifiers::ALT)));
     }
 
     pub fn type_text(&mut self, text: &str) {
@@ -293,7 +293,7 @@ impl TestClient {
     }
 
     pub fn wheel(&mut self, kind: MouseEventKind) {
-        self.handle_event(Event::Mouse(MouseEvent {
+        self.handle_event(TuiEvent::Mouse(MouseEvent {
             kind,
             column: 30,
             row: 5,
@@ -308,7 +308,7 @@ impl TestClient {
         let until = self.state.now.0 + seconds * 1_000_000;
         while self.state.now.0 < until {
             let next = until.min(self.state.now.0 + 10_000_000);
-            self.handle_event(Event::Tick(Ts(next)));
+            self.handle_event(TuiEvent::Tick(Ts(next)));
         }
     }
 

@@ -6,7 +6,7 @@ use crossterm::event::{KeyEvent, KeyEventKind};
 
 use super::actions::{interrupt_twice, perform};
 use super::completion;
-use super::event::{Effect, Event};
+use super::event::{Effect, TuiEvent};
 use super::keys::{Action, ListAction, typed};
 use super::state::{ConnectionState, Destination, Overlay, PendingRequest, State};
 use super::view::help;
@@ -33,47 +33,47 @@ const ASLEEP_US: i64 = 20_000_000;
 const SAVE_DRAFTS_AFTER_US: i64 = 2_000_000;
 
 /// Handles an event: changes the state, and returns the effects for the caller to run, such as requests to the node.
-pub fn update(state: &mut State, event: Event) -> Vec<Effect> {
+pub fn update(state: &mut State, event: TuiEvent) -> Vec<Effect> {
     let is_frequent = is_frequent(&event);
     if matches!(
         event,
-        Event::Key(_) | Event::Paste(_) | Event::Mouse(_) | Event::Focus(true)
+        TuiEvent::Key(_) | TuiEvent::Paste(_) | TuiEvent::Mouse(_) | TuiEvent::Focus(true)
     ) {
         state.has_slept = false;
     }
     let mut effects = match event {
-        Event::Key(key) if key.kind == KeyEventKind::Release => Vec::new(),
-        Event::Key(key) => {
+        TuiEvent::Key(key) if key.kind == KeyEventKind::Release => Vec::new(),
+        TuiEvent::Key(key) => {
             state.touched.get_or_insert(state.now);
             let mut effects = before_key(state, &key);
             effects.extend(press(state, &key));
             effects
         }
-        Event::Paste(text) => {
+        TuiEvent::Paste(text) => {
             state.touched.get_or_insert(state.now);
             paste(state, &text)
         }
-        Event::Mouse(mouse) => mouse::handle_mouse(state, &mouse),
-        Event::Resize(columns, rows) => {
+        TuiEvent::Mouse(mouse) => mouse::handle_mouse(state, &mouse),
+        TuiEvent::Resize(columns, rows) => {
             state.size = (columns, rows);
             Vec::new()
         }
-        Event::Focus(on) => {
+        TuiEvent::Focus(on) => {
             let marker = read_marker::mark_before_hiding(state);
             state.focused = on;
             state.focused_at = on.then_some(state.now);
             marker.into_iter().collect()
         }
-        Event::Net(event) => client_events::handle(state, event),
-        Event::Copied { chars, arrives } => {
+        TuiEvent::Net(event) => client_events::handle(state, event),
+        TuiEvent::Copied { chars, arrives } => {
             message_actions::copied(state, chars, arrives);
             Vec::new()
         }
-        Event::Zone(zone) => {
+        TuiEvent::Zone(zone) => {
             state.zone = zone;
             Vec::new()
         }
-        Event::Tick(now) => tick(state, now),
+        TuiEvent::Tick(now) => tick(state, now),
     };
     selection::keep_visible(state, is_frequent);
     effects.extend(navigation::prefetch(state));
@@ -88,10 +88,10 @@ pub fn update(state: &mut State, event: Event) -> Vec<Effect> {
 
 /// Returns whether the event is a clock tick or a new message. These events are so frequent that the client does not
 /// check the position of the selected message after each of them.
-fn is_frequent(event: &Event) -> bool {
+fn is_frequent(event: &TuiEvent) -> bool {
     match event {
-        Event::Tick(_) => true,
-        Event::Net(ClientEvent::Frame(frame)) => matches!(**frame, ServerFrame::NewMessage(_)),
+        TuiEvent::Tick(_) => true,
+        TuiEvent::Net(ClientEvent::Frame(frame)) => matches!(**frame, ServerFrame::NewMessage(_)),
         _ => false,
     }
 }

@@ -6,7 +6,7 @@ use tokio::sync::watch;
 
 use super::app::App;
 use super::tls::Tls;
-use crate::protocol::bridge::{Ready, ToNode};
+use crate::protocol::bridge::{BridgeReady, ToNode};
 use crate::protocol::public_url::PublicUrl;
 
 /// Tracks what the web bridge has to tell the linked node: the certificate's expiry and the page's public URL.
@@ -23,7 +23,7 @@ pub struct Announcements {
 impl Announcements {
     /// Creates the announcements for a new link. `ready` is the node's last answer in the handshake, and tells which
     /// announcements the node understands.
-    pub fn new(app: &App, ready: &Ready) -> Announcements {
+    pub fn new(app: &App, ready: &BridgeReady) -> Announcements {
         let public_url = ready.public_url.then(|| {
             let mut url = app.public_url.subscribe();
             url.mark_changed();
@@ -59,17 +59,17 @@ impl Announcements {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::web::Options;
+    use crate::web::BridgeOptions;
     use crate::web::origin_guard::OriginGuard;
 
-    fn ready(line: &str) -> Ready {
+    fn ready(line: &str) -> BridgeReady {
         serde_json::from_str(line).unwrap()
     }
 
     #[test]
     fn an_older_node_hears_nothing_and_a_newer_one_hears_each_address_once() {
         let guard = OriginGuard::new("127.0.0.1:8080".parse().unwrap(), false, &[]).unwrap();
-        let app = App::new(Options::default(), guard, &[]);
+        let app = App::new(BridgeOptions::default(), guard, &[]);
         let newer =
             ready(r#"{"type":"bridge_ready","node":"n1","mac":"00","public_url":true,"song":1}"#);
         let mut to_newer = Announcements::new(&app, &newer);

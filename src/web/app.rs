@@ -8,7 +8,7 @@ use tokio_util::task::TaskTracker;
 
 use super::assets::Assets;
 use super::base_path::BasePath;
-use super::config::{Options, Tuning};
+use super::config::{BridgeOptions, Tuning};
 use super::health::Health;
 use super::hooks::HookMemory;
 use super::metrics::HttpCounters;
@@ -58,7 +58,7 @@ pub struct App {
 
 impl App {
     /// Creates the state at the start of the web bridge, when it has no sessions and has not reached any node yet.
-    pub fn new(options: Options, guard: OriginGuard, nodes: &[String]) -> App {
+    pub fn new(options: BridgeOptions, guard: OriginGuard, nodes: &[String]) -> App {
         let tuning = options.tuning;
         App {
             tuning,

@@ -30,7 +30,7 @@ pub struct Config {
 
 /// The optional settings of a web bridge, beside its [`Config`].
 #[derive(Clone, Debug, Default)]
-pub struct Options {
+pub struct BridgeOptions {
     /// Proxies whose `X-Forwarded-For` and `Forwarded` headers are trusted.
     pub trusted_proxies: Vec<IpNet>,
     /// The path prefix under which a proxy serves the page. Set only if the proxy does not strip the prefix from

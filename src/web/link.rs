@@ -20,8 +20,8 @@ use crate::protocol::ServerFrame;
 use crate::protocol::accounts::Access;
 use crate::protocol::bridge::handshake::{ACCESS_MARK, ROOMS_MARK, TLS_MARK};
 use crate::protocol::bridge::{
-    Auth, Challenge, Hello, LINK_LINE_BYTES_MAX, LINK_PING_EVERY_MS, LINK_SILENCE_MAX_MS,
-    LinkNonce, Ready,
+    Auth, BridgeHello, BridgeReady, Challenge, LINK_LINE_BYTES_MAX, LINK_PING_EVERY_MS,
+    LINK_SILENCE_MAX_MS, LinkNonce,
 };
 use crate::protocol::cluster_secret::Secret;
 use crate::protocol::server::Connect;
@@ -197,7 +197,7 @@ fn report_down(switchboard: &Switchboard, error: &OpenError, told: &mut Option<L
 }
 
 async fn open(app: &App, address: &str, secret: &Secret) -> Result<OpenLink, OpenError> {
-    let Connection {
+    let NodeConnection {
         mut reader,
         mut writer,
         is_private,
@@ -210,11 +210,11 @@ async fn open(app: &App, address: &str, secret: &Secret) -> Result<OpenLink, Ope
     // connection never gets `TLS_MARK`, even if the local port is a tunnel to another machine.
     let mark = if is_private { "" } else { TLS_MARK };
     let name = format!("web-{}{ROOMS_MARK}{ACCESS_MARK}{mark}", std::process::id());
-    let hello = Hello::new(&name, LinkNonce::new(random));
+    let hello = BridgeHello::new(&name, LinkNonce::new(random));
     write_json(&mut writer, &hello).await?;
     let challenge: Challenge = read_json(&mut reader).await?;
     write_json(&mut writer, &Auth::new(secret, &hello, &challenge)).await?;
-    let ready: Ready = read_json(&mut reader).await?;
+    let ready: BridgeReady = read_json(&mut reader).await?;
     if !ready.proves(secret, &hello, &challenge) {
         return Err(OpenError::Refused);
     }
@@ -230,7 +230,7 @@ async fn open(app: &App, address: &str, secret: &Secret) -> Result<OpenLink, Ope
 }
 
 /// A connection to a node, before the handshake in which both sides prove that they know the cluster's secret.
-struct Connection {
+struct NodeConnection {
     reader: Reader,
     writer: Writer,
     /// Whether the connection uses TLS or stays within this machine, so that nobody can eavesdrop on it.
@@ -240,14 +240,14 @@ struct Connection {
 }
 
 /// Connects to a node, and upgrades to TLS if the node offers it and is on another machine.
-async fn connect(address: &str, secret: &Secret) -> Result<Connection, OpenError> {
+async fn connect(address: &str, secret: &Secret) -> Result<NodeConnection, OpenError> {
     let mut stream = dial::connect(address).await?;
     stream.set_nodelay(true)?;
     let is_local = starttls::is_local(&stream);
     let greeting = parse_greeting(&starttls::read_greeting(&mut stream).await?)?;
     if is_local || greeting.tls.is_none() {
         let (reader, writer) = stream.into_split();
-        return Ok(Connection {
+        return Ok(NodeConnection {
             reader: BufReader::with_capacity(READ_BYTES, Box::new(reader) as Box<_>),
             writer: Box::new(writer),
             is_private: is_local,
@@ -261,7 +261,7 @@ async fn connect(address: &str, secret: &Secret) -> Result<Connection, OpenError
     let (reader, writer) = tokio::io::split(stream);
     let mut reader: Reader = BufReader::with_capacity(READ_BYTES, Box::new(reader));
     let greeting = parse_greeting(read_handshake_line(&mut reader).await?.as_bytes())?;
-    Ok(Connection {
+    Ok(NodeConnection {
         reader,
         writer: Box::new(writer),
         is_private: true,

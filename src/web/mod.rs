@@ -57,7 +57,7 @@ use crate::protocol::public_url::PublicUrl;
 use crate::spawn::SpawnBoxed;
 
 pub use self::base_path::{BadBasePath, BasePath};
-pub use self::config::{Config, Options, Tuning};
+pub use self::config::{BridgeOptions, Config, Tuning};
 pub use self::tls::{FileContent, Tls, TlsError};
 
 /// How long browsers have to receive the last frame when the web bridge stops.
@@ -101,14 +101,14 @@ impl Bridge {
     /// # Errors
     /// See [`StartError`]. After an error, no task keeps running.
     pub async fn start(config: Config) -> Result<Bridge, StartError> {
-        Bridge::start_with(config, Options::default()).await
+        Bridge::start_with(config, BridgeOptions::default()).await
     }
 
     /// Starts a web bridge with optional settings.
     ///
     /// # Errors
     /// See [`StartError`]. After an error, no task keeps running.
-    pub async fn start_with(config: Config, options: Options) -> Result<Bridge, StartError> {
+    pub async fn start_with(config: Config, options: BridgeOptions) -> Result<Bridge, StartError> {
         Bridge::launch(config, options, router::router).await
     }
 
@@ -117,7 +117,7 @@ impl Bridge {
     /// # Errors
     /// See [`StartError`]. After an error, no task keeps running.
     pub async fn start_figures(config: Config) -> Result<Bridge, StartError> {
-        Bridge::launch(config, Options::default(), router::metrics_router).await
+        Bridge::launch(config, BridgeOptions::default(), router::metrics_router).await
     }
 
     /// Starts a web bridge with other limits, for tests.
@@ -125,16 +125,16 @@ impl Bridge {
     /// # Errors
     /// See [`StartError`].
     pub async fn start_tuned(config: Config, tuning: Tuning) -> Result<Bridge, StartError> {
-        let options = Options {
+        let options = BridgeOptions {
             tuning,
-            ..Options::default()
+            ..BridgeOptions::default()
         };
         Bridge::start_with(config, options).await
     }
 
     async fn launch(
         config: Config,
-        options: Options,
+        options: BridgeOptions,
         router: fn(Arc<App>) -> Router,
     ) -> Result<Bridge, StartError> {
         if config.nodes.is_empty() {
@@ -182,7 +182,7 @@ impl Bridge {
         self.app.switchboard.output_ready.notify_one();
     }
 
-    /// Subscribes to the list of node addresses that the web bridge discovers: see [`Options::other_nodes`].
+    /// Subscribes to the list of node addresses that the web bridge discovers: see [`BridgeOptions::other_nodes`].
     pub fn cluster(&self) -> watch::Receiver<Vec<String>> {
         self.app.nodes.subscribe_cluster()
     }

@@ -39,7 +39,7 @@ const BUSY_RETRY_MS: u64 = 1_000;
 /// The field of a frame that decides how the web bridge handles it.
 #[derive(Default, Deserialize)]
 #[serde(default)]
-struct Head {
+struct FrameHead {
     #[serde(rename = "type")]
     kind: Option<String>,
 }
@@ -151,7 +151,7 @@ fn single_result(answers: Vec<String>) -> Result<Vec<String>, HttpError> {
 }
 
 fn frame_type(frame: &RawValue) -> String {
-    let head: Head = serde_json::from_str(frame.get()).unwrap_or_default();
+    let head: FrameHead = serde_json::from_str(frame.get()).unwrap_or_default();
     head.kind.unwrap_or_default()
 }
 

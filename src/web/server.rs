@@ -24,7 +24,7 @@ use super::base_path;
 use super::http_error::HttpError;
 use super::tls::Tls;
 use super::trusted_proxies::{AddressSource, Caller};
-use crate::listen::{self, Counted};
+use crate::listen::{self, CountedConnection};
 use crate::protocol::ErrorCode;
 use crate::spawn::SpawnBoxed;
 
@@ -72,7 +72,13 @@ fn connections_max(address: IpAddr) -> usize {
 
 /// Serves a TLS connection. It counts towards the connection limit even during the handshake, because slow handshakes
 /// cost as much as slow requests.
-async fn serve_tls(app: Arc<App>, tls: Tls, stream: TcpStream, router: Router, counted: Counted) {
+async fn serve_tls(
+    app: Arc<App>,
+    tls: Tls,
+    stream: TcpStream,
+    router: Router,
+    counted: CountedConnection,
+) {
     let accepted = tokio::select! {
         () = app.stop.cancelled() => return,
         accepted = tls.accept(stream, app.tuning.handshake) => accepted,
@@ -82,7 +88,7 @@ async fn serve_tls(app: Arc<App>, tls: Tls, stream: TcpStream, router: Router, c
     }
 }
 
-async fn serve<S>(app: Arc<App>, stream: S, router: Router, counted: Counted)
+async fn serve<S>(app: Arc<App>, stream: S, router: Router, counted: CountedConnection)
 where
     S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
 {
@@ -145,13 +151,13 @@ where
 }
 
 /// Identifies the caller, and removes the base path from the URI for all later handlers. A request through a trusted
-/// proxy counts towards the per-address limit of the client behind the proxy, until the returned [`Counted`] is
+/// proxy counts towards the per-address limit of the client behind the proxy, until the returned [`CountedConnection`] is
 /// dropped.
 fn prepare_request(
     app: &App,
     peer: IpAddr,
     request: &mut hyper::Request<Incoming>,
-) -> Result<Option<Counted>, HttpError> {
+) -> Result<Option<CountedConnection>, HttpError> {
     let caller = app
         .proxies
         .identify_caller(peer, request.version(), request.headers());
@@ -171,7 +177,7 @@ fn prepare_request(
     }
 }
 
-fn count_request(app: &App, caller: &Caller) -> Result<Counted, HttpError> {
+fn count_request(app: &App, caller: &Caller) -> Result<CountedConnection, HttpError> {
     let max = connections_max(caller.address);
     app.open_per_address
         .enter(caller.address, max)
@@ -191,7 +197,7 @@ mod tests {
         let open = |address: &str| {
             let (counts, address) = (Counts::default(), address.parse().unwrap());
             let taken = (0..300).map(|_| counts.enter(address, connections_max(address)));
-            let taken: Vec<Option<Counted>> = taken.collect();
+            let taken: Vec<Option<CountedConnection>> = taken.collect();
             taken.iter().flatten().count()
         };
         assert_eq!((open("10.0.0.1"), open("::ffff:10.0.0.1")), (256, 256));

@@ -22,7 +22,7 @@ use tokio_tungstenite::tungstenite::{Error, Message};
 
 use super::app::App;
 use super::http_error::HttpError;
-use super::switchboard::outbox::{Frame, Outbox, encode_frame};
+use super::switchboard::outbox::{BrowserOutbox, Frame, encode_frame};
 use super::switchboard::{BrowserSession, LinkState, RequestError, now};
 use super::trusted_proxies::{AddressSource, Caller};
 use crate::protocol::accounts::Access;
@@ -250,7 +250,7 @@ async fn exchange_frames(
 ///
 /// Text frames bypass the buffer of [`WebSocketStream`], which never shrinks: otherwise each idle connection would keep
 /// a buffer as large as its largest write.
-async fn write_frames(socket: &mut WebSocket, outbox: &Outbox) -> Result<bool, Error> {
+async fn write_frames(socket: &mut WebSocket, outbox: &BrowserOutbox) -> Result<bool, Error> {
     loop {
         // Writes buffered pings and pongs first, because they must not end up inside a text frame.
         socket.flush().await?;
@@ -276,14 +276,14 @@ fn text_header() -> FrameHeader {
 
 /// Waits until the outbox (the queue of frames for this browser) changes. Returns at once if it already contains
 /// frames.
-async fn wait_for_frames(outbox: &Outbox) {
+async fn wait_for_frames(outbox: &BrowserOutbox) {
     if !outbox.has_frames() {
         outbox.changed.notified().await;
     }
 }
 
 /// Waits until the session has ended, and the browser has had time to receive the last frames.
-async fn wait_until_ended(outbox: &Outbox) {
+async fn wait_until_ended(outbox: &BrowserOutbox) {
     while !outbox.has_ended() {
         outbox.changed.notified().await;
     }

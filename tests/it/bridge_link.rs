@@ -4,7 +4,9 @@
 use std::time::{Duration, Instant};
 
 use chat::node::Tuning;
-use chat::protocol::bridge::{Auth, Challenge, Hello, LINK_SESSIONS_MAX, LinkNonce, Ready};
+use chat::protocol::bridge::{
+    Auth, BridgeHello, BridgeReady, Challenge, LINK_SESSIONS_MAX, LinkNonce,
+};
 use serde_json::{Value, json};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpStream;
@@ -36,13 +38,13 @@ impl Link {
     async fn open_as(node: &TestNode, secret: u8, name: &str) -> (Link, Value) {
         let secret = test_secret(secret);
         let mut link = Link::connect(node).await;
-        let hello = Hello::new(name, LinkNonce::new([7; 16]));
+        let hello = BridgeHello::new(name, LinkNonce::new([7; 16]));
         link.send(&serde_json::to_string(&hello).unwrap()).await;
         let challenge: Challenge = serde_json::from_str(&link.next_line().await.unwrap()).unwrap();
         let auth = Auth::new(&secret, &hello, &challenge);
         link.send(&serde_json::to_string(&auth).unwrap()).await;
         let answer = link.next_line().await.unwrap();
-        if let Ok(ready) = serde_json::from_str::<Ready>(&answer) {
+        if let Ok(ready) = serde_json::from_str::<BridgeReady>(&answer) {
             assert!(ready.proves(&secret, &hello, &challenge));
         }
         (link, serde_json::from_str(&answer).unwrap())
@@ -101,7 +103,7 @@ async fn a_bridge_without_the_secret_is_refused() {
 
     // The node also refuses a `bridge_auth` frame whose MAC does not match the node's challenge.
     let mut link = Link::connect(&node).await;
-    let hello = Hello::new("web-test", LinkNonce::new([7; 16]));
+    let hello = BridgeHello::new("web-test", LinkNonce::new([7; 16]));
     link.send(&serde_json::to_string(&hello).unwrap()).await;
     link.next_line().await.unwrap();
     let mac = "0".repeat(64);

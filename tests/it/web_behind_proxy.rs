@@ -1,7 +1,7 @@
 //! Tests the web bridge behind a proxy: how it learns the client's IP address, and the page's URL and path.
 
 use chat::node::Tuning;
-use chat::web::{Bridge, Options};
+use chat::web::{Bridge, BridgeOptions};
 use serde_json::{Value, json};
 
 use crate::support::TestNode;
@@ -102,9 +102,9 @@ async fn a_trusted_proxy_says_whether_the_page_came_by_https() {
 #[tokio::test]
 async fn the_bridge_works_below_a_path_that_the_proxy_strips_or_keeps() {
     let node = TestNode::start().await;
-    let options = Options {
+    let options = BridgeOptions {
         base_path: Some("/team/chat".parse().unwrap()),
-        ..Options::default()
+        ..BridgeOptions::default()
     };
     let bridge = bridge_with_options(&[node.node.listen], options).await;
     let address = bridge.address;

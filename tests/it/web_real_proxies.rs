@@ -5,7 +5,7 @@ use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
-use chat::web::{Options, Tuning};
+use chat::web::{BridgeOptions, Tuning};
 use futures_util::{SinkExt, StreamExt};
 use serde_json::{Value, json};
 use tempfile::TempDir;
@@ -257,7 +257,7 @@ async fn check_all_proxies(
     base_path: Option<&str>,
 ) {
     let node = TestNode::start().await;
-    let options = Options {
+    let options = BridgeOptions {
         trusted_proxies: vec!["127.0.0.1/32".parse().unwrap()],
         base_path: base_path.map(|path| path.parse().unwrap()),
         other_nodes: None,

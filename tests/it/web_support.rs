@@ -4,7 +4,7 @@
 use std::collections::VecDeque;
 use std::net::SocketAddr;
 
-use chat::web::{Bridge, Config, Options, Tuning};
+use chat::web::{Bridge, BridgeOptions, Config, Tuning};
 use futures_util::{SinkExt, StreamExt};
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
@@ -32,15 +32,15 @@ pub async fn bridge_with_tuning(nodes: &[SocketAddr], tuning: Tuning) -> Bridge 
 }
 
 /// Starts a web bridge with the settings in `options`, such as the addresses of trusted proxies.
-pub async fn bridge_with_options(nodes: &[SocketAddr], options: Options) -> Bridge {
+pub async fn bridge_with_options(nodes: &[SocketAddr], options: BridgeOptions) -> Bridge {
     Bridge::start_with(config(nodes), options).await.unwrap()
 }
 
 /// Starts a web bridge that trusts the `X-Forwarded-For` header of proxies on this machine.
 pub async fn bridge_behind_proxy(nodes: &[SocketAddr]) -> Bridge {
-    let options = Options {
+    let options = BridgeOptions {
         trusted_proxies: vec!["127.0.0.0/8".parse().unwrap()],
-        ..Options::default()
+        ..BridgeOptions::default()
     };
     bridge_with_options(nodes, options).await
 }

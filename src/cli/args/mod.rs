@@ -21,13 +21,14 @@ use clap::{Args, Parser, Subcommand};
 
 pub use self::backup::{Backup, Restore};
 pub use self::import::{Import, ImportFormat};
-pub use self::node::Node;
-pub use self::operator::{Claim, Forward};
+pub use self::node::NodeArgs;
+pub use self::operator::{ClaimArgs, ForwardArgs};
 pub use self::people::{PeopleCommand, Shell};
 pub use self::scripts::{Export, ExportFormat, Send, Status, Tail};
 pub use self::tui::Tui;
 pub use self::web::{Https, Reached, Web};
 use super::value_parsers::{listen_address, log_filter, node_or_bridge_address, port};
+pub use crate::deprecated_aliases::shared_type_names::args::*;
 use crate::protocol::UserName;
 
 /// A chat for small teams that stays up: any node serves everyone, and each holds every message.
@@ -51,8 +52,8 @@ pub enum ChatCommand {
     Import(Import),
     #[command(flatten)]
     People(PeopleCommand),
-    Forward(Forward),
-    Claim(Claim),
+    Forward(ForwardArgs),
+    Claim(ClaimArgs),
     Backup(Backup),
     Restore(Restore),
     /// Run `chat-tui`, the terminal client, with its options

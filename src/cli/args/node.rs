@@ -16,7 +16,7 @@ use crate::node::cluster::nats::NatsServer;
     after_help = "The cluster's secret is $CHAT_SECRET_KEY or --secret-file; with loopback addresses \
     only, one is made.\nExit codes: 0 done, 1 failed, 2 wrong usage."
 )]
-pub struct Node {
+pub struct NodeArgs {
     /// Run one node on each of these ports of 127.0.0.1, all in this process: n1 for 9001, n2 for 9002, …
     #[arg(value_name = "PORT", value_parser = port, conflicts_with_all = ["name", "listen", "peer"])]
     pub ports: Vec<u16>,

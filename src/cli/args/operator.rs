@@ -10,7 +10,7 @@ use crate::protocol::{RoomName, UserName};
 /// Post the messages of a room to a URL (an outgoing webhook); without NAME, list these webhooks
 #[derive(Debug, Args)]
 #[command(group = clap::ArgGroup::new("action").args(["to", "off"]))]
-pub struct Forward {
+pub struct ForwardArgs {
     /// The webhook's name; messages of an app with this name are not posted
     #[arg(value_parser = UserName::parse, requires = "action")]
     pub name: Option<UserName>,
@@ -35,7 +35,7 @@ pub struct Forward {
 
 /// Hand the messages of an imported person to their owner; without NAME, list the imported people
 #[derive(Debug, Args)]
-pub struct Claim {
+pub struct ClaimArgs {
     /// The person's name in the other chat
     #[arg(value_parser = user)]
     pub name: Option<UserRef>,

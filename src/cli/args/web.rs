@@ -10,7 +10,7 @@ use ipnet::IpNet;
 use super::{Common, Ready};
 use crate::cli::value_parsers::{address, listen_address, origin};
 use crate::protocol::public_url::PublicUrl;
-use crate::web::{BasePath, Bridge, Options};
+use crate::web::{BasePath, Bridge, BridgeOptions};
 
 /// The bridge from browsers and HTTP to the nodes.
 #[derive(Debug, Parser)]
@@ -64,11 +64,11 @@ pub struct Reached {
 
 impl Reached {
     /// Converts the parsed command line options to the options of the bridge.
-    pub fn options(&self) -> Options {
-        Options {
+    pub fn options(&self) -> BridgeOptions {
+        BridgeOptions {
             trusted_proxies: self.trusted_proxy.clone(),
             base_path: self.base_path.clone(),
-            ..Options::default()
+            ..BridgeOptions::default()
         }
     }
 

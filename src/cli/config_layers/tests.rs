@@ -1,6 +1,6 @@
 use super::*;
 use crate::cli::Program;
-use crate::cli::args::{Chat, Node, Tui};
+use crate::cli::args::{Chat, NodeArgs, Tui};
 
 fn words(line: &str) -> Vec<OsString> {
     line.split_whitespace().map(OsString::from).collect()
@@ -36,9 +36,9 @@ fn the_command_line_definitions_of_all_programs_are_valid() {
 fn the_config_file_sets_options_that_the_command_line_omits() {
     let content =
         "[node]\nlisten = \"127.0.0.1:7001\"\nrate = 9\njoin = [\"a:1\", \"b:2\"]\n[web]\n";
-    let node: Node = with_file(Program::Node, "chat-node --rate 3", content).unwrap();
+    let node: NodeArgs = with_file(Program::Node, "chat-node --rate 3", content).unwrap();
     assert_eq!(node.rate, 3);
-    let plain: Node = with_file(Program::Node, "chat-node", "").unwrap();
+    let plain: NodeArgs = with_file(Program::Node, "chat-node", "").unwrap();
     assert_eq!(plain.rate, 5, "as the protocol page says");
     assert_eq!(node.listen, Some("127.0.0.1:7001".parse().unwrap()));
     assert_eq!(node.join, ["a:1", "b:2"]);
@@ -51,7 +51,7 @@ fn the_config_file_sets_options_that_the_command_line_omits() {
 #[test]
 fn a_command_line_option_overrides_conflicting_settings_in_the_config_file() {
     let content = "[node]\nlisten = \"127.0.0.1:7001\"\nname = \"x\"";
-    let node: Node = with_file(Program::Node, "chat-node 9001", content).unwrap();
+    let node: NodeArgs = with_file(Program::Node, "chat-node 9001", content).unwrap();
     assert_eq!(
         (node.ports.as_slice(), node.listen, node.name),
         (&[9001][..], None, None)
@@ -67,7 +67,8 @@ fn a_command_line_option_overrides_conflicting_settings_in_the_config_file() {
 
 #[test]
 fn an_invalid_config_file_is_reported_with_line_and_key() {
-    let wrong = |content: &str| with_file::<Node>(Program::Node, "chat-node", content).unwrap_err();
+    let wrong =
+        |content: &str| with_file::<NodeArgs>(Program::Node, "chat-node", content).unwrap_err();
     assert_eq!(
         wrong("[nod]\n"),
         "config.toml:1: there is no table or key \"nod\"; tables are [chat], [node], [web], [tui]"

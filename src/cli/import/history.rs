@@ -6,7 +6,7 @@ use crate::protocol::control::ImportedEvent;
 use crate::protocol::fact::ImportedPerson;
 use crate::protocol::{Body, MessageId, RoomKey, Uid};
 
-pub(super) struct History {
+pub(super) struct ImportedHistory {
     pub people: Vec<ImportedPerson>,
     /// In the order of their times.
     pub events: Vec<ImportedEvent>,
@@ -31,7 +31,7 @@ pub(super) enum Skipped {
     UnknownLines,
 }
 
-impl History {
+impl ImportedHistory {
     /// Removes these messages with their updates, the topics of their rooms, and the people who then have no part in
     /// the history.
     pub(super) fn remove_messages(&mut self, ids: &HashSet<MessageId>) {

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::path::Path;
 
-use super::archive::{Archive, Post, Reaction};
+use super::archive::{Archive, ImportedPost, ImportedReaction};
 use super::files::{self, ReadError};
 use super::history::Skipped;
 use super::ids;
@@ -13,7 +13,7 @@ use crate::protocol::{RoomKey, ServerFrame, Uid};
 
 const FORMAT_NAME: &str = "chat export --format json";
 
-struct Room {
+struct ExportedRoom {
     info: RoomInfo,
     messages: Vec<Message>,
 }
@@ -40,9 +40,9 @@ pub(super) fn read(path: &Path, archive: &mut Archive) -> Result<(), ReadError> 
     Ok(())
 }
 
-fn add_frame(rooms: &mut Vec<Room>, frame: ServerFrame) -> Result<(), String> {
+fn add_frame(rooms: &mut Vec<ExportedRoom>, frame: ServerFrame) -> Result<(), String> {
     match frame {
-        ServerFrame::Rooms(list) => rooms.extend(list.rooms.into_iter().map(|info| Room {
+        ServerFrame::Rooms(list) => rooms.extend(list.rooms.into_iter().map(|info| ExportedRoom {
             info,
             messages: Vec::new(),
         })),
@@ -60,7 +60,7 @@ fn add_frame(rooms: &mut Vec<Room>, frame: ServerFrame) -> Result<(), String> {
 }
 
 /// Adds each writer under the name of their newest message.
-fn add_writers(rooms: &[Room], archive: &mut Archive) -> Writers {
+fn add_writers(rooms: &[ExportedRoom], archive: &mut Archive) -> Writers {
     let mut messages: Vec<&Message> = rooms.iter().flat_map(|room| &room.messages).collect();
     messages.sort_by_key(|message| message.ts);
     let mut writers = Writers::new();
@@ -72,7 +72,7 @@ fn add_writers(rooms: &[Room], archive: &mut Archive) -> Writers {
 }
 
 /// Returns `None` for a direct conversation whose two sides are not known, and for a private room without messages.
-fn add_room(room: &Room, archive: &mut Archive) -> Option<RoomKey> {
+fn add_room(room: &ExportedRoom, archive: &mut Archive) -> Option<RoomKey> {
     let name = room.info.room.as_str();
     let writers: BTreeSet<&Uid> = room.messages.iter().map(|message| &message.uid).collect();
     if name.starts_with('@') {
@@ -96,7 +96,7 @@ fn add_message(message: Message, room: &RoomKey, writers: &Writers, archive: &mu
         return archive.skip(Skipped::DeletedMessages, 1);
     };
     let reactions = reactions(&message.reactions, writers, archive);
-    archive.add_post(Post {
+    archive.add_post(ImportedPost {
         room: room.clone(),
         author: message.uid,
         nonce: message.nonce,
@@ -112,7 +112,7 @@ fn reactions(
     names_by_emoji: &BTreeMap<String, Vec<String>>,
     writers: &Writers,
     archive: &mut Archive,
-) -> Vec<Reaction> {
+) -> Vec<ImportedReaction> {
     let mut reactions = Vec::new();
     for (emoji, names) in names_by_emoji {
         for name in names {
@@ -121,7 +121,7 @@ fn reactions(
                 None => archive.add_person(ids::uid(&["json", "user", name]), name),
             };
             let emoji = emoji.clone();
-            reactions.push(Reaction { author, emoji });
+            reactions.push(ImportedReaction { author, emoji });
         }
     }
     reactions

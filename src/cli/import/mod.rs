@@ -67,7 +67,7 @@ fn read(args: &Import) -> Result<Archive, ReadError> {
         match args.source {
             ImportFormat::Slack => slack::read(path, &mut archive)?,
             ImportFormat::Mattermost => mattermost::read(path, &mut archive)?,
-            ImportFormat::Irc => irc::read(path, &irc::Options::new(args), &mut archive)?,
+            ImportFormat::Irc => irc::read(path, &irc::IrcOptions::new(args), &mut archive)?,
             ImportFormat::Json => json::read(path, &mut archive)?,
         }
     }

@@ -10,14 +10,14 @@ const FALLBACK_NAME: &str = "unnamed";
 
 /// The names that an import has given out.
 #[derive(Default)]
-pub(super) struct Names {
+pub(super) struct ImportedNames {
     people: HashSet<NameKey>,
     rooms: HashSet<RoomName>,
     /// Each name that had to change, with its replacement.
     pub(super) renamed: Vec<(String, String)>,
 }
 
-impl Names {
+impl ImportedNames {
     pub(super) fn new_person(&mut self, original: &str) -> UserName {
         let valid = make_valid(original, NAME_CHARS_MAX, UserName::parse);
         let (mut name, mut number) = (valid.clone(), 1);
@@ -75,7 +75,7 @@ mod tests {
 
     #[test]
     fn names_become_valid_and_stay_distinct() {
-        let mut names = Names::default();
+        let mut names = ImportedNames::default();
         for (original, expected) in [
             ("Zoë", "Zoë"),
             ("Build Bot", "Build-Bot"),

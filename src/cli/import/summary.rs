@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use super::history::{History, Skipped};
-use super::upload::Counts;
+use super::history::{ImportedHistory, Skipped};
+use super::upload::UploadCounts;
 use crate::protocol::control::ImportCounts;
 use crate::protocol::text::clean;
 use crate::protocol::{Body, RoomKey};
@@ -33,7 +33,7 @@ const DRY_RUN: Wording = Wording {
     next_step: "Nothing was stored. Import without --dry-run, then hand people to their owners with `chat claim`.",
 };
 
-pub(super) fn format(history: &History, counts: &Counts, dry_run: bool) -> String {
+pub(super) fn format(history: &ImportedHistory, counts: &UploadCounts, dry_run: bool) -> String {
     let wording = if dry_run { DRY_RUN } else { DONE };
     let sections = [
         section(wording.imported, &imported_lines(history, counts)),
@@ -44,7 +44,7 @@ pub(super) fn format(history: &History, counts: &Counts, dry_run: bool) -> Strin
 }
 
 /// Explains why files without any usable message cannot be imported.
-pub(super) fn nothing_found(history: &History) -> String {
+pub(super) fn nothing_found(history: &ImportedHistory) -> String {
     let skipped = skipped_lines(history, ImportCounts::default());
     let mut text = "the files have no message that can be imported".to_owned();
     if !skipped.is_empty() {
@@ -66,7 +66,7 @@ fn section(title: &str, lines: &[String]) -> String {
     format!("{title}\n{}", indented.collect::<String>())
 }
 
-fn imported_lines(history: &History, counts: &Counts) -> Vec<String> {
+fn imported_lines(history: &ImportedHistory, counts: &UploadCounts) -> Vec<String> {
     let count = |is_counted: fn(&Body) -> bool| {
         history
             .events
@@ -89,7 +89,7 @@ fn imported_lines(history: &History, counts: &Counts) -> Vec<String> {
 }
 
 /// Private rooms are only counted, because their names can be confidential.
-fn room_lines(history: &History) -> Vec<String> {
+fn room_lines(history: &ImportedHistory) -> Vec<String> {
     let rooms: BTreeSet<&RoomKey> = history.events.iter().map(|event| &event.room).collect();
     let (mut open, mut private, mut direct) = (Vec::new(), 0, 0);
     for room in rooms {
@@ -119,7 +119,7 @@ fn renamed_lines(renamed: &[(String, String)]) -> Vec<String> {
     lines
 }
 
-fn skipped_lines(history: &History, messages: ImportCounts) -> Vec<String> {
+fn skipped_lines(history: &ImportedHistory, messages: ImportCounts) -> Vec<String> {
     let by_node = [
         (
             "messages older than their room keeps them",

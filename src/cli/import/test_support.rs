@@ -4,7 +4,7 @@ use std::fs;
 
 use tempfile::TempDir;
 
-use super::history::History;
+use super::history::ImportedHistory;
 use crate::protocol::control::ImportedEvent;
 use crate::protocol::{Body, RoomKey};
 
@@ -20,7 +20,7 @@ pub(super) fn folder_with(files: &[(&str, impl AsRef<[u8]>)]) -> TempDir {
 }
 
 /// Returns a line for each event. A private room appears with its label and its members: `&leads[ann,bob]`.
-pub(super) fn transcript(history: &History) -> Vec<String> {
+pub(super) fn transcript(history: &ImportedHistory) -> Vec<String> {
     let line = |event: &ImportedEvent| {
         let action = match &event.body {
             Body::Message {
@@ -38,7 +38,7 @@ pub(super) fn transcript(history: &History) -> Vec<String> {
     history.events.iter().map(line).collect()
 }
 
-fn room(history: &History, key: &RoomKey) -> String {
+fn room(history: &ImportedHistory, key: &RoomKey) -> String {
     let (mut prefix, mut members) = ("@".to_owned(), Vec::new());
     for person in &history.people {
         let mut rooms = person.rooms.iter();

@@ -4,7 +4,7 @@ use std::collections::HashSet;
 use std::io::{IsTerminal, Write};
 use std::path::PathBuf;
 
-use super::history::{History, message_id};
+use super::history::{ImportedHistory, message_id};
 use crate::cli::control_client::ControlClient;
 use crate::cli::exit_error::{ExitError, failure};
 use crate::protocol::control::{
@@ -36,7 +36,7 @@ const ESCAPED_BYTES: usize = 6;
 
 /// The numbers of people and messages that the node has stored, or would store in a dry run.
 #[derive(Default)]
-pub(super) struct Counts {
+pub(super) struct UploadCounts {
     pub people: ImportCounts,
     pub messages: ImportCounts,
 }
@@ -48,16 +48,16 @@ struct BatchLimit {
 }
 
 /// A line on standard error, if that is a terminal. It is erased on drop.
-struct Progress {
+struct ProgressLine {
     total: usize,
     done: usize,
 }
 
 pub(super) async fn send(
-    history: &History,
+    history: &ImportedHistory,
     data: Option<&PathBuf>,
     dry_run: bool,
-) -> Result<Counts, ExitError> {
+) -> Result<UploadCounts, ExitError> {
     let mut node = ControlClient::connect(data).await?;
     match send_batches(&mut node, history, dry_run).await {
         Err(ExitError::Failed(why)) if !dry_run => Err(failure(format!(
@@ -69,11 +69,11 @@ pub(super) async fn send(
 
 /// Returns the messages of the history that the chat has already.
 pub(super) async fn known_messages(
-    history: &History,
+    history: &ImportedHistory,
     data: Option<&PathBuf>,
 ) -> Result<HashSet<MessageId>, ExitError> {
     let mut known = HashSet::new();
-    let mut progress = Progress::new(history.events.len());
+    let mut progress = ProgressLine::new(history.events.len());
     for batch in batches(&history.events, EVENT_BATCH, event_bytes) {
         let is_message = |event: &&ImportedEvent| matches!(event.body, Body::Message { .. });
         let messages: Vec<ImportedEvent> = batch.iter().filter(is_message).cloned().collect();
@@ -85,16 +85,16 @@ pub(super) async fn known_messages(
 
 async fn send_batches(
     node: &mut ControlClient,
-    history: &History,
+    history: &ImportedHistory,
     dry_run: bool,
-) -> Result<Counts, ExitError> {
-    let mut counts = Counts::default();
+) -> Result<UploadCounts, ExitError> {
+    let mut counts = UploadCounts::default();
     for batch in batches(&history.people, PEOPLE_BATCH, person_bytes) {
         let people = batch.to_vec();
         let request = ControlRequest::ImportPeople { people, dry_run };
         counts.people.add(ask(node, &request).await?);
     }
-    let mut progress = Progress::new(history.events.len());
+    let mut progress = ProgressLine::new(history.events.len());
     for batch in batches(&history.events, EVENT_BATCH, event_bytes) {
         counts
             .messages
@@ -181,14 +181,14 @@ fn person_bytes(person: &ImportedPerson) -> usize {
     NAME_BYTES * (1 + person.rooms.len())
 }
 
-impl Progress {
-    fn new(total: usize) -> Progress {
-        Progress { total, done: 0 }
+impl ProgressLine {
+    fn new(total: usize) -> ProgressLine {
+        ProgressLine { total, done: 0 }
     }
 
     fn advance(&mut self, activity: &str, events: usize) {
         self.done += events;
-        Progress::show(&format!("{activity}: {}%", self.done * 100 / self.total));
+        ProgressLine::show(&format!("{activity}: {}%", self.done * 100 / self.total));
     }
 
     fn show(line: &str) {
@@ -199,9 +199,9 @@ impl Progress {
     }
 }
 
-impl Drop for Progress {
+impl Drop for ProgressLine {
     fn drop(&mut self) {
-        Progress::show("");
+        ProgressLine::show("");
     }
 }
 

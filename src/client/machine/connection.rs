@@ -4,7 +4,7 @@
 //! that they try is unresponsive too. A client sends a ping after three seconds of silence, waits three seconds for the
 //! response, and then gives the next node three seconds before it tries a third one.
 
-use super::{Machine, Phase, RequestPurpose};
+use super::{ClientPhase, Machine, RequestPurpose};
 use crate::client::event::{ClientEvent, Effect, Moment};
 use crate::protocol::accounts::APP_TOKEN_PREFIX;
 use crate::protocol::limits::PROTOCOL_VERSION;
@@ -59,11 +59,11 @@ impl Machine {
     /// Returns the deadline for the next call of `update`, in milliseconds of the monotonic clock.
     pub fn wake_at_ms(&self) -> u64 {
         let due = match &self.phase {
-            Phase::Waiting { until_ms } => *until_ms,
-            Phase::Dialing { since_ms } | Phase::Greeting { since_ms } => {
+            ClientPhase::Waiting { until_ms } => *until_ms,
+            ClientPhase::Dialing { since_ms } | ClientPhase::Greeting { since_ms } => {
                 since_ms + DIAL_TIMEOUT_MS
             }
-            Phase::Online {
+            ClientPhase::Online {
                 last_heard_ms: heard_ms,
                 probe_until_ms,
                 ..
@@ -74,8 +74,8 @@ impl Machine {
                 let write = write.unwrap_or(u64::MAX);
                 silence.min(rooms).min(write)
             }
-            Phase::OpeningSession { since_ms, .. } => since_ms + OPEN_TIMEOUT_MS,
-            Phase::FindingNodes | Phase::NeedsName | Phase::Closed => u64::MAX,
+            ClientPhase::OpeningSession { since_ms, .. } => since_ms + OPEN_TIMEOUT_MS,
+            ClientPhase::FindingNodes | ClientPhase::NeedsName | ClientPhase::Closed => u64::MAX,
         };
         let asked = self
             .pending_requests
@@ -88,38 +88,40 @@ impl Machine {
     pub(super) fn check_deadlines(&mut self) {
         let now_ms = self.now.ms;
         match &self.phase {
-            Phase::Waiting { until_ms } if *until_ms <= now_ms => self.retry_dial(),
-            Phase::Dialing { since_ms } if since_ms + DIAL_TIMEOUT_MS <= now_ms => {
+            ClientPhase::Waiting { until_ms } if *until_ms <= now_ms => self.retry_dial(),
+            ClientPhase::Dialing { since_ms } if since_ms + DIAL_TIMEOUT_MS <= now_ms => {
                 self.connection_lost("no answer to the attempt to connect".to_owned(), 0);
             }
-            Phase::Greeting { since_ms } if since_ms + DIAL_TIMEOUT_MS <= now_ms => {
+            ClientPhase::Greeting { since_ms } if since_ms + DIAL_TIMEOUT_MS <= now_ms => {
                 self.connection_lost(
                     "the program there does not answer like a chat node".to_owned(),
                     0,
                 );
             }
-            Phase::OpeningSession { since_ms, .. } if since_ms + OPEN_TIMEOUT_MS <= now_ms => {
+            ClientPhase::OpeningSession { since_ms, .. }
+                if since_ms + OPEN_TIMEOUT_MS <= now_ms =>
+            {
                 self.connection_lost("the node does not open the session".to_owned(), 0);
             }
-            Phase::Online {
+            ClientPhase::Online {
                 probe_until_ms: Some(until_ms),
                 ..
             } if *until_ms <= now_ms => {
                 self.connection_lost("the node has stopped answering".to_owned(), 0)
             }
-            Phase::Online {
+            ClientPhase::Online {
                 probe_until_ms: None,
                 last_heard_ms: heard_ms,
                 ..
             } if heard_ms + SILENCE_MS <= now_ms => self.probe(PROBE_TIMEOUT_MS),
-            Phase::Waiting { .. }
-            | Phase::FindingNodes
-            | Phase::Dialing { .. }
-            | Phase::Greeting { .. }
-            | Phase::OpeningSession { .. }
-            | Phase::NeedsName
-            | Phase::Online { .. }
-            | Phase::Closed => {}
+            ClientPhase::Waiting { .. }
+            | ClientPhase::FindingNodes
+            | ClientPhase::Dialing { .. }
+            | ClientPhase::Greeting { .. }
+            | ClientPhase::OpeningSession { .. }
+            | ClientPhase::NeedsName
+            | ClientPhase::Online { .. }
+            | ClientPhase::Closed => {}
         }
         let stuck = |since_ms: u64| since_ms + ANSWER_TIMEOUT_MS <= now_ms;
         if self
@@ -139,13 +141,13 @@ impl Machine {
         });
         self.effects.push(Effect::Dial(node));
         let since_ms = self.now.ms;
-        self.phase = Phase::Dialing { since_ms };
+        self.phase = ClientPhase::Dialing { since_ms };
     }
 
     pub(super) fn dialed(&mut self) {
         let since_ms = self.now.ms;
         self.node_key = None;
-        self.phase = Phase::Greeting { since_ms };
+        self.phase = ClientPhase::Greeting { since_ms };
     }
 
     /// Handles the server's greeting and opens the session.
@@ -203,7 +205,7 @@ impl Machine {
             },
             (None, None) => Claim::Name { name, password },
         };
-        self.phase = Phase::OpeningSession {
+        self.phase = ClientPhase::OpeningSession {
             since_ms: self.now.ms,
             node,
             suggestions_taken,
@@ -228,7 +230,7 @@ impl Machine {
 
     pub(super) fn note_activity(&mut self) {
         let now_ms = self.now.ms;
-        if let Phase::Online {
+        if let ClientPhase::Online {
             since_ms,
             last_heard_ms: heard_ms,
             probe_until_ms,
@@ -246,14 +248,14 @@ impl Machine {
     /// instead of the greeting, the server is not a chat node, and the client closes the connection.
     pub(super) fn handle_unknown_line(&mut self) {
         self.note_activity();
-        if matches!(self.phase, Phase::Greeting { .. }) {
+        if matches!(self.phase, ClientPhase::Greeting { .. }) {
             self.connection_lost("the program there is not a chat node".to_owned(), 0);
         }
     }
 
     fn probe(&mut self, timeout_ms: u64) {
         let until = self.now.ms + timeout_ms;
-        if let Phase::Online { probe_until_ms, .. } = &mut self.phase {
+        if let ClientPhase::Online { probe_until_ms, .. } = &mut self.phase {
             *probe_until_ms = Some(until);
             self.send_request(RequestPurpose::Ignored, ClientFrame::Ping);
         }
@@ -263,7 +265,10 @@ impl Machine {
     pub(super) fn connection_lost(&mut self, reason: String, pause_ms: u64) {
         if matches!(
             self.phase,
-            Phase::Waiting { .. } | Phase::FindingNodes | Phase::NeedsName | Phase::Closed
+            ClientPhase::Waiting { .. }
+                | ClientPhase::FindingNodes
+                | ClientPhase::NeedsName
+                | ClientPhase::Closed
         ) {
             return;
         }
@@ -274,7 +279,7 @@ impl Machine {
         self.emit(ClientEvent::Offline { reason, retry_in });
         let delay_ms = u64::try_from(retry_in.as_millis()).unwrap_or(u64::MAX);
         let until_ms = self.now.ms.saturating_add(delay_ms);
-        self.phase = Phase::Waiting { until_ms };
+        self.phase = ClientPhase::Waiting { until_ms };
         if delay_ms == 0 {
             self.dial();
         }
@@ -305,7 +310,7 @@ impl Machine {
             }
             CloseReason::Quit | CloseReason::Kicked | CloseReason::Banned => {
                 self.hang_up();
-                self.phase = Phase::Closed;
+                self.phase = ClientPhase::Closed;
                 self.emit(ClientEvent::Closed { reason: message });
             }
         }

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{Machine, Phase};
+use super::{ClientPhase, Machine};
 use crate::client::event::{Effect, Found};
 
 #[derive(Debug, Default)]
@@ -34,7 +34,7 @@ impl Machine {
     /// client first searches for further nodes; otherwise it connects at once.
     pub(super) fn retry_dial(&mut self) {
         if self.discovery.is_enabled && self.nodes.is_new_round() {
-            self.phase = Phase::FindingNodes;
+            self.phase = ClientPhase::FindingNodes;
             self.effects.push(Effect::Seek);
         } else {
             self.dial();
@@ -42,7 +42,7 @@ impl Machine {
     }
 
     pub(super) fn handle_found_nodes(&mut self, found: Found) {
-        if self.phase != Phase::FindingNodes {
+        if self.phase != ClientPhase::FindingNodes {
             return;
         }
         self.nodes.set_discovered(found.nodes);

@@ -27,8 +27,8 @@ use crate::protocol::server::ErrorFrame;
 use crate::protocol::{ClientFrame, Nonce, Re, Refusal, Request, RoomRef, Uid, UserName};
 use discovery::DiscoveryState;
 use node_addresses::NodeAddresses;
-use outbox::Outbox;
-use rooms::{RoomRequest, Rooms};
+use outbox::WriteOutbox;
+use rooms::{RoomRequestKind, Rooms};
 
 pub use connection::{
     ANSWER_TIMEOUT_MS, DIAL_TIMEOUT_MS, LASTING_MS, OPEN_TIMEOUT_MS, PROBE_TIMEOUT_MS, SILENCE_MS,
@@ -42,7 +42,7 @@ pub use outbox::PENDING_MAX;
 pub struct Machine {
     options: Options,
     nodes: NodeAddresses,
-    phase: Phase,
+    phase: ClientPhase,
     /// The fingerprint of the TLS key that the current node has presented.
     node_key: Option<String>,
     /// True if the current node's cluster is not the one that issued the token. The client then withholds the token.
@@ -66,12 +66,12 @@ pub struct Machine {
     /// send the previous user's queued messages.
     uid: Option<Uid>,
     rooms: Rooms,
-    outbox: Outbox,
+    outbox: WriteOutbox,
     /// The user's requests about rooms that the client has not yet joined on this connection, oldest first.
     queued_requests: Vec<(i64, ClientFrame)>,
     /// Requests on this connection without a response yet, by id. The state machine's internal requests count down from
     /// -1, and the user's requests count up from 1.
-    pending_requests: BTreeMap<i64, PendingRequest>,
+    pending_requests: BTreeMap<i64, SentRequest>,
     last_re: i64,
     /// When the client last switched away from a node whose disk was full, in milliseconds. For the next minute, a full
     /// disk causes no further switch, because the disks of all nodes may be full.
@@ -84,7 +84,7 @@ pub struct Machine {
 
 /// The state of the connection. Times are milliseconds of the monotonic clock.
 #[derive(Debug, PartialEq)]
-enum Phase {
+enum ClientPhase {
     /// The client waits until it tries to connect again.
     Waiting { until_ms: u64 },
     /// The client waits for the result of [`Effect::Seek`].
@@ -112,7 +112,7 @@ enum Phase {
 }
 
 #[derive(Debug)]
-struct PendingRequest {
+struct SentRequest {
     purpose: RequestPurpose,
     since_ms: u64,
 }
@@ -120,7 +120,7 @@ struct PendingRequest {
 #[derive(Debug)]
 enum RequestPurpose {
     OpenSession,
-    Room(RoomRef, RoomRequest),
+    Room(RoomRef, RoomRequestKind),
     Leave(RoomRef),
     Write(Nonce),
     /// A request for the list of nodes.
@@ -146,12 +146,12 @@ impl Machine {
             ticket: None,
             fallback: None,
             stays_after_removal: false,
-            phase: Phase::Waiting { until_ms: 0 },
+            phase: ClientPhase::Waiting { until_ms: 0 },
             node_key: None,
             is_token_foreign: false,
             uid: None,
             rooms: Rooms::default(),
-            outbox: Outbox::default(),
+            outbox: WriteOutbox::default(),
             queued_requests: Vec::new(),
             pending_requests: BTreeMap::new(),
             last_re: 0,
@@ -208,7 +208,7 @@ impl Machine {
 
     /// Returns whether the client has ended for good.
     pub fn is_closed(&self) -> bool {
-        self.phase == Phase::Closed
+        self.phase == ClientPhase::Closed
     }
 
     fn handle_command(&mut self, command: Command) {
@@ -219,7 +219,7 @@ impl Machine {
                 let former = self.fallback.take_if(is_former);
                 self.options.name = name;
                 self.options.token = former.and_then(|(_, token)| token);
-                if self.phase == Phase::NeedsName {
+                if self.phase == ClientPhase::NeedsName {
                     self.dial();
                 }
             }
@@ -256,7 +256,7 @@ impl Machine {
             } => self.leave_room(room, Some(re)),
             Command::Ask { re, frame } => self.send_user_request(re, frame),
             Command::Retry => {
-                if matches!(self.phase, Phase::Waiting { .. }) {
+                if matches!(self.phase, ClientPhase::Waiting { .. }) {
                     self.retry_dial();
                 }
             }
@@ -269,7 +269,7 @@ impl Machine {
         let present = (self.options.name.clone(), self.options.token.clone());
         let was_online = self.is_online();
         // If a `user_join` with the old name is already on its way, the client must reconnect.
-        let is_signing_in = matches!(self.phase, Phase::OpeningSession { .. });
+        let is_signing_in = matches!(self.phase, ClientPhase::OpeningSession { .. });
         self.handle_command(Command::Name(name));
         if was_online {
             self.fallback = Some(present);
@@ -378,7 +378,7 @@ impl Machine {
             let since_ms = self.now.ms;
             self.pending_requests.insert(
                 re,
-                PendingRequest {
+                SentRequest {
                     purpose: what,
                     since_ms,
                 },
@@ -391,7 +391,7 @@ impl Machine {
     }
 
     fn is_online(&self) -> bool {
-        matches!(self.phase, Phase::Online { .. })
+        matches!(self.phase, ClientPhase::Online { .. })
     }
 }
 

@@ -19,7 +19,7 @@ pub const REFUSALS_MAX: u32 = 3;
 /// made them. The client sends one and waits for its response before it sends the next. Otherwise later messages could
 /// overtake one that the node has refused temporarily.
 #[derive(Debug, Default)]
-pub(super) struct Outbox {
+pub(super) struct WriteOutbox {
     pending: VecDeque<PendingWrite>,
     /// The write that was sent on this connection and has no response yet.
     in_flight: Option<Nonce>,
@@ -41,7 +41,7 @@ impl PendingWrite {
     }
 }
 
-impl Outbox {
+impl WriteOutbox {
     /// Adds a write, such as a message. Returns `Err(nonce)` if the outbox is full.
     pub(super) fn push(&mut self, nonce: Nonce, frame: ClientFrame) -> Result<(), Nonce> {
         if self.pending.len() >= PENDING_MAX {

@@ -77,7 +77,7 @@ pub(super) enum PartnerStatus {
 
 /// The kind of a request about a room, which tells how to handle its response.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) enum RoomRequest {
+pub(super) enum RoomRequestKind {
     Join {
         resumed: bool,
     },
@@ -182,7 +182,7 @@ impl Rooms {
     pub(super) fn next_request(
         &mut self,
         now_ms: u64,
-    ) -> Option<(RoomRef, RoomRequest, ClientFrame)> {
+    ) -> Option<(RoomRef, RoomRequestKind, ClientFrame)> {
         let leaving = &self.pending_leaves;
         let due = |(room, state): &(&String, &mut RoomState)| {
             matches!(state.sync_state, SyncState::Due(at) if at <= now_ms)
@@ -194,13 +194,13 @@ impl Rooms {
         match &state.cursor {
             _ if state.joined && state.needs_newest => {
                 let frame = newest_request(&room, state.limit);
-                Some((room, RoomRequest::Newest, frame))
+                Some((room, RoomRequestKind::Newest, frame))
             }
             // The client is in the room but has not caught up, so it requests the next page of the events that it has
             // missed.
             Some(held) if state.joined => {
                 let frame = page_request(&room, &held.since);
-                Some((room, RoomRequest::Page, frame))
+                Some((room, RoomRequestKind::Page, frame))
             }
             held => {
                 let since = held.as_ref().map(|held| held.since.clone());
@@ -215,7 +215,7 @@ impl Rooms {
                     since,
                     limit,
                 };
-                Some((room, RoomRequest::Join { resumed }, frame))
+                Some((room, RoomRequestKind::Join { resumed }, frame))
             }
         }
     }
@@ -265,7 +265,7 @@ impl Rooms {
     pub(super) fn handle_response(
         &mut self,
         room: &RoomRef,
-        asked: &RoomRequest,
+        asked: &RoomRequestKind,
         answer: &ServerFrame,
         now_ms: u64,
     ) -> bool {
@@ -283,15 +283,15 @@ impl Rooms {
         let before = held.since.clone();
         state.refusals = 0;
         match (asked, answer) {
-            (RoomRequest::Join { resumed }, ServerFrame::Room(answer)) => {
+            (RoomRequestKind::Join { resumed }, ServerFrame::Room(answer)) => {
                 held.take_room(answer, *resumed);
                 state.joined = true;
                 state.needs_newest = false;
                 self.initial_since
                     .get_or_insert_with(|| answer.since.clone());
             }
-            (RoomRequest::Page, ServerFrame::History(answer)) => held.take_page(answer),
-            (RoomRequest::Newest, ServerFrame::History(answer)) => {
+            (RoomRequestKind::Page, ServerFrame::History(answer)) => held.take_page(answer),
+            (RoomRequestKind::Newest, ServerFrame::History(answer)) => {
                 state.needs_newest = false;
                 held.take_page(answer);
                 // The resume position normally comes from the response to a `join`. A client that has joined no room

@@ -1,8 +1,8 @@
 //! Handles the frames from the server: responses to requests, and new events.
 
 use super::outbox::RETRY_WRITE_MS;
-use super::rooms::{PartnerStatus, RETRY_JOIN_MS, RoomRequest};
-use super::{Machine, Phase, RequestPurpose};
+use super::rooms::{PartnerStatus, RETRY_JOIN_MS, RoomRequestKind};
+use super::{ClientPhase, Machine, RequestPurpose};
 use crate::client::event::{ClientEvent, room_of};
 use crate::protocol::accounts::AccountAnswer;
 use crate::protocol::error::ErrorCode;
@@ -24,15 +24,15 @@ const FULL_NODE_PAUSE_MS: u64 = 60_000;
 impl Machine {
     pub(super) fn handle_frame(&mut self, frame: ServerFrame) {
         match (&self.phase, frame) {
-            (Phase::Greeting { .. }, ServerFrame::Connect(connect)) => {
+            (ClientPhase::Greeting { .. }, ServerFrame::Connect(connect)) => {
                 self.handle_greeting(&connect);
                 self.emit_frame(ServerFrame::Connect(connect));
             }
             (_, ServerFrame::Disconnect(said)) => self.handle_disconnect(said),
-            (Phase::Greeting { .. }, ServerFrame::Error(error)) => {
+            (ClientPhase::Greeting { .. }, ServerFrame::Error(error)) => {
                 self.connection_lost(error.message, error.retry_after_ms.unwrap_or(0));
             }
-            (Phase::OpeningSession { .. } | Phase::Online { .. }, frame) => {
+            (ClientPhase::OpeningSession { .. } | ClientPhase::Online { .. }, frame) => {
                 let stores =
                     !matches!(&frame, ServerFrame::Pong(pong) if pong.stores == Some(false));
                 self.handle_response(frame);
@@ -42,12 +42,12 @@ impl Machine {
             }
             // Ignores any other frame as long as the client has not requested a session.
             (
-                Phase::Greeting { .. }
-                | Phase::Waiting { .. }
-                | Phase::FindingNodes
-                | Phase::Dialing { .. }
-                | Phase::NeedsName
-                | Phase::Closed,
+                ClientPhase::Greeting { .. }
+                | ClientPhase::Waiting { .. }
+                | ClientPhase::FindingNodes
+                | ClientPhase::Dialing { .. }
+                | ClientPhase::NeedsName
+                | ClientPhase::Closed,
                 _,
             ) => {}
         }
@@ -182,7 +182,7 @@ impl Machine {
             self.options.name = name;
         }
         let now_ms = self.now.ms;
-        self.phase = Phase::Online {
+        self.phase = ClientPhase::Online {
             since_ms: now_ms,
             last_heard_ms: now_ms,
             probe_until_ms: None,
@@ -216,7 +216,7 @@ impl Machine {
     }
 
     fn handle_session_error(&mut self, error: ErrorFrame) {
-        let Phase::OpeningSession {
+        let ClientPhase::OpeningSession {
             node,
             suggestions_taken,
             ..
@@ -288,7 +288,7 @@ impl Machine {
 
     pub(super) fn report_name_refused(&mut self, error: ErrorFrame) {
         self.hang_up();
-        self.phase = Phase::NeedsName;
+        self.phase = ClientPhase::NeedsName;
         let name = self.options.name.clone();
         self.emit(ClientEvent::NameRefused { name, error });
     }
@@ -296,7 +296,7 @@ impl Machine {
     fn handle_room_response(
         &mut self,
         asked_room: RoomRef,
-        asked: RoomRequest,
+        asked: RoomRequestKind,
         frame: ServerFrame,
     ) {
         let room = self

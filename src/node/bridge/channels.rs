@@ -5,7 +5,7 @@ use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
 use crate::node::presence;
-use crate::node::rooms::{ChannelKey, Except, Line, SubscriptionId};
+use crate::node::rooms::{ChannelKey, Except, RingLine, SubscriptionId};
 use crate::protocol::bridge::{EventPosition, Handle, SessionId, ToBridge};
 use crate::protocol::{Origin, RoomName, Seq, Uid, VersionVector};
 
@@ -139,7 +139,7 @@ impl BridgedChannels {
 
     /// Appends one frame of the channel `slot` to the output for the web bridge. Returns the number of recipient
     /// sessions.
-    pub fn write(&self, slot: SubscriptionId, line: &Line, to: &mut Vec<u8>) -> usize {
+    pub fn write(&self, slot: SubscriptionId, line: &RingLine, to: &mut Vec<u8>) -> usize {
         let (Some(channel), Ok(json)) = (self.get(slot), std::str::from_utf8(&line.bytes)) else {
             return 0;
         };
@@ -272,9 +272,9 @@ mod tests {
         Uid::parse(text).unwrap()
     }
 
-    fn line(seq: Option<Seq>, except: Option<Except>) -> Line {
+    fn line(seq: Option<Seq>, except: Option<Except>) -> RingLine {
         let origin = Origin::parse("n1-a").unwrap();
-        Line {
+        RingLine {
             bytes: b"{\"x\":1}\n".to_vec().into(),
             place: seq.map(|seq| (origin, seq)),
             received_at: None,
@@ -296,7 +296,7 @@ mod tests {
         all
     }
 
-    fn written(all: &BridgedChannels, line: &Line) -> String {
+    fn written(all: &BridgedChannels, line: &RingLine) -> String {
         let mut to = Vec::new();
         all.write(5, line, &mut to);
         String::from_utf8(to).unwrap()
@@ -341,7 +341,7 @@ mod tests {
             held: Arc::new(held),
             members: BTreeSet::from([1, 2, 3]),
         });
-        let update = Line {
+        let update = RingLine {
             bytes: b"{\"type\":\"message_update\"}\n".to_vec().into(),
             ..line(Some(7), None)
         };

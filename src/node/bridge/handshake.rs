@@ -9,7 +9,7 @@ use tokio::time::timeout;
 use crate::node::client_socket::{ClientSocket, ReceiveOutcome};
 use crate::node::shared::Shared;
 use crate::protocol::bridge::handshake::{LINK_VERSION, TLS_MARK};
-use crate::protocol::bridge::{Auth, Challenge, Hello, LinkNonce, Ready};
+use crate::protocol::bridge::{Auth, BridgeHello, BridgeReady, Challenge, LinkNonce};
 use crate::protocol::server::ErrorFrame;
 use crate::protocol::{ErrorCode, Refusal, ServerFrame};
 use crate::starttls;
@@ -40,7 +40,7 @@ pub enum HandshakeError {
 pub async fn authenticate(
     shared: &Shared,
     socket: &mut ClientSocket,
-    hello: &Hello,
+    hello: &BridgeHello,
 ) -> Result<Vec<u8>, HandshakeError> {
     let proved = if hello.version == LINK_VERSION {
         let proving = exchange_proofs(shared, socket, hello);
@@ -63,7 +63,7 @@ pub async fn authenticate(
 async fn exchange_proofs(
     shared: &Shared,
     socket: &mut ClientSocket,
-    hello: &Hello,
+    hello: &BridgeHello,
 ) -> Result<Vec<u8>, HandshakeError> {
     let mut random = [0; 16];
     getrandom::fill(&mut random).map_err(io::Error::other)?;
@@ -82,7 +82,7 @@ async fn exchange_proofs(
     if hello.name.ends_with(TLS_MARK) {
         return Err(HandshakeError::TlsRemoved);
     }
-    let ready = Ready::new(secret, hello, &challenge, &shared.config.name);
+    let ready = BridgeReady::new(secret, hello, &challenge, &shared.config.name);
     write(socket, &ready).await?;
     Ok(more)
 }

@@ -96,7 +96,7 @@ pub(super) struct BridgeLink {
 }
 
 /// The event that woke the loop.
-enum Wakeup {
+enum LinkWakeup {
     Stop,
     Sessions,
     Page(usize, ReplayPage),
@@ -184,34 +184,37 @@ impl BridgeLink {
             return true;
         }
         match self.wait().await {
-            Wakeup::Stop => self.is_over = true,
-            Wakeup::Page(at, page) => self.send_page(at, page),
-            Wakeup::Sessions | Wakeup::Rooms | Wakeup::Writable | Wakeup::Accounts => {}
-            Wakeup::Readable => self.receive(),
-            Wakeup::Deadline => self.handle_deadline(),
-            Wakeup::Figures(number, stats) => self.send_figures(number, stats),
+            LinkWakeup::Stop => self.is_over = true,
+            LinkWakeup::Page(at, page) => self.send_page(at, page),
+            LinkWakeup::Sessions
+            | LinkWakeup::Rooms
+            | LinkWakeup::Writable
+            | LinkWakeup::Accounts => {}
+            LinkWakeup::Readable => self.receive(),
+            LinkWakeup::Deadline => self.handle_deadline(),
+            LinkWakeup::Figures(number, stats) => self.send_figures(number, stats),
         }
         true
     }
 
-    async fn wait(&mut self) -> Wakeup {
+    async fn wait(&mut self) -> LinkWakeup {
         let room = self.has_capacity();
         let silent = self.last_active + Duration::from_millis(BRIDGE_SILENCE_MAX_MS);
         let next_stats = self.repeated_stats.values().map(|every| every.1).min();
         let deadline = next_stats.map_or(silent, |next| next.min(silent));
         tokio::select! {
             biased;
-            () = self.shared.stop.cancelled() => Wakeup::Stop,
-            () = self.wake_queue.woken(), if room => Wakeup::Sessions,
-            (at, page) = next_page(&mut self.replays), if room => Wakeup::Page(at, page),
-            () = self.subscriptions.woken(), if room => Wakeup::Rooms,
-            _ = self.socket.tcp().writable(), if !self.output.is_empty() => Wakeup::Writable,
-            _ = self.socket.tcp().readable(), if room => Wakeup::Readable,
+            () = self.shared.stop.cancelled() => LinkWakeup::Stop,
+            () = self.wake_queue.woken(), if room => LinkWakeup::Sessions,
+            (at, page) = next_page(&mut self.replays), if room => LinkWakeup::Page(at, page),
+            () = self.subscriptions.woken(), if room => LinkWakeup::Rooms,
+            _ = self.socket.tcp().writable(), if !self.output.is_empty() => LinkWakeup::Writable,
+            _ = self.socket.tcp().readable(), if room => LinkWakeup::Readable,
             (number, stats) = next_figures(&mut self.pending_figures), if room => {
-                Wakeup::Figures(number, Box::new(stats))
+                LinkWakeup::Figures(number, Box::new(stats))
             }
-            () = self.shared.accounts.changed_since(self.accounts_seen) => Wakeup::Accounts,
-            () = sleep_until(deadline) => Wakeup::Deadline,
+            () = self.shared.accounts.changed_since(self.accounts_seen) => LinkWakeup::Accounts,
+            () = sleep_until(deadline) => LinkWakeup::Deadline,
         }
     }
 

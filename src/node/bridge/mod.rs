@@ -24,13 +24,13 @@ use std::sync::Arc;
 
 use super::client_socket::ClientSocket;
 use super::shared::Shared;
-use crate::protocol::bridge::Hello;
+use crate::protocol::bridge::BridgeHello;
 
 pub use crate::deprecated_aliases::signatures::bridge::*;
 
 /// Serves a connection whose first line was a web bridge's `hello`, until either side ends it or the node
 /// stops.
-pub async fn serve(shared: Arc<Shared>, mut socket: ClientSocket, hello: Hello) {
+pub async fn serve(shared: Arc<Shared>, mut socket: ClientSocket, hello: BridgeHello) {
     match handshake::authenticate(&shared, &mut socket, &hello).await {
         Ok(input) => link::run(shared, socket, input, &hello.name).await,
         Err(error) => {

@@ -5,7 +5,7 @@ use super::channels::link_position;
 use super::link::BridgeLink;
 use crate::node::dispatch;
 use crate::node::replay::LogReplay;
-use crate::node::rooms::{Cursor, Entry, Reach, SubscriptionId};
+use crate::node::rooms::{Cursor, Reach, SubscriptionId, SubscriptionStart};
 use crate::node::session::{Answer, Effect};
 use crate::protocol::ServerFrame;
 use crate::protocol::bridge::{SessionId, ToBridge};
@@ -86,10 +86,10 @@ impl BridgeLink {
     /// Prepares the link for a new session that starts to read a channel at `entry.cursor`. If the link does not read
     /// the channel yet, subscribes it. Otherwise writes the link's pending frames up to `entry.cursor`. Returns false if
     /// the link must first catch up from the node's event log.
-    fn subscribe_link(&mut self, entry: &Entry) -> bool {
+    fn subscribe_link(&mut self, entry: &SubscriptionStart) -> bool {
         let key = &entry.channel.key;
         let Some(slot) = self.subscriptions.slot(key) else {
-            let slot = self.subscriptions.enter(Entry {
+            let slot = self.subscriptions.enter(SubscriptionStart {
                 // With `ahead` set, the subscription would skip the messages that this session has received on another
                 // node. But the room's other sessions share the subscription and need these messages. This session's
                 // browser drops the duplicates.
@@ -114,7 +114,7 @@ impl BridgeLink {
 
     /// Subscribes the session to the channel of a room or a user, starting at `entry.cursor`. If the link is already
     /// past that position, it sends the frames in between again, to this session alone.
-    fn subscribe_session(&mut self, id: SessionId, entry: &Entry) {
+    fn subscribe_session(&mut self, id: SessionId, entry: &SubscriptionStart) {
         let Some(slot) = self.subscriptions.slot(&entry.channel.key) else {
             return;
         };
@@ -139,7 +139,12 @@ impl BridgeLink {
         }
     }
 
-    fn send_missed_lines(&mut self, id: SessionId, slot: SubscriptionId, entry: &Entry) {
+    fn send_missed_lines(
+        &mut self,
+        id: SessionId,
+        slot: SubscriptionId,
+        entry: &SubscriptionStart,
+    ) {
         let Some((channel, at)) = self.subscriptions.at(slot) else {
             return;
         };

@@ -12,7 +12,7 @@ use super::wake_queue::WakeHandle;
 use crate::listen::counted_address;
 use crate::node::dispatch;
 use crate::node::facts::SignedOut;
-use crate::node::session::{Answer, AnswerQueue, Effect, LostRoom, Session, signed_out_answer};
+use crate::node::session::{Answer, AnswerQueue, Effect, LostRoom, NodeSession, signed_out_answer};
 use crate::protocol::accounts::Access;
 use crate::protocol::bridge::{LINK_SESSIONS_MAX, SessionId, ToBridge, ToNode};
 use crate::protocol::presence::LeaveReason;
@@ -27,7 +27,7 @@ const QUEUED_FRAMES_MAX: usize = 256;
 const TOO_MANY_RETRY_MS: u64 = 5_000;
 
 pub(super) struct BridgedSession {
-    pub(super) session: Session,
+    pub(super) session: NodeSession,
     pub(super) responses: AnswerQueue,
     /// The client's IP address or network, by which the link counts sessions for the limit on connections per address.
     counted_address: IpAddr,
@@ -116,7 +116,7 @@ impl BridgeLink {
             return;
         }
         *here += 1;
-        let mut session = Session::for_client(&self.shared, address, secure && self.is_secure);
+        let mut session = NodeSession::for_client(&self.shared, address, secure && self.is_secure);
         session.set_knows_private_rooms(self.knows_private_rooms);
         let bridged = BridgedSession {
             session,

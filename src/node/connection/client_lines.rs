@@ -3,11 +3,11 @@
 
 use jiff::tz::TimeZone;
 
-use super::{Connection, Mode, Phase};
+use super::{Connection, ConnectionPhase, Mode};
 use crate::node::dispatch;
 use crate::node::shared::Shared;
 use crate::node::text_mode::TextMode;
-use crate::protocol::bridge::Hello;
+use crate::protocol::bridge::BridgeHello;
 use crate::protocol::line::{Line, TIMING_MARK_ANSWER, is_http_request};
 use crate::protocol::{Refusal, ServerFrame};
 
@@ -48,11 +48,13 @@ impl Connection {
 
     fn accepts_lines(&self) -> bool {
         let takes = match self.phase {
-            Phase::Open | Phase::Finishing { stopping: false } | Phase::ClientGone => true,
-            Phase::Finishing { stopping: true }
-            | Phase::Bridge(_)
-            | Phase::Closing
-            | Phase::Broken => false,
+            ConnectionPhase::Open
+            | ConnectionPhase::Finishing { stopping: false }
+            | ConnectionPhase::ClientGone => true,
+            ConnectionPhase::Finishing { stopping: true }
+            | ConnectionPhase::Bridge(_)
+            | ConnectionPhase::Closing
+            | ConnectionPhase::Broken => false,
         };
         takes && self.responses.has_room() && self.has_capacity()
     }
@@ -73,13 +75,13 @@ impl Connection {
         if is_http_request(line) {
             // An HTTP request means that a hostile web page has made a browser connect here, so the
             // node must not execute the lines that follow.
-            self.phase = Phase::Broken;
+            self.phase = ConnectionPhase::Broken;
             return;
         }
         if matches!(self.mode, Mode::Unknown)
-            && let Some(hello) = Hello::read(line)
+            && let Some(hello) = BridgeHello::read(line)
         {
-            self.phase = Phase::Bridge(Box::new(hello));
+            self.phase = ConnectionPhase::Bridge(Box::new(hello));
             return;
         }
         if matches!(self.mode, Mode::Unknown) {

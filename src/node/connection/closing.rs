@@ -2,7 +2,7 @@
 
 use tokio::time::timeout;
 
-use super::{Connection, FINAL_WRITE_MAX, LINGER, Phase};
+use super::{Connection, ConnectionPhase, FINAL_WRITE_MAX, LINGER};
 use crate::node::client_socket::{ClientSocket, ReceiveOutcome};
 use crate::protocol::presence::LeaveReason;
 
@@ -12,10 +12,11 @@ impl Connection {
     fn leave_reason(&self) -> LeaveReason {
         match self.phase {
             _ if self.shared.stop.is_cancelled() => LeaveReason::ShuttingDown,
-            Phase::Broken | Phase::ClientGone => LeaveReason::Lost,
-            Phase::Open | Phase::Finishing { .. } | Phase::Bridge(_) | Phase::Closing => {
-                LeaveReason::Quit
-            }
+            ConnectionPhase::Broken | ConnectionPhase::ClientGone => LeaveReason::Lost,
+            ConnectionPhase::Open
+            | ConnectionPhase::Finishing { .. }
+            | ConnectionPhase::Bridge(_)
+            | ConnectionPhase::Closing => LeaveReason::Quit,
         }
     }
 
@@ -33,7 +34,7 @@ impl Connection {
     pub(super) async fn shutdown(&mut self) {
         self.subscriptions.leave_all();
         self.session.close(self.leave_reason());
-        if self.phase == Phase::Broken {
+        if self.phase == ConnectionPhase::Broken {
             return;
         }
         if !self.write_remaining().await {
@@ -53,7 +54,7 @@ impl Connection {
                 self.flush();
             }
         });
-        written.await.is_ok() && self.phase != Phase::Broken
+        written.await.is_ok() && self.phase != ConnectionPhase::Broken
     }
 
     /// Discards what the client still sends, until the client closes its side too.

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use super::{Connection, Mode, Phase};
+use super::{Connection, ConnectionPhase, Mode};
 use crate::node::dispatch;
 use crate::node::session::Answer;
 use crate::protocol::{ErrorCode, Refusal};
@@ -39,7 +39,7 @@ impl Connection {
         let hello = self.join_deadline.as_ref().map(|hello| hello.at);
         let stats = self.repeated_stats.as_ref().map(|every| every.1);
         let while_open = [hello, stats].into_iter().flatten();
-        let while_open = while_open.filter(|_| self.phase == Phase::Open);
+        let while_open = while_open.filter(|_| self.phase == ConnectionPhase::Open);
         let pause = self.join_deadline.as_ref().and_then(|hello| hello.pause);
         while_open.chain(pause.map(|(_, at)| at)).min()
     }
@@ -70,7 +70,7 @@ impl Connection {
             let message = "no user_join came in time; connect again and send it first";
             let refusal = Refusal::new(ErrorCode::NotJoined, message);
             self.send_response(Answer::refused(None, refusal));
-            self.phase = Phase::Closing;
+            self.phase = ConnectionPhase::Closing;
             return;
         }
         if let (Mode::Text(text), Some(hello)) = (&mut self.mode, &mut self.join_deadline)

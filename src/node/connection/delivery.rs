@@ -3,11 +3,11 @@
 use futures_util::FutureExt;
 use tokio::time::Instant;
 
-use super::{Connection, OUTPUT_BYTES_HIGH, Phase};
+use super::{Connection, ConnectionPhase, OUTPUT_BYTES_HIGH};
 use crate::node::dispatch;
 use crate::node::output::Output;
 use crate::node::replay::{LogReplay, ReplayPage};
-use crate::node::rooms::{ChannelKey, Drained, Line};
+use crate::node::rooms::{ChannelKey, Drained, RingLine};
 use crate::node::session::{Answer, Effect};
 
 impl Connection {
@@ -15,7 +15,10 @@ impl Connection {
     /// room's ring buffer keeps only the newest ones. This function then starts to read the missed events from the
     /// store.
     pub(super) fn fill_output(&mut self) -> Drained {
-        if !matches!(self.phase, Phase::Open | Phase::Finishing { .. }) {
+        if !matches!(
+            self.phase,
+            ConnectionPhase::Open | ConnectionPhase::Finishing { .. }
+        ) {
             return Drained::Empty;
         }
         if !self.has_capacity() {
@@ -44,7 +47,8 @@ impl Connection {
     }
 
     pub(super) fn flush(&mut self) {
-        if self.phase == Phase::ClientGone || self.output.write(&mut self.socket).is_err() {
+        if self.phase == ConnectionPhase::ClientGone || self.output.write(&mut self.socket).is_err()
+        {
             self.mark_disconnected();
         }
         // Records one latency for each write: the age of the newest event among the written frames.
@@ -58,13 +62,13 @@ impl Connection {
     /// Marks the client as gone, because the socket is dead, and drops the output.
     pub(super) fn mark_disconnected(&mut self) {
         self.phase = match self.phase {
-            Phase::Open | Phase::Finishing { stopping: false } | Phase::ClientGone => {
-                Phase::ClientGone
-            }
-            Phase::Finishing { stopping: true }
-            | Phase::Bridge(_)
-            | Phase::Closing
-            | Phase::Broken => Phase::Broken,
+            ConnectionPhase::Open
+            | ConnectionPhase::Finishing { stopping: false }
+            | ConnectionPhase::ClientGone => ConnectionPhase::ClientGone,
+            ConnectionPhase::Finishing { stopping: true }
+            | ConnectionPhase::Bridge(_)
+            | ConnectionPhase::Closing
+            | ConnectionPhase::Broken => ConnectionPhase::Broken,
         };
         self.output = Output::default();
     }
@@ -74,7 +78,7 @@ impl Connection {
     pub(super) fn send_ready_responses(&mut self, first: Answer) {
         self.send_response(first);
         while self.has_capacity()
-            && self.phase != Phase::Closing
+            && self.phase != ConnectionPhase::Closing
             && let Some(answer) = self.responses.next().now_or_never()
         {
             self.send_response(answer);
@@ -128,7 +132,7 @@ impl Connection {
                 let answer = dispatch::sign_in(&mut self.session, *sign_in);
                 self.send_response(answer);
             }
-            Effect::Close => self.phase = Phase::Closing,
+            Effect::Close => self.phase = ConnectionPhase::Closing,
         }
     }
 
@@ -137,7 +141,7 @@ impl Connection {
         let Some(slot) = self.replay.as_ref().map(LogReplay::slot) else {
             return;
         };
-        let known = |line: &&Line| self.subscriptions.knows(slot, line);
+        let known = |line: &&RingLine| self.subscriptions.knows(slot, line);
         for line in page.lines.iter().filter(|line| !known(line)) {
             self.mode.write_line(&line.bytes, self.output.buffer());
         }

@@ -13,7 +13,7 @@ const TLS_HANDSHAKE: u8 = 0x16;
 
 /// Bytes that a client has sent and that are not handled yet. The buffer is freed when all are
 /// handled, so that an idle client needs no memory for it.
-pub struct Input {
+pub struct InputBuffer {
     lines: LineBuffer,
     /// The bytes of the latest read.
     unhandled: Vec<u8>,
@@ -21,9 +21,9 @@ pub struct Input {
     taken: usize,
 }
 
-impl Default for Input {
-    fn default() -> Input {
-        Input {
+impl Default for InputBuffer {
+    fn default() -> InputBuffer {
+        InputBuffer {
             lines: LineBuffer::new(LINE_BYTES_MAX),
             unhandled: Vec::new(),
             taken: 0,
@@ -31,8 +31,8 @@ impl Default for Input {
     }
 }
 
-impl Input {
-    /// Returns whether there are bytes that [`Input::next`] has not read yet.
+impl InputBuffer {
+    /// Returns whether there are bytes that [`InputBuffer::next`] has not read yet.
     pub fn has_unhandled(&self) -> bool {
         self.taken < self.unhandled.len()
     }
@@ -42,7 +42,7 @@ impl Input {
         self.taken = 0;
     }
 
-    /// Reads the bytes that have arrived, and keeps them for [`Input::next`].
+    /// Reads the bytes that have arrived, and keeps them for [`InputBuffer::next`].
     ///
     /// # Errors
     /// The connection is broken.
@@ -60,7 +60,7 @@ impl Input {
         !self.lines.has_begun() && self.unhandled.first() == Some(&TLS_HANDSHAKE)
     }
 
-    /// Returns the bytes of the latest read, for a TLS handshake. Call it only before [`Input::next`] has taken any of
+    /// Returns the bytes of the latest read, for a TLS handshake. Call it only before [`InputBuffer::next`] has taken any of
     /// them.
     pub fn unhandled_mut(&mut self) -> &mut Vec<u8> {
         &mut self.unhandled

@@ -1,6 +1,6 @@
 //! A client's connection: one task, one socket, one session.
 //!
-//! The connection only moves bytes: the [`Session`](super::session::Session) interprets the client's lines, and the
+//! The connection only moves bytes: the [`NodeSession`](super::session::NodeSession) interprets the client's lines, and the
 //! rooms supply the frames that the client gets. Empty buffers are freed, so an idle client costs only a task and a
 //! socket.
 //!
@@ -26,18 +26,18 @@ use tokio::net::TcpStream;
 use tokio::time::Instant;
 
 use self::deadlines::JoinDeadline;
-use self::input::Input;
+use self::input::InputBuffer;
 pub(crate) use self::run_loop::greeting;
 use super::bridge;
 use super::client_socket::ClientSocket;
 use super::output::Output;
 use super::replay::LogReplay;
 use super::rooms::Subscriptions;
-use super::session::{AnswerQueue, Session, StatsEvery};
+use super::session::{AnswerQueue, NodeSession, StatsEvery};
 use super::shared::Shared;
 use super::text_mode::TextMode;
-use crate::listen::Counted;
-use crate::protocol::bridge::Hello;
+use crate::listen::CountedConnection;
+use crate::protocol::bridge::BridgeHello;
 
 /// When this many bytes wait for the socket, the connection takes no more frames from the rooms. A higher limit would
 /// gain nothing, because a socket accepts no more bytes than this in one call.
@@ -53,10 +53,10 @@ const LINGER: Duration = Duration::from_millis(300);
 struct Connection {
     shared: Arc<Shared>,
     socket: ClientSocket,
-    input: Input,
+    input: InputBuffer,
     output: Output,
     mode: Mode,
-    session: Session,
+    session: NodeSession,
     responses: AnswerQueue,
     subscriptions: Subscriptions,
     /// Reads missed events of a room from the store. A slow connection misses events because a room's ring buffer keeps
@@ -69,7 +69,7 @@ struct Connection {
     newest_received_at: Option<std::time::Instant>,
     /// The time by which the client must have signed in; `None` once it has done so.
     join_deadline: Option<JoinDeadline>,
-    phase: Phase,
+    phase: ConnectionPhase,
 }
 
 /// The format that the client uses. The connection detects it from the client's first line.
@@ -81,7 +81,7 @@ enum Mode {
 
 /// The phases of a connection, from open to closed.
 #[derive(Clone, Debug, PartialEq, Eq)]
-enum Phase {
+enum ConnectionPhase {
     Open,
     /// Reads nothing more from the socket, but still answers requests. If the client has closed its side, the
     /// connection first handles the lines that it has already received. If the node is shutting down (`stopping`), the
@@ -91,7 +91,7 @@ enum Phase {
     },
     /// The client is a web bridge, which serves many browsers over one socket. The connection writes its remaining
     /// output and hands the socket over to [`bridge`].
-    Bridge(Box<Hello>),
+    Bridge(Box<BridgeHello>),
     /// The client is gone, and nobody reads the output. The connection still executes the lines that the client had
     /// sent, because a script may write them and exit at once.
     ClientGone,
@@ -108,7 +108,7 @@ pub fn run(
     shared: Arc<Shared>,
     stream: TcpStream,
     address: SocketAddr,
-    counted: Counted,
+    counted: CountedConnection,
 ) -> impl Future<Output = ()> + Send {
     let connected = shared.metrics.connected();
     let mut connection = Connection::new(shared, stream, address);
@@ -123,7 +123,7 @@ pub fn run(
 
 /// Writes the final lines and closes the connection, or hands the socket over to a web bridge's link.
 async fn finish(mut connection: Connection) {
-    if let Phase::Bridge(hello) = connection.phase.clone() {
+    if let ConnectionPhase::Bridge(hello) = connection.phase.clone() {
         let shared = Arc::clone(&connection.shared);
         if let Some(socket) = connection.into_bridge().await {
             bridge::serve(shared, socket, *hello).await;
@@ -139,7 +139,7 @@ mod tests {
 
     /// Returns the size of a function's future in bytes.
     fn future_size<F: Future>(
-        _: impl Fn(Arc<Shared>, TcpStream, SocketAddr, Counted) -> F,
+        _: impl Fn(Arc<Shared>, TcpStream, SocketAddr, CountedConnection) -> F,
     ) -> usize {
         size_of::<F>()
     }

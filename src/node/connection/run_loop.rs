@@ -9,15 +9,15 @@ use tokio::net::TcpStream;
 use tokio::time::{sleep_until, timeout};
 
 use super::deadlines::JoinDeadline;
-use super::input::Input;
-use super::{Connection, Mode, OUTPUT_BYTES_HIGH, Phase};
+use super::input::InputBuffer;
+use super::{Connection, ConnectionPhase, Mode, OUTPUT_BYTES_HIGH};
 use crate::node::client_socket::{ClientSocket, ReceiveOutcome};
 use crate::node::dispatch;
 use crate::node::facts::SignedOut;
 use crate::node::output::Output;
 use crate::node::replay::{LogReplay, ReplayPage};
 use crate::node::rooms::{Drained, Subscriptions};
-use crate::node::session::{Answer, AnswerQueue, Effect, LostRoom, Session, signed_out_answer};
+use crate::node::session::{Answer, AnswerQueue, Effect, LostRoom, NodeSession, signed_out_answer};
 use crate::node::shared::{SERVER, Shared};
 use crate::node::text_mode::HINT;
 use crate::protocol::ServerFrame;
@@ -54,7 +54,7 @@ pub(crate) fn greeting(shared: &Shared) -> Connect {
 impl Connection {
     pub(super) fn new(shared: Arc<Shared>, stream: TcpStream, address: SocketAddr) -> Connection {
         Connection {
-            session: Session::for_client(
+            session: NodeSession::for_client(
                 &shared,
                 address.ip(),
                 address.ip().to_canonical().is_loopback(),
@@ -62,7 +62,7 @@ impl Connection {
             join_deadline: Some(JoinDeadline::within(shared.tuning.hello)),
             shared,
             socket: ClientSocket::new(stream),
-            input: Input::default(),
+            input: InputBuffer::default(),
             output: Output::default(),
             mode: Mode::Unknown,
             responses: AnswerQueue::default(),
@@ -70,7 +70,7 @@ impl Connection {
             replay: None,
             repeated_stats: None,
             newest_received_at: None,
-            phase: Phase::Open,
+            phase: ConnectionPhase::Open,
         }
     }
 
@@ -102,8 +102,12 @@ impl Connection {
         self.flush();
         self.advance_phase();
         match self.phase {
-            Phase::Bridge(_) | Phase::Closing | Phase::Broken => return false,
-            Phase::Open | Phase::Finishing { .. } | Phase::ClientGone => {}
+            ConnectionPhase::Bridge(_) | ConnectionPhase::Closing | ConnectionPhase::Broken => {
+                return false;
+            }
+            ConnectionPhase::Open
+            | ConnectionPhase::Finishing { .. }
+            | ConnectionPhase::ClientGone => {}
         }
         if (drained == Drained::Full && self.has_capacity()) || self.has_line_ready() {
             // More lines are pending. Lets other tasks run before the next round.
@@ -146,7 +150,7 @@ impl Connection {
         };
         if let Err(error) = outcome {
             tracing::debug!(%error, "a client's TLS handshake has failed");
-            self.phase = Phase::Broken;
+            self.phase = ConnectionPhase::Broken;
             return false;
         }
         self.session.set_secure();
@@ -157,11 +161,16 @@ impl Connection {
     async fn wait(&mut self) -> Wakeup {
         // At shutdown, the node wakes this task through the rooms' channels. That wake-up is lost if the task was just
         // reading from the channels, so check for the shutdown before waiting.
-        if self.shared.is_stopping() && matches!(self.phase, Phase::Open | Phase::ClientGone) {
+        if self.shared.is_stopping()
+            && matches!(
+                self.phase,
+                ConnectionPhase::Open | ConnectionPhase::ClientGone
+            )
+        {
             return Wakeup::Stop;
         }
         let room = self.has_capacity();
-        let open = self.phase == Phase::Open;
+        let open = self.phase == ConnectionPhase::Open;
         let reads = open && room && self.responses.has_room() && !self.input.has_unhandled();
         let deadline = self.next_deadline();
         let time = async {
@@ -170,7 +179,7 @@ impl Connection {
                 None => future::pending().await,
             }
         };
-        let (stream, gone) = (self.socket.tcp(), self.phase == Phase::ClientGone);
+        let (stream, gone) = (self.socket.tcp(), self.phase == ConnectionPhase::ClientGone);
         tokio::select! {
             biased;
             answer = self.responses.next(), if room => Wakeup::Response(answer),
@@ -194,21 +203,27 @@ impl Connection {
     /// Stops reading, because the node stops. Earlier requests still get their responses.
     fn stop_reading(&mut self) {
         match self.phase {
-            Phase::Open => {
+            ConnectionPhase::Open => {
                 self.input.clear();
-                self.phase = Phase::Finishing { stopping: true };
+                self.phase = ConnectionPhase::Finishing { stopping: true };
             }
-            Phase::ClientGone => self.phase = Phase::Broken,
-            Phase::Finishing { .. } | Phase::Bridge(_) | Phase::Closing | Phase::Broken => {}
+            ConnectionPhase::ClientGone => self.phase = ConnectionPhase::Broken,
+            ConnectionPhase::Finishing { .. }
+            | ConnectionPhase::Bridge(_)
+            | ConnectionPhase::Closing
+            | ConnectionPhase::Broken => {}
         }
     }
 
     /// Ends the connection once it has stopped reading and has answered all requests.
     fn advance_phase(&mut self) {
         let stopping = match self.phase {
-            Phase::Finishing { stopping } => stopping,
-            Phase::ClientGone => false,
-            Phase::Open | Phase::Bridge(_) | Phase::Closing | Phase::Broken => return,
+            ConnectionPhase::Finishing { stopping } => stopping,
+            ConnectionPhase::ClientGone => false,
+            ConnectionPhase::Open
+            | ConnectionPhase::Bridge(_)
+            | ConnectionPhase::Closing
+            | ConnectionPhase::Broken => return,
         };
         if self.input.has_unhandled() {
             return;
@@ -223,14 +238,14 @@ impl Connection {
             // the name. This client can send nothing more, so the wait ends now.
             text.pause_is_over(self.output.buffer());
         }
-        if self.phase == Phase::ClientGone {
+        if self.phase == ConnectionPhase::ClientGone {
             // The client is gone, so the responses do not matter. But the connection must still wait for a running
             // `Handling::Alone` request, because that request may not have reached the store yet.
             if self.responses.has_room() && !self.input.receive_last(&mut self.socket) {
-                self.phase = Phase::Broken;
+                self.phase = ConnectionPhase::Broken;
             }
         } else if self.responses.is_empty() {
-            self.phase = Phase::Closing;
+            self.phase = ConnectionPhase::Closing;
             if stopping {
                 let reason = CloseReason::ShuttingDown;
                 let message = "the node is shutting down; another one may be up";
@@ -243,7 +258,7 @@ impl Connection {
     /// client does not get them.
     fn end_signed_out(&mut self, why: SignedOut) {
         self.output.drop_whole_lines(self.socket.encrypted());
-        self.phase = Phase::Closing;
+        self.phase = ConnectionPhase::Closing;
         self.send_response(signed_out_answer(why));
     }
 
@@ -268,7 +283,9 @@ impl Connection {
     fn receive(&mut self) {
         match self.input.receive(&mut self.socket) {
             Ok(ReceiveOutcome::Open) => {}
-            Ok(ReceiveOutcome::Closed) => self.phase = Phase::Finishing { stopping: false },
+            Ok(ReceiveOutcome::Closed) => {
+                self.phase = ConnectionPhase::Finishing { stopping: false }
+            }
             Err(error) => {
                 tracing::debug!(%error, "a connection broke");
                 self.mark_disconnected();

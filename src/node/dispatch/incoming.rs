@@ -1,14 +1,14 @@
 //! Incoming lines of a session: parses them into requests, and enforces the limits.
 
 use super::node_status::stats;
-use crate::node::session::{Answer, Handling, Kind, Session, StatsEvery, Verdict};
+use crate::node::session::{Answer, Handling, Kind, NodeSession, StatsEvery, Verdict};
 use crate::protocol::decode::{before_user_join, decode};
 use crate::protocol::presence::LeaveReason;
 use crate::protocol::server::CloseReason;
 use crate::protocol::{ErrorCode, Re, Refusal, Request, ServerFrame};
 
 /// Parses one line and handles the request in it.
-pub(crate) fn handle_line(session: &mut Session, line: &str) -> Handling {
+pub(crate) fn handle_line(session: &mut NodeSession, line: &str) -> Handling {
     match decode(line) {
         Ok(taken) => handle_request(session, taken),
         Err((re, refusal)) if session.is_new() => {
@@ -19,12 +19,12 @@ pub(crate) fn handle_line(session: &mut Session, line: &str) -> Handling {
 }
 
 /// Refuses a line that was too long or not UTF-8.
-pub(crate) fn handle_skipped(session: &mut Session, refusal: Refusal) -> Handling {
+pub(crate) fn handle_skipped(session: &mut NodeSession, refusal: Refusal) -> Handling {
     refuse_within_limits(session, None, refusal)
 }
 
 /// Handles a request that is already parsed.
-pub(crate) fn handle_request(session: &mut Session, request: Request) -> Handling {
+pub(crate) fn handle_request(session: &mut NodeSession, request: Request) -> Handling {
     let kind = if request.frame.is_write() {
         Kind::Message
     } else {
@@ -46,7 +46,7 @@ pub(crate) fn handle_request(session: &mut Session, request: Request) -> Handlin
 }
 
 /// Returns the next frame for a client that asked for periodic `stats` frames.
-pub(crate) fn repeated_stats(session: &Session, every: &StatsEvery) -> Handling {
+pub(crate) fn repeated_stats(session: &NodeSession, every: &StatsEvery) -> Handling {
     let admin = session.user().is_some_and(|user| user.admin);
     stats(
         session.shared(),
@@ -56,7 +56,7 @@ pub(crate) fn repeated_stats(session: &Session, every: &StatsEvery) -> Handling 
     )
 }
 
-fn refuse_within_limits(session: &mut Session, re: Option<Re>, refusal: Refusal) -> Handling {
+fn refuse_within_limits(session: &mut NodeSession, re: Option<Re>, refusal: Refusal) -> Handling {
     match session.check_limit(Kind::Request) {
         Verdict::Pass => refuse(session, re, refusal),
         Verdict::Refuse(refusal) => refuse(session, re, refusal),
@@ -64,7 +64,7 @@ fn refuse_within_limits(session: &mut Session, re: Option<Re>, refusal: Refusal)
     }
 }
 
-fn refuse(session: &Session, re: Option<Re>, refusal: Refusal) -> Handling {
+fn refuse(session: &NodeSession, re: Option<Re>, refusal: Refusal) -> Handling {
     let metrics = &session.shared().metrics;
     metrics.refusals.inc();
     if refusal.code == ErrorCode::RateLimited {
@@ -73,7 +73,7 @@ fn refuse(session: &Session, re: Option<Re>, refusal: Refusal) -> Handling {
     Handling::refused(re, refusal)
 }
 
-fn end_flood(session: &mut Session) -> Handling {
+fn end_flood(session: &mut NodeSession) -> Handling {
     session.shared().metrics.throttled.inc();
     let message = "too many requests after being told to slow down";
     session.close(LeaveReason::Flood);

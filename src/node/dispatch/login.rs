@@ -13,7 +13,7 @@ use crate::node::facts::{Accounts, DeviceSignIn, SignedOut};
 use crate::node::names::Stay;
 use crate::node::rooms::ChannelKey;
 use crate::node::session::{
-    Answer, Effect, Handling, Identity, Rights, Session, SignIn, User, VerifiedUser,
+    Answer, Effect, Handling, Identity, NodeSession, Rights, SignIn, User, VerifiedUser,
     signed_out_message,
 };
 use crate::node::shared::Shared;
@@ -29,7 +29,7 @@ use crate::protocol::{Claim, ErrorCode, Re, Refusal, ServerFrame, Ts, Uid, UserN
 const WRONG_TICKETS_MAX: u8 = 3;
 
 pub(super) fn user_join(
-    session: &mut Session,
+    session: &mut NodeSession,
     re: Option<Re>,
     claim: Claim,
     admin: Option<String>,
@@ -102,7 +102,7 @@ pub(super) fn user_join(
 
 /// Parses the password in a request. Refuses the request if the connection is not secure against eavesdropping.
 fn parse_password(
-    session: &Session,
+    session: &NodeSession,
     password: Option<String>,
 ) -> Result<Option<Password>, Refusal> {
     let Some(password) = password else {
@@ -115,7 +115,7 @@ fn parse_password(
 /// Awaits `checking`, which verifies a password or a ticket, and then opens the session for the verified user.
 fn sign_in_after(
     checking: impl Future<Output = Result<VerifiedUser, Refusal>> + Send + 'static,
-    session: &Session,
+    session: &NodeSession,
     re: Option<Re>,
     admin: bool,
     stay: Stay,
@@ -141,7 +141,11 @@ fn sign_in_after(
 }
 
 /// Tells the client what a ticket (a code for signing in, or an invitation) is for, without redeeming the ticket.
-pub(super) fn look_up_ticket(session: &Session, re: Option<Re>, ticket: TicketCode) -> Handling {
+pub(super) fn look_up_ticket(
+    session: &NodeSession,
+    re: Option<Re>,
+    ticket: TicketCode,
+) -> Handling {
     let (shared, from) = (Arc::clone(session.shared()), session.address());
     let (wrong_tickets, is_open) = (session.wrong_tickets(), session.is_open());
     Handling::Alone(Box::pin(async move {
@@ -178,7 +182,7 @@ async fn refuse_ticket(re: Option<Re>, refusal: Refusal, wrong_tickets: &AtomicU
 }
 
 /// Opens the session for a user whom the node had to check first, for example by a password.
-pub fn sign_in(session: &mut Session, sign_in: SignIn) -> Answer {
+pub fn sign_in(session: &mut NodeSession, sign_in: SignIn) -> Answer {
     let SignIn {
         re,
         identity,
@@ -231,7 +235,7 @@ async fn check_password(
 }
 
 fn open(
-    session: &mut Session,
+    session: &mut NodeSession,
     re: Option<Re>,
     identity: Identity,
     admin: bool,
@@ -304,7 +308,7 @@ fn open(
 
 /// If the identity is an app's token, returns the app's user. Returns any other identity unchanged. Refuses an app's
 /// token if the connection is not secure against eavesdropping.
-fn identify_app(session: &Session, identity: Identity) -> Result<Identity, Refusal> {
+fn identify_app(session: &NodeSession, identity: Identity) -> Result<Identity, Refusal> {
     let Identity::Token { token, .. } = &identity else {
         return Ok(identity);
     };
@@ -369,7 +373,7 @@ pub(super) fn session_frame(shared: &Shared, record: &UserRecord, user: &User) -
 /// when the device signed in, and when the password was set.
 fn identify(
     shared: &Shared,
-    session: &Session,
+    session: &NodeSession,
     identity: Identity,
     refuses_guests: bool,
     stay: Stay,

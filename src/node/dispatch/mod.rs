@@ -27,7 +27,7 @@ pub(super) use login::sign_in;
 pub(super) use rooms::{leave_room, resume};
 
 use super::people::RoomView;
-use super::session::{Answer, Handling, Session, User, needs_no_user};
+use super::session::{Answer, Handling, NodeSession, User, needs_no_user};
 use super::shared::Shared;
 use super::store::StoreError;
 use crate::protocol::accounts::AccountRequest;
@@ -45,7 +45,7 @@ struct RequestContext {
 }
 
 /// Executes a request, or starts to execute one that takes longer.
-fn handle(session: &mut Session, request: Request) -> Handling {
+fn handle(session: &mut NodeSession, request: Request) -> Handling {
     let Request { re, frame } = request;
     let Some(user) = session.user().cloned() else {
         if needs_no_user(&frame) {
@@ -135,7 +135,7 @@ fn check_rights(shared: &Shared, user: &User, frame: &ClientFrame) -> Result<(),
     user.rights.check(frame, find)
 }
 
-fn handle_without_user(session: &mut Session, re: Option<Re>, frame: ClientFrame) -> Handling {
+fn handle_without_user(session: &mut NodeSession, re: Option<Re>, frame: ClientFrame) -> Handling {
     match frame {
         ClientFrame::UserJoin {
             claim,

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::node::session::{Answer, Effect, Handling, Session, StatsEvery};
+use crate::node::session::{Answer, Effect, Handling, NodeSession, StatsEvery};
 use crate::node::shared::Shared;
 use crate::node::stats::{for_anyone, in_full};
 use crate::protocol::server::Pong;
@@ -22,7 +22,7 @@ pub(super) fn pong(shared: &Shared, re: Option<Re>) -> Handling {
 /// Sends one `stats` frame, and repeats it if the client requests that. A request with `"every":0` gets one frame and
 /// stops the repetition.
 pub(super) fn request_stats(
-    session: &Session,
+    session: &NodeSession,
     re: Option<Re>,
     every: Option<u64>,
     node: Option<String>,

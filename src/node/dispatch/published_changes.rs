@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use crate::node::rooms::{Channel, ChannelKey, Cursor, Entry, Line, Reach};
+use crate::node::rooms::{Channel, ChannelKey, Cursor, Reach, RingLine, SubscriptionStart};
 use crate::node::shared::Shared;
 use crate::protocol::server::{Message, MessageUpdate};
 use crate::protocol::{RoomKey, ServerFrame, Uid, VersionVector};
@@ -36,7 +36,7 @@ impl PublishedChanges {
     }
 
     /// Returns the edits, deletions and reactions that were published in a room since the subscription `entry` began.
-    pub(super) fn after(entry: &Entry) -> PublishedChanges {
+    pub(super) fn after(entry: &SubscriptionStart) -> PublishedChanges {
         PublishedChanges(vec![(Arc::clone(&entry.channel), entry.cursor.clone())])
     }
 
@@ -63,7 +63,7 @@ impl PublishedChanges {
     }
 }
 
-fn parse_update(line: &Line) -> Option<MessageUpdate> {
+fn parse_update(line: &RingLine) -> Option<MessageUpdate> {
     if line.place.is_none() || line.is_message() {
         return None;
     }

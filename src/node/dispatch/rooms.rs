@@ -7,7 +7,7 @@ use super::{RequestContext, own_rooms};
 use crate::node::names::Stay;
 use crate::node::people::RoomView;
 use crate::node::replicator_trait::Typist;
-use crate::node::rooms::{ChannelKey, Entry};
+use crate::node::rooms::{ChannelKey, SubscriptionStart};
 use crate::node::session::{Answer, Effect, Handling, User};
 use crate::node::shared::Shared;
 use crate::node::store::{HeldLogs, Reader, SincePage, SoftRow, StoreError};
@@ -203,7 +203,7 @@ fn channel_to_enter(shared: &Shared, user: &User, room: &RoomName) -> ChannelKey
 async fn load_room(
     context: &RequestContext,
     name: &RoomName,
-    entry: &Entry,
+    entry: &SubscriptionStart,
     since: Option<VersionVector>,
     limit: usize,
 ) -> Result<LoadedRoom, StoreError> {
@@ -241,7 +241,7 @@ fn subscribe(
     user: &User,
     room: &RoomName,
     channel: &ChannelKey,
-) -> (Entry, RoomPresence) {
+) -> (SubscriptionStart, RoomPresence) {
     shared.change_people_then(
         |people| people.presence.enter(user.session, room),
         |people| {
@@ -257,7 +257,11 @@ fn subscribe(
 /// Subscribes a session that was in the room on another node and has moved to this node. The client gets no response.
 /// Returns `None` if the session is already in the maximum number of rooms, or if it belongs to an app that may only
 /// send.
-pub(in crate::node) fn resume(shared: &Shared, user: &User, room: &RoomName) -> Option<Entry> {
+pub(in crate::node) fn resume(
+    shared: &Shared,
+    user: &User,
+    room: &RoomName,
+) -> Option<SubscriptionStart> {
     shared.visible_channel(room, &user.uid)?;
     let channel = channel_to_enter(shared, user, room);
     let may = user.enter_room(&channel, SESSION_ROOMS_MAX) && !user.rights.only_sends();

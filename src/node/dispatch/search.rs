@@ -2,7 +2,7 @@
 
 use super::{RequestContext, RoomDenial};
 use crate::node::session::{Answer, Handling};
-use crate::node::store::{Found, Query, Scope, StoreError};
+use crate::node::store::{Query, Scope, SearchHits, StoreError};
 use crate::protocol::limits::SEARCH_DEFAULT;
 use crate::protocol::server::Results;
 use crate::protocol::{RoomKey, RoomRef, ServerFrame, Ts};
@@ -56,7 +56,7 @@ async fn find(
     query: Query,
     mut scope: Scope,
     limit: usize,
-) -> Result<Found, StoreError> {
+) -> Result<SearchHits, StoreError> {
     let store = &context.shared.store;
     let mut former = context.shared.people().identities(&context.user.uid);
     former.remove(0);

@@ -4,7 +4,7 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::time::Duration;
 
 use super::{handle_line, sign_in};
-use crate::node::session::{Answer, AnswerFuture, Effect, Handling, Session};
+use crate::node::session::{Answer, AnswerFuture, Effect, Handling, NodeSession};
 use crate::node::{Config, Node, Tuning};
 use crate::protocol::ServerFrame;
 use crate::protocol::cluster_secret::Secret;
@@ -25,14 +25,14 @@ async fn start(folder: &std::path::Path) -> Node {
 }
 
 /// Begins a request. The node does the rest of the work when the answer is awaited.
-fn begin(session: &mut Session, line: &str) -> AnswerFuture {
+fn begin(session: &mut NodeSession, line: &str) -> AnswerFuture {
     match handle_line(session, line) {
         Handling::Now(answer) => Box::pin(async { answer }),
         Handling::Stored(answer) | Handling::Alone(answer) => answer,
     }
 }
 
-pub async fn ask(session: &mut Session, line: &str) -> String {
+pub async fn ask(session: &mut NodeSession, line: &str) -> String {
     let answer = begin(session, line).await;
     text(&answer)
 }
@@ -42,8 +42,8 @@ fn text(answer: &Answer) -> String {
     String::from_utf8(frames.flatten().collect()).unwrap()
 }
 
-async fn user(node: &Node, name: &str) -> Session {
-    let mut session = Session::for_client(&node.shared, IpAddr::V4(Ipv4Addr::LOCALHOST), true);
+async fn user(node: &Node, name: &str) -> NodeSession {
+    let mut session = NodeSession::for_client(&node.shared, IpAddr::V4(Ipv4Addr::LOCALHOST), true);
     let join = format!(r#"{{"type":"user_join","name":"{name}"}}"#);
     for effect in begin(&mut session, &join).await.effects {
         if let Effect::SignIn(checked) = effect {
@@ -55,7 +55,7 @@ async fn user(node: &Node, name: &str) -> Session {
 }
 
 /// Starts a node with alice and bob, who are in the private room `&leads`. Alice manages it.
-pub async fn room_of_two(folder: &std::path::Path) -> (Node, Session, Session) {
+pub async fn room_of_two(folder: &std::path::Path) -> (Node, NodeSession, NodeSession) {
     let node = start(folder).await;
     let (mut alice, bob) = (user(&node, "alice").await, user(&node, "bob").await);
     for request in [

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
 use super::decide::{Decision, Decisions, Register};
-use super::former_users::FormerUsers;
+use super::former_users::FormerUserRecords;
 use super::imported_people::ImportedPeople;
 use super::lost_passwords::LostPasswords;
 use super::private_rooms::PrivateRooms;
@@ -52,12 +52,12 @@ pub struct Account {
     pub(super) lost_passwords: LostPasswords,
     pub(super) sign_outs: SignOuts,
     /// Set if the user is an app, which is a program with a token.
-    pub app: Option<App>,
+    pub app: Option<AppAccount>,
 }
 
 /// A program that signs in with a token.
 #[derive(Clone, Debug, PartialEq)]
-pub struct App {
+pub struct AppAccount {
     /// The user who created the app; `None` if an operator created it from a shell on a node's machine.
     pub maker: Option<Uid>,
     /// The id of the token with which the app signs in; `None` after the token was revoked.
@@ -113,7 +113,7 @@ pub struct Accounts {
     pub rooms: PrivateRooms,
     /// When each mute ends, by user and room. If the room is `None`, the user is muted in the whole chat.
     muted: HashMap<(Uid, Option<RoomName>), Ts>,
-    former_users: Arc<FormerUsers>,
+    former_users: Arc<FormerUserRecords>,
     pub imported: Arc<ImportedPeople>,
     pub retention: Retention,
     /// The outgoing webhooks, with their names.
@@ -156,7 +156,7 @@ impl Accounts {
                 Change::App {
                     token, rooms, read, ..
                 } => {
-                    account.app = Some(App {
+                    account.app = Some(AppAccount {
                         maker: author_of(&decision.fact).cloned(),
                         token: token.clone(),
                         rooms: rooms.clone(),
@@ -191,7 +191,7 @@ impl Accounts {
             account.is_some_and(|account| account.removed || account.app.is_some())
         };
         accounts.rooms = PrivateRooms::new(decisions, is_away);
-        let former_users = FormerUsers::new(decisions, |uid| accounts.is_guest(uid));
+        let former_users = FormerUserRecords::new(decisions, |uid| accounts.is_guest(uid));
         accounts.former_users = Arc::new(former_users);
         accounts
     }
@@ -203,7 +203,7 @@ impl Accounts {
     }
 
     /// Returns the guest accounts whose owners have moved to other accounts.
-    pub fn former_users(&self) -> &Arc<FormerUsers> {
+    pub fn former_users(&self) -> &Arc<FormerUserRecords> {
         &self.former_users
     }
 
@@ -299,7 +299,8 @@ impl Accounts {
     /// private ones when that user is removed from the chat. An app that an operator created from a shell may post to
     /// the private rooms in `app.rooms`, but only if it is write-only.
     pub fn may_see(&self, room: &RoomName, uid: &Uid) -> bool {
-        let only_writes = |app: &App| app.maker.is_none() && !app.read && app.rooms.contains(room);
+        let only_writes =
+            |app: &AppAccount| app.maker.is_none() && !app.read && app.rooms.contains(room);
         let by_maker = self.maker_of(uid);
         let is_lost =
             by_maker.is_some_and(|maker| self.is_removed(maker)) && self.rooms.is_private(room);

@@ -14,31 +14,31 @@ use crate::protocol::{Ts, Uid, UserName};
 const NAME_RESERVED_US: i64 = super::accounts::FORMER_NAME_US;
 
 #[derive(Debug, Default, PartialEq)]
-pub struct FormerUsers {
-    users: BTreeMap<Uid, FormerUser>,
+pub struct FormerUserRecords {
+    users: BTreeMap<Uid, FormerUserRecord>,
     /// For each user, the guests who have this user as their direct successor. In a chain A → B → C, only B is listed
     /// for C.
     by_successor: BTreeMap<Uid, Vec<Uid>>,
 }
 
 #[derive(Debug, PartialEq)]
-struct FormerUser {
+struct FormerUserRecord {
     successor: Uid,
     /// The guest's name; `None` if somebody else had taken it.
     name: Option<UserName>,
     since: Ts,
 }
 
-impl FormerUsers {
+impl FormerUserRecords {
     /// Finds the guests who have become other users. `is_guest` returns whether a user is neither a member nor an app.
-    pub(super) fn new(decisions: &Decisions, is_guest: impl Fn(&Uid) -> bool) -> FormerUsers {
+    pub(super) fn new(decisions: &Decisions, is_guest: impl Fn(&Uid) -> bool) -> FormerUserRecords {
         let of_guests = decisions
             .current
             .iter()
             .filter(|(register, _)| matches!(register, Register::Successor(uid) if is_guest(uid)));
         let mut in_order: Vec<_> = of_guests.map(|(_, decision)| decision).collect();
         in_order.sort_by(|one, other| one.fact.position().cmp(&other.fact.position()));
-        let mut former = FormerUsers::default();
+        let mut former = FormerUserRecords::default();
         for decision in in_order {
             if let Change::Successor {
                 uid,
@@ -46,7 +46,7 @@ impl FormerUsers {
                 name,
             } = decision.change()
             {
-                let user = FormerUser {
+                let user = FormerUserRecord {
                     successor: successor.clone(),
                     name: name.clone(),
                     since: decision.fact.ts,
@@ -59,7 +59,7 @@ impl FormerUsers {
 
     /// Records the successor of the guest `uid`, unless this would create a cycle. During a network partition, one node
     /// can accept "A becomes B" and another "B becomes A". Only the earlier change counts.
-    fn add(&mut self, uid: &Uid, user: FormerUser) {
+    fn add(&mut self, uid: &Uid, user: FormerUserRecord) {
         let nobody = |_: &Uid| false;
         let last = self.successor(&user.successor, nobody);
         if last.unwrap_or(&user.successor) == uid {

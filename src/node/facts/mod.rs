@@ -20,10 +20,10 @@ mod tests;
 use std::sync::Arc;
 
 pub use accounts::{Account, Accounts, Ticket};
-pub use former_users::FormerUsers;
+pub use former_users::FormerUserRecords;
 pub use imported_people::ImportedPeople;
 pub use lost_passwords::NotReplaced;
-pub use private_rooms::{Membership, PrivateRoom, PrivateRooms};
+pub use private_rooms::{PrivateRoom, PrivateRoomMember, PrivateRooms};
 pub use retention::{Retention, RetentionLimit};
 pub use sign_outs::{DeviceSignIn, SignedOut};
 

@@ -20,7 +20,7 @@ pub struct PrivateRooms {
 
 #[derive(Debug, Default, PartialEq)]
 pub struct PrivateRoom {
-    members: BTreeMap<Uid, Membership>,
+    members: BTreeMap<Uid, PrivateRoomMember>,
     /// The label (the visible name) that the room's creator chose. New members get it too, unless they already have
     /// another room with this label.
     name: Option<RoomName>,
@@ -28,7 +28,7 @@ pub struct PrivateRoom {
 
 /// A member of a private room.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Membership {
+pub struct PrivateRoomMember {
     pub is_manager: bool,
     pub since: Ts,
     label: RoomName,
@@ -56,7 +56,7 @@ impl PrivateRooms {
                     let label = all.label_of(room, uid).cloned();
                     let members = &mut all.rooms.entry(room.clone()).or_default().members;
                     if let (Some(label), true) = (label, *role > RoomRole::None) {
-                        let member = Membership {
+                        let member = PrivateRoomMember {
                             is_manager: false,
                             since: Ts(0),
                             label,
@@ -137,11 +137,11 @@ impl PrivateRooms {
 }
 
 impl PrivateRoom {
-    pub fn member(&self, uid: &Uid) -> Option<&Membership> {
+    pub fn member(&self, uid: &Uid) -> Option<&PrivateRoomMember> {
         self.members.get(uid)
     }
 
-    pub fn members(&self) -> impl Iterator<Item = (&Uid, &Membership)> {
+    pub fn members(&self) -> impl Iterator<Item = (&Uid, &PrivateRoomMember)> {
         self.members.iter()
     }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use super::accounts::{Account, Accounts, App};
+use super::accounts::{Account, Accounts, AppAccount};
 use super::decide::{Decision, Decisions, Register};
 use crate::protocol::accounts::Access;
 use crate::protocol::fact::{Change, Fact};
@@ -179,7 +179,7 @@ impl Accounts {
 
     /// Returns whether the app may sign in. The app needs a token. An app that can read rooms is also refused if its
     /// creator was removed from the chat, so that the creator cannot keep reading through it.
-    pub(super) fn may_run(&self, app: &App) -> bool {
+    pub(super) fn may_run(&self, app: &AppAccount) -> bool {
         let maker = app.maker.as_ref();
         app.token.is_some() && !(app.read && maker.is_some_and(|maker| self.is_removed(maker)))
     }

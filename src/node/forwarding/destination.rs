@@ -20,7 +20,7 @@ static NOT_PUBLIC: LazyLock<Vec<IpNet>> = LazyLock::new(|| {
 
 /// A webhook's URL, and the private networks that the operator has allowed for it.
 #[derive(Debug)]
-pub struct Destination {
+pub struct WebhookDestination {
     pub url: Url,
     allowed: Vec<IpNet>,
 }
@@ -37,8 +37,8 @@ pub enum DestinationError {
     NotAllowed(IpAddr),
 }
 
-impl Destination {
-    pub fn parse(url: &str, allow: &[String]) -> Result<Destination, DestinationError> {
+impl WebhookDestination {
+    pub fn parse(url: &str, allow: &[String]) -> Result<WebhookDestination, DestinationError> {
         let is_usable = |url: &Url| {
             matches!(url.scheme(), "http" | "https")
                 && url.username().is_empty()
@@ -51,7 +51,7 @@ impl Destination {
                 .or_else(|_| text.parse::<IpAddr>().map(IpNet::from));
             network.map_err(|_| DestinationError::NoNetwork(text.clone()))
         };
-        Ok(Destination {
+        Ok(WebhookDestination {
             url: url.ok_or(DestinationError::NoHttpUrl)?,
             allowed: allow.iter().map(network).collect::<Result<_, _>>()?,
         })
@@ -121,7 +121,7 @@ mod tests {
 
     fn allows(allow: &[&str], address: &str) -> bool {
         let allow: Vec<String> = allow.iter().map(ToString::to_string).collect();
-        let destination = Destination::parse("https://hooks.example/", &allow).unwrap();
+        let destination = WebhookDestination::parse("https://hooks.example/", &allow).unwrap();
         destination.allows(address.parse().unwrap(), &[OWN.parse().unwrap()])
     }
 
@@ -151,7 +151,7 @@ mod tests {
             "file:///etc/hosts",
             "https://me:secret@hooks.example/",
         ] {
-            assert!(Destination::parse(url, &[]).is_err(), "{url}");
+            assert!(WebhookDestination::parse(url, &[]).is_err(), "{url}");
         }
     }
 }

@@ -16,7 +16,7 @@ use tokio::io::{AsyncRead, AsyncWrite};
 use tokio_rustls::TlsConnector;
 use url::Position;
 
-use super::destination::Destination;
+use super::destination::WebhookDestination;
 use crate::dial;
 use crate::node::shared::SERVER;
 use crate::protocol::server::Message;
@@ -55,7 +55,7 @@ pub enum PostError {
 /// Posts the message as a `new_message` frame, signed with each of the `keys`. Does not follow redirects, because their
 /// targets have not been checked.
 pub async fn post(
-    destination: &Destination,
+    destination: &WebhookDestination,
     keys: &[[u8; 32]],
     message: Message,
     now: Ts,
@@ -84,7 +84,7 @@ pub async fn post(
 }
 
 fn request(
-    destination: &Destination,
+    destination: &WebhookDestination,
     keys: &[[u8; 32]],
     message: Message,
     now: Ts,
@@ -113,7 +113,7 @@ fn signature(key: &[u8], content: &str) -> String {
 }
 
 async fn send(
-    destination: &Destination,
+    destination: &WebhookDestination,
     request: Request<String>,
 ) -> Result<http::response::Parts, BoxError> {
     let stream = dial::connect(&destination.resolve().await?[..]).await?;

@@ -4,7 +4,7 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 
 use super::Problems;
-use super::destination::{Destination, DestinationError};
+use super::destination::{DestinationError, WebhookDestination};
 use crate::node::dispatch::random_uid;
 use crate::node::shared::Shared;
 use crate::protocol::control::ForwardInfo;
@@ -29,7 +29,7 @@ pub async fn create(
 ) -> Result<String, Refusal> {
     shared.check_facts_possible()?;
     let refused = |error: DestinationError| Refusal::new(ErrorCode::BadFrame, error.to_string());
-    let destination = Destination::parse(&url, &allow).map_err(refused)?;
+    let destination = WebhookDestination::parse(&url, &allow).map_err(refused)?;
     destination.resolve().await.map_err(refused)?;
     if word
         .as_ref()
@@ -86,7 +86,7 @@ pub fn list(shared: &Shared, problems: &Problems) -> Vec<ForwardInfo> {
     let webhooks = shared.accounts.look(|accounts| accounts.forwards.clone());
     let info = |(name, webhook): (UserName, Forward)| ForwardInfo {
         name,
-        to: Destination::parse(&webhook.url, &[])
+        to: WebhookDestination::parse(&webhook.url, &[])
             .map(|destination| destination.url.origin().ascii_serialization())
             .unwrap_or_default(),
         problem: problems.get(&webhook.id),

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use tokio::time::{sleep, timeout};
 
 use super::Problems;
-use super::destination::Destination;
+use super::destination::WebhookDestination;
 use super::post::{PostError, post};
 use crate::node::rooms::{ChannelKey, Subscriptions};
 use crate::node::shared::Shared;
@@ -66,7 +66,7 @@ impl Worker {
 
     /// Posts the room's messages. Returns only if the webhook's settings are unusable.
     pub async fn run(mut self) {
-        let destination = match Destination::parse(&self.webhook.url, &self.webhook.allow) {
+        let destination = match WebhookDestination::parse(&self.webhook.url, &self.webhook.allow) {
             Ok(destination) => destination,
             Err(error) => return self.report(Some(&error.to_string())),
         };
@@ -88,7 +88,7 @@ impl Worker {
 
     /// Returns whether this node posts: because the webhook was created here, or because that node has been unreachable
     /// for a while and this one has the first name of those that are up.
-    fn is_my_turn(&mut self, destination: &Destination) -> bool {
+    fn is_my_turn(&mut self, destination: &WebhookDestination) -> bool {
         let own = &self.shared.config.name;
         if self.webhook.node == *own {
             return true;
@@ -105,7 +105,7 @@ impl Worker {
 
     /// Handles the room's next event, or waits for one. After a failed attempt, the next step reads the message from the
     /// log again, so that an edit or a deletion takes effect.
-    async fn step(&mut self, destination: &Destination) -> Result<(), StoreError> {
+    async fn step(&mut self, destination: &WebhookDestination) -> Result<(), StoreError> {
         if self
             .skipped_at
             .is_some_and(|at| at.elapsed() >= TURN_INTERVAL)

@@ -24,7 +24,7 @@ use std::sync::Arc;
 
 use smallvec::SmallVec;
 
-use super::facts::{FormerUsers, ImportedPeople};
+use super::facts::{FormerUserRecords, ImportedPeople};
 use super::presence::Presence;
 use super::tokens::{TOKEN_VALID_US, TokenUser};
 use crate::protocol::names::{NameKey, UserName};
@@ -60,7 +60,7 @@ pub struct Names {
     reserved: HashMap<NameKey, Uid>,
     members: HashMap<Uid, UserName>,
     /// Guests who now use another account. The names of these guests are reserved for 90 days.
-    former_users: Arc<FormerUsers>,
+    former_users: Arc<FormerUserRecords>,
     imported: Arc<ImportedPeople>,
     /// Names that were reserved since the last call of [`Names::settle`]. The next call renames any online guest who
     /// uses one of them.

@@ -9,7 +9,7 @@ use std::task::Poll;
 use futures_util::task::AtomicWaker;
 use smallvec::SmallVec;
 
-use super::ring::{Cursor, Line, Reach, Ring};
+use super::ring::{Cursor, Reach, Ring, RingLine};
 use super::subscriptions::SubscriptionId;
 pub use crate::deprecated_aliases::node::rooms::{Member, Slots};
 // Programs import `lock` from here, its former place.
@@ -98,20 +98,24 @@ impl Channel {
 
     /// Adds the frames of committed events, and wakes the readers. `held` is the version vector of all published
     /// events, including these.
-    pub fn push_stored(&self, lines: impl IntoIterator<Item = Line>, held: &Arc<VersionVector>) {
+    pub fn push_stored(
+        &self,
+        lines: impl IntoIterator<Item = RingLine>,
+        held: &Arc<VersionVector>,
+    ) {
         lock(&self.ring).push_stored(lines, held);
         self.wake_subscribers();
     }
 
     /// Adds a frame that is not stored in the log, such as a typing notice, and wakes the readers.
-    pub fn push_passing(&self, line: Line) {
+    pub fn push_passing(&self, line: RingLine) {
         lock(&self.ring).push_passing(line);
         self.wake_subscribers();
     }
 
     /// Passes frames from the ring buffer to `take`, beginning at `cursor`, and moves the cursor past them. Stops once
     /// `take` has received `budget` bytes or more.
-    pub fn read(&self, cursor: &mut Cursor, budget: usize, take: impl FnMut(&Line)) -> Reach {
+    pub fn read(&self, cursor: &mut Cursor, budget: usize, take: impl FnMut(&RingLine)) -> Reach {
         lock(&self.ring).read(cursor, budget, take)
     }
 

@@ -22,12 +22,13 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
 
 pub use channel::{Channel, ChannelKey, Signal};
-pub use ring::{Cursor, Except, Line, Reach};
-pub use subscriptions::{Drained, Entry, SubscriptionId, Subscriptions};
+pub use ring::{Cursor, Except, Reach, RingLine};
+pub use subscriptions::{Drained, SubscriptionId, SubscriptionStart, Subscriptions};
 
 // Programs import `lock` from here, its former place.
 pub use super::lock::lock;
 pub use crate::deprecated_aliases::node::rooms::*;
+pub use crate::deprecated_aliases::shared_type_names::rooms::*;
 use crate::protocol::{RoomName, ServerFrame, VersionVector};
 
 /// The channels of this node (a ring buffer of frames for each room and for each user), and the version vector of the
@@ -59,7 +60,7 @@ impl Hub {
     /// Returns the channel (the ring buffer of a room or a user) and the cursor at which a new subscription starts. The
     /// reader gets the events up to `cursor.held` from the log, and all later ones from the ring buffer. Creates the
     /// channel if it does not exist.
-    pub fn enter(&self, key: &ChannelKey) -> Entry {
+    pub fn enter(&self, key: &ChannelKey) -> SubscriptionStart {
         let published = lock(&self.published);
         let mut channels = lock(&self.channels);
         let channel = channels
@@ -70,7 +71,7 @@ impl Hub {
             held: Arc::clone(&published),
         };
         let channel = Arc::clone(channel);
-        Entry {
+        SubscriptionStart {
             channel,
             cursor,
             ahead: None,
@@ -111,7 +112,7 @@ impl Hub {
     /// channel.
     pub fn say(&self, key: &ChannelKey, frame: &ServerFrame, except: Option<Except>) {
         if let Some(channel) = self.find(key) {
-            channel.push_passing(Line::passing(frame.encode(), except));
+            channel.push_passing(RingLine::passing(frame.encode(), except));
         }
     }
 
@@ -168,7 +169,7 @@ impl Publishing<'_> {
     }
 
     /// Adds the frames to the channel (the ring buffer of a room or a user), if it exists.
-    pub fn push(&mut self, key: &ChannelKey, lines: Vec<Line>) {
+    pub fn push(&mut self, key: &ChannelKey, lines: Vec<RingLine>) {
         if let Some(channel) = self.hub.find(key) {
             channel.push_stored(lines, self.held);
         }

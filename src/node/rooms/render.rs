@@ -5,13 +5,13 @@ use crate::node::store::{Outcome, UpdateKind};
 use crate::protocol::server::{Message, MessageUpdate, TopicChanged};
 use crate::protocol::{Body, Event, ServerFrame};
 
-use super::ring::Line;
+use super::ring::RingLine;
 
 pub use crate::deprecated_aliases::signatures::render::*;
 
 /// Encodes the frame that announces a committed event to clients; `None` if the event is invisible to clients. `view`
 /// is the room as these clients see it.
-pub fn event_line(event: &Event, outcome: &Outcome, view: &RoomView) -> Option<Line> {
+pub fn event_line(event: &Event, outcome: &Outcome, view: &RoomView) -> Option<RingLine> {
     let room = &view.label;
     let frame = match outcome {
         Outcome::Message(message) | Outcome::Moved(message) => message_frame(message.clone(), view),
@@ -23,7 +23,7 @@ pub fn event_line(event: &Event, outcome: &Outcome, view: &RoomView) -> Option<L
         Outcome::Topic => topic(event, room)?,
         Outcome::Hidden => return None,
     };
-    Some(Line {
+    Some(RingLine {
         bytes: frame.encode().into(),
         place: Some((event.origin.clone(), event.seq)),
         received_at: None,

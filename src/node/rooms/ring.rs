@@ -11,6 +11,8 @@ use std::time::Instant;
 use bytes::Bytes;
 
 pub use crate::deprecated_aliases::node::rooms::Piece;
+#[allow(deprecated)]
+pub use crate::deprecated_aliases::shared_type_names::rooms::Line;
 use crate::node::presence::SessionId;
 use crate::protocol::{Origin, Seq, Uid, VersionVector};
 
@@ -24,7 +26,7 @@ pub const RING_BYTES_MAX: usize = 1024 * 1024;
 
 /// One encoded frame, including its final newline.
 #[derive(Clone, Debug)]
-pub struct Line {
+pub struct RingLine {
     pub bytes: Bytes,
     /// The log position of the frame's event; `None` for frames that are not stored in the log (typing, presence) and
     /// may be lost.
@@ -44,15 +46,15 @@ pub enum Except {
     Session(SessionId),
 }
 
-impl Line {
+impl RingLine {
     /// Returns whether this is a `new_message` frame, as opposed to an edit or a reaction, for example.
     pub fn is_message(&self) -> bool {
         self.bytes.starts_with(b"{\"type\":\"new_message\"")
     }
 
     /// Creates a frame that is not stored in the log, such as a typing notice.
-    pub fn passing(bytes: Vec<u8>, except: Option<Except>) -> Line {
-        Line {
+    pub fn passing(bytes: Vec<u8>, except: Option<Except>) -> RingLine {
+        RingLine {
             // Frees the spare capacity, because a room keeps hundreds of frames.
             bytes: bytes.into_boxed_slice().into(),
             place: None,
@@ -87,7 +89,7 @@ pub enum Reach {
 /// including those that the buffer has dropped.
 #[derive(Debug, Default)]
 pub struct Ring {
-    lines: VecDeque<Line>,
+    lines: VecDeque<RingLine>,
     /// Index of the oldest frame in the buffer.
     first: u64,
     bytes: usize,
@@ -104,7 +106,7 @@ impl Ring {
     /// Adds the frames of committed events. `held` is the version vector of all published events, including these.
     pub fn push_stored(
         &mut self,
-        lines: impl IntoIterator<Item = Line>,
+        lines: impl IntoIterator<Item = RingLine>,
         held: &Arc<VersionVector>,
     ) {
         for line in lines {
@@ -114,11 +116,11 @@ impl Ring {
     }
 
     /// Adds a frame that is not stored in the log, such as a typing notice.
-    pub fn push_passing(&mut self, line: Line) {
+    pub fn push_passing(&mut self, line: RingLine) {
         self.push(line);
     }
 
-    fn push(&mut self, line: Line) {
+    fn push(&mut self, line: RingLine) {
         self.bytes += line.bytes.len();
         self.lines.push_back(line);
         while self.lines.len() > RING_LINES_MAX || self.bytes > RING_BYTES_MAX {
@@ -132,7 +134,12 @@ impl Ring {
 
     /// Passes frames to `take`, beginning at `cursor`, and moves the cursor past them. Stops once `take` has received
     /// `budget` bytes or more.
-    pub fn read(&self, cursor: &mut Cursor, budget: usize, mut take: impl FnMut(&Line)) -> Reach {
+    pub fn read(
+        &self,
+        cursor: &mut Cursor,
+        budget: usize,
+        mut take: impl FnMut(&RingLine),
+    ) -> Reach {
         if cursor.next < self.first {
             return Reach::Behind;
         }
@@ -181,8 +188,8 @@ mod tests {
         Origin::parse("n1-aaaa").unwrap()
     }
 
-    fn line(seq: Seq, bytes: usize) -> Line {
-        Line {
+    fn line(seq: Seq, bytes: usize) -> RingLine {
+        RingLine {
             bytes: vec![b'x'; bytes].into(),
             place: Some((origin(), seq)),
             received_at: None,
@@ -244,7 +251,7 @@ mod tests {
             next: ring.end(),
             held: vector(7),
         };
-        ring.push_passing(Line::passing(vec![b'x'], None));
+        ring.push_passing(RingLine::passing(vec![b'x'], None));
         assert_eq!(ring.read(&mut at, usize::MAX, |_| {}), Reach::End);
         assert_eq!(at.held.get(&origin()), 7);
     }

@@ -11,7 +11,7 @@ use std::sync::Arc;
 use slab::Slab;
 
 use super::channel::{Channel, ChannelKey, Signal};
-use super::ring::{Cursor, Line, Reach};
+use super::ring::{Cursor, Reach, RingLine};
 use crate::protocol::VersionVector;
 
 /// The index of a connection's subscription to a channel (the ring buffer of a room or a user). The index is reused
@@ -21,7 +21,7 @@ pub type SubscriptionId = usize;
 /// The start of a subscription: the channel, and the position from which the connection reads it. The client gets the
 /// messages before that position in the response to its `join` request.
 #[derive(Clone, Debug)]
-pub struct Entry {
+pub struct SubscriptionStart {
     pub channel: Arc<Channel>,
     pub cursor: Cursor,
     /// The reader's version vector, if the reader is ahead of this node because it was connected to another node
@@ -29,10 +29,10 @@ pub struct Entry {
     pub ahead: Option<Arc<VersionVector>>,
 }
 
-impl Entry {
+impl SubscriptionStart {
     /// Records in this entry that the reader already has the events up to `since`, perhaps from another node.
     #[must_use]
-    pub fn holding(mut self, since: &VersionVector) -> Entry {
+    pub fn holding(mut self, since: &VersionVector) -> SubscriptionStart {
         let is_ahead = !self.cursor.held.includes(since);
         self.ahead = is_ahead.then(|| Arc::new(since.clone()));
         self
@@ -69,7 +69,7 @@ struct Subscription {
 
 impl Subscription {
     /// Returns whether the reader has already received this message on another node.
-    fn has_seen(ahead: Option<&VersionVector>, line: &Line) -> bool {
+    fn has_seen(ahead: Option<&VersionVector>, line: &RingLine) -> bool {
         let place = line.place.as_ref().filter(|_| line.is_message());
         match (ahead, place) {
             (Some(ahead), Some((origin, seq))) => ahead.covers(origin, *seq),
@@ -82,7 +82,7 @@ impl Subscriptions {
     /// Subscribes to a channel at the entry's cursor. An existing subscription continues where it was. The connection
     /// must call [`Subscriptions::drain`] afterwards, because it gets no wake-up for frames that arrived since the
     /// entry was created.
-    pub fn enter(&mut self, entry: Entry) -> SubscriptionId {
+    pub fn enter(&mut self, entry: SubscriptionStart) -> SubscriptionId {
         if let Some(slot) = self.slot(&entry.channel.key) {
             return slot;
         }
@@ -120,7 +120,7 @@ impl Subscriptions {
     }
 
     /// Returns whether the subscription's reader has already received this message on another node.
-    pub fn knows(&self, slot: SubscriptionId, line: &Line) -> bool {
+    pub fn knows(&self, slot: SubscriptionId, line: &RingLine) -> bool {
         let subscription = self.all.get(slot);
         subscription.is_some_and(|m| Subscription::has_seen(m.ahead.as_deref(), line))
     }
@@ -146,7 +146,7 @@ impl Subscriptions {
 
     /// Passes all pending frames of one channel to `take`. When a client rejoins a room, call this before writing the
     /// `join` response. The response contains newer messages, so the pending frames must go out first.
-    pub fn drain_channel(&mut self, key: &ChannelKey, mut take: impl FnMut(&Line)) {
+    pub fn drain_channel(&mut self, key: &ChannelKey, mut take: impl FnMut(&RingLine)) {
         let slot = self.slot(key);
         let Some(subscription) = slot.and_then(|slot| self.all.get_mut(slot)) else {
             return;
@@ -169,7 +169,11 @@ impl Subscriptions {
     }
 
     /// Passes the pending frames to `take`, one by one, until they make up about `budget` bytes.
-    pub fn drain(&mut self, budget: usize, mut take: impl FnMut(SubscriptionId, &Line)) -> Drained {
+    pub fn drain(
+        &mut self,
+        budget: usize,
+        mut take: impl FnMut(SubscriptionId, &RingLine),
+    ) -> Drained {
         let mut left = budget;
         while let Some(slot) = self.signal.pop() {
             let Some(subscription) = self.all.get_mut(slot).filter(|m| !m.is_behind) else {
@@ -251,8 +255,8 @@ mod tests {
         Arc::new(Channel::new(ChannelKey::Room(room)))
     }
 
-    fn entry(channel: &Arc<Channel>) -> Entry {
-        Entry {
+    fn entry(channel: &Arc<Channel>) -> SubscriptionStart {
+        SubscriptionStart {
             channel: Arc::clone(channel),
             cursor: Cursor {
                 next: channel.end(),
@@ -265,7 +269,7 @@ mod tests {
     fn say(channel: &Channel, seq: u64) {
         let origin = Origin::parse("n1-aaaa").unwrap();
         let held: VersionVector = [(origin.clone(), seq)].into_iter().collect();
-        let line = Line {
+        let line = RingLine {
             bytes: format!("{seq}\n").into_bytes().into(),
             place: Some((origin, seq)),
             received_at: None,
@@ -331,7 +335,7 @@ mod tests {
     fn lobby_says(channel: &Channel, seq: u64, kind: &str) {
         let origin = Origin::parse("n1-aaaa").unwrap();
         let held: VersionVector = [(origin.clone(), seq)].into_iter().collect();
-        let line = Line {
+        let line = RingLine {
             bytes: format!("{{\"type\":\"{kind}\",{seq}}}\n")
                 .into_bytes()
                 .into(),

@@ -44,19 +44,19 @@ pub enum Verdict {
 
 /// One session's limits. Its functions have no argument for the current time, because `governor` reads the clock
 /// itself.
-pub struct Limits {
+pub struct SessionLimits {
     messages: DefaultDirectRateLimiter,
     requests: DefaultDirectRateLimiter,
     refusals: u32,
     window_began: Instant,
 }
 
-impl Limits {
+impl SessionLimits {
     /// Creates limits of `rate` messages per second; `None` for 0, which disables all limits.
-    pub fn new(rate: u32) -> Option<Box<Limits>> {
+    pub fn new(rate: u32) -> Option<Box<SessionLimits>> {
         let messages = NonZeroU32::new(rate)?;
         let burst = messages.saturating_mul(MESSAGE_BURST);
-        Some(Box::new(Limits {
+        Some(Box::new(SessionLimits {
             messages: RateLimiter::direct(Quota::per_second(messages).allow_burst(burst)),
             requests: RateLimiter::direct(
                 Quota::per_second(REQUESTS_PER_S).allow_burst(REQUEST_BURST),
@@ -102,7 +102,7 @@ mod tests {
 
     #[test]
     fn a_message_beyond_the_allowed_burst_is_refused_with_a_waiting_time() {
-        let mut limits = Limits::new(5).unwrap();
+        let mut limits = SessionLimits::new(5).unwrap();
         for n in 0..20 {
             assert_eq!(limits.check(Kind::Message), Verdict::Pass, "message {n}");
         }
@@ -120,7 +120,7 @@ mod tests {
 
     #[test]
     fn a_thousand_refusals_pass_and_one_more_is_a_flood() {
-        let mut limits = Limits::new(1).unwrap();
+        let mut limits = SessionLimits::new(1).unwrap();
         let mut verdicts = std::iter::repeat_with(|| limits.check(Kind::Message));
         let refused = verdicts
             .by_ref()
@@ -132,6 +132,6 @@ mod tests {
 
     #[test]
     fn a_rate_of_0_lifts_the_limits() {
-        assert!(Limits::new(0).is_none());
+        assert!(SessionLimits::new(0).is_none());
     }
 }

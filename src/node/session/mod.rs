@@ -6,7 +6,7 @@
 //! as a subscription to a room. New messages do not pass through the session: the connection reads them from the
 //! channels in its [`Subscriptions`](super::rooms::Subscriptions).
 //!
-//! The connection must call [`Session::close`] when the session ends, for whatever reason.
+//! The connection must call [`NodeSession::close`] when the session ends, for whatever reason.
 
 mod limits;
 mod response;
@@ -18,7 +18,7 @@ use std::sync::{Arc, Mutex};
 
 use smallvec::SmallVec;
 
-pub use limits::{FLOOD_REFUSALS, FLOOD_WINDOW, Kind, Limits, Verdict};
+pub use limits::{FLOOD_REFUSALS, FLOOD_WINDOW, Kind, SessionLimits, Verdict};
 pub use response::{
     Answer, AnswerFuture, AnswerQueue, Effect, Handling, IN_FLIGHT_MAX, Identity, SignIn,
     StatsEvery, VerifiedUser, signed_out_answer, signed_out_message,
@@ -28,11 +28,12 @@ pub use rights::{Rights, needs_no_user};
 
 use super::facts::{Accounts, DeviceSignIn, SignedOut};
 use super::lock::lock;
-use super::metrics::Counted;
+use super::metrics::GaugeGuard;
 use super::names::Stay;
 use super::presence::{Notice, SessionId};
 use super::rooms::{ChannelKey, Except};
 use super::shared::Shared;
+pub use crate::deprecated_aliases::shared_type_names::session::*;
 use crate::protocol::accounts::AccountAnswer;
 use crate::protocol::presence::LeaveReason;
 use crate::protocol::soft::DeviceRecord;
@@ -44,21 +45,21 @@ use crate::protocol::{ErrorCode, Refusal, RoomName, ServerFrame, Ts, Uid};
 const FORMER_USERS_MAX: usize = 100;
 
 /// One session. It exists from before the client signs in with `user_join` until it is closed.
-pub struct Session {
+pub struct NodeSession {
     shared: Arc<Shared>,
     id: SessionId,
     /// The client's IP address. For a browser, this is the address that the web bridge reports.
     address: IpAddr,
     /// Whether the client's connection is safe from eavesdropping, because it is encrypted or local to this machine.
     secure: bool,
-    limits: Option<Box<Limits>>,
+    limits: Option<Box<SessionLimits>>,
     /// Whether the session uses text mode, in which a person types the requests by hand, for example over `telnet`.
     text_mode: bool,
     /// Whether the session may enter private rooms. Older web bridges do not support them.
     knows_private_rooms: bool,
     /// The client's description of its program and its machine. The list of the user's devices shows this text.
     device_name: Box<str>,
-    /// The accounts' revision at the last [`Session::check_accounts`]. The revision grows whenever any account changes.
+    /// The accounts' revision at the last [`NodeSession::check_accounts`]. The revision grows whenever any account changes.
     accounts_checked: u64,
     /// The number of wrong tickets that the client has sent. A ticket is a code that signs somebody in.
     wrong_tickets: Arc<AtomicU8>,
@@ -73,7 +74,7 @@ enum SessionState {
         /// A copy of [`Rights::only_sends`]. The connection needs it after each delivery, and reading it from `user`
         /// would cost a cache miss.
         only_sends: bool,
-        _counted: Counted,
+        _counted: GaugeGuard,
     },
     /// The session has ended. `uid` is the user who was signed in, if anybody was.
     Closed { uid: Option<Uid> },
@@ -101,11 +102,11 @@ pub struct User {
     known_former_users: Mutex<Vec<Uid>>,
 }
 
-impl Session {
-    pub fn for_client(shared: &Arc<Shared>, address: IpAddr, secure: bool) -> Session {
-        Session {
+impl NodeSession {
+    pub fn for_client(shared: &Arc<Shared>, address: IpAddr, secure: bool) -> NodeSession {
+        NodeSession {
             id: shared.new_session_id(),
-            limits: Limits::new(shared.config.rate),
+            limits: SessionLimits::new(shared.config.rate),
             shared: Arc::clone(shared),
             address,
             secure,
@@ -207,7 +208,7 @@ impl Session {
         )
     }
 
-    /// Waits until the accounts have changed since [`Session::check_accounts`] last checked them.
+    /// Waits until the accounts have changed since [`NodeSession::check_accounts`] last checked them.
     pub async fn accounts_changed(&self) {
         let checked = self.accounts_checked;
         self.shared.accounts.changed_since(checked).await;
@@ -229,7 +230,7 @@ impl Session {
         }
     }
 
-    /// Returns whether the accounts have changed since [`Session::check_accounts`] last checked them. This can be true
+    /// Returns whether the accounts have changed since [`NodeSession::check_accounts`] last checked them. This can be true
     /// even right after that call, because the check is postponed while this session runs a request that signs out
     /// devices.
     pub fn has_unchecked_accounts(&self) -> bool {
@@ -379,7 +380,7 @@ impl Session {
     }
 }
 
-impl Drop for Session {
+impl Drop for NodeSession {
     fn drop(&mut self) {
         self.close(LeaveReason::Lost);
     }

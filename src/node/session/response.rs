@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use crate::node::facts::SignedOut;
 use crate::node::names::Stay;
-use crate::node::rooms::{ChannelKey, Entry};
+use crate::node::rooms::{ChannelKey, SubscriptionStart};
 use crate::protocol::server::{CloseReason, Disconnect, ErrorFrame};
 use crate::protocol::{Re, Refusal, RoomRef, ServerFrame, Ts, Uid, UserName};
 
@@ -25,7 +25,7 @@ pub struct Answer {
 #[derive(Debug)]
 pub enum Effect {
     /// Subscribes the session to a channel (the ring buffer of a room or a user), beginning at the entry's cursor.
-    Enter(Entry),
+    Enter(SubscriptionStart),
     /// Unsubscribes the session from the channel.
     Leave(ChannelKey),
     /// Starts sending a `stats` frame at this interval; `None` stops the periodic frames.

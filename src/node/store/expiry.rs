@@ -19,7 +19,7 @@ use crate::protocol::{MessageId, RoomKey, Ts};
 /// Maximum events that one transaction examines. People's messages wait for the same writer, so it must be short.
 const BATCH_EVENTS_MAX: usize = 256;
 
-/// The columns of a [`Candidate`].
+/// The columns of a [`OldEvent`].
 const COLUMNS: &str = "ts, oid, seq, rid, kind, uid, nonce, target";
 
 /// The outcome of one transaction.
@@ -32,7 +32,7 @@ pub struct Expired {
 }
 
 /// An event that is older than the limit.
-struct Candidate {
+struct OldEvent {
     position: StoredPosition,
     rid: Rid,
     kind: i64,
@@ -117,7 +117,7 @@ impl Log {
         seq: i64,
         cutoff: Ts,
         limit: usize,
-    ) -> Result<Vec<Candidate>, StoreError> {
+    ) -> Result<Vec<OldEvent>, StoreError> {
         let source = match rid {
             Some(_) => "events INDEXED BY events_by_room WHERE rid = ?1",
             None => "events WHERE ?1 IS NULL",
@@ -142,7 +142,7 @@ impl Log {
                 }
                 _ => row.get(7)?,
             };
-            found.push(Candidate {
+            found.push(OldEvent {
                 position,
                 rid: row.get(3)?,
                 kind,
@@ -154,7 +154,7 @@ impl Log {
 
     /// Deletes the message that the event creates or changes, with all its updates. Returns the number of events that
     /// have lost their content.
-    fn expire_event(&self, event: &Candidate, cutoff: Ts) -> Result<usize, StoreError> {
+    fn expire_event(&self, event: &OldEvent, cutoff: Ts) -> Result<usize, StoreError> {
         if matches!(event.kind, kind::TOPIC | kind::EXPIRED) {
             return Ok(0);
         }

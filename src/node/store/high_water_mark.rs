@@ -33,7 +33,7 @@ const MARK_BYTES: usize = 128;
 
 /// The highest event `seq` and the highest fact `seq` of the log `origin` that other nodes may have received.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Mark {
+pub(super) struct SentSeqs {
     pub(super) origin: Origin,
     pub(super) event: Seq,
     pub(super) fact: Seq,
@@ -46,7 +46,7 @@ pub(super) struct HighWaterMark {
     /// `None` if the file cannot be written. The store then cannot tell whether its log has lost events, so it switches
     /// to a new origin (log id) at every start.
     file: Option<File>,
-    recorded: Option<Mark>,
+    recorded: Option<SentSeqs>,
 }
 
 impl HighWaterMark {
@@ -75,7 +75,7 @@ impl HighWaterMark {
     }
 
     /// Returns the current high-water mark; `None` if nothing is recorded.
-    pub(super) fn recorded(&self) -> Option<&Mark> {
+    pub(super) fn recorded(&self) -> Option<&SentSeqs> {
         self.recorded.as_ref()
     }
 
@@ -87,7 +87,7 @@ impl HighWaterMark {
         if noted.is_some_and(|noted| noted.event >= event && noted.fact >= fact) {
             return;
         }
-        let mark = Mark {
+        let mark = SentSeqs {
             origin: origin.clone(),
             event: event.max(noted.map_or(0, |noted| noted.event)),
             fact: fact.max(noted.map_or(0, |noted| noted.fact)),
@@ -131,11 +131,11 @@ fn open(marks: &Path, log: &Path) -> io::Result<(PathBuf, File)> {
     Ok((path, file))
 }
 
-fn read(file: &File) -> Option<Mark> {
+fn read(file: &File) -> Option<SentSeqs> {
     let mut bytes = [0; MARK_BYTES];
     file.read_exact_at(&mut bytes, 0).ok()?;
     let mut words = std::str::from_utf8(&bytes).ok()?.split_ascii_whitespace();
-    Some(Mark {
+    Some(SentSeqs {
         origin: Origin::parse(words.next()?).ok()?,
         event: words.next()?.parse().ok()?,
         // Earlier versions of this program did not write a `seq` for facts.
@@ -166,9 +166,9 @@ mod tests {
         Origin::parse(name).unwrap()
     }
 
-    fn mark(name: &str, event: Seq, fact: Seq) -> Mark {
+    fn mark(name: &str, event: Seq, fact: Seq) -> SentSeqs {
         let origin = origin(name);
-        Mark {
+        SentSeqs {
             origin,
             event,
             fact,

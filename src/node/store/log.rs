@@ -22,7 +22,7 @@ use crate::protocol::{self, Body, Event, MessageId, Origin, Seq, Ts, VersionVect
 
 /// The `seq` and timestamp of the newest stored event of one origin (one node's log).
 #[derive(Clone, Copy, Debug, Default)]
-struct Head {
+struct LogHead {
     seq: i64,
     ts: i64,
 }
@@ -32,7 +32,7 @@ pub(super) struct Log {
     pub(super) conn: Connection,
     pub(super) interner: Interner,
     pub(super) message_positions: MessagePositions,
-    heads: HashMap<Oid, Head>,
+    heads: HashMap<Oid, LogHead>,
     own: (Oid, Origin),
     node: String,
     hybrid_clock: HybridClock,
@@ -203,11 +203,11 @@ impl Log {
             .conn
             .prepare_cached("SELECT seq, ts FROM events WHERE oid = ?1 ORDER BY seq DESC")?;
         let mut rows = select.query([oid])?;
-        let mut head = Head::default();
+        let mut head = LogHead::default();
         while let Some(row) = rows.next()? {
             let (seq, ts) = (row.get(0)?, row.get(1)?);
             if head.seq == 0 {
-                head = Head { seq, ts };
+                head = LogHead { seq, ts };
             }
             if oid == self.own.0 {
                 self.hybrid_clock.resume(Ts(ts));
@@ -356,7 +356,7 @@ impl Log {
             now,
         };
         let outcome = merge.append(event, place, rid, before)?;
-        let head = Head {
+        let head = LogHead {
             seq: place.seq,
             ts: place.ts,
         };

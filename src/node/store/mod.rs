@@ -89,6 +89,7 @@ use std::time::Instant;
 use tokio::sync::{mpsc, oneshot, watch};
 
 pub use crate::deprecated_aliases::node::store::*;
+pub use crate::deprecated_aliases::shared_type_names::store::*;
 pub use clock::{Clock, ManualClock};
 pub use commit::BeforeCommit;
 #[doc(hidden)]
@@ -103,7 +104,7 @@ pub use pages::Page;
 pub use read_markers::HeldLogs;
 pub use reader::{Reader, RoomSummary, Topic};
 pub use retirement::Retirement;
-pub use search::{Found, Query, Scope};
+pub use search::{Query, Scope, SearchHits};
 pub use slow_reader_replay::{Replay, Replayed};
 pub use stats::Figures;
 
@@ -386,7 +387,7 @@ impl Store {
         query: Query,
         scope: Scope,
         limit: usize,
-    ) -> Result<Found, StoreError> {
+    ) -> Result<SearchHits, StoreError> {
         let searching = self
             .search
             .as_ref()
@@ -401,7 +402,7 @@ impl Store {
             find(log, &query, &scope, limit)
         });
         let Page { messages, more } = read.await?;
-        Ok(Found {
+        Ok(SearchHits {
             messages,
             more,
             indexed,

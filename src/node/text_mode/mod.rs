@@ -33,8 +33,8 @@ use jiff::tz::TimeZone;
 pub use crate::protocol::FIRST_ROOM;
 use crate::protocol::names::RoomRef;
 use crate::protocol::{ClientFrame, Re, Refusal, Request, ServerFrame, Ts, Uid};
+pub use name_claim::InputPause;
 use name_claim::NameClaim;
-pub use name_claim::Pause;
 use recent_messages::RecentMessages;
 use unanswered_texts::UnansweredTexts;
 
@@ -150,7 +150,7 @@ impl TextMode {
     /// If a user name was just refused, returns how long the connection should wait for another line. Text mode reports
     /// the refusal only if no line arrives during this pause, because a script sends its chat message right after the
     /// name. A line that does arrive is handled, and may start another pause.
-    pub fn pause(&self) -> Option<Pause> {
+    pub fn pause(&self) -> Option<InputPause> {
         self.name_claim.pause()
     }
 

@@ -54,7 +54,7 @@ enum NameRefusal {
 
 /// A time during which text mode waits for more input from the client, after it has refused a name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Pause {
+pub struct InputPause {
     pub number: u32,
     pub length: Duration,
 }
@@ -69,14 +69,14 @@ impl NameClaim {
         self.held.take()
     }
 
-    pub(super) fn pause(&self) -> Option<Pause> {
+    pub(super) fn pause(&self) -> Option<InputPause> {
         self.refused.as_ref()?;
         let length = match self.held {
             Some(_) => RETRY_INTERVAL,
             None => REFUSAL_DELAY,
         };
         let number = self.pauses;
-        Some(Pause { number, length })
+        Some(InputPause { number, length })
     }
 
     /// Returns the name that the person asked for, if the session got a different one. `borne` is the session's name.

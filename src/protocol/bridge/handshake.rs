@@ -17,6 +17,7 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
+pub use crate::deprecated_aliases::shared_type_names::bridge::*;
 use crate::protocol::cluster_secret::Secret;
 
 /// A web bridge appends this to its name if it wanted TLS on this connection, but saw no offer of TLS from the node. If
@@ -46,13 +47,13 @@ pub struct LinkNonce([u8; 16]);
 /// The web bridge's first line, which asks for a link.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "type", rename = "bridge")]
-pub struct Hello {
+pub struct BridgeHello {
     pub version: u32,
     pub name: String,
     pub nonce: LinkNonce,
 }
 
-/// The node's answer to [`Hello`], with a nonce that the web bridge must include in its proof.
+/// The node's answer to [`BridgeHello`], with a nonce that the web bridge must include in its proof.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "type", rename = "bridge_challenge")]
 pub struct Challenge {
@@ -69,7 +70,7 @@ pub struct Auth {
 /// The node's proof that it knows the cluster's secret too. This is the last line of the handshake.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "type", rename = "bridge_ready")]
-pub struct Ready {
+pub struct BridgeReady {
     pub node: String,
     mac: String,
     /// Whether the node answers requests for the statistics of all nodes. A node of an older version would close the
@@ -96,9 +97,9 @@ impl LinkNonce {
     }
 }
 
-impl Hello {
-    pub fn new(name: &str, nonce: LinkNonce) -> Hello {
-        Hello {
+impl BridgeHello {
+    pub fn new(name: &str, nonce: LinkNonce) -> BridgeHello {
+        BridgeHello {
             version: LINK_VERSION,
             name: name.to_owned(),
             nonce,
@@ -106,14 +107,14 @@ impl Hello {
     }
 
     /// Parses a connection's first line; `None` if it does not come from a web bridge.
-    pub fn read(line: &str) -> Option<Hello> {
-        let hello: Hello = serde_json::from_str(line).ok()?;
+    pub fn read(line: &str) -> Option<BridgeHello> {
+        let hello: BridgeHello = serde_json::from_str(line).ok()?;
         (hello.name.len() <= NAME_BYTES_MAX).then_some(hello)
     }
 }
 
 impl Auth {
-    pub fn new(secret: &Secret, hello: &Hello, challenge: &Challenge) -> Auth {
+    pub fn new(secret: &Secret, hello: &BridgeHello, challenge: &Challenge) -> Auth {
         let mac = mac(secret, "bridge", hello, challenge.nonce, "");
         Auth {
             mac: mac.to_hex().to_string(),
@@ -121,15 +122,20 @@ impl Auth {
     }
 
     /// Returns whether the sender knows `secret`.
-    pub fn proves(&self, secret: &Secret, hello: &Hello, challenge: &Challenge) -> bool {
+    pub fn proves(&self, secret: &Secret, hello: &BridgeHello, challenge: &Challenge) -> bool {
         mac_matches(&self.mac, mac(secret, "bridge", hello, challenge.nonce, ""))
     }
 }
 
-impl Ready {
-    pub fn new(secret: &Secret, hello: &Hello, challenge: &Challenge, node: &str) -> Ready {
+impl BridgeReady {
+    pub fn new(
+        secret: &Secret,
+        hello: &BridgeHello,
+        challenge: &Challenge,
+        node: &str,
+    ) -> BridgeReady {
         let mac = mac(secret, "node", hello, challenge.nonce, node);
-        Ready {
+        BridgeReady {
             node: node.to_owned(),
             mac: mac.to_hex().to_string(),
             figures: true,
@@ -140,7 +146,7 @@ impl Ready {
     }
 
     /// Returns whether the sender knows `secret`.
-    pub fn proves(&self, secret: &Secret, hello: &Hello, challenge: &Challenge) -> bool {
+    pub fn proves(&self, secret: &Secret, hello: &BridgeHello, challenge: &Challenge) -> bool {
         mac_matches(
             &self.mac,
             mac(secret, "node", hello, challenge.nonce, &self.node),
@@ -148,7 +154,13 @@ impl Ready {
     }
 }
 
-fn mac(secret: &Secret, role: &str, hello: &Hello, theirs: LinkNonce, node: &str) -> blake3::Hash {
+fn mac(
+    secret: &Secret,
+    role: &str,
+    hello: &BridgeHello,
+    theirs: LinkNonce,
+    node: &str,
+) -> blake3::Hash {
     let mut hasher = blake3::Hasher::new_keyed(&secret.bridge_key());
     hasher.update(&hello.version.to_le_bytes());
     // A length prefix before each part makes the input unambiguous: ("ab", "c") hashes differently from ("a", "bc").
@@ -209,8 +221,8 @@ mod tests {
         Secret::new(&[byte; 32]).unwrap()
     }
 
-    fn opening() -> (Hello, Challenge) {
-        let hello = Hello::new("web-1", LinkNonce::new([1; 16]));
+    fn opening() -> (BridgeHello, Challenge) {
+        let hello = BridgeHello::new("web-1", LinkNonce::new([1; 16]));
         let nonce = LinkNonce::new([2; 16]);
         (hello, Challenge { nonce })
     }
@@ -221,10 +233,10 @@ mod tests {
         let auth = Auth::new(&secret(b'a'), &hello, &challenge);
         assert!(auth.proves(&secret(b'a'), &hello, &challenge));
         assert!(!auth.proves(&secret(b'b'), &hello, &challenge));
-        let ready = Ready::new(&secret(b'a'), &hello, &challenge, "n1");
+        let ready = BridgeReady::new(&secret(b'a'), &hello, &challenge, "n1");
         assert!(ready.proves(&secret(b'a'), &hello, &challenge));
         assert!(!ready.proves(&secret(b'b'), &hello, &challenge));
-        let other_name = Ready {
+        let other_name = BridgeReady {
             node: "n2".into(),
             ..ready
         };
@@ -234,7 +246,7 @@ mod tests {
     #[test]
     fn a_node_that_omits_the_capability_fields_counts_as_not_supporting_them() {
         let line = r#"{"type":"bridge_ready","node":"n1","mac":"00"}"#;
-        let ready: Ready = serde_json::from_str(line).unwrap();
+        let ready: BridgeReady = serde_json::from_str(line).unwrap();
         assert!(!ready.figures && !ready.certificate && !ready.secure && !ready.public_url);
     }
 
@@ -242,7 +254,7 @@ mod tests {
     fn a_proof_cannot_be_reused_by_the_other_side_or_later() {
         let (hello, challenge) = opening();
         let auth = Auth::new(&secret(b'a'), &hello, &challenge);
-        let reflected = Ready {
+        let reflected = BridgeReady {
             node: String::new(),
             mac: auth.mac.clone(),
             figures: true,
@@ -265,7 +277,7 @@ mod tests {
             line,
             r#"{"type":"bridge","version":1,"name":"web-1","nonce":"01010101010101010101010101010101"}"#
         );
-        assert_eq!(Hello::read(&line), Some(hello.clone()));
+        assert_eq!(BridgeHello::read(&line), Some(hello.clone()));
         assert_eq!(
             serde_json::to_string(&challenge).unwrap(),
             r#"{"type":"bridge_challenge","nonce":"02020202020202020202020202020202"}"#
@@ -279,9 +291,9 @@ mod tests {
             r#"{"type":"bridge","version":1,"name":"w","nonce":"+1010101010101010101010101010101"}"#,
             r#"{"type":"bridge","version":1,"name":"w","nonce":"ä1010101010101010101010101010"}"#,
         ] {
-            assert_eq!(Hello::read(other), None, "{other}");
+            assert_eq!(BridgeHello::read(other), None, "{other}");
         }
         let long = line.replace("web-1", &"x".repeat(NAME_BYTES_MAX + 1));
-        assert_eq!(Hello::read(&long), None);
+        assert_eq!(BridgeHello::read(&long), None);
     }
 }

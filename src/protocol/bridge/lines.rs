@@ -69,7 +69,7 @@ pub enum ToNode<'a> {
         id: SessionId,
         address: IpAddr,
         /// Whether the browser's connection is safe from eavesdropping. If so, the line contains the word `secure`,
-        /// which only nodes with [`Ready::secure`](super::Ready::secure) accept.
+        /// which only nodes with [`BridgeReady::secure`](super::BridgeReady::secure) accept.
         secure: bool,
     },
     Frame {

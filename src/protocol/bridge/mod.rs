@@ -7,12 +7,13 @@
 pub mod handshake;
 pub mod lines;
 
-pub use handshake::{Auth, Challenge, Hello, LinkNonce, Ready};
+pub use handshake::{Auth, BridgeHello, BridgeReady, Challenge, LinkNonce};
 pub use lines::{EventPosition, Handle, SessionId, ToBridge, ToNode};
 
 use super::limits::SERVER_LINE_BYTES_MAX;
 
 pub use crate::deprecated_aliases::protocol_bridge::*;
+pub use crate::deprecated_aliases::shared_type_names::bridge::*;
 
 /// Greatest length in bytes of a line on the link, in either direction: the longest frame plus the ids of the sessions
 /// that receive it.

@@ -4,7 +4,7 @@ use super::{Outcome, if_online, reject};
 use crate::protocol::names::PRIVATE_PREFIX;
 use crate::protocol::text::parse_topic;
 use crate::protocol::{ClientFrame, RoomName, RoomRef, UserName};
-use crate::tui::event::Change;
+use crate::tui::event::OutboxChange;
 use crate::tui::room::{Membership, room_title};
 use crate::tui::state::{RoomRequest, State, same_name};
 use crate::tui::{changes, conversation, membership, navigation, sending, switcher};
@@ -153,7 +153,7 @@ pub(super) fn topic(state: &mut State, arguments: &str) -> Outcome {
     }
     let text = if arguments == "-" { "" } else { arguments };
     match parse_topic(text) {
-        Ok(topic) => changes::submit(state, Change::Topic { topic }),
+        Ok(topic) => changes::submit(state, OutboxChange::Topic { topic }),
         Err(refusal) => reject(refusal.message),
     }
 }

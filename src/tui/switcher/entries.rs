@@ -6,9 +6,9 @@ use std::collections::HashSet;
 use crate::protocol::server::RoomInfo;
 use crate::protocol::{RoomName, UserName};
 use crate::tui::commands::{self, COMMANDS};
-use crate::tui::fuzzy::Query;
+use crate::tui::fuzzy::FuzzyQuery;
 use crate::tui::keys::{Action, HelpSection};
-use crate::tui::room::{Room, former_title, room_title};
+use crate::tui::room::{OpenRoom, former_title, room_title};
 use crate::tui::sanitize::sanitize_text;
 use crate::tui::state::{State, same_name};
 
@@ -16,7 +16,7 @@ use crate::tui::state::{State, same_name};
 const ENTRIES_MAX: usize = 300;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Entry {
+pub struct SwitcherEntry {
     pub target: EntryTarget,
     /// The entry's name, already sanitized for display, so that the indexes in `marks` refer to the shown text.
     pub label: String,
@@ -52,7 +52,7 @@ pub enum EntryTarget {
 /// Returns the matching rooms and people, the best first, and below them the matching actions and commands. The first
 /// character of the line can restrict the search: `>` to actions and commands, `/` to commands, `#` to rooms, `@` to
 /// people.
-pub(super) fn find_entries(state: &State, line: &str, others: &[RoomInfo]) -> Vec<Entry> {
+pub(super) fn find_entries(state: &State, line: &str, others: &[RoomInfo]) -> Vec<SwitcherEntry> {
     let line = line.trim_start();
     let (places, doings, wanted) = match line.chars().next() {
         Some('>') => (false, true, &line[1..]),
@@ -61,7 +61,7 @@ pub(super) fn find_entries(state: &State, line: &str, others: &[RoomInfo]) -> Ve
         Some('#' | '@') => (true, false, line),
         Some(_) | None => (true, true, line),
     };
-    let query = Query::new(wanted);
+    let query = FuzzyQuery::new(wanted);
     let mut found = Vec::new();
     if places {
         let mut all = open_rooms(state);
@@ -72,7 +72,7 @@ pub(super) fn find_entries(state: &State, line: &str, others: &[RoomInfo]) -> Ve
     }
     if doings {
         let mut all = actions(state);
-        let (called, others): (Vec<Entry>, Vec<Entry>) = slash_commands()
+        let (called, others): (Vec<SwitcherEntry>, Vec<SwitcherEntry>) = slash_commands()
             .into_iter()
             .partition(|entry| is_typed_command(entry, wanted));
         // A command comes first if the user has typed its full name or alias.
@@ -86,7 +86,7 @@ pub(super) fn find_entries(state: &State, line: &str, others: &[RoomInfo]) -> Ve
 
 /// Returns the entries that match, the best first. Among entries with the same score, a shorter label comes first.
 /// Remaining ties keep their order.
-fn rank_matches(all: Vec<Entry>, query: &Query) -> Vec<Entry> {
+fn rank_matches(all: Vec<SwitcherEntry>, query: &FuzzyQuery) -> Vec<SwitcherEntry> {
     if query.is_empty() {
         return all;
     }
@@ -95,15 +95,15 @@ fn rank_matches(all: Vec<Entry>, query: &Query) -> Vec<Entry> {
         entry.marks = fit.positions;
         Some((fit.score, entry))
     });
-    let mut fits: Vec<(u32, Entry)> = fits.collect();
+    let mut fits: Vec<(u32, SwitcherEntry)> = fits.collect();
     fits.sort_by_key(|(score, entry)| (Reverse(*score), entry.label.chars().count()));
     fits.into_iter().map(|(_, entry)| entry).collect()
 }
 
 /// Returns the open rooms and conversations, sorted: those with unread mentions or direct messages, then other unread
 /// ones, then the rest. The room on the screen comes last, because the user is already there.
-fn open_rooms(state: &State) -> Vec<Entry> {
-    let mut rooms: Vec<(usize, &Room)> = state.rooms.iter().enumerate().collect();
+fn open_rooms(state: &State) -> Vec<SwitcherEntry> {
+    let mut rooms: Vec<(usize, &OpenRoom)> = state.rooms.iter().enumerate().collect();
     rooms.sort_by_key(|(at, room)| {
         (
             *at == state.active,
@@ -111,7 +111,7 @@ fn open_rooms(state: &State) -> Vec<Entry> {
             room.attention_count() == 0,
         )
     });
-    let entries = rooms.into_iter().map(|(at, room)| Entry {
+    let entries = rooms.into_iter().map(|(at, room)| SwitcherEntry {
         note: if at == state.active {
             "you are here".to_owned()
         } else {
@@ -126,7 +126,7 @@ fn open_rooms(state: &State) -> Vec<Entry> {
 
 /// Returns the people with whom the user has no open direct conversation. The candidates are the people in the open
 /// rooms and the user's earlier conversation partners.
-fn people(state: &State, others: &[RoomInfo]) -> Vec<Entry> {
+fn people(state: &State, others: &[RoomInfo]) -> Vec<SwitcherEntry> {
     let is_open = |name: &str| {
         let mut open = state
             .rooms
@@ -154,7 +154,7 @@ fn people(state: &State, others: &[RoomInfo]) -> Vec<Entry> {
     }
     people.retain(|(name, _)| !is_open(name));
     people.sort_by_cached_key(|(name, note)| (*note, name.to_lowercase()));
-    let entries = people.into_iter().map(|(name, note)| Entry {
+    let entries = people.into_iter().map(|(name, note)| SwitcherEntry {
         note: note.to_owned(),
         ..entry(EntryTarget::Person(name.clone()), &format!("@{name}"))
     });
@@ -165,7 +165,7 @@ fn people(state: &State, others: &[RoomInfo]) -> Vec<Entry> {
 fn former_conversations<'a>(
     state: &'a State,
     others: &'a [RoomInfo],
-) -> impl Iterator<Item = Entry> + 'a {
+) -> impl Iterator<Item = SwitcherEntry> + 'a {
     let closed = others
         .iter()
         .filter(|info| state.index_of(&info.room).is_none());
@@ -175,7 +175,7 @@ fn former_conversations<'a>(
             room: info.room.clone(),
             name: name.clone(),
         };
-        Some(Entry {
+        Some(SwitcherEntry {
             note: "an earlier conversation".to_owned(),
             ..entry(target, &former_title(name))
         })
@@ -183,7 +183,7 @@ fn former_conversations<'a>(
 }
 
 /// Returns the rooms that this user has not joined, those with the most people first.
-fn other_rooms(state: &State, others: &[RoomInfo]) -> Vec<Entry> {
+fn other_rooms(state: &State, others: &[RoomInfo]) -> Vec<SwitcherEntry> {
     let mut rooms: Vec<&RoomInfo> = others
         .iter()
         .filter(|info| !info.room.starts_with('@') && state.index_of(&info.room).is_none())
@@ -194,7 +194,7 @@ fn other_rooms(state: &State, others: &[RoomInfo]) -> Vec<Entry> {
         if !info.topic.is_empty() {
             note = format!("{note}, {}", info.topic);
         }
-        Entry {
+        SwitcherEntry {
             note,
             ..entry(
                 EntryTarget::Enter(info.room.clone()),
@@ -208,13 +208,13 @@ fn other_rooms(state: &State, others: &[RoomInfo]) -> Vec<Entry> {
 /// Returns an entry for a room or person that the client does not know, so that the user can go there anyway. Returns
 /// `None` if `wanted` is not a valid name, or if `found` already has an entry with that name. A name without the prefix
 /// `#` or `@` gets an entry only if `found` is empty.
-fn unlisted_entry(wanted: &str, found: &[Entry]) -> Option<Entry> {
+fn unlisted_entry(wanted: &str, found: &[SwitcherEntry]) -> Option<SwitcherEntry> {
     let wanted = wanted.trim_end();
     let known = |title: &str| found.iter().any(|entry| entry.label == title);
     if let Some(name) = wanted.strip_prefix('@') {
         let name = UserName::parse(name).ok()?.to_string();
         let title = format!("@{name}");
-        return (!known(&title)).then(|| Entry {
+        return (!known(&title)).then(|| SwitcherEntry {
             note: "talk to this person".to_owned(),
             ..entry(EntryTarget::Person(name), &title)
         });
@@ -224,14 +224,14 @@ fn unlisted_entry(wanted: &str, found: &[Entry]) -> Option<Entry> {
     }
     let name = RoomName::parse(wanted.trim_start_matches('#')).ok()?;
     let title = room_title(name.as_str());
-    (!known(&title)).then(|| Entry {
+    (!known(&title)).then(|| SwitcherEntry {
         note: "enter this room, or create it".to_owned(),
         ..entry(EntryTarget::Enter(name.to_string()), &title)
     })
 }
 
 /// Returns the actions from the table of key bindings, except those that edit the text being typed.
-fn actions(state: &State) -> Vec<Entry> {
+fn actions(state: &State) -> Vec<SwitcherEntry> {
     let listed = state.keys.labelled().filter(|(binding, _)| {
         let wanted = match binding.topic {
             HelpSection::Reading | HelpSection::Rooms | HelpSection::Program => true,
@@ -248,17 +248,17 @@ fn actions(state: &State) -> Vec<Entry> {
         );
         wanted && !here && !binding.help.is_empty()
     });
-    let entries = listed.map(|(binding, keys)| Entry {
+    let entries = listed.map(|(binding, keys)| SwitcherEntry {
         keys,
         ..entry(EntryTarget::Act(binding.action), binding.help)
     });
     entries.collect()
 }
 
-fn slash_commands() -> Vec<Entry> {
+fn slash_commands() -> Vec<SwitcherEntry> {
     let entries = COMMANDS.iter().map(|command| {
         let label = format!("/{} {}", command.names[0], command.arguments);
-        Entry {
+        SwitcherEntry {
             note: command.help.to_owned(),
             ..entry(EntryTarget::Command(command.names[0]), label.trim_end())
         }
@@ -266,8 +266,8 @@ fn slash_commands() -> Vec<Entry> {
     entries.collect()
 }
 
-fn entry(target: EntryTarget, label: &str) -> Entry {
-    Entry {
+fn entry(target: EntryTarget, label: &str) -> SwitcherEntry {
+    SwitcherEntry {
         target,
         label: sanitize_text(label, false),
         marks: Vec::new(),
@@ -278,7 +278,7 @@ fn entry(target: EntryTarget, label: &str) -> Entry {
     }
 }
 
-fn is_typed_command(entry: &Entry, typed: &str) -> bool {
+fn is_typed_command(entry: &SwitcherEntry, typed: &str) -> bool {
     let EntryTarget::Command(name) = &entry.target else {
         return false;
     };

@@ -15,7 +15,7 @@ use crate::client::{ClientEvent, Command, Options};
 use crate::protocol::decode::decode;
 use crate::protocol::{MessageId, Request, UserName};
 use crate::tui::changes;
-use crate::tui::event::{Effect, Event};
+use crate::tui::event::{Effect, TuiEvent};
 use crate::tui::room::Membership;
 use crate::tui::sending::newest_first;
 use crate::tui::test_support::{MORNING, TestClient, uid};
@@ -232,7 +232,7 @@ impl Simulation {
     fn advance(&mut self, ms: u64) {
         self.now.ms += ms;
         self.now.wall.0 += i64::try_from(ms).unwrap() * 1000;
-        self.alice.handle_event(Event::Tick(self.now.wall));
+        self.alice.handle_event(TuiEvent::Tick(self.now.wall));
         self.feed_client(Input::Tick);
         self.queue_commands();
     }

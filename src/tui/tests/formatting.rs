@@ -7,7 +7,7 @@ use insta::assert_snapshot;
 use ratatui::style::{Color, Modifier};
 
 use crate::protocol::server::{Message, ServerFrame, UserJoined, UserLeft};
-use crate::tui::event::Event;
+use crate::tui::event::TuiEvent;
 use crate::tui::sanitize::{Emoji, grapheme_width, set_emoji_mode};
 use crate::tui::test_support::{TestClient, message, uid, user};
 use crate::tui::theme::{Ground, Theme};
@@ -255,7 +255,7 @@ fn joins_and_leaves_are_summarized_on_one_line() {
     let screen = alice.screen();
     let told = "ana, bo and 2 others joined; bob";
     assert!(screen.contains(told), "{screen}");
-    alice.handle_event(Event::Resize(200, 50));
+    alice.handle_event(TuiEvent::Resize(200, 50));
     let told = "ana, bo, cy and dan joined; bob left";
     assert!(alice.screen().contains(told), "{}", alice.screen());
 }

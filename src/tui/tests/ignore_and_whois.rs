@@ -9,7 +9,7 @@ use crate::protocol::server::{
     History, Message, Results, Room, RoomInfo, RoomList, ServerFrame, Typing, UserJoined, UserLeft,
 };
 use crate::protocol::{ClientFrame, HistoryRange, Re, UserName};
-use crate::tui::event::{Effect, Event};
+use crate::tui::event::{Effect, TuiEvent};
 use crate::tui::selection::MessageTarget;
 use crate::tui::test_support::{TestClient, message, origin, uid, user};
 
@@ -50,7 +50,7 @@ fn messages_of_an_ignored_user_are_hidden_until_the_user_is_unignored() {
     let mut alice = TestClient::in_lobby(80, 24, said);
     alice.submit("/ignore Bob");
     assert!(alice.take_effects().contains(&save_ignored(&["Bob"])));
-    alice.handle_event(Event::Focus(false));
+    alice.handle_event(TuiEvent::Focus(false));
     alice.receive_message(message(4, "bob", "alice, boots!"));
     let mut whisper = message(5, "bob", "boots for you alone");
     whisper.room = "@bob".to_owned();
@@ -107,7 +107,7 @@ fn messages_of_an_ignored_user_are_hidden_until_the_user_is_unignored() {
 #[test]
 fn ignoring_a_user_removes_their_messages_from_the_unread_count() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
-    alice.handle_event(Event::Focus(false));
+    alice.handle_event(TuiEvent::Focus(false));
     alice.receive_message(message(1, "bob", "alice?"));
     alice.receive_message(message(2, "bob", "alice!"));
     alice.receive_message(message(3, "carol", "tea?"));
@@ -126,13 +126,13 @@ fn ignoring_a_user_removes_their_messages_from_the_unread_count() {
 fn thousands_of_ignored_messages_do_not_displace_those_of_other_users() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
     alice.submit("/ignore bob");
-    alice.handle_event(Event::Focus(false));
+    alice.handle_event(TuiEvent::Focus(false));
     alice.receive_message(message(1, "carol", "alice: the database is down"));
     for n in 2..3000 {
         alice.receive_message(message(n, "bob", "boots"));
     }
     assert_eq!(alice.state.rooms[0].mentions, 1);
-    alice.handle_event(Event::Focus(true));
+    alice.handle_event(TuiEvent::Focus(true));
     assert!(
         alice.screen().contains("the database is down"),
         "{}",

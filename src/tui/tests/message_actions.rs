@@ -9,7 +9,7 @@ use super::selecting::{has_row_starting, keys, sample_story, select};
 use crate::client::ClientEvent;
 use crate::protocol::server::ErrorFrame;
 use crate::protocol::{ClientFrame, ErrorCode, Nonce};
-use crate::tui::event::{Effect, Event};
+use crate::tui::event::{Effect, TuiEvent};
 use crate::tui::test_support::{TestClient, message};
 
 #[test]
@@ -134,7 +134,7 @@ fn a_reaction_can_be_chosen_by_number_or_by_name() {
     // The user can also paste an emoji.
     select(&mut alice);
     keys(&mut alice, "+");
-    alice.handle_event(Event::Paste("🦑\nx".to_owned()));
+    alice.handle_event(TuiEvent::Paste("🦑\nx".to_owned()));
     alice.press(KeyCode::Enter);
     assert_eq!(sent_reaction(&mut alice), ("🦑".to_owned(), true));
     select(&mut alice);

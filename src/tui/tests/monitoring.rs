@@ -10,7 +10,7 @@ use crate::protocol::stats::{
     BridgeFigures, NodeFigures, NodeInfo, PeerFigures, Quantiles, RoomFigures, Stats,
 };
 use crate::protocol::{ClientFrame, ErrorCode, Re, Ts};
-use crate::tui::event::{Effect, Event};
+use crate::tui::event::{Effect, TuiEvent};
 use crate::tui::monitor::json;
 use crate::tui::monitor::report::text_report;
 use crate::tui::test_support::{TestClient, uid};
@@ -465,7 +465,7 @@ fn every_size_of_the_pane_can_be_drawn() {
         (300, 100),
     ] {
         let mut alice = node_failure(80, 24);
-        alice.handle_event(Event::Resize(columns, rows));
+        alice.handle_event(TuiEvent::Resize(columns, rows));
         for _ in 0..4 {
             for _ in 0..30 {
                 alice.press(KeyCode::Char('s'));

@@ -4,11 +4,11 @@ use crossterm::event::KeyCode;
 
 use crate::client::ClientEvent;
 use crate::protocol::RoomRef;
-use crate::tui::event::{Effect, Event, Notice};
+use crate::tui::event::{DesktopNotification, Effect, TuiEvent};
 use crate::tui::sanitize::sanitize_text;
 use crate::tui::test_support::{TestClient, message};
 
-fn notifications(alice: &mut TestClient) -> Vec<Notice> {
+fn notifications(alice: &mut TestClient) -> Vec<DesktopNotification> {
     let effects = alice.take_effects();
     let bells = effects.iter().filter(|effect| **effect == Effect::Bell);
     let bells = bells.count();
@@ -16,7 +16,7 @@ fn notifications(alice: &mut TestClient) -> Vec<Notice> {
         Effect::Notify(notice) => Some(notice),
         _ => None,
     });
-    let notices: Vec<Notice> = notices.collect();
+    let notices: Vec<DesktopNotification> = notices.collect();
     assert_eq!(bells, notices.len(), "a bell with each");
     notices
 }
@@ -41,11 +41,11 @@ fn a_mention_causes_a_notification_only_if_nobody_is_looking_at_it() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
     alice.receive_message(message(1, "bob", "alice: look"));
     assert_eq!(notifications(&mut alice), [], "it is before their eyes");
-    alice.handle_event(Event::Focus(false));
+    alice.handle_event(TuiEvent::Focus(false));
     alice.receive_message(message(2, "bob", "nothing in particular"));
     assert_eq!(notifications(&mut alice), []);
     alice.receive_message(message(3, "bob", "alice: look\nhere"));
-    let notice = |title: &str, words: &str| Notice {
+    let notice = |title: &str, words: &str| DesktopNotification {
         title: title.to_owned(),
         words: words.to_owned(),
     };
@@ -66,7 +66,7 @@ fn a_mention_causes_a_notification_only_if_nobody_is_looking_at_it() {
     alice.wait(3);
     assert_eq!(notifications(&mut alice), []);
     // Even while the terminal has the focus, a message in a room that is not on the screen causes a notification.
-    alice.handle_event(Event::Focus(true));
+    alice.handle_event(TuiEvent::Focus(true));
     alice.wait(3);
     receive_direct(&mut alice, 6, "are you there?");
     assert_eq!(notifications(&mut alice).len(), 1);
@@ -87,7 +87,7 @@ fn without_focus_reports_a_notification_comes_after_a_minute_without_keys() {
 #[test]
 fn quiet_hours_are_set_by_command_and_kept() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
-    alice.handle_event(Event::Focus(false));
+    alice.handle_event(TuiEvent::Focus(false));
     // The test's clock shows nine in the morning, which is within these quiet hours.
     alice.submit("/quiet 22:00-09:30");
     let quiet = alice.state.quiet;
@@ -118,7 +118,7 @@ fn quiet_hours_are_set_by_command_and_kept() {
 fn the_terminal_title_shows_the_room_and_the_unread_counts() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
     assert_eq!(alice.state.title, "#lobby · chat");
-    alice.handle_event(Event::Focus(false));
+    alice.handle_event(TuiEvent::Focus(false));
     alice.receive_message(message(1, "bob", "one"));
     alice.receive_message(message(2, "bob", "two"));
     assert_eq!(
@@ -127,7 +127,7 @@ fn the_terminal_title_shows_the_room_and_the_unread_counts() {
     );
     receive_direct(&mut alice, 3, "psst");
     assert_eq!(titles(&mut alice), ["(!1 3) #lobby · chat"]);
-    alice.handle_event(Event::Focus(true));
+    alice.handle_event(TuiEvent::Focus(true));
     assert_eq!(titles(&mut alice), ["(!1) #lobby · chat"]);
     alice.alt(KeyCode::Char('a'));
     assert_eq!(titles(&mut alice), ["@bob · chat"]);
@@ -140,7 +140,7 @@ fn the_terminal_title_shows_the_room_and_the_unread_counts() {
 #[test]
 fn only_mentions_count_as_unread_in_a_muted_room() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
-    alice.handle_event(Event::Focus(false));
+    alice.handle_event(TuiEvent::Focus(false));
     alice.submit("/mute");
     let muted = vec![RoomRef::parse("lobby").unwrap()];
     assert!(alice.take_effects().contains(&Effect::KeepMuted(muted)));
@@ -164,7 +164,7 @@ fn a_highlight_word_from_the_settings_counts_as_a_mention() {
     alice.state.words = ["oncall".to_owned()].into();
     alice.online("n1");
     alice.enter_lobby(Vec::new(), false);
-    alice.handle_event(Event::Focus(false));
+    alice.handle_event(TuiEvent::Focus(false));
     alice.receive_message(message(1, "bob", "who is on call?"));
     assert_eq!(notifications(&mut alice), []);
     alice.receive_message(message(2, "bob", "@oncall: the disk is full"));
@@ -176,7 +176,7 @@ fn a_highlight_word_from_the_settings_counts_as_a_mention() {
 fn escape_sequences_in_messages_never_reach_the_title_or_notifications() {
     for payload in super::terminal_injection::PAYLOADS {
         let mut alice = TestClient::in_lobby(80, 24, Vec::new());
-        alice.handle_event(Event::Focus(false));
+        alice.handle_event(TuiEvent::Focus(false));
         let mut loud = message(1, "bob", payload);
         loud.from = (*payload).to_owned();
         loud.room = format!("@{payload}");

@@ -8,7 +8,7 @@ use crate::protocol::server::{Renamed, ServerFrame};
 use crate::protocol::{ClientFrame, Nonce};
 use crate::tui::composer::Purpose;
 use crate::tui::drafts::{self, Draft};
-use crate::tui::event::{Effect, Event, OutboxEntry};
+use crate::tui::event::{Effect, OutboxEntry, TuiEvent};
 use crate::tui::test_support::{TestClient, message, uid};
 
 /// Returns the unsent messages that the client saved last.
@@ -130,7 +130,7 @@ fn drafts_are_still_there_after_a_restart() {
     alice.submit("/join ops");
     alice.type_text("deploy at");
     alice.alt(KeyCode::Char('1'));
-    alice.handle_event(Event::Paste("two\nlines".to_owned()));
+    alice.handle_event(TuiEvent::Paste("two\nlines".to_owned()));
     let carol = crate::protocol::UserName::parse("carol").unwrap();
     crate::tui::membership::open_conversation(&mut alice.state, &carol);
     alice.type_text("psst");

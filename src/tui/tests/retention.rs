@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 
 use crate::client::Command;
 use crate::protocol::{ServerFrame, VersionVector};
-use crate::tui::event::{Effect, Event};
+use crate::tui::event::{Effect, TuiEvent};
 use crate::tui::test_support::{MORNING, TestClient};
 
 /// 10:00 on the day of the tests, in microseconds.
@@ -101,7 +101,7 @@ fn a_narrow_screen_shortens_topic_and_name_to_show_the_limit() {
         enter(&mut alice, room, topic);
         assert_eq!(top_row(&alice), row);
         for columns in 0..40 {
-            alice.handle_event(Event::Resize(columns, 12));
+            alice.handle_event(TuiEvent::Resize(columns, 12));
             alice.screen();
         }
     }

@@ -5,7 +5,7 @@ use crossterm::event::{KeyCode, MouseEventKind};
 use crate::client::{ClientEvent, Command};
 use crate::protocol::server::{History, Message, ServerFrame};
 use crate::protocol::{ClientFrame, HistoryRange, Re};
-use crate::tui::event::{Effect, Event};
+use crate::tui::event::{Effect, TuiEvent};
 use crate::tui::room::ScrollPosition;
 use crate::tui::test_support::{TestClient, message, origin};
 use crate::tui::timeline::WINDOW_ITEMS_MAX;
@@ -186,7 +186,7 @@ fn scrolling_holds_its_place_through_a_resize() {
     let top = |alice: &TestClient| alice.state.rooms[0].top_item().cloned();
     let before = top(&alice);
     for size in [(40, 12), (80, 24), (120, 40)] {
-        alice.handle_event(Event::Resize(size.0, size.1));
+        alice.handle_event(TuiEvent::Resize(size.0, size.1));
         alice.screen();
         assert_eq!(top(&alice), before);
     }
@@ -231,13 +231,13 @@ fn the_read_marker_moves_only_while_the_newest_message_is_visible() {
     alice.receive_message(message(60, "bob", "seen"));
     alice.wait(2);
     assert_eq!(markers(&mut alice), 1);
-    alice.handle_event(Event::Focus(false));
+    alice.handle_event(TuiEvent::Focus(false));
     alice.receive_message(message(61, "bob", "not seen"));
     alice.wait(2);
     assert_eq!(markers(&mut alice), 0);
     assert!(alice.screen().contains("── new ──"), "{}", alice.screen());
     assert_eq!(alice.state.rooms[0].unread, 1);
-    alice.handle_event(Event::Focus(true));
+    alice.handle_event(TuiEvent::Focus(true));
     alice.wait(2);
     assert_eq!(markers(&mut alice), 1);
     alice.press(KeyCode::PageUp);
@@ -264,7 +264,7 @@ fn unsent_messages_can_be_scrolled_like_any_others() {
     let mut alice = TestClient::in_lobby(80, 24, said.collect());
     alice.offline();
     let lines: Vec<String> = (0..60).map(|n| format!("line {n}.")).collect();
-    alice.handle_event(Event::Paste(lines.join("\n")));
+    alice.handle_event(TuiEvent::Paste(lines.join("\n")));
     alice.press(KeyCode::Enter);
     assert!(alice.screen().contains("line 59."), "{}", alice.screen());
     // Scrolls up through all pending messages into the stored ones, and down again.

@@ -8,7 +8,7 @@ use ratatui::style::Modifier;
 
 use crate::protocol::server::{History, Message, MessageUpdate, ServerFrame};
 use crate::protocol::{HistoryRange, MessageId, Re};
-use crate::tui::event::Event;
+use crate::tui::event::TuiEvent;
 use crate::tui::room::ScrollPosition;
 use crate::tui::selection::MessageTarget;
 use crate::tui::test_support::{TestClient, message, origin, uid};
@@ -82,7 +82,7 @@ fn click(alice: &mut TestClient, text: &str) {
     let screen = alice.screen();
     let row = screen.lines().position(|line| line.contains(text)).unwrap();
     let area = navigation::screen_regions(&alice.state).messages;
-    alice.handle_event(Event::Mouse(MouseEvent {
+    alice.handle_event(TuiEvent::Mouse(MouseEvent {
         kind: MouseEventKind::Down(MouseButton::Left),
         column: area.x + 20.min(area.width - 1),
         row: u16::try_from(row).unwrap(),
@@ -116,7 +116,7 @@ fn the_selected_message_is_marked_and_its_keys_are_listed() {
     assert_eq!(marked_rows(&alice), 2);
     assert_snapshot!("an_own_message", alice.screen());
     for (columns, rows) in [(40, 12), (200, 50)] {
-        alice.handle_event(Event::Resize(columns, rows));
+        alice.handle_event(TuiEvent::Resize(columns, rows));
         has_row_starting(&alice, "nearly");
         assert_snapshot!(format!("an_own_message_{columns}"), alice.screen());
     }
@@ -127,9 +127,9 @@ fn leaving_the_message_selection_returns_to_the_draft() {
     let mut alice = sample_story(80, 24);
     alice.type_text("a draft");
     let up = KeyEvent::new(KeyCode::Up, KeyModifiers::CONTROL);
-    alice.handle_event(Event::Key(up));
+    alice.handle_event(TuiEvent::Key(up));
     has_row_starting(&alice, "at four");
-    alice.handle_event(Event::Key(up));
+    alice.handle_event(TuiEvent::Key(up));
     has_row_starting(&alice, "nearly");
     for leave in [KeyCode::Esc, KeyCode::Enter, KeyCode::Char('q')] {
         alice.press(leave);
@@ -144,7 +144,7 @@ fn leaving_the_message_selection_returns_to_the_draft() {
     assert!(alice.screen().contains("> a draft!"), "{}", alice.screen());
     // While a message is selected, typed keys act on that message, but pasted text still goes into the composer.
     select(&mut alice);
-    alice.handle_event(Event::Paste("dd".to_owned()));
+    alice.handle_event(TuiEvent::Paste("dd".to_owned()));
     assert!(alice.screen().contains("> a draft!dd"));
     assert_eq!(alice.sent_writes(), []);
 }
@@ -350,7 +350,7 @@ fn a_click_selects_a_message_and_a_click_elsewhere_ends_the_selection() {
     assert!(alice.state.selection.is_none());
     // A click that gives the terminal window the focus selects no message.
     for on in [false, true] {
-        alice.handle_event(Event::Focus(on));
+        alice.handle_event(TuiEvent::Focus(on));
     }
     click(&mut alice, "review?");
     assert!(alice.state.selection.is_none());
@@ -377,7 +377,10 @@ fn the_mouse_wheel_keeps_the_selected_message_on_the_screen() {
         }
     }
     let before = alice.message_rows();
-    alice.handle_event(Event::Key(KeyEvent::new(KeyCode::Up, KeyModifiers::SHIFT)));
+    alice.handle_event(TuiEvent::Key(KeyEvent::new(
+        KeyCode::Up,
+        KeyModifiers::SHIFT,
+    )));
     assert_ne!(alice.message_rows(), before);
 }
 

@@ -5,7 +5,7 @@ use crossterm::event::KeyCode;
 use crate::client::{ClientEvent, Command};
 use crate::protocol::server::{ErrorFrame, Message, ServerFrame, Typing};
 use crate::protocol::{ClientFrame, ErrorCode};
-use crate::tui::event::{Effect, Event, OutboxEntry};
+use crate::tui::event::{Effect, OutboxEntry, TuiEvent};
 use crate::tui::test_support::{TestClient, message, uid};
 
 fn sent_texts(frames: &[ClientFrame]) -> Vec<&str> {
@@ -54,7 +54,7 @@ fn an_own_message_is_shown_once_whether_event_or_acknowledgement_comes_first() {
 #[test]
 fn a_paste_of_many_lines_is_one_message() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
-    alice.handle_event(Event::Paste("one\r\ntwo\r\nthree\n".to_owned()));
+    alice.handle_event(TuiEvent::Paste("one\r\ntwo\r\nthree\n".to_owned()));
     assert_eq!(alice.sent_writes(), []);
     alice.press(KeyCode::Enter);
     assert_eq!(sent_texts(&alice.sent_writes()), ["one\ntwo\nthree"]);
@@ -236,9 +236,9 @@ fn a_typing_notice_disappears_six_seconds_after_the_last_one() {
 #[test]
 fn a_message_near_the_length_limit_shows_how_many_characters_are_left() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
-    alice.handle_event(Event::Paste("x".repeat(3_900)));
+    alice.handle_event(TuiEvent::Paste("x".repeat(3_900)));
     assert!(alice.screen().contains("100 left"));
-    alice.handle_event(Event::Paste("x".repeat(101)));
+    alice.handle_event(TuiEvent::Paste("x".repeat(101)));
     assert!(alice.screen().contains("several messages"));
 }
 
@@ -246,7 +246,7 @@ fn a_message_near_the_length_limit_shows_how_many_characters_are_left() {
 fn a_long_text_becomes_several_messages_and_a_very_long_one_is_not_pasted() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
     let log = |lines: usize| (0..lines).map(|line| format!("line {line:04}\n")).collect();
-    alice.handle_event(Event::Paste(log(800)));
+    alice.handle_event(TuiEvent::Paste(log(800)));
     alice.press(KeyCode::Enter);
     let sent = alice.sent_writes();
     assert!((2..=3).contains(&sent.len()), "{}", sent.len());
@@ -254,7 +254,7 @@ fn a_long_text_becomes_several_messages_and_a_very_long_one_is_not_pasted() {
     for line in 0..800 {
         assert!(sent.contains(&format!("line {line:04}")), "{line}");
     }
-    alice.handle_event(Event::Paste(log(5_000)));
+    alice.handle_event(TuiEvent::Paste(log(5_000)));
     assert!(alice.screen().contains("too long to write here"));
     assert!(alice.state.composer().is_empty(), "not cut");
 }

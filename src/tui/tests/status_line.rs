@@ -3,7 +3,7 @@
 use crossterm::event::KeyCode;
 
 use crate::client::ClientEvent;
-use crate::tui::event::Event;
+use crate::tui::event::TuiEvent;
 use crate::tui::test_support::{TestClient, message};
 
 fn status_line(alice: &TestClient) -> String {
@@ -40,7 +40,7 @@ fn the_result_of_a_command_is_shown_until_the_next_key() {
     alice.press(KeyCode::PageUp);
     assert!(!status_line(&alice).contains("again quits"));
     alice.ctrl('c');
-    alice.handle_event(Event::Paste("x".to_owned()));
+    alice.handle_event(TuiEvent::Paste("x".to_owned()));
     assert!(!status_line(&alice).contains("again quits"));
 }
 

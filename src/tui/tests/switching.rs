@@ -7,7 +7,7 @@ use ratatui::style::Modifier;
 use crate::client::Command;
 use crate::protocol::server::{RoomInfo, RoomList, ServerFrame, UserJoined};
 use crate::protocol::{ClientFrame, RoomRef, Ts};
-use crate::tui::event::{Effect, Event};
+use crate::tui::event::{Effect, TuiEvent};
 use crate::tui::keymap::{Keymap, Rebinding};
 use crate::tui::layout;
 use crate::tui::state::Overlay;
@@ -245,7 +245,7 @@ fn the_selected_entry_stays_selected_when_more_rooms_are_loaded() {
 #[test]
 fn a_click_opens_an_entry_and_a_click_elsewhere_closes_the_switcher() {
     let click = |alice: &mut TestClient, column, row| {
-        alice.handle_event(Event::Mouse(MouseEvent {
+        alice.handle_event(TuiEvent::Mouse(MouseEvent {
             kind: MouseEventKind::Down(MouseButton::Left),
             column,
             row,

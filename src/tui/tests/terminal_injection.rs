@@ -96,11 +96,11 @@ fn check_switcher(alice: &mut TestClient, payload: &str) {
     alice.receive_frame(ServerFrame::Rooms(RoomList { re, rooms }));
     check_screen(alice, payload);
     for line in [">", "#x", "@x"] {
-        alice.handle_event(crate::tui::event::Event::Paste(line.to_owned()));
+        alice.handle_event(crate::tui::event::TuiEvent::Paste(line.to_owned()));
         check_screen(alice, payload);
         alice.ctrl('u');
     }
-    alice.handle_event(crate::tui::event::Event::Paste(payload.to_owned()));
+    alice.handle_event(crate::tui::event::TuiEvent::Paste(payload.to_owned()));
     check_screen(alice, payload);
     alice.press(KeyCode::Esc);
 }
@@ -113,7 +113,7 @@ fn check_search(alice: &mut TestClient, payload: &str) {
         alice.take_effects();
         alice.press(KeyCode::F(3));
         alice.ctrl('u');
-        alice.handle_event(crate::tui::event::Event::Paste(words.to_owned()));
+        alice.handle_event(crate::tui::event::TuiEvent::Paste(words.to_owned()));
         alice.press(KeyCode::Enter);
         check_screen(alice, payload);
         let re = alice.request_id(|frame| matches!(frame, ClientFrame::Search { .. }));

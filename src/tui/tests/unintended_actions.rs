@@ -7,7 +7,7 @@ use super::selecting::{has_row_starting, keys, select};
 use crate::client::{ClientEvent, Command};
 use crate::protocol::server::{ErrorFrame, History, Message, ServerFrame};
 use crate::protocol::{ClientFrame, ErrorCode, HistoryRange, Re, RoomRef};
-use crate::tui::event::{Effect, Event};
+use crate::tui::event::{Effect, TuiEvent};
 use crate::tui::room::ScrollPosition;
 use crate::tui::test_support::{TestClient, message};
 use crate::tui::timeline::HistoryEdge;
@@ -107,7 +107,7 @@ fn messages_behind_the_search_or_help_window_count_as_unread() {
 fn a_direct_message_that_is_too_long_stays_in_the_input_line() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
     let line = format!("/msg bob {}", "x".repeat(4_001));
-    alice.handle_event(Event::Paste(line.clone()));
+    alice.handle_event(TuiEvent::Paste(line.clone()));
     alice.press(KeyCode::Enter);
     assert_eq!(alice.state.rooms.len(), 1);
     assert_eq!(alice.state.composer().text(), line);

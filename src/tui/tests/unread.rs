@@ -9,7 +9,7 @@ use crate::protocol::server::{
     Done, Gap, History, Message, MessageUpdate, ReadMoved, RoomInfo, RoomList, ServerFrame,
 };
 use crate::protocol::{ClientFrame, MessageId, Origin, Re, Ts, VersionVector};
-use crate::tui::event::{Effect, Event};
+use crate::tui::event::{Effect, TuiEvent};
 use crate::tui::test_support::{TestClient, message, origin, uid};
 
 /// Starts with the room `ops` on the screen, and the lobby in the background.
@@ -535,7 +535,7 @@ fn a_new_device_opens_the_rooms_that_the_user_reads_on_another() {
 fn a_mention_that_came_while_the_machine_slept_is_not_lost() {
     let mut alice = TestClient::in_lobby(80, 24, vec![message(1, "bob", "good night")]);
     let hour_later = Ts(alice.state.now.0 + 3_600_000_000);
-    alice.handle_event(Event::Tick(hour_later));
+    alice.handle_event(TuiEvent::Tick(hour_later));
     alice.receive_message(message(2, "bob", "alice: the disk is full"));
     for n in 3..40 {
         alice.receive_message(message(n, "bob", "and so on"));

@@ -7,7 +7,7 @@ use ratatui::widgets::{Block, Clear, Widget};
 
 use crate::tui::composer::Composer;
 use crate::tui::keys::Action;
-use crate::tui::password_prompt::{PasswordPrompt, Purpose};
+use crate::tui::password_prompt::{PasswordPrompt, PasswordPurpose};
 use crate::tui::sanitize::width;
 use crate::tui::state::State;
 use crate::tui::wrap::wrap;
@@ -59,10 +59,10 @@ pub fn draw_password(
     buffer: &mut Buffer,
 ) -> Option<Position> {
     let titles = match prompt.purpose {
-        Purpose::SignIn { .. } => ("password", "signs in", "cancels"),
-        Purpose::Current => ("current password", "goes on", "cancels"),
-        Purpose::Ticket { .. } => ("choose a password", "joins", "cancels"),
-        Purpose::New { .. } => ("new password", "saves it", "cancels"),
+        PasswordPurpose::SignIn { .. } => ("password", "signs in", "cancels"),
+        PasswordPurpose::Current => ("current password", "goes on", "cancels"),
+        PasswordPurpose::Ticket { .. } => ("choose a password", "joins", "cancels"),
+        PasswordPurpose::New { .. } => ("new password", "saves it", "cancels"),
     };
     let columns = usize::from(screen.width.min(COLUMNS_MAX).saturating_sub(5));
     let shown = prompt.shown(columns);

@@ -13,7 +13,7 @@ use crate::tui::keys::{Action, ListAction};
 use crate::tui::layout::switcher;
 use crate::tui::sanitize::{grapheme_width, truncate, width};
 use crate::tui::state::State;
-use crate::tui::switcher::{Entry, Switcher};
+use crate::tui::switcher::{Switcher, SwitcherEntry};
 
 /// The minimum width of the names in cells, so that the descriptions to their right are aligned.
 const LABEL_CELLS: usize = 22;
@@ -38,7 +38,7 @@ pub fn draw(state: &State, over: &Switcher, buffer: &mut Buffer) -> Option<Posit
     picker::draw(state, &over.list, "", &parts, row, buffer)
 }
 
-fn row(state: &State, entry: &Entry, chosen: bool, cells: usize) -> Line<'static> {
+fn row(state: &State, entry: &SwitcherEntry, chosen: bool, cells: usize) -> Line<'static> {
     let theme = state.theme;
     let on = |style: Style| {
         if chosen {
@@ -91,7 +91,7 @@ fn row(state: &State, entry: &Entry, chosen: bool, cells: usize) -> Line<'static
 
 /// Returns the label in at most `cells_max` cells, with the matching characters highlighted, and its width.
 fn highlight_label(
-    entry: &Entry,
+    entry: &SwitcherEntry,
     cells_max: usize,
     plain: Style,
     matched: Style,

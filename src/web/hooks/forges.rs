@@ -7,7 +7,7 @@ use axum::http::HeaderMap;
 use serde_json::Value;
 
 use super::alerts::plain;
-use super::{Notice, elements, link, text};
+use super::{HookMessage, elements, link, text};
 
 /// Maximum commits that a message lists.
 const COMMITS_MAX: usize = 10;
@@ -16,7 +16,7 @@ const COMMITS_MAX: usize = 10;
 const SHORT_ID_CHARS: usize = 8;
 
 /// Returns the notice for the event, or `None` if the request comes neither from GitHub nor from GitLab.
-pub(super) fn notice(headers: &HeaderMap, json: &Value) -> Option<Notice> {
+pub(super) fn notice(headers: &HeaderMap, json: &Value) -> Option<HookMessage> {
     if let Some(event) = headers.get("x-github-event") {
         return Some(github(event.to_str().unwrap_or_default(), json));
     }
@@ -24,7 +24,7 @@ pub(super) fn notice(headers: &HeaderMap, json: &Value) -> Option<Notice> {
     (!kind.is_empty()).then(|| gitlab(kind, json))
 }
 
-fn github(event: &str, json: &Value) -> Notice {
+fn github(event: &str, json: &Value) -> HookMessage {
     let repository = link(
         &plain(text(json, "/repository/full_name")),
         text(json, "/repository/html_url"),
@@ -46,7 +46,7 @@ fn github(event: &str, json: &Value) -> Notice {
         .find(|subject| subject.is_object());
     let Some(subject) = subject else {
         // GitHub tests a new hook with a `ping`, which needs no message.
-        return Notice::default();
+        return HookMessage::default();
     };
     let title = [text(subject, "/title"), text(subject, "/name")];
     let title = title
@@ -58,10 +58,10 @@ fn github(event: &str, json: &Value) -> Notice {
         event.replace('_', " "),
         link(&plain(title), text(subject, "/html_url")),
     );
-    Notice::new(format!("{repository}: {by} {action} {event} {title}"))
+    HookMessage::new(format!("{repository}: {by} {action} {event} {title}"))
 }
 
-fn gitlab(kind: &str, json: &Value) -> Notice {
+fn gitlab(kind: &str, json: &Value) -> HookMessage {
     let repository = link(
         &plain(text(json, "/project/path_with_namespace")),
         text(json, "/project/web_url"),
@@ -103,7 +103,7 @@ fn gitlab(kind: &str, json: &Value) -> Notice {
         .into_iter()
         .find(|state| !state.is_empty())
         .unwrap_or_default();
-    Notice::new(format!(
+    HookMessage::new(format!(
         "{repository}: {by} {state} {} {title}",
         kind.replace('_', " ")
     ))
@@ -120,7 +120,7 @@ struct Push<'a> {
     total: usize,
 }
 
-fn push(push: &Push<'_>) -> Notice {
+fn push(push: &Push<'_>) -> HookMessage {
     let (by, repository) = (plain(push.by), push.repository);
     let branch = push.reference.strip_prefix("refs/heads/");
     let tag = push.reference.strip_prefix("refs/tags/");
@@ -130,7 +130,7 @@ fn push(push: &Push<'_>) -> Notice {
         (None, None) => plain(push.reference),
     };
     if push.is_deleted {
-        return Notice::new(format!("{repository}: {by} deleted {target}"));
+        return HookMessage::new(format!("{repository}: {by} deleted {target}"));
     }
     let count = push.total.max(push.commits.len());
     let commits = match count {
@@ -155,5 +155,5 @@ fn push(push: &Push<'_>) -> Notice {
     if count > listed {
         let _ = write!(message, "\n- … and {} more", count - listed);
     }
-    Notice::new(message)
+    HookMessage::new(message)
 }

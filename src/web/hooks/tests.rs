@@ -3,9 +3,9 @@
 use axum::http::HeaderMap;
 use serde_json::{Value, json};
 
-use super::{Notice, notice};
+use super::{HookMessage, notice};
 
-fn message(body: &Value) -> Notice {
+fn message(body: &Value) -> HookMessage {
     notice(&HeaderMap::new(), &body.to_string()).unwrap()
 }
 

@@ -13,8 +13,8 @@ use std::time::{Duration, Instant};
 use super::cluster_stats::StatsRequests;
 use super::frame_edit::{self, add_field};
 use super::node_lines::is_private;
-use super::outbox::{Frame, Outbox, encode_frame};
-use super::session::{InFlight, ReplyTarget, RequestKind, Session};
+use super::outbox::{BrowserOutbox, Frame, encode_frame};
+use super::session::{ForwardedRequest, RelayedSession, ReplyTarget, RequestKind};
 use crate::protocol::bridge::{Handle, LINK_SESSIONS_MAX, SessionId, ToNode};
 use crate::protocol::decode::{before_user_join, decode};
 use crate::protocol::server::{CloseReason, ErrorFrame, Pong};
@@ -36,11 +36,11 @@ const OUTPUT_BYTES_MAX: usize = 8 * 1024 * 1024;
 pub struct Core {
     /// Sessions are boxed to save memory, because a hash table reserves space for up to twice as many entries as it
     /// holds.
-    pub(super) sessions: HashMap<SessionId, Box<Session>>,
-    pub(super) rooms: HashMap<RoomName, Room>,
+    pub(super) sessions: HashMap<SessionId, Box<RelayedSession>>,
+    pub(super) rooms: HashMap<RoomName, BridgeRoom>,
     /// The rooms by their handles, the numbers that the node uses for them on the current link.
     pub(super) handles: HashMap<Handle, RoomName>,
-    link: Link,
+    link: NodeLink,
     /// Whether the web bridge may mark browsers' sessions as secure on the current link. The node accepts passwords
     /// only from secure sessions.
     accepts_secure: bool,
@@ -71,14 +71,14 @@ pub struct TrafficCounters {
 }
 
 #[derive(Debug)]
-enum Link {
+enum NodeLink {
     Down { since: Instant },
     Up,
 }
 
 /// A room with at least one session of the web bridge.
 #[derive(Debug, Default)]
-pub(super) struct Room {
+pub(super) struct BridgeRoom {
     pub(super) members: HashSet<SessionId>,
     /// The version vector that says which events of the room the members have received.
     pub(super) held: VersionVector,
@@ -104,7 +104,7 @@ impl Core {
             sessions: HashMap::new(),
             rooms: HashMap::new(),
             handles: HashMap::new(),
-            link: Link::Down { since: now },
+            link: NodeLink::Down { since: now },
             accepts_secure: false,
             clock,
             output: Vec::new(),
@@ -121,14 +121,14 @@ impl Core {
         &mut self,
         address: IpAddr,
         secure: bool,
-        outbox: Arc<Outbox>,
+        outbox: Arc<BrowserOutbox>,
     ) -> Option<SessionId> {
         if self.sessions.len() >= LINK_SESSIONS_MAX {
             return None;
         }
         self.last_id = self.last_id.checked_add(1)?;
         let id = self.last_id;
-        let session = Box::new(Session::new(address, secure, outbox));
+        let session = Box::new(RelayedSession::new(address, secure, outbox));
         self.sessions.insert(id, session);
         if self.is_linked() {
             self.write_line(&ToNode::Open {
@@ -211,7 +211,7 @@ impl Core {
             marked.json = add_field(&marked.json, "device", &format!("\"{browser}\""));
         }
         let asks = RequestKind::of(&request.frame);
-        session.add_request(InFlight {
+        session.add_request(ForwardedRequest {
             request_id: mark,
             client_re: marked.client_re,
             kind: asks.clone(),
@@ -219,7 +219,7 @@ impl Core {
             started_at: now,
             reply,
         });
-        if matches!(self.link, Link::Up) {
+        if matches!(self.link, NodeLink::Up) {
             self.write_line(&ToNode::Frame {
                 id,
                 json: &marked.json,
@@ -238,7 +238,7 @@ impl Core {
 
     /// Handles a new link: reopens every session on the node, and repeats unanswered requests.
     pub fn link_up(&mut self, now: Instant) {
-        self.link = Link::Up;
+        self.link = NodeLink::Up;
         self.output.clear();
         let mut ids: Vec<SessionId> = self.sessions.keys().copied().collect();
         ids.sort_unstable();
@@ -255,7 +255,7 @@ impl Core {
     }
 
     pub fn link_lost(&mut self, now: Instant) {
-        self.link = Link::Down { since: now };
+        self.link = NodeLink::Down { since: now };
         self.output.clear();
         self.handles.clear();
         self.clear_stats();
@@ -283,13 +283,14 @@ impl Core {
 
     /// Answers requests with `unavailable` if they have waited too long for a node.
     pub fn tick(&mut self, now: Instant) {
-        let Link::Down { since } = self.link else {
+        let NodeLink::Down { since } = self.link else {
             return;
         };
         if now.duration_since(since) < REQUEST_TIMEOUT {
             return;
         }
-        let late = |asked: &InFlight| now.duration_since(asked.started_at) >= REQUEST_TIMEOUT;
+        let late =
+            |asked: &ForwardedRequest| now.duration_since(asked.started_at) >= REQUEST_TIMEOUT;
         for session in self.sessions.values_mut() {
             while session.in_flight.front().is_some_and(late) {
                 let Some(asked) = session.in_flight.pop_front() else {
@@ -315,7 +316,7 @@ impl Core {
     }
 
     pub fn is_linked(&self) -> bool {
-        matches!(self.link, Link::Up)
+        matches!(self.link, NodeLink::Up)
     }
 
     /// Returns whether a user has signed in to the session.
@@ -335,7 +336,7 @@ impl Core {
         names.filter(|name| !is_private(name)).count()
     }
 
-    pub fn outboxes(&self) -> impl Iterator<Item = &Arc<Outbox>> {
+    pub fn outboxes(&self) -> impl Iterator<Item = &Arc<BrowserOutbox>> {
         self.sessions.values().map(|session| &session.outbox)
     }
 
@@ -392,7 +393,7 @@ impl Core {
                 &format!(r#"{{"type":"user_join","re":{mark},"token":{token}{brief}}}"#),
                 &mut lines,
             );
-            session.in_flight.push_front(InFlight {
+            session.in_flight.push_front(ForwardedRequest {
                 request_id: mark,
                 client_re: None,
                 kind: RequestKind::Reopen,
@@ -467,14 +468,14 @@ impl Core {
             room.remove_member(id);
             // While the web bridge is linked to a node, the empty room stays until the node confirms that the session
             // has left. Lines of the room may still arrive until then.
-            if room.members.is_empty() && !matches!(self.link, Link::Up) {
+            if room.members.is_empty() && !matches!(self.link, NodeLink::Up) {
                 self.rooms.remove(name);
             }
         }
     }
 }
 
-pub(super) fn deliver_answer(session: &Session, reply: ReplyTarget, frame: Frame) {
+pub(super) fn deliver_answer(session: &RelayedSession, reply: ReplyTarget, frame: Frame) {
     match reply {
         ReplyTarget::Outbox => session.outbox.push_required(frame),
         // The answer is dropped if the HTTP request has ended.

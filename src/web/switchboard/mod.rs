@@ -22,7 +22,7 @@ use ulid::Ulid;
 
 use self::cluster_stats::StatsAnswer;
 use self::core::{Core, RejectReason};
-use self::outbox::{Frame, Outbox};
+use self::outbox::{BrowserOutbox, Frame};
 use self::session::ReplyTarget;
 use crate::protocol::Ts;
 use crate::protocol::bridge::SessionId;
@@ -69,7 +69,7 @@ pub enum LinkState {
 pub struct BrowserSession {
     switchboard: Arc<Switchboard>,
     id: SessionId,
-    pub outbox: Arc<Outbox>,
+    pub outbox: Arc<BrowserOutbox>,
 }
 
 /// Why a request got no answer.
@@ -93,7 +93,7 @@ impl Switchboard {
 
     /// Opens a browser's session. Returns `None` if the web bridge already has the maximum number of sessions.
     pub fn open(self: &Arc<Self>, address: IpAddr, secure: bool) -> Option<BrowserSession> {
-        let outbox = Arc::new(Outbox::default());
+        let outbox = Arc::new(BrowserOutbox::default());
         let id = self.lock().open(address, secure, Arc::clone(&outbox))?;
         self.output_ready.notify_one();
         Some(BrowserSession {
@@ -146,7 +146,7 @@ impl BrowserSession {
         self.switchboard.lock().set_browser(self.id, browser);
     }
 
-    /// Forwards a browser's frame. The answer arrives in the outbox. After `Busy`, [`Outbox::changed`] signals when to
+    /// Forwards a browser's frame. The answer arrives in the outbox. After `Busy`, [`BrowserOutbox::changed`] signals when to
     /// try again.
     pub fn request(&self, text: &str) -> Result<(), RequestError> {
         self.forward(text, ReplyTarget::Outbox)

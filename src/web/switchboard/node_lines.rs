@@ -6,10 +6,12 @@ use std::time::Instant;
 
 use serde::Deserialize;
 
-use super::core::{Core, Room, deliver_answer};
+use super::core::{BridgeRoom, Core, deliver_answer};
 use super::frame_edit;
 use super::outbox::{Frame, encode_frame};
-use super::session::{InFlight, RequestKind, Session, StatsSubscription, User};
+use super::session::{
+    BrowserUser, ForwardedRequest, RelayedSession, RequestKind, StatsSubscription,
+};
 use crate::protocol::accounts::AccountAnswer;
 use crate::protocol::bridge::{EventPosition, Handle, SessionId, ToBridge};
 use crate::protocol::names::PRIVATE_PREFIX;
@@ -252,7 +254,7 @@ impl Core {
         };
         if let Ok(ServerFrame::Session(told)) = ServerFrame::decode(frame) {
             let before = session.user.take();
-            let user = User {
+            let user = BrowserUser {
                 name: told.user.as_str().into(),
                 token: told.token.as_str().into(),
                 brief: before.as_ref().is_some_and(|before| before.brief),
@@ -276,7 +278,7 @@ impl Core {
     }
 }
 
-impl Room {
+impl BridgeRoom {
     /// Records that all members have received the event at `place`. The sessions listed in `except` had received it
     /// earlier.
     fn advance(&mut self, place: &EventPosition, except: &[SessionId]) {
@@ -323,8 +325,8 @@ impl Room {
 /// session has entered a room, returns this room, and the version vector of the room's events that the session has
 /// received.
 fn record_answer(
-    session: &mut Session,
-    asked: &InFlight,
+    session: &mut RelayedSession,
+    asked: &ForwardedRequest,
     frame: &str,
 ) -> Option<(RoomName, VersionVector)> {
     #[derive(Deserialize)]
@@ -340,7 +342,7 @@ fn record_answer(
             if let Ok(ServerFrame::Session(server::Session { user, token, .. })) =
                 ServerFrame::decode(frame)
             {
-                session.user = Some(User {
+                session.user = Some(BrowserUser {
                     name: user.into(),
                     token: token.into(),
                     brief: *brief,

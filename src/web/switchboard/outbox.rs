@@ -34,10 +34,10 @@ const CONFIRMED_FRAMES_MAX: usize = 1024;
 /// Maximum number of bytes of the frames that the outbox keeps after the client has confirmed them with a poll.
 const CONFIRMED_BYTES_MAX: usize = 256 * 1024;
 
-/// Maximum number of frames that one call of [`Outbox::poll`] returns.
+/// Maximum number of frames that one call of [`BrowserOutbox::poll`] returns.
 const TAKE_FRAMES_MAX: usize = 1024;
 
-/// One call of [`Outbox::poll`] stops adding frames once it has this many bytes, so the last frame may go over the
+/// One call of [`BrowserOutbox::poll`] stops adding frames once it has this many bytes, so the last frame may go over the
 /// limit.
 const TAKE_BYTES_MAX: usize = 1024 * 1024;
 
@@ -48,7 +48,7 @@ const GAPS_MAX: usize = 1024;
 /// The frames that wait for one browser. The switchboard, which distributes the node's lines, adds them. The browser's
 /// WebSocket or its polls take them.
 #[derive(Debug, Default)]
-pub struct Outbox {
+pub struct BrowserOutbox {
     state: Mutex<OutboxState>,
     /// Notified on a new frame, an answer, the end of the session, or a newer poll.
     pub changed: Notify,
@@ -89,7 +89,7 @@ pub struct Polled {
     pub ended: bool,
 }
 
-impl Outbox {
+impl BrowserOutbox {
     /// Adds an answer, or another frame that must not be dropped.
     pub fn push_required(&self, frame: Frame) {
         let mut state = self.lock();
@@ -346,13 +346,13 @@ mod tests {
         frames.iter().map(|frame| &**frame).collect()
     }
 
-    fn taken(outbox: &Outbox) -> Vec<Frame> {
+    fn taken(outbox: &BrowserOutbox) -> Vec<Frame> {
         outbox.take(usize::MAX).frames
     }
 
     #[test]
     fn a_full_outbox_drops_events_and_reports_where_the_gap_begins() {
-        let outbox = Outbox::default();
+        let outbox = BrowserOutbox::default();
         for seq in 0..FRAMES_MAX as u64 {
             assert!(outbox.push_event("lobby", &held(seq), "e".into()));
         }
@@ -386,7 +386,7 @@ mod tests {
 
     #[test]
     fn a_session_with_gaps_in_too_many_rooms_ends_so_that_no_event_is_lost_silently() {
-        let outbox = Outbox::default();
+        let outbox = BrowserOutbox::default();
         for seq in 0..FRAMES_MAX as u64 {
             assert!(outbox.push_event("lobby", &held(seq), "e".into()));
         }
@@ -400,7 +400,7 @@ mod tests {
 
     #[test]
     fn an_outbox_holds_at_most_four_mebibytes() {
-        let outbox = Outbox::default();
+        let outbox = BrowserOutbox::default();
         let large: Frame = "x".repeat(BYTES_MAX / 2).into();
         assert!(outbox.push_event("lobby", &held(0), large.clone()));
         assert!(outbox.is_congested());
@@ -410,7 +410,7 @@ mod tests {
 
     #[test]
     fn a_repeated_poll_returns_the_same_frames_until_they_are_confirmed() {
-        let outbox = Outbox::default();
+        let outbox = BrowserOutbox::default();
         for frame in ["a", "b", "c"] {
             outbox.push_required(frame.into());
         }
@@ -434,7 +434,7 @@ mod tests {
 
     #[test]
     fn a_limited_number_of_confirmed_frames_is_kept_without_filling_the_outbox() {
-        let outbox = Outbox::default();
+        let outbox = BrowserOutbox::default();
         for n in 0..FRAMES_MAX as u64 * 2 {
             assert!(
                 outbox.push_event("lobby", &held(n), "e".into()),
@@ -455,7 +455,7 @@ mod tests {
 
     #[test]
     fn no_frames_are_added_after_the_end_of_a_session() {
-        let outbox = Outbox::default();
+        let outbox = BrowserOutbox::default();
         outbox.end(CloseReason::Quit, "bye");
         outbox.push_required("late".into());
         assert_eq!(
@@ -467,7 +467,7 @@ mod tests {
 
     #[test]
     fn a_websocket_takes_only_about_as_many_bytes_as_it_requests() {
-        let outbox = Outbox::default();
+        let outbox = BrowserOutbox::default();
         for frame in ["before", "four", "five"] {
             outbox.push_required(frame.into());
         }

@@ -8,7 +8,7 @@ use std::time::Instant;
 
 use tokio::sync::oneshot;
 
-use super::outbox::{Frame, Outbox};
+use super::outbox::{BrowserOutbox, Frame};
 use crate::protocol::accounts::AccountRequest;
 use crate::protocol::{ClientFrame, RoomName, RoomRef, VersionVector};
 use crate::web::browser_name::BrowserName;
@@ -22,13 +22,13 @@ pub const IN_FLIGHT_BYTES_MAX: usize = 256 * 1024;
 
 /// A browser's session, with everything that the web bridge needs to reopen it on another node.
 #[derive(Debug)]
-pub struct Session {
+pub struct RelayedSession {
     pub address: IpAddr,
     /// Whether the browser's connection is secure, so that nobody can eavesdrop on it.
     pub secure: bool,
     pub browser: Option<BrowserName>,
-    pub outbox: Arc<Outbox>,
-    pub user: Option<User>,
+    pub outbox: Arc<BrowserOutbox>,
+    pub user: Option<BrowserUser>,
     /// The session's rooms, usually one or a few.
     pub rooms: Vec<RoomName>,
     /// Set while the session enters a private room. This version vector says which events of the room the session
@@ -36,7 +36,7 @@ pub struct Session {
     pub entering_held: Option<VersionVector>,
     /// The version vector of the events that the session has received from direct conversations.
     pub direct_held: VersionVector,
-    pub in_flight: VecDeque<InFlight>,
+    pub in_flight: VecDeque<ForwardedRequest>,
     pub away: bool,
     /// The session's subscription to periodic `stats` answers from the node.
     pub stats: Option<Box<StatsSubscription>>,
@@ -44,7 +44,7 @@ pub struct Session {
 
 /// The user of a session, from its last `session` frame.
 #[derive(Clone, Debug, PartialEq)]
-pub struct User {
+pub struct BrowserUser {
     pub name: Box<str>,
     pub token: Box<str>,
     /// Whether the user is hidden from user lists and does not reserve the name. A script that sends a single message
@@ -54,7 +54,7 @@ pub struct User {
 
 /// A request that the node has not answered.
 #[derive(Debug)]
-pub struct InFlight {
+pub struct ForwardedRequest {
     /// The request id (`re`) that the web bridge gave to the request, in place of the client's.
     pub request_id: i64,
     pub client_re: Option<Box<str>>,
@@ -108,9 +108,9 @@ pub struct StatsSubscription {
     pub json: Box<str>,
 }
 
-impl Session {
-    pub fn new(address: IpAddr, secure: bool, outbox: Arc<Outbox>) -> Session {
-        Session {
+impl RelayedSession {
+    pub fn new(address: IpAddr, secure: bool, outbox: Arc<BrowserOutbox>) -> RelayedSession {
+        RelayedSession {
             address,
             secure,
             browser: None,
@@ -135,7 +135,7 @@ impl Session {
 
     /// Records a request until it is answered. If the number of recorded requests has reached half of
     /// [`IN_FLIGHT_MAX`], first forgets the requests that expect no answer, such as `typing`.
-    pub fn add_request(&mut self, asked: InFlight) {
+    pub fn add_request(&mut self, asked: ForwardedRequest) {
         if self.in_flight.len() >= IN_FLIGHT_MAX / 2 {
             self.in_flight
                 .retain(|old| old.kind != RequestKind::Unanswered);
@@ -145,7 +145,7 @@ impl Session {
 
     /// Removes and returns the request with the id `mark`, which the node has answered. Also removes earlier requests
     /// that expect no answer, such as `typing`: the node handles requests in order, so it is done with them.
-    pub fn take_answered(&mut self, mark: i64) -> Option<InFlight> {
+    pub fn take_answered(&mut self, mark: i64) -> Option<ForwardedRequest> {
         let at = self
             .in_flight
             .iter()

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::core::{Core, REQUEST_TIMEOUT, RejectReason};
-use super::outbox::{FRAMES_MAX, Outbox};
+use super::outbox::{BrowserOutbox, FRAMES_MAX};
 use super::session::{IN_FLIGHT_MAX, ReplyTarget};
 use crate::protocol::Ts;
 use crate::protocol::bridge::SessionId;
@@ -18,7 +18,7 @@ struct TestBridge {
 
 struct TestBrowser {
     id: SessionId,
-    outbox: Arc<Outbox>,
+    outbox: Arc<BrowserOutbox>,
 }
 
 impl TestBridge {
@@ -35,7 +35,7 @@ impl TestBridge {
     }
 
     fn open_browser(&mut self) -> TestBrowser {
-        let outbox = Arc::new(Outbox::default());
+        let outbox = Arc::new(BrowserOutbox::default());
         let address = "127.0.0.1".parse().unwrap();
         let id = self.core.open(address, false, Arc::clone(&outbox)).unwrap();
         TestBrowser { id, outbox }

@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 
-use super::history::{History, Skipped};
+use super::history::{ImportedHistory, Skipped};
 use super::ids;
-use super::names::{self, Names};
+use super::names::{self, ImportedNames};
 use crate::protocol::control::ImportedEvent;
 use crate::protocol::fact::ImportedPerson;
 use crate::protocol::limits::TOPIC_CHARS_MAX;
@@ -16,18 +16,18 @@ use crate::protocol::{
 /// The content of all files of one import. Readers name people and rooms by ids from [`ids::uid`].
 #[derive(Default)]
 pub(super) struct Archive {
-    names: Names,
+    names: ImportedNames,
     people: BTreeMap<Uid, ImportedPerson>,
     open_rooms: HashMap<Uid, RoomName>,
     private_rooms: HashSet<Uid>,
-    topics: BTreeMap<RoomKey, Topic>,
+    topics: BTreeMap<RoomKey, ImportedTopic>,
     events: Vec<ImportedEvent>,
     message_times: HashMap<MessageId, Ts>,
     skipped: BTreeMap<Skipped, usize>,
 }
 
 /// A message as the source has it. Its author, and those of its reactions, must have been added as people.
-pub(super) struct Post {
+pub(super) struct ImportedPost {
     pub room: RoomKey,
     pub author: Uid,
     pub nonce: Nonce,
@@ -36,26 +36,26 @@ pub(super) struct Post {
     pub markdown: String,
     pub reply_to: Option<MessageId>,
     pub edited: Option<Ts>,
-    pub reactions: Vec<Reaction>,
+    pub reactions: Vec<ImportedReaction>,
 }
 
-pub(super) struct Reaction {
+pub(super) struct ImportedReaction {
     pub author: Uid,
     pub emoji: String,
 }
 
-pub(super) struct PrivateRoom {
+pub(super) struct ImportedPrivateRoom {
     name: RoomName,
     label: RoomName,
 }
 
-struct Topic {
+struct ImportedTopic {
     text: String,
     /// `None` if the source does not record the time.
     ts: Option<Ts>,
 }
 
-impl PrivateRoom {
+impl ImportedPrivateRoom {
     pub(super) fn key(&self) -> RoomKey {
         RoomKey::Room(self.name.clone())
     }
@@ -84,14 +84,14 @@ impl Archive {
     }
 
     /// Labels need not differ, because the node numbers equal labels for each member.
-    pub(super) fn add_private_room(&mut self, id: Uid, label: &str) -> PrivateRoom {
+    pub(super) fn add_private_room(&mut self, id: Uid, label: &str) -> ImportedPrivateRoom {
         let name = RoomName::of_private_room(&id);
         self.private_rooms.insert(id);
         let label = names::room_name(label);
-        PrivateRoom { name, label }
+        ImportedPrivateRoom { name, label }
     }
 
-    pub(super) fn add_member(&mut self, room: &PrivateRoom, person: &Uid) {
+    pub(super) fn add_member(&mut self, room: &ImportedPrivateRoom, person: &Uid) {
         if let Some(person) = self.people.get_mut(person)
             && !person.rooms.iter().any(|(name, _)| *name == room.name)
         {
@@ -125,12 +125,12 @@ impl Archive {
             && !text.is_empty()
             && self.topics.get(room).is_none_or(|known| known.ts <= ts)
         {
-            self.topics.insert(room.clone(), Topic { text, ts });
+            self.topics.insert(room.clone(), ImportedTopic { text, ts });
         }
     }
 
     /// Adds a message with its edit and its reactions. Returns the id for replies; `None` if it cannot be imported.
-    pub(super) fn add_post(&mut self, mut post: Post) -> Option<MessageId> {
+    pub(super) fn add_post(&mut self, mut post: ImportedPost) -> Option<MessageId> {
         let texts = outgoing_text::messages(&post.markdown);
         if texts.is_empty() {
             self.skip(Skipped::EmptyMessages, 1);
@@ -183,13 +183,13 @@ impl Archive {
         }
     }
 
-    pub(super) fn into_history(mut self) -> History {
+    pub(super) fn into_history(mut self) -> ImportedHistory {
         self.remove_repeated_events();
         self.remove_contradictory_rooms();
         self.add_topic_events();
         // The sort is stable, so an update or a reply with its message's time stays behind the message.
         self.events.sort_by_key(|event| event.ts);
-        let mut history = History {
+        let mut history = ImportedHistory {
             people: self.people.into_values().collect(),
             events: self.events,
             renamed: self.names.renamed,
@@ -199,7 +199,7 @@ impl Archive {
         history
     }
 
-    fn add_message(&mut self, post: &Post, nonce: Nonce, text: Text) {
+    fn add_message(&mut self, post: &ImportedPost, nonce: Nonce, text: Text) {
         let id = MessageId::new(&post.author, &nonce);
         let message = Body::Message {
             text: text.clone(),
@@ -214,7 +214,7 @@ impl Archive {
     }
 
     /// The reaction gets the time of its message, so that both expire together.
-    fn add_reaction(&mut self, post: &Post, id: &MessageId, reaction: &Reaction) {
+    fn add_reaction(&mut self, post: &ImportedPost, id: &MessageId, reaction: &ImportedReaction) {
         let Ok(emoji) = parse_emoji(&reaction.emoji) else {
             return self.skip(Skipped::Reactions, 1);
         };
@@ -270,7 +270,7 @@ impl Archive {
                 .and_modify(|(_, last)| *last = event.ts.max(*last))
                 .or_insert_with(|| (event.uid.clone(), event.ts));
         }
-        for (room, Topic { text, ts }) in std::mem::take(&mut self.topics) {
+        for (room, ImportedTopic { text, ts }) in std::mem::take(&mut self.topics) {
             if let Some((author, last)) = stand_ins.get(&room) {
                 let nonce = ids::nonce(&["topic", &room.to_string(), &text]);
                 let body = Body::Topic { topic: text };

@@ -2,8 +2,8 @@ use super::*;
 use crate::cli::import::test_support::transcript;
 use crate::protocol::limits::TEXT_CHARS_MAX;
 
-fn post(archive: &mut Archive, ts: i64, text: &str) -> Post {
-    Post {
+fn post(archive: &mut Archive, ts: i64, text: &str) -> ImportedPost {
+    ImportedPost {
         room: archive.add_open_room(ids::uid(&["ops"]), "ops"),
         author: archive.add_person(ids::uid(&["ann"]), "ann"),
         nonce: ids::nonce(&[text]),
@@ -23,11 +23,11 @@ fn add(archive: &mut Archive, ts: i64, text: &str) -> Option<MessageId> {
 #[test]
 fn events_are_sorted_and_never_precede_their_message() {
     let mut archive = Archive::default();
-    let question = Post {
+    let question = ImportedPost {
         edited: Some(Ts(5)),
         ..post(&mut archive, 20, "question")
     };
-    let answer = Post {
+    let answer = ImportedPost {
         reply_to: archive.add_post(question),
         ..post(&mut archive, 7, "answer")
     };

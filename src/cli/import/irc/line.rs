@@ -27,7 +27,7 @@ const HEX_COLOUR: char = '\x04';
 /// Bold, reset, monospace, reverse, italics, strikethrough and underline.
 const STYLES: [char; 7] = ['\x02', '\x0f', '\x11', '\x16', '\x1d', '\x1e', '\x1f'];
 
-pub(super) enum Line<'a> {
+pub(super) enum IrcLine<'a> {
     /// irssi has opened the log, or the day has changed.
     Day(Date),
     Closed,
@@ -35,12 +35,12 @@ pub(super) enum Line<'a> {
     Entry {
         day: Option<Date>,
         time: Time,
-        entry: Entry<'a>,
+        entry: IrcEntry<'a>,
     },
     Unknown,
 }
 
-pub(super) enum Entry<'a> {
+pub(super) enum IrcEntry<'a> {
     Message {
         nick: &'a str,
         text: &'a str,
@@ -54,23 +54,23 @@ pub(super) enum Entry<'a> {
     Notice,
 }
 
-impl<'a> Line<'a> {
+impl<'a> IrcLine<'a> {
     /// # Errors
     /// If a line announces a day that cannot be read, because all later lines would get a wrong date.
-    pub(super) fn parse(line: &'a str) -> Result<Line<'a>, String> {
+    pub(super) fn parse(line: &'a str) -> Result<IrcLine<'a>, String> {
         let announced = line
             .strip_prefix("--- Log opened ")
             .or(line.strip_prefix("--- Day changed "));
         if let Some(date) = announced {
             let problem = || "has an unknown date: write it like \"Tue Jan 05 2021\"".to_owned();
-            return irssi_date(date).map(Line::Day).ok_or_else(problem);
+            return irssi_date(date).map(IrcLine::Day).ok_or_else(problem);
         }
         if line.starts_with("--- Log closed ") {
-            return Ok(Line::Closed);
+            return Ok(IrcLine::Closed);
         }
         Ok(weechat_line(line)
             .or_else(|| irssi_line(line))
-            .unwrap_or(Line::Unknown))
+            .unwrap_or(IrcLine::Unknown))
     }
 }
 
@@ -120,22 +120,22 @@ fn irssi_date(text: &str) -> Option<Date> {
 }
 
 /// Parses `10:02 <@kim> hello`, in which the time may have seconds.
-fn irssi_line(line: &str) -> Option<Line<'_>> {
+fn irssi_line(line: &str) -> Option<IrcLine<'_>> {
     let (time, rest) = line
         .split_once(' ')
         .filter(|(time, _)| time.find(':') == Some(2))?;
-    Some(Line::Entry {
+    Some(IrcLine::Entry {
         day: None,
         time: time.parse().ok()?,
-        entry: irssi_entry(rest.trim_start()).unwrap_or(Entry::Notice),
+        entry: irssi_entry(rest.trim_start()).unwrap_or(IrcEntry::Notice),
     })
 }
 
-fn irssi_entry(entry: &str) -> Option<Entry<'_>> {
+fn irssi_entry(entry: &str) -> Option<IrcEntry<'_>> {
     if let Some(message) = entry.strip_prefix('<') {
         let (sender, text) = message.split_once('>')?;
         let text = text.strip_prefix(' ').unwrap_or(text);
-        return Some(Entry::Message {
+        return Some(IrcEntry::Message {
             nick: nick(sender)?,
             text,
         });
@@ -147,28 +147,28 @@ fn irssi_entry(entry: &str) -> Option<Entry<'_>> {
     let (_channel, topic) = change
         .strip_prefix("changed the topic of ")?
         .split_once(" to: ")?;
-    Some(Entry::Topic(topic))
+    Some(IrcEntry::Topic(topic))
 }
 
 /// Parses a date with a time, a prefix and a text, which tabs separate.
-fn weechat_line(line: &str) -> Option<Line<'_>> {
+fn weechat_line(line: &str) -> Option<IrcLine<'_>> {
     let (time, rest) = line.split_once('\t')?;
     let time: DateTime = time.parse().ok()?;
     let (prefix, text) = rest.split_once('\t').unwrap_or(("", rest));
     let entry = match prefix.trim() {
         "*" => action(text),
         "--" => weechat_topic(text),
-        sender => nick(sender).map(|nick| Entry::Message { nick, text }),
+        sender => nick(sender).map(|nick| IrcEntry::Message { nick, text }),
     };
-    Some(Line::Entry {
+    Some(IrcLine::Entry {
         day: Some(time.date()),
         time: time.time(),
-        entry: entry.unwrap_or(Entry::Notice),
+        entry: entry.unwrap_or(IrcEntry::Notice),
     })
 }
 
 /// Parses `kim has changed topic for #ops from "old" to "new"`, in which the old topic may be missing.
-fn weechat_topic(text: &str) -> Option<Entry<'_>> {
+fn weechat_topic(text: &str) -> Option<IrcEntry<'_>> {
     let (_nick, change) = text.split_once(' ')?;
     let (_channel, topics) = change
         .strip_prefix("has changed topic for ")?
@@ -176,12 +176,12 @@ fn weechat_topic(text: &str) -> Option<Entry<'_>> {
     let new = topics
         .strip_prefix("to \"")
         .or_else(|| Some(topics.split_once("\" to \"")?.1))?;
-    Some(Entry::Topic(new.strip_suffix('"')?))
+    Some(IrcEntry::Topic(new.strip_suffix('"')?))
 }
 
-fn action(text: &str) -> Option<Entry<'_>> {
+fn action(text: &str) -> Option<IrcEntry<'_>> {
     let (sender, text) = text.split_once(' ').unwrap_or((text, ""));
-    Some(Entry::Action {
+    Some(IrcEntry::Action {
         nick: nick(sender)?,
         text,
     })

@@ -17,8 +17,8 @@ use jiff::tz::TimeZone;
 
 use self::clock::LogClock;
 use self::file_name::LogKind;
-use self::line::{Entry, Line};
-use super::archive::{Archive, Post};
+use self::line::{IrcEntry, IrcLine};
+use super::archive::{Archive, ImportedPost};
 use super::files::{self, ReadError};
 use super::history::Skipped;
 use super::ids::{self, Occurrences};
@@ -27,7 +27,7 @@ use crate::protocol::outgoing_text::verbatim;
 use crate::protocol::text::act;
 use crate::protocol::{RoomKey, RoomName, Uid};
 
-pub(super) struct Options {
+pub(super) struct IrcOptions {
     room: Option<RoomName>,
     /// For lines that are not UTF-8.
     encoding: &'static Encoding,
@@ -51,9 +51,9 @@ struct LogReader<'a> {
     unknown_lines: usize,
 }
 
-impl Options {
-    pub(super) fn new(args: &Import) -> Options {
-        Options {
+impl IrcOptions {
+    pub(super) fn new(args: &Import) -> IrcOptions {
+        IrcOptions {
             room: args.room.clone(),
             encoding: args.encoding.unwrap_or(WINDOWS_1252),
             zone: args.zone.clone().unwrap_or_else(TimeZone::system),
@@ -72,7 +72,11 @@ impl Options {
     }
 }
 
-pub(super) fn read(path: &Path, options: &Options, archive: &mut Archive) -> Result<(), ReadError> {
+pub(super) fn read(
+    path: &Path,
+    options: &IrcOptions,
+    archive: &mut Archive,
+) -> Result<(), ReadError> {
     let metadata = path
         .metadata()
         .map_err(|error| ReadError::new(path, error))?;
@@ -92,7 +96,7 @@ pub(super) fn read(path: &Path, options: &Options, archive: &mut Archive) -> Res
 fn read_log(
     path: &Path,
     room: &str,
-    options: &Options,
+    options: &IrcOptions,
     archive: &mut Archive,
 ) -> Result<(), ReadError> {
     let channel_id = ids::uid(&["irc", "channel", room]);
@@ -137,16 +141,18 @@ impl LogReader<'_> {
             Ok(text) => Cow::Borrowed(text),
             Err(_) => self.encoding.decode_without_bom_handling(bytes).0,
         };
-        match Line::parse(&line::without_formatting(&text))? {
-            Line::Unknown => {
+        match IrcLine::parse(&line::without_formatting(&text))? {
+            IrcLine::Unknown => {
                 self.unknown_lines += 1;
                 return Ok(());
             }
-            Line::Day(day) => self.day = Some(day),
-            Line::Closed => {}
-            Line::Entry { day, time, entry } => match (day.or(self.day), &entry) {
+            IrcLine::Day(day) => self.day = Some(day),
+            IrcLine::Closed => {}
+            IrcLine::Entry { day, time, entry } => match (day.or(self.day), &entry) {
                 (Some(day), _) => self.add_entry(day.to_datetime(time), entry, bytes),
-                (None, Entry::Topic(_) | Entry::Notice) => self.archive.skip(Skipped::Notices, 1),
+                (None, IrcEntry::Topic(_) | IrcEntry::Notice) => {
+                    self.archive.skip(Skipped::Notices, 1)
+                }
                 (None, _) => self.archive.skip(Skipped::UndatedMessages, 1),
             },
         }
@@ -154,21 +160,21 @@ impl LogReader<'_> {
         Ok(())
     }
 
-    fn add_entry(&mut self, time: DateTime, entry: Entry<'_>, bytes: &[u8]) {
+    fn add_entry(&mut self, time: DateTime, entry: IrcEntry<'_>, bytes: &[u8]) {
         let Some(ts) = self.clock.next_ts(time) else {
             return self.archive.skip(Skipped::UndatedMessages, 1);
         };
         let (nick, markdown) = match entry {
-            Entry::Message { nick, text } => (nick, verbatim(text)),
-            Entry::Action { nick, text } => (nick, action_markdown(nick, text)),
-            Entry::Topic(topic) => return self.archive.set_topic(&self.room, topic, Some(ts)),
-            Entry::Notice => return self.archive.skip(Skipped::Notices, 1),
+            IrcEntry::Message { nick, text } => (nick, verbatim(text)),
+            IrcEntry::Action { nick, text } => (nick, action_markdown(nick, text)),
+            IrcEntry::Topic(topic) => return self.archive.set_topic(&self.room, topic, Some(ts)),
+            IrcEntry::Notice => return self.archive.skip(Skipped::Notices, 1),
         };
         // The nonce depends on the line as it is on disk, so that another `--zone` or `--encoding` does not repeat it.
         let (day, line) = (time.date().to_string(), blake3::hash(bytes).to_hex());
         let person = ids::uid(&["irc", "nick", &nick.to_lowercase()]);
         let author = self.archive.add_person(person, nick);
-        self.archive.add_post(Post {
+        self.archive.add_post(ImportedPost {
             room: self.room.clone(),
             author,
             nonce: self

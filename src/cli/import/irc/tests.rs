@@ -4,14 +4,14 @@ use flate2::Compression;
 use flate2::write::GzEncoder;
 
 use super::*;
-use crate::cli::import::history::History;
+use crate::cli::import::history::ImportedHistory;
 use crate::cli::import::test_support::{folder_with, transcript};
 use crate::protocol::Ts;
 
 const ONE_LINE: &str = "2021-01-05 10:00:00\tkim\thello\n";
 
-fn options() -> Options {
-    Options {
+fn options() -> IrcOptions {
+    IrcOptions {
         room: None,
         encoding: WINDOWS_1252,
         zone: TimeZone::UTC,
@@ -19,7 +19,10 @@ fn options() -> Options {
     }
 }
 
-fn import(files: &[(&str, impl AsRef<[u8]>)], options: &Options) -> Result<History, ReadError> {
+fn import(
+    files: &[(&str, impl AsRef<[u8]>)],
+    options: &IrcOptions,
+) -> Result<ImportedHistory, ReadError> {
     let mut archive = Archive::default();
     read(folder_with(files).path(), options, &mut archive)?;
     Ok(archive.into_history())
@@ -88,12 +91,12 @@ fn a_weechat_log_continues_its_rotated_file() {
 fn private_queries_stay_out_even_with_a_chosen_room() {
     let room = RoomName::parse("old").ok();
     let files = ["#ops.log", "kim.log", "irc.libera.kim.weechatlog"].map(|name| (name, ONE_LINE));
-    let many = Options { room, ..options() };
+    let many = IrcOptions { room, ..options() };
     let history = import(&files, &many).unwrap();
     assert_eq!(transcript(&history), ["old kim: hello"]);
     assert_eq!(history.skipped[&Skipped::OtherLogs], 2);
 
-    let single = Options {
+    let single = IrcOptions {
         is_single_file: true,
         ..many
     };

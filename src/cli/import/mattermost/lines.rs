@@ -6,16 +6,16 @@ use serde_json::Value;
 /// A line has at most one of these fields. Lines about teams and direct channels are not needed, because each post
 /// names its team or its members.
 #[derive(Deserialize)]
-pub(super) struct Line {
+pub(super) struct MattermostLine {
     pub version: Option<u32>,
-    pub channel: Option<Channel>,
-    pub user: Option<User>,
-    pub post: Option<Post>,
-    pub direct_post: Option<Post>,
+    pub channel: Option<MattermostChannel>,
+    pub user: Option<MattermostUser>,
+    pub post: Option<MattermostPost>,
+    pub direct_post: Option<MattermostPost>,
 }
 
 #[derive(Deserialize)]
-pub(super) struct Channel {
+pub(super) struct MattermostChannel {
     pub team: String,
     pub name: String,
     /// `O` for open, `P` for private.
@@ -26,7 +26,7 @@ pub(super) struct Channel {
 }
 
 #[derive(Deserialize)]
-pub(super) struct User {
+pub(super) struct MattermostUser {
     pub username: String,
     pub teams: Option<Vec<TeamMembership>>,
 }
@@ -44,7 +44,7 @@ pub(super) struct ChannelMembership {
 
 /// A post has `team` and `channel`, a direct post has `channel_members`, and a reply has none of them.
 #[derive(Deserialize)]
-pub(super) struct Post {
+pub(super) struct MattermostPost {
     pub team: Option<String>,
     pub channel: Option<String>,
     pub channel_members: Option<Vec<String>>,
@@ -58,13 +58,13 @@ pub(super) struct Post {
     pub create_at: i64,
     /// 0 for a post that was never edited.
     pub edit_at: Option<i64>,
-    pub reactions: Option<Vec<Reaction>>,
-    pub replies: Option<Vec<Post>>,
+    pub reactions: Option<Vec<MattermostReaction>>,
+    pub replies: Option<Vec<MattermostPost>>,
     attachments: Option<Vec<Attachment>>,
 }
 
 #[derive(Deserialize)]
-pub(super) struct Reaction {
+pub(super) struct MattermostReaction {
     pub user: String,
     pub emoji_name: String,
 }
@@ -74,7 +74,7 @@ struct Attachment {
     path: String,
 }
 
-impl Post {
+impl MattermostPost {
     pub(super) fn file_names(&self) -> impl Iterator<Item = &str> {
         let attachments = self.attachments.iter().flatten();
         attachments.filter_map(|attachment| attachment.path.rsplit('/').next())

@@ -10,8 +10,8 @@ use std::path::Path;
 
 use serde_json::json;
 
-use self::lines::Line;
-use super::archive::{Archive, Post, PrivateRoom, Reaction};
+use self::lines::MattermostLine;
+use super::archive::{Archive, ImportedPost, ImportedPrivateRoom, ImportedReaction};
 use super::emoji;
 use super::files::{self, Bundle, ReadError};
 use super::history::Skipped;
@@ -23,24 +23,24 @@ const FILE_IN_ZIP: &str = "import.jsonl";
 const FORMAT_NAME: &str = "Mattermost's bulk export";
 const FORMAT_VERSION: u32 = 1;
 
-struct Reader<'a> {
+struct MattermostReader<'a> {
     archive: &'a mut Archive,
     has_version: bool,
     /// By the channel's name, then by its team.
-    channels: HashMap<String, HashMap<String, Channel>>,
+    channels: HashMap<String, HashMap<String, KnownChannel>>,
     occurrences: Occurrences,
 }
 
-enum Channel {
+enum KnownChannel {
     /// The room is added with the first post, because its name depends on the channels of all teams.
     Open {
         topic: String,
     },
-    Private(PrivateRoom),
+    Private(ImportedPrivateRoom),
 }
 
 /// A channel or a conversation.
-struct Destination {
+struct PostTarget {
     /// Stays the same even if a later export gives the room another name.
     id: Uid,
     room: RoomKey,
@@ -66,7 +66,7 @@ pub(super) fn read(path: &Path, archive: &mut Archive) -> Result<(), ReadError> 
 }
 
 fn read_lines(lines: impl Read, path: &Path, archive: &mut Archive) -> Result<(), ReadError> {
-    let mut reader = Reader {
+    let mut reader = MattermostReader {
         archive,
         has_version: false,
         channels: HashMap::new(),
@@ -81,8 +81,8 @@ fn read_lines(lines: impl Read, path: &Path, archive: &mut Archive) -> Result<()
     }
 }
 
-impl Reader<'_> {
-    fn add_line(&mut self, line: Line) -> Result<(), String> {
+impl MattermostReader<'_> {
+    fn add_line(&mut self, line: MattermostLine) -> Result<(), String> {
         self.has_version |= line.version == Some(FORMAT_VERSION);
         if !self.has_version {
             return Err(format!(
@@ -104,16 +104,16 @@ impl Reader<'_> {
     }
 
     /// Every type but `O` counts as private.
-    fn add_channel(&mut self, listed: lines::Channel) {
+    fn add_channel(&mut self, listed: lines::MattermostChannel) {
         let mut topics = listed.header.into_iter().chain(listed.purpose);
         let topic = topics.find(|topic| !topic.is_empty()).unwrap_or_default();
         let channel = if listed.kind.as_deref() == Some("O") {
-            Channel::Open { topic }
+            KnownChannel::Open { topic }
         } else {
             let id = channel_id(&listed.team, &listed.name);
             let room = self.archive.add_private_room(id, &listed.name);
             self.archive.set_topic(&room.key(), &topic, None);
-            Channel::Private(room)
+            KnownChannel::Private(room)
         };
         self.channels
             .entry(listed.name)
@@ -121,12 +121,13 @@ impl Reader<'_> {
             .insert(listed.team, channel);
     }
 
-    fn add_user(&mut self, user: &lines::User) {
+    fn add_user(&mut self, user: &lines::MattermostUser) {
         let uid = self.add_person(&user.username);
         for team in user.teams.iter().flatten() {
             for membership in team.channels.iter().flatten() {
                 let teams = self.channels.get(&membership.name);
-                if let Some(Channel::Private(room)) = teams.and_then(|teams| teams.get(&team.name))
+                if let Some(KnownChannel::Private(room)) =
+                    teams.and_then(|teams| teams.get(&team.name))
                 {
                     self.archive.add_member(room, &uid);
                 }
@@ -139,12 +140,12 @@ impl Reader<'_> {
             .add_person(ids::uid(&["mattermost", "user", username]), username)
     }
 
-    fn channel_of(&mut self, post: &lines::Post) -> Option<Destination> {
+    fn channel_of(&mut self, post: &lines::MattermostPost) -> Option<PostTarget> {
         let (team, name) = (post.team.as_ref()?, post.channel.as_ref()?);
         let (id, teams) = (channel_id(team, name), self.channels.get(name)?);
         let room = match teams.get(team)? {
-            Channel::Private(room) => room.key(),
-            Channel::Open { topic } => {
+            KnownChannel::Private(room) => room.key(),
+            KnownChannel::Open { topic } => {
                 let name = match teams.len() {
                     1 => name.clone(),
                     _ => format!("{team}-{name}"),
@@ -154,10 +155,10 @@ impl Reader<'_> {
                 room
             }
         };
-        Some(Destination { id, room })
+        Some(PostTarget { id, room })
     }
 
-    fn conversation_of(&mut self, post: &lines::Post) -> Option<Destination> {
+    fn conversation_of(&mut self, post: &lines::MattermostPost) -> Option<PostTarget> {
         let mut names: Vec<&str> = post
             .channel_members
             .iter()
@@ -169,10 +170,10 @@ impl Reader<'_> {
         let id = ids::uid(&[&["mattermost", "conversation"], names.as_slice()].concat());
         let members: Vec<Uid> = names.iter().map(|name| self.add_person(name)).collect();
         let room = self.archive.add_conversation(id.clone(), &members)?;
-        Some(Destination { id, room })
+        Some(PostTarget { id, room })
     }
 
-    fn add_thread(&mut self, destination: Option<Destination>, root: &lines::Post) {
+    fn add_thread(&mut self, destination: Option<PostTarget>, root: &lines::MattermostPost) {
         let replies = root.replies.as_deref().unwrap_or_default();
         let Some(destination) = destination else {
             return self
@@ -190,8 +191,8 @@ impl Reader<'_> {
 
     fn add_post(
         &mut self,
-        destination: &Destination,
-        post: &lines::Post,
+        destination: &PostTarget,
+        post: &lines::MattermostPost,
         reply_to: Option<MessageId>,
     ) -> Option<MessageId> {
         if post
@@ -208,7 +209,7 @@ impl Reader<'_> {
             &post.user,
             &post.create_at.to_string(),
         ];
-        let post = Post {
+        let post = ImportedPost {
             room: destination.room.clone(),
             author: self.add_person(&post.user),
             nonce: self.occurrences.next_nonce(&identity),
@@ -223,8 +224,8 @@ impl Reader<'_> {
         self.archive.add_post(post)
     }
 
-    fn reactions(&mut self, post: &lines::Post) -> Vec<Reaction> {
-        let convert = |reaction: &lines::Reaction| Reaction {
+    fn reactions(&mut self, post: &lines::MattermostPost) -> Vec<ImportedReaction> {
+        let convert = |reaction: &lines::MattermostReaction| ImportedReaction {
             author: self.add_person(&reaction.user),
             emoji: emoji::by_name(&reaction.emoji_name),
         };
@@ -241,7 +242,7 @@ fn from_milliseconds(time: i64) -> Ts {
 }
 
 /// Returns the text with its emoji, followed by the attachments of a bot, which have Slack's format.
-fn markdown(post: &lines::Post) -> String {
+fn markdown(post: &lines::MattermostPost) -> String {
     let pieces = post.message.as_deref().unwrap_or_default().split('`');
     // The pieces with odd indexes are code.
     let converted = pieces.enumerate().map(|(at, piece)| match at % 2 {

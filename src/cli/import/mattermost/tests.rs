@@ -1,10 +1,10 @@
 use serde_json::Value;
 
 use super::*;
-use crate::cli::import::history::History;
+use crate::cli::import::history::ImportedHistory;
 use crate::cli::import::test_support::{folder_with, transcript};
 
-fn import(lines: &[Value]) -> Result<History, ReadError> {
+fn import(lines: &[Value]) -> Result<ImportedHistory, ReadError> {
     let version = json!({"type": "version", "version": 1});
     let text: String = [version]
         .iter()

@@ -12,41 +12,41 @@ use crate::cli::import::files::{Bundle, ReadError};
 use crate::cli::import::ids;
 use crate::protocol::{RoomKey, Ts, Uid};
 
-const LISTINGS: [(&str, Access); 4] = [
-    ("channels.json", Access::Open),
-    ("groups.json", Access::Private),
-    ("mpims.json", Access::Conversation),
-    ("dms.json", Access::Conversation),
+const LISTINGS: [(&str, SlackAccess); 4] = [
+    ("channels.json", SlackAccess::Open),
+    ("groups.json", SlackAccess::Private),
+    ("mpims.json", SlackAccess::Conversation),
+    ("dms.json", SlackAccess::Conversation),
 ];
 
 #[derive(Default)]
 pub(super) struct Workspace {
     pub mentions: Mentions,
     /// `None` for a folder whose listing is contradictory.
-    folders: HashMap<String, Option<Channel>>,
+    folders: HashMap<String, Option<SlackChannel>>,
 }
 
 #[derive(PartialEq)]
-pub(super) struct Channel {
+pub(super) struct SlackChannel {
     pub id: String,
     pub room: RoomKey,
 }
 
 #[derive(Clone, Copy, PartialEq)]
-enum Access {
+enum SlackAccess {
     Open,
     Private,
     Conversation,
 }
 
 #[derive(Deserialize)]
-struct User {
+struct SlackUser {
     id: String,
     name: Option<String>,
 }
 
 #[derive(Deserialize)]
-struct Entry {
+struct SlackEntry {
     id: String,
     /// A direct conversation has none.
     name: Option<String>,
@@ -54,12 +54,12 @@ struct Entry {
     is_private: Option<bool>,
     is_im: Option<bool>,
     is_mpim: Option<bool>,
-    topic: Option<Topic>,
-    purpose: Option<Topic>,
+    topic: Option<SlackTopic>,
+    purpose: Option<SlackTopic>,
 }
 
 #[derive(Deserialize)]
-struct Topic {
+struct SlackTopic {
     #[serde(default)]
     value: String,
     /// Seconds since 1970.
@@ -73,31 +73,34 @@ impl Workspace {
         archive: &mut Archive,
     ) -> Result<Workspace, ReadError> {
         let mut workspace = Workspace::default();
-        for user in bundle.json_array::<User>(&format!("{root}users.json"))? {
+        for user in bundle.json_array::<SlackUser>(&format!("{root}users.json"))? {
             let uid = add_user(archive, &user.id, user.name.as_deref());
             workspace
                 .mentions
                 .insert(user.id, archive.name_of(&uid).to_string());
         }
         for (file, access) in LISTINGS {
-            for entry in bundle.json_array::<Entry>(&format!("{root}{file}"))? {
+            for entry in bundle.json_array::<SlackEntry>(&format!("{root}{file}"))? {
                 workspace.add_entry(&entry, access, archive);
             }
         }
         Ok(workspace)
     }
 
-    pub(super) fn channel_in(&self, folder: &str) -> Option<&Channel> {
+    pub(super) fn channel_in(&self, folder: &str) -> Option<&SlackChannel> {
         self.folders.get(folder)?.as_ref()
     }
 
-    fn add_entry(&mut self, entry: &Entry, access: Access, archive: &mut Archive) {
+    fn add_entry(&mut self, entry: &SlackEntry, access: SlackAccess, archive: &mut Archive) {
         let room = entry.add_room(access, archive);
         if let Some(room) = &room {
-            if access == Access::Open {
+            if access == SlackAccess::Open {
                 self.mentions.insert(entry.id.clone(), room.to_string());
             }
-            if let Some(topic) = entry.topic().filter(|_| access != Access::Conversation) {
+            if let Some(topic) = entry
+                .topic()
+                .filter(|_| access != SlackAccess::Conversation)
+            {
                 let markdown =
                     text::message_markdown(&topic.value, Vec::new(), Vec::new(), &self.mentions);
                 let ts = topic
@@ -106,7 +109,7 @@ impl Workspace {
                 archive.set_topic(room, &markdown, ts);
             }
         }
-        let channel = room.map(|room| Channel {
+        let channel = room.map(|room| SlackChannel {
             id: entry.id.clone(),
             room,
         });
@@ -120,7 +123,7 @@ impl Workspace {
     }
 }
 
-impl Entry {
+impl SlackEntry {
     fn folder(&self) -> &str {
         self.name
             .as_deref()
@@ -128,7 +131,7 @@ impl Entry {
             .unwrap_or(&self.id)
     }
 
-    fn topic(&self) -> Option<&Topic> {
+    fn topic(&self) -> Option<&SlackTopic> {
         self.topic
             .iter()
             .chain(&self.purpose)
@@ -136,21 +139,21 @@ impl Entry {
     }
 
     /// Returns `None` if the entry contradicts its listing, or is a conversation without members.
-    fn add_room(&self, access: Access, archive: &mut Archive) -> Option<RoomKey> {
+    fn add_room(&self, access: SlackAccess, archive: &mut Archive) -> Option<RoomKey> {
         let id = ids::uid(&["slack", "channel", &self.id]);
         match access {
-            Access::Open => {
+            SlackAccess::Open => {
                 let is_private = [self.is_private, self.is_im, self.is_mpim].contains(&Some(true));
                 (!is_private).then(|| archive.add_open_room(id, self.folder()))
             }
-            Access::Private => {
+            SlackAccess::Private => {
                 let room = archive.add_private_room(id, self.folder());
                 for member in self.add_members(archive) {
                     archive.add_member(&room, &member);
                 }
                 Some(room.key())
             }
-            Access::Conversation => {
+            SlackAccess::Conversation => {
                 let members = self.add_members(archive);
                 archive.add_conversation(id, &members)
             }

@@ -13,8 +13,8 @@ use jiff::civil::Date;
 use serde::Deserialize;
 use serde_json::Value;
 
-use self::listing::{Channel, Workspace};
-use super::archive::{Archive, Post, Reaction};
+use self::listing::{SlackChannel, Workspace};
+use super::archive::{Archive, ImportedPost, ImportedReaction};
 use super::files::{Bundle, ReadError};
 use super::history::Skipped;
 use super::{emoji, ids};
@@ -32,7 +32,7 @@ const WRITTEN_SUBTYPES: [&str; 6] = [
 ];
 
 #[derive(Deserialize)]
-struct Message {
+struct SlackMessage {
     ts: Timestamp,
     thread_ts: Option<Timestamp>,
     subtype: Option<String>,
@@ -79,7 +79,7 @@ struct Reactions {
 
 struct ChannelReader<'a> {
     workspace: &'a Workspace,
-    channel: &'a Channel,
+    channel: &'a SlackChannel,
     archive: &'a mut Archive,
     message_ids: HashMap<Timestamp, MessageId>,
 }
@@ -94,9 +94,9 @@ pub(super) fn read(path: &Path, archive: &mut Archive) -> Result<(), ReadError> 
     })?;
     let workspace = Workspace::read(&mut bundle, &root, archive)?;
     for (folder, days) in day_files(&bundle, &root) {
-        let mut messages: Vec<Message> = Vec::new();
+        let mut messages: Vec<SlackMessage> = Vec::new();
         for day in &days {
-            messages.extend(bundle.json_array::<Message>(day)?);
+            messages.extend(bundle.json_array::<SlackMessage>(day)?);
         }
         let Some(channel) = workspace.channel_in(&folder) else {
             archive.skip(Skipped::UnlistedMessages, messages.len());
@@ -140,7 +140,7 @@ fn add_user(archive: &mut Archive, id: &str, name: Option<&str>) -> Uid {
 }
 
 impl ChannelReader<'_> {
-    fn add(&mut self, mut message: Message) {
+    fn add(&mut self, mut message: SlackMessage) {
         match message.subtype.as_deref() {
             Some("tombstone") => return self.archive.skip(Skipped::DeletedMessages, 1),
             Some(subtype) if !WRITTEN_SUBTYPES.contains(&subtype) => {
@@ -149,7 +149,7 @@ impl ChannelReader<'_> {
             Some(_) | None => {}
         }
         let Timestamp(ts) = message.ts;
-        let post = Post {
+        let post = ImportedPost {
             room: self.channel.room.clone(),
             author: self.author(&message),
             nonce: ids::nonce(&["slack", &self.channel.id, &ts.0.to_string()]),
@@ -164,7 +164,7 @@ impl ChannelReader<'_> {
         }
     }
 
-    fn author(&mut self, message: &Message) -> Uid {
+    fn author(&mut self, message: &SlackMessage) -> Uid {
         let profile = message
             .user_profile
             .as_ref()
@@ -180,7 +180,7 @@ impl ChannelReader<'_> {
             .add_person(uid, username.or(name).unwrap_or("bot"))
     }
 
-    fn markdown(&mut self, message: &mut Message) -> String {
+    fn markdown(&mut self, message: &mut SlackMessage) -> String {
         let mut markdown = text::message_markdown(
             &message.text.take().unwrap_or_default(),
             message.blocks.take().unwrap_or_default(),
@@ -195,7 +195,7 @@ impl ChannelReader<'_> {
         self.archive.with_file_names(markdown, names)
     }
 
-    fn thread_root(&mut self, message: &Message) -> Option<MessageId> {
+    fn thread_root(&mut self, message: &SlackMessage) -> Option<MessageId> {
         let root = message.thread_ts.filter(|root| *root != message.ts)?;
         let id = self.message_ids.get(&root).cloned();
         self.archive
@@ -203,12 +203,12 @@ impl ChannelReader<'_> {
         id
     }
 
-    fn reactions(&mut self, all: &[Reactions]) -> Vec<Reaction> {
+    fn reactions(&mut self, all: &[Reactions]) -> Vec<ImportedReaction> {
         let mut found = Vec::new();
         for Reactions { name, users, count } in all {
             self.archive
                 .skip(Skipped::Reactions, count.saturating_sub(users.len()));
-            found.extend(users.iter().map(|user| Reaction {
+            found.extend(users.iter().map(|user| ImportedReaction {
                 author: add_user(self.archive, user, None),
                 emoji: emoji::by_name(name),
             }));

@@ -1,11 +1,11 @@
 use serde_json::json;
 
 use super::*;
-use crate::cli::import::history::History;
+use crate::cli::import::history::ImportedHistory;
 use crate::cli::import::test_support::{folder_with, transcript};
 
 /// Reads an export with three users, the open channel `ops`, and these files.
-fn import(files: &[(&str, Value)]) -> Result<History, ReadError> {
+fn import(files: &[(&str, Value)]) -> Result<ImportedHistory, ReadError> {
     let users = json!([
         {"id": "U1", "name": "ann"}, {"id": "U2", "name": "bob"}, {"id": "U3", "name": "cy"},
     ]);

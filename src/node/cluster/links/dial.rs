@@ -41,7 +41,7 @@ const DIAL_INTERVAL: Duration = Duration::from_millis(100);
 /// The source of an address. If an address has several sources, `Named` wins over `Searched`, and `Searched` over
 /// `Learned`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum AddressSource {
+pub(super) enum DialSource {
     /// The address was in the list of nodes that a peer sent.
     Learned,
     /// The address is one of the ports of this machine on which nodes look for each other.
@@ -53,12 +53,12 @@ pub(super) enum AddressSource {
 /// The addresses of other nodes, and the time at which this node may dial each of them next.
 #[derive(Debug, Default)]
 pub(super) struct AddressBook {
-    entries: BTreeMap<String, Entry>,
+    entries: BTreeMap<String, DialEntry>,
 }
 
 #[derive(Debug)]
-struct Entry {
-    source: AddressSource,
+struct DialEntry {
+    source: DialSource,
     next_attempt: Instant,
     failures: u32,
     is_dialing: bool,
@@ -76,13 +76,13 @@ pub(super) enum PeerIdentity {
 }
 
 impl AddressBook {
-    pub(super) fn add(&mut self, address: &str, source: AddressSource) {
-        let learned = |entry: &&Entry| entry.source == AddressSource::Learned;
+    pub(super) fn add(&mut self, address: &str, source: DialSource) {
+        let learned = |entry: &&DialEntry| entry.source == DialSource::Learned;
         let full = self.entries.values().filter(learned).count() >= LEARNED_MAX;
         if let Some(entry) = self.entries.get_mut(address) {
             entry.source = entry.source.max(source);
-        } else if source != AddressSource::Learned || !full {
-            let entry = Entry {
+        } else if source != DialSource::Learned || !full {
+            let entry = DialEntry {
                 source,
                 next_attempt: Instant::now(),
                 failures: 0,
@@ -101,7 +101,7 @@ impl AddressBook {
     /// there.
     fn is_named(&self, address: &str) -> bool {
         let entry = self.entries.get(address);
-        entry.is_some_and(|entry| entry.source == AddressSource::Named)
+        entry.is_some_and(|entry| entry.source == DialSource::Named)
     }
 
     /// Records that a node of another cluster listens at `address`. This is normal if the address comes from the scan
@@ -109,7 +109,7 @@ impl AddressBook {
     /// source, the result is `None`, and the caller must report an error.
     pub(super) fn mark_other_cluster(&mut self, address: &str) -> Option<bool> {
         let entry = self.entries.get_mut(address)?;
-        let searched = entry.source == AddressSource::Searched;
+        let searched = entry.source == DialSource::Searched;
         searched.then(|| {
             std::mem::replace(&mut entry.identity, PeerIdentity::OtherCluster)
                 != PeerIdentity::OtherCluster
@@ -162,7 +162,7 @@ impl AddressBook {
                 entry.failures = 0;
                 PAUSE_MIN
             }
-            Some(_) if nobody && entry.source == AddressSource::Searched => SEARCH_PAUSE,
+            Some(_) if nobody && entry.source == DialSource::Searched => SEARCH_PAUSE,
             Some(_) if entry.identity == PeerIdentity::OtherCluster => OTHER_CLUSTER_PAUSE,
             Some(_) => {
                 entry.failures = entry.failures.saturating_add(1);
@@ -172,7 +172,7 @@ impl AddressBook {
             }
         };
         entry.next_attempt = now + pause.mul_f64(jitter);
-        if entry.source == AddressSource::Learned && entry.failures > LEARNED_FAILURES_MAX {
+        if entry.source == DialSource::Learned && entry.failures > LEARNED_FAILURES_MAX {
             self.entries.remove(address);
         }
     }
@@ -272,7 +272,7 @@ mod tests {
     #[test]
     fn a_node_retries_an_unreachable_peer_forever_with_pauses_up_to_a_second() {
         let mut book = AddressBook::default();
-        book.add("10.0.0.1:9999", AddressSource::Named);
+        book.add("10.0.0.1:9999", DialSource::Named);
         let mut pauses = Vec::new();
         let mut now = Instant::now();
         for _ in 0..2000 {
@@ -291,8 +291,8 @@ mod tests {
     fn another_clusters_node_on_a_searched_port_is_reported_only_once() {
         let mut book = AddressBook::default();
         let (searched, named) = ("127.0.0.1:9999", "10.0.0.1:9999");
-        book.add(searched, AddressSource::Searched);
-        book.add(named, AddressSource::Named);
+        book.add(searched, DialSource::Searched);
+        book.add(named, DialSource::Named);
         assert_eq!(
             book.mark_other_cluster(named),
             None,
@@ -317,7 +317,7 @@ mod tests {
     fn a_node_dials_a_lost_peer_again_but_not_a_linked_one() {
         let mut book = AddressBook::default();
         let address = "10.0.0.1:9999";
-        book.add(address, AddressSource::Learned);
+        book.add(address, DialSource::Learned);
         let now = Instant::now();
         book.set_identity(
             address,
@@ -334,10 +334,10 @@ mod tests {
     fn no_more_than_256_addresses_are_learned() {
         let mut book = AddressBook::default();
         for port in 0..300 {
-            book.add(&format!("10.0.0.1:{port}"), AddressSource::Learned);
+            book.add(&format!("10.0.0.1:{port}"), DialSource::Learned);
         }
         assert_eq!(book.entries.len(), LEARNED_MAX);
-        book.add("10.0.0.2:1", AddressSource::Named);
+        book.add("10.0.0.2:1", DialSource::Named);
         assert_eq!(book.entries.len(), LEARNED_MAX + 1);
     }
 }

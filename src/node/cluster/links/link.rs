@@ -11,7 +11,7 @@ use tokio_rustls::TlsStream;
 use tokio_util::sync::CancellationToken;
 
 use super::handshake::OpenedLink;
-use super::outbox::{LinkOut, Outbox, outbox};
+use super::outbox::{LinkOut, LinkOutbox, outbox};
 use super::ping_stats::PingStats;
 use super::{LinkEvent, LinksState};
 use crate::node::cluster::replication::LinkId;
@@ -173,7 +173,7 @@ impl LinkReader<'_> {
 async fn write_until_stopped(
     shared: &LinksState,
     write: WriteHalf<TlsStream<TcpStream>>,
-    outbox: Outbox,
+    outbox: LinkOutbox,
     stop: &CancellationToken,
 ) {
     let too_long = async {
@@ -197,7 +197,7 @@ async fn write_until_stopped(
 async fn write_frames(
     shared: &LinksState,
     mut write: WriteHalf<TlsStream<TcpStream>>,
-    mut outbox: Outbox,
+    mut outbox: LinkOutbox,
     stop: &CancellationToken,
 ) -> io::Result<()> {
     let mut pings = interval(shared.timing.ping);

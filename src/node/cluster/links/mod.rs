@@ -31,10 +31,11 @@ use tokio_util::task::TaskTracker;
 pub use listen::{SEARCHED_PORTS, bind_listener};
 pub use outbox::LinkOut;
 pub use ping_stats::PingStats;
-pub use tls::{PeerTls, TlsError};
+pub use tls::{LinkTlsError, PeerTls};
 
 use super::replication::LinkId;
 pub use crate::deprecated_aliases::node::cluster_links::*;
+pub use crate::deprecated_aliases::shared_type_names::links::*;
 pub use crate::deprecated_aliases::signatures::links::*;
 use crate::node::clock::NodeClock;
 use crate::node::lock::lock;
@@ -45,7 +46,7 @@ use crate::protocol::peer::{
 };
 use crate::protocol::{Origin, Ts};
 use crate::spawn::SpawnBoxed;
-use dial::{AddressBook, AddressSource, PeerIdentity};
+use dial::{AddressBook, DialSource, PeerIdentity};
 use handshake::LinkDirection;
 use table::LinkTable;
 
@@ -75,7 +76,7 @@ pub enum LinkEvent {
 
 /// The data with which this node introduces itself to others.
 #[derive(Clone, Debug)]
-pub struct Me {
+pub struct OwnNode {
     pub node: String,
     /// The name of the event log to which this node wrote when it started. The node may start a new log later;
     /// `LinksState::origin` has the current name.
@@ -93,7 +94,7 @@ pub struct Me {
 
 /// Where to look for other nodes, and the time limits for links.
 #[derive(Clone, Debug, Default)]
-pub struct Search {
+pub struct PeerSearch {
     /// Addresses (`host:port`) of other nodes, from the configuration.
     pub join: Vec<String>,
     /// Addresses of the nodes to which this node had links in earlier runs.
@@ -131,7 +132,7 @@ pub struct Links {
 }
 
 pub(super) struct LinksState {
-    me: Me,
+    me: OwnNode,
     /// The name of the log to which this node now writes its events.
     origin: Mutex<Origin>,
     peer_address: SocketAddr,
@@ -162,9 +163,9 @@ impl Links {
     /// # Errors
     /// The system's error, if the address of `listener` cannot be determined.
     pub fn start(
-        me: Me,
+        me: OwnNode,
         listener: TcpListener,
-        search: Search,
+        search: PeerSearch,
         tls: PeerTls,
         refusals: PeerPortRefusals,
         events: mpsc::Sender<LinkEvent>,
@@ -192,7 +193,7 @@ impl Links {
             tasks: TaskTracker::new(),
         });
         for address in &search.join {
-            shared.address_book().add(address, AddressSource::Named);
+            shared.address_book().add(address, DialSource::Named);
         }
         for port in search
             .ports
@@ -200,7 +201,7 @@ impl Links {
             .filter(|port| **port != peer_address.port())
         {
             let address = format!("127.0.0.1:{port}");
-            shared.address_book().add(&address, AddressSource::Searched);
+            shared.address_book().add(&address, DialSource::Searched);
         }
         shared.learn(&search.known);
         shared
@@ -327,7 +328,7 @@ impl LinksState {
         let mut book = self.address_book();
         for address in addresses {
             if *address != ours {
-                book.add(address, AddressSource::Learned);
+                book.add(address, DialSource::Learned);
             }
         }
     }

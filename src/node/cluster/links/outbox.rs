@@ -27,20 +27,20 @@ pub struct LinkOut {
 
 /// The receiving end of a link's queue of frames, which the link's task writes to the socket.
 #[derive(Debug)]
-pub struct Outbox {
+pub struct LinkOutbox {
     queue: mpsc::Receiver<Bytes>,
     bytes: Arc<AtomicUsize>,
 }
 
 /// Creates the queue of one link.
-pub fn outbox() -> (LinkOut, Outbox) {
+pub fn outbox() -> (LinkOut, LinkOutbox) {
     let (sender, queue) = mpsc::channel(FRAMES_MAX);
     let bytes = Arc::new(AtomicUsize::new(0));
     let out = LinkOut {
         queue: sender,
         bytes: Arc::clone(&bytes),
     };
-    (out, Outbox { queue, bytes })
+    (out, LinkOutbox { queue, bytes })
 }
 
 impl LinkOut {
@@ -75,7 +75,7 @@ impl LinkOut {
     }
 }
 
-impl Outbox {
+impl LinkOutbox {
     /// Waits for the next bytes to write: a large frame, or several small ones. Dropping the future loses no frame.
     pub async fn next(&mut self) -> Option<Bytes> {
         let first = self.queue.recv().await?;

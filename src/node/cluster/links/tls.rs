@@ -36,7 +36,7 @@ pub struct PeerTls {
 
 /// The TLS settings could not be created. This should never happen, because every secret gives a valid key.
 #[derive(Debug, thiserror::Error)]
-pub enum TlsError {
+pub enum LinkTlsError {
     #[error("the peer key is not accepted: {0}")]
     Key(#[from] rcgen::Error),
     #[error("the peer certificate is not accepted: {0}")]
@@ -48,7 +48,7 @@ impl PeerTls {
     ///
     /// # Errors
     /// If the libraries reject the key derived from the secret.
-    pub fn new(secret: &Secret) -> Result<PeerTls, TlsError> {
+    pub fn new(secret: &Secret) -> Result<PeerTls, LinkTlsError> {
         let pkcs8 = [&PKCS8_PREFIX[..], &secret.peer_seed()].concat();
         let key = PrivatePkcs8KeyDer::from(pkcs8);
         let pair = rcgen::KeyPair::try_from(&key)?;

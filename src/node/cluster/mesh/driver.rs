@@ -15,7 +15,7 @@ use tokio_util::task::TaskTracker;
 
 use super::acks::Acks;
 use super::ingest::{BATCHES_MAX, ingest_all};
-use super::input::{Input, InputSender};
+use super::input::{InputSender, MeshInput};
 use crate::node::cluster::common::fact_gate::{FactGate, needs_facts};
 use crate::node::cluster::common::figures::FigureRequests;
 use crate::node::cluster::common::known_nodes::KnownNodes;
@@ -141,7 +141,7 @@ impl Driver {
     pub(super) async fn run(
         mut self,
         mut events: mpsc::Receiver<LinkEvent>,
-        mut inputs: mpsc::Receiver<Input>,
+        mut inputs: mpsc::Receiver<MeshInput>,
         stop: CancellationToken,
         stop_links: CancellationToken,
     ) {
@@ -306,40 +306,40 @@ impl Driver {
         }
     }
 
-    fn handle_input(&mut self, input: Input) {
+    fn handle_input(&mut self, input: MeshInput) {
         let now = self.now();
-        if let Input::Presence(_) | Input::Typing(_) = &input {
+        if let MeshInput::Presence(_) | MeshInput::Typing(_) = &input {
             self.announce_new_facts();
         }
         match input {
-            Input::Committed(events) => {
+            MeshInput::Committed(events) => {
                 let waiting = &self.inputs.events_waiting;
                 waiting.fetch_sub(events.len(), Ordering::Relaxed);
                 self.sync_origin(now);
                 let effects = self.core.committed(now, &events);
                 self.apply_effects(now, effects);
             }
-            Input::Committing(events) => {
+            MeshInput::Committing(events) => {
                 let effects = self.core.written(now, &events);
                 self.apply_effects(now, effects);
             }
-            Input::Copies { origin, seq, reply } => {
+            MeshInput::Copies { origin, seq, reply } => {
                 let request = CopiesRequest { origin, seq, reply };
                 self.answer_copies(now, now + COPIES_WAIT, request);
             }
-            Input::Hashed { piece, of, hash } => {
+            MeshInput::Hashed { piece, of, hash } => {
                 let effects = self.core.hashed(piece, of, hash);
                 self.apply_effects(now, effects);
             }
-            Input::Presence(changes) => self.broadcast(&PeerFrame::Presence(changes)),
-            Input::Typing(typist) => self.broadcast(&PeerFrame::Typing {
+            MeshInput::Presence(changes) => self.broadcast(&PeerFrame::Presence(changes)),
+            MeshInput::Typing(typist) => self.broadcast(&PeerFrame::Typing {
                 room: typist.room,
                 uid: typist.uid,
                 name: typist.name,
                 on: typist.on,
             }),
-            Input::Ingested { events, result } => self.handle_ingested(now, &events, result),
-            Input::RangeRead {
+            MeshInput::Ingested { events, result } => self.handle_ingested(now, &events, result),
+            MeshInput::RangeRead {
                 link,
                 origin,
                 after,
@@ -348,13 +348,17 @@ impl Driver {
                 let effects = self.core.served(now, link, origin, after, events);
                 self.apply_effects(now, effects);
             }
-            Input::SendFrame { link, frame } => self.send(link, &frame),
-            Input::FactsStored => {
+            MeshInput::SendFrame { link, frame } => self.send(link, &frame),
+            MeshInput::FactsStored => {
                 self.release_held_back_frames(now);
                 self.announce_new_facts();
             }
-            Input::SoftStored { link, rev, more } => self.handle_soft_stored(now, link, rev, more),
-            Input::Figures { node, reply } => self.request_figures(now, node.as_deref(), &reply),
+            MeshInput::SoftStored { link, rev, more } => {
+                self.handle_soft_stored(now, link, rev, more)
+            }
+            MeshInput::Figures { node, reply } => {
+                self.request_figures(now, node.as_deref(), &reply)
+            }
         }
     }
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use tokio::sync::mpsc;
 
-use super::input::{Input, InputSender};
+use super::input::{InputSender, MeshInput};
 use crate::node::replicator::NodeHandle;
 use crate::protocol::Event;
 
@@ -28,6 +28,6 @@ pub(super) async fn ingest_all(
             events.append(&mut more);
         }
         let result = node.ingest(events.clone()).await;
-        inputs.send(Input::Ingested { events, result }).await;
+        inputs.send(MeshInput::Ingested { events, result }).await;
     }
 }

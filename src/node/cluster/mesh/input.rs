@@ -22,7 +22,7 @@ const INPUTS_MAX: usize = 4096;
 pub const EVENTS_WAITING_MAX: usize = 16 * 1024;
 
 #[derive(Debug)]
-pub enum Input {
+pub enum MeshInput {
     /// The store has committed these events.
     Committed(Vec<Arc<Event>>),
     /// The store is about to commit these events of this node. The driver pushes them to the peers now, so that all
@@ -82,7 +82,7 @@ pub enum Input {
 /// Sends inputs to the driver, the task that runs the replication.
 #[derive(Clone, Debug)]
 pub struct InputSender {
-    queue: mpsc::Sender<Input>,
+    queue: mpsc::Sender<MeshInput>,
     /// The number of committed events in the queue, which [`EVENTS_WAITING_MAX`] limits.
     pub events_waiting: Arc<AtomicUsize>,
     /// True if the driver has missed commits, because the queue was full or no node was linked.
@@ -94,7 +94,7 @@ pub struct InputSender {
 }
 
 /// Creates the queue and returns both ends.
-pub fn input_channel() -> (InputSender, mpsc::Receiver<Input>) {
+pub fn input_channel() -> (InputSender, mpsc::Receiver<MeshInput>) {
     let (queue, waiting) = mpsc::channel(INPUTS_MAX);
     let inputs = InputSender {
         queue,
@@ -108,7 +108,7 @@ pub fn input_channel() -> (InputSender, mpsc::Receiver<Input>) {
 
 impl InputSender {
     /// Sends an input if the queue is not full. Returns whether it was sent.
-    pub fn try_send(&self, input: Input) -> bool {
+    pub fn try_send(&self, input: MeshInput) -> bool {
         self.queue.try_send(input).is_ok()
     }
 
@@ -130,7 +130,7 @@ impl InputSender {
         let inputs = self.clone();
         Box::pin(async move {
             let (reply, answer) = oneshot::channel();
-            let ask = Input::Copies { origin, seq, reply };
+            let ask = MeshInput::Copies { origin, seq, reply };
             let asked = async {
                 inputs.send(ask).await;
                 answer.await
@@ -144,7 +144,7 @@ impl InputSender {
 
     /// Sends an input, and waits while the queue is full. The driver itself must not call this: it would wait for
     /// itself.
-    pub async fn send(&self, input: Input) {
+    pub async fn send(&self, input: MeshInput) {
         // Sending fails only if the driver has ended; then nobody needs the input.
         let _ = self.queue.send(input).await;
     }

@@ -23,7 +23,7 @@ use tokio::net::UdpSocket;
 use tokio::time::{Instant, MissedTickBehavior, interval};
 use tokio_util::sync::CancellationToken;
 
-use crate::node::cluster::links::Me;
+use crate::node::cluster::links::OwnNode;
 
 /// The first two fields of a datagram with gossip.
 const GOSSIP_PREFIX: &[u8; 5] = b"CHG\x01\x00";
@@ -89,7 +89,7 @@ impl OldNodes {
 /// it announces the IP address of the interface that leads to `near`.
 pub(super) async fn answer_gossip(
     key: [u8; 32],
-    me: Me,
+    me: OwnNode,
     listen: SocketAddr,
     near: Option<SocketAddr>,
     stop: CancellationToken,
@@ -158,7 +158,7 @@ fn seal(key: &[u8; 32], numbers: [u64; 3], message: &[u8]) -> Vec<u8> {
 
 /// Returns the chitchat message "SYN-ACK" with this node's heartbeat and its values. An old node accepts it at any
 /// time, and takes a node for alive while its heartbeat rises.
-fn announcement(me: &Me, address: SocketAddr, heartbeat: u64) -> Vec<u8> {
+fn announcement(me: &OwnNode, address: SocketAddr, heartbeat: u64) -> Vec<u8> {
     let values = [
         ("node", me.node.clone()),
         ("origin", me.origin.to_string()),
@@ -210,8 +210,8 @@ mod tests {
 
     const KEY: [u8; 32] = [7; 32];
 
-    fn me(node: &str, incarnation: u64) -> Me {
-        Me {
+    fn me(node: &str, incarnation: u64) -> OwnNode {
+        OwnNode {
             node: node.to_owned(),
             origin: Origin::parse(&format!("{node}-0000")).unwrap(),
             incarnation: Incarnation(incarnation),

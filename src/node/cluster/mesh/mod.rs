@@ -26,7 +26,9 @@ use tokio_util::task::TaskTracker;
 use super::common::figures::collect_figures;
 use super::common::known_nodes::KnownNodes;
 use super::common::seen_nodes::SeenNodes;
-use super::links::{EVENTS_MAX, Links, Me, PeerTls, SEARCHED_PORTS, Search, Timing, bind_listener};
+use super::links::{
+    EVENTS_MAX, Links, OwnNode, PeerSearch, PeerTls, SEARCHED_PORTS, Timing, bind_listener,
+};
 use crate::node::clock::NodeClock;
 use crate::node::config::{Config, PeerPort};
 use crate::node::critical_task;
@@ -43,7 +45,7 @@ use crate::protocol::{Event, VersionVector};
 use crate::spawn::SpawnBoxed;
 use acks::{AckWait, Acks};
 use driver::Driver;
-use input::{Input, InputSender};
+use input::{InputSender, MeshInput};
 use saved_peers::SavedPeers;
 
 pub use saved_peers::FILE_NAME;
@@ -66,7 +68,7 @@ pub enum MeshError {
         reason: std::io::Error,
     },
     #[error("the links to other nodes cannot be secured: {0}")]
-    Tls(#[from] super::links::TlsError),
+    Tls(#[from] super::links::LinkTlsError),
 }
 
 /// Starts the [`Mesh`], which links this node directly with all others.
@@ -155,7 +157,7 @@ impl Mesh {
         let Config { join, secret, .. } = node.config();
         let (stop, stop_links) = (CancellationToken::new(), CancellationToken::new());
         let (to_driver, events) = mpsc::channel(EVENTS_MAX);
-        let me = Me {
+        let me = OwnNode {
             node: node.name().to_owned(),
             origin: node.origin(),
             incarnation: node.incarnation(),
@@ -244,8 +246,8 @@ impl Mesh {
 }
 
 /// Returns the addresses at which this node looks for other nodes.
-fn peer_search(join: &[String], known: &[SocketAddr], peer: &PeerListener) -> Search {
-    Search {
+fn peer_search(join: &[String], known: &[SocketAddr], peer: &PeerListener) -> PeerSearch {
+    PeerSearch {
         join: join.to_vec(),
         known: known.iter().map(SocketAddr::to_string).collect(),
         ports: if peer.port.search && peer.address.ip().is_loopback() {
@@ -268,7 +270,7 @@ impl BeforeCommit for EarlyPush {
 
     fn written(&self, events: Vec<Arc<Event>>) {
         // If the driver's queue is full, there is no early push, and the peers get the events after the commit.
-        self.0.try_send(Input::Committing(events));
+        self.0.try_send(MeshInput::Committing(events));
     }
 }
 
@@ -284,7 +286,7 @@ impl Replicator for Mesh {
             .events_waiting
             .fetch_add(count, Ordering::Relaxed);
         let fits = waiting + count <= input::EVENTS_WAITING_MAX || waiting == 0;
-        if !fits || !self.inputs.try_send(Input::Committed(events)) {
+        if !fits || !self.inputs.try_send(MeshInput::Committed(events)) {
             self.inputs
                 .events_waiting
                 .fetch_sub(count, Ordering::Relaxed);
@@ -318,11 +320,11 @@ impl Replicator for Mesh {
     fn presence(&self, changes: PresenceChanges) {
         // If the driver's queue is full, this batch of changes is lost. Batches are numbered, so the peers notice the
         // gap, and request the full list of this node's online users.
-        self.inputs.try_send(Input::Presence(changes));
+        self.inputs.try_send(MeshInput::Presence(changes));
     }
 
     fn typing(&self, typing: Typist) {
-        self.inputs.try_send(Input::Typing(typing));
+        self.inputs.try_send(MeshInput::Typing(typing));
     }
 
     fn soft_changed(&self) {
@@ -363,7 +365,7 @@ impl Replicator for Mesh {
 
     fn figures(&self, node: Option<&str>) -> Later<Vec<NodeFigures>> {
         let node = node.map(str::to_owned);
-        collect_figures(|reply| self.inputs.try_send(Input::Figures { node, reply }))
+        collect_figures(|reply| self.inputs.try_send(MeshInput::Figures { node, reply }))
     }
 
     fn address(&self) -> Option<SocketAddr> {

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use super::driver::{Driver, LinkedPeer};
-use super::input::Input;
+use super::input::MeshInput;
 use crate::node::cluster::common::soft_sync::SOFT_ROWS_MAX;
 use crate::node::cluster::replication::{LinkId, Moment};
 use crate::node::lock::lock;
@@ -74,7 +74,7 @@ impl Driver {
                 self.tasks.spawn_boxed(async move {
                     let figures = Box::new(node.figures());
                     let frame = PeerFrame::StatsAnswer { id, figures };
-                    inputs.send(Input::SendFrame { link, frame }).await;
+                    inputs.send(MeshInput::SendFrame { link, frame }).await;
                 });
             }
             PeerFrame::StatsAnswer { id, figures } => {
@@ -146,7 +146,7 @@ impl Driver {
             match node.soft_since(since, SOFT_ROWS_MAX).await {
                 Ok(page) => {
                     let frame = PeerFrame::Soft(page);
-                    inputs.send(Input::SendFrame { link, frame }).await;
+                    inputs.send(MeshInput::SendFrame { link, frame }).await;
                 }
                 Err(error) => tracing::warn!(%error, "cannot read soft rows for a peer"),
             }
@@ -164,7 +164,7 @@ impl Driver {
                     None
                 }
             };
-            let taken = Input::SoftStored {
+            let taken = MeshInput::SoftStored {
                 link,
                 rev: taken,
                 more,

@@ -40,7 +40,7 @@ use ack_decisions::CopyTracker;
 use inbox::Inbox;
 use limits::{BATCH_BYTES_MAX, BATCH_EVENTS_MAX, PIECE_EVERY, VECTOR_EVERY};
 use peer::Peer;
-use pulls::{Candidate, Pulls};
+use pulls::{PullSource, Pulls};
 use recent_events::RecentEvents;
 use scrub::Scrub;
 
@@ -398,9 +398,9 @@ impl Replication {
         let mut effects = Vec::new();
         for origin in self.missing_origins() {
             let after = self.inbox.last_seq(&origin);
-            let candidates: Vec<Candidate> = (self.peers.iter())
+            let candidates: Vec<PullSource> = (self.peers.iter())
                 .filter(|(_, peer)| peer.offered_seq(&origin) > after)
-                .map(|(link, peer)| Candidate {
+                .map(|(link, peer)| PullSource {
                     link: *link,
                     is_origin_node: peer.origin == origin,
                 })

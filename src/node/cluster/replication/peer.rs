@@ -36,12 +36,12 @@ pub struct Peer {
     pub vector_due: Moment,
     /// The last event of each log that this node has sent to the peer.
     sent: BTreeMap<Origin, Seq>,
-    in_flight: VecDeque<InFlight>,
+    in_flight: VecDeque<UnconfirmedPush>,
     in_flight_bytes: usize,
 }
 
 #[derive(Debug)]
-struct InFlight {
+struct UnconfirmedPush {
     origin: Origin,
     seq: Seq,
     bytes: usize,
@@ -107,7 +107,7 @@ impl Peer {
     /// Returns whether this node has sent the event to the peer, or will send it as soon as the peer confirms earlier
     /// events.
     pub fn is_sent(&self, origin: &Origin, seq: Seq) -> bool {
-        let on_its_way = |push: &InFlight| push.origin == *origin;
+        let on_its_way = |push: &UnconfirmedPush| push.origin == *origin;
         self.sent_seq(origin) >= seq || self.in_flight.iter().any(on_its_way)
     }
 
@@ -168,7 +168,7 @@ impl Peer {
             }
             last = event.seq;
             self.in_flight_bytes += bytes;
-            self.in_flight.push_back(InFlight {
+            self.in_flight.push_back(UnconfirmedPush {
                 origin: origin.clone(),
                 seq: last,
                 bytes,
@@ -183,7 +183,7 @@ impl Peer {
 
     /// If a push was not confirmed in time, treats all unconfirmed events as lost, so that they are sent again.
     pub fn expire_pushes(&mut self, now: Moment) {
-        let timed_out = |push: &InFlight| now >= push.sent_at + PUSH_TIMEOUT;
+        let timed_out = |push: &UnconfirmedPush| now >= push.sent_at + PUSH_TIMEOUT;
         if self.in_flight.front().is_some_and(timed_out) {
             self.in_flight.clear();
             self.in_flight_bytes = 0;

@@ -27,7 +27,7 @@ struct PendingPull {
 
 /// A peer from which this node could get the missing events of a log.
 #[derive(Debug)]
-pub struct Candidate {
+pub struct PullSource {
     pub link: LinkId,
     /// True if the peer is the node that writes the log.
     pub is_origin_node: bool,
@@ -42,7 +42,7 @@ impl Pulls {
         now: Moment,
         origin: &Origin,
         after: Seq,
-        candidates: &[Candidate],
+        candidates: &[PullSource],
         linked_with_origin: bool,
     ) -> Option<LinkId> {
         if candidates.is_empty() {
@@ -52,7 +52,7 @@ impl Pulls {
         if self.pending.contains_key(origin) || self.pending.len() >= PULLS_MAX {
             return None;
         }
-        let free = |c: &&Candidate| !self.avoided.contains_key(&(origin.clone(), c.link));
+        let free = |c: &&PullSource| !self.avoided.contains_key(&(origin.clone(), c.link));
         let own = candidates.iter().find(|c| c.is_origin_node);
         let of = match own.filter(free) {
             Some(own) => own.link,

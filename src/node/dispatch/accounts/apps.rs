@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::moderation::wait_for_confirmations;
 use super::tickets::{hash_of, hashes_of, random_code, random_uid};
-use super::{Actor, Outcome, find_user, forbidden};
+use super::{AccountOutcome, Actor, find_user, forbidden};
 use crate::node::shared::Shared;
 use crate::protocol::accounts::{APP_TOKEN_PREFIX, AccountAnswer, TicketCode, UserRef};
 use crate::protocol::fact::{Author, Change, Rank, TokenId};
@@ -25,7 +25,7 @@ pub(super) async fn make(
     name: UserName,
     rooms: Vec<RoomRef>,
     read: bool,
-) -> Result<Outcome, Refusal> {
+) -> Result<AccountOutcome, Refusal> {
     actor.require_password("make apps")?;
     shared.check_facts_possible()?;
     if rooms.is_empty() {
@@ -78,7 +78,7 @@ pub(super) async fn make(
         });
     }
     let token = format!("{APP_TOKEN_PREFIX}{}", code.as_str());
-    Ok(Outcome::Answer(AccountAnswer::App {
+    Ok(AccountOutcome::Answer(AccountAnswer::App {
         re: None,
         name: name.to_string(),
         url: shared.public_url().map(|page| page.hook(&token)),
@@ -91,7 +91,7 @@ pub(super) async fn revoke(
     shared: &Arc<Shared>,
     actor: &Actor,
     name: &UserName,
-) -> Result<Outcome, Refusal> {
+) -> Result<AccountOutcome, Refusal> {
     actor.require_password("revoke apps")?;
     let uid = find_app(shared, actor, name)?
         .ok_or_else(|| Refusal::new(ErrorCode::NoSuchUser, format!("there is no app {name}")))?;
@@ -102,7 +102,7 @@ pub(super) async fn revoke(
         read: false,
     };
     shared.decide(author(actor), "", vec![change]).await?;
-    Ok(Outcome::Done)
+    Ok(AccountOutcome::Done)
 }
 
 /// Returns the app to which a token belongs; `None` if the token does not begin with `APP_TOKEN_PREFIX`.

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::{Actor, Outcome, forbidden};
+use super::{AccountOutcome, Actor, forbidden};
 use crate::node::shared::Shared;
 use crate::protocol::account_text::{kept_for, rank_text};
 use crate::protocol::accounts::{Access, AccountAnswer, AuditEntry};
@@ -21,7 +21,7 @@ pub(super) fn entries(
     before: Option<Ts>,
     limit: Option<usize>,
     room: Option<&RoomRef>,
-) -> Result<Outcome, Refusal> {
+) -> Result<AccountOutcome, Refusal> {
     let room = match room {
         Some(room) => Some(managed_room(shared, actor, room)?),
         None => {
@@ -50,7 +50,7 @@ pub(super) fn entries(
         }
         entries.extend(found);
     }
-    Ok(Outcome::Answer(AccountAnswer::Audit {
+    Ok(AccountOutcome::Answer(AccountAnswer::Audit {
         re: None,
         entries,
         more,

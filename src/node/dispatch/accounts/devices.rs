@@ -1,7 +1,7 @@
 //! `devices` and `sign_out`: the devices on which a member is signed in.
 
 use super::password::undo_until;
-use super::{Outcome, forbidden};
+use super::{AccountOutcome, forbidden};
 use crate::node::dispatch::RequestContext;
 use crate::node::session::{Answer, Effect};
 use crate::protocol::accounts::{AccountAnswer, DeviceInfo};
@@ -11,7 +11,7 @@ use crate::protocol::{Refusal, Ts};
 
 /// Lists the devices on which the user is signed in. The device that sent the request comes first. The others follow,
 /// the most recently used one first.
-pub(super) async fn list(context: &RequestContext) -> Result<Outcome, Refusal> {
+pub(super) async fn list(context: &RequestContext) -> Result<AccountOutcome, Refusal> {
     let mut devices = signed_in(context).await?;
     let this = context.user.sign_in().at;
     devices.sort_by_key(|device| device.signed_in_at != this);
@@ -23,7 +23,7 @@ pub(super) async fn list(context: &RequestContext) -> Result<Outcome, Refusal> {
         since: device.signed_in_at,
         this: device.signed_in_at == this,
     };
-    Ok(Outcome::Answer(AccountAnswer::Devices {
+    Ok(AccountOutcome::Answer(AccountAnswer::Devices {
         re: None,
         devices: devices.into_iter().map(info).collect(),
         undo_until: undo_until(&context.shared, &context.user),

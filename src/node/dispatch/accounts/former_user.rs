@@ -2,7 +2,7 @@
 //! also read the guest account's direct conversations, and people who write to the guest account are told the claiming
 //! user's name. A claimed guest account is called a former user.
 
-use super::{Outcome, forbidden};
+use super::{AccountOutcome, forbidden};
 use crate::node::dispatch::RequestContext;
 use crate::node::dispatch::login::check_device;
 use crate::node::facts::Accounts;
@@ -22,7 +22,7 @@ use crate::protocol::{Refusal, Uid};
 pub(super) async fn claim(
     context: &RequestContext,
     token: &SessionToken,
-) -> Result<Outcome, Refusal> {
+) -> Result<AccountOutcome, Refusal> {
     let (shared, user) = (&context.shared, &context.user.uid);
     shared.check_facts_possible()?;
     let former = token_user(shared, &token.0)?.uid;
@@ -54,7 +54,7 @@ pub(super) async fn claim(
         let by = Author::Self_ { uid: former };
         shared.decide(by, "", vec![change]).await?;
     }
-    Ok(Outcome::Done)
+    Ok(AccountOutcome::Done)
 }
 
 /// Returns the id of the guest account to which `identity` signs in, if another user has claimed that account. The

@@ -7,7 +7,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use super::tickets;
-use super::{Actor, Outcome, find_person, forbidden};
+use super::{AccountOutcome, Actor, find_person, forbidden};
 use crate::node::facts::Accounts;
 use crate::node::shared::Shared;
 use crate::protocol::accounts::{AccountAnswer, NewTicket, UserRef};
@@ -119,8 +119,10 @@ pub(in crate::node) async fn claim(
         let user = UserRef::Uid(uid.clone());
         let operator = Actor::at_machine();
         return match tickets::make(shared, &operator, NewTicket::Password { user }).await? {
-            Outcome::Answer(AccountAnswer::Ticket(ticket)) => Ok(ControlAnswer::Ticket { ticket }),
-            Outcome::Answer(_) | Outcome::Done => Ok(ControlAnswer::Done),
+            AccountOutcome::Answer(AccountAnswer::Ticket(ticket)) => {
+                Ok(ControlAnswer::Ticket { ticket })
+            }
+            AccountOutcome::Answer(_) | AccountOutcome::Done => Ok(ControlAnswer::Done),
         };
     };
     let (owner, _) = find_person(shared, by)?;

@@ -26,7 +26,7 @@ pub(in crate::node) use tickets::random_uid;
 pub(super) use tickets::{WRONG_TICKET_PAUSE, look_up, redeem};
 
 use super::RequestContext;
-use crate::node::session::{Answer, Handling, Session};
+use crate::node::session::{Answer, Handling, NodeSession};
 use crate::node::shared::Shared;
 use crate::protocol::accounts::{AccountAnswer, AccountRequest, NewTicket, UserRef};
 use crate::protocol::fact::{Author, Rank};
@@ -99,7 +99,7 @@ impl Actor {
 }
 
 pub(super) fn handle(
-    session: &Session,
+    session: &NodeSession,
     context: RequestContext,
     request: AccountRequest,
 ) -> Handling {
@@ -159,19 +159,19 @@ fn gives_out_secret(request: &AccountRequest, rank: Rank) -> bool {
 
 /// The answer to an account request.
 #[derive(Debug)]
-pub enum Outcome {
+pub enum AccountOutcome {
     Done,
     Answer(AccountAnswer),
 }
 
-impl Outcome {
+impl AccountOutcome {
     pub fn into_frame(self, re: Option<Re>) -> ServerFrame {
         match self {
-            Outcome::Done => ServerFrame::Ok(Done {
+            AccountOutcome::Done => ServerFrame::Ok(Done {
                 re,
                 ..Done::default()
             }),
-            Outcome::Answer(answer) => ServerFrame::Account(answer.answering(re)),
+            AccountOutcome::Answer(answer) => ServerFrame::Account(answer.answering(re)),
         }
     }
 }
@@ -184,7 +184,7 @@ pub async fn administrate(
     shared: &Arc<Shared>,
     actor: &Actor,
     request: AccountRequest,
-) -> Result<Outcome, Refusal> {
+) -> Result<AccountOutcome, Refusal> {
     match request {
         AccountRequest::Ticket(ticket) => tickets::make(shared, actor, ticket).await,
         AccountRequest::TicketLookup { ticket } => tickets::look_up(shared, &ticket),
@@ -243,13 +243,13 @@ pub async fn administrate(
     }
 }
 
-fn forget_node(shared: &Shared, actor: &Actor, node: &str) -> Result<Outcome, Refusal> {
+fn forget_node(shared: &Shared, actor: &Actor, node: &str) -> Result<AccountOutcome, Refusal> {
     if actor.user.is_some() {
         let message = "nodes are forgotten on a node's own machine, by chat forget NAME";
         return Err(forbidden(message.to_owned()));
     }
     match shared.replicator().forget_node(node) {
-        true => Ok(Outcome::Done),
+        true => Ok(AccountOutcome::Done),
         false => Err(Refusal::field(
             "node",
             "is up, or no node that this one knows",

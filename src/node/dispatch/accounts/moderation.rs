@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::{Actor, Outcome, find_person, find_user, forbidden, tickets};
+use super::{AccountOutcome, Actor, find_person, find_user, forbidden, tickets};
 use crate::node::facts::{Accounts, DeviceSignIn};
 use crate::node::shared::Shared;
 use crate::protocol::accounts::{
@@ -22,9 +22,9 @@ const CONFIRMATION_MAX: Duration = Duration::from_secs(2);
 const CONFIRMATION_POLL: Duration = Duration::from_millis(20);
 
 /// Lists all members and apps, and the guests of the last 30 days.
-pub(super) fn people(shared: &Shared, actor: &Actor) -> Result<Outcome, Refusal> {
+pub(super) fn people(shared: &Shared, actor: &Actor) -> Result<AccountOutcome, Refusal> {
     actor.require(Rank::Administrator, "list the people")?;
-    Ok(Outcome::Answer(AccountAnswer::People {
+    Ok(AccountOutcome::Answer(AccountAnswer::People {
         re: None,
         people: listed(shared, |_| true),
     }))
@@ -79,7 +79,7 @@ pub(super) async fn set_rank(
     actor: &Actor,
     user: &UserRef,
     rank: Rank,
-) -> Result<Outcome, Refusal> {
+) -> Result<AccountOutcome, Refusal> {
     let (uid, name) = find_user(shared, user)?;
     let current = shared.accounts.look(|accounts| accounts.rank(&uid));
     if rank == Rank::Owner || current == Rank::Owner {
@@ -106,7 +106,7 @@ pub(super) async fn set_rank(
         let change = Change::Rank { uid, rank };
         shared.decide(actor.author(), "", vec![change]).await?;
     }
-    Ok(Outcome::Done)
+    Ok(AccountOutcome::Done)
 }
 
 pub(super) async fn remove(
@@ -115,7 +115,7 @@ pub(super) async fn remove(
     user: &UserRef,
     on: bool,
     why: &str,
-) -> Result<Outcome, Refusal> {
+) -> Result<AccountOutcome, Refusal> {
     actor.require(Rank::Administrator, "remove people")?;
     let (uid, name) = match on {
         true => find_person(shared, user)?,
@@ -127,7 +127,7 @@ pub(super) async fn remove(
     let maker = uid.clone();
     let change = Change::Removed { uid, removed: on };
     shared.decide(actor.author(), why, vec![change]).await?;
-    Ok(Outcome::Answer(AccountAnswer::Removed {
+    Ok(AccountOutcome::Answer(AccountAnswer::Removed {
         re: None,
         user: name.to_string(),
         removed: on,
@@ -150,7 +150,7 @@ fn apps_of(shared: &Shared, maker: &Uid) -> Vec<String> {
     })
 }
 
-pub(super) fn access(shared: &Shared, actor: &Actor) -> Result<Outcome, Refusal> {
+pub(super) fn access(shared: &Shared, actor: &Actor) -> Result<AccountOutcome, Refusal> {
     actor.require(Rank::Administrator, "see who would be kept")?;
     Ok(access_answer(shared, Vec::new()))
 }
@@ -160,7 +160,7 @@ pub(super) async fn set_access(
     actor: &Actor,
     access: Access,
     keep: &[UserRef],
-) -> Result<Outcome, Refusal> {
+) -> Result<AccountOutcome, Refusal> {
     actor.require(Rank::Owner, "open and close the chat")?;
     let kept = keep.iter().map(|user| Ok(find_user(shared, user)?.0));
     let mut kept = kept.collect::<Result<Vec<Uid>, Refusal>>()?;
@@ -181,14 +181,14 @@ pub(super) async fn set_access(
     Ok(access_answer(shared, wait_for_confirmations(shared).await))
 }
 
-fn access_answer(shared: &Shared, nodes: Vec<UnconfirmedNode>) -> Outcome {
+fn access_answer(shared: &Shared, nodes: Vec<UnconfirmedNode>) -> AccountOutcome {
     let access = shared.accounts.look(|accounts| accounts.access());
     let stays = |person: &PersonInfo| {
         let check =
             |accounts: &Accounts| accounts.check_device(&person.uid, DeviceSignIn::default());
         person.rank == Rank::Guest && !person.app && shared.accounts.look(check).is_ok()
     };
-    Outcome::Answer(AccountAnswer::Access {
+    AccountOutcome::Answer(AccountAnswer::Access {
         re: None,
         room: None,
         access,

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::{Actor, Outcome, find_person, find_user, forbidden};
+use super::{AccountOutcome, Actor, find_person, find_user, forbidden};
 use crate::node::facts::Accounts;
 use crate::node::shared::Shared;
 use crate::protocol::accounts::UserRef;
@@ -21,7 +21,7 @@ pub(super) async fn mute(
     minutes: u32,
     room: Option<&RoomRef>,
     why: &str,
-) -> Result<Outcome, Refusal> {
+) -> Result<AccountOutcome, Refusal> {
     if minutes > MINUTES_MAX {
         return Err(Refusal::field(
             "minutes",
@@ -63,7 +63,7 @@ pub(super) async fn mute(
     shared
         .decide(by, why, vec![Change::Muted { uid, until, room }])
         .await?;
-    Ok(Outcome::Done)
+    Ok(AccountOutcome::Done)
 }
 
 pub(super) fn room_of(shared: &Shared, actor: &Actor, room: &RoomRef) -> Result<RoomName, Refusal> {

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::{Actor, Outcome, find_user};
+use super::{AccountOutcome, Actor, find_user};
 use crate::node::facts::Accounts;
 use crate::node::shared::Shared;
 use crate::protocol::accounts::UserRef;
@@ -15,7 +15,7 @@ pub(super) async fn rename(
     actor: &Actor,
     name: UserName,
     user: Option<&UserRef>,
-) -> Result<Outcome, Refusal> {
+) -> Result<AccountOutcome, Refusal> {
     let own = actor.user.as_ref().map(|(uid, _)| uid.clone());
     let (uid, current) = match (user, &own) {
         (Some(user), _) => find_user(shared, user)?,
@@ -36,7 +36,7 @@ pub(super) async fn rename(
     // fact.
     if rank == Rank::Guest && !shared.accounts.look(is_app) {
         shared.rename_guest(&uid, name);
-        return Ok(Outcome::Done);
+        return Ok(AccountOutcome::Done);
     }
     let by = match is_self {
         true => Author::Self_ { uid: uid.clone() },
@@ -45,5 +45,5 @@ pub(super) async fn rename(
     shared
         .decide(by, "", vec![Change::Name { uid, name }])
         .await?;
-    Ok(Outcome::Done)
+    Ok(AccountOutcome::Done)
 }

@@ -5,7 +5,7 @@ use std::net::IpAddr;
 use crate::node::dispatch::RequestContext;
 use crate::node::dispatch::login::session_frame;
 use crate::node::facts::NotReplaced;
-use crate::node::session::{Answer, Handling, Session, User};
+use crate::node::session::{Answer, Handling, NodeSession, User};
 use crate::node::shared::Shared;
 use crate::protocol::fact::{Author, Change, PasswordHash};
 use crate::protocol::password::Password;
@@ -16,7 +16,7 @@ use crate::protocol::{ErrorCode, NameKey, Refusal, ServerFrame, Ts, UserName};
 ///
 /// # Errors
 /// `forbidden`.
-pub(in crate::node::dispatch) fn check_secure(session: &Session) -> Result<(), Refusal> {
+pub(in crate::node::dispatch) fn check_secure(session: &NodeSession) -> Result<(), Refusal> {
     if session.is_secure() {
         return Ok(());
     }
@@ -27,7 +27,7 @@ pub(in crate::node::dispatch) fn check_secure(session: &Session) -> Result<(), R
 }
 
 pub(super) fn set(
-    session: &Session,
+    session: &NodeSession,
     context: RequestContext,
     new: Password,
     old: Option<Password>,

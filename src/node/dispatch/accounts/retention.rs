@@ -1,6 +1,6 @@
 //! `retention`: sets or tells after how many days messages are deleted.
 
-use super::{Actor, Outcome, forbidden};
+use super::{AccountOutcome, Actor, forbidden};
 use crate::node::shared::Shared;
 use crate::protocol::fact::{Author, Change, Rank};
 use crate::protocol::{ErrorCode, Refusal, RoomKey, RoomName, RoomRef};
@@ -16,7 +16,7 @@ pub(super) async fn set(
     room: Option<&RoomRef>,
     days: Option<u32>,
     at_once: bool,
-) -> Result<Outcome, Refusal> {
+) -> Result<AccountOutcome, Refusal> {
     let name = match room {
         Some(room) => Some(find_room(shared, actor, room).await?),
         None => None,
@@ -41,7 +41,7 @@ pub(super) async fn set(
         shared.decide(by, "", vec![change]).await?;
     }
     let label = room.map(ToString::to_string);
-    Ok(Outcome::Answer(
+    Ok(AccountOutcome::Answer(
         shared.retention_answer(name.as_ref(), label),
     ))
 }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::moderation::{listed, wait_for_confirmations};
 use super::tickets::random_uid;
-use super::{Actor, Outcome, find_person, find_user, forbidden};
+use super::{AccountOutcome, Actor, find_person, find_user, forbidden};
 use crate::node::dispatch::{RequestContext, rooms};
 use crate::node::session::Handling;
 use crate::node::shared::Shared;
@@ -61,7 +61,7 @@ pub(super) async fn set_member(
     user: &UserRef,
     on: bool,
     manager: bool,
-) -> Result<Outcome, Refusal> {
+) -> Result<AccountOutcome, Refusal> {
     let (shared, own) = (&context.shared, &context.user.uid);
     let name = private_room(shared, room, own)?;
     let (uid, user_name) = match on {
@@ -96,7 +96,7 @@ pub(super) async fn set_member(
     })?;
     if current == RoomRole::Manager && !leaves && uid != *own {
         return match wanted {
-            RoomRole::Manager => Ok(Outcome::Done),
+            RoomRole::Manager => Ok(AccountOutcome::Done),
             RoomRole::None | RoomRole::Member => Err(forbidden(format!(
                 "{user_name} manages {room} too: only {user_name} can change that"
             ))),
@@ -120,7 +120,7 @@ pub(super) async fn set_member(
             wait_for_confirmations(shared).await;
         }
     }
-    Ok(Outcome::Done)
+    Ok(AccountOutcome::Done)
 }
 
 /// Returns the internal name of the private room that the user `uid` calls `room`.
@@ -146,7 +146,7 @@ pub(super) async fn close(
     room: &RoomRef,
     close: bool,
     keep: &[UserRef],
-) -> Result<Outcome, Refusal> {
+) -> Result<AccountOutcome, Refusal> {
     actor.require(Rank::Administrator, "close rooms")?;
     let name = match room {
         RoomRef::Room(name) if name.as_str() == FIRST_ROOM => {
@@ -163,7 +163,7 @@ pub(super) async fn close(
     if !close {
         let here = shared.people().presence.users(name, usize::MAX);
         let is_here = |person: &PersonInfo| here.iter().any(|user| user.uid == person.uid);
-        return Ok(Outcome::Answer(AccountAnswer::Access {
+        return Ok(AccountOutcome::Answer(AccountAnswer::Access {
             re: None,
             room: Some(name.to_string()),
             access: Access::Open,
@@ -194,7 +194,7 @@ pub(super) async fn close(
     shared.decide(actor.author(), "", changes).await?;
     let is_member = |person: &PersonInfo| shared.may_see(&RoomKey::Room(name.clone()), &person.uid);
     let nodes = wait_for_confirmations(shared).await;
-    Ok(Outcome::Answer(AccountAnswer::Access {
+    Ok(AccountOutcome::Answer(AccountAnswer::Access {
         re: None,
         room: Some(name.to_string()),
         access: Access::Closed,

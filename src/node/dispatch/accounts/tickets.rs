@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::former_user::returns_as_guest;
-use super::{Actor, Outcome, find_user, forbidden};
+use super::{AccountOutcome, Actor, find_user, forbidden};
 use crate::node::facts::{Accounts, Ticket};
 use crate::node::names::new_uid;
 use crate::node::session::VerifiedUser;
@@ -42,7 +42,7 @@ pub(super) async fn make(
     shared: &Arc<Shared>,
     actor: &Actor,
     ticket: NewTicket,
-) -> Result<Outcome, Refusal> {
+) -> Result<AccountOutcome, Refusal> {
     shared.check_facts_possible()?;
     let (purpose, valid_us, uses, chars) = match ticket {
         NewTicket::Device => {
@@ -94,7 +94,7 @@ pub(super) async fn make(
     info.id = Some(short_id(&id_of(shared, &code)).to_owned());
     info.ticket = Some(code.as_str().to_owned());
     info.url = shared.public_url().map(|page| page.link_to(&code));
-    Ok(Outcome::Answer(AccountAnswer::Ticket(info)))
+    Ok(AccountOutcome::Answer(AccountAnswer::Ticket(info)))
 }
 
 /// Lists the valid tickets (codes and invitations) that the actor may revoke. If `revoke` holds a ticket's id, revokes
@@ -103,7 +103,7 @@ pub(super) async fn list(
     shared: &Arc<Shared>,
     actor: &Actor,
     revoke: Option<String>,
-) -> Result<Outcome, Refusal> {
+) -> Result<AccountOutcome, Refusal> {
     if let Some(id) = revoke {
         let listed = listed_tickets(shared, actor);
         let (id, ticket) = listed
@@ -128,7 +128,10 @@ pub(super) async fn list(
         .collect();
     tickets.sort_by_key(|ticket| ticket.expires);
     let re = None;
-    Ok(Outcome::Answer(AccountAnswer::Tickets { re, tickets }))
+    Ok(AccountOutcome::Answer(AccountAnswer::Tickets {
+        re,
+        tickets,
+    }))
 }
 
 fn listed_tickets(shared: &Shared, actor: &Actor) -> Vec<(TicketId, Ticket)> {
@@ -155,10 +158,10 @@ fn short_id(id: &TicketId) -> &str {
 }
 
 /// Returns what a ticket (a code or an invitation) is for, without redeeming the ticket.
-pub fn look_up(shared: &Shared, code: &TicketCode) -> Result<Outcome, Refusal> {
+pub fn look_up(shared: &Shared, code: &TicketCode) -> Result<AccountOutcome, Refusal> {
     let (_, ticket) = find(shared, code)?;
     let info = describe(shared, &ticket.purpose, ticket.by.as_ref(), ticket.expires);
-    Ok(Outcome::Answer(AccountAnswer::Ticket(info)))
+    Ok(AccountOutcome::Answer(AccountAnswer::Ticket(info)))
 }
 
 fn describe(shared: &Shared, purpose: &TicketPurpose, by: Option<&Uid>, expires: Ts) -> TicketInfo {

@@ -49,7 +49,7 @@ struct Doc {
 /// The content of one transaction that updates the index: the number of events that it covers, and the rows that it
 /// writes for them.
 #[derive(Default)]
-struct Batch {
+struct IndexBatch {
     events: usize,
     /// The messages to write; `None` deletes a message from the index. The key is the message's position in the log:
     /// `(ts, oid, seq)`.
@@ -108,8 +108,8 @@ impl Index {
     }
 }
 
-fn read_batch(log: &Reader, progress: &BTreeMap<Oid, i64>) -> Result<Batch, StoreError> {
-    let mut batch = Batch::default();
+fn read_batch(log: &Reader, progress: &BTreeMap<Oid, i64>) -> Result<IndexBatch, StoreError> {
+    let mut batch = IndexBatch::default();
     let oids: Vec<Oid> = log
         .conn()
         .prepare_cached("SELECT oid FROM origins ORDER BY oid")?
@@ -129,7 +129,12 @@ fn read_batch(log: &Reader, progress: &BTreeMap<Oid, i64>) -> Result<Batch, Stor
     Ok(batch)
 }
 
-fn read_origin(log: &Reader, oid: Oid, after: i64, batch: &mut Batch) -> Result<(), StoreError> {
+fn read_origin(
+    log: &Reader,
+    oid: Oid,
+    after: i64,
+    batch: &mut IndexBatch,
+) -> Result<(), StoreError> {
     let left = BATCH_EVENTS_MAX - batch.events;
     let mut select = log.conn().prepare_cached(
         "SELECT ts, oid, seq, kind, uid, nonce, target FROM events
@@ -205,7 +210,7 @@ fn read_doc(log: &Reader, place: StoredPosition) -> Result<Option<Doc>, StoreErr
 /// the table `terms`, so that the caller can remember them.
 fn write_batch(
     conn: &Connection,
-    batch: &Batch,
+    batch: &IndexBatch,
     known: &HashSet<String>,
 ) -> Result<HashSet<String>, IndexError> {
     let mut terms = HashSet::new();

@@ -73,7 +73,7 @@ pub struct Scope {
 
 /// The result of a search.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Found {
+pub struct SearchHits {
     /// Newest first.
     pub messages: Vec<Message>,
     /// Older matches exist.
@@ -85,7 +85,7 @@ pub struct Found {
 
 /// The state of the index, which its thread reports to searches.
 #[derive(Clone, Debug, Default)]
-struct Progress {
+struct IndexProgress {
     /// The index is open, so searches can use it.
     open: bool,
     indexed: VersionVector,
@@ -103,7 +103,7 @@ struct SearchState {
     path: PathBuf,
     log: PathBuf,
     shared: Arc<SharedState>,
-    progress: watch::Sender<Progress>,
+    progress: watch::Sender<IndexProgress>,
     signals: Mutex<Signals>,
     signalled: Condvar,
     permits: Arc<Semaphore>,
@@ -165,7 +165,7 @@ impl SearchService {
         held: &VersionVector,
     ) -> Result<bool, StoreError> {
         let mut progress = self.state.progress.subscribe();
-        let is_there = |progress: &Progress| {
+        let is_there = |progress: &IndexProgress| {
             progress.error.is_some() || (progress.open && progress.indexed.includes(held))
         };
         if !is_there(&progress.borrow()) {
@@ -232,7 +232,7 @@ impl SearchState {
         while !lock(&self.signals).stop {
             let Err(fault) = self.follow_log() else {
                 if std::mem::take(&mut lock(&self.signals).outdated) {
-                    self.progress.send_replace(Progress::default());
+                    self.progress.send_replace(IndexProgress::default());
                     if let Err(error) = self.discard_index() {
                         tracing::warn!(%error, "an outdated index cannot be removed");
                     }
@@ -244,10 +244,10 @@ impl SearchState {
             if damaged && let Err(error) = self.discard_index() {
                 tracing::warn!(%error, "a damaged index cannot be removed");
             }
-            self.progress.send_replace(Progress {
+            self.progress.send_replace(IndexProgress {
                 // A damaged index is rebuilt at once, so searches need not report the error.
                 error: (!damaged).then(|| fault.to_string()),
-                ..Progress::default()
+                ..IndexProgress::default()
             });
             let pause = if damaged { POLL_INTERVAL } else { RETRY_AFTER };
             self.wait(pause, |told| told.stop);

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use tempfile::TempDir;
 
 use super::super::{Commits, ManualClock, NewEvent, Store, StoreError, WriteReceipt};
-use super::{Found, Query, Scope, index_file};
+use super::{Query, Scope, SearchHits, index_file};
 use crate::protocol::{
     Body, Event, MessageId, Nonce, Origin, RoomKey, RoomName, Text, Ts, Uid, UserName,
 };
@@ -74,7 +74,7 @@ impl SearchTestStore {
             .id
     }
 
-    async fn search(&self, query: &str, scope: Scope, limit: usize) -> Found {
+    async fn search(&self, query: &str, scope: Scope, limit: usize) -> SearchHits {
         let query = Query::parse(query).unwrap();
         let began = Instant::now();
         loop {
@@ -138,7 +138,7 @@ fn edit_body(id: &MessageId, text: &str) -> Body {
     Body::Edit { id, text }
 }
 
-fn texts(found: &Found) -> Vec<String> {
+fn texts(found: &SearchHits) -> Vec<String> {
     let messages = found.messages.iter();
     messages
         .map(|message| message.text.clone().unwrap())

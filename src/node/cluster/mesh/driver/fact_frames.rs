@@ -7,7 +7,7 @@ use std::sync::atomic::Ordering;
 use super::{Driver, encode};
 use crate::node::cluster::common::fact_sync::{self, FACTS_READ};
 use crate::node::cluster::common::soft_sync::beat;
-use crate::node::cluster::mesh::input::Input;
+use crate::node::cluster::mesh::input::MeshInput;
 use crate::node::cluster::replication::{LinkId, Moment};
 use crate::node::lock::lock;
 use crate::protocol::VersionVector;
@@ -52,10 +52,10 @@ impl Driver {
         self.tasks.spawn_boxed(async move {
             match node.take_facts(facts).await {
                 Ok(has_new) => {
-                    inputs.send(Input::FactsStored).await;
+                    inputs.send(MeshInput::FactsStored).await;
                     let next = fact_sync::request_next(node.facts_held(), has_new, more);
                     if let Some(frame) = next {
-                        inputs.send(Input::SendFrame { link, frame }).await;
+                        inputs.send(MeshInput::SendFrame { link, frame }).await;
                     }
                 }
                 Err(error) => {

@@ -2,7 +2,7 @@
 //! their hashes.
 
 use super::Driver;
-use crate::node::cluster::mesh::input::Input;
+use crate::node::cluster::mesh::input::MeshInput;
 use crate::node::cluster::replication::LinkId;
 use crate::node::cluster::replication::limits::BATCH_BYTES_MAX;
 use crate::node::lock::lock;
@@ -20,7 +20,7 @@ impl Driver {
                 tracing::warn!(%error, "cannot read the log for a peer");
                 Vec::new()
             });
-            let served = Input::RangeRead {
+            let served = MeshInput::RangeRead {
                 link,
                 origin,
                 after,
@@ -43,7 +43,7 @@ impl Driver {
                 .inspect_err(|error| tracing::warn!(%error, "cannot read the log to compare it"))
                 .ok();
             let piece = (origin, after, up_to);
-            inputs.send(Input::Hashed { piece, of, hash }).await;
+            inputs.send(MeshInput::Hashed { piece, of, hash }).await;
         });
     }
 
