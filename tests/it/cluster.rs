@@ -199,6 +199,16 @@ pub async fn wait_until(what: &str, mut holds: impl AsyncFnMut() -> bool) {
     held.unwrap_or_else(|_| panic!("never: {what}"));
 }
 
+/// Waits until the clock of `node` has passed the present time of `other`, so that what happens next on `node` is dated
+/// later. The clocks of two nodes agree only within the time of a ping, which is long on a busy machine.
+pub async fn wait_for_clock(node: &Node, other: &Node) {
+    let passed = other.shared().now();
+    wait_until("the clock has passed", async || {
+        node.shared().now() > passed
+    })
+    .await;
+}
+
 /// Returns the whole history of a room from a node.
 pub async fn history(client: &mut Client, room: &str) -> Vec<Value> {
     let ask = json!({"type": "history", "room": room, "limit": 200});

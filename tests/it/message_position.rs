@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 
-use crate::cluster::{cut_link, history, linked_pair, wait_same_history};
+use crate::cluster::{cut_link, history, linked_pair, wait_for_clock, wait_same_history};
 use crate::support::Client;
 
 /// Returns this message's position (`ts`, `origin`, `seq`) from each frame about the message, in the order of arrival.
@@ -33,6 +33,7 @@ async fn a_message_accepted_on_both_sides_of_a_partition_moves_to_its_earlier_pl
     // Simulates a client that received no response from n1 and resends the message to n2.
     let send = json!({"type": "send", "room": "lobby", "text": "once", "nonce": "n"});
     let first = alice.request(send.clone()).await;
+    wait_for_clock(&two.node, &one.node).await;
     let second = again.request(send.clone()).await;
     assert_eq!(first["id"], second["id"]);
     assert_ne!(first["origin"], second["origin"]);
@@ -77,6 +78,7 @@ async fn a_message_over_5_s_late_behind_newer_messages_is_marked_late() {
     bob.join("quiet").await;
     alice.say("quiet", "behind nothing").await;
     alice.say("lobby", "from before").await;
+    wait_for_clock(&two.node, &one.node).await;
     bob.say("lobby", "meanwhile").await;
     // A node marks a message as `late` only if it arrives with a delay of over five seconds. The test waits that long,
     // because it cannot advance the nodes' clocks.

@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use crate::cluster::{cut_link, linked_pair, wait_until};
+use crate::cluster::{cut_link, linked_pair, wait_for_clock, wait_until};
 use crate::moderation::promote;
 use crate::people_support::{
     DAY_US, MINUTE_US, PASSWORD, accepted, mend, node_in_the_past, ranked, sign_in,
@@ -74,6 +74,7 @@ async fn who_registered_a_name_later_is_renamed_and_signs_in_by_it() {
         "member",
     )
     .await;
+    wait_for_clock(&two.node, &one.node).await;
     let mut second = two.user_in("alice", "lobby").await;
     let new = json!({"type": "password", "new": "coffee at nine"});
     let uid = accepted(&mut second, new).await["uid"].clone();

@@ -278,6 +278,17 @@ impl Client {
         }
     }
 
+    /// Waits until a renamed user of another node is shown under `name`. If this client's node first hears of that user
+    /// after the rename, the user joins with the new name.
+    pub async fn learn_name(&mut self, name: &Value) {
+        self.next_where("the new name", |frame| match frame["type"].as_str() {
+            Some("renamed") => frame["to"] == *name,
+            Some("user_join") => frame["user"]["name"] == *name,
+            _ => false,
+        })
+        .await;
+    }
+
     /// Returns the next frame of any type, or `None` once the connection has closed.
     pub async fn next_any(&mut self) -> Option<Value> {
         match self.waiting.pop_front() {
@@ -310,9 +321,10 @@ impl Client {
     pub async fn next_line(&mut self) -> Option<String> {
         let mut line = String::new();
         let read = timeout(DEADLINE, self.reader.read_line(&mut line));
-        match read.await.expect("nothing came in time") {
-            Ok(0) | Err(_) => None,
-            Ok(_) => Some(line),
+        match read.await {
+            Ok(Ok(0) | Err(_)) => None,
+            Ok(Ok(_)) => Some(line),
+            Err(_) => panic!("nothing came in time; waiting: {:?}", self.waiting),
         }
     }
 

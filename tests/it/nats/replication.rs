@@ -1,6 +1,6 @@
 //! Tests what only the engine for NATS does to events, acknowledgements and soft rows.
 
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use chat::node::Node;
 use chat::node::replicator::COPIES_WAIT_MAX;
@@ -111,5 +111,23 @@ async fn a_read_marker_that_was_set_while_cut_off_travels_around_the_ring() {
         .await;
     cluster.heal("n1").await;
     assert_eq!(alice_too.next("read").await["since"], since);
+    cluster.stop_all().await;
+}
+
+#[tokio::test]
+#[ignore = "needs nats-server: ./test nats"]
+async fn both_ends_of_a_new_link_get_each_other_s_users_without_asking_twice() {
+    let cluster = Cluster::start_nodes(NatsUnderTest::new().await, &["n1", "n2"]).await;
+    cluster.cut("n2").await;
+    let mut alice = cluster.user_in("n1", "alice", "lobby").await;
+    let mut bob = cluster.user_in("n2", "bob", "lobby").await;
+    cluster.heal("n2").await;
+    let linked = Instant::now();
+    for user in [&mut alice, &mut bob] {
+        user.next("user_join").await;
+    }
+    // A node repeats a lost request for the users after three seconds.
+    let waited = linked.elapsed();
+    assert!(waited < Duration::from_secs(2), "{waited:?}");
     cluster.stop_all().await;
 }

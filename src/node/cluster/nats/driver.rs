@@ -374,7 +374,8 @@ impl NatsDriver {
     fn handle_packet(&mut self, id: LinkId, delivery: Delivery, frames: Vec<PeerFrame>) {
         match (delivery, frames.as_slice()) {
             (Delivery::Direct, [PeerFrame::Ping { sent }]) => {
-                self.greet(id, *sent);
+                // This node asks before it answers, so the other node greets before it sends its first requests. This
+                // node would drop requests that arrive before the link is up.
                 if !self.peers.contains_key(&id) {
                     let sender = self.senders.entry(id).or_default();
                     if !std::mem::replace(&mut sender.has_asked, true) {
@@ -382,7 +383,7 @@ impl NatsDriver {
                     }
                     self.ask_for_greeting(id);
                 }
-                return;
+                return self.greet(id, *sent);
             }
             (Delivery::Direct, [PeerFrame::Pong { sent, .. }, PeerFrame::Hello(hello), ..])
                 if self.is_recent(*sent) =>

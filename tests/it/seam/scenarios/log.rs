@@ -9,6 +9,7 @@ use chat::protocol::{
 };
 use serde_json::{Value, json};
 
+use crate::cluster::wait_for_clock;
 use crate::seam::harness::{Cluster, EngineUnderTest, position, wait_same_history};
 use crate::support::{Client, fill};
 
@@ -146,6 +147,7 @@ pub async fn a_message_sent_on_both_sides_of_a_partition_appears_once(
     // Simulates a client that received no response from n1 and resends the message to n2.
     let send = json!({"type": "send", "room": "lobby", "text": "once", "nonce": "n"});
     let first = alice.request(send.clone()).await;
+    wait_for_clock(cluster.node("n2"), cluster.node("n1")).await;
     let second = again.request(send.clone()).await;
     assert_eq!(first["id"], second["id"]);
     assert_ne!(position(&first), position(&second));

@@ -7,7 +7,7 @@ use chat::node::Tuning;
 use chat::protocol::{RoomKey, RoomName};
 use serde_json::{Value, json};
 
-use crate::cluster::wait_until;
+use crate::cluster::{wait_for_clock, wait_until};
 use crate::seam::harness::{Cluster, EngineUnderTest, nodes_up, users_in, wait_for_users};
 use crate::support::Client;
 
@@ -81,14 +81,13 @@ pub async fn a_name_claimed_on_both_sides_of_a_partition_goes_to_one_user(
     let cluster = Cluster::start_nodes(engine, &["n1", "n2"]).await;
     cluster.cut("n2").await;
     let mut first = cluster.user_in("n1", "alice", "lobby").await;
+    wait_for_clock(cluster.node("n2"), cluster.node("n1")).await;
     let mut second = cluster.user_in("n2", "alice", "lobby").await;
     cluster.heal("n2").await;
-    let later = second.uid();
-    for client in [&mut first, &mut second] {
-        let renamed = client.next("renamed").await;
-        assert_eq!(renamed["from"], "alice");
-        assert_eq!(renamed["uid"], later, "the later claim");
-    }
+    let renamed = second.next("renamed").await;
+    assert_eq!(renamed["from"], "alice");
+    assert_eq!(renamed["uid"], second.uid(), "the later claim");
+    first.learn_name(&renamed["to"]).await;
     for client in [&mut first, &mut second] {
         let right =
             |names: &[String]| names.len() == 2 && names[0] == "alice" && names[1] != "alice";
