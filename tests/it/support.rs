@@ -3,6 +3,8 @@
 use std::collections::VecDeque;
 use std::net::SocketAddr;
 use std::ops::Range;
+use std::sync::LazyLock;
+use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
 use chat::node::store::NewEvent;
@@ -119,10 +121,13 @@ impl TestNode {
 
 /// Returns a free address for a node that will restart on it. The port is below the system's range of ephemeral ports.
 /// Otherwise another test, or a client that tries to reach the stopped node, could get this port while the node is
-/// down.
+/// down. The ports are handed out in turn, because a port looks free until its test has bound it.
 pub fn reusable_address() -> SocketAddr {
+    const PORTS: u32 = 22_000;
+    static NEXT: LazyLock<AtomicU32> =
+        LazyLock::new(|| AtomicU32::new(getrandom::u32().unwrap() % PORTS));
     loop {
-        let port = 10_000 + getrandom::u32().unwrap() % 22_000;
+        let port = 10_000 + NEXT.fetch_add(1, Ordering::Relaxed) % PORTS;
         let address = SocketAddr::from(([127, 0, 0, 1], u16::try_from(port).unwrap()));
         if std::net::TcpListener::bind(address).is_ok() {
             return address;

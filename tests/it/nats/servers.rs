@@ -1,7 +1,8 @@
 //! Starts NATS servers on loopback.
 
+use std::fs::File;
 use std::net::SocketAddr;
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Command};
 use std::time::Duration;
 
 use async_nats::ConnectOptions;
@@ -17,7 +18,7 @@ use crate::support::reusable_address;
 /// A running server, which is killed when this value is dropped.
 pub struct ServerProcess {
     child: Child,
-    _folder: TempDir,
+    folder: TempDir,
 }
 
 impl ServerProcess {
@@ -28,11 +29,19 @@ impl ServerProcess {
         let child = Command::new(server_program())
             .arg("--config")
             .arg(file)
-            .stderr(Stdio::null())
+            .stderr(File::create(folder.path().join("log")).unwrap())
             .spawn();
         ServerProcess {
             child: child.expect("nats-server is installed"),
-            _folder: folder,
+            folder,
+        }
+    }
+
+    /// Fails the test with the server's log if the server has ended.
+    fn assert_running(&mut self) {
+        if let Some(status) = self.child.try_wait().unwrap() {
+            let log = std::fs::read_to_string(self.folder.path().join("log")).unwrap();
+            panic!("nats-server has ended with {status}:\n{log}");
         }
     }
 }
@@ -78,6 +87,9 @@ impl NatsServers {
             let (sender, receiver) = (self.client(index).await, self.client(index + 1).await);
             let mut messages = receiver.subscribe("trial").await.unwrap();
             wait_until("the servers are connected", async || {
+                self.processes
+                    .iter_mut()
+                    .for_each(ServerProcess::assert_running);
                 sender.publish("trial", "".into()).await.unwrap();
                 tokio::time::timeout(Duration::from_millis(20), messages.next())
                     .await
