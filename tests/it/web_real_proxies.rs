@@ -1,6 +1,6 @@
 //! Tests nginx, HAProxy and Caddy in front of a web bridge, with the configurations of `docs/PROXIES.md`.
 
-use std::net::{Ipv4Addr, SocketAddr, TcpListener};
+use std::net::{Ipv4Addr, SocketAddr};
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
@@ -16,7 +16,7 @@ use tokio_tungstenite::WebSocketStream;
 use tokio_tungstenite::tungstenite::Message;
 use tokio_tungstenite::tungstenite::client::IntoClientRequest;
 
-use crate::support::{DEADLINE, TestNode};
+use crate::support::{DEADLINE, TestNode, reusable_address};
 use crate::web_support::{Response, bridge_with_options, read_response};
 
 const PROXIES_DOC: &str = include_str!("../../docs/PROXIES.md");
@@ -105,7 +105,7 @@ impl Kind {
 impl Proxy {
     async fn start(kind: Kind, heading: &str, bridge: SocketAddr) -> Proxy {
         let folder = tempfile::tempdir().unwrap();
-        let address = free_address();
+        let address = reusable_address();
         let file = folder.path().join("configuration");
         let text = kind.configuration(heading, address, bridge, folder.path());
         std::fs::write(&file, text).unwrap();
@@ -188,20 +188,6 @@ impl Drop for Proxy {
             .arg(self.process.id().to_string())
             .status();
         let _ = self.process.wait();
-    }
-}
-
-/// Returns an address with a free port. The port is outside the system's range of ephemeral ports. Otherwise an
-/// outgoing connection could occupy the port before the proxy starts.
-fn free_address() -> SocketAddr {
-    loop {
-        let mut random = [0; 2];
-        getrandom::fill(&mut random).unwrap();
-        let port = 10_000 + u16::from_le_bytes(random) % 22_000;
-        let address = SocketAddr::from(([127, 0, 0, 1], port));
-        if TcpListener::bind(address).is_ok() {
-            return address;
-        }
     }
 }
 
