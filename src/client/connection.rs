@@ -109,7 +109,7 @@ impl Client {
             machine,
             discovery: seek,
             started: Instant::now(),
-            connection: ClientConnection::Closed,
+            connection: SocketState::Closed,
             keys: SeenKeys::default(),
             is_private: false,
             lines: LineBuffer::new(SERVER_LINE_BYTES_MAX),
@@ -213,7 +213,7 @@ struct ClientTask {
     machine: Machine,
     discovery: Option<Box<dyn Seek>>,
     started: Instant,
-    connection: ClientConnection,
+    connection: SocketState,
     keys: SeenKeys,
     /// True if the current connection is encrypted or stays on this machine, which rules out eavesdropping.
     is_private: bool,
@@ -221,7 +221,7 @@ struct ClientTask {
     events: mpsc::Sender<ClientEvent>,
 }
 
-enum ClientConnection {
+enum SocketState {
     Closed,
     /// The task that opens the socket. Dropping this value ends the attempt.
     Dialing(AbortOnDrop<io::Result<TcpStream>>, Box<Expectations>),
@@ -306,7 +306,7 @@ impl ClientTask {
                 self.apply_input(Input::Dialed).await && self.open(node).await
             }
             ConnectionEvent::Lost(reason) => {
-                self.connection = ClientConnection::Closed;
+                self.connection = SocketState::Closed;
                 self.apply_input(Input::Lost(reason)).await
             }
             ConnectionEvent::Bytes(bytes) => self.read_lines(&bytes).await,
@@ -316,7 +316,7 @@ impl ClientTask {
     async fn open(&mut self, node: NodeStream) -> bool {
         self.lines = LineBuffer::new(SERVER_LINE_BYTES_MAX);
         self.is_private = node.is_private;
-        self.connection = ClientConnection::Open {
+        self.connection = SocketState::Open {
             reader: node.reader,
             writer: node.writer,
             buffer: vec![0; READ_BYTES],
@@ -356,7 +356,7 @@ impl ClientTask {
             if !self.apply_input(input).await {
                 return false;
             }
-            if !matches!(self.connection, ClientConnection::Open { .. }) {
+            if !matches!(self.connection, SocketState::Open { .. }) {
                 break;
             }
         }
@@ -375,13 +375,13 @@ impl ClientTask {
             for effect in effects {
                 match effect {
                     Effect::Dial(address) => match self.expectations(&address) {
-                        Ok(expected) => self.connection = ClientConnection::dial(address, expected),
+                        Ok(expected) => self.connection = SocketState::dial(address, expected),
                         Err(error) => {
-                            self.connection = ClientConnection::Closed;
+                            self.connection = SocketState::Closed;
                             input = Some(Input::Lost(describe_io_error(&error)));
                         }
                     },
-                    Effect::HangUp => self.connection = ClientConnection::Closed,
+                    Effect::HangUp => self.connection = SocketState::Closed,
                     Effect::Seek => {
                         let found = self.discovery.as_mut().map(|seek| seek.seek());
                         input = Some(Input::Found(found.unwrap_or_default()));
@@ -404,7 +404,7 @@ impl ClientTask {
                     }
                     Effect::Write(line) => {
                         if let Err(error) = self.connection.write(&line).await {
-                            self.connection = ClientConnection::Closed;
+                            self.connection = SocketState::Closed;
                             input = Some(Input::Lost(describe_io_error(&error)));
                         }
                     }
@@ -444,42 +444,38 @@ impl ClientTask {
     }
 }
 
-impl ClientConnection {
-    fn dial(address: String, expected: Expectations) -> ClientConnection {
+impl SocketState {
+    fn dial(address: String, expected: Expectations) -> SocketState {
         if bridge_stream::is_bridge(&address) {
             let connecting = async move { bridge_stream::connect(&address).await };
-            return ClientConnection::DialingBridge(AbortOnDrop(tokio::spawn(connecting)));
+            return SocketState::DialingBridge(AbortOnDrop(tokio::spawn(connecting)));
         }
         let dialing = tokio::spawn(dial::connect(address));
-        ClientConnection::Dialing(AbortOnDrop(dialing), Box::new(expected))
+        SocketState::Dialing(AbortOnDrop(dialing), Box::new(expected))
     }
 
     /// Starts a task that prepares the open socket for use. If the node is on another machine, the task reads the
     /// greeting, and upgrades to TLS if the node offers it.
     fn greet(&mut self, stream: TcpStream) {
-        if let ClientConnection::Dialing(_, expected) =
-            std::mem::replace(self, ClientConnection::Closed)
-        {
+        if let SocketState::Dialing(_, expected) = std::mem::replace(self, SocketState::Closed) {
             let securing = async move {
                 if starttls::is_local(&stream) {
                     return Ok(NodeStream::plain(stream, Vec::new()));
                 }
                 NodeStream::secure(stream, *expected).await
             };
-            *self = ClientConnection::Securing(AbortOnDrop(tokio::spawn(securing)));
+            *self = SocketState::Securing(AbortOnDrop(tokio::spawn(securing)));
         }
     }
 
     /// Waits for the next event; without a connection it waits forever.
     async fn next_event(&mut self) -> ConnectionEvent {
         match self {
-            ClientConnection::Closed => std::future::pending().await,
-            ClientConnection::Dialing(attempt, _) => attempt.outcome(ConnectionEvent::Dialed).await,
-            ClientConnection::DialingBridge(attempt) => {
-                attempt.outcome(ConnectionEvent::Bridged).await
-            }
-            ClientConnection::Securing(attempt) => attempt.outcome(ConnectionEvent::Secured).await,
-            ClientConnection::Open { reader, buffer, .. } => match reader.read(buffer).await {
+            SocketState::Closed => std::future::pending().await,
+            SocketState::Dialing(attempt, _) => attempt.outcome(ConnectionEvent::Dialed).await,
+            SocketState::DialingBridge(attempt) => attempt.outcome(ConnectionEvent::Bridged).await,
+            SocketState::Securing(attempt) => attempt.outcome(ConnectionEvent::Secured).await,
+            SocketState::Open { reader, buffer, .. } => match reader.read(buffer).await {
                 Ok(0) => ConnectionEvent::Lost("the node closed the connection".to_owned()),
                 Ok(count) => ConnectionEvent::Bytes(buffer[..count].to_vec()),
                 Err(error) => ConnectionEvent::Lost(describe_io_error(&error)),
@@ -489,7 +485,7 @@ impl ClientConnection {
 
     async fn write(&mut self, line: &[u8]) -> io::Result<()> {
         match self {
-            ClientConnection::Open { writer, .. } => {
+            SocketState::Open { writer, .. } => {
                 let writing = async {
                     writer.write_all(line).await?;
                     // Without a flush, the TLS layer could keep some bytes in its buffer.
@@ -498,10 +494,10 @@ impl ClientConnection {
                 timeout(WRITE_TIMEOUT, writing).await?
             }
             // The connection was lost a moment ago. The caller reports this error to the state machine.
-            ClientConnection::Closed
-            | ClientConnection::Dialing(..)
-            | ClientConnection::DialingBridge(_)
-            | ClientConnection::Securing(_) => Err(io::ErrorKind::NotConnected.into()),
+            SocketState::Closed
+            | SocketState::Dialing(..)
+            | SocketState::DialingBridge(_)
+            | SocketState::Securing(_) => Err(io::ErrorKind::NotConnected.into()),
         }
     }
 }

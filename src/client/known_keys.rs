@@ -23,11 +23,11 @@ pub struct KnownKeys {
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct KnownCluster {
     key: String,
-    nodes: Vec<KeyOfNode>,
+    nodes: Vec<KnownAddress>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct KeyOfNode {
+struct KnownAddress {
     address: String,
     is_plain: bool,
 }
@@ -75,7 +75,7 @@ impl KnownKeys {
     pub fn parse(text: &str) -> KnownKeys {
         let node = |word: &str| {
             let plain = word.strip_prefix(PLAIN);
-            KeyOfNode {
+            KnownAddress {
                 address: plain.unwrap_or(word).to_owned(),
                 is_plain: plain.is_some(),
             }
@@ -133,7 +133,7 @@ impl KnownKeys {
             return;
         }
         let known = self.clusters.iter_mut().find(|cluster| cluster.key == key);
-        let node = KeyOfNode {
+        let node = KnownAddress {
             address: address.to_owned(),
             is_plain,
         };

@@ -10,11 +10,11 @@ pub mod listen {
 }
 
 pub mod links {
-    use crate::node::cluster::links::{LinkTlsError, OwnNode, PeerSearch};
+    use crate::node::cluster::links::{LinkSettings, LinkTlsError, OwnNode};
 
     types! {
         Me = OwnNode;
-        Search = PeerSearch;
+        Search = LinkSettings;
         TlsError = LinkTlsError;
     }
 }
@@ -67,11 +67,11 @@ pub mod event {
 }
 
 pub mod room {
-    use crate::tui::room::{OnlinePeople, OpenRoom};
+    use crate::tui::room::{OnlinePeople, TuiRoom};
 
     types! {
         People = OnlinePeople;
-        Room = OpenRoom;
+        Room = TuiRoom;
     }
 }
 

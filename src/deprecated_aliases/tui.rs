@@ -113,7 +113,7 @@ pub mod room {
         Again = Refresh;
         Position = ScrollPosition;
     }
-    functions! { calling_in(rooms: &[OpenRoom]) -> (u32, u32) = total_attention; }
+    functions! { calling_in(rooms: &[TuiRoom]) -> (u32, u32) = total_attention; }
 
     impl Membership {
         constants! {
@@ -126,7 +126,7 @@ pub mod room {
         constants! { No: Self = Self::NotNeeded; }
     }
 
-    impl OpenRoom {
+    impl TuiRoom {
         functions! {
             calling(self: &Self) -> u32 = Self::attention_count;
             hold(self: &mut Self, origin: &Origin, seq: Seq) = Self::mark_received;

@@ -3,7 +3,7 @@
 use super::composer::Purpose;
 use super::event::Effect;
 use super::keys::Action;
-use super::room::OpenRoom;
+use super::room::TuiRoom;
 use super::state::{Overlay, State};
 use super::{
     completion, first_unread, monitor, navigation, outbox, search, selection, sending, switcher,
@@ -105,7 +105,7 @@ fn line_down(state: &mut State) {
 }
 
 fn newest_or_end(state: &mut State) -> Vec<Effect> {
-    let elsewhere = |room: &OpenRoom| room.top_item().is_some() || room.found.is_some();
+    let elsewhere = |room: &TuiRoom| room.top_item().is_some() || room.found.is_some();
     if state.room().is_some_and(elsewhere) {
         return navigation::to_newest(state);
     }

@@ -166,7 +166,7 @@ fn is_quiet(state: &State) -> bool {
 pub fn title(state: &mut State) -> Option<Effect> {
     let (unread, urgent) = total_attention(&state.rooms);
     let counts = view::unread_label(unread, urgent, false);
-    let room = state.room().map(super::room::OpenRoom::title);
+    let room = state.room().map(super::room::TuiRoom::title);
     let shown = match (&room, unread) {
         (Some(room), 0) => format!("{room} · chat"),
         (Some(room), _) => format!("({counts}) {room} · chat"),

@@ -6,7 +6,7 @@ use super::commands::Outcome;
 use super::event::{Effect, OutboxChange, OutboxContent, OutboxEntry};
 use super::outbox;
 use super::refresh;
-use super::room::OpenRoom;
+use super::room::TuiRoom;
 use super::state::State;
 use super::timeline::HistoryEdge;
 use crate::protocol::server::{ErrorFrame, MessageUpdate, Place};
@@ -152,7 +152,7 @@ impl OutboxChange {
     }
 
     /// Converts this edit, deletion or reaction into a `MessageUpdate`. Returns `None` if its message is not loaded.
-    fn into_update(self, room: &OpenRoom, place: Place, me: &str) -> Option<MessageUpdate> {
+    fn into_update(self, room: &TuiRoom, place: Place, me: &str) -> Option<MessageUpdate> {
         let (OutboxChange::Edit { id, .. }
         | OutboxChange::Delete { id }
         | OutboxChange::React { id, .. }) = &self

@@ -8,7 +8,7 @@
 
 use super::drafts;
 use super::event::Effect;
-use super::room::OpenRoom;
+use super::room::TuiRoom;
 use super::sanitize::sanitize_text;
 use super::state::{PendingRequest, State, same_name};
 use super::{navigation, outbox};
@@ -150,7 +150,7 @@ pub fn find_by_label(state: &State, label: &str) -> Option<usize> {
     let known = state.rooms.iter().position(|room| room.name == label);
     known.or_else(|| {
         let other = label.strip_prefix('@')?;
-        let alike = |room: &OpenRoom| {
+        let alike = |room: &TuiRoom| {
             let own = room.name.strip_prefix('@');
             own.is_some_and(|own| same_name(own, other))
         };
@@ -168,7 +168,7 @@ pub fn room_of_update(state: &mut State, update: &MessageUpdate) -> Option<usize
     if !update.room.starts_with('@') {
         return state.index_of(&update.room);
     }
-    let holds = |room: &OpenRoom| room.is_direct() && room.timeline.message(&update.id).is_some();
+    let holds = |room: &TuiRoom| room.is_direct() && room.timeline.message(&update.id).is_some();
     if let Some(at) = state.rooms.iter().position(holds) {
         return Some(at);
     }
@@ -205,7 +205,7 @@ fn uid_of(label: &str) -> Option<Uid> {
 }
 
 fn find_by_uid(state: &State, uid: &Uid) -> Option<usize> {
-    let theirs = |room: &OpenRoom| room.with.as_ref() == Some(uid);
+    let theirs = |room: &TuiRoom| room.with.as_ref() == Some(uid);
     state.rooms.iter().position(theirs)
 }
 

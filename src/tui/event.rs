@@ -12,7 +12,8 @@ pub use crate::deprecated_aliases::tui::event::*;
 use crate::private_file::OnDisk;
 use crate::protocol::{MessageId, Nonce, RoomRef, Text, Ts, Uid, UserName};
 
-/// An input of the state machine, `update`. The state machine reads no clock: it learns the time from [`TuiEvent::Tick`].
+/// An input of the state machine, `update`. The state machine reads no clock: it learns the time from
+/// [`TuiEvent::Tick`].
 #[derive(Clone, Debug)]
 pub enum TuiEvent {
     Key(KeyEvent),

@@ -2,7 +2,7 @@
 //! this message.
 
 use super::event::Effect;
-use super::room::{OpenRoom, ScrollPosition};
+use super::room::{ScrollPosition, TuiRoom};
 use super::state::{Destination, Me, State};
 use super::timeline::{HistoryEdge, Item, ItemPosition};
 use super::{jump, navigation, unseen_mentions};
@@ -52,7 +52,7 @@ fn go_to_mention(state: &mut State) -> Vec<Effect> {
 
 /// Finds the first unread message from the room's read marker. For a direct conversation without a read marker, counts
 /// back `count` unread messages from the newest message instead.
-pub fn locate(room: &mut OpenRoom, me: Option<&Me>, count: u32) {
+pub fn locate(room: &mut TuiRoom, me: Option<&Me>, count: u32) {
     room.read_before = room.read.clone();
     if room.is_direct() && room.read.is_empty() {
         room.first_unread = None;
@@ -66,7 +66,7 @@ pub fn locate(room: &mut OpenRoom, me: Option<&Me>, count: u32) {
 /// Finds the first unread message from the number of unread messages alone: counts back from the newest message, or
 /// from `before` if it is given. That number is in `unread_back`, which afterwards holds how many unread
 /// messages are not loaded yet.
-fn count_back(room: &mut OpenRoom, me: Option<&Me>, before: Option<&ItemPosition>) {
+fn count_back(room: &mut TuiRoom, me: Option<&Me>, before: Option<&ItemPosition>) {
     let posts = room.timeline.iter().rev();
     let posts = posts.filter_map(|(place, item)| match item {
         Item::Post(post) => Some((place, &post.message)),
@@ -87,7 +87,7 @@ fn count_back(room: &mut OpenRoom, me: Option<&Me>, before: Option<&ItemPosition
 }
 
 /// Returns the position of the first unread message that is loaded. Skips the user's own messages and deleted ones.
-pub fn first(room: &OpenRoom, me: Option<&Me>) -> Option<ItemPosition> {
+pub fn first(room: &TuiRoom, me: Option<&Me>) -> Option<ItemPosition> {
     let unread = room.timeline.iter().find(|(_, item)| match item {
         Item::Post(post) => {
             let message = &post.message;
@@ -99,13 +99,13 @@ pub fn first(room: &OpenRoom, me: Option<&Me>) -> Option<ItemPosition> {
 }
 
 /// Returns whether there may be unread messages before `first`, the first unread message that is loaded.
-fn may_begin_before(room: &OpenRoom, me: Option<&Me>, first: &ItemPosition) -> bool {
+fn may_begin_before(room: &TuiRoom, me: Option<&Me>, first: &ItemPosition) -> bool {
     room.timeline.older != HistoryEdge::End && oldest_countable(room, me).as_ref() == Some(first)
 }
 
 /// Returns the position of the oldest loaded message that can count as unread. Skips the user's own messages and
 /// deleted ones.
-pub fn oldest_countable(room: &OpenRoom, me: Option<&Me>) -> Option<ItemPosition> {
+pub fn oldest_countable(room: &TuiRoom, me: Option<&Me>) -> Option<ItemPosition> {
     let mut items = room.timeline.iter();
     let found = items.find(|(_, item)| can_be_unread(item, me));
     found.map(|(place, _)| place.clone())

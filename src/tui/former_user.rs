@@ -8,7 +8,7 @@ use std::path::Path;
 use serde::{Deserialize, Serialize};
 
 use super::event::Effect;
-use super::room::OpenRoom;
+use super::room::TuiRoom;
 use super::state::{PendingRequest, State};
 use crate::client::Command;
 use crate::private_file;
@@ -107,7 +107,7 @@ pub fn stay(state: &mut State) {
 pub fn explain(state: &State, ticket: &TicketInfo) -> Option<String> {
     let me = state.me.as_ref().filter(|me| !me.member)?;
     let user = ticket.user.as_ref().filter(|user| **user != me.name)?;
-    let has_conversations = state.rooms.iter().any(OpenRoom::is_direct);
+    let has_conversations = state.rooms.iter().any(TuiRoom::is_direct);
     (ticket.ticket.is_none() && has_conversations).then(|| {
         format!(
             "your direct conversations as {} come along, and /former takes you back; if {user} is somebody else, type \
@@ -173,7 +173,7 @@ pub fn accepted(state: &mut State) {
 pub fn refused(state: &mut State, error: &ErrorFrame) {
     if let (Some(guest), Some(me)) = (&state.former.saved, &state.me) {
         // The refusal is news only to somebody who has conversations to lose.
-        let text = match state.rooms.iter().any(OpenRoom::is_direct) {
+        let text = match state.rooms.iter().any(TuiRoom::is_direct) {
             true => format!(
                 "you are {} now, without your earlier conversations as {}: {}",
                 me.name, guest.name, error.message

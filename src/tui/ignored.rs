@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::room::OpenRoom;
+use super::room::TuiRoom;
 use crate::protocol::{NameKey, UserName};
 
 /// The ignored names, spelled as the user typed them. Names that look alike, such as `Bob` and `bob`, have the same
@@ -28,7 +28,7 @@ impl IgnoredUsers {
     }
 
     /// Returns whether the room is a conversation with an ignored user.
-    pub fn includes_room(&self, room: &OpenRoom) -> bool {
+    pub fn includes_room(&self, room: &TuiRoom) -> bool {
         let name = room.name.strip_prefix('@');
         name.is_some_and(|name| self.contains(room.called.as_deref().unwrap_or(name)))
     }

@@ -3,7 +3,7 @@
 
 use super::conversation::OtherUser;
 use super::event::Effect;
-use super::room::{Membership, OpenRoom, Refresh};
+use super::room::{Membership, Refresh, TuiRoom};
 use super::state::{PendingRequest, State};
 use super::timeline::{HistoryEdge, InsertResult};
 use super::{
@@ -64,7 +64,7 @@ pub(super) fn room_entered(state: &mut State, frame: RoomFrame) -> Vec<Effect> {
     tells.into_iter().chain(looks).chain(members).collect()
 }
 
-pub(super) fn clear_page_requests(room: &mut OpenRoom) {
+pub(super) fn clear_page_requests(room: &mut TuiRoom) {
     if room.timeline.older == HistoryEdge::Requested {
         room.timeline.older = HistoryEdge::More;
     }

@@ -1,7 +1,7 @@
 //! Joining, leaving and closing rooms, and opening conversations.
 
 use super::event::Effect;
-use super::room::{Membership, OpenRoom};
+use super::room::{Membership, TuiRoom};
 use super::state::State;
 use super::{conversation, drafts, navigation, outbox, read_marker};
 use crate::client::Command;
@@ -48,8 +48,8 @@ pub fn enter(state: &mut State, room: &RoomRef) -> Vec<Effect> {
 
 /// Requests to join the rooms that the node has refused, because the user has signed in as somebody else.
 pub fn retry_refused(state: &mut State) -> Vec<Effect> {
-    let is_refused = |room: &&mut OpenRoom| room.membership == Membership::Refused;
-    let retry = |room: &mut OpenRoom| {
+    let is_refused = |room: &&mut TuiRoom| room.membership == Membership::Refused;
+    let retry = |room: &mut TuiRoom| {
         let name = RoomRef::parse(&room.name).ok()?;
         Some(join(room, &name))
     };
@@ -58,7 +58,7 @@ pub fn retry_refused(state: &mut State) -> Vec<Effect> {
 }
 
 /// Requests to join the room and to get its newest messages.
-pub fn join(room: &mut OpenRoom, name: &RoomRef) -> Effect {
+pub fn join(room: &mut TuiRoom, name: &RoomRef) -> Effect {
     room.membership = Membership::Joining;
     room.fresh = true;
     Effect::Net(Command::Join {
@@ -116,7 +116,7 @@ pub fn open_conversation(state: &mut State, name: &UserName) -> Vec<Effect> {
 
 /// Removes the room from the list. If it was the shown room, shows the room named in `back` instead, or else a
 /// neighbour in the list.
-pub fn close(state: &mut State, at: usize, back: Option<&str>) -> (OpenRoom, Vec<Effect>) {
+pub fn close(state: &mut State, at: usize, back: Option<&str>) -> (TuiRoom, Vec<Effect>) {
     let mut effects: Vec<Effect> = read_marker::before_closing(state, at).into_iter().collect();
     let room = state.rooms.remove(at);
     state.drop_room_requests(&room.name);
@@ -140,7 +140,7 @@ pub fn close(state: &mut State, at: usize, back: Option<&str>) -> (OpenRoom, Vec
 /// Returns the room to show after closing the room at index `gone`: the next room, or else the previous one. Chooses a
 /// direct conversation only if no room is left: the user has not asked to see a conversation, and showing it would mark
 /// it as read.
-fn next_active(rooms: &[OpenRoom], gone: usize) -> usize {
+fn next_active(rooms: &[TuiRoom], gone: usize) -> usize {
     let is_room = |at: &usize| !rooms[*at].is_direct();
     let next = (gone..rooms.len()).find(is_room);
     let before = || (0..gone).rev().find(is_room);

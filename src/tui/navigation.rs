@@ -5,7 +5,7 @@ use super::event::Effect;
 use super::first_unread;
 use super::flash;
 use super::layout::{composer_width, regions};
-use super::room::{Membership, OpenRoom, ScrollPosition};
+use super::room::{Membership, ScrollPosition, TuiRoom};
 use super::selection;
 use super::state::{RoomRequest, State};
 use super::timeline::HistoryEdge;
@@ -199,7 +199,7 @@ pub fn request_page(state: &mut State, at: usize, older: bool) -> Option<Effect>
 
 /// Returns whether the client still waits for the response to its join. The node accepts requests for the room only
 /// after the join.
-fn waits_for_join(room: &OpenRoom) -> bool {
+fn waits_for_join(room: &TuiRoom) -> bool {
     !room.is_direct() && (room.fresh || room.membership != Membership::Joined)
 }
 

@@ -2,7 +2,7 @@
 //! sends it to the node.
 
 use super::event::Effect;
-use super::room::{OpenRoom, ScrollPosition};
+use super::room::{ScrollPosition, TuiRoom};
 use super::state::{Overlay, RoomRequest, State};
 use super::unread;
 use crate::protocol::ClientFrame;
@@ -78,7 +78,7 @@ fn move_marker(state: &mut State) -> Option<Effect> {
 /// Resends the read markers of direct conversations after a reconnect. If the client has switched nodes (`another` is
 /// true), resends all of them. Otherwise resends only those that the node had not confirmed.
 pub fn resend_markers(state: &mut State, another: bool) -> Vec<Effect> {
-    let untold = |room: &OpenRoom| room.read_lost || (another && !room.read.is_empty());
+    let untold = |room: &TuiRoom| room.read_lost || (another && !room.read.is_empty());
     let rooms = state.rooms.iter().enumerate();
     let untold = rooms.filter(|(_, room)| room.is_direct() && untold(room));
     let untold: Vec<usize> = untold.map(|(at, _)| at).collect();
@@ -115,7 +115,7 @@ pub fn before_closing(state: &mut State, at: usize) -> Option<Effect> {
     None
 }
 
-fn marker_frame(room: &OpenRoom) -> Option<ClientFrame> {
+fn marker_frame(room: &TuiRoom) -> Option<ClientFrame> {
     // The marker keeps the entries of retired logs, to look old messages up. The node does not need them again.
     let since = match RetiredEntry::of(&room.held) {
         Some(_) => room.read.restricted_to(&room.held),

@@ -6,7 +6,7 @@
 //! unread and keeps the scroll position.
 
 use super::event::Effect;
-use super::room::{Membership, OpenRoom, Refresh};
+use super::room::{Membership, Refresh, TuiRoom};
 use super::state::{RoomRequest, State};
 use super::unread;
 use crate::protocol::limits::HISTORY_MAX;
@@ -57,14 +57,14 @@ pub fn request_page(state: &mut State) -> Vec<Effect> {
 
 /// Records that a message has changed while a refresh request is in flight, because the response may hold a stale copy
 /// of that message.
-pub fn message_changed(room: &mut OpenRoom, update: &MessageUpdate) {
+pub fn message_changed(room: &mut TuiRoom, update: &MessageUpdate) {
     if let Refresh::Asked { changed, .. } = &mut room.again {
         changed.insert(update.id.clone());
     }
 }
 
 /// Replaces loaded messages with those in `page`, which the client has requested because they may have changed.
-pub fn apply_page(room: &mut OpenRoom, page: History) {
+pub fn apply_page(room: &mut TuiRoom, page: History) {
     let Refresh::Asked { before, changed } = std::mem::take(&mut room.again) else {
         return;
     };
@@ -85,11 +85,11 @@ pub fn apply_page(room: &mut OpenRoom, page: History) {
 }
 
 /// Abandons the refresh, because the node has refused a page request. The messages stay as they are.
-pub fn page_refused(room: &mut OpenRoom) {
+pub fn page_refused(room: &mut TuiRoom) {
     room.again = Refresh::NotNeeded;
 }
 
-fn messages_before(room: &OpenRoom, before: Ts) -> usize {
+fn messages_before(room: &TuiRoom, before: Ts) -> usize {
     let messages = room.timeline.messages_newest_first();
     messages.filter(|message| message.ts < before).count()
 }

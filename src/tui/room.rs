@@ -17,7 +17,7 @@ use crate::protocol::{MessageId, Origin, RoomRef, Seq, Ts, Uid, VersionVector};
 pub const TYPING_ENDS_US: i64 = 6_000_000;
 
 #[derive(Clone, Debug)]
-pub struct OpenRoom {
+pub struct TuiRoom {
     /// The name that the nodes use for the room, such as `lobby` or `@bob`.
     pub name: String,
     /// The other user of a direct conversation, as soon as the client knows their id. `None` for a room.
@@ -146,11 +146,11 @@ pub enum ScrollPosition {
     At { top: ItemPosition, row: usize },
 }
 
-impl OpenRoom {
-    pub fn new(name: &str) -> OpenRoom {
+impl TuiRoom {
+    pub fn new(name: &str) -> TuiRoom {
         let mut timeline = Timeline::default();
         timeline.reset(HistoryEdge::More, HistoryEdge::End);
-        OpenRoom {
+        TuiRoom {
             name: name.to_owned(),
             with: None,
             is_begun: false,
@@ -284,7 +284,7 @@ pub fn former_title(name: &str) -> String {
 }
 
 /// Returns the sum of all rooms' unread counts, and how many of these messages are mentions or direct messages.
-pub fn total_attention(rooms: &[OpenRoom]) -> (u32, u32) {
+pub fn total_attention(rooms: &[TuiRoom]) -> (u32, u32) {
     rooms.iter().fold((0, 0), |(calling, urgent), room| {
         let urgent = u32::saturating_add(urgent, room.personal_unread());
         (calling.saturating_add(room.attention_count()), urgent)

@@ -19,7 +19,7 @@ use super::markup::cache::MarkupCache;
 use super::monitor::Monitor;
 use super::password_prompt::PasswordPrompt;
 use super::reaction_picker::ReactionPicker;
-use super::room::OpenRoom;
+use super::room::TuiRoom;
 use super::search::Search;
 use super::selection::Selection;
 use super::switcher::Switcher;
@@ -82,7 +82,7 @@ pub struct State {
     pub me: Option<Me>,
     /// The rooms and conversations that the client has opened, in the order of their opening. Empty once the user has
     /// left all of them.
-    pub rooms: Vec<OpenRoom>,
+    pub rooms: Vec<TuiRoom>,
     /// The index of the shown room.
     pub active: usize,
     /// The room that was shown before the current one. `Action::LastRoom` switches back to it.
@@ -366,11 +366,11 @@ impl State {
         }
     }
 
-    pub fn room(&self) -> Option<&OpenRoom> {
+    pub fn room(&self) -> Option<&TuiRoom> {
         self.rooms.get(self.active)
     }
 
-    pub fn room_mut(&mut self) -> Option<&mut OpenRoom> {
+    pub fn room_mut(&mut self) -> Option<&mut TuiRoom> {
         self.rooms.get_mut(self.active)
     }
 
@@ -386,7 +386,7 @@ impl State {
         }
     }
 
-    pub fn find(&mut self, name: &str) -> Option<&mut OpenRoom> {
+    pub fn find(&mut self, name: &str) -> Option<&mut TuiRoom> {
         let at = self.index_of(name)?;
         self.rooms.get_mut(at)
     }
@@ -394,11 +394,10 @@ impl State {
     /// Returns the index of the room with this name. A name of the form `@=UID` finds the direct conversation with the
     /// user who has that id.
     pub fn index_of(&self, name: &str) -> Option<usize> {
-        let called = |room: &OpenRoom| room.name == name;
+        let called = |room: &TuiRoom| room.name == name;
         self.rooms.iter().position(called).or_else(|| {
             let uid = name.strip_prefix("@=")?;
-            let with =
-                |room: &OpenRoom| room.with.as_ref().is_some_and(|with| with.as_str() == uid);
+            let with = |room: &TuiRoom| room.with.as_ref().is_some_and(|with| with.as_str() == uid);
             self.rooms.iter().position(with)
         })
     }
@@ -406,7 +405,7 @@ impl State {
     /// Returns the index of the room with this name, and opens the room if necessary.
     pub fn open(&mut self, name: &str) -> usize {
         self.index_of(name).unwrap_or_else(|| {
-            let mut room = OpenRoom::new(name);
+            let mut room = TuiRoom::new(name);
             room.muted = self.muted.contains(name);
             room.timeline.ignore(&self.ignored);
             self.rooms.push(room);
@@ -470,7 +469,7 @@ impl State {
     /// Returns the effect that saves the joined rooms. Conversations are not saved, because the node lists them.
     pub fn save_rooms(&self) -> Effect {
         let rooms = self.rooms.iter().filter(|room| !room.is_direct());
-        Effect::KeepRooms(rooms.filter_map(OpenRoom::to_room_ref).collect())
+        Effect::KeepRooms(rooms.filter_map(TuiRoom::to_room_ref).collect())
     }
 
     /// Returns whether the user may try to delete others' messages in the shown room. Nodes allow this to

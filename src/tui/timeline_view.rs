@@ -9,7 +9,7 @@ use super::keymap::Keymap;
 use super::keys::Action;
 use super::markup::{self, cache::MarkupCache};
 use super::outbox;
-use super::room::OpenRoom;
+use super::room::TuiRoom;
 use super::sanitize::{expand_tabs, pad, truncate, width};
 use super::selection::MessageTarget;
 use super::state::{Me, State};
@@ -37,11 +37,11 @@ const TIME_CELLS: usize = 6;
 #[derive(Clone, Copy)]
 pub struct TimelineView<'a> {
     state: &'a State,
-    pub room: &'a OpenRoom,
+    pub room: &'a TuiRoom,
     me: Option<&'a Me>,
     theme: Theme,
     keys: &'a Keymap,
-    rooms: &'a [OpenRoom],
+    rooms: &'a [TuiRoom],
     markup_cache: &'a MarkupCache,
     selected: Option<&'a MessageTarget>,
     /// The width of a row in cells.
@@ -50,7 +50,7 @@ pub struct TimelineView<'a> {
 }
 
 impl<'a> TimelineView<'a> {
-    pub fn new(state: &'a State, room: &'a OpenRoom, cells: u16) -> TimelineView<'a> {
+    pub fn new(state: &'a State, room: &'a TuiRoom, cells: u16) -> TimelineView<'a> {
         let cells = usize::from(cells);
         let name_cells = match cells {
             ..30 => 4,

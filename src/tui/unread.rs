@@ -10,7 +10,7 @@ use super::first_unread;
 use super::ignored::IgnoredUsers;
 use super::navigation;
 use super::read_marker;
-use super::room::OpenRoom;
+use super::room::TuiRoom;
 use super::selection::MessageTarget;
 use super::state::{Me, State};
 use super::timeline::{HistoryEdge, Item, Post, WINDOW_ITEMS_MAX};
@@ -62,7 +62,7 @@ pub fn apply_node_count(state: &mut State, at: usize, info: &RoomInfo) {
 }
 
 /// Adds an unread message. `counted` says that the node's count already includes it.
-pub fn add(room: &mut OpenRoom, id: MessageId, message: UnreadMessage, counted: bool) {
+pub fn add(room: &mut TuiRoom, id: MessageId, message: UnreadMessage, counted: bool) {
     if room.unread_set.insert(id, message).is_none() && !counted {
         room.unread += 1;
     }
@@ -71,7 +71,7 @@ pub fn add(room: &mut OpenRoom, id: MessageId, message: UnreadMessage, counted: 
 
 /// Drops the oldest messages from the set if it is too large, or larger than the count. A node's count is smaller if the
 /// user has read some of the messages on another device.
-fn trim_set(room: &mut OpenRoom) {
+fn trim_set(room: &mut TuiRoom) {
     let size = room.unread_set.len();
     let kept = if size > SET_MAX { SET_MAX / 2 } else { size };
     let Some(dropped) = size.checked_sub(kept.min(room.unread as usize) + 1) else {
@@ -84,7 +84,7 @@ fn trim_set(room: &mut OpenRoom) {
 }
 
 /// Removes the messages that the read marker covers, and returns their ids.
-fn remove_read(room: &mut OpenRoom) -> HashSet<MessageId> {
+fn remove_read(room: &mut TuiRoom) -> HashSet<MessageId> {
     let is_read = |_: &MessageId, m: &mut UnreadMessage| room.read.covers(&m.origin, m.seq);
     let read = room.unread_set.extract_if(is_read).map(|(id, _)| id);
     let read: HashSet<MessageId> = read.collect();
@@ -144,7 +144,7 @@ pub fn request_older(state: &mut State, at: usize) -> Option<Effect> {
 }
 
 /// Removes a message from the unread count if it has been deleted or its author is now ignored.
-pub fn uncount_removed(room: &mut OpenRoom, id: &MessageId) {
+pub fn uncount_removed(room: &mut TuiRoom, id: &MessageId) {
     let is_removed = |post: &Post| post.message.deleted || post.ignored;
     if !room.timeline.post(id).is_some_and(is_removed) || room.unread_set.remove(id).is_none() {
         return;
@@ -159,7 +159,7 @@ pub fn uncount_removed(room: &mut OpenRoom, id: &MessageId) {
 }
 
 /// Removes the messages of ignored users from the unread count.
-pub fn uncount_ignored(room: &mut OpenRoom, me: Option<&Me>, ignored: &IgnoredUsers) {
+pub fn uncount_ignored(room: &mut TuiRoom, me: Option<&Me>, ignored: &IgnoredUsers) {
     if ignored.includes_room(room) {
         mark_all_read(room);
         (room.first_unread, room.unread_back) = (None, 0);
@@ -211,7 +211,7 @@ pub fn mark_seen(state: &mut State, to_newest: bool) {
 }
 
 /// Resets the unread count of a room.
-pub fn mark_all_read(room: &mut OpenRoom) {
+pub fn mark_all_read(room: &mut TuiRoom) {
     room.unread = 0;
     room.unread_set.clear();
 }

@@ -151,8 +151,8 @@ where
 }
 
 /// Identifies the caller, and removes the base path from the URI for all later handlers. A request through a trusted
-/// proxy counts towards the per-address limit of the client behind the proxy, until the returned [`CountedConnection`] is
-/// dropped.
+/// proxy counts towards the per-address limit of the client behind the proxy, until the returned [`CountedConnection`]
+/// is dropped.
 fn prepare_request(
     app: &App,
     peer: IpAddr,

@@ -168,7 +168,7 @@ async fn a_name_claimed_on_both_sides_of_a_partition_stays_with_the_earlier_clai
     let renamed = second.next("renamed").await;
     assert_eq!(renamed["from"], "alice");
     assert_ne!(renamed["to"], "alice");
-    first.learn_name(&renamed["to"]).await;
+    first.wait_for_name(&renamed["to"]).await;
     let is_second = |user: &Value| user["uid"] == json!(second.uid());
     let mut carol = three.user("carol").await;
     wait_until("n3 shows both names", async || {

@@ -283,9 +283,9 @@ impl Client {
         }
     }
 
-    /// Waits until a renamed user of another node is shown under `name`. If this client's node first hears of that user
-    /// after the rename, the user joins with the new name.
-    pub async fn learn_name(&mut self, name: &Value) {
+    /// Waits until this client receives `name` for a renamed user of another node. The name comes in `user_join` if
+    /// this client's node first hears of the user after the rename.
+    pub async fn wait_for_name(&mut self, name: &Value) {
         self.next_where("the new name", |frame| match frame["type"].as_str() {
             Some("renamed") => frame["to"] == *name,
             Some("user_join") => frame["user"]["name"] == *name,

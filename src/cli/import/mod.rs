@@ -1,7 +1,7 @@
 //! `chat import`: brings the history of another chat into this one.
 //!
-//! A reader for each format fills an [`Archive`], which becomes a [`history::History`]. Only when all files have been
-//! read does [`upload`] send it to a node, so a damaged file stores nothing.
+//! A reader for each format fills an [`Archive`], which becomes a [`history::ImportedHistory`]. Only when all files
+//! have been read does [`upload`] send it to a node, so a damaged file stores nothing.
 
 mod archive;
 mod emoji;

@@ -60,8 +60,8 @@ impl InputBuffer {
         !self.lines.has_begun() && self.unhandled.first() == Some(&TLS_HANDSHAKE)
     }
 
-    /// Returns the bytes of the latest read, for a TLS handshake. Call it only before [`InputBuffer::next`] has taken any of
-    /// them.
+    /// Returns the bytes of the latest read, for a TLS handshake. Call it only before [`InputBuffer::next`] has taken
+    /// any of them.
     pub fn unhandled_mut(&mut self) -> &mut Vec<u8> {
         &mut self.unhandled
     }

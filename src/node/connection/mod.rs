@@ -1,7 +1,7 @@
 //! A client's connection: one task, one socket, one session.
 //!
-//! The connection only moves bytes: the [`NodeSession`](super::session::NodeSession) interprets the client's lines, and the
-//! rooms supply the frames that the client gets. Empty buffers are freed, so an idle client costs only a task and a
+//! The connection only moves bytes: the [`NodeSession`](super::session::NodeSession) interprets the client's lines, and
+//! the rooms supply the frames that the client gets. Empty buffers are freed, so an idle client costs only a task and a
 //! socket.
 //!
 //! Back-pressure: while the socket does not accept the pending output, the connection takes no more frames from the

@@ -59,7 +59,8 @@ pub struct NodeSession {
     knows_private_rooms: bool,
     /// The client's description of its program and its machine. The list of the user's devices shows this text.
     device_name: Box<str>,
-    /// The accounts' revision at the last [`NodeSession::check_accounts`]. The revision grows whenever any account changes.
+    /// The accounts' revision at the last [`NodeSession::check_accounts`]. The revision grows whenever any account
+    /// changes.
     accounts_checked: u64,
     /// The number of wrong tickets that the client has sent. A ticket is a code that signs somebody in.
     wrong_tickets: Arc<AtomicU8>,
@@ -230,8 +231,8 @@ impl NodeSession {
         }
     }
 
-    /// Returns whether the accounts have changed since [`NodeSession::check_accounts`] last checked them. This can be true
-    /// even right after that call, because the check is postponed while this session runs a request that signs out
+    /// Returns whether the accounts have changed since [`NodeSession::check_accounts`] last checked them. This can be
+    /// true even right after that call, because the check is postponed while this session runs a request that signs out
     /// devices.
     pub fn has_unchecked_accounts(&self) -> bool {
         self.is_open() && self.accounts_checked != self.shared.accounts.revision()

@@ -19,7 +19,7 @@ use crate::protocol::{MessageId, RoomKey, Ts};
 /// Maximum events that one transaction examines. People's messages wait for the same writer, so it must be short.
 const BATCH_EVENTS_MAX: usize = 256;
 
-/// The columns of a [`OldEvent`].
+/// The columns of an [`OldEvent`].
 const COLUMNS: &str = "ts, oid, seq, rid, kind, uid, nonce, target";
 
 /// The outcome of one transaction.

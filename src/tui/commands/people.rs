@@ -4,7 +4,7 @@ use super::{Outcome, reject};
 use crate::protocol::server::Message;
 use crate::protocol::{ClientFrame, UserName};
 use crate::tui::event::Effect;
-use crate::tui::room::{OpenRoom, room_title};
+use crate::tui::room::{TuiRoom, room_title};
 use crate::tui::sanitize::sanitize_text;
 use crate::tui::state::{ConnectionState, RoomRequest, State, by_name, same_name};
 use crate::tui::timeline::HistoryEdge;
@@ -37,12 +37,12 @@ pub(super) fn whois(state: &mut State, arguments: &str) -> Outcome {
 /// Adds a note to the room with what is known about a user. `newest` is the newest message of this user that the node
 /// has found.
 pub fn show_whois(state: &mut State, room: &str, name: &UserName, newest: Option<&Message>) {
-    let listed = |room: &&OpenRoom| by_name(room.people.list.values(), name.as_str()).is_some();
+    let listed = |room: &&TuiRoom| by_name(room.people.list.values(), name.as_str()).is_some();
     let shared: Vec<String> = state
         .rooms
         .iter()
         .filter(listed)
-        .map(OpenRoom::title)
+        .map(TuiRoom::title)
         .collect();
     let shared = shared.join(", ");
     let known = match state.user_called(name) {

@@ -3,7 +3,7 @@
 use crate::protocol::{MessageId, Nonce};
 use crate::tui::event::OutboxEntry;
 use crate::tui::outbox;
-use crate::tui::room::OpenRoom;
+use crate::tui::room::TuiRoom;
 use crate::tui::state::State;
 use crate::tui::timeline::{HistoryEdge, Item, Post};
 
@@ -115,11 +115,7 @@ fn selectable_target(item: &Item) -> Option<MessageTarget> {
 }
 
 /// Returns whether the first message is above the second in the timeline.
-pub(super) fn is_above(
-    room: &OpenRoom,
-    one: &MessageTarget,
-    other: Option<&MessageTarget>,
-) -> bool {
+pub(super) fn is_above(room: &TuiRoom, one: &MessageTarget, other: Option<&MessageTarget>) -> bool {
     let place = |target: &MessageTarget| match target {
         MessageTarget::Post(id) => room.timeline.position(id),
         MessageTarget::Pending(_) => None,

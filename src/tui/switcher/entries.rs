@@ -8,7 +8,7 @@ use crate::protocol::{RoomName, UserName};
 use crate::tui::commands::{self, COMMANDS};
 use crate::tui::fuzzy::FuzzyQuery;
 use crate::tui::keys::{Action, HelpSection};
-use crate::tui::room::{OpenRoom, former_title, room_title};
+use crate::tui::room::{TuiRoom, former_title, room_title};
 use crate::tui::sanitize::sanitize_text;
 use crate::tui::state::{State, same_name};
 
@@ -103,7 +103,7 @@ fn rank_matches(all: Vec<SwitcherEntry>, query: &FuzzyQuery) -> Vec<SwitcherEntr
 /// Returns the open rooms and conversations, sorted: those with unread mentions or direct messages, then other unread
 /// ones, then the rest. The room on the screen comes last, because the user is already there.
 fn open_rooms(state: &State) -> Vec<SwitcherEntry> {
-    let mut rooms: Vec<(usize, &OpenRoom)> = state.rooms.iter().enumerate().collect();
+    let mut rooms: Vec<(usize, &TuiRoom)> = state.rooms.iter().enumerate().collect();
     rooms.sort_by_key(|(at, room)| {
         (
             *at == state.active,

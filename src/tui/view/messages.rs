@@ -9,7 +9,7 @@ use super::rooms::room_unread_label;
 use crate::protocol::account_text::kept_for;
 use crate::tui::keys::Action;
 use crate::tui::navigation::{screen_regions, timeline_view};
-use crate::tui::room::{Membership, OpenRoom, ScrollPosition};
+use crate::tui::room::{Membership, ScrollPosition, TuiRoom};
 use crate::tui::sanitize::{truncate, width};
 use crate::tui::state::{Completion, ConnectionState, State};
 use crate::tui::theme::Theme;
@@ -34,7 +34,7 @@ pub fn draw_topic(state: &State, area: Rect, buffer: &mut Buffer) {
 
 /// Returns the room's title, topic and retention in a line of at most `cells`. If they do not fit, shortens first the
 /// topic, then the retention, then the title.
-fn topic_line(room: &OpenRoom, theme: Theme, cells: usize) -> Line<'static> {
+fn topic_line(room: &TuiRoom, theme: Theme, cells: usize) -> Line<'static> {
     let title = room.title();
     let retention = room.retention.map(|days| match kept_for(days) {
         long if width(&title) + 2 + width(&long) <= cells => long,
@@ -57,7 +57,7 @@ fn topic_line(room: &OpenRoom, theme: Theme, cells: usize) -> Line<'static> {
 }
 
 /// Returns a label such as `12 here`, if the screen has space for the list of rooms but not for the list of people.
-fn people_count(state: &State, room: &OpenRoom) -> Option<String> {
+fn people_count(state: &State, room: &TuiRoom) -> Option<String> {
     let parts = screen_regions(state);
     let is_missing = parts.rooms.width > 0 && parts.people.width == 0 && !room.is_direct();
     is_missing.then(|| format!("{} here ", room.people.total))
@@ -110,7 +110,7 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
     super::draw_lines(rows.into_iter().map(|row| row.line), area, buffer);
 }
 
-fn empty_reason(state: &State, room: &OpenRoom) -> &'static str {
+fn empty_reason(state: &State, room: &TuiRoom) -> &'static str {
     let waiting = room.timeline.older != HistoryEdge::End;
     match (&state.link, room.membership) {
         (ConnectionState::Online { .. }, Membership::Joined) if !waiting => {
@@ -191,7 +191,7 @@ fn candidates(theme: Theme, completion: &Completion, cells: usize) -> Line<'stat
     Line::from(spans)
 }
 
-fn new_below_text(room: &OpenRoom, key: &str) -> String {
+fn new_below_text(room: &TuiRoom, key: &str) -> String {
     match (room.new_below, &room.position) {
         (0, ScrollPosition::Newest) => String::new(),
         (0, ScrollPosition::At { .. }) => format!("{key}: newest ↓"),

@@ -6,7 +6,7 @@ use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Borders, Widget};
 
-use crate::tui::room::{Membership, OpenRoom, total_attention};
+use crate::tui::room::{Membership, TuiRoom, total_attention};
 use crate::tui::sanitize::{pad, width};
 use crate::tui::state::State;
 
@@ -48,7 +48,7 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
 }
 
 /// Returns the unread counts of rooms that are above or below the visible part of the list.
-fn hidden_unread(rooms: &[OpenRoom], sign: &str) -> Option<String> {
+fn hidden_unread(rooms: &[TuiRoom], sign: &str) -> Option<String> {
     let (unread, urgent) = total_attention(rooms);
     let counts = unread_label(unread, urgent, false);
     (!counts.is_empty()).then(|| format!(" {sign} {counts}"))
@@ -62,7 +62,7 @@ pub fn first_in_sight(state: &State, height: u16) -> usize {
 
 /// Formats the number of a room's unread messages. `!2 5` means five unread messages, of which two are mentions or
 /// direct messages; a plain `5` means five ordinary ones. If `short` is true, `!2 5` becomes `!2`.
-pub fn room_unread_label(room: &OpenRoom, short: bool) -> String {
+pub fn room_unread_label(room: &TuiRoom, short: bool) -> String {
     unread_label(room.attention_count(), room.personal_unread(), short)
 }
 
@@ -81,7 +81,7 @@ pub fn unread_label(unread: u32, urgent: u32, short: bool) -> String {
     }
 }
 
-fn row(state: &State, at: usize, room: &OpenRoom, cells: usize) -> Line<'static> {
+fn row(state: &State, at: usize, room: &TuiRoom, cells: usize) -> Line<'static> {
     let theme = state.theme;
     let number = match at {
         0..9 => (at + 1).to_string(),

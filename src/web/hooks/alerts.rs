@@ -6,13 +6,13 @@ use std::fmt::Write;
 
 use serde_json::Value;
 
-use super::{HookMessage, Incident, elements, link, text};
+use super::{HookNotice, Incident, elements, link, text};
 
 /// Maximum alerts that a message lists.
 const LISTED_MAX: usize = 20;
 
 /// Returns a message about the present state of a group of alerts; `None` if the JSON is in another format.
-pub(super) fn notice(json: &Value) -> Option<HookMessage> {
+pub(super) fn notice(json: &Value) -> Option<HookNotice> {
     json.get("alerts")?.as_array()?;
     let alerts = elements(json, "/alerts");
     let is_over = text(json, "/status") == "resolved";
@@ -48,7 +48,7 @@ pub(super) fn notice(json: &Value) -> Option<HookMessage> {
     } else {
         group
     };
-    Some(HookMessage {
+    Some(HookNotice {
         text: message,
         incident: Some(Incident {
             group: group.to_owned(),

@@ -12,7 +12,7 @@ use axum::http::HeaderMap;
 use serde_json::{Value, json};
 use tokio::time::Instant;
 
-use super::{HookMessage, Incident};
+use super::{HookNotice, Incident};
 use crate::protocol::limits::TEXT_CHARS_MAX;
 use crate::protocol::outgoing_text::messages;
 use crate::protocol::server::{Sent, Session};
@@ -115,7 +115,7 @@ pub(super) async fn deliver(
     token: &str,
     headers: &HeaderMap,
     body: &str,
-    notice: HookMessage,
+    notice: HookNotice,
 ) -> Result<(), HttpError> {
     let session = open_session(app, caller)?;
     let join = json!({"type": "user_join", "token": token, "brief": true});

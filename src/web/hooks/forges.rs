@@ -7,7 +7,7 @@ use axum::http::HeaderMap;
 use serde_json::Value;
 
 use super::alerts::plain;
-use super::{HookMessage, elements, link, text};
+use super::{HookNotice, elements, link, text};
 
 /// Maximum commits that a message lists.
 const COMMITS_MAX: usize = 10;
@@ -16,7 +16,7 @@ const COMMITS_MAX: usize = 10;
 const SHORT_ID_CHARS: usize = 8;
 
 /// Returns the notice for the event, or `None` if the request comes neither from GitHub nor from GitLab.
-pub(super) fn notice(headers: &HeaderMap, json: &Value) -> Option<HookMessage> {
+pub(super) fn notice(headers: &HeaderMap, json: &Value) -> Option<HookNotice> {
     if let Some(event) = headers.get("x-github-event") {
         return Some(github(event.to_str().unwrap_or_default(), json));
     }
@@ -24,7 +24,7 @@ pub(super) fn notice(headers: &HeaderMap, json: &Value) -> Option<HookMessage> {
     (!kind.is_empty()).then(|| gitlab(kind, json))
 }
 
-fn github(event: &str, json: &Value) -> HookMessage {
+fn github(event: &str, json: &Value) -> HookNotice {
     let repository = link(
         &plain(text(json, "/repository/full_name")),
         text(json, "/repository/html_url"),
@@ -46,7 +46,7 @@ fn github(event: &str, json: &Value) -> HookMessage {
         .find(|subject| subject.is_object());
     let Some(subject) = subject else {
         // GitHub tests a new hook with a `ping`, which needs no message.
-        return HookMessage::default();
+        return HookNotice::default();
     };
     let title = [text(subject, "/title"), text(subject, "/name")];
     let title = title
@@ -58,10 +58,10 @@ fn github(event: &str, json: &Value) -> HookMessage {
         event.replace('_', " "),
         link(&plain(title), text(subject, "/html_url")),
     );
-    HookMessage::new(format!("{repository}: {by} {action} {event} {title}"))
+    HookNotice::new(format!("{repository}: {by} {action} {event} {title}"))
 }
 
-fn gitlab(kind: &str, json: &Value) -> HookMessage {
+fn gitlab(kind: &str, json: &Value) -> HookNotice {
     let repository = link(
         &plain(text(json, "/project/path_with_namespace")),
         text(json, "/project/web_url"),
@@ -103,7 +103,7 @@ fn gitlab(kind: &str, json: &Value) -> HookMessage {
         .into_iter()
         .find(|state| !state.is_empty())
         .unwrap_or_default();
-    HookMessage::new(format!(
+    HookNotice::new(format!(
         "{repository}: {by} {state} {} {title}",
         kind.replace('_', " ")
     ))
@@ -120,7 +120,7 @@ struct Push<'a> {
     total: usize,
 }
 
-fn push(push: &Push<'_>) -> HookMessage {
+fn push(push: &Push<'_>) -> HookNotice {
     let (by, repository) = (plain(push.by), push.repository);
     let branch = push.reference.strip_prefix("refs/heads/");
     let tag = push.reference.strip_prefix("refs/tags/");
@@ -130,7 +130,7 @@ fn push(push: &Push<'_>) -> HookMessage {
         (None, None) => plain(push.reference),
     };
     if push.is_deleted {
-        return HookMessage::new(format!("{repository}: {by} deleted {target}"));
+        return HookNotice::new(format!("{repository}: {by} deleted {target}"));
     }
     let count = push.total.max(push.commits.len());
     let commits = match count {
@@ -155,5 +155,5 @@ fn push(push: &Push<'_>) -> HookMessage {
     if count > listed {
         let _ = write!(message, "\n- … and {} more", count - listed);
     }
-    HookMessage::new(message)
+    HookNotice::new(message)
 }

@@ -1,7 +1,7 @@
 //! `POST /hook/TOKEN`: receives webhooks from other tools, such as alerts and Git pushes. It posts them to a room as an
 //! app, a bot user that `TOKEN` identifies.
 //!
-//! Each tool has a module that turns its format into a [`HookMessage`]. [`delivery`] sends the notice.
+//! Each tool has a module that turns its format into a [`HookNotice`]. [`delivery`] sends the notice.
 
 mod alerts;
 mod delivery;
@@ -32,7 +32,7 @@ const BODY_BYTES_MAX: usize = 4 * 1024 * 1024;
 
 /// A message from another tool, such as Alertmanager or GitHub, as Markdown.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-struct HookMessage {
+struct HookNotice {
     /// Empty if there is nothing to show, for example for a test call.
     text: String,
     /// Identifies an incident. Later notices about the same incident replace the text of the first one.
@@ -48,9 +48,9 @@ struct Incident {
     is_over: bool,
 }
 
-impl HookMessage {
-    fn new(text: impl Into<String>) -> HookMessage {
-        HookMessage {
+impl HookNotice {
+    fn new(text: impl Into<String>) -> HookNotice {
+        HookNotice {
             text: text.into(),
             incident: None,
         }
@@ -80,9 +80,9 @@ pub async fn receive(
 }
 
 /// Turns the body of a request into a notice. If the body is not JSON, it becomes the notice's text.
-fn notice(headers: &HeaderMap, body: &str) -> Result<HookMessage, HttpError> {
+fn notice(headers: &HeaderMap, body: &str) -> Result<HookNotice, HttpError> {
     let Ok(mut json) = serde_json::from_str::<Value>(body) else {
-        return Ok(HookMessage::new(body.trim()));
+        return Ok(HookNotice::new(body.trim()));
     };
     // Slack's webhooks also accept a form with the field `payload`, which contains the JSON.
     if let Some(inner) = json["payload"].as_str() {
@@ -94,7 +94,7 @@ fn notice(headers: &HeaderMap, body: &str) -> Result<HookMessage, HttpError> {
     let found = forges::notice(headers, &json)
         .or_else(|| alerts::notice(&json))
         .or_else(|| slack::notice(&json))
-        .or_else(|| json.as_str().map(HookMessage::new));
+        .or_else(|| json.as_str().map(HookNotice::new));
     found.ok_or_else(|| {
         let message = "no_text: this is no message of Slack, Mattermost, Alertmanager, Grafana, GitHub or GitLab";
         HttpError::new(ErrorCode::BadFrame, message).with_status(StatusCode::BAD_REQUEST)

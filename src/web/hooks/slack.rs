@@ -3,17 +3,17 @@
 
 use serde_json::Value;
 
-use super::{HookMessage, elements, link, text};
+use super::{HookNotice, elements, link, text};
 
 /// Maximum nesting depth of lists.
 const DEPTH_MAX: usize = 5;
 
 /// Returns the message; `None` if the JSON is in another format.
-pub(super) fn notice(json: &Value) -> Option<HookMessage> {
+pub(super) fn notice(json: &Value) -> Option<HookNotice> {
     let is_slack = ["text", "attachments", "blocks"]
         .iter()
         .any(|key| json.get(key).is_some());
-    is_slack.then(|| HookMessage::new(message_markdown(json)))
+    is_slack.then(|| HookNotice::new(message_markdown(json)))
 }
 
 /// Converts a message's text or blocks, followed by its attachments.

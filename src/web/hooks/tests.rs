@@ -3,9 +3,9 @@
 use axum::http::HeaderMap;
 use serde_json::{Value, json};
 
-use super::{HookMessage, notice};
+use super::{HookNotice, notice};
 
-fn message(body: &Value) -> HookMessage {
+fn message(body: &Value) -> HookNotice {
     notice(&HeaderMap::new(), &body.to_string()).unwrap()
 }
 

@@ -146,8 +146,8 @@ impl BrowserSession {
         self.switchboard.lock().set_browser(self.id, browser);
     }
 
-    /// Forwards a browser's frame. The answer arrives in the outbox. After `Busy`, [`BrowserOutbox::changed`] signals when to
-    /// try again.
+    /// Forwards a browser's frame. The answer arrives in the outbox. After `Busy`, [`BrowserOutbox::changed`] signals
+    /// when to try again.
     pub fn request(&self, text: &str) -> Result<(), RequestError> {
         self.forward(text, ReplyTarget::Outbox)
     }

@@ -37,8 +37,8 @@ const CONFIRMED_BYTES_MAX: usize = 256 * 1024;
 /// Maximum number of frames that one call of [`BrowserOutbox::poll`] returns.
 const TAKE_FRAMES_MAX: usize = 1024;
 
-/// One call of [`BrowserOutbox::poll`] stops adding frames once it has this many bytes, so the last frame may go over the
-/// limit.
+/// One call of [`BrowserOutbox::poll`] stops adding frames once it has this many bytes, so the last frame may go over
+/// the limit.
 const TAKE_BYTES_MAX: usize = 1024 * 1024;
 
 /// Maximum number of rooms for which the outbox remembers that it has dropped events. A session may be in 200 rooms, so

@@ -23,11 +23,11 @@ const LISTINGS: [(&str, SlackAccess); 4] = [
 pub(super) struct Workspace {
     pub mentions: Mentions,
     /// `None` for a folder whose listing is contradictory.
-    folders: HashMap<String, Option<SlackChannel>>,
+    folders: HashMap<String, Option<ChannelRoom>>,
 }
 
 #[derive(PartialEq)]
-pub(super) struct SlackChannel {
+pub(super) struct ChannelRoom {
     pub id: String,
     pub room: RoomKey,
 }
@@ -46,7 +46,7 @@ struct SlackUser {
 }
 
 #[derive(Deserialize)]
-struct SlackEntry {
+struct SlackChannel {
     id: String,
     /// A direct conversation has none.
     name: Option<String>,
@@ -80,18 +80,18 @@ impl Workspace {
                 .insert(user.id, archive.name_of(&uid).to_string());
         }
         for (file, access) in LISTINGS {
-            for entry in bundle.json_array::<SlackEntry>(&format!("{root}{file}"))? {
+            for entry in bundle.json_array::<SlackChannel>(&format!("{root}{file}"))? {
                 workspace.add_entry(&entry, access, archive);
             }
         }
         Ok(workspace)
     }
 
-    pub(super) fn channel_in(&self, folder: &str) -> Option<&SlackChannel> {
+    pub(super) fn channel_in(&self, folder: &str) -> Option<&ChannelRoom> {
         self.folders.get(folder)?.as_ref()
     }
 
-    fn add_entry(&mut self, entry: &SlackEntry, access: SlackAccess, archive: &mut Archive) {
+    fn add_entry(&mut self, entry: &SlackChannel, access: SlackAccess, archive: &mut Archive) {
         let room = entry.add_room(access, archive);
         if let Some(room) = &room {
             if access == SlackAccess::Open {
@@ -109,7 +109,7 @@ impl Workspace {
                 archive.set_topic(room, &markdown, ts);
             }
         }
-        let channel = room.map(|room| SlackChannel {
+        let channel = room.map(|room| ChannelRoom {
             id: entry.id.clone(),
             room,
         });
@@ -123,7 +123,7 @@ impl Workspace {
     }
 }
 
-impl SlackEntry {
+impl SlackChannel {
     fn folder(&self) -> &str {
         self.name
             .as_deref()

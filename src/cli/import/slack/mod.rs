@@ -13,7 +13,7 @@ use jiff::civil::Date;
 use serde::Deserialize;
 use serde_json::Value;
 
-use self::listing::{SlackChannel, Workspace};
+use self::listing::{ChannelRoom, Workspace};
 use super::archive::{Archive, ImportedPost, ImportedReaction};
 use super::files::{Bundle, ReadError};
 use super::history::Skipped;
@@ -79,7 +79,7 @@ struct Reactions {
 
 struct ChannelReader<'a> {
     workspace: &'a Workspace,
-    channel: &'a SlackChannel,
+    channel: &'a ChannelRoom,
     archive: &'a mut Archive,
     message_ids: HashMap<Timestamp, MessageId>,
 }

@@ -94,7 +94,7 @@ pub struct OwnNode {
 
 /// Where to look for other nodes, and the time limits for links.
 #[derive(Clone, Debug, Default)]
-pub struct PeerSearch {
+pub struct LinkSettings {
     /// Addresses (`host:port`) of other nodes, from the configuration.
     pub join: Vec<String>,
     /// Addresses of the nodes to which this node had links in earlier runs.
@@ -165,7 +165,7 @@ impl Links {
     pub fn start(
         me: OwnNode,
         listener: TcpListener,
-        search: PeerSearch,
+        search: LinkSettings,
         tls: PeerTls,
         refusals: PeerPortRefusals,
         events: mpsc::Sender<LinkEvent>,

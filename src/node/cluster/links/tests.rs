@@ -27,7 +27,7 @@ async fn start_node(name: &str, secret: char, join: &[&TestNode]) -> TestNode {
 }
 
 async fn start_node_with(name: &str, secret: char, join: Vec<String>, timing: Timing) -> TestNode {
-    let search = PeerSearch {
+    let search = LinkSettings {
         join,
         known: vec![],
         ports: vec![],
@@ -36,7 +36,7 @@ async fn start_node_with(name: &str, secret: char, join: Vec<String>, timing: Ti
     start_searching_node(name, secret, search).await
 }
 
-async fn start_searching_node(name: &str, secret: char, search: PeerSearch) -> TestNode {
+async fn start_searching_node(name: &str, secret: char, search: LinkSettings) -> TestNode {
     let port = PeerPort {
         address: SocketAddr::from(([127, 0, 0, 1], 0)),
         search: false,
@@ -349,9 +349,9 @@ async fn nodes_of_one_machine_find_each_other_on_the_searched_ports() {
     let nobody = gone.local_addr().unwrap().port();
     drop(gone);
     let mut one = start_node("n1", 'a', &[]).await;
-    let search = PeerSearch {
+    let search = LinkSettings {
         ports: vec![nobody, one.address.port()],
-        ..PeerSearch::default()
+        ..LinkSettings::default()
     };
     let mut two = start_searching_node("n2", 'a', search).await;
     one.wait_up("n2").await;
@@ -363,9 +363,9 @@ async fn nodes_of_one_machine_find_each_other_on_the_searched_ports() {
 #[tokio::test]
 async fn a_node_of_another_cluster_on_a_searched_port_causes_no_warning() {
     let mut one = start_node("n1", 'a', &[]).await;
-    let search = PeerSearch {
+    let search = LinkSettings {
         ports: vec![one.address.port()],
-        ..PeerSearch::default()
+        ..LinkSettings::default()
     };
     let mut other = start_searching_node("n1", 'b', search).await;
     let called = async {

@@ -27,7 +27,7 @@ use super::common::figures::collect_figures;
 use super::common::known_nodes::KnownNodes;
 use super::common::seen_nodes::SeenNodes;
 use super::links::{
-    EVENTS_MAX, Links, OwnNode, PeerSearch, PeerTls, SEARCHED_PORTS, Timing, bind_listener,
+    EVENTS_MAX, LinkSettings, Links, OwnNode, PeerTls, SEARCHED_PORTS, Timing, bind_listener,
 };
 use crate::node::clock::NodeClock;
 use crate::node::config::{Config, PeerPort};
@@ -246,8 +246,8 @@ impl Mesh {
 }
 
 /// Returns the addresses at which this node looks for other nodes.
-fn peer_search(join: &[String], known: &[SocketAddr], peer: &PeerListener) -> PeerSearch {
-    PeerSearch {
+fn peer_search(join: &[String], known: &[SocketAddr], peer: &PeerListener) -> LinkSettings {
+    LinkSettings {
         join: join.to_vec(),
         known: known.iter().map(SocketAddr::to_string).collect(),
         ports: if peer.port.search && peer.address.ip().is_loopback() {

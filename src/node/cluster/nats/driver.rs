@@ -374,8 +374,8 @@ impl NatsDriver {
     fn handle_packet(&mut self, id: LinkId, delivery: Delivery, frames: Vec<PeerFrame>) {
         match (delivery, frames.as_slice()) {
             (Delivery::Direct, [PeerFrame::Ping { sent }]) => {
-                // This node asks before it answers, so the other node greets before it sends its first requests. This
-                // node would drop requests that arrive before the link is up.
+                // Ask for the other node's greeting before sending this node's greeting. The other node then sends its
+                // greeting before its first requests, which this node would drop while the link is not up.
                 if !self.peers.contains_key(&id) {
                     let sender = self.senders.entry(id).or_default();
                     if !std::mem::replace(&mut sender.has_asked, true) {

@@ -87,7 +87,7 @@ pub async fn a_name_claimed_on_both_sides_of_a_partition_goes_to_one_user(
     let renamed = second.next("renamed").await;
     assert_eq!(renamed["from"], "alice");
     assert_eq!(renamed["uid"], second.uid(), "the later claim");
-    first.learn_name(&renamed["to"]).await;
+    first.wait_for_name(&renamed["to"]).await;
     for client in [&mut first, &mut second] {
         let right =
             |names: &[String]| names.len() == 2 && names[0] == "alice" && names[1] != "alice";
