@@ -80,12 +80,13 @@ export function onRenamedRoom(
 
 /**
  * Renames the room `from` to `to`. The page keeps the room's messages and the reader's position, and moves the draft,
- * the unsent messages and the unseen mentions to the new name.
+ * the unsent messages and the unseen mentions to the new name. It drops the room's pending requests, so the caller must
+ * load the room or join it again.
  *
  * If the state already contains a room named `to`, only one of the two rooms is kept: the room `from` if its messages
  * are loaded, otherwise the room `to`. Returns whether the room `from` was kept.
  */
-function renameRoom(context: UpdateContext, from: string, to: string): boolean {
+export function renameRoom(context: UpdateContext, from: string, to: string): boolean {
   const { state } = context;
   const room = findRoom(state, from);
   if (!room) return false;

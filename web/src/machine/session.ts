@@ -3,7 +3,8 @@ import type { Frame } from "../protocol/frames";
 import { scheduleRefresh } from "./reloadMessages";
 import { endConnection, dropConnection, openConnection } from "./connection";
 import { flushOutbox, failOthersEntries } from "./outbox";
-import { joinRooms, openRoom, saveRooms } from "./rooms";
+import { renameRoom } from "./roomNotices";
+import { joinRoom, joinRooms, openRoom, saveRooms } from "./rooms";
 import { initialState, newSignInForm, type State } from "./state";
 import type { UpdateContext } from "./updateContext";
 import { SOCKET_PROBE_EVERY_MS, SOCKET_PROBE_FIRST_MS } from "../protocol/limits";
@@ -255,9 +256,8 @@ export function onRenamed(context: UpdateContext, frame: Frame<"renamed">): void
   const conversation = state.rooms.find((room) => room.name === `@${frame.from}`);
   const isTheirs = conversation?.timeline.some((item) => item.kind === "message" && item.uid === frame.uid);
   if (!conversation || !isTheirs || state.rooms.some((room) => room.name === `@${frame.to}`)) return;
-  if (state.current === conversation.name) state.current = `@${frame.to}`;
-  conversation.name = `@${frame.to}`;
-  saveRooms(context);
+  renameRoom(context, conversation.name, `@${frame.to}`);
+  joinRoom(context, conversation);
 }
 
 /**
