@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { ErrorCode, Frame } from "../protocol/frames";
 import { ask } from "./accountRequests";
 import { continueWithSession } from "./codeSession";
-import { MY_UID, sessionFrame, TestClient } from "./testClient";
+import { MY_UID, newMessageFrame, sessionFrame, TestClient } from "./testClient";
 
 const memberSession = (re: number | string | undefined, overrides: Partial<Frame<"session">> = {}) =>
   ({ ...sessionFrame(re), guest: false, rank: "member", token: "new", ...overrides }) as Frame<"session">;
@@ -268,6 +268,16 @@ test("a member who has signed out is asked for the password only", () => {
   const reloaded = new TestClient();
   reloaded.start({ member: "mia" });
   expect(reloaded.state.signInForm).toMatchObject({ name: "mia", member: "mia", notice: null });
+});
+
+test("the next user finds nothing of the user who has signed out", () => {
+  const client = TestClient.inLobby();
+  client.receive(memberSession(undefined, { rank: "owner" }));
+  client.receive(newMessageFrame(1, { text: "a secret" }));
+  client.receive({ type: "password_replaced", until: 5 });
+  expect(client.state.announcement).toContain("a secret");
+  client.dispatch({ type: "signed_out" });
+  expect(client.state).toMatchObject({ announcement: "", rank: undefined, undoShown: null, toasts: [] });
 });
 
 describe("a closed chat", () => {

@@ -218,6 +218,8 @@ export function resetUser(state: State): void {
     name: null,
     token: null,
     isMember: false,
+    rank: undefined,
+    undoShown: null,
     formerUid: null,
     rooms: [],
     current: "",
@@ -232,6 +234,8 @@ export function resetUser(state: State): void {
     drawer: "none",
     overlay: initial.overlay,
     search: initial.search,
+    toasts: [],
+    announcement: "",
   });
 }
 
