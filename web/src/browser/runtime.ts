@@ -4,8 +4,11 @@
  */
 import { batch } from "solid-js";
 import { createStore, produce } from "solid-js/store";
-import type { Effect, Action } from "../machine/actionTypes";
+import type { Effect, Action, Run } from "../machine/actionTypes";
+import { onNotifyPermission } from "../machine/notifications";
+import { openRoom } from "../machine/rooms";
 import { initialState, type State, type Transport } from "../machine/state";
+import { onCopied, setOverlay } from "../machine/ui";
 import { update } from "../machine/update";
 import { OUTBOX_ADOPT_AFTER_MS, CONNECT_TIMEOUT_MS } from "../protocol/limits";
 import type { ConnectionEvents, ServerConnection } from "../transport/connection";
@@ -31,6 +34,7 @@ export type Dispatch = (action: Action) => void;
 export interface Chat {
   state: State;
   dispatch: Dispatch;
+  run: Run;
 }
 
 export function startChat(): Chat {
@@ -54,6 +58,9 @@ export function startChat(): Chat {
       isDispatching = false;
     }
   };
+
+  const run: Run = (handler, ...args) =>
+    dispatch({ type: "run_handler", handler: (context) => handler(context, ...args) });
 
   const runUpdate = (action: Action): Effect[] => {
     let effects: Effect[] = [];
@@ -122,14 +129,14 @@ export function startChat(): Chat {
         );
         return;
       case "copy":
-        void copyText(effect.text).then((done) => dispatch({ type: "copied", done }));
+        void copyText(effect.text).then((done) => run(onCopied, done));
         return;
       case "request_notify_permission":
-        void requestPermission().then((notify) => dispatch({ type: "notify_permission_changed", notify }));
+        void requestPermission().then((notify) => run(onNotifyPermission, notify));
         return;
       case "notify":
         void import("./showNotification").then(
-          (notifier) => notifier.showNotification(effect, dispatch),
+          (notifier) => notifier.showNotification(effect, run),
           () => undefined,
         );
         return;
@@ -141,22 +148,22 @@ export function startChat(): Chat {
   const pollOnly = new URLSearchParams(location.search).get("transport") === "poll";
   const tab = newTabId();
   lockTab(tab);
-  listenToBrowser(dispatch, state, tab);
+  listenToBrowser(dispatch, run, state, tab);
   const code = loadCode();
-  if (code !== "") openCode(dispatch, code);
+  if (code !== "") openCode(run, code);
   dispatch({
     type: "started",
     tab,
     savedState: storage.loadSavedState(),
     pollOnly,
-    room: readHash(dispatch),
+    room: readHash(run),
     isSecure: isSecureContext,
   });
   listTabs();
-  return { state, dispatch };
+  return { state, dispatch, run };
 }
 
-function listenToBrowser(dispatch: Dispatch, state: State, tab: string): void {
+function listenToBrowser(dispatch: Dispatch, run: Run, state: State, tab: string): void {
   setTimeout(preloadPolling, PRELOAD_POLLING_AFTER_MS);
   setInterval(() => dispatch({ type: "tick" }), TICK_MS);
   storage.watchOtherTabs((change) => dispatch({ type: "tab_changed", change }));
@@ -173,8 +180,8 @@ function listenToBrowser(dispatch: Dispatch, state: State, tab: string): void {
   addEventListener("online", () => dispatch({ type: "network", on: true }));
   addEventListener("offline", () => dispatch({ type: "network", on: false }));
   addEventListener("hashchange", () => {
-    const room = readHash(dispatch);
-    if (room) dispatch({ type: "room_opened", room });
+    const room = readHash(run);
+    if (room) run(openRoom, room);
   });
 }
 
@@ -183,11 +190,11 @@ function listenToBrowser(dispatch: Dispatch, state: State, tab: string): void {
  * `#code=K7QF2M4Z`, opens the form for that code instead, and removes the code from the address bar and the browser's
  * history.
  */
-function readHash(dispatch: Dispatch): string | null {
+function readHash(run: Run): string | null {
   const { hash, pathname, search } = location;
   if (hash.startsWith("#code=")) {
     history.replaceState(null, "", pathname + search);
-    openCode(dispatch, hash.slice(6));
+    openCode(run, hash.slice(6));
     return null;
   }
   try {
@@ -201,9 +208,9 @@ function readHash(dispatch: Dispatch): string | null {
  * Opens the form for a sign-in code that came from a link, such as an invitation link. Also saves the code, so that a
  * reload of the page does not lose it.
  */
-function openCode(dispatch: Dispatch, code: string): void {
+function openCode(run: Run, code: string): void {
   saveCode(code);
-  dispatch({ type: "overlay", overlay: { kind: "code", code } });
+  run(setOverlay, { kind: "code", code });
 }
 
 /**

@@ -1,9 +1,10 @@
 /** Shows notifications with `new Notification`, or through a service worker if the browser forbids the constructor. */
-import type { Effect, Action } from "../machine/actionTypes";
+import type { Effect, Run } from "../machine/actionTypes";
+import { onNotifyPermission } from "../machine/notifications";
+import { openRoom } from "../machine/rooms";
 import { serverUrl } from "../transport/address";
 
 type NotifyEffect = Extract<Effect, { type: "notify" }>;
-type Dispatch = (action: Action) => void;
 
 /**
  * The minimum time between two alerts (a sound or a pop-up) for notifications with the same tag. Within this time, a
@@ -18,21 +19,19 @@ const BURST_MS = 20_000;
 const alertedAt = new Map<string, number>();
 const TAGS_MAX = 200;
 
-export function showNotification(effect: NotifyEffect, dispatch: Dispatch): void {
+export function showNotification(effect: NotifyEffect, run: Run): void {
   const options = notificationOptions(effect, Date.now());
   try {
     const notification = new Notification(effect.title, options);
     notification.onclick = () => {
       window.focus();
-      dispatch({ type: "room_opened", room: effect.room });
+      run(openRoom, effect.room);
       notification.close();
     };
   } catch {
     // The constructor throws in browsers in which only a service worker may show notifications. If the worker fails
     // too, the page changes the notification setting from "on" to "unavailable".
-    notifyByWorker(effect, options, dispatch).catch(() =>
-      dispatch({ type: "notify_permission_changed", notify: "unavailable" }),
-    );
+    notifyByWorker(effect, options, run).catch(() => run(onNotifyPermission, "unavailable"));
   }
 }
 
@@ -67,11 +66,11 @@ export async function canNotifyByWorker(): Promise<boolean> {
 async function notifyByWorker(
   { title, room: data }: NotifyEffect,
   options: NotificationOptions,
-  dispatch: Dispatch,
+  run: Run,
 ): Promise<void> {
   const worker = await registerWorker();
   navigator.serviceWorker.onmessage = ({ data }: MessageEvent<{ room?: unknown }>) => {
-    if (typeof data?.room === "string") dispatch({ type: "room_opened", room: data.room });
+    if (typeof data?.room === "string") run(openRoom, data.room);
   };
   await worker.showNotification(title, { ...options, data });
 }

@@ -1,4 +1,5 @@
 /** Signs the user out in this browser. The page loads this module on demand. */
+import { signOut } from "../machine/session";
 import type { State } from "../machine/state";
 import type { ClientFrame } from "../protocol/frames";
 import { serverUrl } from "../transport/address";
@@ -16,10 +17,10 @@ export function losesBySigningOut({ isMember, outbox, lists }: State): boolean {
 /**
  * Signs the user out at once. If the user is a member (has a password), the server also revokes this device's token.
  */
-export function signOut({ state, dispatch }: Chat): void {
+export function signOutHere({ state, run }: Chat): void {
   if (state.isMember && state.token !== null) endToken(state.token);
   saveFormerUser(null);
-  dispatch({ type: "signed_out" });
+  run(signOut);
 }
 
 /**

@@ -4,7 +4,7 @@
  */
 import "../protocol/accountFrames";
 import type { ClientFrame, Frame, ServerFrame } from "../protocol/frames";
-import type { Action } from "./actionTypes";
+import type { Run } from "./actionTypes";
 import type { UpdateContext } from "./updateContext";
 
 /** Sends a request, and calls `onAnswer` with the server's answer, or with an error frame if no answer arrives. */
@@ -24,7 +24,7 @@ export function requestAnswer(
 
 /** Sends a request from a dialog. Resolves with a frame of the expected `type`, or with an error frame. */
 export function ask<T extends ServerFrame["type"]>(
-  dispatch: (action: Action) => void,
+  run: Run,
   type: T,
   frame: ClientFrame,
 ): Promise<Frame<T> | Frame<"error">> {
@@ -35,7 +35,7 @@ export function ask<T extends ServerFrame["type"]>(
           ? (answer as Frame<T> | Frame<"error">)
           : problem("The server's answer cannot be read. Please reload the page."),
       );
-    dispatch({ type: "run_handler", handler: (context) => requestAnswer(context, frame, onAnswer) });
+    run(requestAnswer, frame, onAnswer);
   });
 }
 

@@ -1,11 +1,11 @@
 /**
- * The actions that the state machine handles, such as a click or a frame from the server, and the effects that it
+ * The actions that the state machine handles, such as a tick or a frame from the server, and the effects that it
  * returns, such as sending a frame or playing a sound.
  */
 import type { ClientFrame, ServerFrame } from "../protocol/frames";
 import type { NotifySetting } from "./notifications";
 import type { UpdateContext } from "./updateContext";
-import type { OutboxEntry, ListName, Overlay, SavedState, Theme, Transport } from "./state";
+import type { OutboxEntry, ListName, SavedState, Theme, Transport } from "./state";
 
 /**
  * The time and the random number that come with an action: the state machine reads no clock and generates no random
@@ -63,54 +63,24 @@ export type Action =
         | { kind: "outbox_entry"; entry: OutboxEntry }
         | { kind: "outbox_entry_removed"; nonce: string; failed: boolean };
     }
-  // Actions about the user's name and session.
-  | { type: "name_typed"; text: string }
-  /** `password` is absent if the form asks for a name only. */
-  | { type: "name_chosen"; name: string; password?: string }
-  | { type: "another_name_requested" }
-  | { type: "signed_out" }
-  | { type: "reconnect_requested" }
-  // Actions about opening and leaving rooms.
-  | { type: "room_opened"; room: string }
-  | { type: "room_left"; room: string }
-  /**
-   * Opens the next room in the list (1) or the previous one (-1). If `unread` is true, it skips rooms without unread
-   * messages.
-   */
-  | { type: "room_stepped"; direction: number; unread: boolean }
-  // Actions about reading messages.
+  // Actions of the list of messages.
   | { type: "older_requested" }
   | { type: "newer_requested" }
   | { type: "newest_requested" }
   | { type: "scrolled"; room: string; following: boolean }
-  /** Scrolls to a message, however old it is. */
-  | { type: "jump_requested"; room: string; id: string }
-  /** The view has scrolled to the message that `jump_requested` named. */
+  /** The view has scrolled to the target of `jumpToMessage`. */
   | { type: "jump_done"; room: string }
-  // Actions about sending, editing, deleting and reacting to messages.
-  | { type: "draft_changed"; text: string }
-  | { type: "submitted"; nonce: string }
-  | { type: "reply_started"; id: string }
-  | { type: "edit_started"; id: string }
-  | { type: "edit_last_requested" }
-  | { type: "reply_or_edit_cancelled" }
-  | { type: "note_closed" }
-  | { type: "retried"; nonce: string }
-  | { type: "discarded"; nonce: string }
-  | { type: "deleted"; id: string; nonce: string }
-  | { type: "reacted"; id: string; emoji: string; nonce: string }
-  // Actions about settings, panels and toasts.
-  | { type: "notify_toggled" }
-  | { type: "notify_permission_changed"; notify: NotifySetting }
-  | { type: "drawer"; which: "none" | "rooms" | "people" }
-  | { type: "overlay"; overlay: Overlay }
-  | { type: "copy_requested"; text: string }
-  | { type: "copied"; done: boolean }
-  /** Runs `handler`. Lazily loaded modules use this action, so that their handlers stay out of the initial bundle. */
-  | { type: "run_handler"; handler: (context: UpdateContext) => void }
-  /** A lazily loaded module, such as the emoji picker, could not be loaded. */
-  | { type: "deferred_part_failed" }
-  | { type: "toast_closed"; id: number };
+  /** The action that `Run` dispatches. */
+  | { type: "run_handler"; handler: (context: UpdateContext) => void };
+
+/** A function that changes the state and adds effects, such as `openRoom`. */
+export type Handler<Args extends unknown[]> = (context: UpdateContext, ...args: Args) => void;
+
+/**
+ * Runs a handler as one action, as in `run(openRoom, "lobby")`. The caller imports the handler, so the handlers of a
+ * lazily loaded view can stay out of the initial bundle.
+ */
+export type Run = <Args extends unknown[]>(handler: Handler<Args>, ...args: Args) => void;
 
 export type Effect =
   | { type: "open"; serial: number; transport: Transport }

@@ -1,8 +1,20 @@
 /** Tests of editing, jumping to messages, searching and moving between rooms. */
 import { describe, expect, test } from "vitest";
+import {
+  cancelReplyOrEdit,
+  changeDraft,
+  editLastMessage,
+  startEdit,
+  startReply,
+  submitDraft,
+  toggleReaction,
+} from "./composer";
+import { jumpToMessage } from "./jump";
+import { openRoom, stepRoom } from "./rooms";
 import { loadMoreResults, startSearch } from "./search";
 import { findOrAddRoom } from "./state";
 import { MY_UID, ORIGIN, TestClient, wireMessage, wireMessages } from "./testClient";
+import { onDeferredPartFailed, setOverlay } from "./ui";
 
 const takeSentOfType = <T extends string>(client: TestClient, type: T) =>
   client.takeSent().find((frame): frame is Extract<typeof frame, { type: T }> => frame.type === type);
@@ -12,11 +24,11 @@ describe("editing", () => {
 
   test("starting an edit sets the unsent draft aside, and submitting the edit restores it", () => {
     const client = TestClient.inLobby([mine]);
-    client.dispatch({ type: "draft_changed", text: "half a thought" });
-    client.dispatch({ type: "edit_started", id: mine.id });
+    client.run(changeDraft, "half a thought");
+    client.run(startEdit, mine.id);
     expect(client.lobby.draft).toMatchObject({ text: "frist", editing: mine.id });
-    client.dispatch({ type: "draft_changed", text: "first" });
-    client.dispatch({ type: "submitted", nonce: "e1" });
+    client.run(changeDraft, "first");
+    client.run(submitDraft, "e1");
     expect(client.lobby.draft).toEqual({
       text: "half a thought",
       replyTo: null,
@@ -28,15 +40,15 @@ describe("editing", () => {
 
   test("a message that the user wrote as a guest cannot be edited", () => {
     const client = TestClient.inLobby([{ ...mine, id: "guest.1" }]);
-    client.dispatch({ type: "edit_last_requested" });
+    client.run(editLastMessage);
     expect(client.lobby.draft.editing).toBeNull();
   });
 
   test("cancelling an edit sends nothing and leaves the message as it was", () => {
     const client = TestClient.inLobby([mine]);
-    client.dispatch({ type: "edit_last_requested" });
-    client.dispatch({ type: "draft_changed", text: "something else" });
-    client.dispatch({ type: "reply_or_edit_cancelled" });
+    client.run(editLastMessage);
+    client.run(changeDraft, "something else");
+    client.run(cancelReplyOrEdit);
     expect(client.lobby.draft.text).toBe("");
     expect(takeSentOfType(client, "edit")).toBeUndefined();
     expect(client.texts()).toEqual(["frist"]);
@@ -44,17 +56,17 @@ describe("editing", () => {
 
   test("starting a reply ends the edit and restores the unsent draft", () => {
     const client = TestClient.inLobby([mine, wireMessage(2)]);
-    client.dispatch({ type: "draft_changed", text: "kept" });
-    client.dispatch({ type: "edit_started", id: mine.id });
-    client.dispatch({ type: "reply_started", id: "bob.2" });
+    client.run(changeDraft, "kept");
+    client.run(startEdit, mine.id);
+    client.run(startReply, "bob.2");
     expect(client.lobby.draft).toEqual({ text: "kept", replyTo: "bob.2", editing: null, textBeforeEdit: "" });
   });
 });
 
 test("a second click on a reaction removes it again", () => {
   const client = TestClient.inLobby([wireMessage(1)]);
-  client.dispatch({ type: "reacted", id: "bob.1", emoji: "👍", nonce: "r1" });
-  client.dispatch({ type: "reacted", id: "bob.1", emoji: "👍", nonce: "r2" });
+  client.run(toggleReaction, "bob.1", "👍", "r1");
+  client.run(toggleReaction, "bob.1", "👍", "r2");
   expect(client.outbox().map((entry) => entry.body)).toEqual([
     { kind: "react", id: "bob.1", emoji: "👍", on: true },
     { kind: "react", id: "bob.1", emoji: "👍", on: false },
@@ -64,7 +76,7 @@ test("a second click on a reaction removes it again", () => {
 describe("jumping to a message", () => {
   test("a jump to a loaded message only scrolls to it", () => {
     const client = TestClient.inLobby(wireMessages(1, 5));
-    client.dispatch({ type: "jump_requested", room: "lobby", id: "bob.2" });
+    client.run(jumpToMessage, "lobby", "bob.2");
     expect(client.lobby.jumpTarget).toBe("bob.2");
     expect(client.lobby.following).toBe(false);
     expect(client.takeSent()).toEqual([]);
@@ -74,7 +86,7 @@ describe("jumping to a message", () => {
 
   test("a jump to an old message loads it with the messages before it, and then the newer ones", () => {
     const client = TestClient.inLobby(wireMessages(900, 920), { more: true });
-    client.dispatch({ type: "jump_requested", room: "lobby", id: "bob.50" });
+    client.run(jumpToMessage, "lobby", "bob.50");
     const request = takeSentOfType(client, "history");
     expect(request).toMatchObject({ room: "lobby", id: "bob.50" });
     client.receive({
@@ -100,7 +112,7 @@ describe("jumping to a message", () => {
 
   test("after a jump from another room, the room's newest messages do not replace the loaded ones", () => {
     const client = TestClient.inLobby(wireMessages(900, 920), { more: true });
-    client.dispatch({ type: "jump_requested", room: "lobby", id: "bob.50" });
+    client.run(jumpToMessage, "lobby", "bob.50");
     const request = takeSentOfType(client, "history");
     client.receive({
       type: "history",
@@ -110,9 +122,9 @@ describe("jumping to a message", () => {
       more: true,
     });
     client.dispatch({ type: "jump_done", room: "lobby" });
-    client.dispatch({ type: "room_opened", room: "ops" });
+    client.run(openRoom, "ops");
     client.takeSent();
-    client.dispatch({ type: "jump_requested", room: "lobby", id: "bob.50" });
+    client.run(jumpToMessage, "lobby", "bob.50");
     const newest = client.takeSent().find((frame) => frame.type === "history");
     client.receive({
       type: "history",
@@ -128,7 +140,7 @@ describe("jumping to a message", () => {
 
   test("if the server does not find the message, the client shows a toast and does not scroll", () => {
     const client = TestClient.inLobby(wireMessages(1, 5));
-    client.dispatch({ type: "jump_requested", room: "lobby", id: "bob.gone" });
+    client.run(jumpToMessage, "lobby", "bob.gone");
     const re = takeSentOfType(client, "history")?.re ?? 0;
     client.receive({ type: "error", re, code: "no_such_message", message: "there is no such message" });
     expect(client.state.toasts.map((toast) => toast.text)).toEqual([
@@ -140,7 +152,7 @@ describe("jumping to a message", () => {
 
   test("if the server does not answer, the client says so", () => {
     const client = TestClient.inLobby(wireMessages(1, 5));
-    client.dispatch({ type: "jump_requested", room: "lobby", id: "bob.9" });
+    client.run(jumpToMessage, "lobby", "bob.9");
     client.waitForResponse();
     expect(client.state.toasts.map((toast) => toast.text)).toEqual(["The server did not answer. Try again."]);
     expect(client.messages()).toHaveLength(5);
@@ -148,7 +160,7 @@ describe("jumping to a message", () => {
 
   test("the client keeps an edit that arrives while it loads the message", () => {
     const client = TestClient.inLobby(wireMessages(900, 920), { more: true });
-    client.dispatch({ type: "jump_requested", room: "lobby", id: "bob.50" });
+    client.run(jumpToMessage, "lobby", "bob.50");
     const request = takeSentOfType(client, "history");
     const change = {
       type: "message_update",
@@ -182,7 +194,7 @@ describe("jumping to a message", () => {
 
 describe("searching", () => {
   const search = (client: TestClient, query: string, room: string | null = null) =>
-    client.dispatch({ type: "run_handler", handler: (context) => startSearch(context, query, query, room) });
+    client.run(startSearch, query, query, room);
   const results = (re: number | string | undefined, from: number, to: number, more: boolean) => ({
     type: "results" as const,
     re: re ?? 0,
@@ -197,7 +209,7 @@ describe("searching", () => {
     expect(first).toMatchObject({ query: "disk from:bob", room: "lobby", limit: 20 });
     expect(client.state.search.phase).toBe("loading");
     client.receive(results(first?.re, 21, 40, true));
-    client.dispatch({ type: "run_handler", handler: loadMoreResults });
+    client.run(loadMoreResults);
     const second = takeSentOfType(client, "search");
     expect(second).toMatchObject({ before: 21_000 });
     client.receive(results(second?.re, 5, 21, false));
@@ -245,28 +257,28 @@ describe("switching rooms with the keyboard", () => {
     const client = inThree();
     const visited: string[] = [];
     for (let i = 0; i < 4; i++) {
-      client.dispatch({ type: "room_stepped", direction: 1, unread: false });
+      client.run(stepRoom, 1, false);
       visited.push(client.state.current);
     }
     expect(visited).toEqual(["ops", "@bob", "dev", "lobby"]);
-    client.dispatch({ type: "room_stepped", direction: -1, unread: false });
+    client.run(stepRoom, -1, false);
     expect(client.state.current).toBe("dev");
   });
 
   test("Alt, Shift and an arrow key skip rooms without unread messages", () => {
     const client = inThree();
-    client.dispatch({ type: "room_stepped", direction: 1, unread: true });
+    client.run(stepRoom, 1, true);
     expect(client.state.current).toBe("lobby");
     findOrAddRoom(client.state, "dev").unread = 2;
-    client.dispatch({ type: "room_stepped", direction: 1, unread: true });
+    client.run(stepRoom, 1, true);
     expect(client.state.current).toBe("dev");
   });
 });
 
 test("if the code of an overlay fails to load, the client closes the overlay and shows a toast", () => {
   const client = TestClient.inLobby();
-  client.dispatch({ type: "overlay", overlay: { kind: "switcher" } });
-  client.dispatch({ type: "deferred_part_failed" });
+  client.run(setOverlay, { kind: "switcher" });
+  client.run(onDeferredPartFailed);
   expect(client.state.overlay.kind).toBe("none");
   expect(client.state.toasts).toHaveLength(1);
 });

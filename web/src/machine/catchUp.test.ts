@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { ClientFrame, WireMessage, ServerFrame } from "../protocol/frames";
+import { openRoom } from "./rooms";
 import { newMessageFrame, ORIGIN, TestClient, roomFrame, wireMessage, wireMessages } from "./testClient";
 
 function historyPage(
@@ -155,7 +156,7 @@ describe("catching up with missed events", () => {
 
   test("in a direct conversation, the client requests the events after its loaded messages", () => {
     const client = TestClient.inLobby();
-    client.dispatch({ type: "room_opened", room: "@bob" });
+    client.run(openRoom, "@bob");
     const [request] = client.takeSent();
     expect(request).toMatchObject({ type: "history", room: "@bob" });
     const direct = wireMessages(1, 2).map((one) => ({ ...one, room: "@bob" }));

@@ -3,40 +3,40 @@
  * earlier session.
  */
 import type { Frame } from "../protocol/frames";
-import type { Action } from "./actionTypes";
+import type { Run } from "./actionTypes";
 import { DEFAULT_ROOM } from "./rooms";
+import { signOut } from "./session";
 import type { State } from "./state";
+import { onTabChange } from "./tabSync";
+import type { UpdateContext } from "./updateContext";
 
 /**
- * Returns the actions that switch the page to `session`, which was opened outside the page's main connection.
- * `isSamePerson` means that the previous account belongs to the same person, so the page keeps that account's rooms.
+ * Switches the page to `session`, which was opened outside the page's main connection. `isSamePerson` means that the
+ * previous account belongs to the same person, so the page keeps that account's rooms.
+ *
+ * Signing out is a separate action, so that the page removes the previous user's views before the next user signs in.
  */
-export function continueWithSession(state: State, session: Frame<"session">, isSamePerson = false): Action[] {
+export function continueWithSession(
+  { state, run }: { state: State; run: Run },
+  session: Frame<"session">,
+  isSamePerson = false,
+): void {
   const { user: name, uid, token } = session;
   const formerUid = state.me?.uid ?? state.formerUid;
-  const actions: Action[] = [
-    {
-      type: "run_handler",
-      handler: (context) => {
-        context.state.needsConversations = formerUid !== uid;
-        context.state.overlay = { kind: "none" };
-      },
-    },
-    // Reuses the action for a sign-in in another tab, because the page must react in the same way.
-    { type: "tab_changed", change: { kind: "signed_in", name, uid, token } },
-  ];
+  const changesUser = formerUid !== null && formerUid !== uid;
+  const rooms = state.rooms
+    .filter((room) => room.joined && !room.name.startsWith("@"))
+    .map((room) => room.name);
+  if (changesUser) run(signOut);
+  run((context) => {
+    context.state.needsConversations = formerUid !== uid;
+    context.state.overlay = { kind: "none" };
+  });
+  // Reuses the handler for a sign-in in another tab, because the page must react in the same way.
+  run(onTabChange, { kind: "signed_in", name, uid, token });
   // An invitation can name rooms. The page then opens these rooms.
-  if (session.rooms) {
-    const change = { kind: "rooms" as const, rooms: [DEFAULT_ROOM, ...session.rooms] };
-    actions.push({ type: "tab_changed", change });
-  }
-  if (formerUid === null || formerUid === uid) return actions;
-  if (isSamePerson) {
-    const rooms = state.rooms.filter((room) => room.joined && !room.name.startsWith("@"));
-    const change = { kind: "rooms" as const, rooms: rooms.map((room) => room.name) };
-    actions.push({ type: "tab_changed", change });
-  }
-  return [{ type: "signed_out" }, ...actions];
+  if (session.rooms) run(onTabChange, { kind: "rooms", rooms: [DEFAULT_ROOM, ...session.rooms] });
+  if (changesUser && isSamePerson) run(onTabChange, { kind: "rooms", rooms });
 }
 
 /**
@@ -44,11 +44,8 @@ export function continueWithSession(state: State, session: Frame<"session">, isS
  * that account takes over the guest's conversations. The first request can miss them, because the server lists them
  * only after every tab of the browser has ended the guest's session.
  */
-export const reloadConversations: Action = {
-  type: "run_handler",
-  handler: (context) => {
-    if (context.state.connection.phase !== "up") return;
-    context.state.needsConversations = true;
-    context.request({ type: "rooms" }, { kind: "rooms" });
-  },
-};
+export function reloadConversations(context: UpdateContext): void {
+  if (context.state.connection.phase !== "up") return;
+  context.state.needsConversations = true;
+  context.request({ type: "rooms" }, { kind: "rooms" });
+}

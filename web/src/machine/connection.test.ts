@@ -1,5 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { backoffMs, connectionState } from "./connection";
+import { changeDraft } from "./composer";
+import { backoffMs, connectionState, retryNow } from "./connection";
+import { openRoom } from "./rooms";
+import { changeName, chooseName, signOut } from "./session";
 import { MY_UID, newMessageFrame, ORIGIN, TestClient, sessionFrame, wireMessage } from "./testClient";
 
 const openedTransports = (client: TestClient) =>
@@ -125,7 +128,7 @@ describe("the connection", () => {
       "ended",
       "you were removed",
     ]);
-    client.dispatch({ type: "reconnect_requested" });
+    client.run(retryNow);
     expect(openedTransports(client)).toEqual(["ws"]);
   });
 });
@@ -134,8 +137,8 @@ describe("signing in and out", () => {
   test("if the name is taken, the sign-in form suggests a free one", () => {
     const client = new TestClient();
     client.start();
-    client.dispatch({ type: "name_typed", text: " alice " });
-    client.dispatch({ type: "name_chosen", name: " alice " });
+    client.run(changeName, " alice ");
+    client.run(chooseName, " alice ");
     client.dispatch({ type: "connection_opened", serial: client.state.connection.serial });
     const [signIn] = client.takeSent();
     expect(signIn).toMatchObject({ type: "user_join", name: "alice" });
@@ -152,7 +155,7 @@ describe("signing in and out", () => {
       problem: "alice is taken",
       suggestion: "alice-2",
     });
-    client.dispatch({ type: "name_chosen", name: "alice-2" });
+    client.run(chooseName, "alice-2");
     expect(client.takeSent()).toMatchObject([{ type: "user_join", name: "alice-2" }]);
   });
 
@@ -178,7 +181,7 @@ describe("signing in and out", () => {
 
   test("signing out deletes the user's data, and the client does not reconnect", () => {
     const client = TestClient.inLobby([wireMessage(1)]);
-    client.dispatch({ type: "signed_out" });
+    client.run(signOut);
     expect(client.effects).toContainEqual({ type: "save_value", key: "token", value: null });
     client.advance(60_000);
     expect([client.state.me, client.state.rooms, openedTransports(client)]).toEqual([null, [], []]);
@@ -203,11 +206,11 @@ describe("rooms and people", () => {
   test("the client sends typing notifications at most every three seconds", () => {
     const client = TestClient.inLobby();
     for (let i = 1; i <= 8; i++) {
-      client.dispatch({ type: "draft_changed", text: "x".repeat(i) });
+      client.run(changeDraft, "x".repeat(i));
       client.now += 500;
     }
     expect(client.takeSent().filter((frame) => frame.type === "typing")).toHaveLength(2);
-    client.dispatch({ type: "draft_changed", text: "" });
+    client.run(changeDraft, "");
     expect(client.takeSent()).toMatchObject([{ type: "typing", on: false }]);
   });
 
@@ -263,14 +266,14 @@ describe("rooms and people", () => {
 
   test("the user can open a room called __proto__", () => {
     const client = TestClient.inLobby();
-    client.dispatch({ type: "room_opened", room: "__proto__" });
+    client.run(openRoom, "__proto__");
     expect(client.state.rooms.map((room) => room.name)).toEqual(["lobby", "__proto__"]);
     expect(client.takeSent()).toMatchObject([{ type: "join", room: "__proto__" }]);
   });
 
   test("if the server refuses a room, the client closes it and shows the reason", () => {
     const client = TestClient.inLobby();
-    client.dispatch({ type: "room_opened", room: "no way" });
+    client.run(openRoom, "no way");
     const [join] = client.takeSent();
     client.receive({ type: "error", re: join?.re ?? 0, code: "bad_room", message: "a room has no spaces" });
     expect([client.state.current, client.state.toasts[0]?.text]).toEqual(["lobby", "a room has no spaces"]);
@@ -278,7 +281,7 @@ describe("rooms and people", () => {
 
   test("a direct conversation takes over the new name of the other user", () => {
     const client = TestClient.inLobby();
-    client.dispatch({ type: "room_opened", room: "@bob" });
+    client.run(openRoom, "@bob");
     const [request] = client.takeSent();
     client.receive({
       type: "history",

@@ -1,6 +1,8 @@
 import { describe, expect, test } from "vitest";
+import { startReply } from "./composer";
 import { continueInPrivate } from "./continuation";
 import { openCreatedRoom } from "./privateRooms";
+import { openRoom } from "./rooms";
 import { currentRoom, type Room } from "./state";
 import { newMessageFrame, roomFrame, TestClient, wireMessage } from "./testClient";
 
@@ -27,14 +29,14 @@ describe("a conversation that goes on in a private room", () => {
 
   test("quotes the message that the user is answering, and shortens a long one", () => {
     const client = TestClient.inLobby([wireMessage(1, { text: "x".repeat(900) }), wireMessage(2)]);
-    client.dispatch({ type: "reply_started", id: "bob.1" });
+    client.run(startReply, "bob.1");
     expect(continuation(client).draft).toBe(`> bob in #lobby:\n> ${"x".repeat(600)}…\n\n`);
   });
 
   test("takes the names of both people from a direct conversation", () => {
     const client = TestClient.inLobby();
     client.receive(newMessageFrame(1, { room: "@Bob" }));
-    client.dispatch({ type: "room_opened", room: "@Bob" });
+    client.run(openRoom, "@Bob");
     expect(continuation(client)).toMatchObject({ name: "mia-bob", people: ["Bob"] });
   });
 
@@ -42,10 +44,7 @@ describe("a conversation that goes on in a private room", () => {
     const client = TestClient.inLobby();
     const created = roomFrame(1, [], { room: "&leads", private: true, created: true });
     if (created.type !== "room") throw new Error("no room");
-    const effects = client.dispatch({
-      type: "run_handler",
-      handler: (context) => openCreatedRoom(context, created, "> a quote\n\n"),
-    });
+    const effects = client.run(openCreatedRoom, created, "> a quote\n\n");
     expect(currentRoom(client.state)).toMatchObject({ name: "&leads", draft: { text: "> a quote\n\n" } });
     expect(effects).toContainEqual({ type: "save_draft", room: "&leads", text: "> a quote\n\n" });
     expect(client.takeSent().filter((frame) => frame.type === "send")).toEqual([]);

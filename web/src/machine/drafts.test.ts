@@ -1,18 +1,20 @@
 import { expect, test } from "vitest";
+import { cancelReplyOrEdit, changeDraft, editLastMessage } from "./composer";
 import { showsDraftMark } from "./drafts";
+import { openRoom } from "./rooms";
 import { MY_UID, TestClient, wireMessage } from "./testClient";
 
 test("a room with an unsent text is marked while another room is open", () => {
   const client = TestClient.inLobby([wireMessage(1, { uid: MY_UID, from: "mia" })]);
   const isMarked = () => showsDraftMark(client.state, client.lobby);
-  client.dispatch({ type: "draft_changed", text: "half a thought" });
+  client.run(changeDraft, "half a thought");
   expect(isMarked()).toBe(false);
-  client.dispatch({ type: "edit_last_requested" });
-  client.dispatch({ type: "room_opened", room: "ops" });
+  client.run(editLastMessage);
+  client.run(openRoom, "ops");
   expect(isMarked()).toBe(true);
-  client.dispatch({ type: "room_opened", room: "lobby" });
-  client.dispatch({ type: "reply_or_edit_cancelled" });
-  client.dispatch({ type: "draft_changed", text: " " });
-  client.dispatch({ type: "room_opened", room: "ops" });
+  client.run(openRoom, "lobby");
+  client.run(cancelReplyOrEdit);
+  client.run(changeDraft, " ");
+  client.run(openRoom, "ops");
   expect(isMarked()).toBe(false);
 });

@@ -1,12 +1,13 @@
 /** Tests that the page finds the first unread message of a room, and jumps to it. */
 import { describe, expect, test } from "vitest";
 import { jumpToFirstUnread } from "./firstUnread";
+import { openRoom } from "./rooms";
 import { findRoom } from "./state";
 import { newMessageFrame, ORIGIN, TestClient, wireMessage, wireMessages } from "./testClient";
 
 const jump = (client: TestClient) => {
   client.takeSent();
-  client.dispatch({ type: "run_handler", handler: (context) => jumpToFirstUnread(context, "lobby") });
+  client.run(jumpToFirstUnread, "lobby");
   return client.takeSent();
 };
 
@@ -37,7 +38,7 @@ describe("the way to the first unread message", () => {
   test("a direct conversation has a `New` line too", () => {
     const client = TestClient.inLobby();
     for (const n of [1, 2]) client.receive(newMessageFrame(n, { room: "@bob" }));
-    client.dispatch({ type: "room_opened", room: "@bob" });
+    client.run(openRoom, "@bob");
     const [request] = client.takeSent().filter((frame) => frame.type === "history");
     const messages = [5, 6, 7, 8].map((n) => wireMessage(n, { room: "@bob" }));
     client.receive({ type: "history", re: request?.re ?? 0, room: "@bob", messages, more: false });

@@ -1,5 +1,9 @@
 /** Tests of muting people, of deleting their messages, and of what a muted user sees. */
 import { describe, expect, test } from "vitest";
+import { changeDraft, deleteMessage, startEdit, submitDraft, toggleReaction } from "./composer";
+import { retryNow } from "./connection";
+import { retryEntry } from "./outbox";
+import { openRoom } from "./rooms";
 import { MY_UID, TestClient, wireMessage } from "./testClient";
 
 const MUTED = {
@@ -20,16 +24,16 @@ describe("a muted user", () => {
       /^You are muted until .*\d\d:\d\d.*: you can read, but not write\.$/,
     );
     expect(client.messages()).toMatchObject([{ text: "buy my watches", status: "failed" }]);
-    client.dispatch({ type: "retried", nonce: "n1" });
+    client.run(retryEntry, "n1");
     expect(client.takeSent()).toContainEqual(expect.objectContaining({ type: "send", nonce: "n1" }));
   });
 
   test("the text of an edit returns to the composer", () => {
     const mine = wireMessage(1, { uid: MY_UID, from: "mia", text: "first" });
     const client = TestClient.inLobby([mine]);
-    client.dispatch({ type: "edit_started", id: mine.id });
-    client.dispatch({ type: "draft_changed", text: "second" });
-    client.dispatch({ type: "submitted", nonce: "n1" });
+    client.run(startEdit, mine.id);
+    client.run(changeDraft, "second");
+    client.run(submitDraft, "n1");
     client.receive({ ...MUTED, re: client.takeSent().find((frame) => frame.type === "edit")?.re ?? 0 });
     expect(client.lobby.draft).toMatchObject({ text: "second", editing: mine.id });
     expect(client.lobby.note?.text).toContain("You are muted until");
@@ -44,8 +48,8 @@ describe("somebody who is removed from the chat", () => {
     const client = TestClient.inLobby([wireMessage(1)]);
     client.submitText("first", "n1");
     client.submitText("second", "n2");
-    client.dispatch({ type: "reacted", id: "bob.1", emoji: "👍", nonce: "n3" });
-    client.dispatch({ type: "draft_changed", text: "half a thought" });
+    client.run(toggleReaction, "bob.1", "👍", "n3");
+    client.run(changeDraft, "half a thought");
     const effects = client.receive({ type: "disconnect", reason: "banned", message: REASON });
     const failed = { status: "failed", problem: REASON };
     expect(client.messages().slice(1)).toMatchObject([failed, failed]);
@@ -54,9 +58,9 @@ describe("somebody who is removed from the chat", () => {
     expect(client.state.toasts.map(({ text }) => text)).toEqual([REASON]);
     expect(client.lobby.draft.text).toBe("half a thought");
 
-    client.dispatch({ type: "reconnect_requested" });
+    client.run(retryNow);
     expect(client.connect().filter(({ type }) => type === "send")).toEqual([]);
-    client.dispatch({ type: "retried", nonce: "n2" });
+    client.run(retryEntry, "n2");
     expect(client.takeSent()).toMatchObject([{ type: "send", nonce: "n2", text: "second" }]);
   });
 
@@ -64,14 +68,14 @@ describe("somebody who is removed from the chat", () => {
     const client = TestClient.inLobby();
     client.submitText("first", "n1");
     client.receive({ type: "disconnect", reason: "banned", message: REASON });
-    client.dispatch({ type: "retried", nonce: "n1" });
+    client.run(retryEntry, "n1");
     expect(client.messages()).toMatchObject([{ status: "failed", problem: REASON }]);
   });
 });
 
 test("the client sends the deletion of somebody else's message, and shows why the server refuses it", () => {
   const client = TestClient.inLobby([wireMessage(1)]);
-  client.dispatch({ type: "deleted", id: "bob.1", nonce: "n1" });
+  client.run(deleteMessage, "bob.1", "n1");
   const [request] = client.takeSent();
   expect(request).toMatchObject({ type: "delete", id: "bob.1" });
   client.receive({ type: "error", re: request?.re ?? 0, code: "forbidden", message: "bob is an owner" });
@@ -111,13 +115,13 @@ describe("the commands of administrators", () => {
   test("/private makes this room private for the people who are named", () => {
     const client = TestClient.inLobby();
     client.receive({ type: "rank", rank: "administrator" });
-    client.dispatch({ type: "room_opened", room: "ops" });
+    client.run(openRoom, "ops");
     client.submitText("/private bob @carol", "n1");
     const dialog = { kind: "close_room", room: "ops" };
     expect(client.state.overlay).toEqual({ ...dialog, names: ["bob", "carol"] });
     client.submitText("/private", "n2");
     expect(client.state.overlay).toEqual(dialog);
-    client.dispatch({ type: "room_opened", room: "@bob" });
+    client.run(openRoom, "@bob");
     client.submitText("/private", "n3");
     expect(client.state.rooms.map(({ name }) => name)).toContain("@bob");
   });
@@ -150,13 +154,13 @@ describe("the commands of administrators", () => {
     const client = TestClient.inLobby();
     client.submitText("/close", "n1");
     expect(client.lobby.note?.text).toContain("Everybody begins in the lobby");
-    client.dispatch({ type: "room_opened", room: "ops" });
+    client.run(openRoom, "ops");
     client.submitText("/close", "n2");
     expect(client.state.overlay.kind).toBe("none");
     client.receive({ type: "rank", rank: "administrator" });
     client.submitText("/close", "n3");
     expect(client.state.overlay).toEqual({ kind: "close_room", room: "ops" });
-    client.dispatch({ type: "room_opened", room: "@bob" });
+    client.run(openRoom, "@bob");
     client.submitText("/close", "n4");
     expect(client.state.rooms.map(({ name }) => name)).toEqual(["lobby", "ops"]);
   });

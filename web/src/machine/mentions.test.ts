@@ -2,8 +2,11 @@ import { describe, expect, test } from "vitest";
 import type { Frame } from "../protocol/frames";
 import { findMentionsOf } from "../text/findMentions";
 import "../text/plainText";
+import { jumpToMessage } from "./jump";
 import { unseenCount, clearMentions } from "./mentions";
 import { toggleIgnore, toggleMute, recheckMentions } from "./muting";
+import { onNotifyPermission } from "./notifications";
+import { leaveRoom, openRoom } from "./rooms";
 import { toggleSound } from "./settings";
 import { findRoom, unseenMentions, unreadCount } from "./state";
 import {
@@ -19,7 +22,7 @@ import {
 /** Returns a client that has joined the lobby, and whose user is looking at another room. */
 function clientInOtherRoom(): TestClient {
   const client = TestClient.inLobby([wireMessage(1)]);
-  client.dispatch({ type: "room_opened", room: "ops" });
+  client.run(openRoom, "ops");
   return client;
 }
 
@@ -31,14 +34,11 @@ describe("unseen mentions", () => {
     client.receive(newMessageFrame(2, { text: "hello @mia" }));
     client.receive(newMessageFrame(3));
     expect([unseenCount(client.state), client.lobby.unread]).toEqual([1, 2]);
-    client.dispatch({ type: "room_opened", room: "lobby" });
+    client.run(openRoom, "lobby");
     expect([lobbyMentions(client), client.lobby.unread]).toEqual([["bob.2"], 0]);
-    client.dispatch({ type: "room_left", room: "lobby" });
+    client.run(leaveRoom, "lobby");
     expect(lobbyMentions(client)).toEqual(["bob.2"]);
-    client.dispatch({
-      type: "run_handler",
-      handler: (context) => clearMentions(context, "lobby", ["bob.2"]),
-    });
+    client.run(clearMentions, "lobby", ["bob.2"]);
     expect(unseenCount(client.state)).toBe(0);
   });
 
@@ -60,7 +60,7 @@ describe("unseen mentions", () => {
     expect(lobbyMentions(client)).toEqual([]);
 
     client.receive(newMessageFrame(4, { text: "@mia" }));
-    client.dispatch({ type: "room_left", room: "lobby" });
+    client.run(leaveRoom, "lobby");
     client.receive({ type: "rooms", rooms: [] });
     expect(lobbyMentions(client)).toEqual([]);
   });
@@ -86,7 +86,7 @@ describe("unseen mentions", () => {
       ["unavailable", ["gone.1"]],
       ["no_such_message", []],
     ] as const) {
-      client.dispatch({ type: "jump_requested", room: "lobby", id: "gone.1" });
+      client.run(jumpToMessage, "lobby", "gone.1");
       const request = client.takeSent().find((frame) => frame.type === "history");
       client.receive({ type: "error", re: request?.re ?? 0, code, message: code });
       expect(lobbyMentions(client)).toEqual(left);
@@ -112,8 +112,8 @@ describe("the former name of a member", () => {
   test("a message with the former name from the `session` frame counts as a mention", () => {
     const client = clientInOtherRoom();
     client.receive({ ...(sessionFrame(undefined) as Frame<"session">), former: "Marie" });
-    client.dispatch({ type: "notify_permission_changed", notify: "on" });
-    client.dispatch({ type: "run_handler", handler: (context) => void toggleMute(context, client.lobby) });
+    client.run(onNotifyPermission, "on");
+    client.run(toggleMute, client.lobby);
     client.receive(newMessageFrame(2, { text: "marienkirche" }));
     const effects = client.receive(newMessageFrame(3, { text: "ask @marie" }));
     expect(effects.map((effect) => effect.type)).toContain("notify");
@@ -146,24 +146,23 @@ describe("the former name of a member", () => {
 
 test("in a muted room, only mentions count as unread and play a sound", () => {
   const client = clientInOtherRoom();
-  client.dispatch({ type: "run_handler", handler: toggleSound });
-  client.dispatch({ type: "run_handler", handler: (context) => void toggleMute(context, client.lobby) });
+  client.run(toggleSound);
+  client.run(toggleMute, client.lobby);
   expect(client.receive(newMessageFrame(2)).map((effect) => effect.type)).not.toContain("play_sound");
   expect(client.receive(newMessageFrame(3, { text: "@mia" })).map((effect) => effect.type)).toContain(
     "play_sound",
   );
   expect([unreadCount(client.state, client.lobby), client.lobby.unread]).toEqual([1, 2]);
-  client.dispatch({ type: "run_handler", handler: (context) => void toggleMute(context, client.lobby) });
+  client.run(toggleMute, client.lobby);
   expect(unreadCount(client.state, client.lobby)).toBe(2);
 });
 
 describe("an ignored person", () => {
-  const ignore = (client: TestClient, name: string) =>
-    client.dispatch({ type: "run_handler", handler: (context) => void toggleIgnore(context, name) });
+  const ignore = (client: TestClient, name: string) => client.run(toggleIgnore, name);
 
   test("an ignored person causes no unread count, alert, typing indicator or new conversation", () => {
     const client = clientInOtherRoom();
-    client.dispatch({ type: "notify_permission_changed", notify: "on" });
+    client.run(onNotifyPermission, "on");
     ignore(client, "Bob");
     client.receive({ type: "typing", room: "lobby", user: "bob", uid: "bob", on: true });
     const effects = [newMessageFrame(2, { text: "@mia" }), newMessageFrame(3, { room: "@bob" })].flatMap(
@@ -207,6 +206,6 @@ test("`recheckMentions` removes messages that do not contain the user's name", (
   const client = clientInOtherRoom();
   client.receive(newMessageFrame(2, { text: "hello @mia" }));
   client.state.lists.mentions.push("lobby bob.1");
-  client.dispatch({ type: "run_handler", handler: recheckMentions });
+  client.run(recheckMentions);
   expect(lobbyMentions(client)).toEqual(["bob.2"]);
 });

@@ -1,5 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { BELOW_ITEMS_MAX, SCROLLBACK_ITEMS_MAX, WINDOW_ITEMS_MAX } from "../protocol/limits";
+import { changeDraft, startEdit, toggleReaction } from "./composer";
+import { discardEntry, retryEntry } from "./outbox";
 import type { Message } from "./state";
 import { keyOf } from "./mergeMessages";
 import {
@@ -389,10 +391,10 @@ describe("own messages", () => {
     expect(client.messages()).toMatchObject([{ status: "failed", problem: "you may not write here" }]);
     client.advance(4000);
     expect(client.takeSent().filter((frame) => frame.type === "send")).toEqual([]);
-    client.dispatch({ type: "retried", nonce: "NONCE" });
+    client.run(retryEntry, "NONCE");
     expect(client.takeSent()).toMatchObject([{ type: "send", nonce: "NONCE" }]);
     expect(client.messages()).toMatchObject([{ status: "pending" }]);
-    client.dispatch({ type: "discarded", nonce: "NONCE" });
+    client.run(discardEntry, "NONCE");
     expect([client.messages(), client.outbox()]).toEqual([[], []]);
   });
 
@@ -437,9 +439,9 @@ describe("own messages", () => {
 
   test("the client repeats edits and reactions until the server answers", () => {
     const client = TestClient.inLobby([wireMessage(1, { id: `${MY_UID}.1`, uid: MY_UID, from: "mia" })]);
-    client.dispatch({ type: "edit_started", id: `${MY_UID}.1` });
+    client.run(startEdit, `${MY_UID}.1`);
     client.submitText("changed", "N1");
-    client.dispatch({ type: "reacted", id: `${MY_UID}.1`, emoji: "👍", nonce: "N2" });
+    client.run(toggleReaction, `${MY_UID}.1`, "👍", "N2");
     const [edit] = client.takeSent().filter((frame) => frame.type === "edit");
     expect(edit).toMatchObject({ id: `${MY_UID}.1`, text: "changed", nonce: "N1" });
     client.loseConnection();
@@ -451,7 +453,7 @@ describe("own messages", () => {
 
   test("while no node is reachable, a message stays pending without a toast, and the client repeats it", () => {
     const client = TestClient.inLobby();
-    client.dispatch({ type: "draft_changed", text: "hel" });
+    client.run(changeDraft, "hel");
     client.submitText("hello", "N1");
     const send = client.takeSent().find((frame) => frame.type === "send");
     const refusal = { type: "error", code: "unavailable", message: "no node can be reached" } as const;

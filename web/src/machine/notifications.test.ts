@@ -1,6 +1,8 @@
 import { describe, expect, test } from "vitest";
 import type { Effect } from "./actionTypes";
 import "../text/plainText";
+import { onNotifyPermission, toggleNotify } from "./notifications";
+import { openRoom } from "./rooms";
 import { findRoom } from "./state";
 import { newMessageFrame, MY_UID, ORIGIN, TestClient, sessionFrame, wireMessage } from "./testClient";
 
@@ -9,7 +11,7 @@ const notifyEffects = (effects: Effect[]) => effects.filter((effect) => effect.t
 /** Returns a client in the lobby that may show notifications and whose page is hidden. */
 function hiddenClient(): TestClient {
   const client = TestClient.inLobby();
-  client.dispatch({ type: "notify_permission_changed", notify: "on" });
+  client.run(onNotifyPermission, "on");
   client.dispatch({ type: "visible", on: false });
   return client;
 }
@@ -44,14 +46,14 @@ describe("notifications", () => {
     client.dispatch({ type: "visible", on: true });
     expect(notifyEffects(client.receive(newMessageFrame(1, { text: "@mia" })))).toEqual([]);
     expect(notifyEffects(client.receive(directMessage(2)))).toHaveLength(1);
-    client.dispatch({ type: "room_opened", room: "@bob" });
+    client.run(openRoom, "@bob");
     expect(notifyEffects(client.receive(newMessageFrame(3, { text: "@mia" })))).toHaveLength(1);
     expect(notifyEffects(client.receive(directMessage(4)))).toEqual([]);
   });
 
   test("a visible page without the focus notifies, and its messages count as read when the focus returns", () => {
     const client = hiddenClient();
-    client.dispatch({ type: "room_opened", room: "@bob" });
+    client.run(openRoom, "@bob");
     client.receive({ type: "history", ...answerTo(client), room: "@bob", messages: [], more: false });
     client.dispatch({ type: "visible", on: true });
     client.dispatch({ type: "focused", on: false });
@@ -111,23 +113,21 @@ describe("notifications", () => {
     const client = new TestClient();
     client.start();
     expect(client.effects.map((effect) => effect.type)).not.toContain("request_notify_permission");
-    expect(client.dispatch({ type: "notify_toggled" })).toEqual([{ type: "request_notify_permission" }]);
-    expect(client.dispatch({ type: "notify_permission_changed", notify: "on" })).toEqual([
+    expect(client.run(toggleNotify)).toEqual([{ type: "request_notify_permission" }]);
+    expect(client.run(onNotifyPermission, "on")).toEqual([
       { type: "save_value", key: "notify", value: "on" },
     ]);
-    expect(client.dispatch({ type: "notify_toggled" })).toEqual([
-      { type: "save_value", key: "notify", value: null },
-    ]);
+    expect(client.run(toggleNotify)).toEqual([{ type: "save_value", key: "notify", value: null }]);
     expect(client.state.notify).toBe("off");
-    client.dispatch({ type: "notify_permission_changed", notify: "blocked" });
-    expect(client.dispatch({ type: "notify_toggled" })).toEqual([]);
+    client.run(onNotifyPermission, "blocked");
+    expect(client.run(toggleNotify)).toEqual([]);
     expect(client.state.toasts.map((toast) => toast.tone)).toEqual(["warn"]);
   });
 
   test("if the browser does not support notifications, the client shows a toast", () => {
     const client = TestClient.inLobby();
-    client.dispatch({ type: "notify_permission_changed", notify: "unavailable" });
-    client.dispatch({ type: "notify_toggled" });
+    client.run(onNotifyPermission, "unavailable");
+    client.run(toggleNotify);
     const toastTexts = client.state.toasts.map(({ text }) => text);
     expect(toastTexts).toContain("This browser does not allow notifications here. They may work over https.");
     expect(client.state.notify).toBe("unavailable");

@@ -5,10 +5,14 @@
 import { describe, expect, test } from "vitest";
 import type { ServerFrame } from "../protocol/frames";
 import type { MemberInfo } from "../protocol/generated";
+import { changeDraft, editLastMessage } from "./composer";
 import { conversationPartners } from "./knownPeople";
 import { mentionedNonMembers } from "./mentionedNonMembers";
+import { onNotifyPermission } from "./notifications";
 import { isOnlyManager } from "./personActions";
 import { openCreatedRoom } from "./privateRooms";
+import { leaveRoom, openRoom } from "./rooms";
+import { signOut } from "./session";
 import { currentRoom, findRoom, unseenMentions, type Room } from "./state";
 import {
   MY_UID,
@@ -19,6 +23,7 @@ import {
   wireMessage,
   wireMessages,
 } from "./testClient";
+import { setOverlay } from "./ui";
 
 const LEADS = "&leads";
 const toastTexts = (client: TestClient) => client.state.toasts.map(({ text }) => text);
@@ -54,7 +59,7 @@ describe("somebody who is added to a private room", () => {
 
   test("a hidden page shows a notification", () => {
     const client = TestClient.inLobby();
-    client.dispatch({ type: "notify_permission_changed", notify: "on" });
+    client.run(onNotifyPermission, "on");
     client.dispatch({ type: "visible", on: false });
     const effects = client.receive({ type: "invited", room: LEADS, by: "alice" });
     expect(effects).toContainEqual(
@@ -79,9 +84,9 @@ describe("somebody who is added to a private room", () => {
 describe("a private room that the user loses", () => {
   test("its messages and mentions go, and the user is told and keeps what they had not sent", () => {
     const client = addedClient();
-    client.dispatch({ type: "room_opened", room: LEADS });
+    client.run(openRoom, LEADS);
     client.submitText("never sent", "n1");
-    client.dispatch({ type: "draft_changed", text: "half a thought" });
+    client.run(changeDraft, "half a thought");
     client.receive(newMessageFrame(3, { room: LEADS, text: "@mia" }));
     const effects = client.receive({ type: "expelled", room: LEADS });
     expect(roomNames(client)).toEqual(["lobby"]);
@@ -100,22 +105,22 @@ describe("a private room that the user loses", () => {
 
   test("an edit that was not finished is kept, beside the text that was in the composer before", () => {
     const client = addedClient();
-    client.dispatch({ type: "room_opened", room: LEADS });
+    client.run(openRoom, LEADS);
     client.receive(newMessageFrame(3, { room: LEADS, uid: MY_UID, text: "sent" }));
-    client.dispatch({ type: "draft_changed", text: "half a thought" });
-    client.dispatch({ type: "edit_last_requested" });
+    client.run(changeDraft, "half a thought");
+    client.run(editLastMessage);
     expect(findRoom(client.state, LEADS)?.draft.text).toBe("sent");
-    client.dispatch({ type: "draft_changed", text: "sent, and changed" });
+    client.run(changeDraft, "sent, and changed");
     client.receive({ type: "expelled", room: LEADS });
     expect(client.state.lists.unsent).toEqual(["&leads half a thought", "&leads sent, and changed"]);
   });
 
   test("the next user of this browser does not see the texts", () => {
     const client = addedClient();
-    client.dispatch({ type: "room_opened", room: LEADS });
-    client.dispatch({ type: "draft_changed", text: "half a thought" });
+    client.run(openRoom, LEADS);
+    client.run(changeDraft, "half a thought");
     client.receive({ type: "expelled", room: LEADS });
-    const effects = client.dispatch({ type: "signed_out" });
+    const effects = client.run(signOut);
     expect(client.state.lists.unsent).toEqual([]);
     expect(effects).toContainEqual({ type: "save_value", key: "unsent", value: null });
   });
@@ -132,8 +137,8 @@ describe("a private room that the user loses", () => {
 
   test("an open room that was made private without the user goes too", () => {
     const client = TestClient.inLobby();
-    client.dispatch({ type: "room_opened", room: "ops" });
-    client.dispatch({ type: "room_left", room: "lobby" });
+    client.run(openRoom, "ops");
+    client.run(leaveRoom, "lobby");
     client.receive({ type: "expelled", room: "ops" });
     expect([roomNames(client), client.state.current]).toEqual([[], ""]);
     expect(toastTexts(client)).toEqual(["#ops is private now, and you are not in it."]);
@@ -143,7 +148,7 @@ describe("a private room that the user loses", () => {
 describe("an open room that was made private, with the user in it", () => {
   const opsClient = () => {
     const client = TestClient.inLobby();
-    client.dispatch({ type: "room_opened", room: "ops" });
+    client.run(openRoom, "ops");
     const join = client.takeSent().find((frame) => frame.type === "join");
     const messages = wireMessages(1, 3).map((message) => ({ ...message, room: "ops" }));
     client.receive(roomFrame(join?.re, messages, { room: "ops" }));
@@ -157,7 +162,7 @@ describe("an open room that was made private, with the user in it", () => {
     client.receive(newMessageFrame(4, { room: "ops", text: "@mia" }));
     client.submitText("on its way", "n1");
     client.dispatch({ type: "scrolled", room: "ops", following: false });
-    client.dispatch({ type: "draft_changed", text: "half a thought" });
+    client.run(changeDraft, "half a thought");
     client.takeSent();
     const effects = client.receive({ type: "expelled", room: "ops", now: "&ops" });
     const room = currentRoom(client.state);
@@ -211,10 +216,10 @@ test("opening an unknown private room offers to create it, and the server's answ
   ]);
   const created = roomFrame(1, [], { room: LEADS, private: true, created: true });
   if (created.type !== "room") throw new Error("no room");
-  client.dispatch({ type: "run_handler", handler: (context) => openCreatedRoom(context, created) });
+  client.run(openCreatedRoom, created);
   expect(currentRoom(client.state)).toMatchObject({ name: LEADS, phase: "open", joined: true, note: null });
-  client.dispatch({ type: "overlay", overlay: { kind: "none" } });
-  client.dispatch({ type: "room_opened", room: "lobby" });
+  client.run(setOverlay, { kind: "none" });
+  client.run(openRoom, "lobby");
   client.submitText("/join &leads", "n2");
   expect([client.state.current, client.state.overlay.kind]).toEqual([LEADS, "none"]);
 });
@@ -254,7 +259,7 @@ describe("the members of a private room", () => {
     client.receive(membersFrame({ name: "mia", uid: MY_UID }, bob, { name: "carol", uid: "c" }));
     client.receive({ type: "user_join", room: LEADS, user: bob, total: 2 });
     expect(client.takeSent()).toEqual([]);
-    client.dispatch({ type: "room_opened", room: LEADS });
+    client.run(openRoom, LEADS);
     client.submitText("/who", "n1");
     expect(currentRoom(client.state)?.note?.text).toBe(
       "In &leads: bob, mia. Members who are not here now: carol",
@@ -262,7 +267,7 @@ describe("the members of a private room", () => {
   });
   test("/add and /expel open the dialog for managers, and name the managers to others", () => {
     const client = addedClient();
-    client.dispatch({ type: "room_opened", room: LEADS });
+    client.run(openRoom, LEADS);
     const alice = { name: "alice", uid: "a", manager: true };
     client.receive(membersFrame(alice, { name: "mia", uid: MY_UID }));
     client.submitText("/add bob", "n1");
@@ -366,7 +371,7 @@ describe("a text that mentions people who are not in the private room", () => {
 
   test("open rooms, direct conversations and rooms whose members are not known yet have no such hint", () => {
     const client = clientWithMembers();
-    client.dispatch({ type: "room_opened", room: "@carol" });
+    client.run(openRoom, "@carol");
     expect(mentioned(client, "@bob", "lobby")).toEqual([]);
     expect(mentioned(client, "@bob", "@carol")).toEqual([]);
     (findRoom(client.state, LEADS) as Room).members = [];

@@ -11,7 +11,7 @@ test("a rare frame waits until the page has loaded its handler", () => {
   ] as const)
     client.dispatch({ type: "connection_frame", serial, frame });
   expect(client.state.toasts).toEqual([]);
-  client.dispatch({ type: "run_handler", handler: handleRareFrames });
+  client.run(handleRareFrames);
   expect(client.state.toasts.map(({ text }) => text)).toEqual([
     "This chat is closed now. You may stay: choose a password to come back.",
     "phone (10.0.0.7) has signed in as you.",

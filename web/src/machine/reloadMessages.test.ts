@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { ClientFrame, WireMessage, ServerFrame } from "../protocol/frames";
 import { REFRESH_WITHIN_MS } from "../protocol/limits";
+import { openRoom } from "./rooms";
 import {
   newMessageFrame,
   ORIGIN,
@@ -110,12 +111,12 @@ describe("after a move to another node", () => {
 
   test("the client refreshes another room when the user opens it", () => {
     const client = TestClient.inLobby(wireMessages(1, 2));
-    client.dispatch({ type: "room_opened", room: "ops" });
+    client.run(openRoom, "ops");
     const join = client.takeSent().find((frame) => frame.type === "join");
     client.receive(roomFrame(join?.re, [], { room: "ops" }));
     moveToOtherNode(client);
     expect(historyRequests(client)).toEqual([]);
-    client.dispatch({ type: "room_opened", room: "lobby" });
+    client.run(openRoom, "lobby");
     expect(historyRequests(client)).toMatchObject([{ room: "lobby", before: 2001 }]);
   });
 

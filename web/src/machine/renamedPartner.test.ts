@@ -1,5 +1,7 @@
 /** Tests of a direct conversation whose partner takes another name. */
 import { expect, test } from "vitest";
+import { changeDraft } from "./composer";
+import { openRoom } from "./rooms";
 import { currentRoom } from "./state";
 import { TestClient, wireMessage } from "./testClient";
 
@@ -7,7 +9,7 @@ const RENAMED = { type: "renamed", uid: "bob", from: "bob", to: "robert" } as co
 
 function talkingToBob(): TestClient {
   const client = TestClient.inLobby();
-  client.dispatch({ type: "room_opened", room: "@bob" });
+  client.run(openRoom, "@bob");
   const re = client.takeSent().find((frame) => frame.type === "history")?.re ?? 0;
   const messages = [wireMessage(5, { room: "@bob" })];
   client.receive({ type: "history", re, room: "@bob", messages, more: true });
@@ -19,7 +21,7 @@ test("the draft, the unsent messages and the muting move to the new name", () =>
   client.state.lists.muted = ["@bob"];
   client.submitText("first", "n1");
   client.submitText("second", "n2");
-  client.dispatch({ type: "draft_changed", text: "half a thought" });
+  client.run(changeDraft, "half a thought");
   const effects = client.receive(RENAMED);
   expect(effects).toContainEqual({ type: "save_draft", room: "@robert", text: "half a thought" });
   expect(effects).toContainEqual({ type: "save_draft", room: "@bob", text: "" });

@@ -1,6 +1,7 @@
 /** Tests of writing to a name that belongs to another person than last time. */
 import { expect, test } from "vitest";
 import type { WireMessage } from "../protocol/frames";
+import { openRoom } from "./rooms";
 import { currentRoom } from "./state";
 import { MY_UID, newMessageFrame, TestClient, wireMessage } from "./testClient";
 
@@ -19,7 +20,7 @@ function listFormerBob(client: TestClient): void {
 }
 
 function openConversation(client: TestClient, messages: WireMessage[]): void {
-  client.dispatch({ type: "room_opened", room: "@bob" });
+  client.run(openRoom, "@bob");
   const re = client.takeSent().find((frame) => frame.type === "history")?.re ?? 0;
   client.receive({ type: "history", re, room: "@bob", messages, more: false });
 }
@@ -31,7 +32,7 @@ test.each([
 ])("%s stays in the composer with a warning, and the second Enter sends it", (line, room, text) => {
   const client = TestClient.inLobby();
   listFormerBob(client);
-  client.dispatch({ type: "room_opened", room });
+  client.run(openRoom, room);
   client.submitText(line, "n1");
   expect(sentTexts(client)).toEqual([]);
   expect(currentRoom(client.state)).toMatchObject({ name: room, note: WARNING, draft: { text: line } });
@@ -77,6 +78,6 @@ test("opening a conversation requests the list of rooms, which shows whether the
   const client = TestClient.inLobby();
   client.now += 60_000;
   client.state.pendingRequests = {};
-  client.dispatch({ type: "room_opened", room: "@bob" });
+  client.run(openRoom, "@bob");
   expect(client.takeSent()).toContainEqual(expect.objectContaining({ type: "rooms" }));
 });

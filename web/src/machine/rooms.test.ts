@@ -1,28 +1,28 @@
 import { describe, expect, test } from "vitest";
-import type { Action } from "./actionTypes";
+import { changeDraft } from "./composer";
+import { leaveRoom, openRoom } from "./rooms";
+import { chooseName, signOut } from "./session";
 import { currentRoom, titleOf } from "./state";
 import { TestClient, roomFrame, wireMessage } from "./testClient";
+import { setOverlay, toggleDrawer } from "./ui";
 
-const SWITCHER: Action = { type: "overlay", overlay: { kind: "switcher" } };
-const DRAWER: Action = { type: "drawer", which: "rooms" };
-
-test.each([SWITCHER, DRAWER])(
-  "the client requests the list of rooms when the user opens it, with the action `$type`",
-  (openList) => {
-    const client = TestClient.inLobby([wireMessage(1)]);
-    client.advance(1500);
-    client.takeSent();
-    client.dispatch(openList);
-    const [request, ...more] = client.takeSent().filter((frame) => frame.type === "rooms");
-    expect(more).toEqual([]);
-    const fresh = { room: "new", topic: "", total: 1, private: false, joined: false, last: 0, unread: 0 };
-    client.receive({ type: "rooms", re: request?.re ?? 0, rooms: [fresh] });
-    expect(client.state.otherRooms.map((room) => room.name)).toEqual(["new"]);
-    client.dispatch({ type: "overlay", overlay: { kind: "none" } });
-    client.dispatch(openList);
-    expect(client.takeSent().filter((frame) => frame.type === "rooms")).toEqual([]);
-  },
-);
+test.each([
+  ["switcher", (client: TestClient) => client.run(setOverlay, { kind: "switcher" })],
+  ["drawer", (client: TestClient) => client.run(toggleDrawer, "rooms")],
+])("the client requests the list of rooms when the user opens it in the %s", (_where, openList) => {
+  const client = TestClient.inLobby([wireMessage(1)]);
+  client.advance(1500);
+  client.takeSent();
+  openList(client);
+  const [request, ...more] = client.takeSent().filter((frame) => frame.type === "rooms");
+  expect(more).toEqual([]);
+  const fresh = { room: "new", topic: "", total: 1, private: false, joined: false, last: 0, unread: 0 };
+  client.receive({ type: "rooms", re: request?.re ?? 0, rooms: [fresh] });
+  expect(client.state.otherRooms.map((room) => room.name)).toEqual(["new"]);
+  client.run(setOverlay, { kind: "none" });
+  openList(client);
+  expect(client.takeSent().filter((frame) => frame.type === "rooms")).toEqual([]);
+});
 
 test("if somebody else has taken the other user's name, the old conversation is marked as former", () => {
   const client = TestClient.inLobby([wireMessage(1)]);
@@ -43,8 +43,8 @@ describe("a closed conversation", () => {
 
   test("an unread message opens the conversation again, but the server's list of rooms does not", () => {
     const client = TestClient.inLobby();
-    client.dispatch({ type: "room_opened", room: "@bob" });
-    client.dispatch({ type: "room_left", room: "@bob" });
+    client.run(openRoom, "@bob");
+    client.run(leaveRoom, "@bob");
     client.receive({ type: "rooms", rooms: [listed] });
     expect(names(client)).toEqual(["lobby"]);
     client.receive({ type: "rooms", rooms: [{ ...listed, unread: 1 }] });
@@ -53,7 +53,7 @@ describe("a closed conversation", () => {
 
   test("the client sends the read marker before it closes the conversation", () => {
     const client = TestClient.inLobby();
-    client.dispatch({ type: "room_opened", room: "@bob" });
+    client.run(openRoom, "@bob");
     const history = client.takeSent().find((frame) => frame.type === "history");
     client.receive({
       type: "history",
@@ -62,25 +62,28 @@ describe("a closed conversation", () => {
       messages: [wireMessage(1)],
       more: false,
     });
-    client.dispatch({ type: "room_left", room: "@bob" });
+    client.run(leaveRoom, "@bob");
     expect(client.takeSent()[0]).toMatchObject({ type: "read", room: "@bob" });
   });
 });
 
 describe("drafts of closed rooms", () => {
   const opened = (client: TestClient) => {
-    client.dispatch({ type: "room_opened", room: "ops" });
+    client.run(openRoom, "ops");
     return currentRoom(client.state)?.draft.text;
   };
 
-  test.each<[string, Action]>([
-    ["in this tab", { type: "room_left", room: "ops" }],
-    ["in another tab", { type: "tab_changed", change: { kind: "room_left", room: "ops" } }],
+  test.each<[string, (client: TestClient) => void]>([
+    ["in this tab", (client) => client.run(leaveRoom, "ops")],
+    [
+      "in another tab",
+      (client) => client.dispatch({ type: "tab_changed", change: { kind: "room_left", room: "ops" } }),
+    ],
   ])("a room that the user has left %s gets its draft back when they open it again", (_where, leave) => {
     const client = TestClient.inLobby();
-    client.dispatch({ type: "room_opened", room: "ops" });
-    client.dispatch({ type: "draft_changed", text: "half a thought" });
-    client.dispatch(leave);
+    client.run(openRoom, "ops");
+    client.run(changeDraft, "half a thought");
+    leave(client);
     expect(client.state.current).toBe("lobby");
     expect(opened(client)).toBe("half a thought");
   });
@@ -90,16 +93,16 @@ describe("drafts of closed rooms", () => {
     client.start({ name: "mia", token: "token", drafts: new Map([["ops", "half a thought"]]) });
     client.connect();
     expect(opened(client)).toBe("half a thought");
-    const effects = client.dispatch({ type: "signed_out" });
+    const effects = client.run(signOut);
     expect(effects).toContainEqual({ type: "save_draft", room: "ops", text: "" });
-    client.dispatch({ type: "name_chosen", name: "bob" });
+    client.run(chooseName, "bob");
     client.connect();
     expect(opened(client)).toBe("");
   });
 
   test("the command /leave does not stay as a draft", () => {
     const client = TestClient.inLobby();
-    client.dispatch({ type: "room_opened", room: "ops" });
+    client.run(openRoom, "ops");
     client.submitText("/leave", "n1");
     expect(opened(client)).toBe("");
   });

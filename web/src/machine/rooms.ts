@@ -220,6 +220,10 @@ export function sortedRooms(state: State): Room[] {
   );
 }
 
+/**
+ * Opens the next room in the list (`direction` 1) or the previous one (-1). If `unread` is true, it skips rooms without
+ * unread messages.
+ */
 export function stepRoom(context: UpdateContext, direction: number, unread: boolean): void {
   const { state } = context;
   const listed = sortedRooms(state);

@@ -2,7 +2,11 @@ import { describe, expect, test } from "vitest";
 import type { ErrorCode, Frame } from "../protocol/frames";
 import { ask } from "./accountRequests";
 import { continueWithSession } from "./codeSession";
+import { changeDraft } from "./composer";
+import { openRoom } from "./rooms";
+import { chooseAnotherName, chooseName, signOut } from "./session";
 import { MY_UID, newMessageFrame, sessionFrame, TestClient } from "./testClient";
+import { setOverlay } from "./ui";
 
 const memberSession = (re: number | string | undefined, overrides: Partial<Frame<"session">> = {}) =>
   ({ ...sessionFrame(re), guest: false, rank: "member", token: "new", ...overrides }) as Frame<"session">;
@@ -19,7 +23,7 @@ const open = (client: TestClient) =>
 function atMembersName(secure = true): TestClient {
   const client = new TestClient();
   client.start();
-  client.dispatch({ type: "name_chosen", name: "mia" });
+  client.run(chooseName, "mia");
   open(client);
   const limits = client.state.limits;
   client.receive({
@@ -40,7 +44,7 @@ function memberWithDraft(): TestClient {
   const client = TestClient.inLobby();
   client.receive(memberSession(undefined));
   client.submitText("not sent yet", "1");
-  client.dispatch({ type: "draft_changed", text: "half a thought" });
+  client.run(changeDraft, "half a thought");
   client.takeSent();
   return client;
 }
@@ -61,9 +65,9 @@ describe("signing in with a password", () => {
   test("the form asks for the password if the name belongs to a member", () => {
     const client = atMembersName();
     expect(client.state.signInForm).toMatchObject({ member: "mia", suggestion: "mia-2", problem: null });
-    client.dispatch({ type: "name_chosen", name: "mia", password: "" });
+    client.run(chooseName, "mia", "");
     expect(client.state.signInForm.problem).toBe("Please type your password.");
-    client.dispatch({ type: "name_chosen", name: "mia", password: "tea at four" });
+    client.run(chooseName, "mia", "tea at four");
     const [signIn] = client.takeSent();
     expect(signIn).toMatchObject({ type: "user_join", name: "mia", password: "tea at four" });
     client.receive(memberSession(signIn?.re));
@@ -73,7 +77,7 @@ describe("signing in with a password", () => {
 
   test("a browser that does not know the user opens the direct conversations", () => {
     const client = atMembersName();
-    client.dispatch({ type: "name_chosen", name: "mia", password: "tea at four" });
+    client.run(chooseName, "mia", "tea at four");
     const [signIn] = client.takeSent();
     client.receive(memberSession(signIn?.re));
     const bob = { topic: "", total: 2, private: true, joined: true, last: 1, unread: 0 };
@@ -85,11 +89,11 @@ describe("signing in with a password", () => {
 
   test("a wrong password keeps the form as it is, and too many of them say how long to wait", () => {
     const client = atMembersName();
-    client.dispatch({ type: "name_chosen", name: "mia", password: "tea at five" });
+    client.run(chooseName, "mia", "tea at five");
     refuse(client, "bad_password");
     const form = { name: "mia", member: "mia", suggestion: "mia-2", busy: false };
     expect(client.state.signInForm).toMatchObject({ ...form, problem: "bad_password" });
-    client.dispatch({ type: "name_chosen", name: "mia", password: "tea at six" });
+    client.run(chooseName, "mia", "tea at six");
     refuse(client, "rate_limited", { retry_after_ms: 240_001 });
     expect(client.state.signInForm).toMatchObject({
       ...form,
@@ -101,7 +105,7 @@ describe("signing in with a password", () => {
 
   test("if the connection breaks, the client sends the password again on the next one", () => {
     const client = atMembersName();
-    client.dispatch({ type: "name_chosen", name: "mia", password: "tea at four" });
+    client.run(chooseName, "mia", "tea at four");
     client.loseConnection();
     open(client);
     expect(client.takeSent()).toMatchObject([{ type: "user_join", password: "tea at four" }]);
@@ -128,7 +132,7 @@ describe("a new password on another device", () => {
       "mia",
     ]);
     expect(client.state.signInForm.notice).toContain("new password");
-    client.dispatch({ type: "name_chosen", name: "mia", password: "coffee at nine" });
+    client.run(chooseName, "mia", "coffee at nine");
     const [signIn] = client.takeSent();
     client.receive(memberSession(signIn?.re));
     expect(client.lobby.draft.text).toBe("half a thought");
@@ -157,10 +161,10 @@ describe("a new password on another device", () => {
 
   test("another user does not see the drafts, rooms and unsent messages", () => {
     const client = memberWithDraft();
-    client.dispatch({ type: "room_opened", room: "@bob" });
+    client.run(openRoom, "@bob");
     replace(client);
     refuse(client, "bad_token");
-    client.dispatch({ type: "name_chosen", name: "zoe" });
+    client.run(chooseName, "zoe");
     const [signIn] = client.takeSent();
     const effects = client.receive({
       ...sessionFrame(signIn?.re),
@@ -200,8 +204,7 @@ describe("a new password on another device", () => {
 });
 
 describe("choosing a password", () => {
-  const choose = (client: TestClient) =>
-    ask((action) => client.dispatch(action), "session", { type: "password", new: "tea at four" });
+  const choose = (client: TestClient) => ask(client.run, "session", { type: "password", new: "tea at four" });
 
   test("the answer makes the guest a member and brings the new token", async () => {
     const client = TestClient.inLobby();
@@ -263,7 +266,7 @@ describe("a new name", () => {
 test("a member who has signed out is asked for the password only", () => {
   const client = TestClient.inLobby();
   client.receive(memberSession(undefined));
-  client.dispatch({ type: "signed_out" });
+  client.run(signOut);
   expect(client.state).toMatchObject({ me: null, signInForm: { name: "mia", member: "mia" } });
   const reloaded = new TestClient();
   reloaded.start({ member: "mia" });
@@ -276,7 +279,7 @@ test("the next user finds nothing of the user who has signed out", () => {
   client.receive(newMessageFrame(1, { text: "a secret" }));
   client.receive({ type: "password_replaced", until: 5 });
   expect(client.state.announcement).toContain("a secret");
-  client.dispatch({ type: "signed_out" });
+  client.run(signOut);
   expect(client.state).toMatchObject({ announcement: "", rank: undefined, undoShown: null, toasts: [] });
 });
 
@@ -291,7 +294,7 @@ describe("a closed chat", () => {
     const greeting = { type: "connect", protocol: 1, server: "x/1", node: "n1", time: 1, limits } as const;
     client.dispatch({ type: "socket_probe_succeeded", greeting: { ...greeting, access: "closed" } });
     expect(client.state.connection).toMatchObject({ isChatClosed: true, phase: "idle" });
-    client.dispatch({ type: "another_name_requested" });
+    client.run(chooseAnotherName);
     expect(client.state.connection.isChatClosed).toBe(true);
     client.dispatch({ type: "socket_probe_succeeded", greeting });
     expect(client.state.connection.isChatClosed).toBe(false);
@@ -300,12 +303,12 @@ describe("a closed chat", () => {
   test("a mere name makes the form ask for a password or an invitation", () => {
     const client = new TestClient();
     client.start();
-    client.dispatch({ type: "name_chosen", name: "mia" });
+    client.run(chooseName, "mia");
     open(client);
     refuse(client, "bad_password", { message: MESSAGE });
     const form = { name: "mia", member: "mia", notice: MESSAGE, busy: false, problem: null };
     expect(client.state).toMatchObject({ signInForm: form, connection: { isChatClosed: true } });
-    client.dispatch({ type: "name_chosen", name: "mia", password: "tea at four" });
+    client.run(chooseName, "mia", "tea at four");
     expect(client.takeSent()).toMatchObject([{ type: "user_join", name: "mia", password: "tea at four" }]);
   });
 
@@ -345,12 +348,11 @@ describe("a closed chat", () => {
 });
 
 describe("codes", () => {
-  const enter = (client: TestClient, session: Frame<"session">) =>
-    continueWithSession(client.state, session).forEach((action) => client.dispatch(action));
+  const enter = (client: TestClient, session: Frame<"session">) => continueWithSession(client, session);
 
   test("a dialog gets the code that it has requested", async () => {
     const client = TestClient.inLobby();
-    const answer = ask((action) => client.dispatch(action), "ticket", { type: "ticket", for: "device" });
+    const answer = ask(client.run, "ticket", { type: "ticket", for: "device" });
     const [request] = client.takeSent();
     expect(request).toMatchObject({ type: "ticket", for: "device" });
     client.receive({ type: "ticket", re: request?.re ?? 0, for: "device", ticket: "K7QF2M4Z", expires: 1 });
@@ -359,7 +361,7 @@ describe("codes", () => {
 
   test("the user of another device replaces the one who was signed in, whose drafts are deleted", () => {
     const client = memberWithDraft();
-    client.dispatch({ type: "overlay", overlay: { kind: "code", code: "K7QF2M4Z" } });
+    client.run(setOverlay, { kind: "code", code: "K7QF2M4Z" });
     enter(client, memberSession(undefined, { user: "zoe", uid: "zoe" }));
     expect(client.effects).toContainEqual({ type: "save_draft", room: "lobby", text: "" });
     expect(client.state).toMatchObject({ me: { name: "zoe" }, outbox: [], overlay: { kind: "none" } });
@@ -370,9 +372,9 @@ describe("codes", () => {
 
   test("a user who says that both users are the same person stays in the rooms", () => {
     const client = TestClient.inLobby();
-    client.dispatch({ type: "room_opened", room: "ops" });
+    client.run(openRoom, "ops");
     const session = memberSession(undefined, { user: "zoe", uid: "zoe" });
-    continueWithSession(client.state, session, true).forEach((action) => client.dispatch(action));
+    continueWithSession(client, session, true);
     client.takeSent();
     const joined = client.connect().filter((frame) => frame.type === "join");
     expect(joined.map((frame) => frame.room).sort()).toEqual(["lobby", "ops"]);
@@ -390,7 +392,7 @@ describe("codes", () => {
 
   test("a session that ends meanwhile leaves the form for the code open", () => {
     const client = memberWithDraft();
-    client.dispatch({ type: "overlay", overlay: { kind: "code", code: "K7QF2M4Z" } });
+    client.run(setOverlay, { kind: "code", code: "K7QF2M4Z" });
     replace(client);
     refuse(client, "bad_token");
     expect(client.state.overlay.kind).toBe("code");

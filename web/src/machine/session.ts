@@ -21,6 +21,10 @@ export function sendSignIn(context: UpdateContext): void {
     context.request({ type: "user_join", name, ...(password !== null ? { password } : {}) }, request);
 }
 
+export function changeName(context: UpdateContext, text: string): void {
+  context.state.signInForm.name = text;
+}
+
 /**
  * Signs in with the name and password that the user has typed. Without a password, the user becomes a guest with this
  * name, if the name is free.
@@ -50,7 +54,7 @@ export function chooseName(context: UpdateContext, name: string, password = ""):
  * Empties the sign-in form. The page also forgets the typed name and password, so that it does not sign in with them
  * again.
  */
-export function chooseAnotherName(state: State): void {
+export function chooseAnotherName({ state }: UpdateContext): void {
   state.signInForm = newSignInForm("");
   state.name = null;
   state.password = null;

@@ -1,4 +1,6 @@
 import { describe, expect, test } from "vitest";
+import { changeDraft, closeNote } from "./composer";
+import { openRoom } from "./rooms";
 import { TestClient } from "./testClient";
 
 /** Returns the texts that were sent, each with its room. */
@@ -16,7 +18,7 @@ describe("a line with a slash", () => {
       expect(client.texts()).toEqual([]);
       expect(client.lobby.draft.text).toBe(line);
       expect(client.lobby.note).toMatchObject({ tone: "warn" });
-      client.dispatch({ type: "draft_changed", text: `${line}!` });
+      client.run(changeDraft, `${line}!`);
       expect(client.lobby.note).toBeNull();
     }
   });
@@ -41,7 +43,7 @@ describe("a line with a slash", () => {
 
   test("typing a command sends no typing notification", () => {
     const client = TestClient.inLobby();
-    client.dispatch({ type: "draft_changed", text: "/msg alice se" });
+    client.run(changeDraft, "/msg alice se");
     expect(client.takeSent()).toEqual([]);
   });
 
@@ -67,7 +69,7 @@ describe("commands", () => {
     expect(sentTexts(client)).toEqual([["@alice", "the\nsecret"]]);
     expect(client.state.current).toBe("@alice");
     expect(client.lobby.draft.text).toBe("");
-    client.dispatch({ type: "room_opened", room: "lobby" });
+    client.run(openRoom, "lobby");
     client.submitText("/msg @Alice", "n2");
     expect(client.state.current).toBe("@alice");
     expect(sentTexts(client)).toEqual([]);
@@ -116,7 +118,7 @@ describe("commands", () => {
     expect(client.lobby.note?.text).toContain("/msg NAME [TEXT] – talk to one person");
     expect(client.lobby.draft.text).toBe("");
     expect(client.takeSent()).toEqual([]);
-    client.dispatch({ type: "note_closed" });
+    client.run(closeNote);
     expect(client.lobby.note).toBeNull();
   });
 
@@ -127,7 +129,7 @@ describe("commands", () => {
     client.submitText("/msg bob", "n2");
     client.submitText("/hook grafana", "n3");
     expect(client.state.overlay.kind).toBe("none");
-    client.dispatch({ type: "room_opened", room: "lobby" });
+    client.run(openRoom, "lobby");
     client.submitText("/hook grafana", "n4");
     expect(client.state.overlay).toEqual({ kind: "hook", name: "grafana", room: "lobby" });
   });

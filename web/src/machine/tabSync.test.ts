@@ -1,4 +1,7 @@
 import { describe, expect, test } from "vitest";
+import { cancelReplyOrEdit, changeDraft, startEdit } from "./composer";
+import { retryEntry } from "./outbox";
+import { leaveRoom, openRoom } from "./rooms";
 import type { TabChange } from "./tabSync";
 import type { OutboxEntry } from "./state";
 import { newMessageFrame, MY_UID, ORIGIN, TestClient, roomFrame, wireMessage } from "./testClient";
@@ -104,7 +107,7 @@ describe("outbox entries of other tabs", () => {
     receiveTabChange(client, { kind: "outbox_entry", entry: outboxEntry("b1", "B") });
     receiveTabChange(client, { kind: "outbox_entry", entry: outboxEntry("b1", "B", { problem: "no" }) });
     expect(client.messages().at(-1)).toMatchObject({ status: "failed", problem: "no" });
-    client.dispatch({ type: "retried", nonce: "b1" });
+    client.run(retryEntry, "b1");
     expect(client.takeSent()).toMatchObject([{ type: "send", nonce: "b1" }]);
     expect(client.messages().at(-1)).toMatchObject({ status: "pending", problem: null });
     receiveTabChange(client, {
@@ -130,7 +133,7 @@ describe("drafts", () => {
     const client = inLobby();
     receiveTabChange(client, { kind: "draft", room: "lobby", text: "from there" });
     expect(draft(client)).toBe("from there");
-    client.dispatch({ type: "draft_changed", text: "from there and here" });
+    client.run(changeDraft, "from there and here");
     client.now += 500;
     receiveTabChange(client, { kind: "draft", room: "lobby", text: "late" });
     expect(draft(client)).toBe("from there and here");
@@ -141,7 +144,7 @@ describe("drafts", () => {
 
   test("when another tab sends the text of a draft, this tab clears its draft", () => {
     const client = inLobby();
-    client.dispatch({ type: "draft_changed", text: "typed just now" });
+    client.run(changeDraft, "typed just now");
     // The draft stays when another tab clears its draft or sends another text. It is cleared when another tab sends the
     // same text.
     receiveTabChange(client, { kind: "draft", room: "lobby", text: "" });
@@ -154,12 +157,12 @@ describe("drafts", () => {
   test("a draft that another tab changes during an edit appears after the edit", () => {
     const client = inLobby();
     client.receive(newMessageFrame(2, { uid: MY_UID, from: "mia", nonce: "own" }));
-    client.dispatch({ type: "draft_changed", text: "half a thou" });
+    client.run(changeDraft, "half a thou");
     client.now += 5000;
-    client.dispatch({ type: "edit_started", id: `${MY_UID}.2` });
+    client.run(startEdit, `${MY_UID}.2`);
     receiveTabChange(client, { kind: "draft", room: "lobby", text: "half a thought" });
     expect(draft(client)).toBe("m2");
-    client.dispatch({ type: "reply_or_edit_cancelled" });
+    client.run(cancelReplyOrEdit);
     expect(draft(client)).toBe("half a thought");
   });
 });
@@ -183,13 +186,13 @@ describe("rooms", () => {
     receiveTabChange(client, { kind: "room_left", room: "ops" });
     expect(client.takeSent()).toEqual([]);
     expect(client.state.rooms.map((room) => room.name)).toEqual(["lobby"]);
-    client.dispatch({ type: "room_left", room: "lobby" });
+    client.run(leaveRoom, "lobby");
     expect(savedValues(client)).toContain(`left=${client.now} lobby`);
   });
 
   test("if two tabs join different rooms at the same moment, the client saves both rooms", () => {
     const client = inLobby();
-    client.dispatch({ type: "room_opened", room: "mine" });
+    client.run(openRoom, "mine");
     client.effects.length = 0;
     receiveTabChange(client, { kind: "rooms", rooms: ["lobby", "theirs"] });
     expect(savedValues(client)).toEqual(['rooms=["lobby","mine","theirs"]']);

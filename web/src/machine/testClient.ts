@@ -1,9 +1,10 @@
 /** Runs the state machine without a browser: a test dispatches actions and server frames, and reads the effects. */
 import type { ClientFrame, Frame, WireMessage, ServerFrame } from "../protocol/frames";
 import { RESPONSE_TIMEOUT_MS } from "../protocol/limits";
+import { changeDraft } from "./composer";
 import { handleRareFrames } from "./rareFrames";
 import { submitComposer } from "./slashCommands";
-import type { Effect, Action } from "./actionTypes";
+import type { Effect, Action, Handler } from "./actionTypes";
 import { findRoom, initialState, type OutboxEntry, type Message, type SavedState, type Room } from "./state";
 import { update } from "./update";
 
@@ -40,6 +41,9 @@ export class TestClient {
     return effects;
   }
 
+  readonly run = <Args extends unknown[]>(handler: Handler<Args>, ...args: Args): Effect[] =>
+    this.dispatch({ type: "run_handler", handler: (context) => handler(context, ...args) });
+
   start(savedState: Partial<SavedState> = {}, tab = ""): void {
     this.dispatch({
       type: "started",
@@ -58,7 +62,7 @@ export class TestClient {
   receive(frame: ServerFrame): Effect[] {
     const effects = this.dispatch({ type: "connection_frame", serial: this.state.connection.serial, frame });
     if (this.state.rareFrames.length === 0) return effects;
-    return [...effects, ...this.dispatch({ type: "run_handler", handler: handleRareFrames })];
+    return [...effects, ...this.run(handleRareFrames)];
   }
 
   /** Returns the frames sent since the last call. */
@@ -121,8 +125,8 @@ export class TestClient {
   }
 
   submitText(text: string, nonce: string): void {
-    this.dispatch({ type: "draft_changed", text });
-    this.dispatch({ type: "run_handler", handler: (context) => submitComposer(context, nonce) });
+    this.run(changeDraft, text);
+    this.run(submitComposer, nonce);
   }
 
   outbox(): OutboxEntry[] {

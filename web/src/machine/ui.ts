@@ -64,6 +64,10 @@ export function onDeferredPartFailed(context: UpdateContext): void {
   context.showToast("This part of the page could not be fetched. Is there a connection?", "warn");
 }
 
+export function requestCopy(context: UpdateContext, text: string): void {
+  context.addEffect({ type: "copy", text });
+}
+
 export function onCopied(context: UpdateContext, done: boolean): void {
   if (done) context.showToast("Copied.");
   else
@@ -71,6 +75,10 @@ export function onCopied(context: UpdateContext, done: boolean): void {
       "The browser does not let the page copy. Select the text and copy it yourself.",
       "warn",
     );
+}
+
+export function closeToast({ state }: UpdateContext, id: number): void {
+  state.toasts = state.toasts.filter((toast) => toast.id !== id);
 }
 
 export function expireToasts(context: UpdateContext): void {

@@ -12,8 +12,7 @@ function listedClient(): TestClient {
 const pendingRooms = ({ state }: TestClient) =>
   Object.keys(state.pendingRequests).find((re) => state.pendingRequests[re]?.kind === "rooms");
 
-const mention = (client: TestClient, name: string) =>
-  client.dispatch({ type: "run_handler", handler: (context) => lookForRoom(context, name) });
+const mention = (client: TestClient, name: string) => client.run(lookForRoom, name);
 
 /** Advances the clock by `ms`, and returns how often the client has requested the list of rooms meanwhile. */
 function countRequests(client: TestClient, ms: number): number {

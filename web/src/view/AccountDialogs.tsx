@@ -1,6 +1,7 @@
 /** The dialogs for the user's account: name, password, devices, sign-in codes, tokens for scripts, and signing out. */
 import { createEffect, createSignal, Match, Show, Switch, type JSX } from "solid-js";
-import { signOut } from "../browser/signOut";
+import { signOutHere } from "../browser/signOut";
+import { setOverlay } from "../machine/ui";
 import { sanitizeLine } from "../text/sanitize";
 import { AdministrationDialogs } from "./AdministrationDialogs";
 import {
@@ -186,20 +187,17 @@ function Accepted(props: { name: string }): JSX.Element {
 /** Says what the user loses by signing out. A guest can choose a password instead. */
 function SignOutDialog(): JSX.Element {
   const chat = useChat();
-  const { state, dispatch } = chat;
+  const { state, run } = chat;
   return (
     <AccountDialog title="Sign out?">
       <SignOutLosses />
       <div class="mt-5 flex flex-wrap gap-2">
         <Show when={!state.isMember && state.connection.isSecure}>
-          <button
-            class={MAIN_BUTTON}
-            onClick={() => dispatch({ type: "overlay", overlay: { kind: "password" } })}
-          >
+          <button class={MAIN_BUTTON} onClick={() => run(setOverlay, { kind: "password" })}>
             Choose a password instead
           </button>
         </Show>
-        <button class={WARNING_BUTTON} onClick={() => signOut(chat)}>
+        <button class={WARNING_BUTTON} onClick={() => signOutHere(chat)}>
           Sign out
         </button>
       </div>

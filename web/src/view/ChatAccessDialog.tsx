@@ -4,6 +4,7 @@
  */
 import { createSignal, onMount, Show, type JSX } from "solid-js";
 import { hasName } from "../machine/knownPeople";
+import { setOverlay } from "../machine/ui";
 import type { Frame } from "../protocol/frames";
 import type { Access } from "../protocol/generated";
 import { sanitizeLine } from "../text/sanitize";
@@ -112,7 +113,7 @@ function CloseForm(props: {
 }
 
 function OpenForm(props: { kept: Answer; isBusy: boolean; onOpen: () => void }): JSX.Element {
-  const { dispatch } = useChat();
+  const { run } = useChat();
   const guests = props.kept.keep;
   const names = guests.map((person) => sanitizeLine(person.name)).join(", ");
   return (
@@ -126,7 +127,7 @@ function OpenForm(props: { kept: Answer; isBusy: boolean; onOpen: () => void }):
         To let somebody who had to leave in again, as the same person, open{" "}
         <button
           class="font-semibold text-accent underline"
-          onClick={() => dispatch({ type: "overlay", overlay: { kind: "people", filter: "" } })}
+          onClick={() => run(setOverlay, { kind: "people", filter: "" })}
         >
           People
         </button>{" "}

@@ -4,6 +4,7 @@
  */
 import { createEffect, createMemo, onCleanup, Show, type JSX } from "solid-js";
 import { currentRoom, isDirect, type Room } from "../machine/state";
+import { toggleDrawer } from "../machine/ui";
 import { Composer } from "./Composer";
 import { useChat } from "./context";
 import { MessageLog } from "./MessageLog";
@@ -16,12 +17,12 @@ import { Toasts } from "./Toasts";
 
 export function ChatPage(): JSX.Element {
   const chat = useChat();
-  const { state, dispatch } = chat;
+  const { state, run } = chat;
   listenForKeys(chat);
   loadDeferredParts();
   createEffect(() => {
     const handler = deferredParts()?.handleRareFrames;
-    if (handler && state.rareFrames.length > 0) dispatch({ type: "run_handler", handler });
+    if (handler && state.rareFrames.length > 0) run(handler);
   });
   const room = createMemo(() => currentRoom(state));
   let opener: Element | null = null;
@@ -46,7 +47,7 @@ export function ChatPage(): JSX.Element {
   const isCovered = () => state.overlay.kind === "search" && small.matches;
   // On wide screens both lists are always visible, so an open drawer closes when the window becomes wide.
   const wide = matchMedia("(min-width: 64rem)");
-  const closeDrawer = () => state.drawer !== "none" && dispatch({ type: "drawer", which: "none" });
+  const closeDrawer = () => state.drawer !== "none" && run(toggleDrawer, "none");
   wide.addEventListener("change", closeDrawer);
   onCleanup(() => wide.removeEventListener("change", closeDrawer));
   return (

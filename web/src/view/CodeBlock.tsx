@@ -1,11 +1,12 @@
 /** A block of code. The page loads the highlighter when it first shows a block that names a language. */
 import { createSignal, onMount, type JSX } from "solid-js";
+import { requestCopy } from "../machine/ui";
 import type { Token } from "../text/codeHighlight";
 import { useChat } from "./context";
 import { Copy } from "./deferredIcons";
 
 export function CodeBlock(props: { language: string; text: string }): JSX.Element {
-  const { dispatch } = useChat();
+  const { run } = useChat();
   const [tokens, setTokens] = createSignal<Token[]>([{ kind: null, text: props.text }]);
   onMount(() => {
     if (props.language === "") return;
@@ -23,7 +24,7 @@ export function CodeBlock(props: { language: string; text: string }): JSX.Elemen
           class="tool size-7 pointer-coarse:min-h-8 pointer-coarse:min-w-8"
           aria-label="Copy this code"
           title="Copy this code"
-          onClick={() => dispatch({ type: "copy_requested", text: props.text })}
+          onClick={() => run(requestCopy, props.text)}
         >
           <Copy class="size-4" />
         </button>

@@ -40,7 +40,7 @@ interface StepProps {
 }
 
 export function CodeForm(): JSX.Element {
-  const { state, dispatch } = useChat();
+  const { state, run } = useChat();
   const [code, setCode] = createSignal("");
   const [ticket, setTicket] = createSignal<Ticket | null>(null);
   const [problem, setProblem] = createSignal<Refusal | null>(null);
@@ -74,14 +74,14 @@ export function CodeForm(): JSX.Element {
     if (session) {
       const isSame = guest !== null && session.uid !== me?.uid;
       const taken = isSame ? await takeConversations(session.token, guest.token) : null;
-      continueWithSession(state, session, isSame).forEach(dispatch);
+      continueWithSession({ state, run }, session, isSame);
       if (isSame) {
         saveFormerUser(guest);
-        setTimeout(() => dispatch(reloadConversations), TABS_SIGNED_OUT_MS);
+        setTimeout(() => run(reloadConversations), TABS_SIGNED_OUT_MS);
       }
       if (taken?.type === "error") {
         const text = `${session.user} does not see the conversations of ${me?.name} yet: ${taken.message}`;
-        dispatch({ type: "run_handler", handler: (context) => context.showToast(text, "warn") });
+        run((context) => context.showToast(text, "warn"));
       }
     }
     // The code was used or has expired meanwhile, so the user needs another one.

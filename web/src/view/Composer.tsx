@@ -1,8 +1,16 @@
 /** The composer: the text field, the length counter and the typing indicator. */
 import { createEffect, createSignal, on, onCleanup, onMount, Show, type JSX } from "solid-js";
 import { newNonce } from "../browser/nonce";
-import { messageTextOf } from "../machine/composer";
+import {
+  cancelReplyOrEdit,
+  changeDraft,
+  closeNote,
+  editLastMessage,
+  messageTextOf,
+  submitDraft,
+} from "../machine/composer";
 import { isDirect, isPrivate, titleOf, type Room } from "../machine/state";
+import { onDeferredPartFailed, setOverlay } from "../machine/ui";
 import { countScalars } from "../text/countScalars";
 import { sanitizeLine } from "../text/sanitize";
 import { findTrigger, type Trigger } from "../text/trigger";
@@ -32,7 +40,7 @@ function isSendKey(event: KeyboardEvent): boolean {
 const Completion = lazyView<CompletionProps>(() => import("./Completion").then((part) => part.Completion));
 
 export function Composer(props: { room: Room }): JSX.Element {
-  const { state, dispatch } = useChat();
+  const { state, run } = useChat();
   let area!: HTMLTextAreaElement;
   let form!: HTMLFormElement;
   const draft = () => props.room.draft;
@@ -50,12 +58,10 @@ export function Composer(props: { room: Room }): JSX.Element {
     if (cannotSend()) return;
     const { text, editing } = draft();
     const parts = deferredParts();
-    if (parts)
-      dispatch({ type: "run_handler", handler: (context) => parts.submitComposer(context, newNonce()) });
+    if (parts) run(parts.submitComposer, newNonce());
     // Messages and edits can be sent before the deferred parts have loaded; commands cannot.
-    else if (editing !== null || messageTextOf(text) !== null)
-      dispatch({ type: "submitted", nonce: newNonce() });
-    else dispatch({ type: "deferred_part_failed" });
+    else if (editing !== null || messageTextOf(text) !== null) run(submitDraft, newNonce());
+    else run(onDeferredPartFailed);
   };
   const [trigger, setTrigger] = createSignal<Trigger | null>(null);
   let dismissed: number | null = null;
@@ -80,13 +86,13 @@ export function Composer(props: { room: Room }): JSX.Element {
       submit();
     } else if (event.key === "Escape" && props.room.note !== null) {
       event.stopPropagation();
-      dispatch({ type: "note_closed" });
+      run(closeNote);
     } else if (event.key === "Escape" && (draft().editing ?? draft().replyTo) !== null) {
       event.stopPropagation();
-      dispatch({ type: "reply_or_edit_cancelled" });
+      run(cancelReplyOrEdit);
     } else if (event.key === "ArrowUp" && draft().text === "" && !event.altKey && !event.shiftKey) {
       event.preventDefault();
-      dispatch({ type: "edit_last_requested" });
+      run(editLastMessage);
     }
   };
   /**
@@ -170,7 +176,7 @@ export function Composer(props: { room: Room }): JSX.Element {
           enterkeyhint={IS_TOUCH_DEVICE ? "enter" : "send"}
           class="max-h-[220px] min-w-0 flex-1 resize-none bg-transparent px-2.5 py-1.5 outline-none placeholder:text-muted read-only:text-muted"
           onInput={(event) => {
-            dispatch({ type: "draft_changed", text: event.currentTarget.value });
+            run(changeDraft, event.currentTarget.value);
             lookForTrigger(event.inputType);
           }}
           onKeyDown={onKeyDown}
@@ -183,7 +189,7 @@ export function Composer(props: { room: Room }): JSX.Element {
           aria-label="Emoji"
           aria-haspopup="dialog"
           title="Emoji"
-          onClick={() => dispatch({ type: "overlay", overlay: { kind: "emoji", message: null } })}
+          onClick={() => run(setOverlay, { kind: "emoji", message: null })}
         >
           <Smile />
         </button>
@@ -213,7 +219,7 @@ export function Composer(props: { room: Room }): JSX.Element {
           aria-label="Keys and formats"
           aria-haspopup="dialog"
           title="Keys and formats (Ctrl+/)"
-          onClick={() => dispatch({ type: "overlay", overlay: { kind: "keys" } })}
+          onClick={() => run(setOverlay, { kind: "keys" })}
         >
           ?
         </button>

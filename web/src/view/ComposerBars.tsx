@@ -3,6 +3,7 @@
  * offer to format pasted code or to split a long text, or warn that a mentioned person cannot read the room.
  */
 import { Show, type JSX } from "solid-js";
+import { cancelReplyOrEdit, closeNote } from "../machine/composer";
 import { findMessage } from "../machine/mergeMessages";
 import type { Room } from "../machine/state";
 import { sanitizeLine, sanitizeText } from "../text/sanitize";
@@ -28,7 +29,7 @@ export function ComposerBars(props: { room: Room }): JSX.Element {
 
 /** The output of a slash command, or the reason why the command failed. */
 function CommandOutput(props: { room: Room }): JSX.Element {
-  const { dispatch } = useChat();
+  const { run } = useChat();
   return (
     <Show when={props.room.note}>
       {(note) => (
@@ -40,11 +41,7 @@ function CommandOutput(props: { room: Room }): JSX.Element {
           >
             {sanitizeText(note().text)}
           </p>
-          <button
-            class="icon-button size-7"
-            aria-label="Close this answer"
-            onClick={() => dispatch({ type: "note_closed" })}
-          >
+          <button class="icon-button size-7" aria-label="Close this answer" onClick={() => run(closeNote)}>
             <Close class="size-4" />
           </button>
         </div>
@@ -55,7 +52,7 @@ function CommandOutput(props: { room: Room }): JSX.Element {
 
 /** The bar that shows which message the user is answering or editing. */
 function ReplyOrEditBar(props: { room: Room }): JSX.Element {
-  const { dispatch } = useChat();
+  const { run } = useChat();
   const messageId = () => props.room.draft.editing ?? props.room.draft.replyTo;
   const message = () => findMessage(props.room, messageId() ?? "");
   return (
@@ -77,11 +74,7 @@ function ReplyOrEditBar(props: { room: Room }): JSX.Element {
             {excerpt(message()?.text ?? "", "toPreview")}
           </Show>
         </span>
-        <button
-          class="icon-button size-7"
-          aria-label="Cancel"
-          onClick={() => dispatch({ type: "reply_or_edit_cancelled" })}
-        >
+        <button class="icon-button size-7" aria-label="Cancel" onClick={() => run(cancelReplyOrEdit)}>
           <Close class="size-4" />
         </button>
       </div>

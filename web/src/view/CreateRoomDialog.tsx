@@ -2,6 +2,7 @@
 import { createEffect, Show, type JSX } from "solid-js";
 import { finishCreation, openCreatedRoom } from "../machine/privateRooms";
 import { userRef } from "../machine/knownPeople";
+import { setOverlay } from "../machine/ui";
 import type { ClientFrame } from "../protocol/frames";
 import { sanitizeText } from "../text/sanitize";
 import { AccountDialog, MAIN_BUTTON, Problem, useRequests } from "./accountParts";
@@ -13,7 +14,7 @@ export function CreateRoomDialog(props: {
   people: string[];
   draft?: string | undefined;
 }): JSX.Element {
-  const { state, dispatch } = useChat();
+  const { state, run } = useChat();
   const { request, problem, isBusy } = useRequests();
   const choice = createPeopleChoice(state, props.people);
   const typedName = withoutSign(props.name);
@@ -25,7 +26,7 @@ export function CreateRoomDialog(props: {
     const created = await request("room", { type: "create", room: `&${input.value.trim()}` });
     if (!created) return;
     const { room } = created;
-    dispatch({ type: "run_handler", handler: (context) => openCreatedRoom(context, created, props.draft) });
+    run(openCreatedRoom, created, props.draft);
     for (const [at, person] of people.entries()) {
       const frame: ClientFrame = { type: "member", room, user: userRef(person), on: true };
       if (await request("ok", frame)) continue;
@@ -33,12 +34,9 @@ export function CreateRoomDialog(props: {
       // user can try again.
       const names = people.slice(at).map((one) => one.name);
       const action = { kind: "add", names } as const;
-      return dispatch({
-        type: "overlay",
-        overlay: { kind: "members", room, action, problem: problem() ?? "" },
-      });
+      return run(setOverlay, { kind: "members", room, action, problem: problem() ?? "" });
     }
-    dispatch({ type: "run_handler", handler: (context) => finishCreation(context, room) });
+    run(finishCreation, room);
   };
   return (
     <AccountDialog title="New private room">

@@ -3,6 +3,8 @@
  */
 import { createMemo, createSignal, For, Show, type JSX } from "solid-js";
 import { newNonce } from "../browser/nonce";
+import { toggleReaction } from "../machine/composer";
+import { setOverlay } from "../machine/ui";
 import { findEmoji, emojiGroups, type Emoji } from "../text/emoji";
 import { insertIntoComposer } from "./insertText";
 import { useChat } from "./context";
@@ -12,7 +14,7 @@ import { Modal } from "./Modal";
 const FOUND_MAX = 120;
 
 export function EmojiPicker(): JSX.Element {
-  const { state, dispatch } = useChat();
+  const { state, run } = useChat();
   const overlay = state.overlay;
   const message = overlay.kind === "emoji" ? overlay.message : null;
   const [query, setQuery] = createSignal("");
@@ -20,8 +22,8 @@ export function EmojiPicker(): JSX.Element {
   const found = createMemo(() => (query().trim() === "" ? null : findEmoji(query(), FOUND_MAX)));
   let grid!: HTMLDivElement;
   const pick = (emoji: string) => {
-    dispatch({ type: "overlay", overlay: { kind: "none" } });
-    if (message !== null) dispatch({ type: "reacted", id: message, emoji, nonce: newNonce() });
+    run(setOverlay, { kind: "none" });
+    if (message !== null) run(toggleReaction, message, emoji, newNonce());
     else insertIntoComposer(emoji);
   };
   const pickFirst = () => {

@@ -15,7 +15,7 @@ export function FirstUnreadButton(props: {
   view: () => HTMLElement;
   list: Pick<VirtualList, "shown" | "firstVisibleId">;
 }): JSX.Element {
-  const { state, dispatch } = useChat();
+  const { state, run } = useChat();
   const [seen, setSeen] = createSignal<string | null>(null);
   const unseen = () => (props.room.firstUnread === seen() ? null : props.room.firstUnread);
   watchLine(unseen, props.view, props.list.shown, setSeen);
@@ -24,7 +24,7 @@ export function FirstUnreadButton(props: {
       () => isWatched(state),
       (watched) => {
         if (watched || props.room.firstUnread !== seen()) return;
-        dispatch({ type: "run_handler", handler: (context) => removeSeenLine(context, props.room.name) });
+        run(removeSeenLine, props.room.name);
       },
       { defer: true },
     ),
@@ -40,12 +40,7 @@ export function FirstUnreadButton(props: {
       <div class="flex items-center rounded-full border border-line bg-raised text-sm font-medium shadow-float">
         <button
           class="flex items-center gap-1.5 rounded-full py-1.5 pl-2.5 hover:underline"
-          onClick={() =>
-            dispatch({
-              type: "run_handler",
-              handler: (context) => jumpToFirstUnread(context, props.room.name),
-            })
-          }
+          onClick={() => run(jumpToFirstUnread, props.room.name)}
         >
           <Up class="size-4" />
           First new message

@@ -9,7 +9,7 @@ import { AccountDialog, MAIN_BUTTON, Problem, QUIET_BUTTON, SignOutLosses, useCl
 import { useChat } from "./context";
 
 export function FormerUserDialog(): JSX.Element {
-  const { state, dispatch } = useChat();
+  const { state, run } = useChat();
   const close = useClose();
   const [problem, setProblem] = createSignal<string | null>(null);
   const [isBusy, setBusy] = createSignal(false);
@@ -24,7 +24,7 @@ export function FormerUserDialog(): JSX.Element {
     if (session.type === "error") return setProblem(session.message);
     if (state.isMember && state.token !== null) endToken(state.token);
     saveFormerUser(null);
-    continueWithSession(state, session, true).forEach(dispatch);
+    continueWithSession({ state, run }, session, true);
   };
   return (
     <AccountDialog title={`Sign in as ${guestName} again?`}>

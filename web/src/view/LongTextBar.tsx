@@ -12,7 +12,7 @@ import { useChat } from "./context";
 const PARTS_MAX = 10;
 
 export function LongTextBar(props: { room: Room }): JSX.Element {
-  const { state, dispatch } = useChat();
+  const { state, run } = useChat();
   const limit = () => state.limits.text;
   const isTooLong = createMemo(() => countScalars(props.room.draft.text) > limit());
   /** The draft split into messages. Empty if the draft needs no splitting or cannot be split. */
@@ -37,15 +37,12 @@ export function LongTextBar(props: { room: Room }): JSX.Element {
     // Sorts the nonces, so that the parts stay in order if the page is reloaded before all are sent. After a reload,
     // the page orders the remaining parts by nonce.
     const nonces = texts.map(newNonce).sort();
-    dispatch({
-      type: "run_handler",
-      handler: (context) => {
-        const room = currentRoom(context.state);
-        if (!room) return;
-        room.note = takeReusedNameWarning(context.state, room.name);
-        if (!room.note) sendTexts(context, room, texts, nonces);
-        context.addEffect({ type: "focus_composer" });
-      },
+    run((context) => {
+      const room = currentRoom(context.state);
+      if (!room) return;
+      room.note = takeReusedNameWarning(context.state, room.name);
+      if (!room.note) sendTexts(context, room, texts, nonces);
+      context.addEffect({ type: "focus_composer" });
     });
   };
   return (

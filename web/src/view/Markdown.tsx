@@ -2,6 +2,7 @@
  * Renders the Markdown tree as elements. No text is ever parsed as HTML, and the parser has already checked the URLs.
  */
 import { onMount, type JSX } from "solid-js";
+import { openRoom } from "../machine/rooms";
 import { findRoom, ownNames } from "../machine/state";
 import { lookForRoom } from "../machine/unknownRooms";
 import { findMentionsOf, mentionedName } from "../text/findMentions";
@@ -169,12 +170,12 @@ function Mention(props: { run: string }): JSX.Element {
 
 /** Renders the name of a room as a link if the room is in the page's list of rooms, otherwise as text. */
 function RoomName(props: { text: string; name: string }): JSX.Element {
-  const { state, dispatch } = useChat();
+  const { state, run } = useChat();
   const name = props.name.toLowerCase();
   const known = () =>
     findRoom(state, name) !== undefined || state.otherRooms.some((other) => other.name === name);
   onMount(() => {
-    if (!known()) dispatch({ type: "run_handler", handler: (context) => lookForRoom(context, name) });
+    if (!known()) run(lookForRoom, name);
   });
   return (
     <>
@@ -184,7 +185,7 @@ function RoomName(props: { text: string; name: string }): JSX.Element {
           href={`#${encodeURIComponent(name)}`}
           onClick={(event) => {
             event.preventDefault();
-            dispatch({ type: "room_opened", room: name });
+            run(openRoom, name);
           }}
         >
           {props.text}

@@ -7,6 +7,7 @@ import { hasName, userRef, type KnownPerson } from "../machine/knownPeople";
 import { isManager } from "../machine/personActions";
 import { requestPeople } from "../machine/presence";
 import { findRoom, type Overlay, type Room } from "../machine/state";
+import { setOverlay } from "../machine/ui";
 import type { MemberInfo } from "../protocol/generated";
 import { colourClass, initial } from "../text/colour";
 import { sanitizeLine } from "../text/sanitize";
@@ -19,11 +20,11 @@ import { createPeopleChoice, PeopleField, type PeopleChoice } from "./PeopleFiel
 type MembersOverlay = Extract<Overlay, { kind: "members" }>;
 
 export function MembersDialog(props: { overlay: MembersOverlay }): JSX.Element {
-  const { state, dispatch } = useChat();
+  const { state, run } = useChat();
   const { room: name, action } = props.overlay;
   const room = () => findRoom(state, name);
   // Closes the dialog when the room disappears from the state, because the user has left it or was removed from it.
-  createEffect(() => room() ?? dispatch({ type: "overlay", overlay: { kind: "none" } }));
+  createEffect(() => room() ?? run(setOverlay, { kind: "none" }));
   const isNamed = (member: MemberInfo) => action?.kind === "expel" && hasName(member, action.names[0] ?? "");
   const expelled = room()?.members.find(isNamed);
   const [change, setChange] = createSignal<MemberChange | null>(
@@ -44,10 +45,9 @@ function Members(props: {
   change: MemberChange | null;
   setChange: (change: MemberChange | null) => void;
 }): JSX.Element {
-  const { state, dispatch } = useChat();
+  const { state, run } = useChat();
   const { action } = props.overlay;
-  const refresh = () =>
-    dispatch({ type: "run_handler", handler: (context) => requestPeople(context, props.room) });
+  const refresh = () => run(requestPeople, props.room);
   onMount(refresh);
   const isMember = ({ uid }: { uid: string | null }) => props.room.members.some((one) => one.uid === uid);
   // The names that the user has typed are kept here and not in `AddForm`, because a confirmation such as "Take bob

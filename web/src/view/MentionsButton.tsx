@@ -3,6 +3,7 @@
  * counts as seen when the message comes into view.
  */
 import { createEffect, createMemo, on, onCleanup, Show, type Accessor, type JSX } from "solid-js";
+import { jumpToMessage } from "../machine/jump";
 import { clearMentions } from "../machine/mentions";
 import { recheckMentions } from "../machine/muting";
 import { isWatched, unseenMentions, type Room } from "../machine/state";
@@ -26,12 +27,12 @@ export function MentionsButton(props: {
   /** The rendered rows. After each change, the button checks again which mentions are in view. */
   shown: Accessor<RenderedRows>;
 }): JSX.Element {
-  const { state, dispatch } = useChat();
+  const { state, run } = useChat();
   const ids = createMemo(() => unseenMentions(state, props.room.name));
   createEffect(
     on(
       () => props.room.phase,
-      () => queueMicrotask(() => dispatch({ type: "run_handler", handler: recheckMentions })),
+      () => queueMicrotask(() => run(recheckMentions)),
     ),
   );
   createEffect(() => {
@@ -41,8 +42,7 @@ export function MentionsButton(props: {
     const name = props.room.name;
     const markSeen = (rows: HTMLElement[]) => {
       const seen = rows.filter((row) => isInView(row, view)).map((row) => row.dataset["messageId"] ?? "");
-      if (seen.length > 0)
-        dispatch({ type: "run_handler", handler: (context) => clearMentions(context, name, seen) });
+      if (seen.length > 0) run(clearMentions, name, seen);
     };
     const onIntersect = (entries: IntersectionObserverEntry[]) => {
       const found = entries.filter((entry) => entry.isIntersecting);
@@ -67,7 +67,7 @@ export function MentionsButton(props: {
       {(first) => (
         <button
           class="rounded-full bg-accent px-3.5 py-1.5 text-sm font-semibold text-accent-ink shadow-float hover:opacity-90"
-          onClick={() => dispatch({ type: "jump_requested", room: props.room.name, id: first() })}
+          onClick={() => run(jumpToMessage, props.room.name, first())}
         >
           {ids().length === 1 ? "1 mention" : `${ids().length} mentions`} of you
         </button>

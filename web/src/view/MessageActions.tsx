@@ -1,9 +1,10 @@
 /** The actions for a message, shown when it is hovered or focused. */
 import { createSignal, For, onMount, Show, type JSX } from "solid-js";
 import { newNonce } from "../browser/nonce";
-import { isSentBy } from "../machine/composer";
+import { deleteMessage, isSentBy, startEdit, startReply, toggleReaction } from "../machine/composer";
 import { keepsOrder } from "../machine/personActions";
 import { currentRoom, type Message } from "../machine/state";
+import { requestCopy, setOverlay } from "../machine/ui";
 import { sanitizeLine } from "../text/sanitize";
 import { useChat } from "./context";
 import { Bin, Copy, Pencil } from "./deferredIcons";
@@ -22,7 +23,7 @@ const QUICK_REACTIONS = [
 ] as const;
 
 export function MessageActions(props: { message: Message; own: boolean }): JSX.Element {
-  const { state, dispatch } = useChat();
+  const { state, run } = useChat();
   const room = currentRoom(state);
   // Only the account that wrote a message may change it, so `isSentBy` checks the uid in the message's id. `props.own`
   // is not enough: it is also true for messages from the user's earlier guest account.
@@ -63,7 +64,7 @@ export function MessageActions(props: { message: Message; own: boolean }): JSX.E
               class={`tool emoji text-base ${index() > 0 ? "max-sm:hidden" : ""}`}
               aria-label={`React with ${name}`}
               title={`React with ${name}`}
-              onClick={() => dispatch({ type: "reacted", id: id(), emoji, nonce: newNonce() })}
+              onClick={() => run(toggleReaction, id(), emoji, newNonce())}
             >
               {emoji}
             </button>
@@ -74,23 +75,18 @@ export function MessageActions(props: { message: Message; own: boolean }): JSX.E
           aria-label="More reactions"
           aria-haspopup="dialog"
           title="More reactions"
-          onClick={() => dispatch({ type: "overlay", overlay: { kind: "emoji", message: id() } })}
+          onClick={() => run(setOverlay, { kind: "emoji", message: id() })}
         >
           <Smile class="size-4.5" />
         </button>
-        <button
-          class="tool"
-          aria-label="Reply"
-          title="Reply"
-          onClick={() => dispatch({ type: "reply_started", id: id() })}
-        >
+        <button class="tool" aria-label="Reply" title="Reply" onClick={() => run(startReply, id())}>
           <Reply class="size-4.5" />
         </button>
         <button
           class="tool"
           aria-label="Copy text"
           title="Copy text"
-          onClick={() => dispatch({ type: "copy_requested", text: props.message.text })}
+          onClick={() => run(requestCopy, props.message.text)}
         >
           <Copy class="size-4.5" />
         </button>
@@ -98,12 +94,7 @@ export function MessageActions(props: { message: Message; own: boolean }): JSX.E
           <PersonMenu person={author()} class="tool" />
         </Show>
         <Show when={isAuthor()}>
-          <button
-            class="tool"
-            aria-label="Edit"
-            title="Edit"
-            onClick={() => dispatch({ type: "edit_started", id: id() })}
-          >
+          <button class="tool" aria-label="Edit" title="Edit" onClick={() => run(startEdit, id())}>
             <Pencil class="size-4.5" />
           </button>
         </Show>
@@ -124,7 +115,7 @@ function ConfirmDelete(props: {
   bar: HTMLElement;
   cancel: () => void;
 }): JSX.Element {
-  const { dispatch } = useChat();
+  const { run } = useChat();
   const row = () => props.bar.closest<HTMLElement>("article");
   const cancel = () => {
     props.cancel();
@@ -148,7 +139,7 @@ function ConfirmDelete(props: {
         onClick={() => {
           // Deleting removes the focused button, so the focus moves to the row.
           row()?.focus();
-          dispatch({ type: "deleted", id: props.message.id, nonce: newNonce() });
+          run(deleteMessage, props.message.id, newNonce());
         }}
       >
         {props.own ? "Delete for good" : `Delete ${sanitizeLine(props.message.from)}'s message`}

@@ -1,5 +1,6 @@
 /** A message: its author, time, text and reactions, and the available actions. */
 import { createMemo, Show, type JSX } from "solid-js";
+import { jumpToMessage } from "../machine/jump";
 import { isIgnored, mentionsUser } from "../machine/mentions";
 import type { TimelineItem, Message, Room } from "../machine/state";
 import { findMessage } from "../machine/mergeMessages";
@@ -133,7 +134,7 @@ function continuesGroup(previous: TimelineItem | undefined, message: Message): b
 
 /** Quotes the message that a reply answers. A click jumps to that message, however old it is. */
 function ReplyQuote(props: { room: Room; id: string }): JSX.Element {
-  const { state, dispatch } = useChat();
+  const { state, run } = useChat();
   const original = createMemo(() => {
     const found = findMessage(props.room, props.id);
     return found && !isIgnored(state, found.from) ? found : undefined;
@@ -142,7 +143,7 @@ function ReplyQuote(props: { room: Room; id: string }): JSX.Element {
     <button
       class="mb-0.5 flex min-h-6 max-w-full items-center gap-1.5 rounded border-l-2 border-line-strong bg-hover/70 px-2 py-0.5 text-left text-[13px] text-muted hover:text-ink"
       title="Go to the message that is answered"
-      onClick={() => dispatch({ type: "jump_requested", room: props.room.name, id: props.id })}
+      onClick={() => run(jumpToMessage, props.room.name, props.id)}
     >
       <Reply class="size-3.5 flex-none" />
       <span class="remote truncate">

@@ -1,6 +1,7 @@
 /** A modal dialog. The browser's `<dialog>` keeps the focus inside and handles Escape. */
 import { onCleanup, onMount, type JSX } from "solid-js";
 import type { Overlay } from "../machine/state";
+import { setOverlay } from "../machine/ui";
 import { useChat } from "./context";
 
 interface ModalProps {
@@ -12,13 +13,13 @@ interface ModalProps {
 }
 
 export function Modal(props: ModalProps): JSX.Element {
-  const { dispatch } = useChat();
+  const { run } = useChat();
   let dialog!: HTMLDialogElement;
   let isRemoved = false;
   const close = () => {
     // The browser fires the `close` event asynchronously. By then, another overlay may have replaced this dialog, and
     // that overlay must stay open.
-    if (!isRemoved) dispatch({ type: "overlay", overlay: props.back ?? { kind: "none" } });
+    if (!isRemoved) run(setOverlay, props.back ?? { kind: "none" });
   };
   onMount(() => {
     const before = document.activeElement;

@@ -1,7 +1,7 @@
 /** Menu buttons for the less frequent actions on a room, a person or the user's own account. */
 import { createSignal, For, Show, type JSX } from "solid-js";
 import { loadFormerUser } from "../browser/formerUser";
-import { losesBySigningOut, signOut } from "../browser/signOut";
+import { losesBySigningOut, signOutHere } from "../browser/signOut";
 import { continueInPrivate } from "../machine/continuation";
 import { canClose, isAdministrator, isManager } from "../machine/personActions";
 import { toggleIgnore, toggleMute } from "../machine/muting";
@@ -30,14 +30,14 @@ export function RoomMenu(props: { room: Room }): JSX.Element {
 
 /** The actions of `RoomMenu` as a column of buttons, for the drawer that lists the room's people. */
 export function RoomButtons(props: { room: Room }): JSX.Element {
-  const { dispatch } = useChat();
+  const { run } = useChat();
   const entries = useRoomMenuItems(() => props.room);
   return (
     <For each={entries()}>
       {(entry) => (
         <button
           class="w-full rounded-lg px-2 py-1.5 text-left text-sm hover:bg-hover pointer-coarse:min-h-11"
-          onClick={() => dispatch({ type: "run_handler", handler: (context) => runMenuItem(context, entry) })}
+          onClick={() => run(runMenuItem, entry)}
         >
           {entry.label}
         </button>
@@ -55,7 +55,7 @@ export function UserMenu(): JSX.Element {
     label: "Sign out",
     run: (context) => {
       if (losesBySigningOut(context.state)) setOverlay(context, { kind: "sign_out" });
-      else signOut(chat);
+      else signOutHere(chat);
       return null;
     },
   };
@@ -165,7 +165,7 @@ export function MoreMenu(props: {
   onOpen?: () => void;
   children?: JSX.Element;
 }): JSX.Element {
-  const { dispatch } = useChat();
+  const { run } = useChat();
   /** The button's place on the screen while the menu is open. */
   const [anchor, setAnchor] = createSignal<DOMRect | null>(null);
   let button!: HTMLButtonElement;
@@ -224,9 +224,7 @@ export function MoreMenu(props: {
                   <button
                     role="menuitem"
                     class="remote block min-h-9 w-full rounded-lg px-3 py-1.5 text-left text-sm hover:bg-hover focus-visible:bg-hover pointer-coarse:min-h-11"
-                    onClick={() =>
-                      dispatch({ type: "run_handler", handler: (context) => runMenuItem(context, entry) })
-                    }
+                    onClick={() => run(runMenuItem, entry)}
                   >
                     {entry.label}
                   </button>

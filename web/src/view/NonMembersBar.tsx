@@ -7,20 +7,18 @@ import { messageTextOf } from "../machine/composer";
 import { mentionedNonMembers } from "../machine/mentionedNonMembers";
 import { isManager } from "../machine/personActions";
 import type { Room } from "../machine/state";
+import { setOverlay } from "../machine/ui";
 import { useChat } from "./context";
 import { joinNames } from "./noticeText";
 
 export function NonMembersBar(props: { room: Room }): JSX.Element {
-  const { state, dispatch } = useChat();
+  const { state, run } = useChat();
   const names = createMemo(() => {
     const text = messageTextOf(props.room.draft.text) ?? "";
     return mentionedNonMembers(state, props.room, text).map((person) => person.name);
   });
   const add = () =>
-    dispatch({
-      type: "overlay",
-      overlay: { kind: "members", room: props.room.name, action: { kind: "add", names: names() } },
-    });
+    run(setOverlay, { kind: "members", room: props.room.name, action: { kind: "add", names: names() } });
   return (
     <Show when={names().length > 0}>
       <div class="flex flex-wrap items-center gap-x-3 px-2 py-1 text-[13px]">

@@ -1,11 +1,11 @@
 /** A bar below the room's header that says why the page is offline, and what the user can do. */
 import { Show, type JSX } from "solid-js";
-import { connectionState } from "../machine/connection";
+import { connectionState, retryNow } from "../machine/connection";
 import { sanitizeLine } from "../text/sanitize";
 import { useChat } from "./context";
 
 export function OfflineBar(): JSX.Element {
-  const { state, dispatch } = useChat();
+  const { state, run } = useChat();
   return (
     <Show when={connectionState(state.connection) === "offline"}>
       <div class="flex flex-wrap items-center justify-center gap-x-3 bg-warn-soft px-4 py-1.5 text-center text-sm text-warn">
@@ -14,10 +14,7 @@ export function OfflineBar(): JSX.Element {
           fallback={
             <>
               <span>No connection. What you write is kept, and sent when it is back.</span>
-              <button
-                class="font-semibold underline"
-                onClick={() => dispatch({ type: "reconnect_requested" })}
-              >
+              <button class="font-semibold underline" onClick={() => run(retryNow)}>
                 Try now
               </button>
             </>

@@ -3,6 +3,7 @@
  * perform.
  */
 import { createMemo, createSignal, For, onMount, Show, type JSX } from "solid-js";
+import { setOverlay } from "../machine/ui";
 import type { PersonInfo } from "../protocol/generated";
 import { foldText } from "../text/fuzzy";
 import { AccountDialog, formatEnd, LoadProblem, QUIET_BUTTON, useRequests } from "./accountParts";
@@ -14,7 +15,7 @@ import { describeSeen, PersonLine } from "./PersonLine";
 const SHOWN_MAX = 100;
 
 export function PeopleDialog(props: { filter: string }): JSX.Element {
-  const { dispatch } = useChat();
+  const { run } = useChat();
   const { request, problem } = useRequests();
   const [people, setPeople] = createSignal<PersonInfo[]>([]);
   const [filter, setFilter] = createSignal(props.filter);
@@ -42,10 +43,7 @@ export function PeopleDialog(props: { filter: string }): JSX.Element {
           value={filter()}
           onInput={(event) => setFilter(event.currentTarget.value)}
         />
-        <button
-          class={`text-sm ${QUIET_BUTTON}`}
-          onClick={() => dispatch({ type: "overlay", overlay: { kind: "invite" } })}
-        >
+        <button class={`text-sm ${QUIET_BUTTON}`} onClick={() => run(setOverlay, { kind: "invite" })}>
           Invite
         </button>
       </div>

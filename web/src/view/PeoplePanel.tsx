@@ -1,5 +1,7 @@
 /** The people in the current room. A click opens a direct conversation. */
 import { createMemo, createSignal, For, Show, type JSX } from "solid-js";
+import { leaveRoom, openRoom } from "../machine/rooms";
+import { setOverlay, toggleDrawer } from "../machine/ui";
 import type { UserRef } from "../protocol/frames";
 import { isIgnored } from "../machine/mentions";
 import { isManager } from "../machine/personActions";
@@ -21,7 +23,7 @@ const LISTED_STEP = 60;
 const END_NEAR_PX = 600;
 
 export function PeoplePanel(props: { room: Room }): JSX.Element {
-  const { state, dispatch } = useChat();
+  const { state, run } = useChat();
   const [listedCount, setListedCount] = createSignal(LISTED_STEP);
   const people = createMemo(() => sortedPeople(props.room).slice(0, listedCount()));
   // Rows are keyed by uid, so that a person keeps the same button when their name or status changes.
@@ -44,9 +46,7 @@ export function PeoplePanel(props: { room: Room }): JSX.Element {
               aria-label={isManager(state, props.room) ? "Add people" : "Everybody in this room"}
               aria-haspopup="dialog"
               title={isManager(state, props.room) ? "Add people" : "Everybody in this room"}
-              onClick={() =>
-                dispatch({ type: "overlay", overlay: { kind: "members", room: props.room.name } })
-              }
+              onClick={() => run(setOverlay, { kind: "members", room: props.room.name })}
             >
               {isManager(state, props.room) ? <Plus /> : <People />}
             </button>
@@ -54,7 +54,7 @@ export function PeoplePanel(props: { room: Room }): JSX.Element {
           <button
             class="icon-button lg:hidden"
             aria-label="Close people"
-            onClick={() => dispatch({ type: "drawer", which: "none" })}
+            onClick={() => run(toggleDrawer, "none")}
           >
             <Close />
           </button>
@@ -77,7 +77,7 @@ export function PeoplePanel(props: { room: Room }): JSX.Element {
           <RoomButtons room={props.room} />
           <button
             class="w-full rounded-lg px-2 py-1.5 text-left text-sm hover:bg-hover pointer-coarse:min-h-11"
-            onClick={() => dispatch({ type: "room_left", room: props.room.name })}
+            onClick={() => run(leaveRoom, props.room.name)}
           >
             {isPrivate(props.room.name) ? "Close this room" : "Leave this room"}
           </button>
@@ -88,7 +88,7 @@ export function PeoplePanel(props: { room: Room }): JSX.Element {
 }
 
 function Person(props: { room: Room; uid: string }): JSX.Element {
-  const { state, dispatch } = useChat();
+  const { state, run } = useChat();
   // When a person leaves the room, their row keeps its last data until Solid removes the row.
   const person = createMemo<UserRef>((previous) => props.room.users.byUid(props.uid) ?? previous, {
     name: "",
@@ -102,7 +102,7 @@ function Person(props: { room: Room; uid: string }): JSX.Element {
         disabled={self()}
         class="flex min-w-0 flex-1 items-center gap-2.5 rounded-lg px-2 py-1 text-left"
         title={self() ? undefined : `Write to ${sanitizeLine(person().name)}`}
-        onClick={() => dispatch({ type: "room_opened", room: `@${person().name}` })}
+        onClick={() => run(openRoom, `@${person().name}`)}
       >
         <span
           class={`avatar size-7 text-xs leading-7 ${colourClass(props.uid)} ${person().away ? "opacity-50" : ""}`}

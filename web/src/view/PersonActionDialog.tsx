@@ -2,6 +2,7 @@
 import { createSignal, Show, type JSX } from "solid-js";
 import type { PersonAction } from "../machine/personActions";
 import type { Overlay } from "../machine/state";
+import { setOverlay } from "../machine/ui";
 import type { ClientFrame, Frame } from "../protocol/frames";
 import { sanitizeLine } from "../text/sanitize";
 import {
@@ -177,7 +178,7 @@ function ChangeForm(props: { change: Change; onAnswer: (answer: Answer | null) =
 }
 
 function ChangeResult(props: { change: Change; answer: Answer }): JSX.Element {
-  const { state, dispatch } = useChat();
+  const { state, run } = useChat();
   const { name, back, texts } = props.change;
   const { answer } = props;
   const apps = (answer.type === "removed" && answer.apps) || [];
@@ -206,10 +207,7 @@ function ChangeResult(props: { change: Change; answer: Answer }): JSX.Element {
       <div class="mt-4 flex flex-wrap gap-2">
         <FocusedButton label="Close" onClick={close} />
         <Show when={state.rank === "owner" && canReturn(answer)}>
-          <button
-            class={QUIET_BUTTON}
-            onClick={() => dispatch({ type: "overlay", overlay: { kind: "access" } })}
-          >
+          <button class={QUIET_BUTTON} onClick={() => run(setOverlay, { kind: "access" })}>
             Who gets in
           </button>
         </Show>

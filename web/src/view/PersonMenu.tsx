@@ -41,11 +41,11 @@ interface PersonMenuProps {
 }
 
 export function PersonMenu(props: PersonMenuProps): JSX.Element {
-  const { state, dispatch } = useChat();
+  const { state, run } = useChat();
   const [found, setFound] = createSignal<PersonInfo>();
   const lookUp = async () => {
     if (props.info || !isAdministrator(state.rank)) return;
-    const answer = await ask(dispatch, "people", { type: "people" });
+    const answer = await ask(run, "people", { type: "people" });
     if (answer.type === "people") setFound(answer.people.find(({ uid }) => uid === props.person.uid));
   };
   const actionItem = (person: CurrentUser, action: PersonAction, room?: string) =>

@@ -1,7 +1,9 @@
 /** The reactions to a message, with a button to add another one. */
 import { For, type JSX } from "solid-js";
 import { newNonce } from "../browser/nonce";
+import { toggleReaction } from "../machine/composer";
 import type { Message } from "../machine/state";
+import { setOverlay } from "../machine/ui";
 import { sanitizeLine } from "../text/sanitize";
 import { useChat } from "./context";
 import { Smile } from "./icons";
@@ -10,7 +12,7 @@ import { Smile } from "./icons";
 const REACTORS_NAMED_MAX = 12;
 
 export function Reactions(props: { message: Message }): JSX.Element {
-  const { state, dispatch } = useChat();
+  const { state, run } = useChat();
   const shown = () => Object.entries(props.message.reactions).filter(([, names]) => names.length > 0);
   const mine = (names: string[]) => names.includes(state.me?.name ?? "");
   return (
@@ -24,7 +26,7 @@ export function Reactions(props: { message: Message }): JSX.Element {
                 aria-pressed={mine(names)}
                 aria-label={`${sanitizeLine(emoji)} ${names.length}: ${reactorNames(names, state.me?.name)}`}
                 title={reactorNames(names, state.me?.name)}
-                onClick={() => dispatch({ type: "reacted", id: props.message.id, emoji, nonce: newNonce() })}
+                onClick={() => run(toggleReaction, props.message.id, emoji, newNonce())}
               >
                 <span class="remote emoji max-w-24 truncate">{sanitizeLine(emoji)}</span>
                 <span>{names.length}</span>
@@ -35,9 +37,7 @@ export function Reactions(props: { message: Message }): JSX.Element {
             class="flex min-h-6.5 items-center rounded-full border border-line bg-shade px-2 text-muted hover:bg-hover hover:text-ink pointer-coarse:min-h-9"
             aria-label="Add a reaction"
             title="Add a reaction"
-            onClick={() =>
-              dispatch({ type: "overlay", overlay: { kind: "emoji", message: props.message.id } })
-            }
+            onClick={() => run(setOverlay, { kind: "emoji", message: props.message.id })}
           >
             <Smile class="size-4" />
           </button>

@@ -1,6 +1,8 @@
 /** The header of the current room: its name, its topic, its retention and the connection status. */
 import { createSignal, Show, type JSX } from "solid-js";
+import { leaveRoom } from "../machine/rooms";
 import { isDirect, isPrivate, titleOf, unreadCount, type Room } from "../machine/state";
+import { setOverlay, toggleDrawer } from "../machine/ui";
 import { sanitizeLine } from "../text/sanitize";
 import { ConnectionStatus } from "./ConnectionStatus";
 import { useChat } from "./context";
@@ -8,7 +10,7 @@ import { Close, Magnifier, Menu, People, RoomSign } from "./icons";
 import { deferredParts } from "./loadDeferred";
 
 export function RoomHeader(props: { room: Room }): JSX.Element {
-  const { state, dispatch } = useChat();
+  const { state, run } = useChat();
   const direct = () => isDirect(props.room.name);
   /**
    * The label of the button that leaves the room. For a private room or a direct conversation it says "Close", because
@@ -24,7 +26,7 @@ export function RoomHeader(props: { room: Room }): JSX.Element {
         class="icon-button relative md:hidden"
         aria-label="Show rooms"
         aria-expanded={state.drawer === "rooms"}
-        onClick={() => dispatch({ type: "drawer", which: "rooms" })}
+        onClick={() => run(toggleDrawer, "rooms")}
       >
         <Menu />
         <Show when={unread()}>
@@ -48,12 +50,7 @@ export function RoomHeader(props: { room: Room }): JSX.Element {
         aria-label="Search messages"
         aria-expanded={state.overlay.kind === "search"}
         title="Search (Ctrl+Shift+F)"
-        onClick={() =>
-          dispatch({
-            type: "overlay",
-            overlay: { kind: state.overlay.kind === "search" ? "none" : "search" },
-          })
-        }
+        onClick={() => run(setOverlay, { kind: state.overlay.kind === "search" ? "none" : "search" })}
       >
         <Magnifier />
       </button>
@@ -62,7 +59,7 @@ export function RoomHeader(props: { room: Room }): JSX.Element {
           class="icon-button lg:hidden"
           aria-label={`Show people, ${props.room.total} online`}
           aria-expanded={state.drawer === "people"}
-          onClick={() => dispatch({ type: "drawer", which: "people" })}
+          onClick={() => run(toggleDrawer, "people")}
         >
           <People />
         </button>
@@ -75,7 +72,7 @@ export function RoomHeader(props: { room: Room }): JSX.Element {
         class={`icon-button ${direct() ? "" : "max-sm:hidden"}`}
         aria-label={leaving()}
         title={leaving()}
-        onClick={() => dispatch({ type: "room_left", room: props.room.name })}
+        onClick={() => run(leaveRoom, props.room.name)}
       >
         <Close class="size-4.5" />
       </button>

@@ -1,6 +1,8 @@
 /** The user's rooms, direct conversations and other rooms, with the user's name and the settings below. */
 import { createMemo, createSignal, For, Show, type JSX } from "solid-js";
+import { openRoom } from "../machine/rooms";
 import { isDirect, unseenMentions, titleOf, unreadCount, type Room } from "../machine/state";
+import { setOverlay, toggleDrawer } from "../machine/ui";
 import { sanitizeLine } from "../text/sanitize";
 import { useChat } from "./context";
 import { Close, Logo, Plus, RoomSign, Signpost } from "./icons";
@@ -10,7 +12,7 @@ import { deferredParts } from "./loadDeferred";
 const SettingsButtons = lazyView(() => import("./SettingsButtons").then((part) => part.SettingsButtons));
 
 export function RoomsPanel(): JSX.Element {
-  const { state, dispatch } = useChat();
+  const { state, run } = useChat();
   const rooms = createMemo(() => state.rooms.filter((room) => !isDirect(room.name)).sort(byName));
   const directs = createMemo(() => state.rooms.filter((room) => isDirect(room.name)).sort(byName));
   return (
@@ -27,14 +29,14 @@ export function RoomsPanel(): JSX.Element {
           aria-label="Go to a room or a person"
           aria-haspopup="dialog"
           title="Go to a room or a person (Ctrl+K)"
-          onClick={() => dispatch({ type: "overlay", overlay: { kind: "switcher" } })}
+          onClick={() => run(setOverlay, { kind: "switcher" })}
         >
           <Signpost />
         </button>
         <button
           class="icon-button md:hidden"
           aria-label="Close rooms"
-          onClick={() => dispatch({ type: "drawer", which: "none" })}
+          onClick={() => run(toggleDrawer, "none")}
         >
           <Close />
         </button>
@@ -47,9 +49,7 @@ export function RoomsPanel(): JSX.Element {
         <JoinRoomForm />
         <button
           class="mt-1 flex w-full items-center gap-2 rounded-lg px-2 py-1.5 text-left text-sm text-muted hover:bg-hover hover:text-ink pointer-coarse:min-h-11"
-          onClick={() =>
-            dispatch({ type: "overlay", overlay: { kind: "create_room", name: "", people: [] } })
-          }
+          onClick={() => run(setOverlay, { kind: "create_room", name: "", people: [] })}
         >
           <span class="w-3 text-center">
             <RoomSign room="&" />
@@ -73,7 +73,7 @@ export function RoomsPanel(): JSX.Element {
                     class="flex items-center gap-2 rounded-lg px-2 py-1.5 text-muted hover:bg-hover hover:text-ink"
                     onClick={(event) => {
                       event.preventDefault();
-                      dispatch({ type: "room_opened", room: other.name });
+                      run(openRoom, other.name);
                     }}
                   >
                     <span aria-hidden="true">
@@ -101,7 +101,7 @@ function byName(a: Room, b: Room): number {
 }
 
 function RoomLink(props: { room: Room }): JSX.Element {
-  const { state, dispatch } = useChat();
+  const { state, run } = useChat();
   const open = () => state.current === props.room.name;
   const unread = () => unreadCount(state, props.room);
   return (
@@ -112,7 +112,7 @@ function RoomLink(props: { room: Room }): JSX.Element {
         class={`flex items-center gap-2 rounded-lg px-2 py-1.5 ${open() ? "bg-accent-soft font-medium text-accent" : unread() > 0 ? "font-semibold hover:bg-hover" : "text-muted hover:bg-hover hover:text-ink"}`}
         onClick={(event) => {
           event.preventDefault();
-          dispatch({ type: "room_opened", room: props.room.name });
+          run(openRoom, props.room.name);
         }}
       >
         <span aria-hidden="true" class="w-3 text-center opacity-70">
@@ -152,7 +152,7 @@ function Badges(props: { room: string; unread: number }): JSX.Element {
 }
 
 function JoinRoomForm(): JSX.Element {
-  const { state, dispatch } = useChat();
+  const { state, run } = useChat();
   const [name, setName] = createSignal("");
   return (
     <form
@@ -160,7 +160,7 @@ function JoinRoomForm(): JSX.Element {
       onSubmit={(event) => {
         event.preventDefault();
         if (name().trim() === "") return;
-        dispatch({ type: "room_opened", room: name() });
+        run(openRoom, name());
         setName("");
       }}
     >

@@ -1,7 +1,9 @@
 /** The search panel, beside the room or, on narrow screens, over it. */
 import { createEffect, createSignal, For, on, onCleanup, onMount, Show, type JSX } from "solid-js";
+import { jumpToMessage } from "../machine/jump";
 import { loadMoreResults, startSearch } from "../machine/search";
 import { signedName } from "../machine/state";
+import { setOverlay } from "../machine/ui";
 import type { WireMessage } from "../protocol/frames";
 import { sanitizeLine, sanitizeText } from "../text/sanitize";
 import { colourClass, initial } from "../text/colour";
@@ -14,20 +16,17 @@ import { Close, Magnifier } from "./icons";
 import { excerpt } from "./loadDeferred";
 
 export function SearchPanel(): JSX.Element {
-  const { state, dispatch } = useChat();
+  const { state, run } = useChat();
   const search = state.search;
   const [query, setQuery] = createSignal(search.query);
   const [onlyCurrentRoom, setOnlyCurrentRoom] = createSignal(search.room !== null);
   let input!: HTMLInputElement;
   const before = document.activeElement;
-  const close = () => dispatch({ type: "overlay", overlay: { kind: "none" } });
+  const close = () => run(setOverlay, { kind: "none" });
   const submit = () => {
     const serverQuery = resolveSearchDates(query(), Date.now());
     const room = onlyCurrentRoom() ? state.current : null;
-    dispatch({
-      type: "run_handler",
-      handler: (context) => startSearch(context, query(), serverQuery, room),
-    });
+    run(startSearch, query(), serverQuery, room);
   };
   onMount(() => {
     input.focus();
@@ -103,7 +102,7 @@ export function SearchPanel(): JSX.Element {
 }
 
 function SearchResults(props: { query: string }): JSX.Element {
-  const { state, dispatch } = useChat();
+  const { state, run } = useChat();
   const search = state.search;
   const isLoading = () => search.phase === "loading";
   const status = () => {
@@ -145,7 +144,7 @@ function SearchResults(props: { query: string }): JSX.Element {
         <button
           class="mx-4 mt-2 min-h-9 rounded-lg border border-line px-3 py-1 text-sm font-medium hover:bg-hover disabled:text-muted"
           disabled={isLoading()}
-          onClick={() => dispatch({ type: "run_handler", handler: loadMoreResults })}
+          onClick={() => run(loadMoreResults)}
         >
           {isLoading() ? "Searching…" : "Show older ones"}
         </button>
@@ -180,13 +179,13 @@ function SearchHelp(): JSX.Element {
 }
 
 function SearchResult(props: { message: WireMessage; query: string }): JSX.Element {
-  const { dispatch } = useChat();
+  const { run } = useChat();
   const message = props.message;
   const room = () => sanitizeLine(signedName(message.room));
   const go = () => {
     // On narrow screens, the search panel covers the room. So the panel closes before the page shows the message.
-    if (!matchMedia("(min-width: 64rem)").matches) dispatch({ type: "overlay", overlay: { kind: "none" } });
-    dispatch({ type: "jump_requested", room: message.room, id: message.id });
+    if (!matchMedia("(min-width: 64rem)").matches) run(setOverlay, { kind: "none" });
+    run(jumpToMessage, message.room, message.id);
   };
   return (
     <li>

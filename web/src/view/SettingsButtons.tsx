@@ -1,5 +1,6 @@
 /** The buttons for theme, sound and notifications. */
 import { Match, Switch, type JSX } from "solid-js";
+import { toggleNotify } from "../machine/notifications";
 import { cycleTheme, toggleSound } from "../machine/settings";
 import { useChat } from "./context";
 import { Icon, type IconProps } from "./icons";
@@ -18,15 +19,13 @@ export function SettingsButtons(): JSX.Element {
 }
 
 export function ThemeButton(): JSX.Element {
-  const { state, dispatch, systemDark } = useChat();
+  const { state, run, systemDark } = useChat();
   return (
     <button
       class="icon-button"
       aria-label="Theme"
       title={`Theme: ${THEMES[state.theme]}`}
-      onClick={() =>
-        dispatch({ type: "run_handler", handler: (context) => cycleTheme(context, systemDark()) })
-      }
+      onClick={() => run(cycleTheme, systemDark())}
     >
       <Switch>
         <Match when={state.theme === "system"}>
@@ -44,14 +43,14 @@ export function ThemeButton(): JSX.Element {
 }
 
 function SoundButton(): JSX.Element {
-  const { state, dispatch } = useChat();
+  const { state, run } = useChat();
   return (
     <button
       class="icon-button"
       aria-label="Sound"
       aria-pressed={state.sound}
       title={state.sound ? "Sound: on" : "Sound: off"}
-      onClick={() => dispatch({ type: "run_handler", handler: toggleSound })}
+      onClick={() => run(toggleSound)}
     >
       {state.sound ? <Bell /> : <BellOff />}
     </button>
@@ -60,7 +59,7 @@ function SoundButton(): JSX.Element {
 
 /** Turns notifications on or off. The browser asks for permission at the first click, never earlier. */
 function NotifyButton(): JSX.Element {
-  const { state, dispatch } = useChat();
+  const { state, run } = useChat();
   const titles = {
     unavailable: "Notifications: this browser has none here",
     off: "Notifications for mentions and direct messages: off",
@@ -73,7 +72,7 @@ function NotifyButton(): JSX.Element {
       aria-label="Notifications"
       aria-pressed={state.notify === "on"}
       title={titles[state.notify]}
-      onClick={() => dispatch({ type: "notify_toggled" })}
+      onClick={() => run(toggleNotify)}
     >
       {state.notify === "on" ? <NotifyOn /> : <NotifyOff />}
     </button>

@@ -1,5 +1,6 @@
 /** The list of keyboard shortcuts. */
 import { For, type JSX } from "solid-js";
+import { setOverlay } from "../machine/ui";
 import { useChat } from "./context";
 import { Close } from "./icons";
 import { Modal } from "./Modal";
@@ -52,16 +53,12 @@ const FORMATS: [string, string][] = [
 ];
 
 export function ShortcutsHelp(): JSX.Element {
-  const { dispatch } = useChat();
+  const { run } = useChat();
   return (
     <Modal label="Keys" class="w-[44rem]">
       <div class="flex items-center border-b border-line py-2 pr-2 pl-5">
         <h2 class="flex-1 font-semibold">Keys and formats</h2>
-        <button
-          class="icon-button"
-          aria-label="Close"
-          onClick={() => dispatch({ type: "overlay", overlay: { kind: "none" } })}
-        >
+        <button class="icon-button" aria-label="Close" onClick={() => run(setOverlay, { kind: "none" })}>
           <Close class="size-4.5" />
         </button>
       </div>

@@ -3,6 +3,8 @@
  * password.
  */
 import { createEffect, onMount, Show, type JSX } from "solid-js";
+import { changeName, chooseAnotherName, chooseName } from "../machine/session";
+import { setOverlay } from "../machine/ui";
 import { sanitizeText } from "../text/sanitize";
 import { ConnectionStatus } from "./ConnectionStatus";
 import { useChat } from "./context";
@@ -32,7 +34,7 @@ export function SignInPage(): JSX.Element {
 }
 
 function NameForm(): JSX.Element {
-  const { state, dispatch } = useChat();
+  const { state, run } = useChat();
   let nameInput!: HTMLInputElement;
   let form!: HTMLFormElement;
   const isClosed = () => state.connection.isChatClosed;
@@ -50,7 +52,7 @@ function NameForm(): JSX.Element {
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
     const password = passwordInput()?.value ?? "";
-    dispatch({ type: "name_chosen", name: state.signInForm.name, password });
+    run(chooseName, state.signInForm.name, password);
   };
   return (
     <>
@@ -78,7 +80,7 @@ function NameForm(): JSX.Element {
             value={state.signInForm.name}
             aria-invalid={state.signInForm.problem !== null && !asksPassword()}
             aria-describedby="notice name-problem"
-            onInput={(event) => dispatch({ type: "name_typed", text: event.currentTarget.value })}
+            onInput={(event) => run(changeName, event.currentTarget.value)}
           />
           <Show when={state.signInForm.notice}>
             {(notice) => (
@@ -125,7 +127,7 @@ function NameForm(): JSX.Element {
             <button
               type="button"
               class="remote mt-1 rounded-lg border border-line-strong bg-paper px-3 py-1.5 text-sm hover:bg-hover"
-              onClick={() => dispatch({ type: "name_chosen", name: suggestion() })}
+              onClick={() => run(chooseName, suggestion())}
             >
               Use <strong>{sanitizeText(suggestion())}</strong>
             </button>
@@ -136,7 +138,7 @@ function NameForm(): JSX.Element {
             type="button"
             class="mt-1 text-sm text-muted underline hover:text-ink"
             onClick={() => {
-              dispatch({ type: "another_name_requested" });
+              run(chooseAnotherName);
               nameInput.focus();
             }}
           >
@@ -146,7 +148,7 @@ function NameForm(): JSX.Element {
         <button
           type="button"
           class="mt-1 block text-sm text-muted underline hover:text-ink"
-          onClick={() => dispatch({ type: "overlay", overlay: { kind: "code", code: "" } })}
+          onClick={() => run(setOverlay, { kind: "code", code: "" })}
         >
           I have a code or an invitation
         </button>

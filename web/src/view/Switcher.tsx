@@ -1,5 +1,7 @@
 /** The switcher: finds a room, conversation or person by a few letters of the name. */
 import { createEffect, createMemo, createSignal, For, on, Show, type JSX } from "solid-js";
+import { openRoom } from "../machine/rooms";
+import { setOverlay } from "../machine/ui";
 import { sanitizeLine } from "../text/sanitize";
 import { colourClass, initial } from "../text/colour";
 import { useChat } from "./context";
@@ -10,7 +12,7 @@ import { findSwitcherItems, type SwitcherItem } from "./switcherItems";
 const SHOWN_MAX = 50;
 
 export function Switcher(): JSX.Element {
-  const { state, dispatch } = useChat();
+  const { state, run } = useChat();
   const [query, setQuery] = createSignal("");
   const [picked, setPicked] = createSignal(0);
   const found = createMemo(() => findSwitcherItems(state, query()).slice(0, SHOWN_MAX));
@@ -23,8 +25,8 @@ export function Switcher(): JSX.Element {
   });
   const go = (item: SwitcherItem | undefined) => {
     if (!item) return;
-    dispatch({ type: "overlay", overlay: { kind: "none" } });
-    dispatch({ type: "room_opened", room: item.room });
+    run(setOverlay, { kind: "none" });
+    run(openRoom, item.room);
   };
   const step = (by: number) => {
     const count = found().length;

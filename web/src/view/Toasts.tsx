@@ -1,11 +1,12 @@
 /** Short messages that disappear by themselves. */
 import { For, type JSX } from "solid-js";
+import { closeToast } from "../machine/ui";
 import { sanitizeText } from "../text/sanitize";
 import { useChat } from "./context";
 import { Close } from "./icons";
 
 export function Toasts(): JSX.Element {
-  const { state, dispatch } = useChat();
+  const { state, run } = useChat();
   return (
     <div aria-live="polite" class="relative z-50 order-1 flex flex-none flex-col items-center px-2">
       <For each={state.toasts}>
@@ -17,7 +18,7 @@ export function Toasts(): JSX.Element {
             <button
               class="icon-button"
               aria-label="Close this notice"
-              onClick={() => dispatch({ type: "toast_closed", id: toast.id })}
+              onClick={() => run(closeToast, toast.id)}
             >
               <Close class="size-4" />
             </button>

@@ -7,7 +7,7 @@ import { useChat } from "./context";
 const TOPIC_CHARS_MAX = 300;
 
 export function TopicField(props: { topic: string; close: () => void }): JSX.Element {
-  const { dispatch } = useChat();
+  const { run } = useChat();
   return (
     <input
       ref={(element) => queueMicrotask(() => element.select())}
@@ -26,8 +26,7 @@ export function TopicField(props: { topic: string; close: () => void }): JSX.Ele
         if (event.key !== "Enter" && event.key !== "Escape") return;
         const text = event.currentTarget.value;
         props.close();
-        if (event.key === "Enter")
-          dispatch({ type: "run_handler", handler: (context) => setTopic(context, text) });
+        if (event.key === "Enter") run(setTopic, text);
       }}
     />
   );

@@ -5,21 +5,19 @@
 import { For, type JSX } from "solid-js";
 import { saveList } from "../machine/mentions";
 import { signedName } from "../machine/state";
+import { requestCopy } from "../machine/ui";
 import { sanitizeLine, sanitizeText } from "../text/sanitize";
 import { useChat } from "./context";
 
 const BUTTON = "rounded px-1.5 font-semibold underline pointer-coarse:min-h-11";
 
 export function UnsentTexts(): JSX.Element {
-  const { state, dispatch } = useChat();
+  const { state, run } = useChat();
   const discard = (item: string) =>
-    dispatch({
-      type: "run_handler",
-      handler: (context) => {
-        const remaining = context.state.lists.unsent.filter((other) => other !== item);
-        saveList(context, "unsent", remaining);
-        context.addEffect({ type: "focus_composer" });
-      },
+    run((context) => {
+      const remaining = context.state.lists.unsent.filter((other) => other !== item);
+      saveList(context, "unsent", remaining);
+      context.addEffect({ type: "focus_composer" });
     });
   return (
     <ul
@@ -35,7 +33,7 @@ export function UnsentTexts(): JSX.Element {
               <span class="remote min-w-0 flex-1 text-muted">
                 You did not send this to {sanitizeLine(signedName(room))}:
               </span>
-              <button class={BUTTON} onClick={() => dispatch({ type: "copy_requested", text })}>
+              <button class={BUTTON} onClick={() => run(requestCopy, text)}>
                 Copy
               </button>
               <button class={BUTTON} onClick={() => discard(item)}>

@@ -2,6 +2,7 @@
 import { createSignal, Show, type JSX } from "solid-js";
 import { ask } from "../machine/accountRequests";
 import type { Overlay } from "../machine/state";
+import { setOverlay } from "../machine/ui";
 import type { ClientFrame, Frame, ServerFrame } from "../protocol/frames";
 import { sanitizeLine, sanitizeText } from "../text/sanitize";
 import { useChat } from "./context";
@@ -45,15 +46,15 @@ export function AccountDialog(props: AccountDialogProps): JSX.Element {
 }
 
 export function useClose(back: Overlay = { kind: "none" }): () => void {
-  const { dispatch } = useChat();
-  return () => dispatch({ type: "overlay", overlay: back });
+  const { run } = useChat();
+  return () => run(setOverlay, back);
 }
 
 /**
  * Sends requests about accounts. If the last request has failed, `problem` returns the reason, which the dialog shows.
  */
 export function useRequests() {
-  const { dispatch } = useChat();
+  const { run } = useChat();
   const [problem, setProblem] = createSignal<string | null>(null);
   const [isBusy, setBusy] = createSignal(false);
   /** Returns the answer, or null if the request has failed. */
@@ -63,7 +64,7 @@ export function useRequests() {
   ): Promise<Frame<T> | null> => {
     setBusy(true);
     setProblem(null);
-    const answer = await ask(dispatch, type, frame);
+    const answer = await ask(run, type, frame);
     setBusy(false);
     if (answer.type !== "error") return answer as Frame<T>;
     setProblem((answer as Frame<"error">).message);

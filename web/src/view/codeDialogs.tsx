@@ -3,6 +3,7 @@
  */
 import { createSignal, onCleanup, onMount, Show, type JSX } from "solid-js";
 import { copyText } from "../browser/clipboard";
+import { onDeferredPartFailed, setOverlay } from "../machine/ui";
 import type { NewTicket } from "../protocol/generated";
 import { serverUrl } from "../transport/address";
 import { AccountDialog, LoadProblem, MAIN_BUTTON, QUIET_BUTTON, useRequests } from "./accountParts";
@@ -87,17 +88,14 @@ export function DeviceDialog(): JSX.Element {
 }
 
 export function InviteDialog(): JSX.Element {
-  const { dispatch } = useChat();
+  const { run } = useChat();
   return (
     <AccountDialog title="Invite somebody">
       <NewLink
         ticket={{ for: "invite" }}
         text="Send this link to one person. It lets them in once, within 7 days."
       />
-      <button
-        class={`text-sm ${QUIET_BUTTON}`}
-        onClick={() => dispatch({ type: "overlay", overlay: { kind: "codes" } })}
-      >
+      <button class={`text-sm ${QUIET_BUTTON}`} onClick={() => run(setOverlay, { kind: "codes" })}>
         Codes and invitations that are still valid
       </button>
     </AccountDialog>
@@ -160,12 +158,12 @@ function NewCode(props: {
 
 /** A QR code. It is black on white even in the dark theme, because many cameras cannot read white on black. */
 function QrPicture(props: { text: string }): JSX.Element {
-  const { dispatch } = useChat();
+  const { run } = useChat();
   const [code, setCode] = createSignal<QrCode>();
   onMount(() => {
     import("./qrCode").then(
       ({ qrCode }) => setCode(qrCode(props.text)),
-      () => dispatch({ type: "deferred_part_failed" }),
+      () => run(onDeferredPartFailed),
     );
   });
   return (

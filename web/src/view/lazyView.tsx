@@ -1,5 +1,6 @@
 /** Views whose code is loaded on first use. */
 import { createSignal, onCleanup, onMount, Show, type JSX } from "solid-js";
+import { onDeferredPartFailed } from "../machine/ui";
 import { useChat } from "./context";
 
 type View<P> = (props: P) => JSX.Element;
@@ -10,14 +11,14 @@ type View<P> = (props: P) => JSX.Element;
  */
 export function lazyView<P extends object>(load: () => Promise<View<P>>): View<P> {
   return (props) => {
-    const { dispatch } = useChat();
+    const { run } = useChat();
     const [view, setView] = createSignal<View<P>>();
     let isRemoved = false;
     onCleanup(() => (isRemoved = true));
     onMount(() => {
       load().then(
         (loaded) => isRemoved || setView(() => loaded),
-        () => dispatch({ type: "deferred_part_failed" }),
+        () => run(onDeferredPartFailed),
       );
     });
     return (

@@ -1,12 +1,14 @@
 /** The page's keyboard shortcuts, which work wherever the focus is. */
 import { onCleanup, onMount } from "solid-js";
+import { stepRoom } from "../machine/rooms";
 import type { Overlay } from "../machine/state";
+import { setOverlay } from "../machine/ui";
 import type { ViewContext } from "./context";
 
-export function listenForKeys({ state, dispatch }: ViewContext): void {
+export function listenForKeys({ state, run }: ViewContext): void {
   const toggle = (kind: "switcher" | "keys" | "search") => {
     const overlay: Overlay = state.overlay.kind === kind ? { kind: "none" } : { kind };
-    dispatch({ type: "overlay", overlay });
+    run(setOverlay, overlay);
   };
   /** Whether a dialog covers the chat. Shortcuts must not change the room behind it. */
   const isUnderDialog = () => state.overlay.kind !== "none" && state.overlay.kind !== "search";
@@ -27,7 +29,7 @@ export function listenForKeys({ state, dispatch }: ViewContext): void {
     else if (isCommandKey && event.shiftKey && key === "f") toggle("search");
     else if (isCommandKey && key === "/") toggle("keys");
     else if (direction !== 0 && event.altKey && !event.ctrlKey && !event.metaKey && !isUnderDialog())
-      dispatch({ type: "room_stepped", direction, unread: event.shiftKey });
+      run(stepRoom, direction, event.shiftKey);
     // While an overlay is still loading, the typed keys are meant for the overlay and must not reach the composer.
     else if (isCommandKey || (event.key.length > 1 && event.key !== "Enter") || !isOverlayLoading()) return;
     event.preventDefault();
