@@ -1,10 +1,10 @@
 /** The dialog that creates a token with which a script can send messages to a room. */
 import { createEffect, createSignal, Show, type JSX } from "solid-js";
-import { copyText } from "../browser/clipboard";
 import { isDirect, isPrivate, type Overlay } from "../machine/state";
 import { serverUrl } from "../transport/address";
 import { AccountDialog, MAIN_BUTTON, Problem, QUIET_BUTTON, useRequests } from "./accountParts";
 import { useChat } from "./context";
+import { CopyField, CopyStatus, useCopy } from "./copyParts";
 
 export function AppDialog(props: { overlay: Extract<Overlay, { kind: "app" }> }): JSX.Element {
   const { state } = useChat();
@@ -109,23 +109,15 @@ export function AppDialog(props: { overlay: Extract<Overlay, { kind: "app" }> })
  * shows it again.
  */
 function NewToken(props: { token: string; room: string }): JSX.Element {
-  const [copied, setCopied] = createSignal("");
+  const { copy, copied } = useCopy();
   const command = () =>
     `curl -H 'Authorization: Bearer ${props.token}' \\\n  -d '${JSON.stringify({ room: props.room, text: "hello" })}' \\\n  ${serverUrl("send")}`;
   const hook = () => serverUrl(`hook/${props.token}`);
-  const copy = async (text: string) =>
-    setCopied((await copyText(text)) ? "Copied." : "The browser does not let the page copy.");
   return (
     <>
       <p class="text-sm">Keep this token in a file that only the script can read. It is not shown again.</p>
       <div class="mt-4 flex gap-2">
-        <input
-          class="field min-w-0 flex-1 px-3 py-2 font-mono text-sm"
-          aria-label="Token"
-          readonly
-          value={props.token}
-          onFocus={(event) => event.currentTarget.select()}
-        />
+        <CopyField label="Token" class="font-mono" value={props.token} />
         <button class={MAIN_BUTTON} onClick={() => copy(props.token)}>
           Copy
         </button>
@@ -142,9 +134,7 @@ function NewToken(props: { token: string; room: string }): JSX.Element {
       <button class={`mt-3 text-sm ${QUIET_BUTTON}`} onClick={() => copy(hook())}>
         Copy the address
       </button>
-      <p role="status" class="mt-2 min-h-5 text-sm text-muted">
-        {copied()}
-      </p>
+      <CopyStatus text={copied()} />
     </>
   );
 }

@@ -8,14 +8,16 @@ import { saveFormerUser } from "../browser/formerUser";
 import { saveCode } from "../browser/savedCode";
 import { continueWithSession, reloadConversations } from "../machine/codeSession";
 import type { Frame } from "../protocol/frames";
-import { sanitizeLine, sanitizeText } from "../text/sanitize";
+import { sanitizeLine } from "../text/sanitize";
 import {
   insecureText,
   MAIN_BUTTON,
   PasswordNotes,
+  Problem,
   QUIET_BUTTON,
   SignOutLosses,
   useClose,
+  useRequests,
 } from "./accountParts";
 import { useChat } from "./context";
 import { PasswordField } from "./PasswordField";
@@ -43,26 +45,13 @@ export function CodeForm(): JSX.Element {
   const { state, run } = useChat();
   const [code, setCode] = createSignal("");
   const [ticket, setTicket] = createSignal<Ticket | null>(null);
-  const [problem, setProblem] = createSignal<Refusal | null>(null);
-  const [isBusy, setBusy] = createSignal(false);
+  const { wait, refusal, isBusy } = useRequests();
   // The checkbox "Both are me" gives the guest's conversations to the account that the code signs in to. It is checked
   // by default only for a typed code, which the user has read from another of their devices. A code in a link may come
   // from a stranger, who must not get the conversations through one careless click.
   const isTyped = state.overlay.kind === "code" && state.overlay.code === "";
   const [isSamePerson, setSamePerson] = createSignal(isTyped);
 
-  /** Waits for the server's answer. If the answer is an error, the form shows it, and the function returns null. */
-  const wait = async <T extends Ticket | Frame<"session">>(
-    request: Promise<T | Refusal>,
-  ): Promise<T | null> => {
-    setBusy(true);
-    setProblem(null);
-    const answer = await request;
-    setBusy(false);
-    if (answer.type !== "error") return answer;
-    setProblem(answer);
-    return null;
-  };
   const lookUp = async (typed: string) => {
     setCode(typed);
     setTicket(await wait(lookUpCode(typed)));
@@ -85,7 +74,7 @@ export function CodeForm(): JSX.Element {
       }
     }
     // The code was used or has expired meanwhile, so the user needs another one.
-    else if (problem()?.code === "bad_token") setTicket(null);
+    else if (refusal()?.code === "bad_token") setTicket(null);
   };
   createEffect(() => {
     const { overlay } = state;
@@ -97,7 +86,7 @@ export function CodeForm(): JSX.Element {
   return (
     <Show
       when={ticket()}
-      fallback={<CodeStep code={code()} problem={problem()} isBusy={isBusy()} lookUp={lookUp} />}
+      fallback={<CodeStep code={code()} problem={refusal()} isBusy={isBusy()} lookUp={lookUp} />}
     >
       {(found) => {
         const Step = found().for === "device" ? DeviceStep : PasswordStep;
@@ -106,7 +95,7 @@ export function CodeForm(): JSX.Element {
             ticket={found()}
             isSamePerson={isSamePerson()}
             setSamePerson={setSamePerson}
-            problem={problem()}
+            problem={refusal()}
             isBusy={isBusy()}
             redeem={redeem}
           />
@@ -151,7 +140,7 @@ function CodeStep(props: {
         aria-invalid={props.problem !== null}
         aria-describedby="code-source code-problem"
       />
-      <Problem refusal={props.problem} />
+      <Problem id="code-problem" class="mt-3" text={props.problem?.message ?? null} />
       <Buttons label="Continue" isBusy={props.isBusy} />
     </form>
   );
@@ -185,7 +174,7 @@ function DeviceStep(props: StepProps): JSX.Element {
           Sign in as <strong class="remote">{name()}</strong>?
         </p>
         <FormerUser step={props} newName={props.ticket.user} />
-        <Problem refusal={props.problem} />
+        <Problem id="code-problem" class="mt-3" text={props.problem?.message ?? null} />
         <Buttons label="Sign in" isBusy={props.isBusy} hasFocus={state.me === null} />
       </form>
     </Show>
@@ -280,16 +269,6 @@ function FormerUser(props: { step: StepProps; newName?: string | undefined }): J
         <SignOutLosses keepsConversations={props.step.isSamePerson} />
       </div>
     </Show>
-  );
-}
-
-function Problem(props: { refusal: Refusal | null }): JSX.Element {
-  return (
-    <div id="code-problem" role="alert" class="mt-3 text-sm text-bad">
-      <Show when={props.refusal?.message}>
-        {(text) => <p class="remote first-letter:uppercase">{sanitizeText(text())}</p>}
-      </Show>
-    </div>
   );
 }
 

@@ -1,27 +1,32 @@
 /** Switches back to the guest account that a person used in this browser before signing in as another user. */
-import { createSignal, Show, type JSX } from "solid-js";
+import { Show, type JSX } from "solid-js";
 import { signInAgain } from "../browser/codeRequests";
 import { loadFormerUser, saveFormerUser } from "../browser/formerUser";
 import { endToken } from "../browser/signOut";
 import { continueWithSession } from "../machine/codeSession";
 import { sanitizeLine } from "../text/sanitize";
-import { AccountDialog, MAIN_BUTTON, Problem, QUIET_BUTTON, SignOutLosses, useClose } from "./accountParts";
+import {
+  AccountDialog,
+  MAIN_BUTTON,
+  Problem,
+  QUIET_BUTTON,
+  SignOutLosses,
+  useClose,
+  useRequests,
+} from "./accountParts";
 import { useChat } from "./context";
 
 export function FormerUserDialog(): JSX.Element {
   const { state, run } = useChat();
   const close = useClose();
-  const [problem, setProblem] = createSignal<string | null>(null);
-  const [isBusy, setBusy] = createSignal(false);
+  const { wait, problem, isBusy } = useRequests();
   const guest = loadFormerUser();
   const guestName = sanitizeLine(guest?.name ?? "");
   const name = () => sanitizeLine(state.me?.name ?? "");
   const signIn = async () => {
     if (!guest) return close();
-    setBusy(true);
-    const session = await signInAgain(guest.token);
-    setBusy(false);
-    if (session.type === "error") return setProblem(session.message);
+    const session = await wait(signInAgain(guest.token));
+    if (!session) return;
     if (state.isMember && state.token !== null) endToken(state.token);
     saveFormerUser(null);
     continueWithSession({ state, run }, session, true);

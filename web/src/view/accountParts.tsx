@@ -51,35 +51,37 @@ export function useClose(back: Overlay = { kind: "none" }): () => void {
 }
 
 /**
- * Sends requests about accounts. If the last request has failed, `problem` returns the reason, which the dialog shows.
+ * Sends requests about accounts. If the last request has failed, `refusal` returns the error, and `problem` its text,
+ * which the dialog shows.
  */
 export function useRequests() {
   const { run } = useChat();
-  const [problem, setProblem] = createSignal<string | null>(null);
+  const [refusal, setRefusal] = createSignal<Frame<"error"> | null>(null);
   const [isBusy, setBusy] = createSignal(false);
-  /** Returns the answer, or null if the request has failed. */
-  const request = async <T extends ServerFrame["type"]>(
-    type: T,
-    frame: ClientFrame,
-  ): Promise<Frame<T> | null> => {
+  /** Waits for the answer to a request. Returns null if the request has failed. */
+  const wait = async <T extends ServerFrame>(pending: Promise<T | Frame<"error">>): Promise<T | null> => {
     setBusy(true);
-    setProblem(null);
-    const answer = await ask(run, type, frame);
+    setRefusal(null);
+    const answer = await pending;
     setBusy(false);
-    if (answer.type !== "error") return answer as Frame<T>;
-    setProblem((answer as Frame<"error">).message);
+    if (answer.type !== "error") return answer;
+    setRefusal(answer as Frame<"error">);
     return null;
   };
-  return { request, problem, isBusy };
+  /** Sends a request on the page's connection, and waits for an answer of this `type`. */
+  const request = <T extends ServerFrame["type"]>(type: T, frame: ClientFrame) =>
+    wait<Frame<T>>(ask(run, type, frame));
+  const problem = () => refusal()?.message ?? null;
+  return { request, wait, refusal, problem, isBusy };
 }
 
 /**
  * Shows why a request has failed. The outer element is rendered even when there is no error, because screen readers
  * announce only changes inside an element that already exists.
  */
-export function Problem(props: { text: string | null; id?: string }): JSX.Element {
+export function Problem(props: { text: string | null; id?: string; class?: string }): JSX.Element {
   return (
-    <div id={props.id} role="alert" class="text-sm text-bad">
+    <div id={props.id} role="alert" class={`text-sm text-bad ${props.class ?? ""}`}>
       <Show when={props.text}>
         {(text) => <p class="remote first-letter:uppercase">{sanitizeText(text())}</p>}
       </Show>

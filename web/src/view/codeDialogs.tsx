@@ -2,12 +2,12 @@
  * The dialogs that show a new sign-in code, either for adding another of the user's devices or for inviting somebody.
  */
 import { createSignal, onCleanup, onMount, Show, type JSX } from "solid-js";
-import { copyText } from "../browser/clipboard";
 import { onDeferredPartFailed, setOverlay } from "../machine/ui";
 import type { NewTicket } from "../protocol/generated";
 import { serverUrl } from "../transport/address";
 import { AccountDialog, LoadProblem, MAIN_BUTTON, QUIET_BUTTON, useRequests } from "./accountParts";
 import { useChat } from "./context";
+import { CopyField, CopyStatus, useCopy } from "./copyParts";
 import type { QrCode } from "./qrCode";
 
 /** How long the server accepts a code for another device. */
@@ -104,11 +104,7 @@ export function InviteDialog(): JSX.Element {
 
 /** Requests a code, and shows it as a link to copy. `text` says what the link is for. */
 export function NewLink(props: { ticket: NewTicket; text: string }): JSX.Element {
-  const [copied, setCopied] = createSignal("");
-  const copy = async (link: string) =>
-    setCopied(
-      (await copyText(link)) ? "Copied." : "The browser does not let the page copy. Copy the link yourself.",
-    );
+  const { copy, copied } = useCopy("The browser does not let the page copy. Copy the link yourself.");
   return (
     <NewCode ticket={props.ticket}>
       {(code) => (
@@ -117,20 +113,12 @@ export function NewLink(props: { ticket: NewTicket; text: string }): JSX.Element
             {props.text}
           </label>
           <div class="mt-4 flex gap-2">
-            <input
-              id="new-link"
-              class="field min-w-0 flex-1 px-3 py-2 text-sm"
-              readonly
-              value={linkOf(code)}
-              onFocus={(event) => event.currentTarget.select()}
-            />
+            <CopyField id="new-link" value={linkOf(code)} />
             <button class={MAIN_BUTTON} onClick={() => copy(linkOf(code))}>
               Copy
             </button>
           </div>
-          <p role="status" class="mt-2 min-h-5 text-sm text-muted">
-            {copied()}
-          </p>
+          <CopyStatus text={copied()} />
         </>
       )}
     </NewCode>
