@@ -9,7 +9,7 @@ import { lazyView } from "./lazyView";
 const Switcher = lazyView(() => import("./Switcher").then((part) => part.Switcher));
 const ShortcutsHelp = lazyView(() => import("./ShortcutsHelp").then((part) => part.ShortcutsHelp));
 const EmojiPicker = lazyView(() => import("./EmojiPicker").then((part) => part.EmojiPicker));
-const AccountDialogs = lazyView(() => import("./AccountDialogs").then((part) => part.AccountDialogs));
+const Dialogs = lazyView(() => import("./Dialogs").then((part) => part.Dialogs));
 const SearchPanel = lazyView(() => import("./SearchPanel").then((part) => part.SearchPanel));
 
 export function Overlays(): JSX.Element {
@@ -29,7 +29,7 @@ export function Overlays(): JSX.Element {
         <EmojiPicker />
       </Match>
       <Match when={state.overlay.kind !== "none"}>
-        <AccountDialogs />
+        <Dialogs />
       </Match>
     </Switch>
   );

@@ -11,7 +11,7 @@ import { useChat } from "./context";
 import { Logo } from "./icons";
 import { lazyView } from "./lazyView";
 
-const CodeForm = lazyView(() => import("./AccountDialogs").then((part) => part.CodeForm));
+const CodeForm = lazyView(() => import("./Dialogs").then((part) => part.CodeForm));
 const PasswordField = lazyView(() => import("./PasswordField").then((part) => part.PasswordField));
 const ThemeButton = lazyView(() => import("./SettingsButtons").then((part) => part.ThemeButton));
 

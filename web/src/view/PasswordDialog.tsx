@@ -1,9 +1,9 @@
-/** The dialogs for the user's account: name, password, devices, sign-in codes, tokens for scripts, and signing out. */
+/**
+ * Lets a guest choose a password, and lets a member change it. Guests are users without a password, members those with
+ * one.
+ */
 import { createEffect, createSignal, Match, Show, Switch, type JSX } from "solid-js";
-import { signOutHere } from "../browser/signOut";
-import { setOverlay } from "../machine/ui";
 import { sanitizeLine } from "../text/sanitize";
-import { AdministrationDialogs } from "./AdministrationDialogs";
 import {
   AccountDialog,
   FocusedButton,
@@ -11,73 +11,13 @@ import {
   MAIN_BUTTON,
   PASSWORD_CHARS_MIN,
   PasswordNotes,
-  SignOutLosses,
   useClose,
   useRequests,
-  WARNING_BUTTON,
 } from "./accountParts";
-import { AppDialog } from "./AppDialog";
-import { CodeForm } from "./CodeForm";
-import { CodesDialog } from "./CodesDialog";
-import { DeviceDialog, InviteDialog } from "./codeDialogs";
 import { useChat } from "./context";
-import { DevicesDialog } from "./DevicesDialog";
-import { FormerUserDialog } from "./FormerUserDialog";
-import { HookDialog } from "./HookDialog";
-import { NameDialog } from "./NameDialog";
 import { PasswordField } from "./PasswordField";
 
-// The sign-in page shows this form too, and loads it from this file.
-export { CodeForm };
-
-export function AccountDialogs(): JSX.Element {
-  const { state } = useChat();
-  return (
-    <Switch fallback={<AdministrationDialogs />}>
-      <Match when={state.overlay.kind === "sign_out"}>
-        <SignOutDialog />
-      </Match>
-      <Match when={state.overlay.kind === "password"}>
-        <PasswordDialog />
-      </Match>
-      <Match when={state.overlay.kind === "name"}>
-        <NameDialog />
-      </Match>
-      <Match when={state.overlay.kind === "devices"}>
-        <DevicesDialog />
-      </Match>
-      <Match when={state.overlay.kind === "device"}>
-        <DeviceDialog />
-      </Match>
-      <Match when={state.overlay.kind === "invite"}>
-        <InviteDialog />
-      </Match>
-      <Match when={state.overlay.kind === "codes"}>
-        <CodesDialog />
-      </Match>
-      <Match when={state.overlay.kind === "app" && state.overlay} keyed>
-        {(overlay) => <AppDialog overlay={overlay} />}
-      </Match>
-      <Match when={state.overlay.kind === "hook" && state.overlay} keyed>
-        {(overlay) => <HookDialog name={overlay.name} room={overlay.room} />}
-      </Match>
-      <Match when={state.overlay.kind === "former_user"}>
-        <FormerUserDialog />
-      </Match>
-      <Match when={state.overlay.kind === "code"}>
-        <AccountDialog title="Sign in with a code">
-          <CodeForm />
-        </AccountDialog>
-      </Match>
-    </Switch>
-  );
-}
-
-/**
- * Lets a guest choose a password, and lets a member change it. Guests are users without a password, members those with
- * one.
- */
-function PasswordDialog(): JSX.Element {
+export function PasswordDialog(): JSX.Element {
   const { state } = useChat();
   const [isAccepted, setAccepted] = createSignal(false);
   // Reads `isMember` only once, so that the dialog's title and text do not change when the server accepts the password
@@ -181,26 +121,5 @@ function Accepted(props: { name: string }): JSX.Element {
         <FocusedButton label="Close" onClick={close} />
       </div>
     </>
-  );
-}
-
-/** Says what the user loses by signing out. A guest can choose a password instead. */
-function SignOutDialog(): JSX.Element {
-  const chat = useChat();
-  const { state, run } = chat;
-  return (
-    <AccountDialog title="Sign out?">
-      <SignOutLosses />
-      <div class="mt-5 flex flex-wrap gap-2">
-        <Show when={!state.isMember && state.connection.isSecure}>
-          <button class={MAIN_BUTTON} onClick={() => run(setOverlay, { kind: "password" })}>
-            Choose a password instead
-          </button>
-        </Show>
-        <button class={WARNING_BUTTON} onClick={() => signOutHere(chat)}>
-          Sign out
-        </button>
-      </div>
-    </AccountDialog>
   );
 }
