@@ -2,8 +2,8 @@
 import { createEffect, createMemo, createSignal, For, on, onCleanup, Show, type JSX } from "solid-js";
 import type { Room } from "../machine/state";
 import { sanitizeLine } from "../text/sanitize";
-import { colourClass, initial } from "../text/colour";
 import type { Trigger } from "../text/trigger";
+import { Avatar } from "./Avatar";
 import { findCompletions, isCompletedByEnter, type EmojiTable, type CompletionOption } from "./completions";
 import { insertCompletion } from "./insertText";
 import { useChat } from "./context";
@@ -126,9 +126,7 @@ function OptionView(props: { option: CompletionOption }): JSX.Element {
   return (
     <>
       {option.uid !== null ? (
-        <span class={`avatar size-6 text-[11px] leading-6 ${colourClass(option.uid)}`} aria-hidden="true">
-          {initial(option.name)}
-        </span>
+        <Avatar uid={option.uid} name={option.name} class="size-6 text-[11px] leading-6" />
       ) : (
         <span class="emoji w-6 flex-none text-center text-lg leading-6 text-muted" aria-hidden="true">
           {option.symbol === "&" ? <RoomSign room={option.text} /> : option.symbol}

@@ -9,13 +9,13 @@ import { requestPeople } from "../machine/presence";
 import { findRoom, type Overlay, type Room } from "../machine/state";
 import { setOverlay } from "../machine/ui";
 import type { MemberInfo } from "../protocol/generated";
-import { colourClass, initial } from "../text/colour";
 import { sanitizeLine } from "../text/sanitize";
 import { AccountDialog, MAIN_BUTTON, Problem, QUIET_BUTTON, useClose, useRequests } from "./accountParts";
 import { useChat } from "./context";
 import { MemberQuestion, titleFor, type MemberChange } from "./MemberQuestion";
 import { MoreMenu } from "./MoreMenu";
 import { createPeopleChoice, PeopleField, type PeopleChoice } from "./PeopleField";
+import { PersonLine } from "./PersonLine";
 
 type MembersOverlay = Extract<Overlay, { kind: "members" }>;
 
@@ -146,22 +146,11 @@ function Member(props: {
   };
   return (
     <>
-      <span
-        class={`avatar size-8 text-sm leading-8 ${colourClass(member.uid)} ${isHere() ? "" : "opacity-50"}`}
-        aria-hidden="true"
-      >
-        {initial(member.name)}
-      </span>
-      <span class="min-w-0 flex-1">
-        <span class="remote block truncate text-sm font-medium">
-          {sanitizeLine(member.name)}
-          {isSelf && <span class="font-normal text-muted"> (you)</span>}
-        </span>
-        <span class="block text-[13px] text-muted">
-          {member.manager ? "manager, " : ""}
-          {isHere() ? "here now" : "not here now"}
-        </span>
-      </span>
+      <PersonLine
+        person={member}
+        description={`${member.manager ? "manager, " : ""}${isHere() ? "here now" : "not here now"}`}
+        isFaded={!isHere()}
+      />
       <Show when={items().length > 0}>
         <MoreMenu label={`More for ${sanitizeLine(member.name)}`} entries={items()} class="icon-button" />
       </Show>

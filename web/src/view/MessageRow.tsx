@@ -6,8 +6,9 @@ import type { TimelineItem, Message, Room } from "../machine/state";
 import { findMessage } from "../machine/mergeMessages";
 import { MESSAGE_GROUP_US } from "../protocol/limits";
 import { sanitizeLine } from "../text/sanitize";
-import { colourClass, initial } from "../text/colour";
+import { colourClass } from "../text/colour";
 import { fullTime, isoTime } from "../text/time";
+import { Avatar } from "./Avatar";
 import { formatClock } from "./displayTime";
 import { useChat } from "./context";
 import { Check, Clock, Reply } from "./icons";
@@ -74,12 +75,11 @@ function MessageHeader(props: { message: Message; active: boolean }): JSX.Elemen
   const message = () => props.message;
   return (
     <>
-      <span
-        class={`avatar absolute top-2.5 left-3 size-9 leading-9 sm:left-4 ${colourClass(message().uid)}`}
-        aria-hidden="true"
-      >
-        {initial(message().from)}
-      </span>
+      <Avatar
+        uid={message().uid}
+        name={message().from}
+        class="absolute top-2.5 left-3 size-9 leading-9 sm:left-4"
+      />
       <div class="flex items-baseline gap-2">
         <span class={`remote min-w-0 truncate font-semibold ${colourClass(message().uid)}`}>
           {sanitizeLine(message().from)}

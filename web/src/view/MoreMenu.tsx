@@ -10,8 +10,8 @@ import { requestRoomRemoval } from "../machine/roomRemoval";
 import { isDirect, isPrivate, titleOf, type Overlay, type Room, type State } from "../machine/state";
 import { setOverlay } from "../machine/ui";
 import type { UpdateContext } from "../machine/updateContext";
-import { colourClass, initial } from "../text/colour";
 import { sanitizeLine } from "../text/sanitize";
+import { Avatar } from "./Avatar";
 import { useChat } from "./context";
 import { Icon } from "./icons";
 
@@ -89,9 +89,7 @@ export function UserMenu(): JSX.Element {
       entries={entries()}
       class="flex w-full items-center rounded-lg p-1 text-left hover:bg-hover pointer-coarse:min-h-11"
     >
-      <span class={`avatar size-8 text-sm leading-8 ${colourClass(state.me?.uid ?? "")}`} aria-hidden="true">
-        {initial(name())}
-      </span>
+      <Avatar uid={state.me?.uid ?? ""} name={name()} class="size-8 text-sm leading-8" />
       <span class="remote min-w-0 flex-1 truncate px-2 text-sm font-medium">{name()}</span>
       <Icon class="size-4 flex-none text-muted">
         <path d="M8 10l4-4 4 4M8 14l4 4 4-4" />

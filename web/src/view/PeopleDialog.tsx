@@ -56,6 +56,7 @@ export function PeopleDialog(props: { filter: string }): JSX.Element {
             <li class="flex items-center gap-3 rounded-lg px-2 py-1.5 hover:bg-hover">
               <PersonLine
                 person={person}
+                isFaded={Boolean(person.removed)}
                 description={`${describeRank(person)}, ${describeSeen(person.seen, now())}${describeMuted(person)}`}
               />
               <PersonButton person={person} filter={filter()} />

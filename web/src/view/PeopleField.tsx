@@ -2,8 +2,8 @@
 import { createMemo, createSignal, For, Show, type JSX } from "solid-js";
 import { findPeople, hasName, knownPeople, type KnownPerson } from "../machine/knownPeople";
 import type { State } from "../machine/state";
-import { colourClass, initial } from "../text/colour";
 import { sanitizeLine } from "../text/sanitize";
+import { Avatar } from "./Avatar";
 import { Close } from "./icons";
 
 const SHOWN_MAX = 5;
@@ -155,12 +155,7 @@ function PersonOption(props: { person: KnownPerson }): JSX.Element {
   const { name, uid, isHere } = props.person;
   return (
     <>
-      <span
-        class={`avatar size-6 text-[11px] leading-6 ${uid === null ? "text-muted" : colourClass(uid)}`}
-        aria-hidden="true"
-      >
-        {initial(name)}
-      </span>
+      <Avatar uid={uid} name={name} class="size-6 text-[11px] leading-6" />
       <span class="remote min-w-0 truncate">{sanitizeLine(name)}</span>
       <Show when={!isHere}>
         <span class="flex-1 text-right text-xs text-muted">

@@ -8,7 +8,7 @@ import { isManager } from "../machine/personActions";
 import { sortedPeople } from "../machine/presence";
 import { isDirect, isPrivate, type Room } from "../machine/state";
 import { sanitizeLine } from "../text/sanitize";
-import { colourClass, initial } from "../text/colour";
+import { Avatar } from "./Avatar";
 import { useChat } from "./context";
 import { Close, People, Plus } from "./icons";
 import { RoomButtons } from "./MoreMenu";
@@ -104,12 +104,11 @@ function Person(props: { room: Room; uid: string }): JSX.Element {
         title={self() ? undefined : `Write to ${sanitizeLine(person().name)}`}
         onClick={() => run(openRoom, `@${person().name}`)}
       >
-        <span
-          class={`avatar size-7 text-xs leading-7 ${colourClass(props.uid)} ${person().away ? "opacity-50" : ""}`}
-          aria-hidden="true"
-        >
-          {initial(person().name)}
-        </span>
+        <Avatar
+          uid={props.uid}
+          name={person().name}
+          class={`size-7 text-xs leading-7 ${person().away ? "opacity-50" : ""}`}
+        />
         <span class={`remote min-w-0 flex-1 truncate text-sm ${person().away ? "text-muted" : ""}`}>
           {sanitizeLine(person().name)}
           <Show when={self()}>

@@ -39,7 +39,11 @@ export function PersonChecks(props: PersonChecksProps): JSX.Element {
                   checked={props.checked.includes(person.uid)}
                   onChange={(event) => toggle(person.uid, event.currentTarget.checked)}
                 />
-                <PersonLine person={person} description={describe(person)} />
+                <PersonLine
+                  person={person}
+                  description={describe(person)}
+                  isFaded={Boolean(person.removed)}
+                />
               </label>
             </li>
           )}

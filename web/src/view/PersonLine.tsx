@@ -1,21 +1,20 @@
-/** One row in the lists of people in the administration dialogs: the avatar, the name and a short description. */
+/** One row in a dialog's list of people: the avatar, the name and a short description. */
 import { Show, type JSX } from "solid-js";
-import type { PersonInfo } from "../protocol/generated";
-import { colourClass, initial } from "../text/colour";
+import type { UserRef } from "../protocol/frames";
 import { sanitizeLine } from "../text/sanitize";
+import { Avatar } from "./Avatar";
 import { useChat } from "./context";
 import { formatClock, formatDay } from "./displayTime";
 
-export function PersonLine(props: { person: PersonInfo; description: string }): JSX.Element {
+export function PersonLine(props: { person: UserRef; description: string; isFaded: boolean }): JSX.Element {
   const { state } = useChat();
   return (
     <>
-      <span
-        class={`avatar size-8 text-sm leading-8 ${colourClass(props.person.uid)} ${props.person.removed ? "opacity-50" : ""}`}
-        aria-hidden="true"
-      >
-        {initial(props.person.name)}
-      </span>
+      <Avatar
+        uid={props.person.uid}
+        name={props.person.name}
+        class={`size-8 text-sm leading-8 ${props.isFaded ? "opacity-50" : ""}`}
+      />
       <span class="min-w-0 flex-1">
         <span class="remote block truncate text-sm font-medium">
           {sanitizeLine(props.person.name)}

@@ -6,10 +6,11 @@ import { signedName } from "../machine/state";
 import { setOverlay } from "../machine/ui";
 import type { WireMessage } from "../protocol/frames";
 import { sanitizeLine, sanitizeText } from "../text/sanitize";
-import { colourClass, initial } from "../text/colour";
+import { colourClass } from "../text/colour";
 import { resolveSearchDates } from "../text/searchDates";
 import { highlightMatches } from "../text/searchHighlight";
 import { fullTime, isoTime } from "../text/time";
+import { Avatar } from "./Avatar";
 import { formatClock, formatDay } from "./displayTime";
 import { useChat } from "./context";
 import { Close, Magnifier } from "./icons";
@@ -194,9 +195,7 @@ function SearchResult(props: { message: WireMessage; query: string }): JSX.Eleme
         aria-label={`${sanitizeLine(message.from)} in ${room()}, ${fullTime(message.ts)}: ${excerpt(message.text ?? "")}`}
         onClick={go}
       >
-        <span class={`avatar mt-0.5 size-7 text-xs leading-7 ${colourClass(message.uid)}`} aria-hidden="true">
-          {initial(message.from)}
-        </span>
+        <Avatar uid={message.uid} name={message.from} class="mt-0.5 size-7 text-xs leading-7" />
         <span class="min-w-0 flex-1">
           <span class="flex items-baseline gap-2 text-[13px]">
             <span class={`remote min-w-0 truncate font-semibold ${colourClass(message.uid)}`}>

@@ -3,7 +3,7 @@ import { createEffect, createMemo, createSignal, For, on, Show, type JSX } from 
 import { openRoom } from "../machine/rooms";
 import { setOverlay } from "../machine/ui";
 import { sanitizeLine } from "../text/sanitize";
-import { colourClass, initial } from "../text/colour";
+import { Avatar } from "./Avatar";
 import { useChat } from "./context";
 import { Magnifier, RoomSign } from "./icons";
 import { Modal } from "./Modal";
@@ -114,12 +114,11 @@ function ItemIcon(props: { item: SwitcherItem }): JSX.Element {
         </span>
       }
     >
-      <span
-        class={`avatar size-7 text-xs leading-7 ${colourClass(props.item.uid ?? props.item.name)}`}
-        aria-hidden="true"
-      >
-        {initial(props.item.name)}
-      </span>
+      <Avatar
+        uid={props.item.uid ?? props.item.name}
+        name={props.item.name}
+        class="size-7 text-xs leading-7"
+      />
     </Show>
   );
 }
