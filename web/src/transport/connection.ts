@@ -6,7 +6,7 @@ import type { ClientFrame, ServerFrame } from "../protocol/frames";
 
 export interface ConnectionEvents {
   opened(): void;
-  /** Called for all data that arrives, even an invalid frame, because it shows that the connection works. */
+  /** Reports that data has arrived, even an invalid frame, which shows that the connection works. `frame` implies it. */
   received(): void;
   frame(frame: ServerFrame): void;
   /** Called once, as the last event. */

@@ -32,9 +32,9 @@ export function openWebSocket(events: ConnectionEvents): ServerConnection {
   };
   socket.onmessage = (message) => {
     if (isClosed || typeof message.data !== "string") return;
-    events.received();
     const frame = parse(message.data);
     if (frame) events.frame(frame);
+    else events.received();
   };
   socket.onclose = () => end(true);
   socket.onerror = () => end(true);
