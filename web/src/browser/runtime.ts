@@ -12,7 +12,7 @@ import { onCopied, setOverlay } from "../machine/ui";
 import { update } from "../machine/update";
 import { OUTBOX_ADOPT_AFTER_MS, CONNECT_TIMEOUT_MS } from "../protocol/limits";
 import type { ConnectionEvents, ServerConnection } from "../transport/connection";
-import { preloadPolling, openLazyPolling } from "../transport/lazyPolling";
+import { openPolling } from "../transport/polling";
 import { openWebSocket, probeWebSocket } from "../transport/websocket";
 import { copyText } from "./clipboard";
 import { newTabId } from "./nonce";
@@ -22,12 +22,6 @@ import * as storage from "./storage";
 import { lockTab, listOpenTabs } from "./openTabs";
 
 const TICK_MS = 500;
-
-/**
- * The delay before the page preloads the polling module, the fallback for WebSockets. The delay lets more urgent files
- * load first.
- */
-const PRELOAD_POLLING_AFTER_MS = 4000;
 
 export type Dispatch = (action: Action) => void;
 
@@ -83,7 +77,7 @@ export function startChat(): Chat {
         dispatch({ type: "connection_closed", serial });
       },
     };
-    connections.set(serial, transport === "ws" ? openWebSocket(events) : openLazyPolling(events));
+    connections.set(serial, transport === "ws" ? openWebSocket(events) : openPolling(events));
   };
 
   const listTabs = (): void => {
@@ -164,7 +158,6 @@ export function startChat(): Chat {
 }
 
 function listenToBrowser(dispatch: Dispatch, run: Run, state: State, tab: string): void {
-  setTimeout(preloadPolling, PRELOAD_POLLING_AFTER_MS);
   setInterval(() => dispatch({ type: "tick" }), TICK_MS);
   storage.watchOtherTabs((change) => dispatch({ type: "tab_changed", change }));
   const onUse = () => state.activeTab !== tab && dispatch({ type: "tab_used" });
