@@ -23,11 +23,10 @@ import { lockTab, listOpenTabs } from "./openTabs";
 
 const TICK_MS = 500;
 
-export type Dispatch = (action: Action) => void;
+type Dispatch = (action: Action) => void;
 
 export interface Chat {
   state: State;
-  dispatch: Dispatch;
   run: Run;
 }
 
@@ -154,7 +153,7 @@ export function startChat(): Chat {
     isSecure: isSecureContext,
   });
   listTabs();
-  return { state, dispatch, run };
+  return { state, run };
 }
 
 function listenToBrowser(dispatch: Dispatch, run: Run, state: State, tab: string): void {

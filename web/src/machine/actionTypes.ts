@@ -63,13 +63,6 @@ export type Action =
         | { kind: "outbox_entry"; entry: OutboxEntry }
         | { kind: "outbox_entry_removed"; nonce: string; failed: boolean };
     }
-  // Actions of the list of messages.
-  | { type: "older_requested" }
-  | { type: "newer_requested" }
-  | { type: "newest_requested" }
-  | { type: "scrolled"; room: string; following: boolean }
-  /** The view has scrolled to the target of `jumpToMessage`. */
-  | { type: "jump_done"; room: string }
   /** The action that `Run` dispatches. */
   | { type: "run_handler"; handler: (context: UpdateContext) => void };
 

@@ -9,7 +9,7 @@ import {
   submitDraft,
   toggleReaction,
 } from "./composer";
-import { jumpToMessage } from "./jump";
+import { finishJump, jumpToMessage } from "./jump";
 import { openRoom, stepRoom } from "./rooms";
 import { loadMoreResults, startSearch } from "./search";
 import { findOrAddRoom } from "./state";
@@ -80,7 +80,7 @@ describe("jumping to a message", () => {
     expect(client.lobby.jumpTarget).toBe("bob.2");
     expect(client.lobby.following).toBe(false);
     expect(client.takeSent()).toEqual([]);
-    client.dispatch({ type: "jump_done", room: "lobby" });
+    client.run(finishJump, "lobby");
     expect(client.lobby.jumpTarget).toBeNull();
   });
 
@@ -121,7 +121,7 @@ describe("jumping to a message", () => {
       messages: wireMessages(1, 50),
       more: true,
     });
-    client.dispatch({ type: "jump_done", room: "lobby" });
+    client.run(finishJump, "lobby");
     client.run(openRoom, "ops");
     client.takeSent();
     client.run(jumpToMessage, "lobby", "bob.50");

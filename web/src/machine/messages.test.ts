@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { BELOW_ITEMS_MAX, SCROLLBACK_ITEMS_MAX, WINDOW_ITEMS_MAX } from "../protocol/limits";
 import { changeDraft, startEdit, toggleReaction } from "./composer";
+import { goToNewest, requestNewer, requestOlder } from "./history";
 import { discardEntry, retryEntry } from "./outbox";
 import type { Message } from "./state";
 import { keyOf } from "./mergeMessages";
@@ -14,6 +15,8 @@ import {
   wireMessages,
   sessionFrame,
 } from "./testClient";
+import { onScrolled } from "./unread";
+import { inCurrentRoom } from "./updateContext";
 
 describe("the timeline", () => {
   test("the timeline sorts messages by time and then by origin", () => {
@@ -73,7 +76,7 @@ describe("the timeline", () => {
 
   test("a page of history that overlaps the loaded messages adds no duplicates", () => {
     const client = TestClient.inLobby(wireMessages(100, 149), { more: true });
-    client.dispatch({ type: "older_requested" });
+    client.run(inCurrentRoom, requestOlder);
     const [request] = client.takeSent();
     expect(request).toMatchObject({ type: "history", before: 100_000 });
     client.receive(newMessageFrame(150));
@@ -99,7 +102,7 @@ describe("the timeline", () => {
       [60, 79, "bob.71"],
       [40, 59, "bob.71"],
     ] as const) {
-      client.dispatch({ type: "older_requested" });
+      client.run(inCurrentRoom, requestOlder);
       const [request] = client.takeSent();
       client.receive({
         type: "history",
@@ -114,7 +117,7 @@ describe("the timeline", () => {
 
   test("the client keeps a late message that is missing from the page that it is loading", () => {
     const client = TestClient.inLobby(wireMessages(100, 149), { more: true });
-    client.dispatch({ type: "older_requested" });
+    client.run(inCurrentRoom, requestOlder);
     const [request] = client.takeSent();
     client.receive(
       newMessageFrame(0, {
@@ -150,8 +153,8 @@ describe("the timeline", () => {
     const top = SCROLLBACK_ITEMS_MAX + 1001;
     const client = TestClient.inLobby(wireMessages(top, top + 49), { more: true });
     for (let from = top - 1000; from > 0; from -= 1000) {
-      client.dispatch({ type: "scrolled", room: "lobby", following: false });
-      client.dispatch({ type: "older_requested" });
+      client.run(onScrolled, "lobby", false);
+      client.run(inCurrentRoom, requestOlder);
       const request = client.takeSent().find((frame) => frame.type === "history");
       client.receive({
         type: "history",
@@ -165,7 +168,7 @@ describe("the timeline", () => {
     expect(client.lobby.hasNewer).toBe(true);
     expect(client.texts()[0]).toBe("m1");
     const last = client.messages().at(-1);
-    client.dispatch({ type: "newer_requested" });
+    client.run(inCurrentRoom, requestNewer);
     expect(client.takeSent()).toMatchObject([{ type: "history", after: last?.ts }]);
   });
 
@@ -179,11 +182,11 @@ describe("the timeline", () => {
 
   test("below a reader who has scrolled up, the client keeps some new messages and counts the others", () => {
     const client = TestClient.inLobby(wireMessages(1, 50));
-    client.dispatch({ type: "scrolled", room: "lobby", following: false });
+    client.run(onScrolled, "lobby", false);
     for (let n = 51; n <= 5000; n++) client.receive(newMessageFrame(n));
     expect(client.lobby.timeline.length).toBe(50 + BELOW_ITEMS_MAX);
     expect(client.lobby).toMatchObject({ hasNewer: true, newMessagesBelow: 4950 });
-    client.dispatch({ type: "newer_requested" });
+    client.run(inCurrentRoom, requestNewer);
     expect(client.takeSent()).toMatchObject([{ type: "history", after: (50 + BELOW_ITEMS_MAX) * 1000 }]);
   });
 
@@ -192,7 +195,7 @@ describe("the timeline", () => {
     client.lobby.hasNewer = true;
     client.receive(newMessageFrame(900));
     expect(client.texts()).not.toContain("m900");
-    client.dispatch({ type: "newest_requested" });
+    client.run(inCurrentRoom, goToNewest);
     const [request] = client.takeSent();
     expect(request).toMatchObject({ type: "history", room: "lobby" });
     client.receive(newMessageFrame(901));
@@ -257,7 +260,7 @@ describe("edits, reactions and deletions", () => {
 
   test("the client applies an edit that arrives before the page with its message", () => {
     const client = TestClient.inLobby(wireMessages(100, 149), { more: true });
-    client.dispatch({ type: "older_requested" });
+    client.run(inCurrentRoom, requestOlder);
     const [request] = client.takeSent();
     client.receive({ ...change, id: "bob.70", ts: 999_000, seq: 150, text: "new text", edited: 999_000 });
     client.receive({

@@ -24,6 +24,7 @@ import {
   wireMessages,
 } from "./testClient";
 import { setOverlay } from "./ui";
+import { onScrolled } from "./unread";
 
 const LEADS = "&leads";
 const toastTexts = (client: TestClient) => client.state.toasts.map(({ text }) => text);
@@ -158,10 +159,10 @@ describe("an open room that was made private, with the user in it", () => {
 
   test("the page goes on under the new name, with the draft, the reader's position and the unsent message", () => {
     const client = opsClient();
-    client.dispatch({ type: "scrolled", room: "ops", following: false });
+    client.run(onScrolled, "ops", false);
     client.receive(newMessageFrame(4, { room: "ops", text: "@mia" }));
     client.submitText("on its way", "n1");
-    client.dispatch({ type: "scrolled", room: "ops", following: false });
+    client.run(onScrolled, "ops", false);
     client.run(changeDraft, "half a thought");
     client.takeSent();
     const effects = client.receive({ type: "expelled", room: "ops", now: "&ops" });

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { ClientFrame, WireMessage, ServerFrame } from "../protocol/frames";
 import { REFRESH_WITHIN_MS } from "../protocol/limits";
+import { requestOlder } from "./history";
 import { openRoom } from "./rooms";
 import {
   newMessageFrame,
@@ -11,6 +12,8 @@ import {
   wireMessage,
   wireMessages,
 } from "./testClient";
+import { onScrolled } from "./unread";
+import { inCurrentRoom } from "./updateContext";
 
 type HistoryRequest = Extract<ClientFrame, { type: "history" }>;
 
@@ -61,7 +64,7 @@ describe("after a move to another node", () => {
 
   test("a refresh adds no messages, counts none as unread, and does not scroll", () => {
     const client = TestClient.inLobby(wireMessages(1, 3));
-    client.dispatch({ type: "scrolled", room: "lobby", following: false });
+    client.run(onScrolled, "lobby", false);
     moveToOtherNode(client);
     const [request] = historyRequests(client);
     // A refresh only updates messages that are already loaded, so it skips m4. The page gets m4 when it requests missed
@@ -141,7 +144,7 @@ describe("after a move to another node", () => {
     const client = TestClient.inLobby(wireMessages(101, 150), { more: true });
     moveToOtherNode(client);
     historyRequests(client);
-    client.dispatch({ type: "older_requested" });
+    client.run(inCurrentRoom, requestOlder);
     expect(client.takeSent()).toMatchObject([{ type: "history", before: 101_000 }]);
   });
 });

@@ -1,9 +1,11 @@
 /** Tests of a direct conversation whose partner takes another name. */
 import { expect, test } from "vitest";
 import { changeDraft } from "./composer";
+import { requestOlder } from "./history";
 import { openRoom } from "./rooms";
 import { currentRoom } from "./state";
 import { TestClient, wireMessage } from "./testClient";
+import { inCurrentRoom } from "./updateContext";
 
 const RENAMED = { type: "renamed", uid: "bob", from: "bob", to: "robert" } as const;
 
@@ -46,11 +48,11 @@ test("a catch-up that was in flight continues under the new name", () => {
 
 test("a page of history that was in flight does not block the next one", () => {
   const client = talkingToBob();
-  client.dispatch({ type: "older_requested" });
+  client.run(inCurrentRoom, requestOlder);
   client.takeSent();
   client.receive(RENAMED);
   const re = client.takeSent().find((frame) => frame.type === "history")?.re ?? 0;
   client.receive({ type: "history", re, room: "@robert", messages: [], more: false });
-  client.dispatch({ type: "older_requested" });
+  client.run(inCurrentRoom, requestOlder);
   expect(client.takeSent()).toMatchObject([{ type: "history", room: "@robert", before: 5000 }]);
 });

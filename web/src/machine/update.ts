@@ -8,8 +8,6 @@ import { tickRefresh } from "./reloadMessages";
 import { onTabChange, adoptOrphanedEntries, tickTabs, claimActiveTab } from "./tabSync";
 import type { Effect, Action, Moment } from "./actionTypes";
 import { onFrame, expireRequests } from "./frameHandler";
-import { requestNewer, requestOlder, goToNewest } from "./history";
-import { finishJump } from "./jump";
 import {
   checkConnection,
   onConnectionData,
@@ -22,9 +20,9 @@ import {
 import { tickOutbox } from "./outbox";
 import { startPage, expireToasts } from "./ui";
 import { expireTyping } from "./presence";
-import { noticeSleep, onScrolled, onWatchedChanged, tickReadMarkers } from "./unread";
+import { noticeSleep, onWatchedChanged, tickReadMarkers } from "./unread";
 import { tickRooms } from "./rooms";
-import { currentRoom, type State } from "./state";
+import type { State } from "./state";
 import { UpdateContext } from "./updateContext";
 
 export function update(state: State, action: Action, moment: Moment): Effect[] {
@@ -37,7 +35,6 @@ export function update(state: State, action: Action, moment: Moment): Effect[] {
 
 function handleAction(context: UpdateContext, action: Action): void {
   const { state } = context;
-  const room = currentRoom(state);
   switch (action.type) {
     case "started":
       return startPage(context, action);
@@ -70,16 +67,6 @@ function handleAction(context: UpdateContext, action: Action): void {
       return claimActiveTab(context);
     case "tab_changed":
       return onTabChange(context, action.change);
-    case "older_requested":
-      return room && requestOlder(context, room);
-    case "newer_requested":
-      return room && requestNewer(context, room);
-    case "newest_requested":
-      return room && goToNewest(context, room);
-    case "jump_done":
-      return finishJump(context, action.room);
-    case "scrolled":
-      return onScrolled(context, action.room, action.following);
     case "run_handler":
       return action.handler(context);
   }

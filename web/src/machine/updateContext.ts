@@ -1,8 +1,8 @@
 /** The context in which an action is handled: the state, the time, a random number, and the list of effects to run. */
 import type { ClientFrame } from "../protocol/frames";
 import { TOAST_MS } from "../protocol/limits";
-import type { Effect, Moment } from "./actionTypes";
-import type { PendingRequest, State, Toast } from "./state";
+import type { Effect, Handler, Moment } from "./actionTypes";
+import { currentRoom, type PendingRequest, type Room, type State, type Toast } from "./state";
 
 export class UpdateContext {
   readonly effects: Effect[] = [];
@@ -41,6 +41,12 @@ export class UpdateContext {
 }
 
 type WithoutTime<T> = T extends unknown ? Omit<T, "sentAt"> : never;
+
+/** Runs a handler for the current room, if there is one. */
+export function inCurrentRoom(context: UpdateContext, handler: Handler<[Room]>): void {
+  const room = currentRoom(context.state);
+  if (room) handler(context, room);
+}
 
 export function hasPendingRequest(state: State, test: (request: PendingRequest) => boolean): boolean {
   return Object.values(state.pendingRequests).some(test);

@@ -1,11 +1,13 @@
 /** A button for readers who have scrolled up. It shows the number of new messages below, and jumps to them. */
 import { createComputed, Show, type JSX } from "solid-js";
+import { goToNewest } from "../machine/history";
 import type { Room } from "../machine/state";
+import { inCurrentRoom } from "../machine/updateContext";
 import { useChat } from "./context";
 import { Down } from "./deferredIcons";
 
 export function JumpToNewest(props: { room: Room; focusNewest: () => void }): JSX.Element {
-  const { dispatch } = useChat();
+  const { run } = useChat();
   const shown = () => props.room.phase === "open" && (!props.room.following || props.room.hasNewer);
   let button: HTMLButtonElement | undefined;
   // Moves the focus to the newest message if the button disappears while it has the focus. This uses `createComputed`,
@@ -19,7 +21,7 @@ export function JumpToNewest(props: { room: Room; focusNewest: () => void }): JS
       <button
         ref={button}
         class="absolute right-4 bottom-3 z-20 flex items-center gap-1.5 rounded-full border border-line bg-raised py-1.5 pr-3.5 pl-2.5 text-sm font-medium shadow-float hover:bg-hover"
-        onClick={() => dispatch({ type: "newest_requested" })}
+        onClick={() => run(inCurrentRoom, goToNewest)}
       >
         <Down class="size-4" />
         <Show when={props.room.newMessagesBelow > 0} fallback="Jump to newest">

@@ -11,9 +11,13 @@ import {
   Show,
   type JSX,
 } from "solid-js";
-import type { Dispatch } from "../browser/runtime";
+import type { Run } from "../machine/actionTypes";
+import { goToNewest, requestNewer, requestOlder } from "../machine/history";
+import { finishJump } from "../machine/jump";
 import { isIgnored } from "../machine/mentions";
 import type { TimelineItem, Message, PresenceNotice, Room } from "../machine/state";
+import { onScrolled } from "../machine/unread";
+import { inCurrentRoom } from "../machine/updateContext";
 import { formatDay, isNewDay } from "./displayTime";
 import { useChat } from "./context";
 import type { NavigableList } from "./list/keyboard";
@@ -25,7 +29,7 @@ import { deferredParts } from "./loadDeferred";
 import { createStagedRender } from "./stagedRender";
 
 export function MessageLog(props: { room: Room }): JSX.Element {
-  const { state, dispatch } = useChat();
+  const { state, run } = useChat();
   const isMessage = (item: TimelineItem): item is Message =>
     item.kind === "message" && !isIgnored(state, item.from);
   const [activeId, setActiveId] = createSignal<string | null>(null);
@@ -42,9 +46,9 @@ export function MessageLog(props: { room: Room }): JSX.Element {
     isShown: (item) => item.kind === "notice" || isMessage(item),
     rendersAll,
     following: () => props.room.following,
-    setFollowing: (following) => dispatch({ type: "scrolled", room: props.room.name, following }),
-    onNearTop: () => props.room.hasOlder && dispatch({ type: "older_requested" }),
-    onNearEnd: () => props.room.hasNewer && dispatch({ type: "newer_requested" }),
+    setFollowing: (following) => run(onScrolled, props.room.name, following),
+    onNearTop: () => props.room.hasOlder && run(inCurrentRoom, requestOlder),
+    onNearEnd: () => props.room.hasNewer && run(inCurrentRoom, requestNewer),
     onRendered: (shown) => setArticlePositions(props.room, shown, content, isMessage),
   });
   const shownIds = () =>
@@ -96,7 +100,7 @@ export function MessageLog(props: { room: Room }): JSX.Element {
     ready: rendersAll,
     show: (index) => list.scrollToIndex(index, "middle"),
     row: (id) => view.querySelector<HTMLElement>(`article[data-message-id="${CSS.escape(id)}"]`),
-    done: () => dispatch({ type: "jump_done", room: props.room.name }),
+    done: () => run(finishJump, props.room.name),
   });
 
   return (
@@ -111,7 +115,7 @@ export function MessageLog(props: { room: Room }): JSX.Element {
         onScroll={list.onScroll}
         onCopy={(event) => deferredParts()?.copyMessages(event, state, props.room)}
         onKeyDown={(event) =>
-          deferredParts()?.onListKey(event, toNavigableList(props.room, list, view, dispatch, isMessage))
+          deferredParts()?.onListKey(event, toNavigableList(props.room, list, view, run, isMessage))
         }
         onPointerOver={(event) => event.pointerType === "mouse" && setActiveId(messageIdOf(event.target))}
         onPointerLeave={(event) => event.pointerType === "mouse" && setActiveId(null)}
@@ -169,7 +173,7 @@ function toNavigableList(
   room: Room,
   list: VirtualList,
   view: HTMLElement,
-  dispatch: Dispatch,
+  run: Run,
   isMessage: IsMessage,
 ): NavigableList {
   return {
@@ -181,7 +185,7 @@ function toNavigableList(
     show: (index) => list.scrollToIndex(index, "nearest"),
     showNewest: () => {
       list.scrollToIndex(newestIndex(room, isMessage), "nearest");
-      if (room.hasNewer || !room.following) dispatch({ type: "newest_requested" });
+      if (room.hasNewer || !room.following) run(inCurrentRoom, goToNewest);
     },
   };
 }
