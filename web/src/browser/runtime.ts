@@ -12,7 +12,7 @@ import { onCopied, setOverlay } from "../machine/ui";
 import { update } from "../machine/update";
 import { OUTBOX_ADOPT_AFTER_MS, CONNECT_TIMEOUT_MS } from "../protocol/limits";
 import type { ConnectionEvents, ServerConnection } from "../transport/connection";
-import { openPolling } from "../transport/polling";
+import { preloadPolling, openLazyPolling } from "../transport/lazyPolling";
 import { openWebSocket, probeWebSocket } from "../transport/websocket";
 import { copyText } from "./clipboard";
 import { newTabId } from "./nonce";
@@ -22,6 +22,12 @@ import * as storage from "./storage";
 import { lockTab, listOpenTabs } from "./openTabs";
 
 const TICK_MS = 500;
+
+/**
+ * The delay before the page preloads the polling module, the fallback for WebSockets. The delay lets more urgent files
+ * load first.
+ */
+const PRELOAD_POLLING_AFTER_MS = 4000;
 
 type Dispatch = (action: Action) => void;
 
@@ -76,7 +82,7 @@ export function startChat(): Chat {
         dispatch({ type: "connection_closed", serial });
       },
     };
-    connections.set(serial, transport === "ws" ? openWebSocket(events) : openPolling(events));
+    connections.set(serial, transport === "ws" ? openWebSocket(events) : openLazyPolling(events));
   };
 
   const listTabs = (): void => {
@@ -157,6 +163,7 @@ export function startChat(): Chat {
 }
 
 function listenToBrowser(dispatch: Dispatch, run: Run, state: State, tab: string): void {
+  setTimeout(preloadPolling, PRELOAD_POLLING_AFTER_MS);
   setInterval(() => dispatch({ type: "tick" }), TICK_MS);
   storage.watchOtherTabs((change) => dispatch({ type: "tab_changed", change }));
   const onUse = () => state.activeTab !== tab && dispatch({ type: "tab_used" });

@@ -1,0 +1,37 @@
+/** Loads the polling transport on demand. Most users never need it, and the page must stay small to open fast. */
+import type { ConnectionEvents, ServerConnection } from "./connection";
+import type { ClientFrame } from "../protocol/frames";
+
+const load = () => import("./polling");
+
+/**
+ * Loads the polling module in advance. Loading it only when polling is needed could fail: by then the network may be
+ * bad, or an upgraded server may no longer serve this version of the file.
+ */
+export function preloadPolling(): void {
+  load().catch(() => undefined);
+}
+
+export function openLazyPolling(events: ConnectionEvents): ServerConnection {
+  let connection: ServerConnection | null = null;
+  let isClosed = false;
+  const queue: ClientFrame[] = [];
+  load().then(
+    (polling) => {
+      if (isClosed) return;
+      connection = polling.openPolling(events);
+      for (const frame of queue) connection.send(frame);
+    },
+    () => isClosed || events.closed(),
+  );
+  return {
+    send(frame) {
+      if (connection) connection.send(frame);
+      else queue.push(frame);
+    },
+    close() {
+      isClosed = true;
+      connection?.close();
+    },
+  };
+}
