@@ -135,12 +135,12 @@ fn markdown_message(message: &Message, time: &str) -> String {
 }
 
 fn html_message(message: &Message, time: &str) -> String {
-    let (id, from) = (
-        message.id.as_str(),
-        escape_html(&clean(&message.from, false)),
-    );
+    // An id contains the nonce, which the sender has chosen.
+    let id = escape_html(message.id.as_str());
+    let from = escape_html(&clean(&message.from, false));
     let mut html = format!("<article id=\"{id}\"><b>{from}</b> <time>{time}</time>");
     if let Some(original) = &message.reply_to {
+        let original = escape_html(original.as_str());
         let _ = write!(
             html,
             " <a class=\"quoted\" href=\"#{original}\">in reply</a>"
@@ -292,6 +292,18 @@ mod tests {
         assert!(html.contains("👍 bob"), "{html}");
         let deleted = export(ExportFormat::Html, &message(None));
         assert!(deleted.contains("(deleted)"), "{deleted}");
+    }
+
+    #[test]
+    fn markup_in_a_nonce_stays_text_in_an_html_page() {
+        let mut reply = message(Some("hello"));
+        let nonce = Nonce::parse("\"><script>alert(1)</script>").unwrap();
+        reply.id = MessageId::new(&reply.uid, &nonce);
+        reply.reply_to = Some(reply.id.clone());
+        let html = export(ExportFormat::Html, &reply);
+        let id = "aaaa.&quot;&gt;&lt;script&gt;alert(1)&lt;/script&gt;";
+        assert!(html.contains(&format!("<article id=\"{id}\">")), "{html}");
+        assert!(html.contains(&format!("href=\"#{id}\">")), "{html}");
     }
 
     #[test]
