@@ -207,7 +207,7 @@ fn with_references(text: &str) -> String {
         let (target, label) = inside.split_once('|').unwrap_or((inside, ""));
         let (target, label) = (unescaped(target), unescaped(label));
         let name = if label.is_empty() {
-            &target[1.min(target.len())..]
+            target.get(1..).unwrap_or_default()
         } else {
             label.as_str()
         };

@@ -22,6 +22,7 @@ fn the_markup_of_slack_becomes_markdown() {
             "*Deploy* of ~1.2~ _1.3_ done",
             "**Deploy** of ~~1.2~~ _1.3_ done",
         ),
+        ("<Ärger> in <日本>", "Ärger in 日本"),
         (
             "2 * 3 * 4, a*b*c and snake_case stay",
             "2 * 3 * 4, a*b*c and snake_case stay",
