@@ -337,8 +337,13 @@ fn paste(state: &mut State, text: &str) -> Vec<Effect> {
                 input.set_text("");
             }
             let line = text.lines().next().unwrap_or_default();
-            let room = NAME_CHARS_MAX.saturating_sub(input.chars());
-            input.insert(&line.chars().take(room).collect::<String>());
+            if password_prompt::typed_code(line).is_some() {
+                // A link with a code is longer than any name.
+                input.set_text(line.trim());
+            } else {
+                let room = NAME_CHARS_MAX.saturating_sub(input.chars());
+                input.insert(&line.chars().take(room).collect::<String>());
+            }
             Vec::new()
         }
         Overlay::Password(prompt) => {

@@ -208,6 +208,23 @@ fn client_with_link(columns: u16, rows: u16) -> TestClient {
     alice
 }
 
+#[test]
+fn a_link_with_a_code_can_be_pasted_into_the_name_prompt() {
+    let mut alice = TestClient::new(80, 20);
+    name_refused(
+        &mut alice,
+        Refusal::new(ErrorCode::NameTaken, "it is taken"),
+    );
+    alice.handle_event(crate::tui::event::TuiEvent::Paste(LINK.to_owned()));
+    alice.press(KeyCode::Enter);
+    let uses_code = Effect::Net(Command::UseTicket {
+        ticket: TicketCode::parse("K7QF2M4Z").unwrap(),
+        name: UserName::parse("alice").unwrap(),
+        password: None,
+    });
+    assert!(alice.take_effects().contains(&uses_code));
+}
+
 fn receive_link(alice: &mut TestClient) {
     let answer = r#"{"type":"ticket","for":"device","ticket":"K7QF2M4Z","url":"https://chat.example/#code=K7QF2M4Z","user":"alice","expires":1795338600000000}"#;
     alice.receive_frame(ServerFrame::decode(answer).unwrap());
