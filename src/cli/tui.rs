@@ -166,9 +166,10 @@ fn list_saver<T: Clone + PartialEq + Display>(
 ) -> impl FnMut(&[T]) -> io::Result<()> {
     move |now| {
         let all = merge_changes(read_lines(&file, parse), &before, now);
-        before = now.to_vec();
         let lines: String = all.iter().map(|item| format!("{item}\n")).collect();
-        private_file::replace(&file, &lines)
+        private_file::replace(&file, &lines)?;
+        before = now.to_vec();
+        Ok(())
     }
 }
 
@@ -210,6 +211,22 @@ mod tests {
         );
         // At the first start, the saved list is still empty.
         assert_eq!(changed("", "", "lobby ops"), rooms("lobby ops"));
+    }
+
+    #[test]
+    fn a_change_that_could_not_be_saved_is_saved_with_the_next_one() {
+        let folder = tempfile::tempdir().unwrap();
+        let (state, file) = (
+            folder.path().join("state"),
+            folder.path().join("state/rooms"),
+        );
+        let rooms = ["ops", "dev"].map(|room| RoomRef::parse(room).unwrap());
+        let mut save = list_saver(file.clone(), Vec::new(), RoomRef::parse);
+        std::fs::write(&state, "a file in the place of the folder").unwrap();
+        assert!(save(&rooms[..1]).is_err());
+        std::fs::remove_file(&state).unwrap();
+        save(&rooms).unwrap();
+        assert_eq!(read_rooms(&file), rooms);
     }
 
     #[test]

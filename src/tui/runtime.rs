@@ -1,7 +1,7 @@
 //! The runtime of the terminal client: keyboard, clock, random seed, network and files. It runs the effects that
 //! [`update`] returns, and draws the screen.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::io::Write;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
@@ -106,9 +106,8 @@ struct Runtime {
     outbox_file_is_stale: bool,
     /// The room that the client has saved as the one to show at the next start.
     saved_active_room: Option<String>,
-    /// The first error from saving a file. On exit, the program clears this field and saves everything again, so it
-    /// reports an error only if that last save fails.
-    save_error: Option<String>,
+    /// The error of each thing whose latest save has failed. The program reports these errors when it exits.
+    save_errors: BTreeMap<&'static str, String>,
     drafts: SavedItems<Draft>,
     mentions: SavedItems<Mention>,
     terminal_features: Speaks,
@@ -163,7 +162,7 @@ impl Runtime {
             unsent,
             outbox_file_is_stale: false,
             saved_active_room: None,
-            save_error: None,
+            save_errors: BTreeMap::new(),
             drafts,
             mentions,
             terminal_features: Speaks::detect(),

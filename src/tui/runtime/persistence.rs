@@ -31,12 +31,13 @@ impl Runtime {
         }
     }
 
-    /// Reports a failed save on the screen, and remembers the first failure.
-    pub(super) fn report_save_error(&mut self, what: &str, kept: io::Result<()>) {
+    /// Reports a failed save on the screen, and remembers it until a later save of the same thing succeeds.
+    pub(super) fn report_save_error(&mut self, what: &'static str, kept: io::Result<()>) {
+        self.save_errors.remove(what);
         if let Err(error) = kept {
             let word = format!("{what} cannot be kept: {error}");
             self.state.flash_news(word.clone());
-            self.save_error.get_or_insert(word);
+            self.save_errors.insert(what, word);
         }
     }
 
@@ -59,14 +60,17 @@ impl Runtime {
     /// # Errors
     /// Returns what could not be saved, and why, so that the caller can report it after the screen has closed.
     pub(super) fn save_all(&mut self) -> Result<(), String> {
-        self.save_error = None;
         let marker = read_marker::mark_before_hiding(&mut self.state);
         self.run_effects(marker.into_iter().collect());
         self.save_unsent(&self.state.unsent.clone());
         self.save_drafts(OnDisk::Now);
         self.saved_active_room = None;
         self.save_shown_room();
-        self.save_error.take().map_or(Ok(()), Err)
+        let errors: Vec<&str> = self.save_errors.values().map(String::as_str).collect();
+        match errors.is_empty() {
+            true => Ok(()),
+            false => Err(errors.join("; ")),
+        }
     }
 }
 
