@@ -12,7 +12,7 @@ use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 
-use crate::support::{DEADLINE, TestNode, test_secret};
+use crate::support::{DEADLINE, TestNode, fill, test_secret};
 
 /// A connection that claims to come from a web bridge.
 struct Link {
@@ -170,6 +170,31 @@ async fn a_room_message_is_sent_to_a_bridge_once_for_all_its_sessions() {
             f["type"] == "user_leave" && f["user"] == "user3"
         })
         .await;
+    node.stop().await;
+}
+
+#[tokio::test]
+async fn a_join_is_answered_although_the_session_for_which_the_link_catches_up_is_gone() {
+    let node = TestNode::start().await;
+    fill(&node.node, "lobby", 0..9_000).await;
+    let (mut link, _) = Link::open(&node, b's').await;
+    for id in 1..=2 {
+        link.send(&format!("o{id} 192.0.2.1")).await;
+        link.send(&format!(
+            r#"s{id} {{"type":"user_join","re":1,"name":"user{id}"}}"#
+        ))
+        .await;
+        while !link.next_line().await.unwrap().contains(r#""re":1"#) {}
+    }
+    // Session 1 comes from another node and has missed everything. The join of session 2 waits for the replay.
+    link.send(concat!(
+        "j1 lobby {}\n",
+        r#"s2 {"type":"join","re":2,"room":"lobby"}"#
+    ))
+    .await;
+    while !link.next_line().await.unwrap().contains("entry 1000") {}
+    link.send("x1").await;
+    while !link.next_line().await.unwrap().contains(r#""re":2"#) {}
     node.stop().await;
 }
 

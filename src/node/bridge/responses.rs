@@ -189,13 +189,13 @@ impl BridgeLink {
         if let Some(handle) = handle {
             ToBridge::Left { handle, id }.write(self.output.buffer());
         }
-        if empty {
-            if let Some(heard) = self.channels.remove(slot) {
-                self.subscriptions.leave(&heard.key);
-            }
+        if empty && let Some(heard) = self.channels.remove(slot) {
+            self.subscriptions.leave(&heard.key);
             self.behind.retain(|behind| *behind != slot);
             self.replays
                 .retain(|replay: &LogReplay| replay.slot() != slot);
+            // Sessions that wait to enter would otherwise wait forever for the end of the dropped replay.
+            self.release_stalled(&heard.key);
         }
     }
 }

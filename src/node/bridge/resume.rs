@@ -145,7 +145,9 @@ impl BridgeLink {
         self.replays.swap_remove(at);
         self.finish_replay(slot, &cursor.held);
         self.subscriptions.resume(slot, cursor);
-        self.release_stalled(slot);
+        if let Some(key) = self.channels.get(slot).map(|heard| heard.key.clone()) {
+            self.release_stalled(&key);
+        }
     }
 
     /// Finishes a channel's replay from the node's event log. The channel's sessions have now received all events up to
@@ -183,16 +185,14 @@ impl BridgeLink {
     }
 
     /// Sends the responses that were held back while the link caught up on this channel from the node's event log.
-    fn release_stalled(&mut self, slot: SubscriptionId) {
-        let Some(key) = self.channels.get(slot).map(|heard| heard.key.clone()) else {
-            return;
-        };
+    pub(super) fn release_stalled(&mut self, key: &ChannelKey) {
         let waits = |id: &SessionId| {
             let stalled = self.sessions.get(id)?.stalled_response.as_ref()?;
-            stalled.enters(&key).then_some(*id)
+            stalled.enters(key).then_some(*id)
         };
         let ids: Vec<SessionId> = self.stalled.iter().filter_map(waits).collect();
         for id in ids {
+            self.stalled.remove(&id);
             let stalled = self
                 .sessions
                 .get_mut(&id)
