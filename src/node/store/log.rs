@@ -69,6 +69,7 @@ impl Log {
         mark: HighWaterMark,
         clock: Arc<dyn Clock>,
     ) -> Result<Log, StoreError> {
+        device_rows::add_missing_column(&conn)?;
         let names = Interner::default();
         let own = origin::load_or_create(&conn, &names, node, identity, &mark)?;
         let mut log = Log {
@@ -180,7 +181,6 @@ impl Log {
         self.hybrid_clock = HybridClock::default();
         self.own = origin::load(&self.conn, &self.interner)?
             .ok_or_else(|| StoreError::Damaged("the log has no origin".to_owned()))?;
-        device_rows::add_missing_column(&self.conn)?;
         self.soft_rev = super::soft_state::greatest_rev(&self.conn)?;
         self.last_fact = fact_rows::last_seq(&self.conn, self.own.0)?;
         let oids: Vec<Oid> = self

@@ -42,7 +42,6 @@
 //! `stats`; `search` (full-text search).
 
 pub mod backup;
-#[doc(hidden)]
 pub mod clock;
 mod commit;
 mod current_message;
