@@ -6,13 +6,9 @@ use std::sync::Arc;
 use tokio::net::{TcpListener, TcpStream};
 
 use super::connection;
+use super::session::too_many_connections;
 use super::shared::Shared;
 use crate::listen::{self, Counts};
-use crate::protocol::server::{CloseReason, Disconnect, ErrorFrame};
-use crate::protocol::{ErrorCode, Refusal, ServerFrame};
-
-/// Milliseconds after which a client that was rejected for too many connections may try again.
-const TOO_MANY_RETRY_MS: u64 = 5_000;
 
 /// Accepts connections until the node stops.
 pub async fn run(shared: Arc<Shared>, listener: TcpListener) {
@@ -41,14 +37,9 @@ fn admit(shared: &Arc<Shared>, counts: &Counts, stream: TcpStream, address: Sock
 /// Sends a client the error that its address has too many connections, and a `disconnect` frame. Does not wait for the
 /// socket, because both frames fit into the empty send buffer of a new socket.
 fn reject(stream: &TcpStream, max: usize) {
-    let message = format!("{max} connections from one address at most");
-    let refusal = Refusal {
-        retry_after_ms: Some(TOO_MANY_RETRY_MS),
-        ..Refusal::new(ErrorCode::TooManyConnections, &message)
-    };
-    let reason = CloseReason::TooManyConnections;
-    let mut lines = ServerFrame::Error(ErrorFrame::new(None, refusal)).encode();
-    ServerFrame::Disconnect(Disconnect { reason, message }).encode_into(&mut lines);
+    let lines = too_many_connections(max)
+        .map(|frame| frame.encode())
+        .concat();
     if let Err(error) = stream.try_write(&lines) {
         tracing::debug!(%error, "a connection too many did not wait to be told");
     }

@@ -1,9 +1,8 @@
 //! Hashes and checks passwords with argon2id. One check takes about 30 ms and 19 MiB of memory. So only one or two
 //! checks run at a time, on tokio's blocking threads, and each IP address can have at most eight pending requests.
 
-use std::collections::HashMap;
 use std::net::IpAddr;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use argon2::password_hash::{
@@ -13,8 +12,7 @@ use argon2::{Algorithm, Argon2, Params, Version};
 use tokio::sync::Semaphore;
 use tokio::time::{Instant, sleep_until};
 
-use super::lock::lock;
-use crate::listen::counted_address;
+use crate::listen::{CountedConnection, Counts};
 use crate::protocol::fact::PasswordHash;
 use crate::protocol::password::Password;
 use crate::protocol::{ErrorCode, Refusal};
@@ -50,7 +48,7 @@ const BUSY_RETRY_MS: u64 = 1_000;
 #[derive(Debug)]
 pub struct Passwords {
     slots: Arc<Semaphore>,
-    waiting: Arc<Mutex<HashMap<IpAddr, usize>>>,
+    waiting: Counts,
     /// The places in the queue of sign-ins.
     sign_ins: Semaphore,
     /// The earliest time at which the next sign-in is checked. A sign-in holds this lock during its check.
@@ -61,17 +59,11 @@ impl Default for Passwords {
     fn default() -> Passwords {
         Passwords {
             slots: Arc::new(Semaphore::new(hashing_max())),
-            waiting: Arc::default(),
+            waiting: Counts::default(),
             sign_ins: Semaphore::new(SIGN_INS_WAITING_MAX),
             next_sign_in: tokio::sync::Mutex::new(Instant::now()),
         }
     }
-}
-
-/// A guard that counts one pending request towards the limit of its IP address until it is dropped.
-struct Waiting {
-    all: Arc<Mutex<HashMap<IpAddr, usize>>>,
-    address: IpAddr,
 }
 
 impl Passwords {
@@ -132,7 +124,7 @@ impl Passwords {
 
     async fn run<T: Send + 'static>(
         &self,
-        waiting: Waiting,
+        waiting: CountedConnection,
         work: impl FnOnce() -> T + Send + 'static,
     ) -> Result<T, Refusal> {
         let slot = Arc::clone(&self.slots).acquire_owned().await;
@@ -146,28 +138,10 @@ impl Passwords {
         working.await.map_err(|_| failed())
     }
 
-    fn wait_for(&self, address: IpAddr) -> Result<Waiting, Refusal> {
-        let address = counted_address(address);
-        let mut waiting = lock(&self.waiting);
-        let count = waiting.entry(address).or_default();
-        if *count >= WAITING_PER_ADDRESS {
-            return Err(busy("from this address"));
-        }
-        *count += 1;
-        let all = Arc::clone(&self.waiting);
-        Ok(Waiting { all, address })
-    }
-}
-
-impl Drop for Waiting {
-    fn drop(&mut self) {
-        let mut waiting = lock(&self.all);
-        if let Some(count) = waiting.get_mut(&self.address) {
-            *count -= 1;
-            if *count == 0 {
-                waiting.remove(&self.address);
-            }
-        }
+    /// Counts one pending request towards the limit of its address, until the result is dropped.
+    fn wait_for(&self, address: IpAddr) -> Result<CountedConnection, Refusal> {
+        let counted = self.waiting.enter(address, WAITING_PER_ADDRESS);
+        counted.ok_or_else(|| busy("from this address"))
     }
 }
 
@@ -258,11 +232,12 @@ mod tests {
             _ = has_begun => {}
         }
         assert_eq!(passwords.slots.available_permits(), hashing_max() - 1);
-        assert_eq!(lock(&passwords.waiting)[&from], 1);
+        let is_counted = || passwords.waiting.enter(from, 1).is_none();
+        assert!(is_counted());
         end.send(()).unwrap();
         let all = u32::try_from(hashing_max()).unwrap();
         let free = passwords.slots.acquire_many(all).await;
-        assert!(free.is_ok() && lock(&passwords.waiting).is_empty());
+        assert!(free.is_ok() && !is_counted());
     }
 
     #[test]

@@ -7,7 +7,6 @@
 use std::collections::{HashMap, HashSet, VecDeque};
 use std::future;
 use std::io;
-use std::net::IpAddr;
 use std::pin::pin;
 use std::sync::Arc;
 use std::task::Poll;
@@ -19,6 +18,7 @@ use super::channels::BridgedChannels;
 use super::handshake::is_private;
 use super::sessions::BridgedSession;
 use super::wake_queue::WakeQueue;
+use crate::listen::Counts;
 use crate::node::client_socket::{ClientSocket, ReceiveOutcome};
 use crate::node::linked_bridges::LinkedBridge;
 use crate::node::output::Output;
@@ -73,7 +73,7 @@ pub(super) struct BridgeLink {
     pub(super) sessions: HashMap<SessionId, Box<BridgedSession>>,
     /// The number of sessions from each browser address, or from each network for IPv6. The link enforces the
     /// per-address connection limit with these counts.
-    pub(super) addresses: HashMap<IpAddr, usize>,
+    pub(super) addresses: Counts,
     pub(super) wake_queue: Arc<WakeQueue>,
     /// Sessions that are entering a room in which the link has fallen behind. Their responses wait until the link has
     /// caught up from the node's event log.
@@ -141,7 +141,7 @@ impl BridgeLink {
             input: Vec::new(),
             output: Output::default(),
             sessions: HashMap::new(),
-            addresses: HashMap::new(),
+            addresses: Counts::default(),
             wake_queue: Arc::default(),
             stalled: HashSet::new(),
             channels: BridgedChannels::default(),

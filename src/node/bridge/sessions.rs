@@ -9,28 +9,26 @@ use tokio::time::Instant;
 
 use super::link::BridgeLink;
 use super::wake_queue::WakeHandle;
-use crate::listen::counted_address;
+use crate::listen::CountedConnection;
 use crate::node::dispatch;
 use crate::node::facts::SignedOut;
-use crate::node::session::{Answer, AnswerQueue, Effect, LostRoom, NodeSession, signed_out_answer};
+use crate::node::session::{
+    Answer, AnswerQueue, Effect, LostRoom, NodeSession, signed_out_answer, too_many_connections,
+};
 use crate::protocol::accounts::Access;
 use crate::protocol::bridge::{LINK_SESSIONS_MAX, SessionId, ToBridge, ToNode};
 use crate::protocol::presence::LeaveReason;
-use crate::protocol::server::{CloseReason, Disconnect, ErrorFrame};
-use crate::protocol::{ErrorCode, Refusal, RoomName, ServerFrame, Ts, Uid, VersionVector};
+use crate::protocol::{RoomName, ServerFrame, Ts, Uid, VersionVector};
 
 /// Maximum frames of one session that wait to be handled. A correct bridge never reaches this limit, because it stops
 /// sending a session's frames while 64 of them are unanswered.
 const QUEUED_FRAMES_MAX: usize = 256;
 
-/// Milliseconds that a client is told to wait before it retries, if its IP address has too many sessions.
-const TOO_MANY_RETRY_MS: u64 = 5_000;
-
 pub(super) struct BridgedSession {
     pub(super) session: NodeSession,
     pub(super) responses: AnswerQueue,
-    /// The client's IP address or network, by which the link counts sessions for the limit on connections per address.
-    counted_address: IpAddr,
+    /// Counts the session towards the limit on connections of the client's address.
+    _counted: CountedConnection,
     wake_handle: WakeHandle,
     /// Frames that have arrived and are not handled yet.
     queued_frames: VecDeque<Box<str>>,
@@ -109,19 +107,20 @@ impl BridgeLink {
             return;
         }
         let max = self.shared.connections_max(address);
-        let counted_address = counted_address(address);
-        let here = self.addresses.entry(counted_address).or_default();
-        if *here >= max {
-            self.reject_session(id, max);
+        let Some(counted) = self.addresses.enter(address, max) else {
+            self.shared.metrics.throttled.inc();
+            for frame in too_many_connections(max) {
+                self.send_frame(id, &frame);
+            }
+            ToBridge::Closed { id }.write(self.output.buffer());
             return;
-        }
-        *here += 1;
+        };
         let mut session = NodeSession::for_client(&self.shared, address, secure && self.is_secure);
         session.set_knows_private_rooms(self.knows_private_rooms);
         let bridged = BridgedSession {
             session,
             responses: AnswerQueue::default(),
-            counted_address,
+            _counted: counted,
             wake_handle: self.wake_queue.register(id),
             queued_frames: VecDeque::new(),
             stalled_response: None,
@@ -171,19 +170,6 @@ impl BridgeLink {
         }
         let answer = Answer::frame(lost.frame).and(Effect::Leave(lost.channel));
         self.send_response(id, answer);
-    }
-
-    fn reject_session(&mut self, id: SessionId, max: usize) {
-        self.shared.metrics.throttled.inc();
-        let message = format!("{max} connections from one address at most");
-        let refusal = Refusal {
-            retry_after_ms: Some(TOO_MANY_RETRY_MS),
-            ..Refusal::new(ErrorCode::TooManyConnections, &message)
-        };
-        self.send_frame(id, &ServerFrame::Error(ErrorFrame::new(None, refusal)));
-        let reason = CloseReason::TooManyConnections;
-        self.send_frame(id, &ServerFrame::Disconnect(Disconnect { reason, message }));
-        ToBridge::Closed { id }.write(self.output.buffer());
     }
 
     fn handle_frame(&mut self, id: SessionId, json: &str) {
@@ -246,12 +232,6 @@ impl BridgeLink {
         }
         if let Some(uid) = &bridged.uid {
             self.channels.remove_session(id, own, uid);
-        }
-        if let Some(here) = self.addresses.get_mut(&bridged.counted_address) {
-            *here -= 1;
-            if *here == 0 {
-                self.addresses.remove(&bridged.counted_address);
-            }
         }
         self.repeated_stats.remove(&id);
         self.stalled.remove(&id);

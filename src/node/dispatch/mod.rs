@@ -27,7 +27,7 @@ pub(super) use login::sign_in;
 pub(super) use rooms::{leave_room, resume};
 
 use super::people::RoomView;
-use super::session::{Answer, Handling, NodeSession, User, needs_no_user};
+use super::session::{Answer, Handling, NodeSession, User};
 use super::shared::Shared;
 use super::store::StoreError;
 use crate::protocol::accounts::AccountRequest;
@@ -48,10 +48,7 @@ struct RequestContext {
 fn handle(session: &mut NodeSession, request: Request) -> Handling {
     let Request { re, frame } = request;
     let Some(user) = session.user().cloned() else {
-        if needs_no_user(&frame) {
-            return handle_without_user(session, re, frame);
-        }
-        return Handling::refused(re, Refusal::not_joined());
+        return handle_without_user(session, re, frame);
     };
     if let Err(refusal) = check_rights(session.shared(), &user, &frame) {
         return Handling::refused(re, refusal);
@@ -135,6 +132,7 @@ fn check_rights(shared: &Shared, user: &User, frame: &ClientFrame) -> Result<(),
     user.rights.check(frame, find)
 }
 
+/// Handles the requests that need no user, and refuses all others.
 fn handle_without_user(session: &mut NodeSession, re: Option<Re>, frame: ClientFrame) -> Handling {
     match frame {
         ClientFrame::UserJoin {
@@ -162,23 +160,8 @@ fn handle_without_user(session: &mut NodeSession, re: Option<Re>, frame: ClientF
             session.close(crate::protocol::presence::LeaveReason::Quit);
             Handling::last(Answer::close(CloseReason::Quit, "good-bye"))
         }
-        ClientFrame::Ping
-        | ClientFrame::Join { .. }
-        | ClientFrame::Leave { .. }
-        | ClientFrame::RemoveRoom { .. }
-        | ClientFrame::Send { .. }
-        | ClientFrame::Edit { .. }
-        | ClientFrame::Delete { .. }
-        | ClientFrame::React { .. }
-        | ClientFrame::Topic { .. }
-        | ClientFrame::History { .. }
-        | ClientFrame::Typing { .. }
-        | ClientFrame::Read { .. }
-        | ClientFrame::Search { .. }
-        | ClientFrame::Rooms
-        | ClientFrame::Who { .. }
-        | ClientFrame::Away { .. }
-        | ClientFrame::Account(_) => node_status::pong(session.shared(), re),
+        ClientFrame::Ping => node_status::pong(session.shared(), re),
+        _ => Handling::refused(re, Refusal::not_joined()),
     }
 }
 

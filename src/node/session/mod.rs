@@ -21,10 +21,10 @@ use smallvec::SmallVec;
 pub use limits::{FLOOD_REFUSALS, FLOOD_WINDOW, Kind, SessionLimits, Verdict};
 pub use response::{
     Answer, AnswerFuture, AnswerQueue, Effect, Handling, IN_FLIGHT_MAX, Identity, SignIn,
-    StatsEvery, VerifiedUser, signed_out_answer, signed_out_message,
+    StatsEvery, VerifiedUser, signed_out_answer, signed_out_message, too_many_connections,
 };
 
-pub use rights::{Rights, needs_no_user};
+pub use rights::Rights;
 
 use super::facts::{Accounts, DeviceSignIn, SignedOut};
 use super::lock::lock;

@@ -10,7 +10,10 @@ use crate::node::facts::SignedOut;
 use crate::node::names::Stay;
 use crate::node::rooms::{ChannelKey, SubscriptionStart};
 use crate::protocol::server::{CloseReason, Disconnect, ErrorFrame};
-use crate::protocol::{Re, Refusal, RoomRef, ServerFrame, Ts, Uid, UserName};
+use crate::protocol::{ErrorCode, Re, Refusal, RoomRef, ServerFrame, Ts, Uid, UserName};
+
+/// Milliseconds after which a client that was rejected for too many connections may try again.
+const TOO_MANY_RETRY_MS: u64 = 5_000;
 
 /// The response to a request: frames for the client, and effects that the connection applies after
 /// it has written them.
@@ -130,6 +133,20 @@ impl Answer {
         self.effects.push(effect);
         self
     }
+}
+
+/// Returns the two frames for a client whose address already has `max` connections.
+pub fn too_many_connections(max: usize) -> [ServerFrame; 2] {
+    let message = format!("{max} connections from one address at most");
+    let refusal = Refusal {
+        retry_after_ms: Some(TOO_MANY_RETRY_MS),
+        ..Refusal::new(ErrorCode::TooManyConnections, &message)
+    };
+    let reason = CloseReason::TooManyConnections;
+    [
+        ServerFrame::Error(ErrorFrame::new(None, refusal)),
+        ServerFrame::Disconnect(Disconnect { reason, message }),
+    ]
 }
 
 /// Returns the last frame for a session whose device was signed out.

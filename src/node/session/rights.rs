@@ -83,7 +83,7 @@ fn check_app(
 }
 
 /// Returns whether a request is allowed before `user_join`.
-pub fn needs_no_user(frame: &ClientFrame) -> bool {
+fn needs_no_user(frame: &ClientFrame) -> bool {
     matches!(
         frame,
         ClientFrame::UserJoin { .. }
