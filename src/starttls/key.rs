@@ -13,7 +13,7 @@ use x509_parser::prelude::{FromDer, X509Certificate};
 use crate::protocol::cluster_secret::Secret;
 
 /// The name in the certificate. Clients ignore the name, because they check the key.
-pub(super) const CERTIFICATE_NAME: &str = "chat";
+pub(crate) const CERTIFICATE_NAME: &str = "chat";
 
 /// The first 16 bytes of every Ed25519 private key in PKCS #8 (RFC 8410, section 7). The 32 bytes of the key's seed
 /// follow them.
@@ -76,23 +76,24 @@ pub fn cluster_fingerprint(secret: &Secret) -> Result<String, KeyCreationError> 
 fn certify(
     secret: &Secret,
 ) -> Result<(PrivatePkcs8KeyDer<'static>, Vec<CertificateDer<'static>>), KeyCreationError> {
-    let (key, pair) = key_pair(secret)?;
+    let (key, pair) = key_pair(&secret.client_port_seed())?;
     let params = rcgen::CertificateParams::new([CERTIFICATE_NAME.to_owned()])?;
     let Some(former) = secret.former() else {
         let certificate = params.self_signed(&pair)?.der().clone();
         return Ok((key, vec![certificate]));
     };
-    let (_, former) = key_pair(former)?;
+    let (_, former) = key_pair(&former.client_port_seed())?;
     let former_certificate = params.self_signed(&former)?.der().clone();
     let issuer = rcgen::Issuer::from_params(&params, &former);
     let certificate = params.signed_by(&pair, &issuer)?.der().clone();
     Ok((key, vec![certificate, former_certificate]))
 }
 
-fn key_pair(
-    secret: &Secret,
-) -> Result<(PrivatePkcs8KeyDer<'static>, rcgen::KeyPair), KeyCreationError> {
-    let pkcs8 = [&PKCS8_PREFIX[..], &secret.client_port_seed()].concat();
+/// Returns the Ed25519 key with this seed, in the forms for rustls and for rcgen.
+pub(crate) fn key_pair(
+    seed: &[u8; 32],
+) -> Result<(PrivatePkcs8KeyDer<'static>, rcgen::KeyPair), rcgen::Error> {
+    let pkcs8 = [&PKCS8_PREFIX[..], seed].concat();
     let key = PrivatePkcs8KeyDer::from(pkcs8);
     let pair = rcgen::KeyPair::try_from(&key)?;
     Ok((key, pair))

@@ -10,4 +10,5 @@ mod client;
 mod key;
 
 pub use client::{is_local, read_greeting, secure};
+pub(crate) use key::{CERTIFICATE_NAME, key_pair};
 pub use key::{ClusterKey, KeyCreationError, cluster_fingerprint};

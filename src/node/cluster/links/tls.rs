@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::crypto::{CryptoProvider, ring, verify_tls13_signature};
-use rustls::pki_types::{CertificateDer, PrivatePkcs8KeyDer, ServerName, UnixTime};
+use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::server::ParsedCertificate;
 use rustls::server::danger::{ClientCertVerified, ClientCertVerifier};
 use rustls::version::TLS13;
@@ -16,15 +16,7 @@ use rustls::{
 };
 
 use crate::protocol::cluster_secret::Secret;
-
-/// The name in every certificate. It is the same for all nodes; a node sends its own name in the `Hello` frame.
-const CERTIFICATE_NAME: &str = "chat";
-
-/// The first bytes of every Ed25519 private key in the format PKCS #8 (RFC 8410, section 7). The key's seed of 32 bytes
-/// follows them.
-const PKCS8_PREFIX: [u8; 16] = [
-    0x30, 0x2e, 0x02, 0x01, 0x00, 0x30, 0x05, 0x06, 0x03, 0x2b, 0x65, 0x70, 0x04, 0x22, 0x04, 0x20,
-];
+use crate::starttls::{CERTIFICATE_NAME, key_pair};
 
 /// The TLS settings of a node: `server` for links that it accepts, `client` for links that it dials.
 #[derive(Clone)]
@@ -49,9 +41,7 @@ impl PeerTls {
     /// # Errors
     /// If the libraries reject the key derived from the secret.
     pub fn new(secret: &Secret) -> Result<PeerTls, LinkTlsError> {
-        let pkcs8 = [&PKCS8_PREFIX[..], &secret.peer_seed()].concat();
-        let key = PrivatePkcs8KeyDer::from(pkcs8);
-        let pair = rcgen::KeyPair::try_from(&key)?;
+        let (key, pair) = key_pair(&secret.peer_seed())?;
         let params = rcgen::CertificateParams::new([CERTIFICATE_NAME.to_owned()])?;
         let certificate = params.self_signed(&pair)?.der().clone();
 
@@ -218,9 +208,7 @@ mod tests {
             public_key: public_key_of(&ours),
             provider: Arc::new(ring::default_provider()),
         });
-        let pkcs8 = [&PKCS8_PREFIX[..], &secret('b').peer_seed()].concat();
-        let key = PrivatePkcs8KeyDer::from(pkcs8);
-        let pair = rcgen::KeyPair::try_from(&key).unwrap();
+        let (key, pair) = key_pair(&secret('b').peer_seed()).unwrap();
         let params = rcgen::CertificateParams::new([CERTIFICATE_NAME.to_owned()]).unwrap();
         let chain = vec![params.self_signed(&pair).unwrap().der().clone()];
         let builder = |verifier: Arc<SameKeyVerifier>| {
@@ -245,12 +233,11 @@ mod tests {
             public_key: public_key_of(&ours),
             provider: Arc::new(ring::default_provider()),
         };
-        let pkcs8 = [&PKCS8_PREFIX[..], &secret('a').peer_seed()].concat();
-        let pair = rcgen::KeyPair::try_from(&PrivatePkcs8KeyDer::from(pkcs8)).unwrap();
+        let (_, pair) = key_pair(&secret('a').peer_seed()).unwrap();
         let params = rcgen::CertificateParams::new([CERTIFICATE_NAME.to_owned()]).unwrap();
         let certificate = params.self_signed(&pair).unwrap().der().clone();
-        let other = [&PKCS8_PREFIX[..], &secret('b').peer_seed()].concat();
-        let other = ring::sign::any_eddsa_type(&PrivatePkcs8KeyDer::from(other)).unwrap();
+        let (other, _) = key_pair(&secret('b').peer_seed()).unwrap();
+        let other = ring::sign::any_eddsa_type(&other).unwrap();
         let resolver = rustls::sign::CertifiedKey::new(vec![certificate], other);
         let thief = ServerConfig::builder_with_provider(Arc::new(ring::default_provider()))
             .with_protocol_versions(&[&TLS13])
@@ -261,8 +248,7 @@ mod tests {
     }
 
     fn public_key_of(tls: &PeerTls) -> Vec<u8> {
-        let pkcs8 = [&PKCS8_PREFIX[..], &secret('a').peer_seed()].concat();
-        let pair = rcgen::KeyPair::try_from(&PrivatePkcs8KeyDer::from(pkcs8)).unwrap();
+        let (_, pair) = key_pair(&secret('a').peer_seed()).unwrap();
         let params = rcgen::CertificateParams::new([CERTIFICATE_NAME.to_owned()]).unwrap();
         assert_eq!(tls.name, ServerName::try_from(CERTIFICATE_NAME).unwrap());
         public_key(params.self_signed(&pair).unwrap().der()).unwrap()
