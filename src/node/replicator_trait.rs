@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use super::store::{Committed, WriteReceipt};
 use crate::protocol::accounts::UnconfirmedNode;
+use crate::protocol::peer::PeerFrame;
 use crate::protocol::presence::PresenceChanges;
 use crate::protocol::public_url::PublicUrl;
 use crate::protocol::soft::SoftRow;
@@ -29,6 +30,17 @@ pub struct Typist {
     pub uid: Uid,
     pub name: UserName,
     pub on: bool,
+}
+
+impl From<Typist> for PeerFrame {
+    fn from(typist: Typist) -> PeerFrame {
+        PeerFrame::Typing {
+            room: typist.room,
+            uid: typist.uid,
+            name: typist.name,
+            on: typist.on,
+        }
+    }
 }
 
 /// A guard that does nothing. It remains only so that older replication engines, which hold it while they write

@@ -11,5 +11,6 @@ pub mod origin_renewal;
 pub mod seen_nodes;
 pub mod snapshot_parts;
 pub mod soft_sync;
+pub mod store_requests;
 #[cfg(test)]
 mod tests;

@@ -67,12 +67,12 @@ pub(super) struct Driver {
     announced_facts: u64,
     /// Tracks the tasks that the driver starts, so that the node waits for them when it stops.
     pub(super) tasks: TaskTracker,
-    started: Instant,
+    pub(super) started: Instant,
     pub(super) core: Replication,
     pub(super) peers: BTreeMap<LinkId, LinkedPeer>,
     /// Batches of events that peers have sent and that wait to be stored.
     ingest_queue: mpsc::Sender<Vec<Arc<Event>>>,
-    pub(super) soft_progress: SoftProgress,
+    pub(super) soft_progress: Arc<Mutex<SoftProgress>>,
     beat_timer: BeatTimer,
     pub(super) figure_requests: FigureRequests,
 }
@@ -130,7 +130,7 @@ impl Driver {
             core,
             peers: BTreeMap::new(),
             ingest_queue,
-            soft_progress: SoftProgress::default(),
+            soft_progress: Arc::default(),
             beat_timer: BeatTimer::default(),
             figure_requests: FigureRequests::default(),
         }
@@ -300,7 +300,7 @@ impl Driver {
         let effects = self.core.link_down(now, link);
         self.apply_effects(now, effects);
         if lock(&self.nodes).link_down(now, link, &peer.origin) {
-            self.soft_progress.link_lost(&peer.origin);
+            lock(&self.soft_progress).link_lost(&peer.origin);
             // The lists of online users show the other node's users for ten more seconds, in case that node reconnects.
             self.node.lost(&peer.origin);
         }
@@ -332,12 +332,7 @@ impl Driver {
                 self.apply_effects(now, effects);
             }
             MeshInput::Presence(changes) => self.broadcast(&PeerFrame::Presence(changes)),
-            MeshInput::Typing(typist) => self.broadcast(&PeerFrame::Typing {
-                room: typist.room,
-                uid: typist.uid,
-                name: typist.name,
-                on: typist.on,
-            }),
+            MeshInput::Typing(typist) => self.broadcast(&typist.into()),
             MeshInput::Ingested { events, result } => self.handle_ingested(now, &events, result),
             MeshInput::RangeRead {
                 link,
@@ -348,13 +343,12 @@ impl Driver {
                 let effects = self.core.served(now, link, origin, after, events);
                 self.apply_effects(now, effects);
             }
-            MeshInput::SendFrame { link, frame } => self.send(link, &frame),
-            MeshInput::FactsStored => {
+            MeshInput::JobDone { link, frame } => {
                 self.release_held_back_frames(now);
                 self.announce_new_facts();
-            }
-            MeshInput::SoftStored { link, rev, more } => {
-                self.handle_soft_stored(now, link, rev, more)
+                if let Some(frame) = frame {
+                    self.send(link, &frame);
+                }
             }
             MeshInput::Figures { node, reply } => {
                 self.request_figures(now, node.as_deref(), &reply)

@@ -57,21 +57,11 @@ pub enum MeshInput {
         after: Seq,
         events: Vec<Arc<Event>>,
     },
-    /// A separate task has built this frame for a peer.
-    SendFrame {
+    /// A separate task has finished work for a peer, and may have stored facts. `frame` is for that peer.
+    JobDone {
         link: LinkId,
-        frame: PeerFrame,
+        frame: Option<PeerFrame>,
     },
-    /// The store has written a page of a peer's soft rows, the replicated rows for rooms, names and read markers. This
-    /// node now has the peer's rows up to revision `rev`; `rev` is `None` if the store has failed. `more` is true if
-    /// the peer has further rows.
-    SoftStored {
-        link: LinkId,
-        rev: Option<u64>,
-        more: bool,
-    },
-    /// This node has stored account facts of a peer.
-    FactsStored,
     /// A request for the statistics of all other nodes, or of the named one.
     Figures {
         node: Option<String>,

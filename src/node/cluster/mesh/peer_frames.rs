@@ -5,13 +5,12 @@ use std::sync::Arc;
 
 use super::driver::{Driver, LinkedPeer};
 use super::input::MeshInput;
-use crate::node::cluster::common::soft_sync::SOFT_ROWS_MAX;
+use crate::node::cluster::common::store_requests::{answer, store_soft_page};
 use crate::node::cluster::replication::{LinkId, Moment};
 use crate::node::lock::lock;
 use crate::node::replicator::Typist;
 use crate::protocol::peer::PeerFrame;
 use crate::protocol::presence::{PresenceChanges, PresencePlace, PresenceSnapshot};
-use crate::protocol::soft::SoftPage;
 use crate::protocol::{Event, Origin};
 use crate::spawn::SpawnBoxed;
 
@@ -51,13 +50,23 @@ impl Driver {
                 self.handle_held_facts(now, link, &facts);
                 self.handle_beat(now, link, &origin, presence, soft);
             }
-            PeerFrame::FactsAsk { held } => self.send_facts(link, &held),
-            PeerFrame::Facts { facts, more } => self.store_facts(link, facts, more),
+            PeerFrame::FactsAsk { .. }
+            | PeerFrame::Facts { .. }
+            | PeerFrame::SoftAsk { .. }
+            | PeerFrame::StatsAsk { .. } => {
+                let node = self.node.clone();
+                self.spawn_job(link, async move { answer(&node, frame).await });
+            }
             PeerFrame::PresenceAsk {} => self.send_presence_snapshot(link),
             PeerFrame::PresenceAll(part) => self.handle_presence_snapshot(link, part),
             PeerFrame::Presence(changes) => self.handle_presence_changes(link, &origin, changes),
-            PeerFrame::SoftAsk { since } => self.send_soft_page(link, since),
-            PeerFrame::Soft(page) => self.store_soft_page(link, page),
+            PeerFrame::Soft(page) => {
+                let (node, started) = (self.node.clone(), self.started);
+                let progress = Arc::clone(&self.soft_progress);
+                self.spawn_job(link, async move {
+                    store_soft_page(&node, &progress, started, &origin, page).await
+                });
+            }
             PeerFrame::Typing {
                 room,
                 uid,
@@ -69,14 +78,6 @@ impl Driver {
                 name,
                 on,
             }),
-            PeerFrame::StatsAsk { id } => {
-                let (node, inputs) = (self.node.clone(), self.inputs.clone());
-                self.tasks.spawn_boxed(async move {
-                    let figures = Box::new(node.figures());
-                    let frame = PeerFrame::StatsAnswer { id, figures };
-                    inputs.send(MeshInput::SendFrame { link, frame }).await;
-                });
-            }
             PeerFrame::StatsAnswer { id, figures } => {
                 self.figure_requests.handle_response(id, *figures)
             }
@@ -115,7 +116,7 @@ impl Driver {
         if self.node.heard(origin, (!is_waiting).then_some(place)) {
             self.send(link, &PeerFrame::PresenceAsk {});
         }
-        if let Some(since) = self.soft_progress.next_request(now, origin, soft) {
+        if let Some(since) = lock(&self.soft_progress).next_request(now, origin, soft) {
             self.send(link, &PeerFrame::SoftAsk { since });
         }
     }
@@ -140,56 +141,16 @@ impl Driver {
         }
     }
 
-    fn send_soft_page(&self, link: LinkId, since: u64) {
-        let (node, inputs) = (self.node.clone(), self.inputs.clone());
-        self.tasks.spawn_boxed(async move {
-            match node.soft_since(since, SOFT_ROWS_MAX).await {
-                Ok(page) => {
-                    let frame = PeerFrame::Soft(page);
-                    inputs.send(MeshInput::SendFrame { link, frame }).await;
-                }
-                Err(error) => tracing::warn!(%error, "cannot read soft rows for a peer"),
-            }
-        });
-    }
-
-    fn store_soft_page(&self, link: LinkId, page: SoftPage) {
-        let (node, inputs) = (self.node.clone(), self.inputs.clone());
-        self.tasks.spawn_boxed(async move {
-            let SoftPage { rows, rev, more } = page;
-            let taken = match node.take_soft(rows).await {
-                Ok(()) => Some(rev),
-                Err(error) => {
-                    tracing::warn!(%error, "cannot store soft rows of a peer; it is asked again");
-                    None
-                }
-            };
-            let taken = MeshInput::SoftStored {
-                link,
-                rev: taken,
-                more,
-            };
-            inputs.send(taken).await;
-        });
-    }
-
-    pub(super) fn handle_soft_stored(
-        &mut self,
-        now: Moment,
+    /// Runs work for a peer in a separate task. The driver then sends the peer the resulting frame, if there is one.
+    fn spawn_job(
+        &self,
         link: LinkId,
-        rev: Option<u64>,
-        more: bool,
+        job: impl Future<Output = Option<PeerFrame>> + Send + 'static,
     ) {
-        let Some(peer) = self.peers.get(&link) else {
-            return;
-        };
-        match rev {
-            Some(rev) => {
-                if let Some(since) = self.soft_progress.rows_stored(now, &peer.origin, rev, more) {
-                    self.send(link, &PeerFrame::SoftAsk { since });
-                }
-            }
-            None => self.soft_progress.link_lost(&peer.origin),
-        }
+        let inputs = self.inputs.clone();
+        self.tasks.spawn_boxed(async move {
+            let frame = job.await;
+            inputs.send(MeshInput::JobDone { link, frame }).await;
+        });
     }
 }

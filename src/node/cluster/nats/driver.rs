@@ -317,17 +317,7 @@ impl NatsDriver {
     fn handle_input(&mut self, input: NodeInput) {
         let frame = match input {
             NodeInput::Presence(changes) => PeerFrame::Presence(changes),
-            NodeInput::Typing(Typist {
-                room,
-                uid,
-                name,
-                on,
-            }) => PeerFrame::Typing {
-                room,
-                uid,
-                name,
-                on,
-            },
+            NodeInput::Typing(typist) => typist.into(),
             NodeInput::SoftRows(rows) => return self.queue_soft_rows(rows),
             NodeInput::Figures { node, reply } => {
                 return self.request_figures(node.as_deref(), &reply);

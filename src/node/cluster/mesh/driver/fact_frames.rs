@@ -1,18 +1,14 @@
 //! Exchanges account facts with the peers. A fact is a replicated record, such as a new rank or a user's removal. The
 //! module [`fact_sync`] decides which facts to request and to send.
 
-use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use super::{Driver, encode};
-use crate::node::cluster::common::fact_sync::{self, FACTS_READ};
+use crate::node::cluster::common::fact_sync;
 use crate::node::cluster::common::soft_sync::beat;
-use crate::node::cluster::mesh::input::MeshInput;
 use crate::node::cluster::replication::{LinkId, Moment};
 use crate::node::lock::lock;
 use crate::protocol::VersionVector;
-use crate::protocol::fact::Fact;
-use crate::spawn::SpawnBoxed;
 
 impl Driver {
     /// Requests the account facts that a peer has and this node lacks. Holds back the peer's events until these facts
@@ -32,37 +28,6 @@ impl Driver {
         if let Some(frame) = fact_sync::request_missing(held, theirs) {
             self.send(link, &frame);
         }
-    }
-
-    pub(in crate::node::cluster::mesh) fn send_facts(&self, link: LinkId, held: &VersionVector) {
-        let missing = self.node.facts_missing_from(held, FACTS_READ);
-        if let Some(frame) = fact_sync::facts_frame(missing) {
-            self.send(link, &frame);
-        }
-    }
-
-    /// Stores account facts that a peer has sent. If the peer has more, requests them.
-    pub(in crate::node::cluster::mesh) fn store_facts(
-        &self,
-        link: LinkId,
-        facts: Vec<Arc<Fact>>,
-        more: bool,
-    ) {
-        let (node, inputs) = (self.node.clone(), self.inputs.clone());
-        self.tasks.spawn_boxed(async move {
-            match node.take_facts(facts).await {
-                Ok(has_new) => {
-                    inputs.send(MeshInput::FactsStored).await;
-                    let next = fact_sync::request_next(node.facts_held(), has_new, more);
-                    if let Some(frame) = next {
-                        inputs.send(MeshInput::SendFrame { link, frame }).await;
-                    }
-                }
-                Err(error) => {
-                    tracing::warn!(%error, "cannot store facts of a peer; it is asked again");
-                }
-            }
-        });
     }
 
     /// Tells the peers which account facts this node has, if the set has changed. The driver calls this before it sends

@@ -5,15 +5,15 @@ use std::sync::Arc;
 use tokio::sync::mpsc;
 
 use super::{Delivery, NatsDriver};
-use crate::node::cluster::common::fact_sync::{self, FACTS_READ};
+use crate::node::cluster::common::fact_sync;
 use crate::node::cluster::common::soft_sync::beat;
+use crate::node::cluster::common::store_requests::answer;
 use crate::node::cluster::nats::intake::PULL_EVENTS_MAX;
 use crate::node::cluster::nats::parts::EngineParts;
 use crate::node::cluster::replication::LinkId;
 use crate::node::cluster::replication::limits::{BATCH_BYTES_MAX, SEQ_END};
 use crate::node::lock::lock;
 use crate::node::replicator::Typist;
-use crate::protocol::fact::Fact;
 use crate::protocol::limits::PEER_ORIGINS_MAX;
 use crate::protocol::peer::PeerFrame;
 use crate::protocol::stats::NodeFigures;
@@ -98,14 +98,14 @@ impl NatsDriver {
                 ..
             } => self.intake.pulled(&origin, after, events),
             PeerFrame::Piece(piece) => self.compare_piece(id, piece),
-            PeerFrame::FactsAsk { held } => {
-                if let Some(frame) =
-                    fact_sync::facts_frame(node.facts_missing_from(&held, FACTS_READ))
-                {
-                    outbox.send(id, &[frame]);
+            PeerFrame::FactsAsk { .. }
+            | PeerFrame::Facts { .. }
+            | PeerFrame::SoftAsk { .. }
+            | PeerFrame::StatsAsk { .. } => self.spawn_job(move |parts| async move {
+                if let Some(frame) = answer(&parts.node, frame).await {
+                    parts.outbox.send(id, &[frame]);
                 }
-            }
-            PeerFrame::Facts { facts, more } => self.store_facts(id, facts, more),
+            }),
             PeerFrame::PresenceAsk {} => self.send_presence_snapshot(id),
             PeerFrame::PresenceAll(part) => self.handle_presence_snapshot(id, part),
             PeerFrame::Presence(changes) => self.handle_presence_changes(id, changes),
@@ -119,17 +119,6 @@ impl NatsDriver {
                 uid,
                 name,
                 on,
-            }),
-            PeerFrame::SoftAsk { since } => self.send_soft_page(id, since),
-            PeerFrame::StatsAsk { id: request } => self.spawn_job(move |parts| async move {
-                let figures = Box::new(parts.node.figures());
-                parts.outbox.send(
-                    id,
-                    &[PeerFrame::StatsAnswer {
-                        id: request,
-                        figures,
-                    }],
-                );
             }),
             PeerFrame::StatsAnswer { id, figures } => {
                 self.figure_requests.handle_response(id, *figures)
@@ -234,23 +223,6 @@ impl NatsDriver {
         if let Some(frame) = fact_sync::request_missing(held, &theirs) {
             self.parts.outbox.send(id, &[frame]);
         }
-    }
-
-    fn store_facts(&self, id: LinkId, facts: Vec<Arc<Fact>>, more: bool) {
-        self.spawn_job(move |parts| async move {
-            match parts.node.take_facts(facts).await {
-                Ok(has_new) => {
-                    if let Some(frame) =
-                        fact_sync::request_next(parts.node.facts_held(), has_new, more)
-                    {
-                        parts.outbox.send(id, &[frame]);
-                    }
-                }
-                Err(error) => {
-                    tracing::warn!(%error, "cannot store facts of a peer; it is asked again")
-                }
-            }
-        });
     }
 
     pub(super) fn request_figures(

@@ -9,6 +9,7 @@ use std::sync::Arc;
 
 use super::{Delivery, NatsDriver};
 use crate::node::cluster::common::soft_sync::{SOFT_ROWS_MAX, beat};
+use crate::node::cluster::common::store_requests::store_soft_page;
 use crate::node::cluster::replication::LinkId;
 use crate::node::cluster::replication::limits::PIECE_EVENTS;
 use crate::node::lock::lock;
@@ -61,15 +62,6 @@ impl NatsDriver {
         }
     }
 
-    pub(super) fn send_soft_page(&self, id: LinkId, since: u64) {
-        self.spawn_job(move |parts| async move {
-            match parts.node.soft_since(since, SOFT_ROWS_MAX).await {
-                Ok(page) => parts.outbox.send(id, &[PeerFrame::Soft(page)]),
-                Err(error) => tracing::warn!(%error, "cannot read soft rows for a peer"),
-            }
-        });
-    }
-
     /// Stores broadcast rows, or a requested page. After a page, requests the next one.
     pub(super) fn store_soft_rows(&self, id: LinkId, delivery: Delivery, page: SoftPage) {
         let (origin, progress, started) = (
@@ -78,13 +70,13 @@ impl NatsDriver {
             self.started,
         );
         self.spawn_job(move |parts| async move {
-            if let Err(error) = parts.node.take_soft(page.rows).await {
-                tracing::warn!(%error, "cannot store soft rows of a peer; it is asked again");
-            } else if delivery == Delivery::Direct
-                && let Some(since) =
-                    lock(&progress).rows_stored(started.elapsed(), &origin, page.rev, page.more)
+            if delivery == Delivery::Broadcast {
+                // A row that cannot be stored now comes again around the ring.
+                let _ = parts.node.take_soft(page.rows).await;
+            } else if let Some(frame) =
+                store_soft_page(&parts.node, &progress, started, &origin, page).await
             {
-                parts.outbox.send(id, &[PeerFrame::SoftAsk { since }]);
+                parts.outbox.send(id, &[frame]);
             }
         });
     }
