@@ -9,10 +9,10 @@ use super::args::Export;
 use super::exit_error::{ExitError, failure, print_notice};
 use super::export_format::ExportWriter;
 use super::script_client::ScriptClient;
-use crate::client::{ClientEvent, Command};
+use crate::client::Command;
 use crate::protocol::limits::HISTORY_MAX;
 use crate::protocol::server::{History, RoomInfo};
-use crate::protocol::{ClientFrame, HistoryRange, Re, RoomRef, ServerFrame, Ts};
+use crate::protocol::{ClientFrame, HistoryRange, RoomRef, ServerFrame, Ts};
 
 const PROGRAM: &str = "chat export";
 
@@ -61,11 +61,9 @@ async fn choose_rooms(
     script: &mut ScriptClient,
     args: &Export,
 ) -> Result<Vec<RoomInfo>, ExitError> {
-    let list = loop {
-        match ask(script, ClientFrame::Rooms).await? {
-            ServerFrame::Rooms(list) => break list.rooms,
-            _ => continue,
-        }
+    let list = match ask_patiently(script, ClientFrame::Rooms).await? {
+        ServerFrame::Rooms(list) => list.rooms,
+        other => return Err(refusal(other)),
     };
     if args.room.is_empty() {
         let is_direct = |room: &RoomInfo| room.room.starts_with('@');
@@ -134,44 +132,32 @@ async fn load_page(
         range: HistoryRange::After(after),
         limit: Some(HISTORY_MAX),
     };
+    match ask_patiently(script, question).await? {
+        ServerFrame::History(page) => Ok(page),
+        other => Err(refusal(other)),
+    }
+}
+
+/// Sends a request, and repeats it while the node answers with an error that passes.
+async fn ask_patiently(
+    script: &mut ScriptClient,
+    question: ClientFrame,
+) -> Result<ServerFrame, ExitError> {
     loop {
-        if let ServerFrame::History(page) = ask(script, question.clone()).await? {
-            return Ok(page);
+        match script.ask(question.clone()).await? {
+            ServerFrame::Error(error) if error.code.is_passing() => {
+                let wait = error.retry_after_ms.map(Duration::from_millis);
+                sleep(wait.unwrap_or(RETRY_DELAY)).await;
+            }
+            answer => return Ok(answer),
         }
     }
 }
 
-/// Sends a request until a node answers it, and returns the answer. If the connection breaks, sends the request again
-/// after reconnecting.
-async fn ask(script: &mut ScriptClient, question: ClientFrame) -> Result<ServerFrame, ExitError> {
-    let mut asked = Some(script.client.ask(question.clone()).map_err(failure)?);
-    loop {
-        match script.next_event().await? {
-            ClientEvent::Unanswered { re } if asked == Some(re) => asked = None,
-            ClientEvent::Online { .. } if asked.is_none() => {
-                asked = Some(script.client.ask(question.clone()).map_err(failure)?);
-            }
-            ClientEvent::Frame(frame) if asked.is_some() => {
-                let re = asked.map(Re::Number);
-                match *frame {
-                    ServerFrame::Error(error) if error.re == re && error.code.is_passing() => {
-                        let wait = error.retry_after_ms.map(Duration::from_millis);
-                        sleep(wait.unwrap_or(RETRY_DELAY)).await;
-                        asked = Some(script.client.ask(question.clone()).map_err(failure)?);
-                    }
-                    ServerFrame::Error(error) if error.re == re => {
-                        return Err(failure(&error.message));
-                    }
-                    ServerFrame::Rooms(rooms) if rooms.re == re => {
-                        return Ok(ServerFrame::Rooms(rooms));
-                    }
-                    ServerFrame::History(page) if page.re == re => {
-                        return Ok(ServerFrame::History(page));
-                    }
-                    _ => {}
-                }
-            }
-            _ => {}
-        }
+/// Returns the error for an answer that is not the requested one.
+fn refusal(answer: ServerFrame) -> ExitError {
+    match answer {
+        ServerFrame::Error(error) => failure(error.message),
+        _ => failure("the node has answered with something else"),
     }
 }

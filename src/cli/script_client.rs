@@ -17,7 +17,7 @@ use super::{address_prompt, node_choice, stop_signal};
 use crate::client::{Client, ClientEvent, Handle, Options};
 use crate::nearest_word::nearest;
 use crate::protocol::accounts::APP_TOKEN_PREFIX;
-use crate::protocol::server::Session;
+use crate::protocol::server::{RoomList, Session};
 use crate::protocol::{
     ClientFrame, ErrorCode, FIRST_ROOM, HistoryRange, Re, RoomRef, ServerFrame, UserName,
 };
@@ -223,6 +223,35 @@ impl ScriptClient {
         Ok(event)
     }
 
+    /// Sends a `rooms` or `history` request, and returns its answer, which may be an `error`. Sends it again after the
+    /// connection has broken. Drops the events that arrive meanwhile.
+    ///
+    /// # Errors
+    /// As [`next_event`](ScriptClient::next_event).
+    pub(super) async fn ask(&mut self, question: ClientFrame) -> Result<ServerFrame, ExitError> {
+        let mut asked = Some(self.client.ask(question.clone()).map_err(failure)?);
+        loop {
+            match self.next_event().await? {
+                ClientEvent::Unanswered { re } if asked == Some(re) => asked = None,
+                ClientEvent::Online { .. } if asked.is_none() => {
+                    asked = Some(self.client.ask(question.clone()).map_err(failure)?);
+                }
+                ClientEvent::Frame(frame) if asked.is_some() => {
+                    let re = match &*frame {
+                        ServerFrame::Error(error) => &error.re,
+                        ServerFrame::Rooms(list) => &list.re,
+                        ServerFrame::History(page) => &page.re,
+                        _ => continue,
+                    };
+                    if *re == asked.map(Re::Number) {
+                        return Ok(*frame);
+                    }
+                }
+                _ => {}
+            }
+        }
+    }
+
     /// Returns whether the room exists. Does not join the room, because joining a missing room would create it.
     pub(super) async fn room_exists(&mut self, room: &RoomRef) -> Result<bool, ExitError> {
         let question = ClientFrame::History {
@@ -230,22 +259,8 @@ impl ScriptClient {
             range: HistoryRange::Newest,
             limit: Some(1),
         };
-        let mut asked = None;
-        loop {
-            match self.next_event().await? {
-                ClientEvent::Online { .. } | ClientEvent::Unanswered { .. } => {
-                    asked = Some(self.client.ask(question.clone()).map_err(failure)?);
-                }
-                ClientEvent::Frame(frame) => match *frame {
-                    ServerFrame::History(_) => return Ok(true),
-                    ServerFrame::Error(error) if error.re == asked.map(Re::Number) => {
-                        return Ok(error.code != ErrorCode::NoSuchRoom);
-                    }
-                    _ => {}
-                },
-                _ => {}
-            }
-        }
+        let answer = self.ask(question).await?;
+        Ok(!matches!(answer, ServerFrame::Error(error) if error.code == ErrorCode::NoSuchRoom))
     }
 
     /// Tells the user that this program has created the room, because the user may have misspelt the name.
@@ -266,18 +281,10 @@ impl ScriptClient {
     }
 
     async fn similar_room(&mut self, room: &RoomRef) -> Option<String> {
-        let question = self.client.ask(ClientFrame::Rooms).ok()?;
-        let answer = async {
-            loop {
-                if let ClientEvent::Frame(frame) = self.next_event().await.ok()?
-                    && let ServerFrame::Rooms(list) = *frame
-                    && list.re == Some(Re::Number(question))
-                {
-                    return Some(list.rooms);
-                }
-            }
+        let answer = timeout(LIST_TIMEOUT, self.ask(ClientFrame::Rooms)).await;
+        let Ok(Ok(ServerFrame::Rooms(RoomList { rooms, .. }))) = answer else {
+            return None;
         };
-        let rooms = timeout(LIST_TIMEOUT, answer).await.ok()??;
         let typed = room.to_string();
         let others = rooms.iter().map(|info| info.room.as_str());
         let others = others.filter(|name| *name != typed && !name.starts_with('@'));
