@@ -29,16 +29,10 @@ impl TimelineView<'_> {
     /// if the messages do not fill the screen, because then a new message pushes no other message off the screen.
     pub fn held_position(&self, height: usize) -> Option<ScrollPosition> {
         let pending = self.pending_rows().len();
-        let mut wanted = height.checked_sub(pending).filter(|left| *left > 0)?;
-        for (before, place, item) in self.back_from(None) {
-            let count = self.item_rows(before, place, item, false).len();
-            if count >= wanted {
-                let (top, row) = (place.clone(), count - wanted);
-                return Some(ScrollPosition::At { top, row });
-            }
-            wanted -= count;
-        }
-        None
+        let wanted = height.checked_sub(pending).filter(|left| *left > 0)?;
+        let (top, row) = self.row_above(None, wanted).ok()?;
+        let top = top.clone();
+        Some(ScrollPosition::At { top, row })
     }
 
     /// Returns the scroll position that shows this message fully, or as much of it as fits. Returns `None` if the
@@ -104,20 +98,11 @@ impl TimelineView<'_> {
     }
 
     /// Returns the scroll position with this message at the bottom of the view. `above` is the number of rows to show
-    /// above the message.
+    /// above the message, at least one.
     fn position_ending_at(&self, place: &ItemPosition, above: usize) -> ScrollPosition {
-        let (mut wanted, mut topmost) = (above, place);
-        let mut row = 0;
-        for (before, place, item) in self.back_from(Some(place)) {
-            if wanted == 0 {
-                break;
-            }
-            let count = self.item_rows(before, place, item, false).len();
-            row = count.saturating_sub(wanted);
-            wanted = wanted.saturating_sub(count);
-            topmost = place;
-        }
-        let top = topmost.clone();
+        let found = self.row_above(Some(place), above);
+        let (top, row) = found.unwrap_or_else(|first| (first.unwrap_or(place), 0));
+        let top = top.clone();
         ScrollPosition::At { top, row }
     }
 

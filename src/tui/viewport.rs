@@ -80,21 +80,30 @@ impl<'a> TimelineView<'a> {
         rows: usize,
         height: usize,
     ) -> ScrollPosition {
-        let mut wanted = rows;
-        let mut topmost = None;
+        match self.row_above(from, rows) {
+            Ok((top, row)) => self.clamp_to_end(top, row, height),
+            Err(Some(first)) => self.clamp_to_end(first, 0, height),
+            Err(None) => ScrollPosition::Newest,
+        }
+    }
+
+    /// Returns the item, and the row in it, that is `rows` rows above the item at `from`, or above the end of the
+    /// timeline. If there are fewer rows, the error is the first item, if there is any.
+    pub(super) fn row_above<'s>(
+        &'s self,
+        from: Option<&'s ItemPosition>,
+        rows: usize,
+    ) -> Result<(&'s ItemPosition, usize), Option<&'s ItemPosition>> {
+        let (mut wanted, mut topmost) = (rows, from);
         for (before, place, item) in self.back_from(from) {
             let count = self.item_rows(before, place, item, false).len();
             if count >= wanted {
-                let row = count - wanted;
-                return self.clamp_to_end(place, row, height);
+                return Ok((place, count - wanted));
             }
             wanted -= count;
             topmost = Some(place);
         }
-        match topmost.or(from) {
-            Some(top) => self.clamp_to_end(top, 0, height),
-            None => ScrollPosition::Newest,
-        }
+        Err(topmost)
     }
 
     /// Returns the scroll position `rows` further down.

@@ -7,70 +7,51 @@ use super::inline::Inline;
 /// Returns the URLs of all links, in order of appearance and without duplicates.
 pub fn link_addresses(text: &str) -> Vec<String> {
     let mut found = Vec::new();
-    if !super::is_plain(text) {
-        addresses_in_blocks(parse_blocks(text), &mut found);
+    for inline in leaves(text) {
+        if let Inline::Link(link) = inline
+            && !found.contains(&link.address)
+        {
+            found.push(link.address);
+        }
     }
     found
-}
-
-fn addresses_in_blocks(blocks: Vec<Block>, found: &mut Vec<String>) {
-    for block in blocks {
-        match block {
-            Block::Paragraph(inlines) => addresses_in_inlines(inlines, found),
-            Block::Quote(blocks) => addresses_in_blocks(blocks, found),
-            Block::List(items) => items
-                .into_iter()
-                .for_each(|item| addresses_in_blocks(item.blocks, found)),
-            Block::Code { .. } => {}
-        }
-    }
-}
-
-fn addresses_in_inlines(inlines: Vec<Inline>, found: &mut Vec<String>) {
-    for inline in inlines {
-        match inline {
-            Inline::Marked(_, inner) => addresses_in_inlines(inner, found),
-            Inline::Link(link) if !found.contains(&link.address) => found.push(link.address),
-            Inline::Link(_)
-            | Inline::Text(_)
-            | Inline::Code(_)
-            | Inline::Mention(_)
-            | Inline::Room(_) => {}
-        }
-    }
 }
 
 /// Returns the pieces of a text that are neither code nor links.
 pub fn prose(text: &str) -> Vec<String> {
+    let pieces = leaves(text).into_iter().filter_map(|inline| match inline {
+        Inline::Text(text) | Inline::Mention(text) | Inline::Room(text) => Some(text),
+        Inline::Code(_) | Inline::Link(_) | Inline::Marked(..) => None,
+    });
+    pieces.collect()
+}
+
+/// Returns the parts of all paragraphs in order, with their emphasis removed.
+fn leaves(text: &str) -> Vec<Inline> {
     if super::is_plain(text) {
-        return vec![text.to_owned()];
+        return vec![Inline::Text(text.to_owned())];
     }
-    let mut found = Vec::new();
-    prose_in_blocks(parse_blocks(text), &mut found);
-    found
+    leaves_of_blocks(parse_blocks(text))
 }
 
-fn prose_in_blocks(blocks: Vec<Block>, found: &mut Vec<String>) {
-    for block in blocks {
-        match block {
-            Block::Paragraph(inlines) => prose_in_inlines(inlines, found),
-            Block::Quote(blocks) => prose_in_blocks(blocks, found),
-            Block::List(items) => items
-                .into_iter()
-                .for_each(|item| prose_in_blocks(item.blocks, found)),
-            Block::Code { .. } => {}
+fn leaves_of_blocks(blocks: Vec<Block>) -> Vec<Inline> {
+    let leaves = blocks.into_iter().flat_map(|block| match block {
+        Block::Paragraph(inlines) => without_emphasis(inlines),
+        Block::Quote(blocks) => leaves_of_blocks(blocks),
+        Block::List(items) => {
+            leaves_of_blocks(items.into_iter().flat_map(|item| item.blocks).collect())
         }
-    }
+        Block::Code { .. } => Vec::new(),
+    });
+    leaves.collect()
 }
 
-fn prose_in_inlines(inlines: Vec<Inline>, found: &mut Vec<String>) {
-    for inline in inlines {
-        match inline {
-            Inline::Marked(_, inner) => prose_in_inlines(inner, found),
-            Inline::Text(text) | Inline::Mention(text) | Inline::Room(text) => found.push(text),
-            Inline::Code(_) | Inline::Link(_) => {}
-        }
-    }
+fn without_emphasis(inlines: Vec<Inline>) -> Vec<Inline> {
+    let leaves = inlines.into_iter().flat_map(|inline| match inline {
+        Inline::Marked(_, inner) => without_emphasis(inner),
+        leaf => vec![leaf],
+    });
+    leaves.collect()
 }
 
 #[cfg(test)]
