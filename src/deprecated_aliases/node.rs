@@ -62,6 +62,15 @@ pub mod rooms {
     pub use self::memberships::*;
     pub use self::newest::*;
     pub use self::replay::*;
+    #[allow(deprecated)]
+    pub use crate::node::replicator::Together;
+
+    /// The former place of `When` and `Together`.
+    #[doc(hidden)]
+    pub mod desk {
+        #[allow(deprecated)]
+        pub use super::{Together, When};
+    }
 
     /// The result of `Signal::take`.
     #[doc(hidden)]

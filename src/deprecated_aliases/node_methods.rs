@@ -59,6 +59,12 @@ impl Signal {
     }
 }
 
+impl std::task::Wake for Signal {
+    fn wake(self: Arc<Self>) {
+        self.task.wake();
+    }
+}
+
 #[doc(hidden)]
 impl Subscriptions {
     #[deprecated = "use `default`"]
