@@ -1,6 +1,6 @@
 //! `chat-node`: one node, or several in one process.
 
-use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -13,6 +13,7 @@ use super::ready_notice::{ReadyNotifier, ServingInfo, ServingNode};
 use super::stop_signal;
 use super::{dirs, local_nodes, secret, tls};
 use crate::client::query;
+use crate::dial::{dialable_address, is_loopback};
 use crate::node::cluster::nats::NatsServer;
 use crate::node::config::{Config, PeerPort};
 use crate::node::store::MARKS;
@@ -139,23 +140,13 @@ async fn serve_metrics(
         listen,
         nodes: nodes
             .iter()
-            .map(|node| local_address(node.listen))
+            .map(|node| dialable_address(node.listen).to_string())
             .collect(),
         origins: Vec::new(),
         secret,
         tls: None,
     });
     figures.await.map_err(failure)
-}
-
-/// Returns the address at which programs on this machine reach the listener: loopback if it listens on all addresses.
-fn local_address(listen: SocketAddr) -> String {
-    let ip = match listen.ip() {
-        IpAddr::V4(ip) if ip.is_unspecified() => LOCALHOST,
-        IpAddr::V6(ip) if ip.is_unspecified() => Ipv6Addr::LOCALHOST.into(),
-        ip => ip,
-    };
-    SocketAddr::new(ip, listen.port()).to_string()
 }
 
 fn node_configs(args: &NodeArgs) -> Result<Vec<Config>, ExitError> {
@@ -276,14 +267,6 @@ fn default_name(port: u16, index: usize) -> String {
         0 => format!("n{}", index + 1),
         FIRST_NUMBERED_PORT..=LAST_NUMBERED_PORT => format!("n{}", port - FIRST_NUMBERED_PORT + 1),
         port => format!("n{port}"),
-    }
-}
-
-/// Returns whether an address (`host:port`) is certainly on this machine.
-pub(super) fn is_loopback(address: &str) -> bool {
-    match address.parse::<SocketAddr>() {
-        Ok(address) => address.ip().is_loopback(),
-        Err(_) => address.starts_with("localhost:"),
     }
 }
 

@@ -4,11 +4,11 @@ use tokio::sync::watch;
 
 use super::args::Web as Args;
 use super::exit_error::{ExitError, failure};
-use super::node::is_loopback;
 use super::port_check::{self, PortRequest, Service};
 use super::ready_notice::{ReadyNotifier, ServingInfo};
 use super::stop_signal;
 use super::{known_nodes, node_choice, secret, tls};
+use crate::dial::is_loopback;
 use crate::web::{Bridge, BridgeOptions, Config};
 
 pub(super) async fn run(args: &Args, ready: ReadyNotifier) -> Result<(), ExitError> {

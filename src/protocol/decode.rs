@@ -24,89 +24,50 @@ const TS_MAX_US: i64 = (1 << 53) - 1;
 #[derive(Default, Deserialize)]
 #[serde(default)]
 struct RawFrame<'a> {
+    // One `borrow` lets all fields borrow from the line.
     #[serde(rename = "type", borrow)]
     kind: Field<'a>,
-    #[serde(borrow)]
     re: Field<'a>,
-    #[serde(borrow)]
     room: Field<'a>,
-    #[serde(borrow)]
     text: Field<'a>,
-    #[serde(borrow)]
     nonce: Field<'a>,
-    #[serde(borrow)]
     after: Field<'a>,
-    #[serde(borrow)]
     reply_to: Field<'a>,
-    #[serde(borrow)]
     id: Field<'a>,
-    #[serde(borrow)]
     emoji: Field<'a>,
-    #[serde(borrow)]
     on: Field<'a>,
-    #[serde(borrow)]
     topic: Field<'a>,
-    #[serde(borrow)]
     since: Field<'a>,
-    #[serde(borrow)]
     before: Field<'a>,
-    #[serde(borrow)]
     limit: Field<'a>,
-    #[serde(borrow)]
     name: Field<'a>,
-    #[serde(borrow)]
     password: Field<'a>,
-    #[serde(borrow)]
     ticket: Field<'a>,
-    #[serde(borrow, rename = "for")]
+    #[serde(rename = "for")]
     purpose: Field<'a>,
-    #[serde(borrow)]
     rooms: Field<'a>,
-    #[serde(borrow)]
     days: Field<'a>,
-    #[serde(borrow)]
     uses: Field<'a>,
-    #[serde(borrow)]
     now: Field<'a>,
-    #[serde(borrow)]
     user: Field<'a>,
-    #[serde(borrow)]
     rank: Field<'a>,
-    #[serde(borrow)]
     why: Field<'a>,
-    #[serde(borrow)]
     access: Field<'a>,
-    #[serde(borrow)]
     keep: Field<'a>,
-    #[serde(borrow)]
     manager: Field<'a>,
-    #[serde(borrow)]
     minutes: Field<'a>,
-    #[serde(borrow)]
     device: Field<'a>,
-    #[serde(borrow)]
     others: Field<'a>,
-    #[serde(borrow)]
     revoke: Field<'a>,
-    #[serde(borrow)]
     read: Field<'a>,
-    #[serde(borrow)]
     new: Field<'a>,
-    #[serde(borrow)]
     old: Field<'a>,
-    #[serde(borrow)]
     undo: Field<'a>,
-    #[serde(borrow)]
     token: Field<'a>,
-    #[serde(borrow)]
     admin: Field<'a>,
-    #[serde(borrow)]
     brief: Field<'a>,
-    #[serde(borrow)]
     query: Field<'a>,
-    #[serde(borrow)]
     every: Field<'a>,
-    #[serde(borrow)]
     node: Field<'a>,
 }
 

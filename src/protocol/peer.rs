@@ -64,10 +64,7 @@ pub enum PeerFrame {
     },
     /// New events, which the sender pushes as soon as it has them. The events of each log come in order and without
     /// gaps.
-    Push {
-        #[serde(with = "shared_events")]
-        events: Vec<Arc<Event>>,
-    },
+    Push { events: Vec<Arc<Event>> },
     /// Acknowledges pushed events: the sender has all events that `held` covers on disk. For a log that is missing from
     /// `held`, the previous acknowledgement still applies.
     Stored { held: VersionVector },
@@ -82,7 +79,6 @@ pub enum PeerFrame {
     Range {
         origin: Origin,
         after: Seq,
-        #[serde(with = "shared_events")]
         events: Vec<Arc<Event>>,
         held: Seq,
     },
@@ -336,19 +332,5 @@ impl PeerBuffer {
         }
         self.bytes.advance(LENGTH_BYTES);
         Ok(Some(self.bytes.split_to(length).freeze()))
-    }
-}
-
-/// Serializes an `Arc<Event>` like an `Event`. Several frames and queues share each event, so they hold it in an `Arc`.
-mod shared_events {
-    use super::{Arc, Event};
-    use serde::{Deserialize, Deserializer, Serializer};
-
-    pub fn serialize<S: Serializer>(events: &[Arc<Event>], to: S) -> Result<S::Ok, S::Error> {
-        to.collect_seq(events.iter().map(Arc::as_ref))
-    }
-
-    pub fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<Arc<Event>>, D::Error> {
-        Vec::<Event>::deserialize(from).map(|events| events.into_iter().map(Arc::new).collect())
     }
 }

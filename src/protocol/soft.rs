@@ -119,20 +119,6 @@ impl SoftRow {
             seq: count,
         }
     }
-
-    /// Returns the room if this row comes from [`removals`](SoftRow::removals).
-    pub fn removed_room(&self) -> Option<&RoomName> {
-        match self {
-            SoftRow::Read {
-                uid,
-                room: RoomKey::Room(room),
-                ..
-            } if *uid == *REMOVALS_READER => Some(room),
-            SoftRow::Room { .. } | SoftRow::User(_) | SoftRow::Read { .. } | SoftRow::Device(_) => {
-                None
-            }
-        }
-    }
 }
 
 fn constant<T>(parsed: Result<T, Refusal>) -> T {

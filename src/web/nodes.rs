@@ -12,6 +12,7 @@ use tokio_util::sync::CancellationToken;
 use super::app::App;
 use super::switchboard::LinkState;
 use crate::client::query;
+use crate::dial::is_loopback;
 use crate::protocol::stats::Stats;
 
 /// How often the web bridge asks the linked node for other nodes.
@@ -112,13 +113,6 @@ impl Nodes {
             *old = others;
             is_new
         });
-    }
-}
-
-fn is_loopback(address: &str) -> bool {
-    match address.parse::<SocketAddr>() {
-        Ok(address) => address.ip().is_loopback(),
-        Err(_) => address.starts_with("localhost:"),
     }
 }
 

@@ -11,7 +11,7 @@ use tokio::time::Instant;
 
 use super::app::App;
 use super::http_error::HttpError;
-use super::send::{ask, ask_first, open_session};
+use super::send::{ask, ask_first, error_to_result, open_session};
 use super::switchboard::{BrowserSession, add_field, without_token};
 use super::trusted_proxies::{AddressSource, Caller};
 use crate::protocol::outgoing_text::verbatim;
@@ -177,13 +177,6 @@ async fn open_user(
     let answer = error_to_result(answer)?;
     app.one_shot_users.remember(key, name, &answer);
     Ok(answer)
-}
-
-fn error_to_result(answer: String) -> Result<String, HttpError> {
-    match HttpError::from_error_frame(&answer) {
-        Some(error) => Err(error),
-        None => Ok(answer),
-    }
 }
 
 impl OneShotUsers {

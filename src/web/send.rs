@@ -224,6 +224,11 @@ pub async fn ask_first(session: &BrowserSession, frame: &str) -> Result<String, 
     answer.map_err(|ended| rejection_reason(session, ended))
 }
 
+/// Turns an answer that is an `error` frame into the error of the HTTP request.
+pub fn error_to_result(answer: String) -> Result<String, HttpError> {
+    HttpError::from_error_frame(&answer).map_or(Ok(answer), Err)
+}
+
 /// Returns why a session ended right after it was opened: the node's reason if the node gave one, else the fallback
 /// error `ended`.
 fn rejection_reason(session: &BrowserSession, ended: HttpError) -> HttpError {

@@ -19,7 +19,7 @@ use crate::protocol::server::{Sent, Session};
 use crate::protocol::{ErrorCode, ServerFrame};
 use crate::web::app::App;
 use crate::web::http_error::HttpError;
-use crate::web::send::{ask, ask_first, open_session};
+use crate::web::send::{ask, ask_first, error_to_result, open_session};
 use crate::web::switchboard::BrowserSession;
 use crate::web::trusted_proxies::Caller;
 
@@ -119,7 +119,7 @@ pub(super) async fn deliver(
 ) -> Result<(), HttpError> {
     let session = open_session(app, caller)?;
     let join = json!({"type": "user_join", "token": token, "brief": true});
-    let joined = answer(ask_first(&session, &join.to_string()).await?)?;
+    let joined = error_to_result(ask_first(&session, &join.to_string()).await?)?;
     let Ok(ServerFrame::Session(user)) = ServerFrame::decode(&joined) else {
         return Err(HttpError::new(
             ErrorCode::BadToken,
@@ -255,14 +255,7 @@ impl Hook<'_> {
 const NONCE_CHARS: usize = 24;
 
 async fn request(session: &BrowserSession, frame: &Value) -> Result<String, HttpError> {
-    answer(ask(session, &frame.to_string()).await?)
-}
-
-fn answer(frame: String) -> Result<String, HttpError> {
-    match HttpError::from_error_frame(&frame) {
-        Some(error) => Err(error),
-        None => Ok(frame),
-    }
+    error_to_result(ask(session, &frame.to_string()).await?)
 }
 
 #[cfg(test)]
