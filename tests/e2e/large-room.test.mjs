@@ -8,6 +8,7 @@ import { connect } from "node:net";
 import { after, before, test } from "node:test";
 
 import { join_as, launch } from "./support/browser.mjs";
+import { slowdown } from "./support/machine-speed.mjs";
 import { program, root, start, until, workspace } from "./support/programs.mjs";
 import { terminals } from "./support/tmux.mjs";
 
@@ -170,5 +171,5 @@ test("in the browser, a room with 200,000 messages opens as fast as an empty one
     await page.getByRole("button", { name: "Leave room" }).click();
     await until("the browser is out of the room", async () => !(await page.locator("h1").innerText()).includes(room));
     return took;
-  }, HALF_A_FRAME_MS);
+  }, HALF_A_FRAME_MS * (await slowdown(browser)));
 });

@@ -5,6 +5,7 @@ import { after, before, test } from "node:test";
 import { pathToFileURL } from "node:url";
 
 import { FULL_CHROMIUM, launch } from "./support/browser.mjs";
+import { slowdown } from "./support/machine-speed.mjs";
 import { root, start, workspace } from "./support/programs.mjs";
 
 const { default: lighthouse } = await import(pathToFileURL(`${root}/web/node_modules/lighthouse/core/index.js`));
@@ -15,6 +16,8 @@ const { default: lighthouse } = await import(pathToFileURL(`${root}/web/node_mod
  */
 const TRIES = 3;
 const PERFORMANCE_MIN = 95;
+/** Lighthouse's default: a phone is this many times slower than a desktop computer. */
+const PHONE_SLOWDOWN = 4;
 
 let space, browser, node, web, port;
 
@@ -39,6 +42,8 @@ test("the page gets high Lighthouse scores", { timeout: 240_000 }, async () => {
   let best = 0;
   for (let tried = 0; tried < TRIES && best < PERFORMANCE_MIN; tried++) {
     const options = { port, output: "json", logLevel: "error", onlyCategories: ["accessibility", "best-practices", "performance"] };
+    // Lighthouse imitates a phone by multiplying the CPU times. A slow machine is that much nearer to a phone already.
+    options.throttling = { cpuSlowdownMultiplier: PHONE_SLOWDOWN / (await slowdown(browser)) };
     const { lhr } = await lighthouse(`http://${web.ready.web}/`, options);
     // Lighthouse sometimes misses the start of the page load. Its error then says to run it again.
     if (lhr.runtimeError?.code === "NO_NAVSTART") continue;

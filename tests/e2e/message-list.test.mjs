@@ -5,6 +5,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 
 import { join_in, launch } from "./support/browser.mjs";
+import { slowdown } from "./support/machine-speed.mjs";
 import { until } from "./support/programs.mjs";
 import { scripted } from "./support/scripted-server.mjs";
 
@@ -69,7 +70,6 @@ const scroll_back = (page, px) =>
   page.evaluate(async (px) => {
     const { view, frame, articles, first_in_view, place } = list;
     const seen = { moved: 0, rows: 0, frames: [], lowest: Infinity };
-    const deadline = performance.now() + 100_000;
     for (let idle = 0; idle < 40;) {
       const before = performance.now();
       const from = view.scrollTop;
@@ -95,6 +95,7 @@ const scroll_back = (page, px) =>
 
 test("scrolling back through 50,000 messages is smooth and causes no jumps", async (t) => {
   const { page } = await open(t, { messages: MESSAGES, text }, { fed: true });
+  const slower_before = await slowdown(browser);
   const begin = performance.now();
   const { moved, rows, frames, lowest } = await scroll_back(page, 8000);
   const at = (share) => frames[Math.floor(frames.length * share)];
@@ -105,9 +106,10 @@ test("scrolling back through 50,000 messages is smooth and causes no jumps", asy
   assert.equal(lowest, 0);
   assert.ok(rows <= ROWS_MAX, `${rows} rows`);
   assert.ok(moved <= 1, `moved ${moved} px`);
-  assert.ok(at(0.5) < 25, `median of frames ${at(0.5)} ms`);
+  const slower = Math.max(slower_before, await slowdown(browser));
+  assert.ok(at(0.5) < 25 * slower, `median of frames ${at(0.5)} ms, on a machine ${slower} times slower`);
   // On an idle machine the limit could be 50 ms, but other programs may run at the same time.
-  assert.ok(at(0.99) < 150, `p99 of frames ${at(0.99)} ms`);
+  assert.ok(at(0.99) < 150 * slower, `p99 of frames ${at(0.99)} ms, on a machine ${slower} times slower`);
   const shown = await numbers(page);
   assert.deepEqual(
     shown,

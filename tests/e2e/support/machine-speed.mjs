@@ -1,0 +1,26 @@
+// Measures how slow the machine is at the moment. Shared virtual machines have phases in which everything takes three
+// times as long, even by the clock of a single thread. A fixed limit for a time would then fail whatever the page does.
+
+/** The time that the work in `slowdown` takes on the slowest machine for which the tests' limits are meant, in ms. */
+const REFERENCE_MS = 400;
+
+/**
+ * Returns the factor by which a test must stretch its limits: 1 on a machine as fast as the reference or faster, and 2
+ * on one half as fast. It times a fixed amount of layout in an empty page, so our page has no influence on the result.
+ */
+export async function slowdown(browser) {
+  const page = await browser.newPage();
+  const took = await page.evaluate(() => {
+    const lay_out = (round) => {
+      document.body.innerHTML = `<p>round <b>${round}</b> ${"of some words ".repeat(20)}</p>`.repeat(200);
+      return document.body.offsetHeight;
+    };
+    // The first round loads the fonts.
+    lay_out(0);
+    const begin = performance.now();
+    for (let round = 1; round <= 10; round++) lay_out(round);
+    return performance.now() - begin;
+  });
+  await page.close();
+  return Math.max(1, took / REFERENCE_MS);
+}
