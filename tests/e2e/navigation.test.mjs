@@ -100,6 +100,7 @@ test("Back and Forward of the browser go between the rooms", async () => {
 
 test("a step back is not followed by another change of the address", async () => {
   const page = await join_as(on.browser, on.url, "eve");
+  await page.waitForURL(/#lobby$/);
   await enter(page, "one");
   await page.waitForURL(/#one$/);
   await page.evaluate(() => {
