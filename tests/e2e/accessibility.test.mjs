@@ -9,7 +9,7 @@ import { FULL_CHROMIUM, join_as, launch, say } from "./support/browser.mjs";
 import { account } from "./support/page-checks.mjs";
 import { program, root, start, until, workspace } from "./support/programs.mjs";
 
-const { AxeBuilder } = createRequire(`${root}/web/package.json`)("@axe-core/playwright");
+const { source: AXE_SOURCE } = createRequire(`${root}/web/package.json`)("axe-core");
 
 /** The WCAG 2.2 rules up to AA that a program can check. */
 const RULES = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22a", "wcag22aa", "best-practice"];
@@ -43,15 +43,19 @@ const article = (page, text) => page.locator("article", { hasText: text });
  */
 async function assert_accessible(page, where) {
   const has_dialog = (await page.locator(DIALOG).count()) > 0;
+  // Loading axe takes longer than most checks, so each page loads it once.
+  if (await page.evaluate(() => !globalThis.axe)) await page.evaluate(AXE_SOURCE);
   for (const colorScheme of ["light", "dark"]) {
     await page.emulateMedia({ colorScheme, reducedMotion: "reduce" });
     await page.waitForFunction((theme) => document.documentElement.dataset.theme === theme, colorScheme);
-    // By default, axe opens a second page for each check, and that takes most of the time. Legacy mode avoids the
-    // second page. Its only drawback is that it skips cross-origin iframes, and the page has none.
-    const axe = new AxeBuilder({ page }).setLegacyMode();
-    if (has_dialog) axe.include(DIALOG);
     // The dark theme differs only in its colours, so it needs only the check of their contrast.
-    const { violations } = await (colorScheme === "light" ? axe.withTags(RULES) : axe.withRules(["color-contrast"])).analyze();
+    const runOnly = colorScheme === "light" ? { type: "tag", values: RULES } : { type: "rule", values: ["color-contrast"] };
+    const { violations, passed } = await page.evaluate(async ([within, runOnly]) => {
+      // `resultTypes` spares axe from describing every element that passes.
+      const { violations, passes } = await globalThis.axe.run(within ?? document, { runOnly, resultTypes: ["violations"] });
+      return { violations, passed: passes.length };
+    }, [has_dialog ? DIALOG : null, runOnly]);
+    assert.ok(passed > 0, `${where}, ${colorScheme}: no rule has applied`);
     const told = violations.map(({ id, help, nodes }) => `${id}: ${help}\n  ${nodes.map((n) => `${n.html.slice(0, 200)} ${n.failureSummary}`).join("\n  ")}`);
     assert.deepEqual(told, [], `${where}, ${colorScheme}`);
   }
