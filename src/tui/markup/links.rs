@@ -85,7 +85,8 @@ fn ends_link(c: char, next: Option<char>) -> bool {
 /// letter, because that Hiragana is a Japanese particle.
 fn trim_unspaced_words(link: &[char]) -> &[char] {
     let is_latin = |at: usize| link[at].is_ascii_alphanumeric();
-    let from = link.iter().position(|c| *c == '/').map_or(0, |at| at + 2);
+    let slashes = link.iter().position(|c| *c == '/');
+    let from = slashes.map_or(0, |at| link.len().min(at + 2));
     let path = |c: &char| matches!(c, '/' | '?' | '#');
     let host_end = link.iter().skip(from).position(path);
     let host_end = host_end.map_or(link.len(), |length| from + length);

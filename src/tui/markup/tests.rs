@@ -283,6 +283,23 @@ fn hostile_markdown_is_parsed_in_less_than_half_a_second() {
 }
 
 #[test]
+fn no_unfinished_link_makes_the_parser_panic() {
+    let units = [
+        "http:", "https:", "mailto:", "/", "a", ".", "@", "[a](", ")", "?", ":", "_", "を",
+    ];
+    let mut texts = vec![String::new()];
+    for _ in 0..4 {
+        let longer = texts
+            .iter()
+            .flat_map(|text| units.map(|unit| format!("{text}{unit}")));
+        texts = longer.collect();
+        for text in &texts {
+            assert!(!parse_blocks(&format!("@bob {text}")).is_empty(), "{text}");
+        }
+    }
+}
+
+#[test]
 fn parsing_markdown_never_loses_a_letter() {
     let units = [
         "a", "b c", "*", "**", "_", "~~", "`", "```", "[", "]", "(", "\n", "\n\n", "> ", "- ",
