@@ -256,7 +256,9 @@ fn account_answer(state: &mut State, answer: &AccountAnswer) -> Vec<Effect> {
         AccountAnswer::Rank { rank } => state.rank = *rank,
         _ => {}
     }
-    state.take_request(answer.re());
+    if let Some(PendingRequest::LookUpCode(ticket)) = state.take_request(answer.re()) {
+        state.ticket = Some(ticket);
+    }
     responses::account_answer(state, answer);
     Vec::new()
 }
@@ -264,7 +266,10 @@ fn account_answer(state: &mut State, answer: &AccountAnswer) -> Vec<Effect> {
 fn handle_frame(state: &mut State, frame: ServerFrame) -> Vec<Effect> {
     match frame {
         ServerFrame::Room(room) => match state.take_request(room.re.as_ref()) {
-            Some(PendingRequest::Account) => private_rooms::created(state, &room.room),
+            Some(PendingRequest::CreateRoom(people)) => {
+                private_rooms::created(state, &room.room, people)
+            }
+            Some(PendingRequest::Account) => private_rooms::created(state, &room.room, Vec::new()),
             Some(_) | None => incoming::room_entered(state, *room),
         },
         ServerFrame::NewMessage(message) => incoming::new_message(state, message),

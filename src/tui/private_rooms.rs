@@ -7,13 +7,12 @@ use super::state::{Overlay, RoomRequest, State};
 use super::{conversation, membership, navigation};
 use crate::client::Command;
 use crate::protocol::account_text::manager_text;
-use crate::protocol::accounts::AccountRequest;
+use crate::protocol::accounts::{AccountRequest, UserRef};
 use crate::protocol::{ClientFrame, RoomRef};
 
 /// Enters the private room that the user has just created with `/create`, and shows it. Adds the people whose names the
 /// user has typed after the room's name.
-pub fn created(state: &mut State, room: &str) -> Vec<Effect> {
-    let people = std::mem::take(&mut state.people_to_add);
+pub fn created(state: &mut State, room: &str, people: Vec<UserRef>) -> Vec<Effect> {
     let Ok(room) = RoomRef::parse(room) else {
         return Vec::new();
     };

@@ -243,7 +243,12 @@ pub fn acknowledged(state: &mut State, asked: Option<PendingRequest>) -> Vec<Eff
             });
             Vec::new()
         }
-        Some(PendingRequest::Account | PendingRequest::Nick(_)) => {
+        Some(
+            PendingRequest::Account
+            | PendingRequest::CreateRoom(_)
+            | PendingRequest::LookUpCode(_)
+            | PendingRequest::Nick(_),
+        ) => {
             state.show_flash("done");
             Vec::new()
         }
@@ -270,9 +275,6 @@ pub fn account_answer(state: &mut State, answer: &AccountAnswer) {
             }
             show_replaced_password(state);
             return;
-        }
-        AccountAnswer::Ticket(TicketInfo { ticket: None, .. }) => {
-            state.ticket = state.looked_up.take();
         }
         AccountAnswer::Devices { devices, .. } => {
             let ids = devices.iter().map(|device| device.device.clone());
@@ -376,7 +378,13 @@ pub fn error(state: &mut State, asked: Option<PendingRequest>, error: ErrorFrame
         Some(PendingRequest::Nick(name)) if error.member => {
             password_prompt::ask_after_refusal(state, &name, &error);
         }
-        Some(PendingRequest::Away { .. } | PendingRequest::Account | PendingRequest::Nick(_))
+        Some(
+            PendingRequest::Away { .. }
+            | PendingRequest::Account
+            | PendingRequest::CreateRoom(_)
+            | PendingRequest::LookUpCode(_)
+            | PendingRequest::Nick(_),
+        )
         | None => {
             state.flash_news(error.message);
         }
@@ -476,6 +484,8 @@ pub fn request_lost(state: &mut State, asked: PendingRequest) {
         PendingRequest::Away { .. }
         | PendingRequest::Password
         | PendingRequest::Account
+        | PendingRequest::CreateRoom(_)
+        | PendingRequest::LookUpCode(_)
         | PendingRequest::Nick(_) => {
             state.flash_news(CONNECTION_LOST);
         }

@@ -27,7 +27,7 @@ use super::theme::Theme;
 use super::timeline::HistoryEdge;
 use super::unseen_mentions::Mention;
 pub use crate::deprecated_aliases::tui::state::*;
-use crate::protocol::accounts::{TicketCode, UserRef};
+use crate::protocol::accounts::TicketCode;
 use crate::protocol::fact::Rank;
 use crate::protocol::names::PRIVATE_PREFIX;
 use crate::protocol::password::Password;
@@ -129,8 +129,6 @@ pub struct State {
     /// The target of a command that waits for confirmation by a second Enter: the private room to leave for good, or
     /// the person whose messages to delete.
     pub to_confirm: Option<String>,
-    /// The people to add to the private room that the user is creating.
-    pub people_to_add: Vec<UserRef>,
     /// The user's rights in the chat.
     pub rank: Rank,
     /// Former names of the user's conversation partners that now belong to somebody else. `/msg` asks for confirmation
@@ -154,8 +152,6 @@ pub struct State {
     /// The one-time code that was passed to the program at startup. Once the client is signed in, it asks a node what
     /// the code is for.
     pub code_at_start: Option<TicketCode>,
-    /// The one-time code that the client has asked a node to check. If the code is valid, it moves to `ticket`.
-    pub looked_up: Option<TicketCode>,
     /// The guest account (one without a password) that the user has left by signing in with a code, if any.
     pub former: FormerUsers,
     /// The last user name that a node has refused. If the user then types an invitation code instead of another name,
@@ -333,7 +329,6 @@ impl State {
             flash: None,
             refused: None,
             to_confirm: None,
-            people_to_add: Vec::new(),
             rank: Rank::Guest,
             is_secure: false,
             node_key: None,
@@ -343,7 +338,6 @@ impl State {
             reused_names: Vec::new(),
             ticket: None,
             code_at_start: None,
-            looked_up: None,
             former: FormerUsers::default(),
             refused_name: None,
             interrupted: None,

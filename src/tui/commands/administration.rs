@@ -34,8 +34,8 @@ pub(super) fn code(state: &mut State, arguments: &str) -> Outcome {
     }
     // Signing in with the code would end the current session, so first only ask the node whether the code is valid. If
     // it is, the response sets `state.ticket`, so that a second `/code CODE` signs in.
-    state.looked_up = Some(ticket.clone());
-    ask(state, AccountRequest::TicketLookup { ticket })
+    let purpose = PendingRequest::LookUpCode(ticket.clone());
+    ask_for(state, purpose, AccountRequest::TicketLookup { ticket })
 }
 
 pub(super) fn former(state: &mut State, _: &str) -> Outcome {
@@ -237,7 +237,16 @@ pub(super) fn parse_user(state: &State, arguments: &str) -> Result<(UserRef, Str
 }
 
 pub(super) fn ask(state: &mut State, request: AccountRequest) -> Outcome {
+    ask_for(state, PendingRequest::Account, request)
+}
+
+/// Like [`ask`], for a request whose answer needs more than to be shown.
+pub(super) fn ask_for(
+    state: &mut State,
+    purpose: PendingRequest,
+    request: AccountRequest,
+) -> Outcome {
     if_online(state, |state| {
-        state.send_request(PendingRequest::Account, ClientFrame::Account(request))
+        state.send_request(purpose, ClientFrame::Account(request))
     })
 }

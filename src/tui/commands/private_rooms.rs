@@ -1,12 +1,12 @@
 //! Commands for private rooms, and the command that forbids a user to write for some time.
 
-use super::administration::{ask, parse_user};
+use super::administration::{ask, ask_for, parse_user};
 use super::{Outcome, reject};
 use crate::protocol::RoomRef;
 use crate::protocol::accounts::{AccountRequest, UserRef};
 use crate::protocol::names::PRIVATE_PREFIX;
 use crate::tui::event::Effect;
-use crate::tui::state::{Me, State, same_name};
+use crate::tui::state::{Me, PendingRequest, State, same_name};
 
 /// Creates a private room, and adds the people whose names follow the room's name.
 pub(super) fn create(state: &mut State, arguments: &str) -> Outcome {
@@ -22,8 +22,8 @@ pub(super) fn create(state: &mut State, arguments: &str) -> Outcome {
     let people = people.map(|name| Ok(parse_user(state, name)?.0));
     // The client adds these people only after the node has created the room. If the user already belongs to a room with
     // this name, creating fails, and these people must not be added to that existing room.
-    state.people_to_add = people.collect::<Result<_, String>>()?;
-    ask(state, AccountRequest::Create { room })
+    let purpose = PendingRequest::CreateRoom(people.collect::<Result<_, String>>()?);
+    ask_for(state, purpose, AccountRequest::Create { room })
 }
 
 pub(super) fn add(state: &mut State, arguments: &str) -> Outcome {

@@ -3,6 +3,7 @@
 
 use super::State;
 use crate::client::{ClientEvent, Command};
+use crate::protocol::accounts::{TicketCode, UserRef};
 use crate::protocol::{ClientFrame, MessageId, Re, Ts, UserName};
 use crate::tui::event::Effect;
 
@@ -37,6 +38,10 @@ pub enum PendingRequest {
     /// Makes a request about accounts or people, such as an invitation. The answer appears in the room that is on the
     /// screen.
     Account,
+    /// Creates a private room, to which the client then adds these people.
+    CreateRoom(Vec<UserRef>),
+    /// Asks whether this one-time code is valid.
+    LookUpCode(TicketCode),
     /// Changes the user's name. If the name belongs to a member (a user with a password), the client offers to sign in
     /// as that member.
     Nick(UserName),

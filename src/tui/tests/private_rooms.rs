@@ -116,6 +116,8 @@ fn people_are_added_to_a_private_room_only_once_it_was_created() {
         });
         added.collect::<Vec<String>>()
     };
+    // The people of another room, which is created before the first answer, must not get into this one.
+    alice.submit("/create &party eve");
     assert_eq!(added(&mut alice), [""; 0]);
     // The user was once in a different room called `&leads`, so the node names the new room `&leads-2`.
     let ServerFrame::Room(created) = room_frame("&leads-2") else {
