@@ -220,7 +220,14 @@ pub(super) fn record_caught_up(cluster: &mut Cluster, now: Ts) {
     if lack {
         return;
     }
-    for node in std::mem::take(&mut cluster.catching_up) {
+    // The lag of a node that has sent no statistics yet was not counted above.
+    let is_up = |name: &String| {
+        cluster
+            .nodes
+            .get(name)
+            .is_some_and(|node| node.state == NodeState::Up)
+    };
+    for node in cluster.catching_up.extract_if(.., is_up) {
         record(&mut cluster.events, now, &node, ClusterEventKind::CaughtUp);
     }
 }

@@ -73,10 +73,13 @@ fn a_returned_node_counts_as_caught_up_when_it_lacks_few_events() {
     let mut gone = one_node(101);
     gone.nodes.push(down("n2", 1));
     receive_stats(&mut alice, gone);
-    receive_stats(&mut alice, of(102, false, 0));
-    receive_stats(&mut alice, of(103, true, 5_000));
+    let without_figures = vec![figures("n1", 102, &["n2"])];
+    let both = vec![info("n1", true), info("n2", true)];
+    receive_stats(&mut alice, stats(both, without_figures));
+    receive_stats(&mut alice, of(103, false, 0));
+    receive_stats(&mut alice, of(104, true, 5_000));
     assert_eq!(event_texts(&alice)[1..], ["n2 back after 2 s"]);
-    receive_stats(&mut alice, of(104, true, 3));
+    receive_stats(&mut alice, of(105, true, 3));
     assert_eq!(event_texts(&alice)[2..], ["n2 has caught up"]);
 }
 
