@@ -8,6 +8,8 @@ use jiff::civil::Date;
 use jiff::tz::TimeZone;
 
 use super::args::ExportFormat;
+use super::export_markdown::{escape, quoted};
+use super::message_format::frame_line;
 use crate::protocol::ServerFrame;
 use crate::protocol::server::{Message, RoomInfo, RoomList};
 use crate::protocol::text::{clean, clean_to_edit};
@@ -65,9 +67,12 @@ impl<W: Write> ExportWriter<W> {
                     re: None,
                     rooms: vec![room.clone()],
                 };
-                self.output.write_all(&ServerFrame::Rooms(rooms).encode())
+                self.output
+                    .write_all(frame_line(&ServerFrame::Rooms(rooms)).as_bytes())
             }
-            ExportFormat::Markdown => writeln!(self.output, "# {name}\n\n{topic}\n"),
+            ExportFormat::Markdown => {
+                writeln!(self.output, "# {}\n\n{}\n", escape(&name), quoted(&topic))
+            }
             ExportFormat::Html => {
                 let (name, topic) = (escape_html(&name), escape_html(&topic));
                 writeln!(self.output, "<h2>{name}</h2>\n<p>{topic}</p>")
@@ -78,7 +83,7 @@ impl<W: Write> ExportWriter<W> {
     pub(super) fn message(&mut self, message: &Message) -> io::Result<()> {
         if self.format == ExportFormat::Json {
             let frame = ServerFrame::NewMessage(message.clone());
-            return self.output.write_all(&frame.encode());
+            return self.output.write_all(frame_line(&frame).as_bytes());
         }
         let moment = Timestamp::from_microsecond(message.ts.0).unwrap_or_default();
         let moment = moment.to_zoned(self.zone.clone());
@@ -113,9 +118,9 @@ fn reactions(message: &Message) -> String {
     each.collect::<Vec<_>>().join("  ")
 }
 
-/// Formats a message as Markdown: a line with the author and time, then the text, which is Markdown already.
+/// Formats a message as Markdown: a line with the author and time, then the text as a quote.
 fn markdown_message(message: &Message, time: &str) -> String {
-    let from = clean(&message.from, false);
+    let from = escape(&clean(&message.from, false));
     let mut text = format!("**{from}** {time}");
     for (is_set, mark) in [
         (message.reply_to.is_some(), " (reply)"),
@@ -126,10 +131,10 @@ fn markdown_message(message: &Message, time: &str) -> String {
     let said = message
         .text
         .as_deref()
-        .map_or("(deleted)".into(), clean_to_edit);
+        .map_or("(deleted)".into(), |text| quoted(&clean_to_edit(text)));
     text.push_str(&format!("\n\n{said}\n\n"));
     if !message.reactions.is_empty() {
-        text.push_str(&format!("{}\n\n", reactions(message)));
+        text.push_str(&format!("{}\n\n", escape(&reactions(message))));
     }
     text
 }
@@ -308,9 +313,10 @@ mod tests {
 
     #[test]
     fn a_json_line_is_the_message_as_in_the_protocol() {
-        let message = message(Some("hello"));
+        let message = message(Some("hello\u{9b}2J"));
         let line = export(ExportFormat::Json, &message);
         let frame = ServerFrame::decode(line.trim_end()).unwrap();
         assert_eq!(frame, ServerFrame::NewMessage(message));
+        assert!(line.contains("hello\\u009b2J"), "{line}");
     }
 }

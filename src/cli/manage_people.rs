@@ -9,6 +9,7 @@ use jiff::tz::TimeZone;
 use super::args::PeopleCommand;
 use super::control_client::ControlClient;
 use super::exit_error::{ExitError, failure, print_notice};
+use super::message_format::frame_line;
 use crate::protocol::accounts::{Access, AccountAnswer, AccountRequest, NewTicket};
 use crate::protocol::fact::Rank;
 use crate::protocol::text::clean;
@@ -43,7 +44,7 @@ pub(super) async fn run(command: &PeopleCommand) -> Result<(), ExitError> {
                 .map(|line| line + "\n")
                 .collect()
         }
-        answer if shell.json => String::from_utf8_lossy(&answer.encode()).into_owned(),
+        answer if shell.json => frame_line(answer),
         ServerFrame::Account(answer) => {
             let lines = account_text::lines(answer, local_time);
             lines.iter().map(|line| clean(line, false) + "\n").collect()

@@ -7,9 +7,9 @@ use std::time::{Duration, Instant};
 use jiff::civil::Date;
 use jiff::{Timestamp, Zoned};
 
-use crate::protocol::outgoing_text;
 use crate::protocol::server::Message;
 use crate::protocol::text::{clean, clean_to_edit};
+use crate::protocol::{ServerFrame, outgoing_text};
 
 /// The indent of all lines of a message after its first. Without the indent, a line of a message could look like
 /// another message.
@@ -88,6 +88,11 @@ impl Transcript {
 /// Returns the message on one line, in the JSON form of the protocol.
 pub(super) fn json_line(message: &Message) -> String {
     escape_json(&serde_json::to_string(message).unwrap_or_default()) + "\n"
+}
+
+/// Returns the frame as a line of JSON that a terminal can show safely.
+pub(super) fn frame_line(frame: &ServerFrame) -> String {
+    escape_json(String::from_utf8_lossy(&frame.encode()).trim_end()) + "\n"
 }
 
 /// Escapes the characters in a JSON text that a terminal would interpret instead of displaying them.

@@ -13,6 +13,7 @@ mod dirs;
 pub mod exit_error;
 mod export;
 mod export_format;
+mod export_markdown;
 mod how_to_run;
 mod identity;
 mod import;

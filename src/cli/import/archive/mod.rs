@@ -179,7 +179,8 @@ impl Archive {
 
     pub(super) fn skip(&mut self, what: Skipped, count: usize) {
         if count > 0 {
-            *self.skipped.entry(what).or_default() += count;
+            let total = self.skipped.entry(what).or_default();
+            *total = total.saturating_add(count);
         }
     }
 
