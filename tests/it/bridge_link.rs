@@ -12,7 +12,7 @@ use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 
-use crate::support::{DEADLINE, TestNode, fill, test_secret};
+use crate::support::{DEADLINE, TestNode, fill_with_tail, test_secret};
 
 /// A connection that claims to come from a web bridge.
 struct Link {
@@ -176,7 +176,8 @@ async fn a_room_message_is_sent_to_a_bridge_once_for_all_its_sessions() {
 #[tokio::test]
 async fn a_join_is_answered_although_the_session_for_which_the_link_catches_up_is_gone() {
     let node = TestNode::start().await;
-    fill(&node.node, "lobby", 0..9_000).await;
+    // The replay has 16 MB, more than the buffers hold. So it cannot end before the test has read most of it.
+    fill_with_tail(&node.node, "lobby", 0..4_000, &" x".repeat(1950)).await;
     let (mut link, _) = Link::open(&node, b's').await;
     for id in 1..=2 {
         link.send(&format!("o{id} 192.0.2.1")).await;
@@ -192,9 +193,15 @@ async fn a_join_is_answered_although_the_session_for_which_the_link_catches_up_i
         r#"s2 {"type":"join","re":2,"room":"lobby"}"#
     ))
     .await;
-    while !link.next_line().await.unwrap().contains("entry 1000") {}
+    while !link.next_line().await.unwrap().contains("entry 400 ") {}
     link.send("x1").await;
-    while !link.next_line().await.unwrap().contains(r#""re":2"#) {}
+    loop {
+        let line = link.next_line().await.unwrap();
+        if line.contains(r#""re":2"#) {
+            break;
+        }
+        assert!(!line.contains("entry 3999 "), "the replay was not dropped");
+    }
     node.stop().await;
 }
 

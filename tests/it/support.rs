@@ -137,13 +137,18 @@ pub fn reusable_address() -> SocketAddr {
 
 /// Writes messages with these numbers directly into a node's store, far faster than a client could send them.
 pub async fn fill(node: &Node, room: &str, numbers: Range<usize>) {
+    fill_with_tail(node, room, numbers, "").await;
+}
+
+/// Like [`fill`], and each text ends with `tail`.
+pub async fn fill_with_tail(node: &Node, room: &str, numbers: Range<usize>, tail: &str) {
     let event = |n: usize| NewEvent {
         room: RoomKey::Room(RoomName::parse(room).unwrap()),
         uid: Uid::parse("historian").unwrap(),
         name: UserName::parse("historian").unwrap(),
         nonce: Nonce::parse(&format!("h{n}")).unwrap(),
         body: Body::Message {
-            text: Text::parse(&format!("entry {n}")).unwrap(),
+            text: Text::parse(&format!("entry {n}{tail}")).unwrap(),
             reply_to: None,
         },
         after: None,

@@ -24,7 +24,7 @@ use crate::node::linked_bridges::LinkedBridge;
 use crate::node::output::Output;
 use crate::node::replay::{LogReplay, ReplayPage};
 use crate::node::replicator_trait::Later;
-use crate::node::rooms::{Drained, SubscriptionId, Subscriptions};
+use crate::node::rooms::{ChannelKey, Drained, SubscriptionId, Subscriptions};
 use crate::node::session::StatsEvery;
 use crate::node::shared::Shared;
 use crate::node::stats;
@@ -78,6 +78,9 @@ pub(super) struct BridgeLink {
     /// Sessions that are entering a room in which the link has fallen behind. Their responses wait until the link has
     /// caught up from the node's event log.
     pub(super) stalled: HashSet<SessionId>,
+    /// The channels that the link has left in this round of its loop. Their replays never end, so `step` releases the
+    /// stalled sessions. That cannot happen at once: `check_accounts` must finish before any room frame is written.
+    pub(super) left_channels: Vec<ChannelKey>,
     pub(super) channels: BridgedChannels,
     pub(super) subscriptions: Subscriptions,
     /// Channels whose ring buffers have dropped frames before the link could read them. The link will read the missed
@@ -144,6 +147,7 @@ impl BridgeLink {
             addresses: Counts::default(),
             wake_queue: Arc::default(),
             stalled: HashSet::new(),
+            left_channels: Vec::new(),
             channels: BridgedChannels::default(),
             subscriptions: Subscriptions::default(),
             behind: VecDeque::new(),
@@ -163,6 +167,9 @@ impl BridgeLink {
             for id in self.wake_queue.take() {
                 self.process_session(id);
             }
+        }
+        while let Some(key) = self.left_channels.pop() {
+            self.release_stalled(&key);
         }
         let drained = self.fill_output();
         let waiting = self.output.len();

@@ -194,8 +194,7 @@ impl BridgeLink {
             self.behind.retain(|behind| *behind != slot);
             self.replays
                 .retain(|replay: &LogReplay| replay.slot() != slot);
-            // Sessions that wait to enter would otherwise wait forever for the end of the dropped replay.
-            self.release_stalled(&heard.key);
+            self.left_channels.push(heard.key);
         }
     }
 }
