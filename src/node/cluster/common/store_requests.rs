@@ -4,7 +4,7 @@
 use std::sync::Mutex;
 use std::time::Instant;
 
-use super::fact_sync::{self, FACTS_READ};
+use super::fact_sync;
 use super::soft_sync::{SOFT_ROWS_MAX, SoftProgress};
 use crate::node::lock::lock;
 use crate::node::replicator::NodeHandle;
@@ -12,31 +12,27 @@ use crate::protocol::Origin;
 use crate::protocol::peer::PeerFrame;
 use crate::protocol::soft::SoftPage;
 
-/// Answers `FactsAsk`, `SoftAsk` and `StatsAsk`. Stores `Facts`, and returns the request for the next ones. Ignores
-/// other frames.
+/// Answers `SoftAsk` and `StatsAsk`. Stores `Facts`, and returns the request for the next ones. Ignores other frames.
 pub async fn answer(node: &NodeHandle, frame: PeerFrame) -> Option<PeerFrame> {
-    let answer = match frame {
-        PeerFrame::FactsAsk { held } => Ok(fact_sync::facts_frame(
-            node.facts_missing_from(&held, FACTS_READ),
-        )),
+    match frame {
         PeerFrame::Facts { facts, more } => {
-            let stored = node.take_facts(facts).await;
-            stored.map(|has_new| fact_sync::request_next(node.facts_held(), has_new, more))
+            let has_new = node.take_facts(facts).await.inspect_err(|error| {
+                tracing::warn!(%error, "cannot store facts of a peer; it is asked again");
+            });
+            fact_sync::request_next(node.facts_held(), has_new.ok()?, more)
         }
         PeerFrame::SoftAsk { since } => {
             let page = node.soft_since(since, SOFT_ROWS_MAX).await;
-            page.map(|page| Some(PeerFrame::Soft(page)))
+            page.inspect_err(|error| tracing::warn!(%error, "cannot read soft rows for a peer"))
+                .ok()
+                .map(PeerFrame::Soft)
         }
         PeerFrame::StatsAsk { id } => {
             let figures = Box::new(node.figures());
-            Ok(Some(PeerFrame::StatsAnswer { id, figures }))
+            Some(PeerFrame::StatsAnswer { id, figures })
         }
-        _ => Ok(None),
-    };
-    answer.unwrap_or_else(|error| {
-        tracing::warn!(%error, "cannot exchange facts or soft rows with a peer; trying again");
-        None
-    })
+        _ => None,
+    }
 }
 
 /// Stores a page of soft rows that this node has requested from `peer`, and returns the request for the next page.

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use super::driver::{Driver, LinkedPeer};
 use super::input::MeshInput;
+use crate::node::cluster::common::fact_sync::{FACTS_READ, facts_frame};
 use crate::node::cluster::common::store_requests::{answer, store_soft_page};
 use crate::node::cluster::replication::{LinkId, Moment};
 use crate::node::lock::lock;
@@ -50,10 +51,12 @@ impl Driver {
                 self.handle_held_facts(now, link, &facts);
                 self.handle_beat(now, link, &origin, presence, soft);
             }
-            PeerFrame::FactsAsk { .. }
-            | PeerFrame::Facts { .. }
-            | PeerFrame::SoftAsk { .. }
-            | PeerFrame::StatsAsk { .. } => {
+            PeerFrame::FactsAsk { held } => {
+                if let Some(frame) = facts_frame(self.node.facts_missing_from(&held, FACTS_READ)) {
+                    self.send(link, &frame);
+                }
+            }
+            PeerFrame::Facts { .. } | PeerFrame::SoftAsk { .. } | PeerFrame::StatsAsk { .. } => {
                 let node = self.node.clone();
                 self.spawn_job(link, async move { answer(&node, frame).await });
             }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use tokio::sync::mpsc;
 
 use super::{Delivery, NatsDriver};
-use crate::node::cluster::common::fact_sync;
+use crate::node::cluster::common::fact_sync::{self, FACTS_READ, facts_frame};
 use crate::node::cluster::common::soft_sync::beat;
 use crate::node::cluster::common::store_requests::answer;
 use crate::node::cluster::nats::intake::PULL_EVENTS_MAX;
@@ -98,14 +98,19 @@ impl NatsDriver {
                 ..
             } => self.intake.pulled(&origin, after, events),
             PeerFrame::Piece(piece) => self.compare_piece(id, piece),
-            PeerFrame::FactsAsk { .. }
-            | PeerFrame::Facts { .. }
-            | PeerFrame::SoftAsk { .. }
-            | PeerFrame::StatsAsk { .. } => self.spawn_job(move |parts| async move {
-                if let Some(frame) = answer(&parts.node, frame).await {
-                    parts.outbox.send(id, &[frame]);
+            // A job could be dropped, and the peer needs the facts to decide who may see an event.
+            PeerFrame::FactsAsk { held } => {
+                if let Some(frame) = facts_frame(node.facts_missing_from(&held, FACTS_READ)) {
+                    outbox.send(id, &[frame]);
                 }
-            }),
+            }
+            PeerFrame::Facts { .. } | PeerFrame::SoftAsk { .. } | PeerFrame::StatsAsk { .. } => {
+                self.spawn_job(move |parts| async move {
+                    if let Some(frame) = answer(&parts.node, frame).await {
+                        parts.outbox.send(id, &[frame]);
+                    }
+                })
+            }
             PeerFrame::PresenceAsk {} => self.send_presence_snapshot(id),
             PeerFrame::PresenceAll(part) => self.handle_presence_snapshot(id, part),
             PeerFrame::Presence(changes) => self.handle_presence_changes(id, changes),

@@ -71,8 +71,9 @@ impl NatsDriver {
         );
         self.spawn_job(move |parts| async move {
             if delivery == Delivery::Broadcast {
-                // A row that cannot be stored now comes again around the ring.
-                let _ = parts.node.take_soft(page.rows).await;
+                if let Err(error) = parts.node.take_soft(page.rows).await {
+                    tracing::warn!(%error, "cannot store soft rows of a peer; they come again around the ring");
+                }
             } else if let Some(frame) =
                 store_soft_page(&parts.node, &progress, started, &origin, page).await
             {
