@@ -138,7 +138,7 @@ async fn load_page(
     }
 }
 
-/// Sends a request, and repeats it while the node answers with an error that passes.
+/// Sends a request, and repeats it while the node answers with a temporary error.
 async fn ask_patiently(
     script: &mut ScriptClient,
     question: ClientFrame,

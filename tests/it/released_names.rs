@@ -47,7 +47,8 @@ released! {
         ONE_BY_ONE_MAX Presence SNAPSHOT_ENTRIES_MAX SessionId }
     node::replicator { Alone COPIES_WAIT_MAX Engine EngineError Later NodeHandle Replicator Together Typist }
     node::rooms { Channel ChannelKey Cursor Drained Due Entry Except Hub Line Memberships Newest Page Piece When keys_of Publishing Reach Replaying
-        Signal Slot lock }
+        Signal Slot Together lock }
+    node::rooms::desk { Together When }
     node::rooms::channel { Channel ChannelKey Member Signal Slots lock }
     node::rooms::memberships { Drained Due Entry Memberships Slot }
     node::rooms::newest { Newest }
@@ -138,6 +139,7 @@ fn a_program_reads_a_channel_with_the_former_methods() {
 
     let (hub, lobby) = (Hub::default(), RoomName::parse("lobby").unwrap());
     let mut entry = hub.enter(&ChannelKey::Room(lobby.clone()));
+    std::task::Waker::from(std::sync::Arc::new(Signal::to_task())).wake();
     let mut memberships = Memberships::of(Signal::to_task().into());
     memberships.enter(entry.clone());
     assert!(hub.is_read(&RoomKey::Room(lobby.clone())));

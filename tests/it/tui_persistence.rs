@@ -266,3 +266,23 @@ async fn a_draft_that_cannot_be_saved_is_reported_when_the_client_quits() {
     }
     node.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_list_of_rooms_that_cannot_be_saved_is_reported_when_the_client_quits() {
+    let node = TestNode::start().await;
+    let home = HomeDir::new();
+    std::fs::create_dir_all(home.path().join("state/chat")).unwrap();
+    std::fs::write(home.path().join("state/chat/rooms"), "").unwrap();
+    let mut alice = Terminal::start(&home, "alice", &[node.node.listen], SCREEN);
+    alice.wait_for_text("connected to n1");
+    alice.press("/join ops\r");
+    alice.wait_for_text("#ops");
+    alice.press(QUIT);
+    assert!(!alice.wait_exit().success());
+    let screen = alice.screen();
+    assert!(
+        screen.contains("chat-tui: the list of rooms cannot be kept"),
+        "{screen}"
+    );
+    node.stop().await;
+}

@@ -30,7 +30,7 @@ impl Rights {
         frame: &ClientFrame,
         find: impl Fn(&RoomRef) -> Option<RoomName>,
     ) -> Result<(), Refusal> {
-        if needs_no_user(frame) {
+        if needs_no_rights(frame) {
             return Ok(());
         }
         match self {
@@ -82,8 +82,8 @@ fn check_app(
     }
 }
 
-/// Returns whether a request is allowed before `user_join`.
-fn needs_no_user(frame: &ClientFrame) -> bool {
+/// Returns whether every session may make the request, whatever its rights.
+fn needs_no_rights(frame: &ClientFrame) -> bool {
     matches!(
         frame,
         ClientFrame::UserJoin { .. }

@@ -1,8 +1,10 @@
 // Measures how slow the machine is at the moment. Shared virtual machines have phases in which everything takes three
 // times as long, even by the clock of a single thread. A fixed limit for a time would then fail whatever the page does.
 
-/** The time that the work in `slowdown` takes on the slowest machine for which the tests' limits are meant, in ms. */
-const REFERENCE_MS = 400;
+/** The time that one sample in `slowdown` takes on the slowest machine for which the tests' limits are meant, in ms. */
+const REFERENCE_MS = 200;
+/** No limit is stretched further than this, so that a slow machine cannot hide every defect. */
+const SLOWDOWN_MAX = 4;
 
 /**
  * Returns the factor by which a test must stretch its limits: 1 on a machine as fast as the reference or faster, and 2
@@ -17,10 +19,15 @@ export async function slowdown(browser) {
     };
     // The first round loads the fonts.
     lay_out(0);
-    const begin = performance.now();
-    for (let round = 1; round <= 10; round++) lay_out(round);
-    return performance.now() - begin;
+    const samples = [1, 2, 3].map((sample) => {
+      const begin = performance.now();
+      for (let round = 0; round < 5; round++) lay_out(5 * sample + round);
+      return performance.now() - begin;
+    });
+    return samples.sort((a, b) => a - b)[1];
   });
   await page.close();
-  return Math.max(1, took / REFERENCE_MS);
+  const factor = Math.min(SLOWDOWN_MAX, Math.max(1, took / REFERENCE_MS));
+  if (factor > 1) console.log(`the machine is slow: limits are stretched by ${factor.toFixed(1)}`);
+  return factor;
 }

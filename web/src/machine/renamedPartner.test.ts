@@ -51,8 +51,9 @@ test("a page of history that was in flight does not block the next one", () => {
   client.run(inCurrentRoom, requestOlder);
   client.takeSent();
   client.receive(RENAMED);
-  const re = client.takeSent().find((frame) => frame.type === "history")?.re ?? 0;
-  client.receive({ type: "history", re, room: "@robert", messages: [], more: false });
+  const request = client.takeSent().find((frame) => frame.type === "history");
+  expect(request).toMatchObject({ room: "@robert" });
+  client.receive({ type: "history", re: request?.re ?? 0, room: "@robert", messages: [], more: false });
   client.run(inCurrentRoom, requestOlder);
   expect(client.takeSent()).toMatchObject([{ type: "history", room: "@robert", before: 5000 }]);
 });

@@ -6,7 +6,10 @@ import type { ClientFrame, ServerFrame } from "../protocol/frames";
 
 export interface ConnectionEvents {
   opened(): void;
-  /** Reports that data has arrived, even an invalid frame, which shows that the connection works. `frame` implies it. */
+  /**
+   * Reports that data has arrived, even an invalid frame, which shows that the connection works. A transport need not
+   * call it for data that it passes to `frame`.
+   */
   received(): void;
   frame(frame: ServerFrame): void;
   /** Called once, as the last event. */
