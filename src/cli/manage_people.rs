@@ -3,7 +3,6 @@
 
 use std::io::Write;
 
-use jiff::Timestamp;
 use jiff::tz::TimeZone;
 
 use super::args::PeopleCommand;
@@ -127,11 +126,5 @@ fn request(command: &PeopleCommand) -> AccountRequest {
 
 /// Formats a time in this machine's time zone.
 pub(super) fn local_time(ts: Ts) -> String {
-    Timestamp::from_microsecond(ts.0).map_or_else(
-        |_| "?".to_owned(),
-        |time| {
-            let time = time.to_zoned(TimeZone::system());
-            time.strftime("%Y-%m-%d %H:%M").to_string()
-        },
-    )
+    ts.format(&TimeZone::system(), "%Y-%m-%d %H:%M")
 }

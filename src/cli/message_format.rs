@@ -4,8 +4,8 @@
 use std::fmt::Write;
 use std::time::{Duration, Instant};
 
+use jiff::Zoned;
 use jiff::civil::Date;
-use jiff::{Timestamp, Zoned};
 
 use crate::protocol::server::Message;
 use crate::protocol::text::{clean, clean_to_edit};
@@ -73,10 +73,9 @@ impl Transcript {
     }
 
     fn format_time(&mut self, message: &Message, now: &Zoned) -> String {
-        let Ok(moment) = Timestamp::from_microsecond(message.ts.0) else {
+        let Some(moment) = message.ts.in_zone(now.time_zone()) else {
             return "--:--".to_owned();
         };
-        let moment = moment.to_zoned(now.time_zone().clone());
         let day = moment.date();
         let before = self.last_day.replace(day).unwrap_or(day);
         let is_known = !self.dated && day == now.date() && day == before;

@@ -3,9 +3,9 @@
 //!
 //! `tests/cases/search-dates.json` lists the rules as a table. The web page's tests use the same table.
 
-use jiff::Timestamp;
 use jiff::civil::{Date, DateTime, Time};
 use jiff::tz::TimeZone;
+use jiff::{Timestamp, Zoned};
 
 use super::ids::Ts;
 
@@ -177,9 +177,25 @@ pub fn parse_time(text: &str, zone: &TimeZone, now: Ts) -> Option<Ts> {
     Some(Ts(at.map_or(SEARCH_TS_MAX, Timestamp::as_microsecond)))
 }
 
+impl Ts {
+    /// Returns the time as a clock in `zone` shows it, or `None` if it is outside the years that a calendar has.
+    pub(crate) fn in_zone(self, zone: &TimeZone) -> Option<Zoned> {
+        Some(
+            Timestamp::from_microsecond(self.0)
+                .ok()?
+                .to_zoned(zone.clone()),
+        )
+    }
+
+    /// Formats the time in `zone`. `form` is a pattern of `strftime`, such as `%H:%M`.
+    pub(crate) fn format(self, zone: &TimeZone, form: &str) -> String {
+        self.in_zone(zone)
+            .map_or("--:--".to_owned(), |at| at.strftime(form).to_string())
+    }
+}
+
 fn today(zone: &TimeZone, now: Ts) -> Option<Date> {
-    let now = Timestamp::from_microsecond(now.0).ok()?;
-    Some(zone.to_datetime(now).date())
+    Some(now.in_zone(zone)?.date())
 }
 
 /// Parses `2026-11-01`, `2026-1-5` or `20261101`.

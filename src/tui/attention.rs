@@ -151,8 +151,7 @@ fn rang_recently(state: &State) -> bool {
 
 fn is_quiet(state: &State) -> bool {
     let minute = |ts: Ts| {
-        let moment = jiff::Timestamp::from_microsecond(ts.0).ok()?;
-        let clock = moment.to_zoned(state.zone.clone()).time();
+        let clock = ts.in_zone(&state.zone)?.time();
         u16::try_from(i32::from(clock.hour()) * 60 + i32::from(clock.minute())).ok()
     };
     match (state.quiet, minute(state.now)) {

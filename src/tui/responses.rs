@@ -1,7 +1,5 @@
 //! Handles the node's responses to the client's requests.
 
-use jiff::Timestamp;
-
 use super::conversation;
 use super::event::Effect;
 use super::former_user;
@@ -321,12 +319,7 @@ fn show_account_answer(state: &mut State, answer: &AccountAnswer) {
 
 /// Returns an answer as lines of text, with times in the user's time zone. The lines are not sanitized.
 pub fn account_lines(state: &State, answer: &AccountAnswer) -> Vec<String> {
-    account_text::lines(answer, |ts: Ts| {
-        let at = Timestamp::from_microsecond(ts.0).unwrap_or_default();
-        at.to_zoned(state.zone.clone())
-            .strftime("%Y-%m-%d %H:%M")
-            .to_string()
-    })
+    account_text::lines(answer, |ts| state.format_time(ts, "%Y-%m-%d %H:%M"))
 }
 
 fn room_removed(state: &mut State, room: &str) -> Vec<Effect> {

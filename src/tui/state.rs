@@ -434,13 +434,7 @@ impl State {
 
     /// Formats a timestamp in local time.
     pub fn format_time(&self, ts: Ts, form: &str) -> String {
-        match jiff::Timestamp::from_microsecond(ts.0) {
-            Ok(moment) => {
-                let moment = moment.to_zoned(self.zone.clone());
-                moment.strftime(form).to_string()
-            }
-            Err(_) => "--:--".to_owned(),
-        }
+        ts.format(&self.zone, form)
     }
 
     /// Shows the result of a command as a note in the room where the command was typed. If the room is closed or its

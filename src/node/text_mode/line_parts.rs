@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use jiff::Timestamp;
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
 
@@ -56,21 +55,17 @@ pub(super) fn write_topic(out: &mut Vec<u8>, room: &str, topic: &str) {
 
 /// Formats a time as `12:04`.
 pub(super) fn time(ts: Ts, zone: &TimeZone) -> String {
-    let at = Timestamp::from_microsecond(ts.0).unwrap_or_default();
-    at.to_zoned(zone.clone()).strftime("%H:%M").to_string()
+    ts.format(zone, "%H:%M")
 }
 
 /// Formats a time as `2026-12-24 12:04`.
 pub(super) fn date_time(ts: Ts, zone: &TimeZone) -> String {
-    let at = Timestamp::from_microsecond(ts.0).unwrap_or_default();
-    let at = at.to_zoned(zone.clone());
-    at.strftime("%Y-%m-%d %H:%M").to_string()
+    ts.format(zone, "%Y-%m-%d %H:%M")
 }
 
 /// Returns the day of a time; `None` if the time is out of range.
 pub(super) fn date(ts: Ts, zone: &TimeZone) -> Option<Date> {
-    let at = Timestamp::from_microsecond(ts.0).ok()?;
-    Some(at.to_zoned(zone.clone()).date())
+    Some(ts.in_zone(zone)?.date())
 }
 
 /// Formats a day as `Sunday, 22 November 2026`.

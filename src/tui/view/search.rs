@@ -162,11 +162,7 @@ fn result_heading(state: &State, message: &Message, chosen: bool, cells: usize) 
 
 /// Formats a timestamp. Adds the day unless it is today, and the year unless it is the current one.
 fn format_time(state: &State, ts: Ts) -> String {
-    let moment = |ts: Ts| {
-        let moment = jiff::Timestamp::from_microsecond(ts.0).ok()?;
-        Some(moment.to_zoned(state.zone.clone()))
-    };
-    let (Some(then), Some(now)) = (moment(ts), moment(state.now)) else {
+    let (Some(then), Some(now)) = (ts.in_zone(&state.zone), state.now.in_zone(&state.zone)) else {
         return String::new();
     };
     let form = if then.date() == now.date() {
