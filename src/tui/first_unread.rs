@@ -68,10 +68,7 @@ pub fn locate(room: &mut TuiRoom, me: Option<&Me>, count: u32) {
 /// messages are not loaded yet.
 fn count_back(room: &mut TuiRoom, me: Option<&Me>, before: Option<&ItemPosition>) {
     let posts = room.timeline.iter().rev();
-    let posts = posts.filter_map(|(place, item)| match item {
-        Item::Post(post) => Some((place, &post.message)),
-        Item::Presence { .. } | Item::Note(_) => None,
-    });
+    let posts = posts.filter_map(|(place, item)| Some((place, &item.post()?.message)));
     let unread = posts.filter(|(place, message)| {
         let mine = me.is_some_and(|me| me.is_author_of(message));
         !mine && !message.deleted && before.is_none_or(|before| *place < before)

@@ -8,7 +8,7 @@ use super::event::{Effect, OutboxChange, OutboxContent};
 use super::keys::Action;
 use super::room::Membership;
 use super::state::State;
-use super::timeline::{HistoryEdge, Item};
+use super::timeline::HistoryEdge;
 use super::{navigation, outbox, room_members, unknown_user};
 use crate::private_file::OnDisk;
 use crate::protocol::error::ErrorCode;
@@ -169,10 +169,7 @@ pub fn newest_first(state: &State) -> Result<impl Iterator<Item = &Message>, Str
         ));
     }
     let items = room.timeline.iter().rev();
-    Ok(items.filter_map(|(_, item)| match item {
-        Item::Post(post) => Some(&post.message),
-        Item::Presence { .. } | Item::Note(_) => None,
-    }))
+    Ok(items.filter_map(|(_, item)| Some(&item.post()?.message)))
 }
 
 /// Checks that a node has acknowledged all of the user's messages in the shown room. Until then, the user cannot edit,

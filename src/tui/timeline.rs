@@ -60,6 +60,13 @@ pub struct Post {
 }
 
 impl Item {
+    pub(super) fn post(&self) -> Option<&Post> {
+        match self {
+            Item::Post(post) => Some(post),
+            Item::Presence { .. } | Item::Note(_) => None,
+        }
+    }
+
     pub fn is_shown(&self) -> bool {
         !matches!(self, Item::Post(post) if post.ignored)
     }
@@ -162,10 +169,7 @@ impl Timeline {
     }
 
     pub fn post(&self, id: &MessageId) -> Option<&Post> {
-        match self.items.get(self.positions.get(id)?) {
-            Some(Item::Post(post)) => Some(post),
-            Some(Item::Presence { .. } | Item::Note(_)) | None => None,
-        }
+        self.items.get(self.positions.get(id)?)?.post()
     }
 
     pub fn post_mut(&mut self, id: &MessageId) -> Option<&mut Post> {
@@ -210,14 +214,7 @@ impl Timeline {
         if self.ignored.is_empty() {
             return;
         }
-        let post = |(place, item): (&ItemPosition, &Item)| match item {
-            Item::Post(_) => Some(place.clone()),
-            Item::Presence { .. } | Item::Note(_) => None,
-        };
-        let (oldest, newest) = (
-            self.items.iter().find_map(post),
-            self.items.iter().rev().find_map(post),
-        );
+        let (oldest, newest) = (self.oldest_position(), self.newest_position().cloned());
         let held = self.items.len();
         let places = &mut self.positions;
         self.items.retain(|place, item| match item {
@@ -244,18 +241,13 @@ impl Timeline {
 
     /// Returns all messages from the newest to the oldest, including hidden ones.
     pub fn messages_newest_first(&self) -> impl Iterator<Item = &Message> {
-        self.items.values().rev().filter_map(|item| match item {
-            Item::Post(post) => Some(&post.message),
-            Item::Presence { .. } | Item::Note(_) => None,
-        })
+        let posts = self.items.values().rev().filter_map(Item::post);
+        posts.map(|post| &post.message)
     }
 
     /// Returns the timestamp of the oldest loaded message. A request for the next older page starts there.
     pub fn oldest_ts(&self) -> Option<Ts> {
-        self.items.values().find_map(|item| match item {
-            Item::Post(post) => Some(post.message.ts),
-            Item::Presence { .. } | Item::Note(_) => None,
-        })
+        Some(self.items.values().find_map(Item::post)?.message.ts)
     }
 
     pub fn oldest_position(&self) -> Option<ItemPosition> {

@@ -277,10 +277,9 @@ impl<'a> TimelineView<'a> {
         item: &Item,
         topmost: bool,
     ) -> impl DoubleEndedIterator<Item = Row> + ExactSizeIterator + use<> {
-        let target = match item {
-            Item::Post(post) => Some(MessageTarget::Post(post.message.id.clone())),
-            Item::Presence { .. } | Item::Note(_) => None,
-        };
+        let target = item
+            .post()
+            .map(|post| MessageTarget::Post(post.message.id.clone()));
         let lines = self.item_rows(before, place, item, topmost).into_iter();
         lines.map(move |line| Row {
             line,

@@ -3,7 +3,7 @@
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Rect};
 use ratatui::text::{Line, Span};
-use ratatui::widgets::{Block, Clear, Widget};
+use ratatui::widgets::Block;
 
 use crate::tui::commands::COMMANDS;
 use crate::tui::keys::{Action, HelpSection};
@@ -46,12 +46,8 @@ pub fn draw(state: &State, row: usize, screen: Rect, buffer: &mut Buffer) {
     };
     let on = key(Action::PageDown, "goes on");
     let off = key(Action::Cancel, "leaves");
-    Clear.render(area, buffer);
-    let block = Block::bordered()
-        .border_style(state.theme.quiet())
-        .title(format!(" help{on}{off} "));
-    let inner = block.inner(area);
-    block.render(area, buffer);
+    let title = format!(" help{on}{off} ");
+    let inner = super::draw_panel(&title, state.theme.quiet(), area, buffer);
     let lines = text(state, usize::from(inner.width));
     let last = lines.len().saturating_sub(usize::from(inner.height));
     super::draw_lines(lines.into_iter().skip(row.min(last)), inner, buffer);

@@ -4,17 +4,14 @@ use qrcodegen::{QrCode, QrCodeEcc};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Rect};
 use ratatui::style::{Color, Style};
-use ratatui::widgets::{Block, Clear, Widget};
 
+use super::{BORDER, draw_panel, key_hint};
 use crate::tui::keys::Action;
 use crate::tui::state::{NewLink, State};
 use crate::tui::wrap::wrap;
 
 /// Maximum number of columns that the panel takes.
 const COLUMNS_MAX: u16 = 76;
-
-/// The cells that the border adds to the width and to the height: one on each side.
-const BORDER: u16 = 2;
 
 /// The light margin around the QR code, in modules. (A module is one of the small squares.) The standard asks for 4,
 /// but 2 is enough for cameras and lets the code fit on a screen with 24 rows.
@@ -48,18 +45,10 @@ pub fn draw(state: &State, link: &NewLink, screen: Rect, buffer: &mut Buffer) {
 
     let height = text_rows + picture_rows + BORDER;
     let area = screen.centered(Constraint::Length(width), Constraint::Length(height));
-    let key = |action, does: &str| {
-        let label = state.keys.first(action);
-        label.map_or(String::new(), |label| format!(" · {label} {does}"))
-    };
-    let copies = key(Action::Send, "copies it");
-    let closes = key(Action::Cancel, "closes");
-    Clear.render(area, buffer);
-    let block = Block::bordered()
-        .border_style(state.theme.quiet())
-        .title(format!(" link{copies}{closes} "));
-    let inner = block.inner(area);
-    block.render(area, buffer);
+    let copies = key_hint(state, Action::Send, "copies it");
+    let closes = key_hint(state, Action::Cancel, "closes");
+    let title = format!(" link{copies}{closes} ");
+    let inner = draw_panel(&title, state.theme.quiet(), area, buffer);
     super::draw_lines(text, inner, buffer);
     if let Some(picture) = picture {
         let left = inner.x + (inner.width - picture.columns()) / 2;

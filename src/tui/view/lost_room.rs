@@ -2,17 +2,14 @@
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Rect};
-use ratatui::widgets::{Block, Clear, Widget};
 
+use super::{BORDER, draw_panel};
 use crate::tui::keys::Action;
 use crate::tui::state::State;
 use crate::tui::wrap::wrap;
 
 /// Maximum number of columns that the notice takes.
 const COLUMNS_MAX: u16 = 60;
-
-/// The cells that the border adds to the width and to the height: one on each side.
-const BORDER: u16 = 2;
 
 pub fn draw(state: &State, text: &str, screen: Rect, buffer: &mut Buffer) {
     let width = screen.width.min(COLUMNS_MAX);
@@ -23,11 +20,6 @@ pub fn draw(state: &State, text: &str, screen: Rect, buffer: &mut Buffer) {
     let area = screen.centered(Constraint::Length(width), Constraint::Length(height));
     let goes_on = state.keys.first(Action::Send);
     let title = goes_on.map_or(String::new(), |key| format!(" {key} goes on "));
-    Clear.render(area, buffer);
-    let block = Block::bordered()
-        .border_style(state.theme.quiet())
-        .title(title);
-    let inner = block.inner(area);
-    block.render(area, buffer);
+    let inner = draw_panel(&title, state.theme.quiet(), area, buffer);
     super::draw_lines(lines, inner, buffer);
 }

@@ -20,9 +20,12 @@ mod switcher;
 use ratatui::Frame;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
+use ratatui::style::Style;
 use ratatui::text::Line;
+use ratatui::widgets::{Block, Clear, Widget};
 use unicode_segmentation::UnicodeSegmentation;
 
+use super::keys::Action;
 use super::navigation;
 use super::sanitize::terminal_cells;
 use super::state::{Overlay, State};
@@ -30,6 +33,9 @@ use super::state::{Overlay, State};
 pub use rooms::{first_in_sight as first_room_in_sight, unread_label};
 
 pub use crate::deprecated_aliases::tui::view::*;
+
+/// The cells that a panel's border adds to the width and to the height: one on each side.
+const BORDER: u16 = 2;
 
 pub fn draw(state: &State, frame: &mut Frame<'_>) {
     if state.monitor.open {
@@ -85,6 +91,21 @@ fn draw_overlay(state: &State, cursor: Option<Position>, frame: &mut Frame<'_>) 
     if let Some(cursor) = cursor {
         frame.set_cursor_position(cursor);
     }
+}
+
+/// Clears `area`, draws a border with a title around it, and returns the area inside the border.
+fn draw_panel(title: &str, border: Style, area: Rect, buffer: &mut Buffer) -> Rect {
+    let block = Block::bordered().border_style(border).title(title);
+    let inner = block.inner(area);
+    Clear.render(area, buffer);
+    block.render(area, buffer);
+    inner
+}
+
+/// Returns a part of a panel's title such as ` · Esc closes`, or nothing if the action has no key.
+fn key_hint(state: &State, action: Action, does: &str) -> String {
+    let label = state.keys.first(action);
+    label.map_or(String::new(), |label| format!(" · {label} {does}"))
 }
 
 /// Draws lines one below the other, as far as they fit.

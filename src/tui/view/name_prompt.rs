@@ -3,8 +3,8 @@
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Position, Rect};
 use ratatui::text::{Line, Span};
-use ratatui::widgets::{Block, Clear, Widget};
 
+use super::{draw_panel, key_hint};
 use crate::tui::composer::Composer;
 use crate::tui::keys::Action;
 use crate::tui::password_prompt::{PasswordPrompt, PasswordPurpose};
@@ -90,20 +90,10 @@ fn draw_prompt(
     let reason_rows = u16::try_from(lines.len()).unwrap_or(u16::MAX);
     let rows = reason_rows.max(REASON_ROWS_MIN).saturating_add(OTHER_ROWS);
     let area = screen.centered(Constraint::Max(columns), Constraint::Max(rows));
-    let key = |action, does: &str| {
-        let label = state.keys.first(action);
-        label.map_or(String::new(), |label| format!(" · {label} {does}"))
-    };
-    Clear.render(area, buffer);
-    let block = Block::bordered()
-        .border_style(theme.strong())
-        .title(format!(
-            " {title}{}{} ",
-            key(Action::Send, send),
-            key(Action::Interrupt, interrupt)
-        ));
-    let inner = block.inner(area);
-    block.render(area, buffer);
+    let send = key_hint(state, Action::Send, send);
+    let interrupt = key_hint(state, Action::Interrupt, interrupt);
+    let title = format!(" {title}{send}{interrupt} ");
+    let inner = draw_panel(&title, theme.strong(), area, buffer);
     lines.truncate(usize::from(inner.height).saturating_sub(2));
     lines.push(Line::default());
     let row = u16::try_from(lines.len()).unwrap_or(0);

@@ -3,7 +3,6 @@
 use ratatui::buffer::Buffer;
 use ratatui::layout::Position;
 use ratatui::text::{Line, Span};
-use ratatui::widgets::{Block, Clear, Widget};
 
 use super::picker;
 use crate::tui::reaction_picker::{ReactionOption, ReactionPicker, parts};
@@ -17,11 +16,7 @@ const EMOJI_CELLS: usize = 3;
 pub fn draw(state: &State, over: &ReactionPicker, buffer: &mut Buffer) -> Option<Position> {
     let theme = state.theme;
     let parts = parts(state);
-    Clear.render(parts.frame, buffer);
-    Block::bordered()
-        .border_style(theme.quiet())
-        .title(" react with ")
-        .render(parts.frame, buffer);
+    super::draw_panel(" react with ", theme.quiet(), parts.frame, buffer);
     let cells = usize::from(parts.list.width);
     let hint = if over.are_numbered() {
         "a number, or a :name:"

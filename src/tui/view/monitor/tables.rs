@@ -10,7 +10,7 @@ use ratatui::text::{Line, Span};
 use super::has_focus;
 use crate::tui::monitor::cluster::MonitoredNode;
 use crate::tui::monitor::columns::{
-    Column, LINKS, LinkRow, NODES, ROOMS, RoomRow, Sort, link_rows, node_rows, room_rows,
+    Column, LINKS, NODES, ROOMS, Sort, link_rows, node_rows, room_rows,
 };
 use crate::tui::monitor::events::{ClusterEvent, Severity};
 use crate::tui::monitor::report::down_state;
@@ -36,44 +36,21 @@ pub fn nodes(state: &State, blank: bool, area: Rect, buffer: &mut Buffer) {
     let monitor = &state.monitor;
     let cluster = monitor.cluster();
     let rows = node_rows(cluster, monitor.nodes.sort);
-    let sheet = TableView {
-        theme: state.theme,
-        columns: NODES,
-        table: &monitor.nodes,
-        has_focus: has_focus(monitor, List::Nodes),
-        area: Rect {
-            height: area.height.saturating_sub(u16::from(blank)),
-            ..area
-        },
-    };
+    let height = area.height.saturating_sub(u16::from(blank));
     let gone = |node: &MonitoredNode| down_state(node, cluster, &state.zone);
-    sheet.draw(&rows, |node| node.name.clone(), gone, buffer);
+    TableView::new(state, List::Nodes, NODES, Rect { height, ..area }).draw(&rows, gone, buffer);
 }
 
 pub fn rooms(state: &State, area: Rect, buffer: &mut Buffer) {
     let monitor = &state.monitor;
     let rows = room_rows(monitor.cluster(), monitor.rooms.sort);
-    let sheet = TableView {
-        theme: state.theme,
-        columns: ROOMS,
-        table: &monitor.rooms,
-        has_focus: has_focus(monitor, List::Rooms),
-        area,
-    };
-    sheet.draw(&rows, |room: &RoomRow| room.name.clone(), |_| None, buffer);
+    TableView::new(state, List::Rooms, ROOMS, area).draw(&rows, |_| None, buffer);
 }
 
 pub fn links(state: &State, area: Rect, buffer: &mut Buffer) {
     let monitor = &state.monitor;
     let rows = link_rows(monitor.cluster(), monitor.links.sort);
-    let sheet = TableView {
-        theme: state.theme,
-        columns: LINKS,
-        table: &monitor.links,
-        has_focus: has_focus(monitor, List::Links),
-        area,
-    };
-    sheet.draw(&rows, LinkRow::name, |_| None, buffer);
+    TableView::new(state, List::Links, LINKS, area).draw(&rows, |_| None, buffer);
 }
 
 /// Draws the events, the newest first.
@@ -124,23 +101,32 @@ fn heading_style(theme: Theme, has_keys: bool) -> Style {
     }
 }
 
-impl<T> TableView<'_, T> {
+impl<'a, T> TableView<'a, T> {
+    /// Describes the table of `list`. The first of the `columns` has the rows' names.
+    fn new(state: &'a State, list: List, columns: &'static [Column<T>], area: Rect) -> Self {
+        TableView {
+            theme: state.theme,
+            columns,
+            table: state.monitor.table(list),
+            has_focus: has_focus(&state.monitor, list),
+            area,
+        }
+    }
+
     /// Draws the table. If the callback `instead` returns a text for a row, the row shows this text in place of its
     /// columns. For example, a node that is down has no current numbers.
     fn draw<R: Borrow<T>>(
         &self,
         rows: &[R],
-        name: impl Fn(&T) -> String,
         instead: impl Fn(&T) -> Option<String>,
         buffer: &mut Buffer,
     ) {
         let cells = usize::from(self.area.width);
-        let longest = rows
-            .iter()
-            .map(|row| width(&sanitize_text(&name(row.borrow()), false)));
+        let name = self.columns[0].text;
+        let names: Vec<String> = rows.iter().map(|row| name(row.borrow())).collect();
+        let longest = names.iter().map(|name| width(&sanitize_text(name, false)));
         let longest = longest.max().unwrap_or(0).min(NAME_CELLS_MAX);
         let (shown, first) = self.visible_columns(cells, longest);
-        let names: Vec<String> = rows.iter().map(|row| name(row.borrow())).collect();
         let chosen = self.table.selected_index(&names);
         let room = usize::from(self.area.height).saturating_sub(1).max(1);
         let from = (chosen + 1).saturating_sub(room);
