@@ -285,6 +285,34 @@ async fn requests_to_a_hanging_node_are_answered_by_the_other_node() {
 }
 
 #[tokio::test]
+async fn each_tab_of_a_user_gets_a_direct_message_once_during_a_failover() {
+    let mut system = FailoverSetup::start().await;
+    let first = Browser::user_in(system.bridge.address, "alice", "lobby").await;
+    let mut second = Browser::connect(system.bridge.address).await;
+    second
+        .user_join(json!({"token": first.session["token"]}))
+        .await;
+    let mut tabs = [first, second];
+    let mut carol = system.second.user_in("carol", "lobby").await;
+    tabs[0].say("lobby", "here I am").await;
+    carol.next("new_message").await;
+
+    system.proxy.set(ProxyState::Silent);
+    carol.say("@alice", "between").await;
+    system.proxy.set(ProxyState::Cut);
+    system.first.take().unwrap().stop().await;
+    for tab in &mut tabs {
+        tab.next_where("between", |f| f["text"] == "between").await;
+    }
+    carol.say("@alice", "after").await;
+    for tab in &mut tabs {
+        let texts = tab.texts_until("after").await;
+        assert!(!texts.contains(&"between".to_owned()), "{texts:?}");
+    }
+    system.stop().await;
+}
+
+#[tokio::test]
 async fn direct_messages_reactions_and_topics_sent_during_a_failover_arrive() {
     let mut system = FailoverSetup::start().await;
     let address = system.bridge.address;

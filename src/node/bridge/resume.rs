@@ -21,6 +21,8 @@ impl BridgeLink {
     pub(super) fn resume(&mut self, ids: &[SessionId], name: &RoomName, since: VersionVector) {
         let (room, label) = name.split_label();
         let held = self.shared.retirement().expand(since.clone());
+        // The subscriptions that this call has started. Earlier ones may have delivered events without these sessions.
+        let mut started = Vec::new();
         for id in ids {
             let Some(bridged) = self.sessions.get_mut(id) else {
                 continue;
@@ -48,6 +50,7 @@ impl BridgeLink {
                 None => (self.subscriptions.enter(entry.clone()), true),
             };
             if new {
+                started.push(slot);
                 let held = Arc::new(held.clone());
                 self.subscriptions.go_back(slot, Arc::clone(&held));
                 let heard = self.channels.insert(slot, entry.channel.key.clone());
@@ -66,10 +69,10 @@ impl BridgeLink {
                 ToBridge::Entered { handle, id }.write(self.output.buffer());
             }
             match &mut heard.ahead {
-                Some(ahead) if *ahead.held == held => {
+                Some(ahead) if *ahead.held == held && started.contains(&slot) => {
                     ahead.members.insert(*id);
                 }
-                // The link already reads this room for another session, from a position other than `held`. So this
+                // The link already reads this room for another session, perhaps beyond `held`. So this
                 // session may miss messages, and the `Gap` frame tells its client to request them.
                 Some(_) | None => {
                     let (room, since) = (label.to_owned(), self.shared.retirement().shorten(&held));
@@ -113,6 +116,11 @@ impl BridgeLink {
         let Some(heard) = self.channels.get_mut(slot) else {
             return;
         };
+        let held = Arc::new(held);
+        // If the replay for the user's other sessions has ended already, this session needs another one.
+        if heard.ahead.is_none() || !self.subscriptions.is_behind(slot) {
+            self.subscriptions.go_back(slot, Arc::clone(&held));
+        }
         match &mut heard.ahead {
             // Merging the version vectors loses no event that a session needs. All sessions of a user on one web bridge
             // have received the same frames, so their vectors differ only by events that did not concern the user.
@@ -121,9 +129,7 @@ impl BridgeLink {
                 ahead.members.insert(id);
             }
             None => {
-                let held = Arc::new(held);
                 let members = BTreeSet::from([id]);
-                self.subscriptions.go_back(slot, Arc::clone(&held));
                 heard.ahead = Some(AheadSessions { held, members });
             }
         }

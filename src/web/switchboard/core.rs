@@ -5,7 +5,7 @@
 //! Invariant: a browser never gets an event twice. If the web bridge has dropped events for a slow browser, the browser
 //! gets a `gap` frame instead.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::{BTreeMap, HashMap, HashSet};
 use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -39,7 +39,7 @@ pub struct Core {
     pub(super) sessions: HashMap<SessionId, Box<RelayedSession>>,
     pub(super) rooms: HashMap<RoomName, BridgeRoom>,
     /// The rooms by their handles, the numbers that the node uses for them on the current link.
-    pub(super) handles: HashMap<Handle, RoomName>,
+    pub(super) handles: HashMap<Handle, LinkedRoom>,
     link: NodeLink,
     /// Whether the web bridge may mark browsers' sessions as secure on the current link. The node accepts passwords
     /// only from secure sessions.
@@ -85,6 +85,15 @@ pub(super) struct BridgeRoom {
     /// The separate version vectors of members that have just joined. These members have the answer to their `join`,
     /// but not yet all events that the other members have.
     pub(super) member_held: HashMap<SessionId, VersionVector>,
+}
+
+/// A room that the node delivers on the current link.
+#[derive(Debug)]
+pub(super) struct LinkedRoom {
+    pub(super) name: RoomName,
+    /// The sessions that the node counts as being in the room. It keeps the handle until the last of them has left. This
+    /// differs from the room's `members`: it still has closed sessions, and lacks those that have not been resumed.
+    pub(super) entered: HashSet<SessionId>,
 }
 
 /// Why a request was not accepted.
@@ -243,8 +252,18 @@ impl Core {
         let mut ids: Vec<SessionId> = self.sessions.keys().copied().collect();
         ids.sort_unstable();
         self.counts.node_changes += u64::from(!ids.is_empty());
+        // All sessions of a user share one replay of the direct conversations, so all must be open before it begins.
+        let mut by_user: BTreeMap<Option<Box<str>>, Vec<SessionId>> = BTreeMap::new();
         for id in &ids {
-            self.reopen(now, *id);
+            let user = self.sessions[id].user.as_ref();
+            by_user
+                .entry(user.map(|user| user.name.clone()))
+                .or_default()
+                .push(*id);
+        }
+        for sessions in by_user.values() {
+            sessions.iter().for_each(|id| self.reopen(now, *id));
+            sessions.iter().for_each(|id| self.resume_direct(*id));
         }
         self.resume_rooms();
         // Resends the requests last, so that the node handles a resent `join` only after `resume_rooms` has restored
@@ -401,10 +420,21 @@ impl Core {
                 started_at: now,
                 reply: ReplyTarget::Discard,
             });
-            let held = session.direct_held.clone();
-            ToNode::ResumeDirect { id, held }.write(&mut lines);
         }
         self.output.append(&mut lines);
+    }
+
+    /// Tells a newly linked node which events of direct conversations a signed-in session has received.
+    fn resume_direct(&mut self, id: SessionId) {
+        if let Some(session) = self
+            .sessions
+            .get_mut(&id)
+            .filter(|session| session.user.is_some())
+        {
+            session.awaits_direct_replay = true;
+            let held = session.direct_held.clone();
+            self.write_line(&ToNode::ResumeDirect { id, held });
+        }
     }
 
     /// Tells a newly linked node which sessions are in which rooms, and which events they have received. Members of a

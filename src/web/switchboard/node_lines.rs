@@ -1,12 +1,12 @@
 //! Handles lines from the node: delivers them to sessions, and records what the web bridge needs to reopen the sessions
 //! on another node.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::time::Instant;
 
 use serde::Deserialize;
 
-use super::core::{BridgeRoom, Core, deliver_answer};
+use super::core::{BridgeRoom, Core, LinkedRoom, deliver_answer};
 use super::frame_edit;
 use super::outbox::{Frame, encode_frame};
 use super::session::{
@@ -39,7 +39,10 @@ impl Core {
             ToBridge::Direct { ids, place, json } => self.deliver_direct(&ids, place, json),
             ToBridge::Handle { handle, room, held } => {
                 self.rooms.entry(room.clone()).or_default().held = held;
-                self.handles.insert(handle, room);
+                let (name, entered) = (room, HashSet::new());
+                self.handles
+                    .entry(handle)
+                    .or_insert(LinkedRoom { name, entered });
             }
             ToBridge::Entered { handle, id } => self.member_entered(handle, id),
             ToBridge::Left { handle, id } => self.member_left(handle, id),
@@ -53,13 +56,15 @@ impl Core {
                 if let Some(room) = self
                     .handles
                     .get(&handle)
-                    .and_then(|r| self.rooms.get_mut(r))
+                    .and_then(|linked| self.rooms.get_mut(&linked.name))
                 {
                     room.held.take_answer(&held);
                 }
             }
             ToBridge::HeldDirect { id, held } => {
-                if let Some(session) = self.sessions.get_mut(&id) {
+                if let Some(session) = self.sessions.get_mut(&id)
+                    && !std::mem::take(&mut session.awaits_direct_replay)
+                {
                     session.direct_held.take_answer(&held);
                 }
             }
@@ -78,9 +83,10 @@ impl Core {
     }
 
     fn member_entered(&mut self, handle: Handle, id: SessionId) {
-        let Some(name) = self.handles.get(&handle) else {
+        let Some(LinkedRoom { name, entered }) = self.handles.get_mut(&handle) else {
             return;
         };
+        entered.insert(id);
         if let Some(session) = self.sessions.get_mut(&id) {
             session.enter(name);
             let room = self.rooms.entry(name.clone()).or_default();
@@ -93,19 +99,45 @@ impl Core {
     }
 
     fn member_left(&mut self, handle: Handle, id: SessionId) {
-        let Some(name) = self.handles.get(&handle) else {
+        let Some(linked) = self.handles.get_mut(&handle) else {
             return;
         };
+        linked.entered.remove(&id);
+        let name = linked.name.clone();
+        let is_delivered = !linked.entered.is_empty();
+        if !is_delivered {
+            self.handles.remove(&handle);
+        }
+        self.remove_from_room(&name, id, is_delivered);
+    }
+
+    /// Takes a session out of the room with this label, if the node has refused to resume it there. The node reports the
+    /// departure only of sessions that have entered.
+    fn forget_unresumed_room(&mut self, id: SessionId, label: &str) {
+        let mut rooms = self
+            .sessions
+            .get(&id)
+            .into_iter()
+            .flat_map(|session| &session.rooms);
+        let Some(name) = rooms.find(|name| name.split_label().1 == label).cloned() else {
+            return;
+        };
+        let linked = self.handles.values().find(|linked| linked.name == name);
+        if linked.is_none_or(|linked| !linked.entered.contains(&id)) {
+            self.remove_from_room(&name, id, linked.is_some());
+        }
+    }
+
+    /// Takes a session out of a room. Forgets the room if it is empty then, unless the node still delivers it.
+    fn remove_from_room(&mut self, name: &RoomName, id: SessionId, is_delivered: bool) {
         if let Some(session) = self.sessions.get_mut(&id) {
             session.leave(name);
         }
-        let empty = self.rooms.get_mut(name).is_none_or(|room| {
+        if let Some(room) = self.rooms.get_mut(name) {
             room.remove_member(id);
-            room.members.is_empty()
-        });
-        if empty {
-            self.rooms.remove(name);
-            self.handles.remove(&handle);
+            if room.members.is_empty() && !is_delivered {
+                self.rooms.remove(name);
+            }
         }
     }
 
@@ -117,14 +149,20 @@ impl Core {
         json: &str,
     ) {
         self.counts.room_lines += 1;
-        let Some(name) = self.handles.get(&handle) else {
+        let Some(LinkedRoom { name, entered }) = self.handles.get(&handle) else {
             return;
         };
         let Some(room) = self.rooms.get_mut(name) else {
             return;
         };
         let frame = Frame::from(json);
-        for id in room.members.iter().filter(|id| !except.contains(id)) {
+        // Only the node knows who may still read a private room, and a former member may not have been told yet.
+        let readers = if is_private(name) {
+            entered
+        } else {
+            &room.members
+        };
+        for id in readers.iter().filter(|id| !except.contains(id)) {
             let Some(session) = self.sessions.get(id) else {
                 continue;
             };
@@ -198,6 +236,7 @@ impl Core {
             if let Some(room) = expelled_from(frame) {
                 session.outbox.discard_room(&room);
                 session.outbox.push_required(frame.into());
+                self.forget_unresumed_room(id, &room);
                 return;
             }
             if SIGNED_OUT.iter().any(|start| frame.starts_with(start)) {

@@ -36,6 +36,9 @@ pub struct RelayedSession {
     pub entering_held: Option<VersionVector>,
     /// The version vector of the events that the session has received from direct conversations.
     pub direct_held: VersionVector,
+    /// True while the session is being reopened on a node. The node first names the position at which its live events
+    /// begin, and only then replays the missed ones. So the session has not received everything up to that position.
+    pub awaits_direct_replay: bool,
     pub in_flight: VecDeque<ForwardedRequest>,
     pub away: bool,
     /// The session's subscription to periodic `stats` answers from the node.
@@ -119,6 +122,7 @@ impl RelayedSession {
             rooms: Vec::new(),
             entering_held: None,
             direct_held: VersionVector::new(),
+            awaits_direct_replay: false,
             in_flight: VecDeque::new(),
             away: false,
             stats: None,
@@ -205,8 +209,10 @@ impl RequestKind {
             }
             | ClientFrame::Account(AccountRequest::Create { .. }) => RequestKind::JoinPrivate,
             ClientFrame::Away { on } => RequestKind::Away(*on),
-            ClientFrame::Stats { every, .. } => RequestKind::Stats {
-                repeats: every.is_some_and(|every| every > 0),
+            ClientFrame::Stats {
+                every: Some(every), ..
+            } => RequestKind::Stats {
+                repeats: *every > 0,
             },
             ClientFrame::Ping => RequestKind::Ping,
             ClientFrame::Quit => RequestKind::Quit,
@@ -222,6 +228,7 @@ impl RequestKind {
             | ClientFrame::History { .. }
             | ClientFrame::Read { .. }
             | ClientFrame::Search { .. }
+            | ClientFrame::Stats { every: None, .. }
             | ClientFrame::Rooms
             | ClientFrame::Who { .. }
             | ClientFrame::Account(_) => RequestKind::Other,

@@ -90,6 +90,13 @@ impl TestBridge {
         super::frame_edit::request_id(frame).unwrap()
     }
 
+    /// Loses the link and gets another. Returns what the bridge writes to the new node.
+    fn change_nodes(&mut self) -> Vec<String> {
+        self.core.link_lost(self.now);
+        self.core.link_up(self.now);
+        self.take_lines()
+    }
+
     fn advance_clock(&mut self, time: Duration) {
         self.now += time;
         self.core.tick(self.now);
@@ -376,12 +383,16 @@ fn repeated_statistics_keep_the_browsers_request_id_after_a_node_change() {
     let mark = bridge.last_request_id();
     let stats = format!(r#"s1 {{"type":"stats","re":{mark}}}"#);
     bridge.receive_line(&stats);
+    // A single request does not end the repeated one.
+    bridge.send_frame(&eve, r#"{"type":"stats","re":"s"}"#);
+    let once = bridge.last_request_id();
+    bridge.receive_line(&format!(r#"s1 {{"type":"stats","re":{once}}}"#));
     bridge.receive_line(&stats);
     bridge.core.link_lost(bridge.now);
     bridge.core.link_up(bridge.now);
     assert!(bridge.take_lines()[1].contains(r#""every":1000"#));
     bridge.receive_line(&stats);
-    eve.assert_frames(&[r#"{"type":"stats","re":"s"}"#; 3]);
+    eve.assert_frames(&[r#"{"type":"stats","re":"s"}"#; 4]);
 }
 
 #[test]
@@ -448,4 +459,62 @@ fn what_waits_of_a_private_room_is_dropped_when_its_member_is_taken_out() {
     let expelled = r#"{"type":"expelled","room":"&leads"}"#;
     bridge.receive_line(&format!("s{} {expelled}", bob.id));
     assert_eq!(bob.take_frames(), [expelled]);
+}
+
+#[test]
+fn a_member_of_a_private_room_gets_its_lines_only_once_the_new_node_has_resumed_it() {
+    let mut bridge = TestBridge::linked();
+    let [bob, carol] = ["bob", "carol"].map(|name| bridge.browser_in_lobby(3, name, "{}"));
+    for line in ["n4 &k7q2m4&leads {}", "m4 1", "m4 2"] {
+        bridge.receive_line(line);
+    }
+    bridge.change_nodes();
+    let secret = r#"{"type":"new_message","room":"&leads"}"#;
+    for line in [
+        "n1 &k7q2m4&leads {}",
+        "m1 2",
+        &format!("r1 1:n1-a {secret}"),
+    ] {
+        bridge.receive_line(line);
+    }
+    bob.assert_frames(&[]);
+    carol.assert_frames(&[secret]);
+    bridge.receive_line(r#"s1 {"type":"expelled","room":"&leads"}"#);
+    let resumed = bridge.change_nodes();
+    let carol_alone = r#"j2 &k7q2m4&leads {"n1-a":1}"#.to_owned();
+    assert!(resumed.contains(&carol_alone), "{resumed:?}");
+}
+
+#[test]
+fn a_session_that_enters_while_all_others_leave_gets_the_lines_of_the_room() {
+    let mut bridge = TestBridge::linked();
+    let others = ["ann", "bob"].map(|name| bridge.browser_in_lobby(3, name, "{}"));
+    let carol = bridge.open_browser();
+    for other in others {
+        bridge.core.close(other.id);
+    }
+    for line in [
+        "l3 1",
+        "m3 3",
+        "l3 2",
+        r#"r3 1:n1-a {"type":"new_message"}"#,
+    ] {
+        bridge.receive_line(line);
+    }
+    carol.assert_frames(&[r#"{"type":"new_message"}"#]);
+}
+
+#[test]
+fn direct_messages_that_a_node_has_not_replayed_yet_are_asked_of_the_next_one() {
+    let mut bridge = TestBridge::linked();
+    bridge.browser_in_lobby(3, "alice", "{}");
+    bridge.receive_line(r#"d1 {"n2-b":4}"#);
+    bridge.change_nodes();
+    let (before, after) = (r#"d1 {"n2-b":4}"#, r#"d1 {"n2-b":9}"#);
+    bridge.receive_line(after);
+    assert!(bridge.change_nodes().contains(&before.to_owned()));
+    // The node names the position again at the end of its replay.
+    bridge.receive_line(after);
+    bridge.receive_line(after);
+    assert!(bridge.change_nodes().contains(&after.to_owned()));
 }
