@@ -1,6 +1,7 @@
 //! This node's view of the accounts. It is computed from facts: stored decisions about people, such as a new password
 //! or a removal. This module keeps all facts in memory and on disk. A new fact takes effect only after it is on disk.
 
+use std::collections::BTreeMap;
 use std::future::Future;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
@@ -12,7 +13,7 @@ use super::injected_faults::{InjectedFault, is_injected};
 use super::lock::lock;
 use super::store::{Store, StoreError};
 use crate::protocol::fact::{Author, Change, Fact, Rank, RoomRole};
-use crate::protocol::{Origin, Ts, Uid, VersionVector};
+use crate::protocol::{Origin, Seq, Ts, Uid, VersionVector};
 
 /// Maximum facts (stored decisions) that a user can create about their own account in a day. The limit exists because
 /// every node keeps each fact in memory forever; normal use needs only a few a year.
@@ -94,6 +95,8 @@ pub struct AccountStore {
     /// Locked while facts (decisions about people) are written to the disk. Otherwise two new facts could get the same
     /// sequence number.
     writing: tokio::sync::Mutex<()>,
+    /// The facts that other nodes have sent, and that the disk has not taken yet.
+    unstored: Mutex<BTreeMap<(Origin, Seq), Arc<Fact>>>,
 }
 
 impl AccountStore {
@@ -297,20 +300,30 @@ impl AccountStore {
     /// earlier fact that this node lacks. Another node will send both facts later.
     ///
     /// # Errors
-    /// `Unavailable`, `Closed`. In both cases none of the facts is stored, and the other node must send them again.
+    /// `Unavailable`, `Closed`. In both cases none of the facts is stored, and [`AccountStore::unstored`] returns them.
     pub async fn take(
         &self,
         store: &impl FactLog,
         facts: Vec<Arc<Fact>>,
     ) -> Result<Vec<Arc<Fact>>, StoreError> {
+        let place = |fact: &Fact| (fact.origin.clone(), fact.seq);
+        lock(&self.unstored).extend(facts.iter().map(|fact| (place(fact), Arc::clone(fact))));
         let _writing = self.writing.lock().await;
-        let new = lock(&self.facts).select_new(facts);
+        let new = lock(&self.facts).select_new(facts.clone());
         if !new.is_empty() {
             if !is_injected(InjectedFault::TakesUnstoredFacts) {
                 store.store_facts(new.clone()).await?;
             }
             self.add(new.clone());
         }
+        for fact in facts {
+            lock(&self.unstored).remove(&place(&fact));
+        }
         Ok(new)
+    }
+
+    /// Returns the facts of other nodes that are on their way to the disk, or that the disk has refused.
+    pub fn unstored(&self) -> Vec<Arc<Fact>> {
+        lock(&self.unstored).values().cloned().collect()
     }
 }

@@ -148,6 +148,11 @@ impl NodeHandle {
     /// `Unavailable` (the disk is full, for example: try again), `Closed`. In both cases none of
     /// the events is stored.
     pub async fn ingest(&self, events: Vec<Arc<Event>>) -> Result<Ingested, StoreError> {
+        // One of the facts that have arrived before may take somebody out of the room of these events.
+        let unstored = self.shared.accounts.unstored();
+        if !unstored.is_empty() {
+            self.take_facts(unstored).await?;
+        }
         self.shared.store.ingest(events).await
     }
 
