@@ -70,6 +70,24 @@ async fn three_copies_are_on_three_nodes() {
 
 #[tokio::test]
 #[ignore = "needs nats-server: ./test nats"]
+async fn a_new_node_gets_a_whole_log_from_peers_whose_copies_have_holes() {
+    let mut cluster = Cluster::start_nodes(NatsUnderTest::new().await, &["n1", "n2"]).await;
+    fill(cluster.node("n1"), "archive", 0..20).await;
+    cluster.wait_converged().await;
+    for (node, text) in [("n1", "entry 5"), ("n2", "entry 15")] {
+        let log = rusqlite::Connection::open(cluster.log(node)).unwrap();
+        assert_eq!(
+            log.execute("DELETE FROM events WHERE text = ?1", [text]),
+            Ok(1)
+        );
+    }
+    cluster.start("n3").await;
+    cluster.wait_converged().await;
+    cluster.stop_all().await;
+}
+
+#[tokio::test]
+#[ignore = "needs nats-server: ./test nats"]
 async fn a_live_message_waits_for_the_removal_before_it() {
     let nats = NatsUnderTest::new().await;
     let cluster = Cluster::start_nodes(nats.clone(), &["n1", "n2"]).await;

@@ -7,7 +7,7 @@
 
 use std::sync::Arc;
 
-use super::{Delivery, NatsDriver};
+use super::{Delivery, NatsDriver, STORE_JOBS_MAX};
 use crate::node::cluster::common::soft_sync::{SOFT_ROWS_MAX, beat};
 use crate::node::cluster::common::store_requests::store_soft_page;
 use crate::node::cluster::replication::LinkId;
@@ -64,6 +64,12 @@ impl NatsDriver {
 
     /// Stores broadcast rows, or a requested page. After a page, requests the next one.
     pub(super) fn store_soft_rows(&self, id: LinkId, delivery: Delivery, page: SoftPage) {
+        // While the disk hangs, broadcast rows must not use up the jobs that answer other nodes.
+        if delivery == Delivery::Broadcast
+            && self.store_jobs.available_permits() < STORE_JOBS_MAX / 2
+        {
+            return;
+        }
         let (origin, progress, started) = (
             self.peers[&id].origin.clone(),
             Arc::clone(&self.soft_progress),

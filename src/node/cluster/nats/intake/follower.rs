@@ -35,7 +35,7 @@ pub struct LogFollower {
     parts: Arc<EngineParts>,
     origin: Origin,
     arrived: Arc<Notify>,
-    /// Chooses the peer to ask. It begins at a different number on each node, and grows when a peer does not answer.
+    /// Chooses the peer to ask. It begins at a different number on each node, and grows when a peer does not help.
     peer_turn: usize,
 }
 
@@ -124,6 +124,8 @@ impl LogFollower {
             let stored = self.store(events).await?;
             self.parts.node.note_merged(stored as u64);
             if self.held() < last {
+                // The peer's copy of the log has a hole.
+                self.peer_turn += 1;
                 break;
             }
         }
