@@ -257,6 +257,10 @@ fn cancel(state: &mut State) -> Vec<Effect> {
         && let PasswordPurpose::SignIn { name, .. } | PasswordPurpose::Ticket { name, .. } =
             &prompt.purpose
     {
+        // Somebody who has been signed in can go back to that user, and gives up the code.
+        if state.me.is_some() {
+            state.ticket = None;
+        }
         let present = state.me.as_ref().map(|me| UserName::parse(&me.name));
         let present = present.and_then(Result::ok);
         let present = present.filter(|present| present != name);

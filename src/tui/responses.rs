@@ -369,6 +369,8 @@ pub fn error(state: &mut State, asked: Option<PendingRequest>, error: ErrorFrame
         }
         Some(PendingRequest::Ping { .. } | PendingRequest::Rooms | PendingRequest::Switcher) => {}
         Some(PendingRequest::Nick(name)) if error.member => {
+            // The user wants this member's account, not that of a code which was looked up earlier.
+            state.ticket = None;
             password_prompt::ask_after_refusal(state, &name, &error);
         }
         Some(

@@ -270,10 +270,10 @@ impl Machine {
         let was_online = self.is_online();
         // If a `user_join` with the old name is already on its way, the client must reconnect.
         let is_signing_in = matches!(self.phase, ClientPhase::OpeningSession { .. });
+        // `Command::Name` would use up an earlier fallback, which is still needed if this attempt fails too.
+        let earlier = self.fallback.take();
         self.handle_command(Command::Name(name));
-        if was_online {
-            self.fallback = Some(present);
-        }
+        self.fallback = if was_online { Some(present) } else { earlier };
         if was_online || is_signing_in {
             self.hang_up();
             self.dial();

@@ -377,6 +377,8 @@ fn the_user_learns_once_that_a_lost_password_was_replaced_and_can_undo_it() {
 #[test]
 fn a_person_signs_in_with_nick_if_the_name_belongs_to_a_member() {
     let mut alice = secure_client();
+    // A code that was looked up and not used makes no difference.
+    alice.state.ticket = TicketCode::parse("K7QF2M4Z").ok();
     alice.submit("/nick bob");
     let re = alice
         .request_id(|frame| matches!(frame, ClientFrame::Account(AccountRequest::Nick { .. })));

@@ -39,3 +39,25 @@ fn a_password_is_not_sent_to_a_node_where_others_could_read_it() {
     assert!(!harness.has_written("user_join"));
     assert!(harness.has_event(|event| matches!(event, ClientEvent::NameRefused { .. })));
 }
+
+#[test]
+fn a_guest_keeps_the_token_after_two_wrong_codes() {
+    let mut harness = ClientHarness::in_lobby();
+    let token = harness.machine.token().unwrap().to_owned();
+    let name = UserName::parse("alice").unwrap();
+    for _ in 0..2 {
+        harness.apply(Input::Command(Command::UseTicket {
+            ticket: crate::protocol::accounts::TicketCode::parse("K7QF2M4Z").unwrap(),
+            name: name.clone(),
+            password: None,
+        }));
+        harness.greet();
+        let opening = harness.take_written("user_join");
+        harness.respond(
+            &opening,
+            json!({"type": "error", "code": "bad_token", "message": "no such code"}),
+        );
+    }
+    harness.apply(Input::Command(Command::Name(name)));
+    assert_eq!(harness.machine.token(), Some(token.as_str()));
+}
