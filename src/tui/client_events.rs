@@ -9,6 +9,7 @@ use super::former_user;
 use super::room::Membership;
 use super::sanitize::sanitize_text;
 use super::state::{ConnectionState, Me, Overlay, PendingRequest, RoomRequest, State};
+use super::timeline::HistoryEdge;
 use super::{
     changes, incoming, membership, monitor, outbox, password_prompt, private_rooms, read_marker,
     refresh, responses, retention, search, sending, unread, user_activity,
@@ -167,11 +168,15 @@ fn connected(state: &mut State, session: Session) -> Vec<Effect> {
     effects
 }
 
-/// Clears the read markers, because the new session belongs to another user.
+/// Clears the read markers and the loaded direct messages, because the new session belongs to another user.
 fn forget_previous_user(state: &mut State) {
     state.is_new_device = true;
     for room in &mut state.rooms {
         (room.read, room.read_lost) = (VersionVector::new(), false);
+        if room.is_direct() {
+            room.timeline.reset(HistoryEdge::More, HistoryEdge::End);
+            room.to_newest();
+        }
     }
 }
 

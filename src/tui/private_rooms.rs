@@ -102,6 +102,12 @@ pub fn expelled(state: &mut State, room: &str, now: Option<&str>) -> Vec<Effect>
         return Vec::new();
     };
     let was_shown = at == state.active;
+    if let Some(now) = now {
+        // Closing the room would drop its unsent messages. If the node refuses them, the user can send them again.
+        for own in state.unsent.iter_mut().filter(|own| own.room == room) {
+            now.clone_into(&mut own.room);
+        }
+    }
     let (left, mut effects) = membership::close(state, at, None);
     // Without `Command::Leave`, the network client would join the room again on the next connection.
     effects.extend(

@@ -478,3 +478,15 @@ fn a_room_that_was_refused_is_joined_again_after_signing_in_as_somebody_else() {
     let joins_lobby = |effect: &Effect| matches!(effect, Effect::Net(Command::Join { room, .. }) if *room == lobby);
     assert!(guest.take_effects().iter().any(joins_lobby));
 }
+
+#[test]
+fn the_next_user_does_not_see_the_direct_messages_of_the_previous_one() {
+    let mut client = secure_client();
+    let mut secret = crate::tui::test_support::message(1, "carol", "for alice alone");
+    secret.room = "@carol".to_owned();
+    client.receive_message(secret);
+    client.submit("/msg carol");
+    assert!(client.screen().contains("for alice alone"));
+    client.online_as("zoe", "n1");
+    assert!(!client.screen().contains("for alice alone"));
+}

@@ -98,6 +98,15 @@ fn a_closed_room_goes_on_under_its_new_name_with_the_draft() {
 }
 
 #[test]
+fn an_unsent_message_goes_along_when_its_room_becomes_private() {
+    let mut alice = TestClient::in_lobby(100, 24, Vec::new());
+    alice.submit("not stored yet");
+    alice.receive_frame(expelled("lobby", Some("&lobby")));
+    let rooms: Vec<&str> = alice.state.unsent.iter().map(|own| &*own.room).collect();
+    assert_eq!(rooms, ["&lobby"]);
+}
+
+#[test]
 fn people_are_added_to_a_private_room_only_once_it_was_created() {
     let mut alice = TestClient::in_lobby(100, 24, Vec::new());
     alice.submit("/create &leads bob carol");

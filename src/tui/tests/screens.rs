@@ -161,6 +161,8 @@ fn help_on_a_narrow_screen_leaves_nothing_out() {
 fn the_chat_can_be_drawn_at_every_screen_size() {
     for (columns, rows) in [
         (0, 0),
+        (80, 0),
+        (0, 24),
         (1, 1),
         (2, 5),
         (10, 3),

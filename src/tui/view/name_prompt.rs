@@ -100,5 +100,6 @@ fn draw_prompt(
     lines.push(Line::from(vec![Span::styled("> ", theme.strong()), typed]));
     super::draw_lines(lines, inner, buffer);
     let x = inner.x + 2 + u16::try_from(cursor_cell).unwrap_or(0);
-    (row < inner.height).then(|| Position::new(x.min(inner.right() - 1), inner.y + row))
+    (row < inner.height)
+        .then(|| Position::new(x.min(inner.right().saturating_sub(1)), inner.y + row))
 }

@@ -33,7 +33,11 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
     let last = first + usize::from(inner.height).saturating_sub(1);
     for (rooms, sign, y) in [
         (state.rooms.get(..first), "↑", inner.y),
-        (state.rooms.get(last..), "↓", inner.bottom() - 1),
+        (
+            state.rooms.get(last..),
+            "↓",
+            inner.bottom().saturating_sub(1),
+        ),
     ] {
         if let Some(word) = rooms.and_then(|rooms| hidden_unread(rooms, sign)) {
             let area = Rect {
