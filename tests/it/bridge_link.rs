@@ -206,6 +206,27 @@ async fn a_join_is_answered_although_the_session_for_which_the_link_catches_up_i
 }
 
 #[tokio::test]
+async fn a_session_that_is_resumed_after_the_replay_of_another_one_misses_nothing() {
+    let node = TestNode::start().await;
+    let token = node.user("alice").await.session["token"].clone();
+    let mut bob = node.user_in("bob", "lobby").await;
+    bob.say("@alice", "in private").await;
+    bob.say("lobby", "aloud").await;
+    let (mut link, _) = Link::open(&node, b's').await;
+    // The sessions have events that this node lacks, so the link goes on treating them as being ahead.
+    let held = r#"{"n9-gone":1}"#;
+    for (id, of_room) in [(1, "aloud"), (2, r#""type":"gap""#)] {
+        let join = json!({"type": "user_join", "token": token});
+        link.send(&format!("o{id} 192.0.2.1\ns{id} {join}\nd{id} {held}"))
+            .await;
+        while !link.next_line().await.unwrap().contains("in private") {}
+        link.send(&format!("j{id} lobby {held}")).await;
+        while !link.next_line().await.unwrap().contains(of_room) {}
+    }
+    node.stop().await;
+}
+
+#[tokio::test]
 async fn the_connection_limit_applies_to_the_addresses_of_browsers_behind_a_bridge() {
     let tuning = Tuning {
         connections_per_address: 2,

@@ -50,6 +50,18 @@ pub enum ChannelKind {
 pub struct AheadSessions {
     pub held: Arc<VersionVector>,
     pub members: BTreeSet<SessionId>,
+    /// True once the link has sent a page of the events after `held`. A session that is resumed later has missed it.
+    pub is_replay_begun: bool,
+}
+
+impl AheadSessions {
+    pub fn new(held: Arc<VersionVector>) -> AheadSessions {
+        AheadSessions {
+            held,
+            members: BTreeSet::new(),
+            is_replay_begun: false,
+        }
+    }
 }
 
 impl BridgedChannels {
@@ -324,6 +336,7 @@ mod tests {
         let held: VersionVector = [(Origin::parse("n1-a").unwrap(), 7)].into_iter().collect();
         all.get_mut(5).unwrap().ahead = Some(AheadSessions {
             held: Arc::new(held),
+            is_replay_begun: false,
             members: BTreeSet::from([1, 2]),
         });
         assert_eq!(
@@ -339,6 +352,7 @@ mod tests {
         let held: VersionVector = [(Origin::parse("n1-a").unwrap(), 7)].into_iter().collect();
         all.get_mut(5).unwrap().ahead = Some(AheadSessions {
             held: Arc::new(held),
+            is_replay_begun: false,
             members: BTreeSet::from([1, 2, 3]),
         });
         let update = RingLine {

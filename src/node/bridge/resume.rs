@@ -21,8 +21,6 @@ impl BridgeLink {
     pub(super) fn resume(&mut self, ids: &[SessionId], name: &RoomName, since: VersionVector) {
         let (room, label) = name.split_label();
         let held = self.shared.retirement().expand(since.clone());
-        // The subscriptions that this call has started. Earlier ones may have delivered events without these sessions.
-        let mut started = Vec::new();
         for id in ids {
             let Some(bridged) = self.sessions.get_mut(id) else {
                 continue;
@@ -50,7 +48,6 @@ impl BridgeLink {
                 None => (self.subscriptions.enter(entry.clone()), true),
             };
             if new {
-                started.push(slot);
                 let held = Arc::new(held.clone());
                 self.subscriptions.go_back(slot, Arc::clone(&held));
                 let heard = self.channels.insert(slot, entry.channel.key.clone());
@@ -58,8 +55,7 @@ impl BridgeLink {
                     &self.shared.retirement().shorten(&held),
                     self.output.buffer(),
                 );
-                let members = BTreeSet::new();
-                heard.ahead = Some(AheadSessions { held, members });
+                heard.ahead = Some(AheadSessions::new(held));
             }
             let Some(heard) = self.channels.join(slot, *id) else {
                 continue;
@@ -68,16 +64,16 @@ impl BridgeLink {
                 let id = *id;
                 ToBridge::Entered { handle, id }.write(self.output.buffer());
             }
-            match &mut heard.ahead {
-                Some(ahead) if *ahead.held == held && started.contains(&slot) => {
-                    ahead.members.insert(*id);
-                }
-                // The link already reads this room for another session, perhaps beyond `held`. So this
-                // session may miss messages, and the `Gap` frame tells its client to request them.
-                Some(_) | None => {
-                    let (room, since) = (label.to_owned(), self.shared.retirement().shorten(&held));
-                    self.send_frame(*id, &ServerFrame::Gap(Gap { room, since }));
-                }
+            let same = heard.ahead.as_mut().filter(|ahead| *ahead.held == held);
+            let misses_nothing = same.is_some_and(|ahead| {
+                ahead.members.insert(*id);
+                !ahead.is_replay_begun
+            });
+            // The link already reads this room for other sessions, perhaps beyond `held`. The `Gap` frame tells the
+            // client to request the messages in between.
+            if !misses_nothing {
+                let (room, since) = (label.to_owned(), self.shared.retirement().shorten(&held));
+                self.send_frame(*id, &ServerFrame::Gap(Gap { room, since }));
             }
         }
     }
@@ -121,18 +117,13 @@ impl BridgeLink {
         if heard.ahead.is_none() || !self.subscriptions.is_behind(slot) {
             self.subscriptions.go_back(slot, Arc::clone(&held));
         }
-        match &mut heard.ahead {
-            // Merging the version vectors loses no event that a session needs. All sessions of a user on one web bridge
-            // have received the same frames, so their vectors differ only by events that did not concern the user.
-            Some(ahead) => {
-                Arc::make_mut(&mut ahead.held).merge(&held);
-                ahead.members.insert(id);
-            }
-            None => {
-                let members = BTreeSet::from([id]);
-                heard.ahead = Some(AheadSessions { held, members });
-            }
-        }
+        // Merging the version vectors loses no event that a session needs. All sessions of a user on one web bridge have
+        // received the same frames, so their vectors differ only by events that did not concern the user.
+        let ahead = heard
+            .ahead
+            .get_or_insert_with(|| AheadSessions::new(Arc::clone(&held)));
+        Arc::make_mut(&mut ahead.held).merge(&held);
+        ahead.members.insert(id);
     }
 
     /// Sends a page of missed events, which `self.replays[at]` has read from the node's event log.
@@ -140,6 +131,13 @@ impl BridgeLink {
         let Some(slot) = self.replays.get(at).map(|replay| replay.slot()) else {
             return;
         };
+        if let Some(ahead) = self
+            .channels
+            .get_mut(slot)
+            .and_then(|heard| heard.ahead.as_mut())
+        {
+            ahead.is_replay_begun = true;
+        }
         let (output, heard) = (self.output.buffer(), &self.channels);
         for line in &page.lines {
             self.shared

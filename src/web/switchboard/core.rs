@@ -2,8 +2,8 @@
 //! each frame from the node, what is resent when the node is lost, and how requests are answered without a node. It has
 //! no sockets and no clock of its own.
 //!
-//! Invariant: a browser never gets an event twice. If the web bridge has dropped events for a slow browser, the browser
-//! gets a `gap` frame instead.
+//! Invariant: a browser gets every event, or a `gap` frame if the web bridge has dropped events because it is slow. It
+//! gets an event twice only if a change of nodes is disturbed; section 10 of `docs/PROTOCOL.md` says when.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::net::IpAddr;
@@ -14,11 +14,13 @@ use super::cluster_stats::StatsRequests;
 use super::frame_edit::{self, add_field};
 use super::node_lines::is_private;
 use super::outbox::{BrowserOutbox, Frame, encode_frame};
-use super::session::{ForwardedRequest, RelayedSession, ReplyTarget, RequestKind};
+use super::session::{DirectReplay, ForwardedRequest, RelayedSession, ReplyTarget, RequestKind};
 use crate::protocol::bridge::{Handle, LINK_SESSIONS_MAX, SessionId, ToNode};
 use crate::protocol::decode::{before_user_join, decode};
 use crate::protocol::server::{CloseReason, ErrorFrame, Pong};
-use crate::protocol::{ClientFrame, ErrorCode, Refusal, RoomName, ServerFrame, Ts, VersionVector};
+use crate::protocol::{
+    ClientFrame, ErrorCode, Refusal, RoomName, ServerFrame, Ts, Uid, VersionVector,
+};
 use crate::web::browser_name::BrowserName;
 
 /// How long a request waits for a node before the web bridge answers `unavailable`. Failing over to another node takes
@@ -91,8 +93,8 @@ pub(super) struct BridgeRoom {
 #[derive(Debug)]
 pub(super) struct LinkedRoom {
     pub(super) name: RoomName,
-    /// The sessions that the node counts as being in the room. It keeps the handle until the last of them has left. This
-    /// differs from the room's `members`: it still has closed sessions, and lacks those that have not been resumed.
+    /// The sessions that the node counts as being in the room. The node keeps the handle until the last has left.
+    /// Unlike the room's `members`, this set still has closed sessions, and lacks those that have not been resumed.
     pub(super) entered: HashSet<SessionId>,
 }
 
@@ -253,11 +255,11 @@ impl Core {
         ids.sort_unstable();
         self.counts.node_changes += u64::from(!ids.is_empty());
         // All sessions of a user share one replay of the direct conversations, so all must be open before it begins.
-        let mut by_user: BTreeMap<Option<Box<str>>, Vec<SessionId>> = BTreeMap::new();
+        let mut by_user: BTreeMap<Option<Uid>, Vec<SessionId>> = BTreeMap::new();
         for id in &ids {
             let user = self.sessions[id].user.as_ref();
             by_user
-                .entry(user.map(|user| user.name.clone()))
+                .entry(user.map(|user| user.uid.clone()))
                 .or_default()
                 .push(*id);
         }
@@ -431,7 +433,7 @@ impl Core {
             .get_mut(&id)
             .filter(|session| session.user.is_some())
         {
-            session.awaits_direct_replay = true;
+            session.direct_replay = DirectReplay::Requested;
             let held = session.direct_held.clone();
             self.write_line(&ToNode::ResumeDirect { id, held });
         }

@@ -10,7 +10,7 @@ use super::core::{BridgeRoom, Core, LinkedRoom, deliver_answer};
 use super::frame_edit;
 use super::outbox::{Frame, encode_frame};
 use super::session::{
-    BrowserUser, ForwardedRequest, RelayedSession, RequestKind, StatsSubscription,
+    BrowserUser, DirectReplay, ForwardedRequest, RelayedSession, RequestKind, StatsSubscription,
 };
 use crate::protocol::accounts::AccountAnswer;
 use crate::protocol::bridge::{EventPosition, Handle, SessionId, ToBridge};
@@ -51,7 +51,7 @@ impl Core {
                 except,
                 place,
                 json,
-            } => self.deliver_room_line(handle, &except, place, json),
+            } => self.deliver_room_line(handle, except, place, json),
             ToBridge::Held { handle, held } => {
                 if let Some(room) = self
                     .handles
@@ -62,10 +62,8 @@ impl Core {
                 }
             }
             ToBridge::HeldDirect { id, held } => {
-                if let Some(session) = self.sessions.get_mut(&id)
-                    && !std::mem::take(&mut session.awaits_direct_replay)
-                {
-                    session.direct_held.take_answer(&held);
+                if let Some(session) = self.sessions.get_mut(&id) {
+                    session.record_direct_held(&held);
                 }
             }
             ToBridge::Closed { id } => {
@@ -144,7 +142,7 @@ impl Core {
     fn deliver_room_line(
         &mut self,
         handle: Handle,
-        except: &[SessionId],
+        mut except: Vec<SessionId>,
         place: Option<EventPosition>,
         json: &str,
     ) {
@@ -156,13 +154,16 @@ impl Core {
             return;
         };
         let frame = Frame::from(json);
-        // Only the node knows who may still read a private room, and a former member may not have been told yet.
-        let readers = if is_private(name) {
-            entered
-        } else {
-            &room.members
-        };
-        for id in readers.iter().filter(|id| !except.contains(id)) {
+        if is_private(name) {
+            // Only the node knows who may still read the room. Members that it has not resumed keep their position.
+            for id in room.members.difference(entered) {
+                room.member_held
+                    .entry(*id)
+                    .or_insert_with(|| room.held.clone());
+                except.push(*id);
+            }
+        }
+        for id in room.members.iter().filter(|id| !except.contains(id)) {
             let Some(session) = self.sessions.get(id) else {
                 continue;
             };
@@ -179,7 +180,7 @@ impl Core {
             }
         }
         if let Some(place) = place {
-            room.advance(&place, except);
+            room.advance(&place, &except);
         }
     }
 
@@ -219,12 +220,15 @@ impl Core {
                 .and_then(|room| self.rooms.get_mut(&room))
                 .and_then(|room| room.member_held.get_mut(&id)),
         };
+        let is_in_order = own.is_some() || session.direct_replay == DirectReplay::Done;
         let held = own.unwrap_or(&mut session.direct_held);
         self.counts.frames += 1;
         if !session.outbox.push_event(&room, held, frame) {
             self.counts.dropped_events += 1;
         }
-        held.advance(&place.origin, place.seq);
+        if is_in_order {
+            held.advance(&place.origin, place.seq);
+        }
     }
 
     fn receive_answer(&mut self, id: SessionId, mark: Option<i64>, frame: &str) {
@@ -294,6 +298,7 @@ impl Core {
         if let Ok(ServerFrame::Session(told)) = ServerFrame::decode(frame) {
             let before = session.user.take();
             let user = BrowserUser {
+                uid: told.uid.clone(),
                 name: told.user.as_str().into(),
                 token: told.token.as_str().into(),
                 brief: before.as_ref().is_some_and(|before| before.brief),
@@ -378,10 +383,12 @@ fn record_answer(
     let head: Head<'_> = serde_json::from_str(frame).ok()?;
     match (&asked.kind, head.kind) {
         (RequestKind::UserJoin { brief }, "session") => {
-            if let Ok(ServerFrame::Session(server::Session { user, token, .. })) =
-                ServerFrame::decode(frame)
+            if let Ok(ServerFrame::Session(server::Session {
+                uid, user, token, ..
+            })) = ServerFrame::decode(frame)
             {
                 session.user = Some(BrowserUser {
+                    uid,
                     name: user.into(),
                     token: token.into(),
                     brief: *brief,

@@ -10,7 +10,7 @@ use tokio::sync::oneshot;
 
 use super::outbox::{BrowserOutbox, Frame};
 use crate::protocol::accounts::AccountRequest;
-use crate::protocol::{ClientFrame, RoomName, RoomRef, VersionVector};
+use crate::protocol::{ClientFrame, RoomName, RoomRef, Uid, VersionVector};
 use crate::web::browser_name::BrowserName;
 
 /// Maximum number of unanswered requests of one session. At this number, the web bridge reads nothing more from the
@@ -36,18 +36,28 @@ pub struct RelayedSession {
     pub entering_held: Option<VersionVector>,
     /// The version vector of the events that the session has received from direct conversations.
     pub direct_held: VersionVector,
-    /// True while the session is being reopened on a node. The node first names the position at which its live events
-    /// begin, and only then replays the missed ones. So the session has not received everything up to that position.
-    pub awaits_direct_replay: bool,
+    pub direct_replay: DirectReplay,
     pub in_flight: VecDeque<ForwardedRequest>,
     pub away: bool,
     /// The session's subscription to periodic `stats` answers from the node.
     pub stats: Option<Box<StatsSubscription>>,
 }
 
+/// How far a new node is in sending a session the direct messages that it has missed. The node sends one conversation
+/// after the other, so `direct_held` must stay as it is until the end.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum DirectReplay {
+    /// The node's next `HeldDirect` only says where its live events begin.
+    Requested,
+    /// The node's next `HeldDirect` ends the replay.
+    Running,
+    Done,
+}
+
 /// The user of a session, from its last `session` frame.
 #[derive(Clone, Debug, PartialEq)]
 pub struct BrowserUser {
+    pub uid: Uid,
     pub name: Box<str>,
     pub token: Box<str>,
     /// Whether the user is hidden from user lists and does not reserve the name. A script that sends a single message
@@ -122,7 +132,7 @@ impl RelayedSession {
             rooms: Vec::new(),
             entering_held: None,
             direct_held: VersionVector::new(),
-            awaits_direct_replay: false,
+            direct_replay: DirectReplay::Done,
             in_flight: VecDeque::new(),
             away: false,
             stats: None,
@@ -166,6 +176,16 @@ impl RelayedSession {
         }
         self.outbox.notify_answered();
         asked
+    }
+
+    /// Handles the node's notice that the session has received the direct conversations up to `held`.
+    pub fn record_direct_held(&mut self, held: &VersionVector) {
+        if self.direct_replay == DirectReplay::Requested {
+            self.direct_replay = DirectReplay::Running;
+        } else {
+            self.direct_replay = DirectReplay::Done;
+            self.direct_held.take_answer(held);
+        }
     }
 
     pub fn enter(&mut self, room: &RoomName) {

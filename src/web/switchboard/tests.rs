@@ -479,10 +479,14 @@ fn a_member_of_a_private_room_gets_its_lines_only_once_the_new_node_has_resumed_
     }
     bob.assert_frames(&[]);
     carol.assert_frames(&[secret]);
+    let resumed = |bridge: &mut TestBridge| -> Vec<String> {
+        let lines = bridge.change_nodes().into_iter();
+        lines.filter(|line| line.contains("&leads")).collect()
+    };
+    let of_carol = r#"j2 &k7q2m4&leads {"n1-a":1}"#;
+    assert_eq!(resumed(&mut bridge), [of_carol, "j1 &k7q2m4&leads {}"]);
     bridge.receive_line(r#"s1 {"type":"expelled","room":"&leads"}"#);
-    let resumed = bridge.change_nodes();
-    let carol_alone = r#"j2 &k7q2m4&leads {"n1-a":1}"#.to_owned();
-    assert!(resumed.contains(&carol_alone), "{resumed:?}");
+    assert_eq!(resumed(&mut bridge), [of_carol]);
 }
 
 #[test]
@@ -512,6 +516,8 @@ fn direct_messages_that_a_node_has_not_replayed_yet_are_asked_of_the_next_one() 
     bridge.change_nodes();
     let (before, after) = (r#"d1 {"n2-b":4}"#, r#"d1 {"n2-b":9}"#);
     bridge.receive_line(after);
+    // Another conversation may still have an event between 4 and 9.
+    bridge.receive_line(r#"s1 9:n2-b {"type":"new_message","room":"@bob"}"#);
     assert!(bridge.change_nodes().contains(&before.to_owned()));
     // The node names the position again at the end of its replay.
     bridge.receive_line(after);
