@@ -141,7 +141,10 @@ pub(super) async fn enter(
         }
     };
     if let Err(refusal) = context.check_still_visible(&RoomKey::Room(name.clone())) {
-        leave_room(&context.shared, &context.user, &name);
+        // A session that was in the room has a subscription. `check_accounts` ends it, but only if it finds the room.
+        if !was_in || !context.user.is_in(&name) {
+            leave_room(&context.shared, &context.user, &name);
+        }
         return context.refusal_response(refusal);
     }
     own_rooms::add(&context, &name, &room.read, room.own).await;

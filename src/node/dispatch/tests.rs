@@ -117,3 +117,16 @@ async fn somebody_who_lost_a_room_while_joining_it_does_not_enter() {
     drop((alice, bob));
     node.stop().await;
 }
+
+#[tokio::test]
+async fn somebody_who_lost_a_room_while_joining_it_again_is_taken_out_of_it() {
+    let folder = tempfile::tempdir().unwrap();
+    let (node, mut alice, mut bob) = room_of_two(folder.path()).await;
+    ask(&mut bob, JOIN).await;
+    let waiting = begin(&mut bob, JOIN);
+    ask(&mut alice, EXPEL).await;
+    assert!(text(&waiting.await).contains("no_such_room"));
+    assert_eq!(bob.check_accounts().unwrap().len(), 1);
+    drop((alice, bob));
+    node.stop().await;
+}
