@@ -31,9 +31,13 @@ const OTHER_CLUSTER_PAUSE: Duration = Duration::from_secs(30);
 /// Maximum number of addresses to remember from the lists that peers send.
 const LEARNED_MAX: usize = 256;
 
-/// Number of failed attempts after which the node forgets an address from a peer's list. Reaching this number takes
-/// about an hour and a half.
+/// Number of failed attempts after which an address from a peer's list is stale. Reaching this number takes about an
+/// hour and a half. The node forgets a stale address only to make room: if both sides of a long outage forgot each
+/// other, they would never link again.
 const LEARNED_FAILURES_MAX: u32 = 5000;
+
+/// Pause before the node dials a stale address again.
+const STALE_PAUSE: Duration = Duration::from_secs(30);
 
 /// Interval at which the node checks which addresses it has to dial.
 const DIAL_INTERVAL: Duration = Duration::from_millis(100);
@@ -65,6 +69,12 @@ struct DialEntry {
     identity: PeerIdentity,
 }
 
+impl DialEntry {
+    fn is_stale(&self) -> bool {
+        self.source == DialSource::Learned && self.failures >= LEARNED_FAILURES_MAX
+    }
+}
+
 /// The node that last responded at an address.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum PeerIdentity {
@@ -78,7 +88,11 @@ pub(super) enum PeerIdentity {
 impl AddressBook {
     pub(super) fn add(&mut self, address: &str, source: DialSource) {
         let learned = |entry: &&DialEntry| entry.source == DialSource::Learned;
-        let full = self.entries.values().filter(learned).count() >= LEARNED_MAX;
+        let mut full = self.entries.values().filter(learned).count() >= LEARNED_MAX;
+        if full && !self.entries.contains_key(address) {
+            let mut stale = self.entries.extract_if(.., |_, entry| entry.is_stale());
+            full = stale.next().is_none();
+        }
         if let Some(entry) = self.entries.get_mut(address) {
             entry.source = entry.source.max(source);
         } else if source != DialSource::Learned || !full {
@@ -164,6 +178,7 @@ impl AddressBook {
             }
             Some(_) if nobody && entry.source == DialSource::Searched => SEARCH_PAUSE,
             Some(_) if entry.identity == PeerIdentity::OtherCluster => OTHER_CLUSTER_PAUSE,
+            Some(_) if entry.is_stale() => STALE_PAUSE,
             Some(_) => {
                 entry.failures = entry.failures.saturating_add(1);
                 PAUSE_MIN
@@ -172,9 +187,6 @@ impl AddressBook {
             }
         };
         entry.next_attempt = now + pause.mul_f64(jitter);
-        if entry.source == DialSource::Learned && entry.failures > LEARNED_FAILURES_MAX {
-            self.entries.remove(address);
-        }
     }
 }
 
@@ -285,6 +297,23 @@ mod tests {
         }
         assert_eq!(pauses[0], Duration::from_millis(200));
         assert_eq!(pauses[1999], PAUSE_MAX);
+    }
+
+    #[test]
+    fn a_learned_address_is_dialed_after_a_long_outage_until_others_need_its_place() {
+        let (mut book, address) = (AddressBook::default(), "10.0.0.1:9999");
+        book.add(address, DialSource::Learned);
+        let now = Instant::now();
+        for _ in 0..LEARNED_FAILURES_MAX + 10 {
+            book.record_attempt(address, now, Some(&connection_refused()), 1.0);
+        }
+        assert_eq!(book.take_due(now + PAUSE_MAX, |_| false), [""; 0]);
+        assert_eq!(book.take_due(now + STALE_PAUSE, |_| false), [address]);
+        for port in 0..=LEARNED_MAX {
+            book.add(&format!("10.0.0.2:{port}"), DialSource::Learned);
+        }
+        let addresses = book.addresses();
+        assert!(addresses.len() == LEARNED_MAX && !addresses.contains(address));
     }
 
     #[test]
