@@ -3,13 +3,18 @@
 
 use std::net::SocketAddr;
 use std::path::Path;
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use super::account_store::FactLog;
 use super::config::{Config, PeerPort};
+use super::node_handle::NodeHandle;
+use super::store::StoreError;
 use super::{Node, Tuning};
-use crate::protocol::Uid;
 use crate::protocol::cluster_secret::Secret;
-use crate::protocol::fact::{Author, Change};
+use crate::protocol::fact::{Author, Change, Fact};
+use crate::protocol::peer::Incarnation;
+use crate::protocol::{Origin, Uid, VersionVector};
 
 /// The test fails if a decision about a person takes longer than this to reach another node.
 const DEADLINE: Duration = Duration::from_secs(10);
@@ -182,4 +187,38 @@ async fn a_node_hands_on_a_change_that_it_does_not_know_and_applies_it_after_its
     let one = start(folder, "n1", None).await;
     wait_until_removed(&one, "mallory").await;
     one.stop().await;
+}
+
+struct FullDisk;
+
+impl FactLog for FullDisk {
+    fn origin(&self) -> Origin {
+        Origin::parse("n2-aaaa").unwrap()
+    }
+
+    async fn store_own_fact(&self, _: Arc<Fact>) -> Result<bool, StoreError> {
+        Err(StoreError::Unavailable("the disk is full".to_owned()))
+    }
+
+    async fn store_facts(&self, _: Vec<Arc<Fact>>) -> Result<(), StoreError> {
+        Err(StoreError::Unavailable("the disk is full".to_owned()))
+    }
+}
+
+#[tokio::test]
+async fn facts_that_a_full_disk_has_refused_are_stored_before_the_next_events() {
+    let folder = tempfile::tempdir().unwrap();
+    let one = start(folder.path(), "n1", None).await;
+    let two = start(folder.path(), "n2", None).await;
+    let handle = |node: &Node| NodeHandle::new(&node.shared, Incarnation(1));
+    remove(&one, "uidbob").await;
+    let facts = handle(&one).facts_missing_from(&VersionVector::new(), 10);
+    let accounts = &two.shared.accounts;
+    assert!(accounts.take(&FullDisk, facts).await.is_err());
+    let knows = || accounts.look(|accounts| accounts.is_removed(&uid("uidbob")));
+    assert!(!knows());
+    handle(&two).ingest(Vec::new()).await.unwrap();
+    assert!(knows());
+    one.stop().await;
+    two.stop().await;
 }

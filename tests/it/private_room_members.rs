@@ -152,31 +152,6 @@ async fn the_list_of_rooms_is_the_same_for_others_after_a_private_room_was_made(
 }
 
 #[tokio::test]
-async fn a_removal_that_a_failing_disk_has_refused_counts_before_later_messages() {
-    let (one, two) = linked_pair().await;
-    let mut alice = one.user_in("alice", "lobby").await;
-    let mut bob = two.user_in("bob", "lobby").await;
-    alice.wait_for_name(&json!("bob")).await;
-    room_with(&mut alice, &["bob"]).await;
-    bob.next("invited").await;
-    bob.join(LEADS).await;
-
-    // The lock makes every write of the second node fail, for longer than events wait for their facts.
-    let log = two.node.shared().config.data.join("log.sqlite3");
-    let locked = rusqlite::Connection::open(log).unwrap();
-    locked.execute_batch("BEGIN IMMEDIATE").unwrap();
-    let removal = json!({"type": "member", "room": LEADS, "user": "bob", "on": false});
-    accepted(&mut alice, removal).await;
-    alice.say(LEADS, "a secret").await;
-    tokio::time::sleep(std::time::Duration::from_secs(6)).await;
-    drop(locked);
-    let is_news = |frame: &Value| frame["type"] == "expelled" || frame["text"] == "a secret";
-    assert_eq!(bob.next_where("news", is_news).await["type"], "expelled");
-    one.stop().await;
-    two.stop().await;
-}
-
-#[tokio::test]
 async fn a_browser_that_changes_nodes_loses_the_room_it_was_taken_out_of() {
     let (one, two) = linked_pair().await;
     let bridge = bridge_to(&[two.node.listen, one.node.listen]).await;
