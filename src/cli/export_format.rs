@@ -70,6 +70,9 @@ impl<W: Write> ExportWriter<W> {
                 self.output
                     .write_all(frame_line(&ServerFrame::Rooms(rooms)).as_bytes())
             }
+            ExportFormat::Markdown if topic.is_empty() => {
+                writeln!(self.output, "# {}\n", escape(&name))
+            }
             ExportFormat::Markdown => {
                 writeln!(self.output, "# {}\n\n{}\n", escape(&name), quoted(&topic))
             }

@@ -30,7 +30,13 @@ pub(super) fn escape(text: &str) -> String {
 
 fn blocks(all: &[Block]) -> String {
     let each = all.iter().map(|block| match block {
-        Block::Paragraph(parts) => inlines(parts),
+        Block::Paragraph(parts) => {
+            let text = inlines(parts);
+            text.split('\n')
+                .map(escape_block_mark)
+                .collect::<Vec<_>>()
+                .join("\n")
+        }
         Block::Code { language, text } => {
             let fence = ticks_around(text, FENCE_TICKS_MIN);
             format!("{fence}{}\n{text}\n{fence}", language.replace('`', ""))
@@ -48,6 +54,15 @@ fn blocks(all: &[Block]) -> String {
         }
     });
     each.collect::<Vec<_>>().join("\n\n")
+}
+
+/// Keeps a line of a paragraph from becoming a heading, a rule or an item of a list.
+fn escape_block_mark(line: &str) -> String {
+    let rest = line.trim_start_matches(|c: char| c == ' ' || c.is_ascii_digit());
+    match rest.starts_with(['#', '-', '+', '=', ')']) {
+        true => format!("{}\\{rest}", &line[..line.len() - rest.len()]),
+        false => line.to_owned(),
+    }
 }
 
 fn inlines(parts: &[Inline]) -> String {
@@ -116,6 +131,10 @@ mod tests {
             (
                 "![x.test](https://x.test/)",
                 "> \\![x.test](<https://x.test/>)",
+            ),
+            (
+                "# no heading\n1) no list",
+                "> \\# no heading\n> 1\\) no list",
             ),
             ("hi\n\n**ann** 12:00", "> hi\n> \n> **ann** 12:00"),
         ] {
