@@ -7,7 +7,7 @@ import { after, afterEach, before, test } from "node:test";
 import { join_as, say } from "./support/browser.mjs";
 import { account, article, complaints, enter, is, shows } from "./support/page-checks.mjs";
 import { until } from "./support/programs.mjs";
-import { composer, stage } from "./support/stack.mjs";
+import { composer, has_focus, stage } from "./support/stack.mjs";
 
 const PHONE = { viewport: { width: 375, height: 667 }, hasTouch: true, isMobile: true };
 
@@ -60,6 +60,7 @@ test("people in a private room talk, and nobody else sees anything of it", async
   const carol = await join_as(chat.browser, chat.url, "carol");
   const seen = [alice, bob, carol].map(complaints);
   await create_room(alice, "leads", ["bob"]);
+  await until("alice can type at once", () => has_focus(composer(alice)));
   await bob.getByText("alice added you to &leads.").waitFor();
   await until("the composer says who can read", async () =>
     (await composer(alice).getAttribute("placeholder")).endsWith("&leads, private: 2 people can read this"),

@@ -25,6 +25,8 @@ export function openCreatedRoom(context: UpdateContext, frame: Frame<"room">, dr
 /** Closes the dialog that has created a room, and requests the list of the room's people. */
 export function finishCreation(context: UpdateContext, name: string): void {
   setOverlay(context, { kind: "none" });
+  // The focus would return to the button that has opened the dialog, and a typed space would open it again.
+  context.addEffect({ type: "focus_composer" });
   const room = findRoom(context.state, name);
   if (room) requestPeople(context, room);
 }
