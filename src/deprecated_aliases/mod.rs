@@ -35,6 +35,8 @@ macro_rules! functions {
     )*};
 }
 
+pub mod delivery;
+pub mod gossip;
 pub mod node;
 mod node_methods;
 pub mod shared_type_names;

@@ -1,19 +1,8 @@
 //! Former names in `node`.
 
 pub mod cluster {
-    /// The former place of the saved addresses of other nodes.
-    pub mod membership {
-        use std::net::SocketAddr;
-
-        use crate::node::cluster::mesh::legacy_gossip::advertised_address;
-        pub use crate::node::cluster::mesh::saved_peers::{FILE_NAME, SavedPeer, SavedPeers};
-
-        functions! { advertised(listen: SocketAddr, to: Option<SocketAddr>) -> SocketAddr = advertised_address; }
-
-        impl SavedPeers {
-            functions! { reached(self: &mut Self, peer: SavedPeer) -> bool = Self::add; }
-        }
-    }
+    #[doc(hidden)]
+    pub use crate::deprecated_aliases::gossip as membership;
 }
 
 pub mod cluster_links {
@@ -63,13 +52,26 @@ pub mod rooms {
     pub use self::newest::*;
     pub use self::replay::*;
     #[allow(deprecated)]
+    pub use crate::deprecated_aliases::delivery::{Delivered, Delivery, Link, Ticket};
+    #[allow(deprecated)]
     pub use crate::node::replicator::Together;
 
-    /// The former place of `When` and `Together`.
+    #[doc(hidden)]
+    pub mod delivery {
+        pub use super::Delivery;
+    }
+
     #[doc(hidden)]
     pub mod desk {
         #[allow(deprecated)]
-        pub use super::{Together, When};
+        pub use super::{Delivered, Link, Ticket, Together, When};
+        pub use crate::deprecated_aliases::delivery::Desk;
+    }
+
+    #[doc(hidden)]
+    pub mod publish {
+        #[allow(deprecated)]
+        pub use crate::deprecated_aliases::delivery::Publisher;
     }
 
     /// The result of `Signal::take`.
@@ -191,6 +193,18 @@ mod session {
             skipped(self: &mut Self, refusal: Refusal) -> Handling = handle_skipped;
             request(self: &mut Self, request: Request) -> Handling = handle_request;
         }
+    }
+}
+
+/// The type of `Shared.marked`. It was a filter of the users who have read markers, and now lets everybody pass.
+#[doc(hidden)]
+pub struct Marked;
+
+impl Marked {
+    pub fn note(&self, _rows: &[crate::protocol::soft::SoftRow]) {}
+
+    pub fn may_have(&self, _: &crate::protocol::Uid) -> bool {
+        true
     }
 }
 

@@ -48,9 +48,6 @@ impl Signal {
         self.task.wake();
     }
 
-    #[deprecated = "does nothing"]
-    pub fn begin(&self) {}
-
     #[deprecated = "use `pop`"]
     pub fn take(&self) -> Slots {
         std::iter::from_fn(|| self.pop())

@@ -51,7 +51,7 @@ mod output;
 mod passwords;
 pub mod people;
 pub mod presence;
-mod publish;
+pub(crate) mod publish;
 pub(crate) mod replay;
 mod replicator_trait;
 mod retention;

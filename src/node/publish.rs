@@ -27,18 +27,23 @@ struct ChannelBatch<'a> {
 
 /// Publishes committed events until the store is closed.
 pub async fn run(shared: Arc<Shared>, mut commits: Commits) {
-    while let Some(mut batch) = commits.next().await {
-        while batch.len() < BATCH_EVENTS_MAX
-            && let Some(mut more) = commits.try_next()
-        {
-            batch.append(&mut more);
-        }
-        publish(&shared, &batch);
-        count_events(&shared, &batch);
-        // Most peers already have this node's own events, because the node sends them just before the commit. This call
-        // reaches the remaining peers, and also forwards events that came from other nodes.
-        shared.replicator().committed(&batch);
+    while let Some(batch) = commits.next().await {
+        publish_waiting(&shared, batch, &mut commits);
     }
+}
+
+/// Publishes `batch` together with the commits that wait behind it.
+pub(crate) fn publish_waiting(shared: &Shared, mut batch: Vec<Committed>, commits: &mut Commits) {
+    while batch.len() < BATCH_EVENTS_MAX
+        && let Some(mut more) = commits.try_next()
+    {
+        batch.append(&mut more);
+    }
+    publish(shared, &batch);
+    count_events(shared, &batch);
+    // Most peers already have this node's own events, because the node sends them just before the commit. This call
+    // reaches the remaining peers, and also forwards events that came from other nodes.
+    shared.replicator().committed(&batch);
 }
 
 fn publish(shared: &Shared, batch: &[Committed]) {

@@ -106,6 +106,8 @@ pub struct Shared {
     pub store: Store,
     pub hub: Hub,
     pub tokens: Tokens,
+    #[doc(hidden)]
+    pub marked: crate::deprecated_aliases::node::Marked,
     pub admin: AdminToken,
     /// The key with which the node serves TLS on its client port.
     pub tls: ClusterKey,
@@ -178,6 +180,7 @@ impl Shared {
         Arc::new_cyclic(|me| Shared {
             weak_self: me.clone(),
             tokens: Tokens::new(&config.secret),
+            marked: crate::deprecated_aliases::node::Marked,
             metrics: Metrics::new(&config.name),
             bridge_warnings: Warnings::default(),
             config,
@@ -224,6 +227,7 @@ impl Shared {
         self.stopping.store(true, Ordering::SeqCst);
         self.stop.cancel();
         self.hub.wake_all();
+        self.hub.delivery.stop_links();
     }
 
     pub fn is_stopping(&self) -> bool {

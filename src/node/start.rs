@@ -93,6 +93,7 @@ pub(super) async fn start(
     start_engine(&shared, engine, opened.incarnation).await?;
     let peer = shared.replicator().address();
     let tasks = TaskTracker::new();
+    shared.hub.delivery.use_current_runtime();
     let publishing = publish::run(Arc::clone(&shared), opened.commits);
     tasks.spawn_boxed(critical_task::run_or_abort("publishing", publishing));
     tasks.spawn_boxed(housekeeping::run(Arc::clone(&shared)));

@@ -64,6 +64,7 @@ mod private_rooms;
 mod public_url;
 mod rate_limits;
 mod released_fields;
+mod released_mechanisms;
 mod released_names;
 mod remote_machine;
 mod reserved_names;

@@ -1,5 +1,5 @@
 //! Imports the public paths of the released library, so that the tests do not compile if an item is renamed or moved
-//! without an alias in `src/deprecated_aliases/`. Items that were removed together with their mechanism are not listed.
+//! without an alias in `src/deprecated_aliases/`.
 
 macro_rules! released {
     ($($($module:ident)::+ { $($item:ident)* })*) => {$(
@@ -30,7 +30,10 @@ released! {
     node::clock { Discipline NodeClock }
     node::cluster::links { EVENTS_MAX Health LinkEvent LinkOut Links Me PeerTls SEARCHED_PORTS Search Timing TlsError
         bind }
-    node::cluster::membership { FILE_NAME SavedPeer SavedPeers advertised }
+    node::cluster::membership { FILE_NAME Facts Heard Member Membership SavedPeer SavedPeers Start advertised }
+    node::cluster::membership::datagram { DATAGRAM_BYTES_MAX Forged Head Kind SEAL_BYTES open seal }
+    node::cluster::membership::door { ADDRESSES_MAX Door Entry SENDERS_MAX }
+    node::cluster::membership::window { WINDOW_NUMBERS Window }
     node::cluster::mesh { Mesh MeshEngine MeshError }
     node::cluster::replication { Acknowledged Effect LinkId Moment Replication }
     node::cluster::replication::limits { AHEAD_BYTES_MAX
@@ -47,8 +50,10 @@ released! {
         ONE_BY_ONE_MAX Presence SNAPSHOT_ENTRIES_MAX SessionId }
     node::replicator { Alone COPIES_WAIT_MAX Engine EngineError Later NodeHandle Replicator Together Typist }
     node::rooms { Channel ChannelKey Cursor Drained Due Entry Except Hub Line Memberships Newest Page Piece When keys_of Publishing Reach Replaying
-        Signal Slot Together lock }
-    node::rooms::desk { Together When }
+        Delivered Delivery Link Signal Slot Ticket Together lock }
+    node::rooms::delivery { Delivery }
+    node::rooms::desk { Delivered Desk Link Ticket Together When }
+    node::rooms::publish { Publisher }
     node::rooms::channel { Channel ChannelKey Member Signal Slots lock }
     node::rooms::memberships { Drained Due Entry Memberships Slot }
     node::rooms::newest { Newest }
@@ -62,6 +67,7 @@ released! {
     node::store { Answering Clock Commits Committed Deed Early Figures Found Ingested MARKS ManualClock Outcome Page Placed Query
         Reader Replay Replayed RoomSummary Scope SincePage Slot SoftPage SoftRow Store StoreError Ticket Topic
         UpdateKind message_bytes }
+    node::store::by_hand { ByHand }
     node::store::clock { Clock Hybrid ManualClock }
     node::text_mode { FIRST_ROOM HINT HISTORY_MESSAGES JOIN_MESSAGES TextMode WHO_USERS_MAX }
     node::tokens { TOKEN_BYTES_MAX TOKEN_VALID_US TokenUser Tokens }
@@ -129,34 +135,4 @@ released! {
     tui::view::monitor::detail { draw last_row }
     web { Bridge Config StartError Tls TlsError Tuning }
     web::config { Config NODES_DEFAULT Tuning }
-}
-
-#[test]
-#[allow(deprecated)]
-fn a_program_reads_a_channel_with_the_former_methods() {
-    use chat::node::rooms::{ChannelKey, Due, Hub, Line, Memberships, Signal};
-    use chat::protocol::{RoomKey, RoomName};
-
-    let (hub, lobby) = (Hub::default(), RoomName::parse("lobby").unwrap());
-    let mut entry = hub.enter(&ChannelKey::Room(lobby.clone()));
-    std::task::Waker::from(std::sync::Arc::new(Signal::to_task())).wake();
-    let mut memberships = Memberships::of(Signal::to_task().into());
-    memberships.enter(entry.clone());
-    assert!(hub.is_read(&RoomKey::Room(lobby.clone())));
-    entry
-        .channel
-        .push_passing(Line::passing(b"hello\n".to_vec(), None));
-    assert!(
-        entry
-            .channel
-            .read_piece(&mut entry.cursor, usize::MAX)
-            .is_none()
-    );
-    let mut read = Vec::new();
-    memberships.drain_due(usize::MAX, true, |_, due| match due {
-        Due::Line(line) => read.extend_from_slice(&line.bytes),
-        Due::Piece(piece) => read.extend_from_slice(&piece.bytes),
-    });
-    assert_eq!(read, b"hello\n");
-    assert_eq!(memberships.leave_all(), [ChannelKey::Room(lobby)]);
 }

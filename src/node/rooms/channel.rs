@@ -85,6 +85,8 @@ pub struct Signal {
     /// not in the processor's cache, and each further allocation would cost every delivery a cache miss.
     ready: Mutex<SmallVec<[SubscriptionId; 2]>>,
     pub(crate) task: AtomicWaker,
+    /// Only for the deprecated `Signal::to_delivery`.
+    pub(crate) ticket: Option<Arc<super::Ticket>>,
 }
 
 impl Channel {

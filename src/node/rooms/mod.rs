@@ -41,6 +41,9 @@ pub struct Hub {
     /// are pushed, so that nobody subscribes in between.
     published: Mutex<Arc<VersionVector>>,
     channels: Mutex<HashMap<ChannelKey, Arc<Channel>>>,
+    /// Only for programs that still implement the deprecated `Link`.
+    #[doc(hidden)]
+    pub delivery: Delivery,
 }
 
 impl Hub {
@@ -48,7 +51,7 @@ impl Hub {
     pub fn new(stored: VersionVector) -> Hub {
         Hub {
             published: Mutex::new(Arc::new(stored)),
-            channels: Mutex::default(),
+            ..Hub::default()
         }
     }
 

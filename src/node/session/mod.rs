@@ -89,6 +89,8 @@ pub struct User {
     /// Whether the session is brief: it only sends a message or two, and its user does not appear
     /// online.
     pub stay: Stay,
+    #[deprecated = "always false: the node no longer treats a new user differently"]
+    pub new: bool,
     sign_in: Mutex<DeviceSignIn>,
     /// Set while this session runs a request that signs out devices. If the request signs out this device too, the
     /// session stays open until the client has the response.
@@ -315,6 +317,8 @@ impl NodeSession {
             uid: device.uid.clone(),
             admin,
             stay,
+            #[allow(deprecated)]
+            new: false,
             sign_in: Mutex::new(sign_in),
             is_signing_out: AtomicBool::new(false),
             device,

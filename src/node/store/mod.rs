@@ -42,6 +42,8 @@
 //! `stats`; `search` (full-text search).
 
 pub mod backup;
+#[doc(hidden)]
+pub mod by_hand;
 pub mod clock;
 mod commit;
 mod current_message;
@@ -158,6 +160,17 @@ impl Store {
         node: &str,
         clock: impl Clock,
     ) -> Result<(Store, Commits), StoreError> {
+        let (writer, store, commits) = Store::open_with_writer(dir, marks, node, clock)?;
+        writer::spawn(writer, dir)?;
+        Ok((store, commits))
+    }
+
+    fn open_with_writer(
+        dir: &Path,
+        marks: &Path,
+        node: &str,
+        clock: impl Clock,
+    ) -> Result<(Writer, Store, Commits), StoreError> {
         let (folder_lock, path) = data_folder::open_and_lock(dir)?;
         let conn = schema::open_writer(&path)?;
         let identity = data_folder::file_identity(&path)?;
@@ -194,8 +207,7 @@ impl Store {
             shared: shown,
             search: None,
         };
-        writer::spawn(writer, dir)?;
-        Ok((store, Commits(committed)))
+        Ok((writer, store, Commits(committed)))
     }
 
     /// Puts the new event into the writer's queue during this call, not when the returned future is awaited. So events
