@@ -4,6 +4,7 @@
  */
 import type { Frame } from "../protocol/frames";
 import type { Run } from "./actionTypes";
+import { saveList } from "./mentions";
 import { DEFAULT_ROOM } from "./rooms";
 import { signOut } from "./session";
 import type { State } from "./state";
@@ -12,7 +13,8 @@ import type { UpdateContext } from "./updateContext";
 
 /**
  * Switches the page to `session`, which was opened outside the page's main connection. `isSamePerson` means that the
- * previous account belongs to the same person, so the page keeps that account's rooms.
+ * previous account belongs to the same person, so the page keeps that account's rooms, and what it has muted and
+ * ignored.
  *
  * Signing out is a separate action, so that the page removes the previous user's views before the next user signs in.
  */
@@ -27,6 +29,7 @@ export function continueWithSession(
   const rooms = state.rooms
     .filter((room) => room.joined && !room.name.startsWith("@"))
     .map((room) => room.name);
+  const { muted, ignored } = state.lists;
   if (changesUser) run(signOut);
   run((context) => {
     context.state.needsConversations = formerUid !== uid;
@@ -36,7 +39,11 @@ export function continueWithSession(
   run(onTabChange, { kind: "signed_in", name, uid, token });
   // An invitation can name rooms. The page then opens these rooms.
   if (session.rooms) run(onTabChange, { kind: "rooms", rooms: [DEFAULT_ROOM, ...session.rooms] });
-  if (changesUser && isSamePerson) run(onTabChange, { kind: "rooms", rooms });
+  if (changesUser && isSamePerson) {
+    run(onTabChange, { kind: "rooms", rooms });
+    run(saveList, "muted", muted);
+    run(saveList, "ignored", ignored);
+  }
 }
 
 /**

@@ -283,6 +283,35 @@ test("the next user finds nothing of the user who has signed out", () => {
   expect(client.state).toMatchObject({ announcement: "", rank: undefined, undoShown: null, toasts: [] });
 });
 
+test.each([
+  ["muted", "/mute", "lobby"],
+  ["ignored", "/ignore bob", "bob"],
+] as const)(
+  "the next user does not get the list `%s` of the user who has signed out",
+  (key, command, name) => {
+    const client = TestClient.inLobby();
+    client.submitText(command, "n1");
+    expect(client.state.lists[key]).toEqual([name]);
+    expect(client.run(signOut)).toContainEqual({ type: "save_value", key, value: null });
+    expect(client.state.lists[key]).toEqual([]);
+  },
+);
+
+test.each([
+  [true, { muted: ["lobby"], ignored: ["bob"] }],
+  [false, { muted: [], ignored: [] }],
+])(
+  "another account gets the muted rooms and ignored people only if it is the same person's: %s",
+  (isSamePerson, lists) => {
+    const client = TestClient.inLobby();
+    client.submitText("/mute", "n1");
+    client.submitText("/ignore bob", "n2");
+    const session = { ...(sessionFrame(undefined) as Frame<"session">), user: "ann", uid: "ann" };
+    continueWithSession(client, session, isSamePerson);
+    expect(client.state.lists).toMatchObject(lists);
+  },
+);
+
 describe("a closed chat", () => {
   const MESSAGE = "this chat is closed";
 

@@ -5,7 +5,7 @@ import { endConnection, dropConnection, openConnection } from "./connection";
 import { flushOutbox, failOthersEntries } from "./outbox";
 import { renameRoom } from "./roomNotices";
 import { joinRoom, joinRooms, openRoom, saveRooms } from "./rooms";
-import { initialState, newSignInForm, type State } from "./state";
+import { initialState, LIST_NAMES, newSignInForm, type State } from "./state";
 import type { UpdateContext } from "./updateContext";
 import { SOCKET_PROBE_EVERY_MS, SOCKET_PROBE_FIRST_MS } from "../protocol/limits";
 
@@ -199,13 +199,13 @@ export function signOut(context: UpdateContext): void {
   forgetUser(context);
 }
 
-/** Deletes the user's name, rooms, drafts and unsent texts, from this page and from the browser's storage. */
+/** Deletes the user's name, rooms, lists, drafts and unsent texts, from this page and from the browser's storage. */
 function forgetUser(context: UpdateContext): void {
   const state = context.state;
   for (const entry of state.outbox) context.addEffect({ type: "delete_outbox_entry", nonce: entry.nonce });
   // The next user of this browser must not see this user's drafts and rooms.
   for (const room of state.drafts.keys()) context.addEffect({ type: "save_draft", room, text: "" });
-  for (const key of ["name", "uid", "token", "current", "mentions", "unsent"] as const)
+  for (const key of ["name", "uid", "token", "current", ...LIST_NAMES] as const)
     context.addEffect({ type: "save_value", key, value: null });
   resetUser(state);
   saveRooms(context);
@@ -234,7 +234,7 @@ export function resetUser(state: State): void {
     hasRoomList: false,
     outbox: [],
     rareFrames: [],
-    lists: { ...state.lists, mentions: [], unsent: [] },
+    lists: initial.lists,
     drawer: "none",
     overlay: initial.overlay,
     search: initial.search,
