@@ -5,10 +5,11 @@ import { colourClass } from "./colour";
 type Colour = [number, number, number];
 
 const css = readFileSync(new URL("../styles.css", import.meta.url), "utf8");
-const [light = "", dark = ""] = css.split("@variant dark");
 const parse = (hex: string) => [1, 3, 5].map((at) => parseInt(hex.slice(at, at + 2), 16)) as Colour;
 const colours = (theme: string, name: string) =>
-  [...theme.matchAll(new RegExp(`--${name}: (#[0-9a-f]{6})`, "g"))].map(([, hex = ""]) => parse(hex));
+  [
+    ...css.matchAll(new RegExp(`--color-${name}: light-dark\\((?<light>#\\w{6}), (?<dark>#\\w{6})\\)`, "g")),
+  ].map(({ groups }) => parse(groups?.[theme] ?? ""));
 
 const linear = (channel: number) =>
   channel / 255 <= 0.04045 ? channel / 255 / 12.92 : ((channel / 255 + 0.055) / 1.055) ** 2.4;
@@ -41,11 +42,8 @@ function distance(one: Colour, other: Colour): number {
 /** `styles.css` fills an avatar's background with the colour of the name, at this opacity. */
 const AVATAR_SHARE = 0.16;
 
-describe.each([
-  ["light", light],
-  ["dark", dark],
-])("the colours of names in the %s theme", (_name, theme) => {
-  const names = colours(theme, "a\\d+");
+describe.each(["light", "dark"])("the colours of names in the %s theme", (theme) => {
+  const names = colours(theme, "author-\\d+");
 
   test("all twenty colours look different", () => {
     expect(names).toHaveLength(20);
@@ -56,7 +54,7 @@ describe.each([
   test("names and avatars have enough contrast on every background", () => {
     for (const ground of ["paper", "shade", "raised", "hover", "mention", "accent-soft"]) {
       const [behind] = colours(theme, ground);
-      if (!behind) throw new Error(`no --${ground}`);
+      if (!behind) throw new Error(`no --color-${ground}`);
       for (const name of names) {
         const picture = name.map(
           (channel, i) => channel * AVATAR_SHARE + (behind[i] ?? 0) * (1 - AVATAR_SHARE),
@@ -72,5 +70,6 @@ test("a user always gets the same colour, and `styles.css` has a class for each 
   const classes = new Set(Array.from({ length: 500 }, (_, i) => colourClass(`user${i}`)));
   expect(colourClass("user1")).toBe(colourClass("user1"));
   expect(classes.size).toBe(20);
-  for (const name of classes) expect(css).toContain(`.${name} {`);
+  expect(css).toContain('@source inline("text-author-{0..19}")');
+  for (const name of classes) expect(css).toContain(`${name.replace("text-", "--color-")}:`);
 });

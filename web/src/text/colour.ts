@@ -4,13 +4,13 @@
  */
 import { sanitizeLine } from "./sanitize";
 
-/** The number of `author-…` classes in `styles.css`. */
+/** The number of `--color-author-…` colours in `styles.css`. */
 const COLOURS = 20;
 
 export function colourClass(uid: string): string {
   let hash = 2166136261;
   for (let i = 0; i < uid.length; i++) hash = Math.imul(hash ^ uid.charCodeAt(i), 16777619);
-  return `author-${(hash >>> 0) % COLOURS}`;
+  return `text-author-${(hash >>> 0) % COLOURS}`;
 }
 
 /** Returns the letter for a user's avatar: the first visible letter or digit of the name. */

@@ -16,7 +16,7 @@ import { Toasts } from "./Toasts";
  */
 const ADDRESS_WAIT_MS = 100;
 
-/** The page's background colours, as in `--paper` in `styles.css`. The browser's toolbar gets the same colour. */
+/** The page's background colours, as in `--color-paper` in `styles.css`. The browser's toolbar gets the same colour. */
 const THEME_COLOURS = { light: "#ffffff", dark: "#17181b" };
 
 export function App(props: { chat: Chat }): JSX.Element {

@@ -90,7 +90,7 @@ export function SearchPanel(): JSX.Element {
         <label class="mt-2 flex min-h-6 items-center gap-2 text-sm text-muted">
           <input
             type="checkbox"
-            class="size-4 accent-(--accent)"
+            class="size-4 accent-accent"
             checked={onlyCurrentRoom()}
             onChange={(event) => setOnlyCurrentRoom(event.currentTarget.checked)}
           />
