@@ -1,6 +1,5 @@
 /** Dispatches the server's frames to their handlers. */
 import type { Frame, ServerFrame } from "../protocol/frames";
-import type { Re } from "../protocol/generated";
 import { RESPONSE_TIMEOUT_MS } from "../protocol/limits";
 import { requestNewest, applyDeferred, onHistory } from "./history";
 import { onAround, onAroundRefused } from "./jump";
@@ -17,41 +16,31 @@ import type { UpdateContext } from "./updateContext";
 
 export function onFrame(context: UpdateContext, frame: ServerFrame): void {
   updateNodeReachable(context, frame);
-  if ("re" in frame) callBack(context, frame);
+  const request = takeRequest(context, frame);
+  if (request?.kind === "callback") request.onAnswer(frame, context);
   switch (frame.type) {
     case "connect":
       return onConnect(context, frame);
     case "session":
-      return onSession(context, frame);
-    case "room": {
-      const request = takeRequest(context, frame.re);
+      return onSession(context, frame, request?.kind === "session");
+    case "room":
       if (request?.kind !== "join") return;
       if (request.room === frame.room) return onRoom(context, frame, request.resumed);
       // The room's name has changed, because an administrator made the room private while the user was offline.
       return onRenamedRoom(context, request.room, frame, request.resumed);
-    }
-    case "history": {
-      const request = takeRequest(context, frame.re);
+    case "history":
       if (request?.kind === "history") onHistory(context, frame, request);
       if (request?.kind === "around") onAround(context, frame, request);
       return;
-    }
     case "rooms":
-      takeRequest(context, frame.re);
       return onRooms(context, frame.rooms);
     case "sent":
-      takeRequest(context, frame.re);
       return onSent(context, frame);
-    case "ok": {
-      const request = takeRequest(context, frame.re);
+    case "ok":
       if (request?.kind === "outbox_entry") confirmEntry(context, request.nonce);
       return;
-    }
     case "error":
-      return onError(context, frame);
-    case "pong":
-      takeRequest(context, frame.re);
-      return;
+      return onError(context, frame, request);
     case "new_message":
       return onNewMessage(context, frame);
     case "message_update":
@@ -84,7 +73,6 @@ export function onFrame(context: UpdateContext, frame: ServerFrame): void {
     case "disconnect":
       return onDisconnect(context, frame);
     case "stats":
-      takeRequest(context, frame.re);
       context.state.connection.node = frame.node;
       return;
     case "signed_in":
@@ -98,20 +86,11 @@ export function onFrame(context: UpdateContext, frame: ServerFrame): void {
   }
 }
 
-/** If the frame answers a request that has a callback, calls this callback. */
-function callBack(context: UpdateContext, frame: ServerFrame & { re?: Re }): void {
-  const { pendingRequests } = context.state;
-  const request = pendingRequests[frame.re ?? ""];
-  if (request?.kind !== "callback") return;
-  delete pendingRequests[frame.re ?? ""];
-  request.onAnswer(frame, context);
-}
-
 /** Removes and returns the pending request that a frame answers. */
-function takeRequest(context: UpdateContext, re: number | string | undefined): PendingRequest | undefined {
-  if (re === undefined) return undefined;
-  const request = context.state.pendingRequests[re];
-  delete context.state.pendingRequests[re];
+function takeRequest({ state }: UpdateContext, frame: ServerFrame): PendingRequest | undefined {
+  if (!("re" in frame) || frame.re === undefined) return undefined;
+  const request = state.pendingRequests[frame.re];
+  delete state.pendingRequests[frame.re];
   return request;
 }
 
@@ -148,8 +127,7 @@ function updateNodeReachable(context: UpdateContext, frame: ServerFrame): void {
   else if (connection.hasNoNode && NODE_FRAMES.has(frame.type)) connection.hasNoNode = false;
 }
 
-function onError(context: UpdateContext, error: Frame<"error">): void {
-  const request = takeRequest(context, error.re);
+function onError(context: UpdateContext, error: Frame<"error">, request: PendingRequest | undefined): void {
   switch (request?.kind) {
     case "session":
       return onSessionRefused(context, error, request.token);
@@ -162,7 +140,6 @@ function onError(context: UpdateContext, error: Frame<"error">): void {
     case "around":
       return onAroundRefused(context, error, request);
     case "callback":
-    case "leave":
     case "rooms":
     case "node_check":
     case "other":

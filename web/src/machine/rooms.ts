@@ -240,7 +240,7 @@ export function leaveRoom(context: UpdateContext, name: string): void {
   // Sends the read marker now, without the usual delay. Otherwise the messages that the user has just read would stay
   // unread on the server.
   if (isUp && room) sendReadMarker(context, room);
-  if (isUp && !isDirect(name)) context.request({ type: "leave", room: name }, { kind: "leave", room: name });
+  if (isUp && !isDirect(name)) context.request({ type: "leave", room: name }, { kind: "other" });
   closeRoom(context, name);
   if (isUp) requestRooms(context);
 }
@@ -261,7 +261,7 @@ export function closeRoom(context: UpdateContext, name: string): void {
 
 export function removeRoom(context: UpdateContext, name: string): void {
   const state = context.state;
-  dropRequests(state, (request) => "room" in request && request.room === name && request.kind !== "leave");
+  dropRequests(state, (request) => "room" in request && request.room === name);
   state.rooms = state.rooms.filter((room) => room.name !== name);
   if (state.current === name) {
     const next = state.rooms.find((room) => room.joined);

@@ -60,11 +60,8 @@ export function chooseAnotherName({ state }: UpdateContext): void {
   state.password = null;
 }
 
-export function onSession(context: UpdateContext, frame: Frame<"session">): void {
+export function onSession(context: UpdateContext, frame: Frame<"session">, isSignInResponse: boolean): void {
   const state = context.state;
-  const request = frame.re === undefined ? undefined : state.pendingRequests[frame.re];
-  const isSignInResponse = request?.kind === "session";
-  if (frame.re !== undefined) delete state.pendingRequests[frame.re];
   if (isSignInResponse && state.token !== null && state.name !== null && state.name !== frame.user) {
     showNewName(context, state.name, frame.user);
   }

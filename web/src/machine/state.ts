@@ -146,7 +146,6 @@ export type PendingRequest = { sentAt: number } &
     | { kind: "around"; room: string; id: string }
     | { kind: "outbox_entry"; nonce: string }
     | { kind: "rooms" }
-    | { kind: "leave"; room: string }
     | { kind: "node_check" }
     /** A request from a lazily loaded module, such as a dialog. `onAnswer` gets null if no answer comes. */
     | { kind: "callback"; onAnswer: (answer: ServerFrame | null, context: UpdateContext) => void }
