@@ -10,12 +10,12 @@ import { openRoom } from "../machine/rooms";
 import { initialState, type State, type Transport } from "../machine/state";
 import { onCopied, setOverlay } from "../machine/ui";
 import { update } from "../machine/update";
-import { OUTBOX_ADOPT_AFTER_MS, CONNECT_TIMEOUT_MS } from "../protocol/limits";
+import { CONNECT_TIMEOUT_MS } from "../protocol/limits";
 import type { ConnectionEvents, ServerConnection } from "../transport/connection";
 import { preloadPolling, openLazyPolling } from "../transport/lazyPolling";
 import { openWebSocket, probeWebSocket } from "../transport/websocket";
 import { copyText } from "./clipboard";
-import { newTabId } from "./nonce";
+import { newNonce } from "./nonce";
 import { requestPermission } from "./notifyPermission";
 import { loadCode, saveCode } from "./savedCode";
 import * as storage from "./storage";
@@ -85,11 +85,7 @@ export function startChat(): Chat {
     connections.set(serial, transport === "ws" ? openWebSocket(events) : openLazyPolling(events));
   };
 
-  const listTabs = (): void => {
-    void listOpenTabs().then((tabs) =>
-      dispatch({ type: "open_tabs_listed", tabs, graceMs: tabs === null ? OUTBOX_ADOPT_AFTER_MS : 0 }),
-    );
-  };
+  const listTabs = () => void listOpenTabs().then((tabs) => dispatch({ type: "open_tabs_listed", tabs }));
 
   const runEffect = (effect: Effect): void => {
     switch (effect.type) {
@@ -145,7 +141,7 @@ export function startChat(): Chat {
   };
 
   const pollOnly = new URLSearchParams(location.search).get("transport") === "poll";
-  const tab = newTabId();
+  const tab = newNonce();
   lockTab(tab);
   listenToBrowser(dispatch, run, state, tab);
   const code = loadCode();

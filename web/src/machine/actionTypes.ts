@@ -45,7 +45,7 @@ export type Action =
   | { type: "retry_due"; serial: number }
   | { type: "socket_probe_succeeded"; greeting: ServerFrame | null }
   // Actions about other tabs of this browser.
-  | { type: "open_tabs_listed"; tabs: string[] | null; graceMs: number }
+  | { type: "open_tabs_listed"; tabs: string[] | null }
   | { type: "tab_used" }
   | {
       type: "tab_changed";

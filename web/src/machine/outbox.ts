@@ -45,7 +45,7 @@ export function addToOutbox(
     notBefore: 0,
   };
   state.outbox.push(entry);
-  context.addEffect({ type: "save_outbox_entry", entry: copyEntry(entry) });
+  saveEntry(context, entry);
   if (body.kind === "send") showUnsent(state, entry);
   flushOutbox(context);
 }
@@ -163,7 +163,7 @@ export function onEntryRefused(context: UpdateContext, nonce: string, error: Fra
 
 function failEntry(context: UpdateContext, entry: OutboxEntry, problem: string): void {
   setEntryProblem(context, entry, problem);
-  context.addEffect({ type: "save_outbox_entry", entry: copyEntry(entry) });
+  saveEntry(context, entry);
 }
 
 /** Sets or clears the reason why an entry could not be sent, and updates the message in the timeline. */
@@ -184,15 +184,12 @@ export function retryEntry(context: UpdateContext, nonce: string): void {
   entry.uid = context.state.me.uid;
   entry.tab = context.state.tab;
   setEntryProblem(context, entry, null);
-  context.addEffect({ type: "save_outbox_entry", entry: copyEntry(entry) });
+  saveEntry(context, entry);
   flushOutbox(context);
 }
 
 export function discardEntry(context: UpdateContext, nonce: string): void {
-  const entry = findOutboxEntry(context.state, nonce);
-  const room = entry && findRoom(context.state, entry.room);
-  const message = room && findMessage(room, nonce);
-  if (room && message) remove(room, message);
+  hideUnsent(context.state, nonce);
   dropEntry(context, nonce);
 }
 
@@ -223,6 +220,14 @@ export function showUnsent(state: State, entry: OutboxEntry): void {
   if (room) insert(room, toUnsentMessage(state, entry));
 }
 
+/** Removes the message of an outbox entry from its room. */
+export function hideUnsent(state: State, nonce: string): void {
+  const entry = findOutboxEntry(state, nonce);
+  const room = entry && findRoom(state, entry.room);
+  const message = room && findMessage(room, nonce);
+  if (room && message) remove(room, message);
+}
+
 function toUnsentMessage(state: State, entry: OutboxEntry): Message {
   return {
     kind: "message",
@@ -250,7 +255,7 @@ function updateUnsent(state: State, entry: OutboxEntry, change: Partial<Message>
   if (room && message && message.status !== "sent") replace(room, message, { ...message, ...change });
 }
 
-/** Returns a deep copy, which later changes of the state do not affect. */
-export function copyEntry(entry: OutboxEntry): OutboxEntry {
-  return JSON.parse(JSON.stringify(entry)) as OutboxEntry;
+/** Saves a deep copy of the entry in the browser's storage. Later changes of the state do not affect the copy. */
+export function saveEntry(context: UpdateContext, entry: OutboxEntry): void {
+  context.addEffect({ type: "save_outbox_entry", entry: JSON.parse(JSON.stringify(entry)) as OutboxEntry });
 }

@@ -2,7 +2,7 @@
 import type { Frame } from "../protocol/frames";
 import { saveDraft } from "./composer";
 import { clearMentions, isIgnored, saveList } from "./mentions";
-import { copyEntry } from "./outbox";
+import { saveEntry } from "./outbox";
 import { closeRoom, joinRoom, onRoom, saveRooms } from "./rooms";
 import { findMessage } from "./mergeMessages";
 import { findOrAddRoom, findRoom, isDirect, isPrivate, signedName, type Room } from "./state";
@@ -101,7 +101,7 @@ export function renameRoom(context: UpdateContext, from: string, to: string): bo
     dropRequests(state, (request) => request.kind === "outbox_entry" && request.nonce === entry.nonce);
     entry.room = to;
     entry.sentAt = null;
-    context.addEffect({ type: "save_outbox_entry", entry: copyEntry(entry) });
+    saveEntry(context, entry);
   }
   const draft = state.drafts.get(from) ?? "";
   if (draft !== "") {

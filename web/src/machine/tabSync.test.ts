@@ -72,7 +72,7 @@ describe("outbox entries of other tabs", () => {
     const client = inLobby();
     receiveTabChange(client, { kind: "outbox_entry", entry: outboxEntry("b1", "B") });
     receiveTabChange(client, { kind: "outbox_entry", entry: outboxEntry("c1", "C", { room: "lobby" }) });
-    client.dispatch({ type: "open_tabs_listed", tabs: ["A", "C"], graceMs: 0 });
+    client.dispatch({ type: "open_tabs_listed", tabs: ["A", "C"] });
     expect(client.effects).toContainEqual({ type: "save_outbox_entry", entry: outboxEntry("b1", "A") });
     expect(client.takeSent().filter((frame) => frame.type === "send")).toMatchObject([
       { nonce: "b1", text: "b1" },
@@ -88,17 +88,17 @@ describe("outbox entries of other tabs", () => {
     client.advance(500);
     expect(client.effects).toContainEqual({ type: "list_tabs" });
     expect(client.takeSent().filter((frame) => frame.type === "send")).toEqual([]);
-    client.dispatch({ type: "open_tabs_listed", tabs: ["A"], graceMs: 0 });
+    client.dispatch({ type: "open_tabs_listed", tabs: ["A"] });
     expect(client.takeSent().filter((frame) => frame.type === "send")).toMatchObject([{ nonce: "old" }]);
   });
 
   test("if the browser cannot list its tabs, the client sends another tab's message after ten seconds", () => {
     const client = inLobby();
     receiveTabChange(client, { kind: "outbox_entry", entry: outboxEntry("b1", "B", { made: client.now }) });
-    client.dispatch({ type: "open_tabs_listed", tabs: null, graceMs: 10_000 });
+    client.dispatch({ type: "open_tabs_listed", tabs: null });
     expect(client.takeSent()).toEqual([]);
     client.now += 10_000;
-    client.dispatch({ type: "open_tabs_listed", tabs: null, graceMs: 10_000 });
+    client.dispatch({ type: "open_tabs_listed", tabs: null });
     expect(client.takeSent()).toMatchObject([{ type: "send", nonce: "b1" }]);
   });
 
@@ -270,7 +270,7 @@ describe("settings and sounds", () => {
     client.dispatch({ type: "tab_used" });
     expect([soundCount(4), savedValues(client)]).toEqual([1, ["used=A"]]);
     receiveTabChange(client, { kind: "active_tab", tab: "B" });
-    client.dispatch({ type: "open_tabs_listed", tabs: ["A", "C"], graceMs: 0 });
+    client.dispatch({ type: "open_tabs_listed", tabs: ["A", "C"] });
     expect(soundCount(5)).toBe(1);
   });
 });

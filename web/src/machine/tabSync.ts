@@ -4,13 +4,12 @@
  */
 import type { Action } from "./actionTypes";
 import { endConnection, reconnect } from "./connection";
-import { flushOutbox, removeEntry, showUnsent, setEntryProblem } from "./outbox";
+import { flushOutbox, hideUnsent, removeEntry, saveEntry, showUnsent, setEntryProblem } from "./outbox";
 import { joinRoom, removeRoom, saveJoined } from "./rooms";
 import { isOtherUser, resetUser } from "./session";
 import type { Room } from "./room";
 import { findRoom, findOrAddRoom, newSignInForm, type OutboxEntry, type State } from "./state";
-import { TAB_CHECK_EVERY_MS, DRAFT_SYNC_PAUSE_MS } from "../protocol/limits";
-import { findMessage, remove } from "./mergeMessages";
+import { TAB_CHECK_EVERY_MS, DRAFT_SYNC_PAUSE_MS, OUTBOX_ADOPT_AFTER_MS } from "../protocol/limits";
 import type { UpdateContext } from "./updateContext";
 
 /** How many of a room's newest messages `isRecentlyShown` searches for a message that another tab has sent. */
@@ -142,27 +141,23 @@ function isRecentlyShown({ timeline }: Room, { uid, nonce }: OutboxEntry): boole
  * it also disappears from the timeline. Otherwise it stays visible, because the server delivers it to this tab too.
  */
 function onOutboxEntryRemoved(context: UpdateContext, nonce: string, failed: boolean): void {
-  const entry = context.state.outbox.find((candidate) => candidate.nonce === nonce);
-  if (!entry) return;
-  const room = findRoom(context.state, entry.room);
-  const message = failed && room ? findMessage(room, nonce) : undefined;
-  if (room && message) remove(room, message);
-  removeEntry(context.state, nonce);
-  flushOutbox(context);
+  if (failed) hideUnsent(context.state, nonce);
+  if (removeEntry(context.state, nonce)) flushOutbox(context);
 }
 
 /**
- * Takes over and sends the outbox entries of closed tabs, once the entries are `graceMs` old. `tabs` lists the ids of
- * the open tabs. If the browser cannot list tabs, `tabs` is null, and all other tabs are treated as closed. Two tabs
- * may then send the same entry, but the server recognizes the nonce and stores the entry only once.
+ * Takes over and sends the outbox entries of closed tabs. `tabs` lists the ids of the open tabs. If the browser cannot
+ * list tabs, `tabs` is null, and this tab takes over all entries that are `OUTBOX_ADOPT_AFTER_MS` old. Two tabs may
+ * then send the same entry, but the server recognizes the nonce and stores the entry only once.
  */
-export function adoptOrphanedEntries(context: UpdateContext, tabs: string[] | null, graceMs: number): void {
+export function adoptOrphanedEntries(context: UpdateContext, tabs: string[] | null): void {
   const { state } = context;
+  const graceMs = tabs === null ? OUTBOX_ADOPT_AFTER_MS : 0;
   const isClosed = (tab: string): boolean => tab !== state.tab && !tabs?.includes(tab);
   for (const entry of state.outbox) {
     if (!isClosed(entry.tab) || context.now - entry.made < graceMs) continue;
     entry.tab = state.tab;
-    context.addEffect({ type: "save_outbox_entry", entry: JSON.parse(JSON.stringify(entry)) as OutboxEntry });
+    saveEntry(context, entry);
   }
   if (tabs !== null && state.activeTab !== null && isClosed(state.activeTab)) claimActiveTab(context);
   flushOutbox(context);

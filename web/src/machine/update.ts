@@ -62,7 +62,7 @@ function handleAction(context: UpdateContext, action: Action): void {
     case "socket_probe_succeeded":
       return onSocketProbed(context, action.greeting);
     case "open_tabs_listed":
-      return adoptOrphanedEntries(context, action.tabs, action.graceMs);
+      return adoptOrphanedEntries(context, action.tabs);
     case "tab_used":
       return claimActiveTab(context);
     case "tab_changed":
