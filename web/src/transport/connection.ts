@@ -17,6 +17,7 @@ export interface ConnectionEvents {
 }
 
 export interface ServerConnection {
+  /** Drops the frame if the connection is not open. */
   send(frame: ClientFrame): void;
   /** Closes the connection without calling `closed`. */
   close(): void;

@@ -1,6 +1,5 @@
 /** Loads the polling transport on demand. Most users never need it, and the page must stay small to open fast. */
 import type { ConnectionEvents, ServerConnection } from "./connection";
-import type { ClientFrame } from "../protocol/frames";
 
 const load = () => import("./polling");
 
@@ -15,20 +14,16 @@ export function preloadPolling(): void {
 export function openLazyPolling(events: ConnectionEvents): ServerConnection {
   let connection: ServerConnection | null = null;
   let isClosed = false;
-  const queue: ClientFrame[] = [];
   load().then(
     (polling) => {
       if (isClosed) return;
-      connection = polling.openPolling(events);
-      for (const frame of queue) connection.send(frame);
+      connection = new polling.PollingConnection(events);
+      events.opened();
     },
     () => isClosed || events.closed(),
   );
   return {
-    send(frame) {
-      if (connection) connection.send(frame);
-      else queue.push(frame);
-    },
+    send: (frame) => connection?.send(frame),
     close() {
       isClosed = true;
       connection?.close();

@@ -31,14 +31,7 @@ const BATCH_CHARS_MAX = 12_000;
 const POLL_FAILURES_MAX = 5;
 const POLL_PAUSE_MS = 200;
 
-export function openPolling(events: ConnectionEvents): ServerConnection {
-  const connection = new PollingConnection(events);
-  // Opens in a microtask, because the caller must get the connection before the first event.
-  queueMicrotask(() => connection.open());
-  return connection;
-}
-
-class PollingConnection implements ServerConnection {
+export class PollingConnection implements ServerConnection {
   private readonly abort = new AbortController();
   private readonly queue: ClientFrame[] = [];
   private sending = false;
@@ -46,10 +39,6 @@ class PollingConnection implements ServerConnection {
   private isClosed = false;
 
   constructor(private readonly events: ConnectionEvents) {}
-
-  open(): void {
-    if (!this.isClosed) this.events.opened();
-  }
 
   send(frame: ClientFrame): void {
     if (this.isClosed) return;
