@@ -131,8 +131,3 @@ export function expireTyping(context: UpdateContext): void {
     }
   }
 }
-
-/** Returns the people of a room sorted by name. People who are away come last. */
-export function sortedPeople(room: Room): readonly UserRef[] {
-  return room.users.sortedByName();
-}

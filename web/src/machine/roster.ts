@@ -2,8 +2,6 @@
 import type { UserRef } from "../protocol/frames";
 
 export class Roster implements Iterable<UserRef> {
-  private sorted: UserRef[] | null = null;
-
   private constructor(private readonly users: ReadonlyMap<string, UserRef>) {}
 
   static of(users: readonly UserRef[] = []): Roster {
@@ -30,11 +28,10 @@ export class Roster implements Iterable<UserRef> {
     return new Roster(byUid);
   }
 
-  /** Returns the people sorted by name. People who are away come last. The order is computed on first use. */
+  /** Returns the people sorted by name. People who are away come last. */
   sortedByName(): readonly UserRef[] {
-    this.sorted ??= [...this.users.values()].sort(
+    return [...this.users.values()].sort(
       (a, b) => Number(a.away ?? false) - Number(b.away ?? false) || (a.name < b.name ? -1 : 1),
     );
-    return this.sorted;
   }
 }

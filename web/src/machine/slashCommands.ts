@@ -17,7 +17,6 @@ import { clearDraft, messageTextOf, sendTyping, submitDraft } from "./composer";
 import { goToNewest } from "./history";
 import { infoNote, roomNamed, warningNote } from "./commandParts";
 import { addToOutbox } from "./outbox";
-import { sortedPeople } from "./presence";
 import { toggleIgnore, toggleMute } from "./muting";
 import { retain } from "./retention";
 import { takeReusedNameWarning } from "./reusedNames";
@@ -256,7 +255,7 @@ function sendAction(
 
 function listPeople(_context: UpdateContext, room: Room): ComposerNote | null {
   if (isDirect(room.name)) return warningNote("This is between the two of you.");
-  const names = sortedPeople(room).map((user) => (user.away ? `${user.name} (away)` : user.name));
+  const names = room.users.sortedByName().map((user) => (user.away ? `${user.name} (away)` : user.name));
   const unlisted = room.total - names.length;
   if (unlisted > 0) names.push(`${unlisted} more`);
   const absent = room.members.filter(({ uid }) => !room.users.byUid(uid)).map(({ name }) => name);

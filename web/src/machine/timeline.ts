@@ -41,9 +41,7 @@ export class Timeline implements Iterable<TimelineItem> {
   /** Creates a timeline from items in any order. Of items with the same id, the last one wins. */
   static of(items: readonly TimelineItem[] = []): Timeline {
     const byId = new Map(items.map((item) => [item.id, item]));
-    const ordered = items.length === byId.size ? [...items] : [...byId.values()];
-    if (ordered.some((item, i) => i > 0 && compareItems(ordered[i - 1] as TimelineItem, item) > 0))
-      ordered.sort(compareItems);
+    const ordered = [...byId.values()].sort(compareItems);
     return new Timeline({ items: ordered, byId, splices: [], changeCount: 0 }, 0);
   }
 
@@ -113,13 +111,13 @@ export class Timeline implements Iterable<TimelineItem> {
     const { items, byId } = this.data;
     for (let done = 0; done < added.length;) {
       const first = added[done] as TimelineItem;
-      const at = this.insertionIndex(first);
+      // A new item goes after any items with the same time and origin.
+      const at = this.partitionPoint((other) => compareItems(other, first) <= 0);
       const next = items[at];
       let end = done + 1;
       while (end < added.length && (!next || compareItems(next, added[end] as TimelineItem) > 0)) end++;
       const group = added.slice(done, end);
-      if (next) items.splice(at, 0, ...group);
-      else items.push(...group);
+      items.splice(at, 0, ...group);
       for (const item of group) byId.set(item.id, item);
       this.recordSplice({ at, removed: 0, added: group.length });
       done = end;
@@ -163,16 +161,6 @@ export class Timeline implements Iterable<TimelineItem> {
     this.data.changeCount++;
     splices.push(splice);
     if (splices.length > 2 * SPLICES_KEPT) splices.splice(0, SPLICES_KEPT);
-  }
-
-  /**
-   * Returns the index at which to insert an item, which is after any items with the same time and origin. Almost all
-   * new items belong at the end, so the end is checked first.
-   */
-  private insertionIndex(item: TimelineItem): number {
-    const last = this.data.items.at(-1);
-    if (!last || compareItems(last, item) <= 0) return this.length;
-    return this.partitionPoint((other) => compareItems(other, item) <= 0);
   }
 
   private indexOfItem(item: TimelineItem): number {

@@ -29,16 +29,10 @@ export const emojiGroups: EmojiGroup[] = groupByCategory();
 const byName = new Map<string, string>(
   gemoji.flatMap((entry) => entry.names.map((name) => [name, entry.emoji])),
 );
-const byEmoji = new Map<string, Emoji>(gemoji.map((entry) => [entry.emoji, entry]));
 
 /** Returns the emoji with exactly this name. */
 export function emojiNamed(name: string): string | undefined {
   return byName.get(name.toLowerCase());
-}
-
-/** Returns the description of an emoji, or the emoji itself if it is unknown. */
-export function emojiDescription(emoji: string): string {
-  return byEmoji.get(emoji)?.description ?? emoji;
 }
 
 /** Finds emoji by name, tag and description, best matches first. */

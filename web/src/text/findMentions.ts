@@ -13,10 +13,6 @@ const CONTEXT_CHARS = 64;
 /** Matches the part of a path or URL that precedes a name. */
 const PATH_START = /[^\s()[\]{}<>"'`,;!?*|=]*$/;
 
-/** Caches the regular expression of each recently searched name. These are almost always the user's own names. */
-const patterns = new Map<string, RegExp>();
-const PATTERNS_MAX = 8;
-
 /**
  * Returns the ranges that mention the name, including the `@`. Names inside code spans, code blocks and links are not
  * mentions, but this function cannot detect those, so callers must remove them first.
@@ -24,7 +20,7 @@ const PATTERNS_MAX = 8;
 export function findMentions(text: string, name: string): { from: number; to: number }[] {
   const found: { from: number; to: number }[] = [];
   if (name === "") return found;
-  for (const { 0: matched, index } of text.matchAll(patternOf(name))) {
+  for (const { 0: matched, index } of text.matchAll(namePattern(name))) {
     const to = index + matched.length;
     const hasAtSign = text[index - 1] === "@";
     const from = hasAtSign ? index - 1 : index;
@@ -68,16 +64,6 @@ function isWordEnd(text: string, to: number, hasAtSign: boolean, name: string): 
   if (/^[.@-]/.test(next)) return !isLetter(firstChar(rest.slice(1)));
   if (!isLetter(next)) return true;
   return isUnspaced(next) && !/\p{M}/u.test(next) && (hasAtSign || !isSameScript(lastChar(name), next));
-}
-
-function patternOf(name: string): RegExp {
-  let pattern = patterns.get(name);
-  if (!pattern) {
-    pattern = namePattern(name);
-    if (patterns.size >= PATTERNS_MAX) patterns.clear();
-    patterns.set(name, pattern);
-  }
-  return pattern;
 }
 
 /** Matches the name case-insensitively, and treats the dotted and dotless Turkish i as the same letter. */

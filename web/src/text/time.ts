@@ -33,17 +33,8 @@ function localClockMs(ts: number): number {
   return Math.abs(ms) > DATE_MS_MAX ? date.getTime() : ms;
 }
 
-/** Remembers the last formatted minute, because neighbouring messages often have the same minute. */
-let lastMinute = NaN;
-let lastClock = "";
-
 export function clockTime(ts: number): string {
-  const minute = Math.floor(localClockMs(ts) / MINUTE_MS);
-  if (minute !== lastMinute) {
-    lastClock = timeFormat.format(minute * MINUTE_MS);
-    lastMinute = minute;
-  }
-  return lastClock;
+  return timeFormat.format(localClockMs(ts));
 }
 
 export function fullTime(ts: number): string {

@@ -5,7 +5,6 @@ import { setOverlay, toggleDrawer } from "../machine/ui";
 import type { UserRef } from "../protocol/frames";
 import { isIgnored } from "../machine/mentions";
 import { isManager } from "../machine/personActions";
-import { sortedPeople } from "../machine/presence";
 import { isDirect, isPrivate, type Room } from "../machine/state";
 import { sanitizeLine } from "../text/sanitize";
 import { Avatar } from "./Avatar";
@@ -25,7 +24,7 @@ const END_NEAR_PX = 600;
 export function PeoplePanel(props: { room: Room }): JSX.Element {
   const { state, run } = useChat();
   const [listedCount, setListedCount] = createSignal(LISTED_STEP);
-  const people = createMemo(() => sortedPeople(props.room).slice(0, listedCount()));
+  const people = createMemo(() => props.room.users.sortedByName().slice(0, listedCount()));
   // Rows are keyed by uid, so that a person keeps the same button when their name or status changes.
   const uids = createMemo(() => people().map((person) => person.uid));
   const more = () => props.room.total - people().length;
