@@ -69,9 +69,7 @@ export function ChatAccessDialog(props: { keep: string[] }): JSX.Element {
         )}
       </Show>
       <Show when={answer()}>
-        <div class="mt-3">
-          <Problem text={problem()} />
-        </div>
+        <Problem class="mt-3" text={problem()} />
       </Show>
     </AccountDialog>
   );

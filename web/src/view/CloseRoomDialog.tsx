@@ -95,9 +95,7 @@ export function CloseRoomDialog(props: { room: string; names: string[] | undefin
                 For everybody else, also those who are not here now, the room is gone. You can add people
                 later.
               </p>
-              <div class="mt-3">
-                <Problem text={problem()} />
-              </div>
+              <Problem class="mt-3" text={problem()} />
               <button type="submit" class={`mt-3 ${WARNING_BUTTON}`} disabled={isBusy()}>
                 Make private
               </button>

@@ -94,9 +94,7 @@ export function CreateRoomDialog(props: {
             </div>
           )}
         </Show>
-        <div class="mt-3">
-          <Problem id="create-problem" text={problem()} />
-        </div>
+        <Problem id="create-problem" class="mt-3" text={problem()} />
         <button type="submit" class={`mt-3 ${MAIN_BUTTON}`} disabled={isBusy()}>
           Create room
         </button>

@@ -1,5 +1,6 @@
 /** Chooses the dialog for `state.overlay`. The page loads these dialogs together, as one file. */
-import { Match, Switch, type JSX } from "solid-js";
+import { Show, type JSX } from "solid-js";
+import type { Overlay } from "../machine/state";
 import { AccountDialog } from "./accountParts";
 import { AppDialog } from "./AppDialog";
 import { AuditDialog } from "./AuditDialog";
@@ -26,63 +27,55 @@ export { CodeForm };
 export function Dialogs(): JSX.Element {
   const { state } = useChat();
   return (
-    <Switch>
-      <Match when={state.overlay.kind === "sign_out"}>
-        <SignOutDialog />
-      </Match>
-      <Match when={state.overlay.kind === "password"}>
-        <PasswordDialog />
-      </Match>
-      <Match when={state.overlay.kind === "name"}>
-        <NameDialog />
-      </Match>
-      <Match when={state.overlay.kind === "devices"}>
-        <DevicesDialog />
-      </Match>
-      <Match when={state.overlay.kind === "device"}>
-        <DeviceDialog />
-      </Match>
-      <Match when={state.overlay.kind === "invite"}>
-        <InviteDialog />
-      </Match>
-      <Match when={state.overlay.kind === "codes"}>
-        <CodesDialog />
-      </Match>
-      <Match when={state.overlay.kind === "app" && state.overlay} keyed>
-        {(overlay) => <AppDialog overlay={overlay} />}
-      </Match>
-      <Match when={state.overlay.kind === "hook" && state.overlay} keyed>
-        {(overlay) => <HookDialog name={overlay.name} room={overlay.room} />}
-      </Match>
-      <Match when={state.overlay.kind === "former_user"}>
-        <FormerUserDialog />
-      </Match>
-      <Match when={state.overlay.kind === "code"}>
+    <Show when={state.overlay} keyed>
+      {dialogFor}
+    </Show>
+  );
+}
+
+function dialogFor(overlay: Overlay): JSX.Element {
+  switch (overlay.kind) {
+    case "sign_out":
+      return <SignOutDialog />;
+    case "password":
+      return <PasswordDialog />;
+    case "name":
+      return <NameDialog />;
+    case "devices":
+      return <DevicesDialog />;
+    case "device":
+      return <DeviceDialog />;
+    case "invite":
+      return <InviteDialog />;
+    case "codes":
+      return <CodesDialog />;
+    case "app":
+      return <AppDialog overlay={overlay} />;
+    case "hook":
+      return <HookDialog name={overlay.name} room={overlay.room} />;
+    case "former_user":
+      return <FormerUserDialog />;
+    case "code":
+      return (
         <AccountDialog title="Sign in with a code">
           <CodeForm />
         </AccountDialog>
-      </Match>
-      <Match when={state.overlay.kind === "people" && state.overlay} keyed>
-        {(overlay) => <PeopleDialog filter={overlay.filter} />}
-      </Match>
-      <Match when={state.overlay.kind === "person_action" && state.overlay} keyed>
-        {(overlay) => <PersonActionDialog overlay={overlay} />}
-      </Match>
-      <Match when={state.overlay.kind === "access" && state.overlay} keyed>
-        {(overlay) => <ChatAccessDialog keep={overlay.keep ?? []} />}
-      </Match>
-      <Match when={state.overlay.kind === "audit" && state.overlay} keyed>
-        {(overlay) => <AuditDialog room={overlay.room} />}
-      </Match>
-      <Match when={state.overlay.kind === "create_room" && state.overlay} keyed>
-        {(overlay) => <CreateRoomDialog name={overlay.name} people={overlay.people} draft={overlay.draft} />}
-      </Match>
-      <Match when={state.overlay.kind === "members" && state.overlay} keyed>
-        {(overlay) => <MembersDialog overlay={overlay} />}
-      </Match>
-      <Match when={state.overlay.kind === "close_room" && state.overlay} keyed>
-        {(overlay) => <CloseRoomDialog room={overlay.room} names={overlay.names} />}
-      </Match>
-    </Switch>
-  );
+      );
+    case "people":
+      return <PeopleDialog filter={overlay.filter} />;
+    case "person_action":
+      return <PersonActionDialog overlay={overlay} />;
+    case "access":
+      return <ChatAccessDialog keep={overlay.keep ?? []} />;
+    case "audit":
+      return <AuditDialog room={overlay.room} />;
+    case "create_room":
+      return <CreateRoomDialog name={overlay.name} people={overlay.people} draft={overlay.draft} />;
+    case "members":
+      return <MembersDialog overlay={overlay} />;
+    case "close_room":
+      return <CloseRoomDialog room={overlay.room} names={overlay.names} />;
+    default:
+      return null;
+  }
 }

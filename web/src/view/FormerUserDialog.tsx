@@ -40,9 +40,7 @@ export function FormerUserDialog(): JSX.Element {
         </p>
         <SignOutLosses />
       </div>
-      <div class="mt-3">
-        <Problem text={problem()} />
-      </div>
+      <Problem class="mt-3" text={problem()} />
       <div class="mt-4 flex flex-wrap gap-2">
         <Show when={problem() === null}>
           <button class={MAIN_BUTTON} disabled={isBusy()} onClick={() => void signIn()}>

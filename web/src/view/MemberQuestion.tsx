@@ -53,9 +53,7 @@ export function MemberQuestion(props: {
   return (
     <form onSubmit={submit}>
       <p class="remote text-sm">{text}</p>
-      <div class="mt-3">
-        <Problem text={problem()} />
-      </div>
+      <Problem class="mt-3" text={problem()} />
       <div class="mt-3 flex flex-wrap gap-2">
         <button
           ref={(element) => queueMicrotask(() => element.focus())}

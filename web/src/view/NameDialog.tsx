@@ -47,9 +47,7 @@ export function NameDialog(props: { person?: CurrentUser; back?: Overlay }): JSX
           aria-invalid={problem() !== null}
           aria-describedby="new-name-effect new-name-problem"
         />
-        <div class="mt-3">
-          <Problem id="new-name-problem" text={problem()} />
-        </div>
+        <Problem id="new-name-problem" class="mt-3" text={problem()} />
         <button type="submit" class={`mt-3 ${MAIN_BUTTON}`} disabled={isBusy()}>
           Change name
         </button>

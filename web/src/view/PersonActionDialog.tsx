@@ -162,9 +162,7 @@ function ChangeForm(props: { change: Change; onAnswer: (answer: Answer | null) =
           value={props.change.why}
         />
       </Show>
-      <div class="mt-3">
-        <Problem text={problem()} />
-      </div>
+      <Problem class="mt-3" text={problem()} />
       <div class="mt-3 flex flex-wrap gap-2">
         <button type="submit" class={isSevere ? WARNING_BUTTON : MAIN_BUTTON} disabled={isBusy()}>
           {texts.button}
