@@ -103,14 +103,19 @@ const COMMANDS: Command[] = [
     help: "give somebody another name, as an administrator",
     run: renamePerson,
   },
-  { names: ["code"], arguments: "", help: "sign in another device", run: openDeviceDialog },
+  { names: ["code"], arguments: "", help: "sign in another device", run: opensDialog("device") },
   {
     names: ["devices"],
     arguments: "",
     help: "where you are signed in, if you have a password",
-    run: openDevicesDialog,
+    run: opensDialog("devices"),
   },
-  { names: ["invite"], arguments: "", help: "invite somebody, as an administrator", run: openInviteDialog },
+  {
+    names: ["invite"],
+    arguments: "",
+    help: "invite somebody, as an administrator",
+    run: opensDialog("invite"),
+  },
   { names: ["people"], arguments: "", help: "everybody in the chat, as an administrator", run: showPeople },
   {
     names: ["ban"],
@@ -326,19 +331,12 @@ function changeName(context: UpdateContext, _room: Room, name: string): null {
   return null;
 }
 
-function openDeviceDialog(context: UpdateContext): null {
-  setOverlay(context, { kind: "device" });
-  return null;
-}
-
-function openDevicesDialog(context: UpdateContext): null {
-  setOverlay(context, { kind: "devices" });
-  return null;
-}
-
-function openInviteDialog(context: UpdateContext): null {
-  setOverlay(context, { kind: "invite" });
-  return null;
+/** Returns a command that only opens a dialog. */
+function opensDialog(kind: "device" | "devices" | "invite"): Command["run"] {
+  return (context) => {
+    setOverlay(context, { kind });
+    return null;
+  };
 }
 
 function openHookDialog(context: UpdateContext, room: Room, name: string): ComposerNote | null {

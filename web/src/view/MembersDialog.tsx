@@ -132,10 +132,7 @@ function Member(props: {
   const isHere = () => props.room.users.byUid(member.uid) !== undefined;
   const item = (label: string, kind: "expel" | "promote" | "step_down") => ({
     label,
-    run: () => {
-      props.choose({ kind, member });
-      return null;
-    },
+    run: () => props.choose({ kind, member }),
   });
   const items = () => {
     if (!isManager(state, props.room)) return [];

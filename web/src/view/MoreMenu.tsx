@@ -17,8 +17,7 @@ import { Icon } from "./icons";
 
 interface MenuItem {
   label: string;
-  /** Performs the action and returns the message to show to the user, if any. */
-  run: (context: UpdateContext) => string | null;
+  run: (context: UpdateContext) => void;
 }
 
 /** The menu for a room or a direct conversation. */
@@ -37,7 +36,7 @@ export function RoomButtons(props: { room: Room }): JSX.Element {
       {(entry) => (
         <button
           class="w-full rounded-lg px-2 py-1.5 text-left text-sm hover:bg-hover pointer-coarse:min-h-11"
-          onClick={() => run(runMenuItem, entry)}
+          onClick={() => run(entry.run)}
         >
           {entry.label}
         </button>
@@ -56,7 +55,6 @@ export function UserMenu(): JSX.Element {
     run: (context) => {
       if (losesBySigningOut(context.state)) setOverlay(context, { kind: "sign_out" });
       else signOutHere(chat);
-      return null;
     },
   };
   const administration = () => [
@@ -104,12 +102,12 @@ function useRoomMenuItems(room: () => Room): () => MenuItem[] {
     const name = titleOf(room());
     const continuing: MenuItem = {
       label: "Continue in a private room…",
-      run: (context) => (setOverlay(context, continueInPrivate(state, room())), null),
+      run: (context) => setOverlay(context, continueInPrivate(state, room())),
     };
     if (isDirect(room().name)) return [continuing, ignoreItem(isIgnored(state, name), name)];
     const isMuted = state.lists.muted.includes(room().name);
     const label = isMuted ? "Count everything here again" : "Mute: count only mentions here";
-    const muting: MenuItem = { label, run: (context) => toggleMute(context, room()) };
+    const muting: MenuItem = { label, run: (context) => context.showToast(toggleMute(context, room())) };
     if (isPrivate(room().name)) return privateRoomItems(state, room(), muting);
     return [
       muting,
@@ -138,21 +136,20 @@ function isRemovable({ connection }: State, { phase, total, hasOlder, timeline }
 }
 
 function removeRoomItem(room: string): MenuItem {
-  return { label: "Remove this room", run: (context) => requestRoomRemoval(context, room) };
+  const run = (context: UpdateContext) => {
+    const problem = requestRoomRemoval(context, room);
+    if (problem !== null) context.showToast(problem);
+  };
+  return { label: "Remove this room", run };
 }
 
 export function ignoreItem(isIgnored: boolean, name: string): MenuItem {
   const label = isIgnored ? `Show ${sanitizeLine(name)} again` : `Ignore ${sanitizeLine(name)}`;
-  return { label, run: (context) => toggleIgnore(context, name) };
+  return { label, run: (context) => context.showToast(toggleIgnore(context, name)) };
 }
 
 export function dialogItem(label: string, overlay: Overlay): MenuItem {
-  return { label, run: (context) => (setOverlay(context, overlay), null) };
-}
-
-function runMenuItem(context: UpdateContext, entry: MenuItem): void {
-  const text = entry.run(context);
-  if (text !== null) context.showToast(text);
+  return { label, run: (context) => setOverlay(context, overlay) };
 }
 
 /** A button with a menu. Without `children`, the button shows three dots. */
@@ -222,7 +219,7 @@ export function MoreMenu(props: {
                   <button
                     role="menuitem"
                     class="remote block min-h-9 w-full rounded-lg px-3 py-1.5 text-left text-sm hover:bg-hover focus-visible:bg-hover pointer-coarse:min-h-11"
-                    onClick={() => run(runMenuItem, entry)}
+                    onClick={() => run(entry.run)}
                   >
                     {entry.label}
                   </button>
