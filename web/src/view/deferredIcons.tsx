@@ -1,34 +1,14 @@
 /** Icons that only lazily loaded views use. Putting them in `icons.tsx` would make the initial bundle larger. */
-import { Icon, type IconProps } from "./icons";
+import { Icon, pathIcon, type IconProps } from "./icons";
 
-export const Down = (p: IconProps) => (
-  <Icon class={p.class}>
-    <path d="M12 5v14M6 13l6 6 6-6" />
-  </Icon>
-);
-export const Pencil = (p: IconProps) => (
-  <Icon class={p.class}>
-    <path d="M4 20l1-4L16 5l3 3L8 19zM14 7l3 3" />
-  </Icon>
-);
-export const Bin = (p: IconProps) => (
-  <Icon class={p.class}>
-    <path d="M5 7h14M10 7V5h4v2M7 7l1 12h8l1-12" />
-  </Icon>
-);
+export const Down = pathIcon("M12 5v14M6 13l6 6 6-6");
+export const Pencil = pathIcon("M4 20l1-4L16 5l3 3L8 19zM14 7l3 3");
+export const Bin = pathIcon("M5 7h14M10 7V5h4v2M7 7l1 12h8l1-12");
 export const Copy = (p: IconProps) => (
   <Icon class={p.class}>
     <rect x="9" y="9" width="11" height="11" rx="2" />
     <path d="M5 15H4V6a2 2 0 0 1 2-2h9v1" />
   </Icon>
 );
-export const Up = (p: IconProps) => (
-  <Icon class={p.class}>
-    <path d="M12 19V5M6 11l6-6 6 6" />
-  </Icon>
-);
-export const Warning = (p: IconProps) => (
-  <Icon class={p.class}>
-    <path d="M12 4L2.8 19.5h18.4zM12 10v4.5M12 17v.01" />
-  </Icon>
-);
+export const Up = pathIcon("M12 19V5M6 11l6-6 6 6");
+export const Warning = pathIcon("M12 4L2.8 19.5h18.4zM12 10v4.5M12 17v.01");

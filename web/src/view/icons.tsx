@@ -23,6 +23,15 @@ export interface IconProps {
   class?: string;
 }
 
+/** Returns an icon that consists of one SVG path. */
+export function pathIcon(path: string): (props: IconProps) => JSX.Element {
+  return (props) => (
+    <Icon class={props.class}>
+      <path d={path} />
+    </Icon>
+  );
+}
+
 /** The sign before a room's name: a lock for a private room, `@` for a direct conversation, and `#` for other rooms. */
 export const RoomSign = (props: { room: string }) => (
   <>
@@ -51,37 +60,17 @@ export const Logo = (props: IconProps) => (
     </g>
   </svg>
 );
-export const Menu = (p: IconProps) => (
-  <Icon class={p.class}>
-    <path d="M4 7h16M4 12h16M4 17h16" />
-  </Icon>
-);
+export const Menu = pathIcon("M4 7h16M4 12h16M4 17h16");
 export const People = (p: IconProps) => (
   <Icon class={p.class}>
     <circle cx="9" cy="8" r="3.2" />
     <path d="M3 19c.6-3.2 3-5 6-5s5.4 1.8 6 5M16 5.2a3 3 0 0 1 0 5.6M18 14.3c1.7.8 2.7 2.5 3 4.7" />
   </Icon>
 );
-export const Close = (p: IconProps) => (
-  <Icon class={p.class}>
-    <path d="M6 6l12 12M18 6L6 18" />
-  </Icon>
-);
-export const Plus = (p: IconProps) => (
-  <Icon class={p.class}>
-    <path d="M12 5v14M5 12h14" />
-  </Icon>
-);
-export const Send = (p: IconProps) => (
-  <Icon class={p.class}>
-    <path d="M5 12h13M12.5 5.5L19 12l-6.5 6.5" />
-  </Icon>
-);
-export const Reply = (p: IconProps) => (
-  <Icon class={p.class}>
-    <path d="M10 6L4 12l6 6M4 12h9a7 7 0 0 1 7 7" />
-  </Icon>
-);
+export const Close = pathIcon("M6 6l12 12M18 6L6 18");
+export const Plus = pathIcon("M12 5v14M5 12h14");
+export const Send = pathIcon("M5 12h13M12.5 5.5L19 12l-6.5 6.5");
+export const Reply = pathIcon("M10 6L4 12l6 6M4 12h9a7 7 0 0 1 7 7");
 export const Smile = (p: IconProps) => (
   <Icon class={p.class}>
     <circle cx="12" cy="12" r="8.5" />
@@ -94,16 +83,8 @@ export const Magnifier = (p: IconProps) => (
     <path d="M16 16l4.5 4.5" />
   </Icon>
 );
-export const Signpost = (p: IconProps) => (
-  <Icon class={p.class}>
-    <path d="M12 3v18M12 5h6l2.5 2.5L18 10h-6M12 12H6l-2.5 2.5L6 17h6" />
-  </Icon>
-);
-export const Check = (p: IconProps) => (
-  <Icon class={p.class}>
-    <path d="M5 12.5l4.5 4.5L19 7.5" />
-  </Icon>
-);
+export const Signpost = pathIcon("M12 3v18M12 5h6l2.5 2.5L18 10h-6M12 12H6l-2.5 2.5L6 17h6");
+export const Check = pathIcon("M5 12.5l4.5 4.5L19 7.5");
 export const Clock = (p: IconProps) => (
   <Icon class={p.class}>
     <circle cx="12" cy="12" r="8" />
