@@ -20,6 +20,11 @@ export function EmojiPicker(): JSX.Element {
   const [query, setQuery] = createSignal("");
   const [shown, setShown] = createSignal<Emoji | null>(null);
   const found = createMemo(() => (query().trim() === "" ? null : findEmoji(query(), FOUND_MAX)));
+  const groups = () => {
+    const emoji = found();
+    if (emoji === null) return emojiGroups;
+    return emoji.length > 0 ? [{ name: "Found", emoji }] : [];
+  };
   let grid!: HTMLDivElement;
   const pick = (emoji: string) => {
     run(setOverlay, { kind: "none" });
@@ -56,25 +61,10 @@ export function EmojiPicker(): JSX.Element {
         ref={grid}
         class="h-72 max-h-[50vh] overflow-y-auto px-2 pb-2"
         onKeyDown={(event) => moveInGrid(event, grid)}
-        onFocusIn={(event) => setShown(emojiOf(event.target))}
-        onPointerOver={(event) => setShown(emojiOf(event.target) ?? shown())}
-        onClick={(event) => {
-          const entry = emojiOf(event.target);
-          if (entry) pick(entry.emoji);
-        }}
       >
-        <Show
-          when={found()}
-          fallback={
-            <For each={emojiGroups}>{(group) => <EmojiSection name={group.name} emoji={group.emoji} />}</For>
-          }
-        >
-          {(results) => (
-            <Show when={results().length > 0} fallback={<NoneFound />}>
-              <EmojiSection name="Found" emoji={results()} />
-            </Show>
-          )}
-        </Show>
+        <For each={groups()} fallback={<NoneFound />}>
+          {(group) => <EmojiSection name={group.name} emoji={group.emoji} onPoint={setShown} onPick={pick} />}
+        </For>
       </div>
       <p class="flex h-10 items-center gap-2 border-t border-line px-4 text-sm text-muted" aria-hidden="true">
         <Show when={shown()} fallback="Choose one">
@@ -92,14 +82,13 @@ export function EmojiPicker(): JSX.Element {
   );
 }
 
-const emojiOfButton = new WeakMap<Element, Emoji>();
-
-function emojiOf(target: EventTarget | null): Emoji | null {
-  const button = (target as Element | null)?.closest("button");
-  return (button && emojiOfButton.get(button)) ?? null;
-}
-
-function EmojiSection(props: { name: string; emoji: Emoji[] }): JSX.Element {
+function EmojiSection(props: {
+  name: string;
+  emoji: Emoji[];
+  /** Called when an emoji gets the focus or the pointer. */
+  onPoint: (entry: Emoji) => void;
+  onPick: (emoji: string) => void;
+}): JSX.Element {
   return (
     <section class="emoji-group" aria-label={props.name}>
       <h3 class="sticky top-0 z-10 bg-raised px-1 py-1.5 text-xs font-semibold text-muted">{props.name}</h3>
@@ -107,10 +96,12 @@ function EmojiSection(props: { name: string; emoji: Emoji[] }): JSX.Element {
         <For each={props.emoji}>
           {(entry, index) => (
             <button
-              ref={(button) => emojiOfButton.set(button, entry)}
               class="emoji flex h-10 items-center justify-center rounded-lg text-2xl hover:bg-hover focus-visible:bg-hover"
               aria-label={entry.description}
               tabindex={index() === 0 ? 0 : -1}
+              onFocusIn={() => props.onPoint(entry)}
+              onPointerOver={() => props.onPoint(entry)}
+              onClick={() => props.onPick(entry.emoji)}
             >
               {entry.emoji}
             </button>

@@ -16,10 +16,7 @@ export interface CompletionOption {
 const SHOWN_MAX = 8;
 
 /** The functions of the emoji module, which the caller loads on demand. */
-export interface EmojiTable {
-  findEmoji: (query: string, maxResults: number) => { emoji: string; names: string[]; description: string }[];
-  emojiNamed: (name: string) => string | undefined;
-}
+export type EmojiTable = typeof import("../text/emoji");
 
 export function findCompletions(
   state: State,
