@@ -59,11 +59,9 @@ function hasUser(members: MemberInfo[], { uid }: UserRef): boolean {
 }
 
 export function onAway(context: UpdateContext, frame: Frame<"away">): void {
-  for (const room of context.state.rooms) {
-    if (room.name !== frame.room) continue;
-    const user = room.users.byUid(frame.uid);
-    if (user) room.users = room.users.updated([{ ...user, away: frame.on }], []);
-  }
+  const room = findRoom(context.state, frame.room);
+  const user = room?.users.byUid(frame.uid);
+  if (room && user) room.users = room.users.updated([{ ...user, away: frame.on }], []);
 }
 
 /**

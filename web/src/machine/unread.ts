@@ -9,7 +9,7 @@ import { findMessage } from "./mergeMessages";
 import { isActiveTab } from "./tabSync";
 import { currentRoom, findRoom, isWatched, type Room, type State } from "./state";
 import type { UpdateContext } from "./updateContext";
-import { covers, isEmpty, merge } from "./versionVector";
+import { covers, coversAll, isEmpty, merge } from "./versionVector";
 
 /** Returns whether the reader sees the room's newest message. */
 export function isReadingNewest(context: UpdateContext, room: Room): boolean {
@@ -121,10 +121,7 @@ export function tickReadMarkers(context: UpdateContext): void {
 export function sendReadMarker(context: UpdateContext, room: Room): void {
   if (!room.isReadPending || room.catchUpPages !== null) return;
   room.isReadPending = false;
-  const isAdvanced = Object.keys(room.since).some(
-    (origin) => !covers(room.readMarker, origin, room.since[origin] ?? 0),
-  );
-  if (!isAdvanced) return;
+  if (coversAll(room.readMarker, room.since)) return;
   room.readSentAt = context.now;
   merge(room.readMarker, room.since);
   context.request({ type: "read", room: room.name, since: { ...room.since } }, { kind: "other" });
@@ -135,10 +132,7 @@ export function onRead(context: UpdateContext, frame: Frame<"read">): void {
   const room = findRoom(context.state, frame.room);
   if (!room) return;
   merge(room.readMarker, frame.since);
-  const coversAll = Object.keys(room.since).every((origin) =>
-    covers(room.readMarker, origin, room.since[origin] ?? 0),
-  );
-  if (!coversAll) return;
+  if (!coversAll(room.readMarker, room.since)) return;
   room.unread = 0;
   // All tabs of this browser share the list of unseen mentions, so only the last used tab changes it.
   if (isActiveTab(context.state)) clearMentions(context, room.name);

@@ -8,6 +8,10 @@ export function covers(vector: Vector, origin: string, seq: number): boolean {
   return (vector[origin] ?? 0) >= seq;
 }
 
+export function coversAll(vector: Vector, other: Vector): boolean {
+  return Object.entries(other).every(([origin, seq]) => covers(vector, origin, seq));
+}
+
 /** Records in `vector` that the page has received all events of the server log `origin` up to and including `seq`. */
 export function advance(vector: Vector, origin: string, seq: number): void {
   if (!covers(vector, origin, seq)) vector[origin] = seq;

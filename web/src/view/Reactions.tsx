@@ -7,6 +7,7 @@ import { setOverlay } from "../machine/ui";
 import { sanitizeLine } from "../text/sanitize";
 import { useChat } from "./context";
 import { Smile } from "./icons";
+import { joinNames } from "./noticeText";
 
 /** Maximum number of names to list in a reaction's tooltip. */
 const REACTORS_NAMED_MAX = 12;
@@ -49,9 +50,6 @@ export function Reactions(props: { message: Message }): JSX.Element {
 
 /** Returns the names of the people who reacted, with the user first. */
 function reactorNames(names: string[], me: string | undefined): string {
-  const others = names.filter((name) => name !== me).map(sanitizeLine);
-  const all = others.length < names.length ? ["you", ...others] : others;
-  if (all.length > REACTORS_NAMED_MAX)
-    return `${all.slice(0, REACTORS_NAMED_MAX).join(", ")} and ${all.length - REACTORS_NAMED_MAX} more`;
-  return all.length > 1 ? `${all.slice(0, -1).join(", ")} and ${all.at(-1)}` : (all[0] ?? "");
+  const others = names.filter((name) => name !== me);
+  return joinNames(others.length < names.length ? ["you", ...others] : others, REACTORS_NAMED_MAX);
 }

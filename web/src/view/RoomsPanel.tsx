@@ -1,6 +1,6 @@
 /** The user's rooms, direct conversations and other rooms, with the user's name and the settings below. */
 import { createMemo, createSignal, For, Show, type JSX } from "solid-js";
-import { openRoom } from "../machine/rooms";
+import { openRoom, sortedRooms } from "../machine/rooms";
 import { isDirect, unseenMentions, titleOf, unreadCount, type Room } from "../machine/state";
 import { setOverlay, toggleDrawer } from "../machine/ui";
 import { sanitizeLine } from "../text/sanitize";
@@ -13,8 +13,8 @@ const SettingsButtons = lazyView(() => import("./SettingsButtons").then((part) =
 
 export function RoomsPanel(): JSX.Element {
   const { state, run } = useChat();
-  const rooms = createMemo(() => state.rooms.filter((room) => !isDirect(room.name)).sort(byName));
-  const directs = createMemo(() => state.rooms.filter((room) => isDirect(room.name)).sort(byName));
+  const rooms = createMemo(() => sortedRooms(state).filter((room) => !isDirect(room.name)));
+  const directs = createMemo(() => sortedRooms(state).filter((room) => isDirect(room.name)));
   return (
     <aside
       data-drawer="rooms"
@@ -94,10 +94,6 @@ export function RoomsPanel(): JSX.Element {
       <UserFooter />
     </aside>
   );
-}
-
-function byName(a: Room, b: Room): number {
-  return a.name < b.name ? -1 : 1;
 }
 
 function RoomLink(props: { room: Room }): JSX.Element {

@@ -1,14 +1,13 @@
 /** Shows who is typing in the current room. */
 import { Show, type JSX } from "solid-js";
 import type { Room } from "../machine/state";
-import { sanitizeLine } from "../text/sanitize";
+import { joinNames } from "./noticeText";
 
 export function TypingIndicator(props: { room: Room }): JSX.Element {
   const text = () => {
-    const names = props.room.typing.map((typist) => sanitizeLine(typist.name));
+    const names = props.room.typing.map((typist) => typist.name);
     if (names.length > 3) return "Several people are typing";
-    if (names.length > 1) return `${names.slice(0, -1).join(", ")} and ${names.at(-1)} are typing`;
-    return `${names[0] ?? ""} is typing`;
+    return `${joinNames(names)} ${names.length > 1 ? "are" : "is"} typing`;
   };
   return (
     <div data-testid="typing" class="flex min-w-0 flex-1 items-center gap-2">

@@ -1,5 +1,5 @@
 /** Views whose code is loaded on first use. */
-import { createSignal, onCleanup, onMount, Show, type JSX } from "solid-js";
+import { createSignal, onMount, Show, type JSX } from "solid-js";
 import { onDeferredPartFailed } from "../machine/ui";
 import { useChat } from "./context";
 
@@ -13,11 +13,9 @@ export function lazyView<P extends object>(load: () => Promise<View<P>>): View<P
   return (props) => {
     const { run } = useChat();
     const [view, setView] = createSignal<View<P>>();
-    let isRemoved = false;
-    onCleanup(() => (isRemoved = true));
     onMount(() => {
       load().then(
-        (loaded) => isRemoved || setView(() => loaded),
+        (loaded) => setView(() => loaded),
         () => run(onDeferredPartFailed),
       );
     });

@@ -38,9 +38,9 @@ export function describeChanges(changes: PresenceChange[], inPrivateRoom: boolea
   return [...namesByKind].map(describe).join(" · ");
 }
 
-/** Joins names as in "ann, bob and carol". Names beyond `NOTICE_NAMES_MAX` are summarized as in "and 3 more". */
-export function joinNames(names: string[]): string {
-  const shown = names.slice(0, NOTICE_NAMES_MAX).map(sanitizeLine);
+/** Joins names as in "ann, bob and carol". Names beyond `namesMax` are summarized as in "and 3 more". */
+export function joinNames(names: string[], namesMax = NOTICE_NAMES_MAX): string {
+  const shown = names.slice(0, namesMax).map(sanitizeLine);
   const rest = names.length - shown.length;
   if (rest > 0) shown.push(`${rest} more`);
   const last = shown.pop() ?? "";
