@@ -1,18 +1,16 @@
 //! `GET /health`: the state of each node. The web bridge probes each node every second on a separate connection.
 
-use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use axum::body::Body;
 use axum::extract::State;
 use axum::http::{Response, StatusCode};
+use futures_util::future::join_all;
 use serde::Serialize;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpStream;
 use tokio::time::{Instant, timeout};
-use tokio_util::sync::CancellationToken;
-use tokio_util::task::TaskTracker;
 
 use super::app::App;
 use super::http_error::json_response;
@@ -20,7 +18,6 @@ use super::switchboard::LinkState;
 use crate::dial;
 use crate::protocol::ServerFrame;
 use crate::protocol::stats::NodeInfo;
-use crate::spawn::SpawnBoxed;
 
 /// How often each node is probed.
 const PROBE_EVERY: Duration = Duration::from_secs(1);
@@ -123,8 +120,9 @@ impl Health {
         seen.stores = answer.and_then(|answer| answer.stores);
     }
 
-    fn forget(&self, address: &str) {
-        self.lock().retain(|seen| seen.node.address != address);
+    fn forget_all_but(&self, addresses: &[String]) {
+        self.lock()
+            .retain(|seen| addresses.contains(&seen.node.address));
     }
 
     fn lock(&self) -> MutexGuard<'_, Vec<NodeHealth>> {
@@ -161,39 +159,17 @@ pub async fn health(State(app): State<Arc<App>>) -> Response<Body> {
     json_response(http, body)
 }
 
-/// Probes each node until `stop`, including nodes discovered later.
-pub async fn probe_all(app: Arc<App>, tasks: TaskTracker, stop: CancellationToken) {
-    let mut others = app.nodes.subscribe_discovered();
-    let mut probes: HashMap<String, CancellationToken> = HashMap::new();
+/// Probes each node, and starts over whenever the list of nodes changes. Never returns.
+pub async fn probe_all(app: Arc<App>) {
+    let mut discovered = app.nodes.subscribe_discovered();
     loop {
-        others.mark_unchanged();
-        let all = app.nodes.all();
-        probes.retain(|address, probe| {
-            let stays = all.contains(address);
-            if !stays {
-                probe.cancel();
-            }
-            stays
-        });
-        for address in all {
-            probes.entry(address).or_insert_with_key(|address| {
-                let stop = stop.child_token();
-                tasks.spawn_boxed(probe(Arc::clone(&app), address.clone(), stop.clone()));
-                stop
-            });
-        }
+        let addresses = app.nodes.all();
+        app.health.forget_all_but(&addresses);
+        let probes = addresses.iter().map(|address| probe_loop(&app, address));
         tokio::select! {
-            () = stop.cancelled() => return,
-            changed = others.changed() => if changed.is_err() { return },
+            _ = join_all(probes) => {}
+            _ = discovered.changed() => {}
         }
-    }
-}
-
-/// Probes the node at `address` until `stop`.
-async fn probe(app: Arc<App>, address: String, stop: CancellationToken) {
-    tokio::select! {
-        () = stop.cancelled() => app.health.forget(&address),
-        () = probe_loop(&app, &address) => {}
     }
 }
 

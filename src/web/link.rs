@@ -10,7 +10,6 @@ use std::time::{Duration, Instant};
 
 use tokio::io::{AsyncBufReadExt, AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, BufReader};
 use tokio::time::{MissedTickBehavior, interval, timeout};
-use tokio_util::sync::CancellationToken;
 
 use super::announcements::Announcements;
 use super::app::App;
@@ -78,14 +77,9 @@ struct OpenLink {
     announcements: Announcements,
 }
 
-/// Keeps the bridge linked to a node until `stop` is cancelled.
-pub async fn run(app: Arc<App>, secret: Secret, stop: CancellationToken) {
-    let ticking = tick(&app.switchboard);
-    let linking = keep_linked(&app, &secret, &stop);
-    tokio::select! {
-        () = ticking => {}
-        () = linking => {}
-    }
+/// Keeps the bridge linked to a node. Never returns.
+pub async fn run(app: Arc<App>, secret: Secret) {
+    tokio::join!(tick(&app.switchboard), keep_linked(&app, &secret));
 }
 
 async fn tick(switchboard: &Switchboard) {
@@ -97,26 +91,19 @@ async fn tick(switchboard: &Switchboard) {
     }
 }
 
-async fn keep_linked(app: &App, secret: &Secret, stop: &CancellationToken) {
+async fn keep_linked(app: &App, secret: &Secret) {
     let switchboard = &*app.switchboard;
     let mut lost = None;
     let mut delay = RETRY_DELAY_MIN;
     // The last logged reason why there is no link, so that the web bridge does not log the same reason again.
     let mut told = None;
-    while !stop.is_cancelled() {
+    loop {
         let addresses = app.nodes.starting_after(lost.as_deref());
-        let found = tokio::select! {
-            () = stop.cancelled() => return,
-            found = first_reachable(app, &addresses, secret) => found,
-        };
-        let (address, open) = match found {
+        let (address, open) = match first_reachable(app, &addresses, secret).await {
             Ok(found) => found,
             Err(error) => {
                 report_down(switchboard, &error, &mut told);
-                tokio::select! {
-                    () = stop.cancelled() => return,
-                    () = tokio::time::sleep(delay) => {}
-                }
+                tokio::time::sleep(delay).await;
                 delay = (delay * 2).min(RETRY_DELAY_MAX);
                 continue;
             }
@@ -135,7 +122,8 @@ async fn keep_linked(app: &App, secret: &Secret, stop: &CancellationToken) {
             secure: open.secure,
         });
         let ended = tokio::select! {
-            ended = transfer_lines(switchboard, open, stop) => ended,
+            ended = read(switchboard, open.reader) => ended,
+            ended = write(switchboard, open.writer, open.announcements) => ended,
             () = switchboard.change_node.notified() => {
                 Err(io::Error::other("it cannot write to its disk, and another node can"))
             }
@@ -306,19 +294,6 @@ async fn read_handshake_line(from: &mut Reader) -> io::Result<String> {
         return Err(io::ErrorKind::UnexpectedEof.into());
     }
     Ok(line)
-}
-
-/// Transfers the link's protocol lines in both directions until the link is lost or `stop` is cancelled.
-async fn transfer_lines(
-    switchboard: &Switchboard,
-    open: OpenLink,
-    stop: &CancellationToken,
-) -> io::Result<()> {
-    tokio::select! {
-        () = stop.cancelled() => Ok(()),
-        ended = read(switchboard, open.reader) => ended,
-        ended = write(switchboard, open.writer, open.announcements) => ended,
-    }
 }
 
 async fn read(switchboard: &Switchboard, mut from: Reader) -> io::Result<()> {

@@ -44,6 +44,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use axum::Router;
+use futures_util::future::BoxFuture;
 use tokio::net::TcpListener;
 use tokio::sync::watch;
 use tokio::time::timeout;
@@ -149,14 +150,16 @@ impl Bridge {
         let mut app = App::new(options, guard, &config.nodes);
         app.tls.clone_from(&tls);
         let app = Arc::new(app);
-        let (unlink, own_tasks) = (CancellationToken::new(), TaskTracker::new());
-        own_tasks.spawn_boxed(link::run(Arc::clone(&app), config.secret, unlink.clone()));
-        let probing = health::probe_all(Arc::clone(&app), own_tasks.clone(), unlink.clone());
-        own_tasks.spawn_boxed(probing);
+        let (stop_link, own_tasks) = (CancellationToken::new(), TaskTracker::new());
+        let spawn = |task: BoxFuture<'static, ()>| {
+            own_tasks.spawn_boxed(stop_link.clone().run_until_cancelled_owned(task));
+        };
+        spawn(Box::pin(link::run(Arc::clone(&app), config.secret)));
+        spawn(Box::pin(health::probe_all(Arc::clone(&app))));
         if learns {
-            own_tasks.spawn_boxed(nodes::discover_nodes(Arc::clone(&app), unlink.clone()));
+            spawn(Box::pin(nodes::discover_nodes(Arc::clone(&app))));
         }
-        own_tasks.spawn_boxed(poll::sweep_expired(Arc::clone(&app), unlink.clone()));
+        spawn(Box::pin(poll::sweep_expired(Arc::clone(&app))));
         let router = router(Arc::clone(&app));
         own_tasks.spawn_boxed(server::run(Arc::clone(&app), listener, tls.clone(), router));
         tracing::info!(%address, https = tls.is_some(), "serving http");
@@ -164,7 +167,7 @@ impl Bridge {
             address,
             tls,
             app,
-            stop_link: unlink,
+            stop_link,
             own_tasks,
         })
     }

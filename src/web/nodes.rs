@@ -7,7 +7,6 @@ use std::time::Duration;
 
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
-use tokio_util::sync::CancellationToken;
 
 use super::app::App;
 use super::switchboard::LinkState;
@@ -116,39 +115,27 @@ impl Nodes {
     }
 }
 
-/// Asks the linked node for other nodes until `stop`.
-pub async fn discover_nodes(app: Arc<App>, stop: CancellationToken) {
+/// Asks the linked node for other nodes. Never returns.
+pub async fn discover_nodes(app: Arc<App>) {
     let mut link = app.switchboard.link.subscribe();
-    let learning = async {
-        loop {
-            let linked = match &*link.borrow_and_update() {
-                LinkState::Up { address, .. } => Some(address.clone()),
-                LinkState::Down | LinkState::Refused => None,
-            };
-            if let Some(address) = linked {
-                match query::stats(&address).await {
-                    Ok(told) => {
-                        app.nodes
-                            .update_from_stats(&address, &told, &app.health.nodes_up())
-                    }
-                    Err(error) => {
-                        tracing::debug!(%error, "the node does not say which others there are")
-                    }
+    loop {
+        let linked = match &*link.borrow_and_update() {
+            LinkState::Up { address, .. } => Some(address.clone()),
+            LinkState::Down | LinkState::Refused => None,
+        };
+        if let Some(address) = linked {
+            match query::stats(&address).await {
+                Ok(told) => app
+                    .nodes
+                    .update_from_stats(&address, &told, &app.health.nodes_up()),
+                Err(error) => {
+                    tracing::debug!(%error, "the node does not say which others there are")
                 }
             }
-            // Asks again after a while, because a node that has just started may not know all others yet.
-            if timeout(DISCOVERY_INTERVAL, link.changed())
-                .await
-                .is_ok_and(|changed| changed.is_err())
-            {
-                return;
-            }
-            sleep(SETTLE_DELAY).await;
         }
-    };
-    tokio::select! {
-        () = stop.cancelled() => {}
-        () = learning => {}
+        // Asks again after a while, because a node that has just started may not know all others yet.
+        let _ = timeout(DISCOVERY_INTERVAL, link.changed()).await;
+        sleep(SETTLE_DELAY).await;
     }
 }
 

@@ -13,7 +13,6 @@ use axum::response::IntoResponse;
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep_until};
-use tokio_util::sync::CancellationToken;
 
 use super::app::App;
 use super::http_error::HttpError;
@@ -117,15 +116,12 @@ async fn wait_for_frames(app: &App, session: &PollSession, asked: &PollQuery) ->
     }
 }
 
-/// Removes the sessions that no client polls any more, until `stop`.
-pub async fn sweep_expired(app: Arc<App>, stop: CancellationToken) {
+/// Removes the sessions that no client polls any more. Never returns.
+pub async fn sweep_expired(app: Arc<App>) {
     let mut ticks = interval(SWEEP_EVERY);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
     loop {
-        tokio::select! {
-            () = stop.cancelled() => return,
-            _ = ticks.tick() => {}
-        }
+        ticks.tick().await;
         // Drops the expired sessions after `polls` is unlocked, because closing a session takes the switchboard's lock.
         let ended = app.polls.take_expired(Instant::now());
         drop(ended);
