@@ -71,7 +71,6 @@ const ABORT_DEADLINE: Duration = Duration::from_secs(1);
 pub struct Bridge {
     /// The address at which the web bridge listens.
     pub address: SocketAddr,
-    tls: Option<Tls>,
     app: Arc<App>,
     /// Ends the web bridge's connection to its node, and background tasks such as the search for other nodes. The token
     /// is cancelled only after the browsers have been told about the shutdown.
@@ -143,12 +142,12 @@ impl Bridge {
         }
         let listener = listen(config.listen).await?;
         let address = listener.local_addr().unwrap_or(config.listen);
-        let tls = config.tls.clone();
-        let guard = OriginGuard::new(address, tls.is_some(), &config.origins);
+        let https = config.tls.is_some();
+        let guard = OriginGuard::new(address, https, &config.origins);
         let guard = guard.map_err(StartError::BadOrigin)?;
         let learns = options.other_nodes.is_some();
         let mut app = App::new(options, guard, &config.nodes);
-        app.tls.clone_from(&tls);
+        app.tls = config.tls;
         let app = Arc::new(app);
         let (stop_link, own_tasks) = (CancellationToken::new(), TaskTracker::new());
         let spawn = |task: BoxFuture<'static, ()>| {
@@ -161,11 +160,10 @@ impl Bridge {
         }
         spawn(Box::pin(poll::sweep_expired(Arc::clone(&app))));
         let router = router(Arc::clone(&app));
-        own_tasks.spawn_boxed(server::run(Arc::clone(&app), listener, tls.clone(), router));
-        tracing::info!(%address, https = tls.is_some(), "serving http");
+        own_tasks.spawn_boxed(server::run(Arc::clone(&app), listener, router));
+        tracing::info!(%address, https, "serving http");
         Ok(Bridge {
             address,
-            tls,
             app,
             stop_link,
             own_tasks,
@@ -174,7 +172,8 @@ impl Bridge {
 
     /// Returns the URL for a browser on this machine.
     pub fn url(&self) -> String {
-        let scheme = if self.tls.is_some() { "https" } else { "http" };
+        let is_https = self.app.tls.is_some();
+        let scheme = if is_https { "https" } else { "http" };
         format!("{scheme}://{}", dial::dialable_address(self.address))
     }
 

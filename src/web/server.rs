@@ -36,7 +36,7 @@ const HEADER_BYTES_MAX: usize = 32 * 1024;
 const CONNECTIONS_PER_ADDRESS_MAX: usize = 256;
 
 /// Accepts connections until the web bridge stops.
-pub async fn run(app: Arc<App>, listener: TcpListener, tls: Option<Tls>, router: Router) {
+pub async fn run(app: Arc<App>, listener: TcpListener, router: Router) {
     let vanished_after = app.tuning.vanished_after;
     listen::accept_for(listener, vanished_after, &app.stop, |stream, address| {
         let address = address.ip();
@@ -53,7 +53,7 @@ pub async fn run(app: Arc<App>, listener: TcpListener, tls: Option<Tls>, router:
         };
         let (app, router) = (Arc::clone(&app), router.clone());
         let tasks = app.tasks.clone();
-        match tls.clone() {
+        match app.tls.clone() {
             None => drop(tasks.spawn_boxed(serve(app, stream, router, counted))),
             Some(tls) => drop(tasks.spawn_boxed(serve_tls(app, tls, stream, router, counted))),
         }
