@@ -13,7 +13,7 @@ use tokio::time::{MissedTickBehavior, interval, timeout};
 
 use super::announcements::Announcements;
 use super::app::App;
-use super::switchboard::{LinkState, NO_NODE_FRAME, Switchboard};
+use super::switchboard::{LinkState, LinkTerms, NO_NODE_FRAME, Switchboard};
 use crate::dial;
 use crate::protocol::ServerFrame;
 use crate::protocol::accounts::Access;
@@ -66,14 +66,7 @@ struct OpenLink {
     reader: Reader,
     writer: Writer,
     node: String,
-    /// Whether the node can send the stats of all nodes.
-    figures: bool,
-    /// Whether the web bridge may mark browsers' sessions as secure on this link. The node accepts passwords only from
-    /// secure sessions. False if the node is too old to support this flag, or if the link itself could be eavesdropped
-    /// on.
-    secure: bool,
-    /// Whether the chat is closed, so that no new guests can join.
-    is_closed: bool,
+    terms: LinkTerms,
     announcements: Announcements,
 }
 
@@ -112,14 +105,11 @@ async fn keep_linked(app: &App, secret: &Secret) {
         told = None;
         let node = open.node.clone();
         tracing::info!(node, address, "linked to a node");
-        switchboard.lock().set_accepts_secure(open.secure);
-        switchboard.lock().set_closed(open.is_closed);
-        switchboard.lock().link_up(Instant::now());
-        switchboard.lock().set_stats_supported(open.figures);
+        switchboard.lock().link_up(Instant::now(), open.terms);
         switchboard.link.send_replace(LinkState::Up {
             node,
             address: address.clone(),
-            secure: open.secure,
+            secure: open.terms.accepts_secure,
         });
         let ended = tokio::select! {
             ended = read(switchboard, open.reader) => ended,
@@ -211,9 +201,11 @@ async fn open(app: &App, address: &str, secret: &Secret) -> Result<OpenLink, Ope
         writer,
         announcements: Announcements::new(app, &ready),
         node: ready.node,
-        figures: ready.figures,
-        secure: ready.secure && is_private,
-        is_closed,
+        terms: LinkTerms {
+            has_stats: ready.figures,
+            accepts_secure: ready.secure && is_private,
+            is_closed,
+        },
     })
 }
 

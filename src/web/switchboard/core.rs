@@ -52,8 +52,8 @@ pub struct Core {
     pub(super) is_closed: bool,
     last_id: SessionId,
     last_request_id: i64,
-    /// The callers that wait for the stats of the nodes, and the last stats.
-    pub(super) stats_requests: StatsRequests,
+    /// `None` unless a node is linked that can send the stats of all nodes.
+    pub(super) stats_requests: Option<StatsRequests>,
     pub counts: TrafficCounters,
 }
 
@@ -76,6 +76,19 @@ pub struct TrafficCounters {
 enum NodeLink {
     Down { since: Instant },
     Up,
+}
+
+/// What the web bridge learns about a link in its handshake.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct LinkTerms {
+    /// Whether the node can send the stats of all nodes.
+    pub has_stats: bool,
+    /// Whether the web bridge may mark browsers' sessions as secure on this link. The node accepts passwords only from
+    /// secure sessions. False if the node is too old to support this flag, or if the link itself could be eavesdropped
+    /// on.
+    pub accepts_secure: bool,
+    /// Whether the chat is closed, so that no new guests can join.
+    pub is_closed: bool,
 }
 
 /// A room with at least one session of the web bridge.
@@ -122,7 +135,7 @@ impl Core {
             is_closed: false,
             last_id: 0,
             last_request_id: 0,
-            stats_requests: StatsRequests::default(),
+            stats_requests: None,
             counts: TrafficCounters::default(),
         }
     }
@@ -154,11 +167,6 @@ impl Core {
     /// Returns whether the chat is closed, so that no new guests can join. The node has reported this.
     pub fn is_closed(&self) -> bool {
         self.is_closed
-    }
-
-    /// Records whether the chat is closed.
-    pub fn set_closed(&mut self, is_closed: bool) {
-        self.is_closed = is_closed;
     }
 
     /// Records which browser the session belongs to, for its user's list of devices.
@@ -241,15 +249,12 @@ impl Core {
         Ok(())
     }
 
-    /// Sets whether the web bridge may mark browsers' sessions as secure on the next link. The node accepts passwords
-    /// only from secure sessions. Call this before `link_up`.
-    pub fn set_accepts_secure(&mut self, accepts_secure: bool) {
-        self.accepts_secure = accepts_secure;
-    }
-
     /// Handles a new link: reopens every session on the node, and repeats unanswered requests.
-    pub fn link_up(&mut self, now: Instant) {
+    pub fn link_up(&mut self, now: Instant, terms: LinkTerms) {
         self.link = NodeLink::Up;
+        self.accepts_secure = terms.accepts_secure;
+        self.is_closed = terms.is_closed;
+        self.stats_requests = terms.has_stats.then(StatsRequests::default);
         self.output.clear();
         let mut ids: Vec<SessionId> = self.sessions.keys().copied().collect();
         ids.sort_unstable();
@@ -279,7 +284,7 @@ impl Core {
         self.link = NodeLink::Down { since: now };
         self.output.clear();
         self.handles.clear();
-        self.clear_stats();
+        self.stats_requests = None;
         self.rooms.retain(|_, room| !room.members.is_empty());
         let mut pinged = Vec::new();
         let mut leaving = Vec::new();

@@ -20,7 +20,6 @@ use tokio::sync::{Notify, oneshot, watch};
 use tokio::time::timeout;
 use ulid::Ulid;
 
-use self::cluster_stats::StatsAnswer;
 use self::core::{Core, RejectReason};
 use self::outbox::{BrowserOutbox, Frame};
 use self::session::ReplyTarget;
@@ -30,7 +29,7 @@ use crate::protocol::server::CloseReason;
 use crate::protocol::stats::Stats;
 use crate::web::browser_name::BrowserName;
 
-pub use self::core::{NO_NODE_FRAME, unavailable_frame};
+pub use self::core::{LinkTerms, NO_NODE_FRAME, unavailable_frame};
 pub use self::frame_edit::{add_field, without_token};
 
 /// How long a request for stats may take. The linked node waits up to a second for the other nodes.
@@ -117,15 +116,11 @@ impl Switchboard {
 
     /// Returns the stats of all nodes, or `None` if no node responds.
     pub async fn cluster_stats(&self) -> Option<Arc<Stats>> {
-        let asked = self.lock().request_stats(Instant::now());
-        match asked {
-            StatsAnswer::Ready(stats) => Some(stats),
-            StatsAnswer::Unavailable => None,
-            StatsAnswer::Pending(answer) => {
-                self.output_ready.notify_one();
-                timeout(STATS_TIMEOUT, answer).await.ok()?.ok()
-            }
-        }
+        let mut response = self.lock().request_stats(Instant::now())?;
+        self.output_ready.notify_one();
+        let arrived = timeout(STATS_TIMEOUT, response.wait_for(Option::is_some));
+        let (_, stats) = arrived.await.ok()?.ok()?.clone()?;
+        Some(stats)
     }
 
     fn request(&self, id: SessionId, text: &str, reply: ReplyTarget) -> Result<(), RejectReason> {

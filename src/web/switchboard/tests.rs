@@ -4,7 +4,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::core::{Core, REQUEST_TIMEOUT, RejectReason};
+use super::core::{Core, LinkTerms, REQUEST_TIMEOUT, RejectReason};
 use super::outbox::{BrowserOutbox, FRAMES_MAX};
 use super::session::{IN_FLIGHT_MAX, ReplyTarget};
 use crate::protocol::Ts;
@@ -30,7 +30,7 @@ impl TestBridge {
 
     fn linked() -> TestBridge {
         let mut bridge = TestBridge::unlinked();
-        bridge.core.link_up(bridge.now);
+        bridge.core.link_up(bridge.now, LinkTerms::default());
         bridge
     }
 
@@ -93,7 +93,7 @@ impl TestBridge {
     /// Loses the link and gets another. Returns what the bridge writes to the new node.
     fn change_nodes(&mut self) -> Vec<String> {
         self.core.link_lost(self.now);
-        self.core.link_up(self.now);
+        self.core.link_up(self.now, LinkTerms::default());
         self.take_lines()
     }
 
@@ -176,7 +176,7 @@ fn changing_nodes_loses_no_event_and_no_request() {
         r#"{"type":"edit","room":"lobby","id":"aliceaaaa.n","text":"y","nonce":"own"}"#,
     );
     assert_eq!(bridge.take_lines(), [""; 0]);
-    bridge.core.link_up(bridge.now);
+    bridge.core.link_up(bridge.now, LinkTerms::default());
     assert_eq!(
         bridge.take_lines(),
         [
@@ -217,7 +217,7 @@ fn an_unanswered_join_is_repeated_after_a_node_change() {
     let alice = bridge.browser_in_lobby(3, "alice", "{}");
     bridge.send_frame(&alice, r#"{"type":"join","room":"lobby","since":{}}"#);
     bridge.core.link_lost(bridge.now);
-    bridge.core.link_up(bridge.now);
+    bridge.core.link_up(bridge.now, LinkTerms::default());
     let lines = bridge.take_lines();
     assert!(lines.iter().all(|line| !line.starts_with('j')), "{lines:?}");
     assert!(
@@ -238,7 +238,7 @@ fn a_session_that_was_just_joining_resumes_from_its_join_answer() {
     ));
     bridge.receive_line(r#"s2 8:n1-a {"type":"new_message","room":"lobby"}"#);
     bridge.core.link_lost(bridge.now);
-    bridge.core.link_up(bridge.now);
+    bridge.core.link_up(bridge.now, LinkTerms::default());
     let lines = bridge.take_lines();
     assert!(
         lines.contains(&r#"j1 lobby {"n1-a":9}"#.to_owned()),
@@ -265,7 +265,7 @@ fn without_a_node_requests_fail_as_unavailable_after_a_timeout() {
     assert!(frames[0].contains(r#""code":"unavailable""#), "{frames:?}");
     assert!(frames[0].ends_with(r#""re":1}"#), "{frames:?}");
     // The session has survived the outage, and the request that got `unavailable` is not repeated.
-    bridge.core.link_up(bridge.now);
+    bridge.core.link_up(bridge.now, LinkTerms::default());
     assert_eq!(bridge.take_lines(), ["o1 127.0.0.1"]);
 }
 
@@ -389,7 +389,7 @@ fn repeated_statistics_keep_the_browsers_request_id_after_a_node_change() {
     bridge.receive_line(&format!(r#"s1 {{"type":"stats","re":{once}}}"#));
     bridge.receive_line(&stats);
     bridge.core.link_lost(bridge.now);
-    bridge.core.link_up(bridge.now);
+    bridge.core.link_up(bridge.now, LinkTerms::default());
     assert!(bridge.take_lines()[1].contains(r#""every":1000"#));
     bridge.receive_line(&stats);
     eve.assert_frames(&[r#"{"type":"stats","re":"s"}"#; 4]);
@@ -433,7 +433,7 @@ fn a_brief_session_stays_brief_after_a_node_change() {
     bridge.receive_line(&session(mark));
     for _ in 0..2 {
         bridge.core.link_lost(bridge.now);
-        bridge.core.link_up(bridge.now);
+        bridge.core.link_up(bridge.now, LinkTerms::default());
         let written = bridge.take_lines();
         assert!(
             written[1].contains(r#""token":"T","brief":true"#),
