@@ -316,7 +316,7 @@ mod tests {
         let polls = PollSessions::new(idle);
         let switchboard = Arc::new(Switchboard::new());
         let session = switchboard
-            .open("127.0.0.1".parse().unwrap(), false)
+            .open("127.0.0.1".parse().unwrap(), false, None)
             .unwrap();
         let bearer = polls.insert(session).unwrap();
         let mut headers = HeaderMap::new();

@@ -158,10 +158,8 @@ fn frame_type(frame: &RawValue) -> String {
 pub fn open_session(app: &App, caller: &Caller) -> Result<BrowserSession, HttpError> {
     let message = "the bridge has too many sessions; try again later";
     let secure = caller.is_secure(app.tls.is_some());
-    let session = app.switchboard.open(caller.address, secure);
-    let session = session.ok_or_else(|| HttpError::new(ErrorCode::TooManyConnections, message))?;
-    session.set_browser(caller.browser);
-    Ok(session)
+    let session = app.switchboard.open(caller.address, secure, caller.browser);
+    session.ok_or_else(|| HttpError::new(ErrorCode::TooManyConnections, message))
 }
 
 /// Opens a poll session, and returns its bearer token and its `session` frame.

@@ -22,6 +22,7 @@ use tokio_tungstenite::tungstenite::{Error, Message};
 
 use super::app::App;
 use super::http_error::HttpError;
+use super::send::open_session;
 use super::switchboard::outbox::{BrowserOutbox, Frame, encode_frame};
 use super::switchboard::{BrowserSession, LinkState, RequestError, now};
 use super::trusted_proxies::{AddressSource, Caller};
@@ -57,26 +58,18 @@ pub async fn upgrade(
     State(app): State<Arc<App>>,
     Extension(caller): Extension<Caller>,
     mut request: Request,
-) -> Response<Body> {
+) -> Result<Response<Body>, HttpError> {
     let upgraded = request.extensions_mut().remove::<OnUpgrade>();
     let upgraded = upgraded.filter(|_| request.method() == Method::GET);
-    let (accept, upgraded) = match (accept_key(request.headers()), upgraded) {
-        (Ok(accept), Some(upgraded)) => (accept, upgraded),
-        (Ok(_), None) => return missing_upgrade().into_response(),
-        (Err(refused), _) => {
-            let has_upgrade = request.headers().contains_key(header::UPGRADE);
-            if caller.address_source != AddressSource::Connection && !has_upgrade {
-                app.proxy_warnings.missing_upgrade();
-            }
-            return refused.into_response();
+    let accept = accept_key(request.headers()).inspect_err(|_| {
+        let has_upgrade = request.headers().contains_key(header::UPGRADE);
+        if caller.address_source != AddressSource::Connection && !has_upgrade {
+            app.proxy_warnings.missing_upgrade();
         }
-    };
+    })?;
+    let upgraded = upgraded.ok_or_else(missing_upgrade)?;
     let secure = caller.is_secure(app.tls.is_some());
-    let Some(session) = app.switchboard.open(caller.address, secure) else {
-        let message = "the bridge has too many sessions; try again later";
-        return HttpError::new(ErrorCode::TooManyConnections, message).into_response();
-    };
-    session.set_browser(caller.browser);
+    let session = open_session(&app, &caller)?;
     if app.stop.is_cancelled() {
         // This session opened after the web bridge had sent its shutdown notice to all sessions, so send the notice
         // now.
@@ -95,7 +88,7 @@ pub async fn upgrade(
         (header::UPGRADE, HeaderValue::from_static("websocket")),
         (header::SEC_WEBSOCKET_ACCEPT, accept),
     ];
-    (StatusCode::SWITCHING_PROTOCOLS, headers).into_response()
+    Ok((StatusCode::SWITCHING_PROTOCOLS, headers).into_response())
 }
 
 /// Returns the value of `Sec-WebSocket-Accept`, or an error that names what the request lacks (RFC 9110, section

@@ -10,6 +10,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use super::RequestError;
 use super::cluster_stats::StatsRequests;
 use super::frame_edit::{self, add_field};
 use super::node_lines::is_private;
@@ -111,15 +112,6 @@ pub(super) struct LinkedRoom {
     pub(super) entered: HashSet<SessionId>,
 }
 
-/// Why a request was not accepted.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum RejectReason {
-    /// Too many requests are waiting. The caller must wait for an answer.
-    Busy,
-    /// The session has ended.
-    NoSession,
-}
-
 impl Core {
     /// Creates a switchboard without a link to a node. While there is no link, it answers `ping` itself, with the time
     /// that `clock` returns.
@@ -140,11 +132,13 @@ impl Core {
         }
     }
 
-    /// Opens a browser's session. Returns `None` if the web bridge already has the maximum number of sessions.
+    /// Opens a browser's session. `browser` is for the user's list of devices. Returns `None` if the web bridge already
+    /// has the maximum number of sessions.
     pub fn open(
         &mut self,
         address: IpAddr,
         secure: bool,
+        browser: Option<BrowserName>,
         outbox: Arc<BrowserOutbox>,
     ) -> Option<SessionId> {
         if self.sessions.len() >= LINK_SESSIONS_MAX {
@@ -152,7 +146,7 @@ impl Core {
         }
         self.last_id = self.last_id.checked_add(1)?;
         let id = self.last_id;
-        let session = Box::new(RelayedSession::new(address, secure, outbox));
+        let session = Box::new(RelayedSession::new(address, secure, browser, outbox));
         self.sessions.insert(id, session);
         if self.is_linked() {
             self.write_line(&ToNode::Open {
@@ -167,13 +161,6 @@ impl Core {
     /// Returns whether the chat is closed, so that no new guests can join. The node has reported this.
     pub fn is_closed(&self) -> bool {
         self.is_closed
-    }
-
-    /// Records which browser the session belongs to, for its user's list of devices.
-    pub fn set_browser(&mut self, id: SessionId, browser: Option<BrowserName>) {
-        if let Some(session) = self.sessions.get_mut(&id) {
-            session.browser = browser;
-        }
     }
 
     pub fn close(&mut self, id: SessionId) {
@@ -194,13 +181,13 @@ impl Core {
         text: &str,
         nonce: &str,
         reply: ReplyTarget,
-    ) -> Result<(), RejectReason> {
+    ) -> Result<(), RequestError> {
         let output_full = self.output.len() >= OUTPUT_BYTES_MAX;
         let Some(session) = self.sessions.get_mut(&id) else {
-            return Err(RejectReason::NoSession);
+            return Err(RequestError::Ended);
         };
         if !session.can_request() || output_full {
-            return Err(RejectReason::Busy);
+            return Err(RequestError::Busy);
         }
         self.counts.requests += 1;
         let request = match decode(text) {
@@ -525,10 +512,7 @@ pub(super) fn deliver_answer(session: &RelayedSession, reply: ReplyTarget, frame
 fn with_re(frame: &str, client_re: Option<&str>) -> Frame {
     match client_re {
         None => frame.into(),
-        Some(re) => {
-            let body = frame.strip_suffix('}').unwrap_or(frame);
-            format!(r#"{body},"re":{re}}}"#).into()
-        }
+        Some(re) => add_field(frame, "re", re).into(),
     }
 }
 

@@ -20,7 +20,7 @@ use tokio::sync::{Notify, oneshot, watch};
 use tokio::time::timeout;
 use ulid::Ulid;
 
-use self::core::{Core, RejectReason};
+use self::core::Core;
 use self::outbox::{BrowserOutbox, Frame};
 use self::session::ReplyTarget;
 use crate::protocol::Ts;
@@ -91,9 +91,16 @@ impl Switchboard {
     }
 
     /// Opens a browser's session. Returns `None` if the web bridge already has the maximum number of sessions.
-    pub fn open(self: &Arc<Self>, address: IpAddr, secure: bool) -> Option<BrowserSession> {
+    pub fn open(
+        self: &Arc<Self>,
+        address: IpAddr,
+        secure: bool,
+        browser: Option<BrowserName>,
+    ) -> Option<BrowserSession> {
         let outbox = Arc::new(BrowserOutbox::default());
-        let id = self.lock().open(address, secure, Arc::clone(&outbox))?;
+        let id = self
+            .lock()
+            .open(address, secure, browser, Arc::clone(&outbox))?;
         self.output_ready.notify_one();
         Some(BrowserSession {
             switchboard: Arc::clone(self),
@@ -122,23 +129,11 @@ impl Switchboard {
         let (_, stats) = arrived.await.ok()?.ok()?.clone()?;
         Some(stats)
     }
-
-    fn request(&self, id: SessionId, text: &str, reply: ReplyTarget) -> Result<(), RejectReason> {
-        let nonce = Ulid::generate().to_string();
-        let taken = self.lock().request(Instant::now(), id, text, &nonce, reply);
-        self.output_ready.notify_one();
-        taken
-    }
 }
 
 impl BrowserSession {
     pub fn id(&self) -> SessionId {
         self.id
-    }
-
-    /// Records which browser the session belongs to, for its user's list of devices.
-    pub fn set_browser(&self, browser: Option<BrowserName>) {
-        self.switchboard.lock().set_browser(self.id, browser);
     }
 
     /// Forwards a browser's frame. The answer arrives in the outbox. After `Busy`, [`BrowserOutbox::changed`] signals
@@ -161,11 +156,12 @@ impl BrowserSession {
     }
 
     fn forward(&self, text: &str, reply: ReplyTarget) -> Result<(), RequestError> {
-        let taken = self.switchboard.request(self.id, text, reply);
-        taken.map_err(|not| match not {
-            RejectReason::Busy => RequestError::Busy,
-            RejectReason::NoSession => RequestError::Ended,
-        })
+        let (switchboard, nonce) = (&self.switchboard, Ulid::generate().to_string());
+        let taken = switchboard
+            .lock()
+            .request(Instant::now(), self.id, text, &nonce, reply);
+        switchboard.output_ready.notify_one();
+        taken
     }
 }
 

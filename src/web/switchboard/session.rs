@@ -122,11 +122,16 @@ pub struct StatsSubscription {
 }
 
 impl RelayedSession {
-    pub fn new(address: IpAddr, secure: bool, outbox: Arc<BrowserOutbox>) -> RelayedSession {
+    pub fn new(
+        address: IpAddr,
+        secure: bool,
+        browser: Option<BrowserName>,
+        outbox: Arc<BrowserOutbox>,
+    ) -> RelayedSession {
         RelayedSession {
             address,
             secure,
-            browser: None,
+            browser,
             outbox,
             user: None,
             rooms: Vec::new(),

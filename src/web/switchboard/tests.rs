@@ -4,7 +4,8 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::core::{Core, LinkTerms, REQUEST_TIMEOUT, RejectReason};
+use super::RequestError;
+use super::core::{Core, LinkTerms, REQUEST_TIMEOUT};
 use super::outbox::{BrowserOutbox, FRAMES_MAX};
 use super::session::{IN_FLIGHT_MAX, ReplyTarget};
 use crate::protocol::Ts;
@@ -37,7 +38,10 @@ impl TestBridge {
     fn open_browser(&mut self) -> TestBrowser {
         let outbox = Arc::new(BrowserOutbox::default());
         let address = "127.0.0.1".parse().unwrap();
-        let id = self.core.open(address, false, Arc::clone(&outbox)).unwrap();
+        let id = self
+            .core
+            .open(address, false, None, Arc::clone(&outbox))
+            .unwrap();
         TestBrowser { id, outbox }
     }
 
@@ -318,7 +322,7 @@ fn a_browser_that_asks_without_reading_answers_has_to_wait() {
             .core
             .request(bridge.now, eve.id, ask, "", ReplyTarget::Outbox)
     };
-    assert!(matches!(more(), Err(RejectReason::Busy)));
+    assert!(matches!(more(), Err(RequestError::Busy)));
     let typing = bridge.last_request_id() - 1;
     bridge.receive_line(&format!(
         r#"s1 {{"type":"rooms","re":{typing},"rooms":[]}}"#
