@@ -11,7 +11,6 @@ use tokio::time::timeout;
 
 use super::http_error::HttpError;
 use crate::protocol::ErrorCode;
-use crate::protocol::limits::LINE_BYTES_MAX;
 
 /// The accepted encodings, in the form of `Accept-Encoding`.
 const ACCEPTED_ENCODINGS: &str = "gzip, deflate, br";
@@ -21,23 +20,11 @@ const ACCEPTED_ENCODINGS: &str = "gzip, deflate, br";
 const LARGE_WINDOW: u8 = 0b001_0001;
 const LARGE_WINDOW_MASK: u8 = 0b111_1111;
 
-/// Reads a body as JSON text, which is not validated yet.
-///
-/// # Errors
-/// When the body takes too long, is too large, or is no text.
-pub async fn read(
-    headers: &HeaderMap,
-    body: Body,
-    deadline: Duration,
-) -> Result<String, HttpError> {
-    read_up_to(LINE_BYTES_MAX, headers, body, deadline).await
-}
-
 /// Reads a body of at most `bytes_max` bytes as JSON text, which is not validated yet.
 ///
 /// # Errors
 /// When the body takes too long, is too large, or is no text.
-pub async fn read_up_to(
+pub async fn read(
     bytes_max: usize,
     headers: &HeaderMap,
     body: Body,
@@ -209,6 +196,7 @@ mod tests {
     use flate2::write::{DeflateEncoder, GzEncoder, ZlibEncoder};
 
     use super::*;
+    use crate::protocol::limits::LINE_BYTES_MAX;
 
     const CALL: &str = r#"{"name":"cron","room":"ops","text":"backup done"}"#;
 
@@ -217,7 +205,13 @@ mod tests {
         for (name, value) in lines {
             headers.append(*name, value.parse().unwrap());
         }
-        let read = read(&headers, Body::from(body), Duration::from_secs(5)).await;
+        let read = read(
+            LINE_BYTES_MAX,
+            &headers,
+            Body::from(body),
+            Duration::from_secs(5),
+        )
+        .await;
         read.map_err(|error| error.into_response().status())
     }
 

@@ -9,7 +9,6 @@ use std::time::Duration;
 use axum::body::Body;
 use axum::extract::State;
 use axum::http::{HeaderMap, HeaderName, Response, Uri, header};
-use axum::response::IntoResponse;
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep_until};
@@ -71,21 +70,17 @@ struct PollQuery {
 }
 
 /// Handles `GET /poll?after=N&wait=25`.
-pub async fn poll(State(app): State<Arc<App>>, headers: HeaderMap, uri: Uri) -> Response<Body> {
+pub async fn poll(
+    State(app): State<Arc<App>>,
+    headers: HeaderMap,
+    uri: Uri,
+) -> Result<Response<Body>, HttpError> {
     app.counts.count_poll();
-    let polled = match PollQuery::parse(uri.query().unwrap_or_default()) {
-        Err(error) => Err(error),
-        Ok(asked) => match app.polls.session_of(&headers, Instant::now()) {
-            Err(error) => Err(error),
-            Ok(session) => wait_for_frames(&app, &session, &asked)
-                .await
-                .ok_or_else(session_gone),
-        },
-    };
-    match polled {
-        Ok(polled) => frames_response(polled.frames.iter().map(|f| &**f), Some(polled.next)),
-        Err(error) => error.into_response(),
-    }
+    let asked = PollQuery::parse(uri.query().unwrap_or_default())?;
+    let session = app.polls.session_of(&headers, Instant::now())?;
+    let polled = wait_for_frames(&app, &session, &asked).await;
+    let Polled { frames, next, .. } = polled.ok_or_else(session_gone)?;
+    Ok(frames_response(frames.iter().map(|f| &**f), Some(next)))
 }
 
 /// Waits for frames. Returns `None` when the session has ended and all frames were delivered.

@@ -8,7 +8,6 @@ use axum::Extension;
 use axum::body::Body;
 use axum::extract::State;
 use axum::http::{HeaderMap, Response};
-use axum::response::IntoResponse;
 use futures_util::future::join_all;
 use serde::Deserialize;
 use serde_json::value::RawValue;
@@ -24,6 +23,7 @@ use super::switchboard::outbox::encode_frame as encoded;
 use super::switchboard::{BrowserSession, RequestError, add_field, unavailable_frame};
 use super::trusted_proxies::Caller;
 use crate::protocol::accounts::APP_TOKEN_PREFIX;
+use crate::protocol::limits::LINE_BYTES_MAX;
 use crate::protocol::server::{CloseReason, Disconnect, ErrorFrame};
 use crate::protocol::{ErrorCode, Refusal, ServerFrame};
 
@@ -50,15 +50,10 @@ pub async fn send(
     Extension(caller): Extension<Caller>,
     headers: HeaderMap,
     body: Body,
-) -> Response<Body> {
-    let answered = match body::read(&headers, body, app.tuning.body).await {
-        Ok(text) => handle_frames(&app, &caller, &headers, &text).await,
-        Err(error) => Err(error),
-    };
-    match answered {
-        Ok(answers) => frames_response(answers.iter().map(String::as_str), None),
-        Err(error) => error.into_response(),
-    }
+) -> Result<Response<Body>, HttpError> {
+    let text = body::read(LINE_BYTES_MAX, &headers, body, app.tuning.body).await?;
+    let answers = handle_frames(&app, &caller, &headers, &text).await?;
+    Ok(frames_response(answers.iter().map(String::as_str), None))
 }
 
 async fn handle_frames(

@@ -8,7 +8,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use axum::Router;
-use axum::response::IntoResponse;
+use axum::response::{IntoResponse, Response};
 use hyper::body::Incoming;
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
@@ -96,23 +96,9 @@ where
     let asked = Arc::new(Notify::new());
     let service = {
         let (app, asked, peer) = (Arc::clone(&app), Arc::clone(&asked), counted.address);
-        service_fn(move |mut request: hyper::Request<Incoming>| {
+        service_fn(move |request| {
             asked.notify_one();
-            let answer = prepare_request(&app, peer, &mut request).map(|place| {
-                let answer = router.clone().oneshot(request);
-                async move {
-                    let answer = answer.await;
-                    drop(place);
-                    answer
-                }
-            });
-            async move {
-                let answer = match answer {
-                    Ok(answer) => answer.await.unwrap_or_else(|never| match never {}),
-                    Err(refused) => refused.into_response(),
-                };
-                Ok::<_, Infallible>(answer)
-            }
+            respond(Arc::clone(&app), router.clone(), peer, request)
         })
     };
     // The timeout for reading headers starts after the previous response, so it also limits the idle time of a
@@ -148,6 +134,18 @@ where
         tracing::debug!(%error, "a connection ended early");
     }
     drop(counted);
+}
+
+async fn respond(
+    app: Arc<App>,
+    router: Router,
+    peer: IpAddr,
+    mut request: hyper::Request<Incoming>,
+) -> Result<Response, Infallible> {
+    match prepare_request(&app, peer, &mut request) {
+        Ok(_counted) => router.oneshot(request).await,
+        Err(refused) => Ok(refused.into_response()),
+    }
 }
 
 /// Identifies the caller, and removes the base path from the URI for all later handlers. A request through a trusted

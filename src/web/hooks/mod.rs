@@ -65,15 +65,12 @@ pub async fn receive(
     headers: HeaderMap,
     body: Body,
 ) -> Response<Body> {
-    let read = body::read_up_to(BODY_BYTES_MAX, &headers, body, app.tuning.body);
-    let delivered = match read.await {
-        Ok(text) => match notice(&headers, &text) {
-            Ok(notice) => delivery::deliver(&app, &caller, &token, &headers, &text, notice).await,
-            Err(error) => Err(error),
-        },
-        Err(error) => Err(error),
+    let delivered = async {
+        let text = body::read(BODY_BYTES_MAX, &headers, body, app.tuning.body).await?;
+        let notice = notice(&headers, &text)?;
+        delivery::deliver(&app, &caller, &token, &headers, &text, notice).await
     };
-    match delivered {
+    match delivered.await {
         Ok(()) => "ok".into_response(),
         Err(error) => error.into_text_response(),
     }
