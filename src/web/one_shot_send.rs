@@ -11,7 +11,7 @@ use tokio::time::Instant;
 
 use super::app::App;
 use super::http_error::HttpError;
-use super::send::{ask, ask_first, error_to_result, open_session};
+use super::send::{ask_first, error_to_result, open_session, request, sign_in_briefly};
 use super::switchboard::{BrowserSession, add_field, without_token};
 use super::trusted_proxies::{AddressSource, Caller};
 use crate::protocol::outgoing_text::verbatim;
@@ -81,10 +81,7 @@ pub async fn send_one_shot(
     })?;
     let session = open_session(app, caller)?;
     let joined = match app_token {
-        Some(token) => {
-            let join = json!({"type": "user_join", "token": token, "brief": true});
-            error_to_result(ask_first(&session, &join.to_string()).await?)?
-        }
+        Some(token) => error_to_result(sign_in_briefly(&session, token).await?)?,
         None => open_user(app, caller, &session, &call).await?,
     };
     // Responses end up in logs and in cron mails, so they contain the token only if the request had a `token` field.
@@ -97,7 +94,7 @@ pub async fn send_one_shot(
         false
     } else {
         let join = json!({"type": "join", "room": call.room, "limit": 1});
-        is_new_room(&error_to_result(ask(&session, &join.to_string()).await?)?)
+        is_new_room(&request(&session, &join).await?)
     };
     let text = match call.plain {
         true => verbatim(&call.text),
@@ -109,7 +106,7 @@ pub async fn send_one_shot(
             send[key] = value.into();
         }
     }
-    let mut sent = error_to_result(ask(&session, &send.to_string()).await?)?;
+    let mut sent = request(&session, &send).await?;
     if made_the_room {
         sent = add_field(&sent, "created", "true");
     }
@@ -156,8 +153,7 @@ async fn open_user(
         token_for,
     });
     if let Some(token) = key.as_ref().and_then(|key| app.one_shot_users.token(key)) {
-        let join = json!({"type": "user_join", "token": token, "brief": true});
-        let answer = ask_first(session, &join.to_string()).await?;
+        let answer = sign_in_briefly(session, &token).await?;
         if HttpError::from_error_frame(&answer).is_none() {
             app.one_shot_users.remember(key, name, &answer);
             return Ok(answer);
@@ -196,15 +192,9 @@ impl OneShotUsers {
         let mut known = self.lock();
         let has_space = known.len() < CACHED_USERS_MAX || known.contains_key(&key);
         if session.user == name.as_str() && has_space {
-            let until = Instant::now() + USER_CACHE_TTL;
+            let expires_at = Instant::now() + USER_CACHE_TTL;
             let token = session.token;
-            known.insert(
-                key,
-                CachedUser {
-                    token,
-                    expires_at: until,
-                },
-            );
+            known.insert(key, CachedUser { token, expires_at });
         }
     }
 

@@ -11,6 +11,7 @@ use axum::http::{HeaderMap, Response};
 use futures_util::future::join_all;
 use serde::Deserialize;
 use serde_json::value::RawValue;
+use serde_json::{Value, json};
 use tokio::time::{Instant, timeout};
 
 use super::app::App;
@@ -165,9 +166,7 @@ async fn open_poll_session(
 ) -> Result<(String, String), HttpError> {
     let session = open_session(app, caller)?;
     let answer = ask_first(&session, user_join).await?;
-    if let Some(error) = HttpError::from_error_frame(&answer) {
-        return Err(error);
-    }
+    let answer = error_to_result(answer)?;
     let message = "the bridge has too many poll sessions; try again later";
     let bearer = app
         .polls
@@ -203,7 +202,7 @@ async fn ask_all(
 }
 
 /// Sends one frame and returns its answer, which may be an `error`.
-pub async fn ask(session: &BrowserSession, frame: &str) -> Result<String, HttpError> {
+async fn ask(session: &BrowserSession, frame: &str) -> Result<String, HttpError> {
     match timeout(RESPONSE_TIMEOUT, session.ask(frame)).await {
         Ok(Ok(answer)) => Ok(answer.to_string()),
         Ok(Err(why)) => missing_response(why),
@@ -215,6 +214,17 @@ pub async fn ask(session: &BrowserSession, frame: &str) -> Result<String, HttpEr
 pub async fn ask_first(session: &BrowserSession, frame: &str) -> Result<String, HttpError> {
     let answer = ask(session, frame).await;
     answer.map_err(|ended| rejection_reason(session, ended))
+}
+
+/// Signs in with a token, as a user that others do not see online. Returns the answer, which may be an `error`.
+pub async fn sign_in_briefly(session: &BrowserSession, token: &str) -> Result<String, HttpError> {
+    let join = json!({"type": "user_join", "token": token, "brief": true});
+    ask_first(session, &join.to_string()).await
+}
+
+/// Sends one frame and returns its answer. An `error` in its place fails the HTTP request.
+pub async fn request(session: &BrowserSession, frame: &Value) -> Result<String, HttpError> {
+    error_to_result(ask(session, &frame.to_string()).await?)
 }
 
 /// Turns an answer that is an `error` frame into the error of the HTTP request.

@@ -9,17 +9,17 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use axum::http::HeaderMap;
-use serde_json::{Value, json};
+use serde_json::json;
 use tokio::time::Instant;
 
 use super::{HookNotice, Incident};
 use crate::protocol::limits::TEXT_CHARS_MAX;
 use crate::protocol::outgoing_text::messages;
-use crate::protocol::server::{Sent, Session};
+use crate::protocol::server::Sent;
 use crate::protocol::{ErrorCode, ServerFrame};
 use crate::web::app::App;
 use crate::web::http_error::HttpError;
-use crate::web::send::{ask, ask_first, error_to_result, open_session};
+use crate::web::send::{error_to_result, open_session, request, sign_in_briefly};
 use crate::web::switchboard::BrowserSession;
 use crate::web::trusted_proxies::Caller;
 
@@ -118,19 +118,12 @@ pub(super) async fn deliver(
     notice: HookNotice,
 ) -> Result<(), HttpError> {
     let session = open_session(app, caller)?;
-    let join = json!({"type": "user_join", "token": token, "brief": true});
-    let joined = error_to_result(ask_first(&session, &join.to_string()).await?)?;
-    let Ok(ServerFrame::Session(user)) = ServerFrame::decode(&joined) else {
-        return Err(HttpError::new(
-            ErrorCode::BadToken,
-            "no_service: that is no hook",
-        ));
-    };
+    let joined = error_to_result(sign_in_briefly(&session, token).await?)?;
     let hook = Hook {
         app,
         session: &session,
         token,
-        room: room(&user)?,
+        room: room(&joined)?,
     };
     if !notice.text.is_empty() {
         request(
@@ -148,8 +141,12 @@ pub(super) async fn deliver(
 }
 
 /// Returns the room to which the hook writes: the first of the rooms that were assigned to the app at its creation.
-fn room(user: &Session) -> Result<String, HttpError> {
-    let room = user.rooms.first().map(ToString::to_string);
+/// `joined` is the answer to the sign-in.
+fn room(joined: &str) -> Result<String, HttpError> {
+    let room = match ServerFrame::decode(joined) {
+        Ok(ServerFrame::Session(user)) => user.rooms.first().map(ToString::to_string),
+        _ => None,
+    };
     room.ok_or_else(|| HttpError::new(ErrorCode::BadToken, "no_service: that is no hook"))
 }
 
@@ -253,10 +250,6 @@ impl Hook<'_> {
 
 /// The number of characters of a hash that the web bridge uses as a nonce.
 const NONCE_CHARS: usize = 24;
-
-async fn request(session: &BrowserSession, frame: &Value) -> Result<String, HttpError> {
-    error_to_result(ask(session, &frame.to_string()).await?)
-}
 
 #[cfg(test)]
 mod tests {
