@@ -6,7 +6,7 @@ use std::fmt::Write;
 
 use serde_json::Value;
 
-use super::{HookNotice, Incident, elements, link, text};
+use super::{HookNotice, Incident, elements, first_text, link, text};
 
 /// Maximum alerts that a message lists.
 const LISTED_MAX: usize = 20;
@@ -42,12 +42,7 @@ pub(super) fn notice(json: &Value) -> Option<HookNotice> {
         .filter(|start| !start.is_empty())
         .min()
         .unwrap_or_default();
-    let group = text(json, "/groupKey");
-    let group = if group.is_empty() {
-        text(json, "/title")
-    } else {
-        group
-    };
+    let group = first_text(json, &["/groupKey", "/title"]).unwrap_or_default();
     Some(HookNotice {
         text: message,
         incident: Some(Incident {
@@ -60,10 +55,8 @@ pub(super) fn notice(json: &Value) -> Option<HookNotice> {
 
 /// Returns the name that the alerts of the group share, else the labels by which they are grouped.
 fn group_name(json: &Value) -> String {
-    for place in ["/commonLabels/alertname", "/groupLabels/alertname"] {
-        if !text(json, place).is_empty() {
-            return text(json, place).to_owned();
-        }
+    if let Some(name) = first_text(json, &["/commonLabels/alertname", "/groupLabels/alertname"]) {
+        return name.to_owned();
     }
     let labels = json.pointer("/groupLabels").and_then(Value::as_object);
     let labels = labels.into_iter().flatten();
@@ -78,11 +71,13 @@ fn group_name(json: &Value) -> String {
 
 /// Formats an alert as one line: its summary, its severity, instance and job, and a link to its graph.
 fn alert_line(alert: &Value, is_over: bool) -> String {
-    let summary = ["summary", "description", "message"]
-        .iter()
-        .map(|name| text(alert, &format!("/annotations/{name}")))
-        .find(|text| !text.is_empty())
-        .unwrap_or_else(|| text(alert, "/labels/alertname"));
+    let places = [
+        "/annotations/summary",
+        "/annotations/description",
+        "/annotations/message",
+        "/labels/alertname",
+    ];
+    let summary = first_text(alert, &places).unwrap_or_default();
     let mut line = plain(summary.trim()).replace('\n', " ");
     let labels = ["severity", "instance", "job"].iter();
     let labels = labels.map(|name| text(alert, &format!("/labels/{name}")));

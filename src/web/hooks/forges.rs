@@ -7,7 +7,7 @@ use axum::http::HeaderMap;
 use serde_json::Value;
 
 use super::alerts::plain;
-use super::{HookNotice, elements, link, text};
+use super::{HookNotice, elements, first_text, link, text};
 
 /// Maximum commits that a message lists.
 const COMMITS_MAX: usize = 10;
@@ -48,11 +48,7 @@ fn github(event: &str, json: &Value) -> HookNotice {
         // GitHub tests a new hook with a `ping`, which needs no message.
         return HookNotice::default();
     };
-    let title = [text(subject, "/title"), text(subject, "/name")];
-    let title = title
-        .into_iter()
-        .find(|title| !title.is_empty())
-        .unwrap_or(event);
+    let title = first_text(subject, &["/title", "/name"]).unwrap_or(event);
     let (by, action) = (plain(text(json, "/sender/login")), text(json, "/action"));
     let (event, title) = (
         event.replace('_', " "),
@@ -84,25 +80,13 @@ fn gitlab(kind: &str, json: &Value) -> HookNotice {
         });
     }
     let attributes = &json["object_attributes"];
-    let title = [
-        text(attributes, "/title"),
-        text(attributes, "/note"),
-        text(attributes, "/ref"),
-    ];
-    let title = title
-        .into_iter()
-        .find(|title| !title.is_empty())
-        .unwrap_or(kind);
+    let title = first_text(attributes, &["/title", "/note", "/ref"]).unwrap_or(kind);
     let title = plain(title.lines().next().unwrap_or_default());
     let (by, title) = (
         plain(text(json, "/user/name")),
         link(&title, text(attributes, "/url")),
     );
-    let state = [text(attributes, "/action"), text(attributes, "/status")];
-    let state = state
-        .into_iter()
-        .find(|state| !state.is_empty())
-        .unwrap_or_default();
+    let state = first_text(attributes, &["/action", "/status"]).unwrap_or_default();
     HookNotice::new(format!(
         "{repository}: {by} {state} {} {title}",
         kind.replace('_', " ")

@@ -105,6 +105,12 @@ fn text<'a>(json: &'a Value, pointer: &str) -> &'a str {
         .unwrap_or_default()
 }
 
+/// Returns the first string at these JSON pointers that is not empty.
+fn first_text<'a>(json: &'a Value, pointers: &[&str]) -> Option<&'a str> {
+    let mut texts = pointers.iter().map(|pointer| text(json, pointer));
+    texts.find(|text| !text.is_empty())
+}
+
 /// Returns the elements of the array at this JSON pointer; none if there is no array.
 fn elements<'a>(json: &'a Value, pointer: &str) -> &'a [Value] {
     let array = json.pointer(pointer).and_then(Value::as_array);
