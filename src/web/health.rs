@@ -1,6 +1,6 @@
 //! `GET /health`: the state of each node. The web bridge probes each node every second on a separate connection.
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use axum::body::Body;
@@ -14,6 +14,7 @@ use tokio::time::{Instant, timeout};
 
 use super::app::App;
 use super::http_error::json_response;
+use super::lock::lock;
 use super::switchboard::LinkState;
 use crate::dial;
 use crate::protocol::ServerFrame;
@@ -90,7 +91,7 @@ impl Health {
 
     /// Returns the last known state of all nodes.
     pub fn nodes(&self) -> Vec<NodeHealth> {
-        self.lock().clone()
+        lock(&self.0).clone()
     }
 
     /// Returns the names and addresses of the nodes that are up.
@@ -101,7 +102,7 @@ impl Health {
     }
 
     fn record(&self, address: &str, answer: Option<&ProbeResult>) {
-        let mut all = self.lock();
+        let mut all = lock(&self.0);
         let at = match all.iter().position(|seen| seen.node.address == address) {
             Some(at) => at,
             None if answer.is_none() => return,
@@ -121,12 +122,7 @@ impl Health {
     }
 
     fn forget_all_but(&self, addresses: &[String]) {
-        self.lock()
-            .retain(|seen| addresses.contains(&seen.node.address));
-    }
-
-    fn lock(&self) -> MutexGuard<'_, Vec<NodeHealth>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0).retain(|seen| addresses.contains(&seen.node.address));
     }
 }
 

@@ -23,6 +23,7 @@ mod health;
 pub(crate) mod hooks;
 mod http_error;
 mod link;
+mod lock;
 mod metrics;
 mod node_metrics;
 mod nodes;

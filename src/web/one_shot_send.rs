@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 use std::net::IpAddr;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::Mutex;
 use std::time::Duration;
 
 use serde::Deserialize;
@@ -11,6 +11,7 @@ use tokio::time::Instant;
 
 use super::app::App;
 use super::http_error::HttpError;
+use super::lock::lock;
 use super::send::{ask_first, error_to_result, open_session, request, sign_in_briefly};
 use super::switchboard::{BrowserSession, add_field, without_token};
 use super::trusted_proxies::{AddressSource, Caller};
@@ -177,7 +178,7 @@ async fn open_user(
 
 impl OneShotUsers {
     fn token(&self, key: &UserKey) -> Option<String> {
-        let known = self.lock();
+        let known = lock(&self.0);
         let known = known.get(key)?;
         (known.expires_at > Instant::now()).then(|| known.token.clone())
     }
@@ -189,7 +190,7 @@ impl OneShotUsers {
         else {
             return;
         };
-        let mut known = self.lock();
+        let mut known = lock(&self.0);
         let has_space = known.len() < CACHED_USERS_MAX || known.contains_key(&key);
         if session.user == name.as_str() && has_space {
             let expires_at = Instant::now() + USER_CACHE_TTL;
@@ -200,10 +201,6 @@ impl OneShotUsers {
 
     /// Drops users that have not sent for ten minutes.
     pub fn sweep(&self, now: Instant) {
-        self.lock().retain(|_, known| known.expires_at > now);
-    }
-
-    fn lock(&self) -> MutexGuard<'_, HashMap<UserKey, CachedUser>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0).retain(|_, known| known.expires_at > now);
     }
 }

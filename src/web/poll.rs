@@ -3,7 +3,7 @@
 
 use std::collections::HashMap;
 use std::pin::pin;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use axum::body::Body;
@@ -15,6 +15,7 @@ use tokio::time::{Instant, MissedTickBehavior, interval, sleep_until};
 
 use super::app::App;
 use super::http_error::HttpError;
+use super::lock::lock;
 use super::router::frames_response;
 use super::switchboard::BrowserSession;
 use super::switchboard::outbox::Polled;
@@ -135,7 +136,7 @@ impl PollSessions {
         let mut random = [0; BEARER_BYTES];
         getrandom::fill(&mut random).ok()?;
         let bearer = BASE64_URL_SAFE_NO_PAD.encode(random);
-        let mut sessions = self.lock();
+        let mut sessions = lock(&self.by_bearer);
         if sessions.len() >= POLL_SESSIONS_MAX {
             return None;
         }
@@ -164,7 +165,7 @@ impl PollSessions {
 
     /// Returns the session with this bearer token.
     pub fn get(&self, bearer: &str, now: Instant) -> Result<Arc<PollSession>, HttpError> {
-        let session = self.lock().get(bearer).cloned();
+        let session = lock(&self.by_bearer).get(bearer).cloned();
         session
             .filter(|session| !session.is_expired(now, self.idle))
             .ok_or_else(session_gone)
@@ -172,59 +173,41 @@ impl PollSessions {
 
     /// Ends a session.
     pub fn remove(&self, bearer: &str) {
-        let removed = self.lock().remove(bearer);
+        let removed = lock(&self.by_bearer).remove(bearer);
         drop(removed);
     }
 
     pub fn clear(&self) {
-        let all = std::mem::take(&mut *self.lock());
+        let all = std::mem::take(&mut *lock(&self.by_bearer));
         drop(all);
     }
 
     pub fn len(&self) -> usize {
-        self.lock().len()
+        lock(&self.by_bearer).len()
     }
 
     fn take_expired(&self, now: Instant) -> Vec<Arc<PollSession>> {
-        let mut sessions = self.lock();
-        let over: Vec<String> = sessions
-            .iter()
-            .filter(|(_, session)| session.is_expired(now, self.idle))
-            .map(|(bearer, _)| bearer.clone())
-            .collect();
-        over.iter()
-            .filter_map(|bearer| sessions.remove(bearer))
-            .collect()
-    }
-
-    fn lock(&self) -> MutexGuard<'_, HashMap<String, Arc<PollSession>>> {
-        self.by_bearer
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
+        let mut sessions = lock(&self.by_bearer);
+        let expired = sessions.extract_if(|_, session| session.is_expired(now, self.idle));
+        expired.map(|(_, session)| session).collect()
     }
 }
 
 impl PollSession {
     fn begin_wait(&self) -> WaitingPoll<'_> {
-        self.lock_last_poll().waiting += 1;
+        lock(&self.last_poll).waiting += 1;
         WaitingPoll(self)
     }
 
     fn is_expired(&self, now: Instant, idle: Duration) -> bool {
-        let last = self.lock_last_poll();
+        let last = lock(&self.last_poll);
         last.waiting == 0 && now.duration_since(last.at) >= idle
-    }
-
-    fn lock_last_poll(&self) -> MutexGuard<'_, LastPoll> {
-        self.last_poll
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 impl Drop for WaitingPoll<'_> {
     fn drop(&mut self) {
-        let mut last = self.0.lock_last_poll();
+        let mut last = lock(&self.0.last_poll);
         last.waiting -= 1;
         last.at = Instant::now();
     }
@@ -321,7 +304,7 @@ mod tests {
         let waiting = polled.begin_wait();
         assert!(polls.session_of(&headers, now + idle * 2).is_ok());
         drop(waiting);
-        let last = polled.lock_last_poll().at;
+        let last = lock(&polled.last_poll).at;
         let just_before = last + idle - Duration::from_millis(1);
         assert!(polls.session_of(&headers, just_before).is_ok());
         let then = last + idle;

@@ -3,9 +3,10 @@
 
 use std::collections::HashSet;
 use std::net::IpAddr;
+use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Mutex, PoisonError};
 
+use super::lock::lock;
 use crate::listen::counted_address;
 
 /// Maximum number of addresses to warn of. Any client can look like a proxy, and could otherwise fill the log.
@@ -56,7 +57,7 @@ impl ProxyWarnings {
 
 impl WarnedAddresses {
     fn insert(&self, address: IpAddr) -> bool {
-        let mut told = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut told = lock(&self.0);
         told.len() < ADDRESSES_MAX && told.insert(counted_address(address))
     }
 }

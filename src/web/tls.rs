@@ -9,7 +9,7 @@ mod pem;
 mod stream;
 
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, PoisonError, RwLock};
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use std::{fmt, io};
 
@@ -26,6 +26,7 @@ use tokio_rustls::TlsAcceptor;
 use self::chain::{CertificateWarning, Chain, ChainError};
 use self::pem::PemFile;
 use self::stream::TlsConnection;
+use super::lock::lock;
 
 pub use self::error::{FileContent, TlsError};
 
@@ -57,7 +58,7 @@ struct Files {
 
 /// The certificate for new connections.
 #[derive(Debug)]
-struct CertificateResolver(RwLock<Arc<LoadedCertificate>>);
+struct CertificateResolver(Mutex<Arc<LoadedCertificate>>);
 
 /// A certificate and its key, as loaded from the files.
 #[derive(Debug)]
@@ -82,7 +83,7 @@ impl Tls {
         let provider = Arc::new(ring::default_provider());
         let served = files.read(&provider)?;
         files.log_warnings(&served);
-        let shown = Arc::new(CertificateResolver(RwLock::new(Arc::new(served))));
+        let shown = Arc::new(CertificateResolver(Mutex::new(Arc::new(served))));
         let mut config = ServerConfig::builder_with_provider(provider)
             .with_safe_default_protocol_versions()
             .expect("the library's own provider has its default versions")
@@ -104,11 +105,7 @@ impl Tls {
         let provider = self.acceptor.config().crypto_provider();
         let served = self.files.read(provider)?;
         self.files.log_warnings(&served);
-        *self
-            .resolver
-            .0
-            .write()
-            .unwrap_or_else(PoisonError::into_inner) = Arc::new(served);
+        *lock(&self.resolver.0) = Arc::new(served);
         Ok(())
     }
 
@@ -261,7 +258,7 @@ fn now() -> i64 {
 
 impl CertificateResolver {
     fn current(&self) -> Arc<LoadedCertificate> {
-        Arc::clone(&self.0.read().unwrap_or_else(PoisonError::into_inner))
+        Arc::clone(&lock(&self.0))
     }
 }
 

@@ -5,7 +5,7 @@
 //! so the nodes store it only once.
 
 use std::collections::HashMap;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::Mutex;
 use std::time::Duration;
 
 use axum::http::HeaderMap;
@@ -19,6 +19,7 @@ use crate::protocol::server::Sent;
 use crate::protocol::{ErrorCode, ServerFrame};
 use crate::web::app::App;
 use crate::web::http_error::HttpError;
+use crate::web::lock::lock;
 use crate::web::send::{error_to_result, open_session, request, sign_in_briefly};
 use crate::web::switchboard::BrowserSession;
 use crate::web::trusted_proxies::Caller;
@@ -65,7 +66,7 @@ impl HookMemory {
     /// returns `(value, true)`. `key` is a hash that identifies a request or an incident.
     fn remember(&self, key: blake3::Hash, value: String, kept: Duration) -> (String, bool) {
         let now = Instant::now();
-        let mut all = self.lock();
+        let mut all = lock(&self.0);
         if all.len() >= REMEMBERED_MAX {
             all.retain(|_, known| known.until > now);
         }
@@ -86,22 +87,18 @@ impl HookMemory {
 
     /// Sets the entry for `key` to expire after the duration `kept`, counted from now.
     fn extend(&self, key: &blake3::Hash, kept: Duration) {
-        if let Some(known) = self.lock().get_mut(key) {
+        if let Some(known) = lock(&self.0).get_mut(key) {
             known.until = Instant::now() + kept;
         }
     }
 
     /// Returns the remembered text of an incident's message. `key` is a hash that identifies the message.
     fn text(&self, key: &blake3::Hash) -> Option<String> {
-        self.lock().get(key).map(|known| known.value.clone())
+        lock(&self.0).get(key).map(|known| known.value.clone())
     }
 
     fn forget(&self, key: &blake3::Hash) {
-        self.lock().remove(key);
-    }
-
-    fn lock(&self) -> MutexGuard<'_, HashMap<blake3::Hash, Remembered>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0).remove(key);
     }
 }
 

@@ -13,7 +13,7 @@ mod session;
 mod tests;
 
 use std::net::IpAddr;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
 use tokio::sync::{Notify, oneshot, watch};
@@ -28,6 +28,7 @@ use crate::protocol::bridge::SessionId;
 use crate::protocol::server::CloseReason;
 use crate::protocol::stats::Stats;
 use crate::web::browser_name::BrowserName;
+use crate::web::lock::lock;
 
 pub use self::core::{LinkTerms, NO_NODE_FRAME, unavailable_frame};
 pub use self::frame_edit::{add_field, without_token};
@@ -111,7 +112,7 @@ impl Switchboard {
 
     /// Locks the switchboard's logic.
     pub fn lock(&self) -> MutexGuard<'_, Core> {
-        self.core.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.core)
     }
 
     /// Tells every browser that the web bridge is stopping.

@@ -9,13 +9,14 @@
 //! for a while, so that a client can request them again.
 
 use std::collections::{BTreeMap, VecDeque};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 
 use tokio::sync::Notify;
 
 use crate::protocol::line::names_room;
 use crate::protocol::server::{CloseReason, Disconnect, Gap};
 use crate::protocol::{ServerFrame, VersionVector};
+use crate::web::lock::lock;
 
 /// An encoded frame. All browsers that get it share one allocation.
 pub type Frame = Arc<str>;
@@ -92,7 +93,7 @@ pub struct Polled {
 impl BrowserOutbox {
     /// Adds an answer, or another frame that must not be dropped.
     pub fn push_required(&self, frame: Frame) {
-        let mut state = self.lock();
+        let mut state = lock(&self.state);
         if !state.ended {
             state.push(frame);
             self.wake(state);
@@ -102,7 +103,7 @@ impl BrowserOutbox {
     /// Adds an event of a room. `held` is the version vector of the room's events that the browser got before this one.
     /// Returns false if the outbox is full and the event was dropped.
     pub fn push_event(&self, room: &str, held: &VersionVector, frame: Frame) -> bool {
-        let mut state = self.lock();
+        let mut state = lock(&self.state);
         if state.ended {
             return true;
         }
@@ -127,7 +128,7 @@ impl BrowserOutbox {
 
     /// Adds a frame, or drops it if the outbox is full.
     pub fn push_droppable(&self, frame: Frame) {
-        let mut state = self.lock();
+        let mut state = lock(&self.state);
         if !state.ended && !state.is_full() {
             state.push(frame);
             self.wake(state);
@@ -145,7 +146,7 @@ impl BrowserOutbox {
     /// Discards all waiting frames, because the user was signed out and may not read them. Empty placeholders remain,
     /// so that the numbering of the frames does not change.
     pub fn discard_waiting(&self) {
-        let mut state = self.lock();
+        let mut state = lock(&self.state);
         let confirmed = state.confirmed;
         for frame in state.frames.range_mut(confirmed..) {
             *frame = "".into();
@@ -156,7 +157,7 @@ impl BrowserOutbox {
 
     /// Replaces the waiting frames that name this room by empty ones, because the user may no longer read the room.
     pub fn discard_room(&self, room: &str) {
-        let mut state = self.lock();
+        let mut state = lock(&self.state);
         let confirmed = state.confirmed;
         let mut discarded = 0;
         for frame in state.frames.range_mut(confirmed..) {
@@ -171,14 +172,14 @@ impl BrowserOutbox {
 
     /// Ends the session. Waiting frames can still be taken.
     pub fn close(&self) {
-        let mut state = self.lock();
+        let mut state = lock(&self.state);
         state.ended = true;
         self.wake(state);
     }
 
     /// Returns whether the session has ended, even if frames still wait.
     pub fn has_ended(&self) -> bool {
-        self.lock().ended
+        lock(&self.state).ended
     }
 
     /// Signals that a request was answered, so that the next one may be accepted.
@@ -188,12 +189,12 @@ impl BrowserOutbox {
 
     /// Returns whether so many bytes wait that the web bridge should accept no more requests from this browser.
     pub fn is_congested(&self) -> bool {
-        self.lock().waiting_bytes > BYTES_MAX / 4
+        lock(&self.state).waiting_bytes > BYTES_MAX / 4
     }
 
     /// Removes and returns the next frames, up to about `bytes_max` bytes.
     pub fn take(&self, bytes_max: usize) -> Taken {
-        let mut state = self.lock();
+        let mut state = lock(&self.state);
         let (mut frames, mut bytes) = (Vec::new(), 0);
         while bytes < bytes_max
             && let Some(frame) = state.pop()
@@ -216,7 +217,7 @@ impl BrowserOutbox {
 
     /// Returns the frames after number `after`. Records that the client has received all frames up to this number.
     pub fn poll(&self, after: u64) -> Polled {
-        let mut state = self.lock();
+        let mut state = lock(&self.state);
         let last = state.removed + state.frames.len() as u64;
         state.confirm(after.min(last));
         let from = after.clamp(state.removed, last);
@@ -249,12 +250,12 @@ impl BrowserOutbox {
     }
 
     pub fn has_frames(&self) -> bool {
-        !self.lock().frames.is_empty()
+        !lock(&self.state).frames.is_empty()
     }
 
     /// Starts a poll and returns its number. Older polls of the session that still wait for frames end at once.
     pub fn begin_poll(&self) -> u64 {
-        let mut state = self.lock();
+        let mut state = lock(&self.state);
         state.last_poll += 1;
         self.changed.notify_waiters();
         state.last_poll
@@ -262,17 +263,13 @@ impl BrowserOutbox {
 
     /// Returns whether another poll has started since the given one.
     pub fn is_superseded(&self, poll: u64) -> bool {
-        self.lock().last_poll != poll
+        lock(&self.state).last_poll != poll
     }
 
     /// Wakes the waiting task after releasing the lock, because the task takes the lock at once.
     fn wake(&self, state: MutexGuard<'_, OutboxState>) {
         drop(state);
         self.changed.notify_one();
-    }
-
-    fn lock(&self) -> MutexGuard<'_, OutboxState> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -393,9 +390,9 @@ mod tests {
         for room in 0..GAPS_MAX {
             assert!(!outbox.push_event(&format!("@{room}"), &held(1), "lost".into()));
         }
-        assert!(!outbox.lock().ended);
+        assert!(!lock(&outbox.state).ended);
         assert!(!outbox.push_event("ops", &held(1), "lost".into()));
-        assert!(outbox.lock().ended);
+        assert!(lock(&outbox.state).ended);
     }
 
     #[test]
