@@ -38,54 +38,37 @@ impl Coding {
     }
 }
 
-/// The encodings that a request accepts, with their weights in thousandths.
-#[derive(Debug)]
-pub struct AcceptEncoding<'a> {
-    weights: Vec<(&'a str, u16)>,
+/// Returns the encoding with the highest weight in the request. Among encodings of equal weight, the first of
+/// `compressed` wins, and `Plain` comes last. If the request refuses all, returns `Plain`: the standard allows this, and
+/// it is more useful than an error. Unreadable entries of the header are ignored.
+pub fn best_coding(headers: &HeaderMap, compressed: &[Coding]) -> Coding {
+    let lists = headers.get_all(header::ACCEPT_ENCODING).iter();
+    let accepted: Vec<(&str, u16)> = lists
+        .filter_map(|list| list.to_str().ok())
+        .flat_map(|list| list.split(','))
+        .filter_map(parse_item)
+        .collect();
+    let mut best = (Coding::Plain, weight(&accepted, Coding::Plain));
+    for &coding in compressed.iter().rev() {
+        let weight = weight(&accepted, coding);
+        if weight > 0 && weight >= best.1 {
+            best = (coding, weight);
+        }
+    }
+    best.0
 }
 
-impl<'a> AcceptEncoding<'a> {
-    /// Parses the header. Unreadable entries are ignored.
-    pub fn from_headers(headers: &'a HeaderMap) -> AcceptEncoding<'a> {
-        let lists = headers.get_all(header::ACCEPT_ENCODING).iter();
-        let items = lists
-            .filter_map(|list| list.to_str().ok())
-            .flat_map(|list| list.split(','));
-        AcceptEncoding {
-            weights: items.filter_map(parse_item).collect(),
-        }
-    }
-
-    /// Returns the variant with the highest weight. Among variants of equal weight, the first of `compressed` wins, and
-    /// `plain` comes last. If the request refuses all variants, returns `plain`: the standard allows this, and it is
-    /// more useful than an error.
-    pub fn best<'v, V>(
-        &self,
-        compressed: &'v [V],
-        plain: &'v V,
-        coding: impl Fn(&V) -> Coding,
-    ) -> &'v V {
-        let mut best = (plain, self.weight(coding(plain)));
-        for variant in compressed.iter().rev() {
-            let weight = self.weight(coding(variant));
-            if weight > 0 && weight >= best.1 {
-                best = (variant, weight);
-            }
-        }
-        best.0
-    }
-
-    fn weight(&self, coding: Coding) -> u16 {
-        let named = |name: &str| {
-            let of = |(taken, _): &&(&str, u16)| taken.eq_ignore_ascii_case(name);
-            self.weights.iter().find(of).map(|(_, weight)| *weight)
-        };
-        named(coding.accept_name())
-            .or_else(|| named("*"))
-            // An uncompressed file is acceptable unless the request excludes it. Its weight of 0.001 ranks it behind
-            // any encoding that the request names.
-            .unwrap_or(u16::from(coding == Coding::Plain))
-    }
+/// Returns the weight of an encoding, in thousandths.
+fn weight(accepted: &[(&str, u16)], coding: Coding) -> u16 {
+    let named = |name: &str| {
+        let of = |(taken, _): &&(&str, u16)| taken.eq_ignore_ascii_case(name);
+        accepted.iter().find(of).map(|(_, weight)| *weight)
+    };
+    named(coding.accept_name())
+        .or_else(|| named("*"))
+        // An uncompressed file is acceptable unless the request excludes it. Its weight of 0.001 ranks it behind any
+        // encoding that the request names.
+        .unwrap_or(u16::from(coding == Coding::Plain))
 }
 
 /// Parses an entry such as `br;q=0.8`.
@@ -114,7 +97,7 @@ mod tests {
             headers.insert(header::ACCEPT_ENCODING, accepted.parse().unwrap());
         }
         let compressed = [Coding::Brotli, Coding::Gzip];
-        *AcceptEncoding::from_headers(&headers).best(&compressed, &Coding::Plain, |coding| *coding)
+        best_coding(&headers, &compressed)
     }
 
     #[test]

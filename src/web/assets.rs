@@ -11,7 +11,7 @@ use bytes::Bytes;
 use flate2::Compression;
 use flate2::read::GzEncoder;
 
-use super::accept_encoding::{AcceptEncoding, Coding};
+use super::accept_encoding::{Coding, best_coding};
 
 /// A file as `build.rs` lists it. The program contains one form of each file, to stay small.
 #[derive(Debug)]
@@ -72,8 +72,7 @@ impl Asset {
             Coding::Plain => &[],
             Coding::Brotli | Coding::Gzip => &[Coding::Brotli, Coding::Gzip],
         };
-        let coding =
-            *AcceptEncoding::from_headers(asked).best(compressed, &Coding::Plain, |coding| *coding);
+        let coding = best_coding(asked, compressed);
         // Each encoding has its own `ETag`, because the bytes differ.
         let etag = header_value(&format!("\"{}{}\"", self.hash, coding.etag_suffix()));
         let cache = if self.file.path.starts_with(HASHED_FOLDER) {
