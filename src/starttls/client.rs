@@ -3,30 +3,28 @@
 use std::io;
 use std::sync::{Arc, LazyLock};
 
+use rustls::ClientConfig;
 use rustls::client::Resumption;
-use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
-use rustls::crypto::{WebPkiSupportedAlgorithms, ring, verify_tls13_signature};
-use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
+use rustls::crypto::ring;
+use rustls::pki_types::ServerName;
 use rustls::version::TLS13;
-use rustls::{ClientConfig, DigitallySignedStruct, Error, PeerIncompatible, SignatureScheme};
 use tokio::io::AsyncReadExt;
 use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 
 use super::key::{CERTIFICATE_NAME, fingerprint, former_fingerprint};
+use super::verifier::KeyVerifier;
 
 /// Maximum bytes of the greeting. The current greeting has about 500 bytes.
 const GREETING_BYTES_MAX: usize = 4096;
 
 static CONFIG: LazyLock<Arc<ClientConfig>> = LazyLock::new(|| {
-    let provider = ring::default_provider();
-    let algorithms = provider.signature_verification_algorithms;
-    let mut config = ClientConfig::builder_with_provider(provider.into())
+    let mut config = ClientConfig::builder_with_provider(ring::default_provider().into())
         .with_protocol_versions(&[&TLS13])
         .expect("the library supports TLS 1.3")
         .dangerous()
-        .with_custom_certificate_verifier(Arc::new(AnyKeyVerifier(algorithms)))
+        .with_custom_certificate_verifier(Arc::new(KeyVerifier::Any))
         .with_no_client_auth();
     config.resumption = Resumption::disabled();
     Arc::new(config)
@@ -95,44 +93,4 @@ pub async fn secure(stream: TcpStream) -> io::Result<(TlsStream<TcpStream>, Show
         former: former_fingerprint(chain),
     };
     Ok((secured, shown))
-}
-
-/// Accepts every public key, if the server proves that it has the private key. The caller of [`secure`] decides whether
-/// to trust the public key.
-#[derive(Debug)]
-struct AnyKeyVerifier(WebPkiSupportedAlgorithms);
-
-impl ServerCertVerifier for AnyKeyVerifier {
-    fn verify_server_cert(
-        &self,
-        _certificate: &CertificateDer<'_>,
-        _chain: &[CertificateDer<'_>],
-        _name: &ServerName<'_>,
-        _ocsp: &[u8],
-        _now: UnixTime,
-    ) -> Result<ServerCertVerified, Error> {
-        Ok(ServerCertVerified::assertion())
-    }
-
-    fn verify_tls12_signature(
-        &self,
-        _message: &[u8],
-        _certificate: &CertificateDer<'_>,
-        _signature: &DigitallySignedStruct,
-    ) -> Result<HandshakeSignatureValid, Error> {
-        Err(PeerIncompatible::Tls12NotOfferedOrEnabled.into())
-    }
-
-    fn verify_tls13_signature(
-        &self,
-        message: &[u8],
-        certificate: &CertificateDer<'_>,
-        signature: &DigitallySignedStruct,
-    ) -> Result<HandshakeSignatureValid, Error> {
-        verify_tls13_signature(message, certificate, signature, &self.0)
-    }
-
-    fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-        vec![SignatureScheme::ED25519]
-    }
 }

@@ -5,11 +5,11 @@ use std::sync::Arc;
 
 use ring::digest::{SHA256, digest};
 use rustls::pki_types::{CertificateDer, PrivatePkcs8KeyDer};
-use rustls::server::ParsedCertificate;
 use rustls::version::TLS13;
 use rustls::{Error, ServerConfig};
 use x509_parser::prelude::{FromDer, X509Certificate};
 
+use super::verifier::public_key;
 use crate::protocol::cluster_secret::Secret;
 
 /// The name in the certificate. Clients ignore the name, because they check the key.
@@ -116,8 +116,7 @@ pub(super) fn former_fingerprint(chain: &[CertificateDer<'_>]) -> Option<String>
 /// # Errors
 /// If the certificate cannot be parsed.
 pub(super) fn fingerprint(certificate: &CertificateDer<'_>) -> Result<String, Error> {
-    let parsed = ParsedCertificate::try_from(certificate)?;
-    let hash = digest(&SHA256, &parsed.subject_public_key_info());
+    let hash = digest(&SHA256, &public_key(certificate)?);
     let mut digits = String::with_capacity(64);
     for byte in hash.as_ref() {
         let _ = write!(digits, "{byte:02x}");

@@ -8,7 +8,9 @@
 
 mod client;
 mod key;
+mod verifier;
 
 pub use client::{is_local, read_greeting, secure};
 pub(crate) use key::{CERTIFICATE_NAME, key_pair};
 pub use key::{ClusterKey, KeyCreationError, cluster_fingerprint};
+pub(crate) use verifier::{KeyVerifier, public_key};

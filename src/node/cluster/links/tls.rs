@@ -4,19 +4,13 @@
 
 use std::sync::Arc;
 
-use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
-use rustls::crypto::{CryptoProvider, ring, verify_tls13_signature};
-use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
-use rustls::server::ParsedCertificate;
-use rustls::server::danger::{ClientCertVerified, ClientCertVerifier};
+use rustls::crypto::ring;
+use rustls::pki_types::ServerName;
 use rustls::version::TLS13;
-use rustls::{
-    CertificateError, ClientConfig, DigitallySignedStruct, DistinguishedName, Error,
-    PeerIncompatible, ServerConfig, SignatureScheme,
-};
+use rustls::{ClientConfig, Error, ServerConfig};
 
 use crate::protocol::cluster_secret::Secret;
-use crate::starttls::{CERTIFICATE_NAME, key_pair};
+use crate::starttls::{CERTIFICATE_NAME, KeyVerifier, key_pair, public_key};
 
 /// The TLS settings of a node: `server` for links that it accepts, `client` for links that it dials.
 #[derive(Clone)]
@@ -46,10 +40,7 @@ impl PeerTls {
         let certificate = params.self_signed(&pair)?.der().clone();
 
         let provider = Arc::new(ring::default_provider());
-        let verifier = Arc::new(SameKeyVerifier {
-            public_key: public_key(&certificate)?,
-            provider: provider.clone(),
-        });
+        let verifier = Arc::new(KeyVerifier::Only(public_key(&certificate)?));
         let chain = vec![certificate];
         let mut server = ServerConfig::builder_with_provider(provider.clone())
             .with_protocol_versions(&[&TLS13])?
@@ -71,100 +62,10 @@ impl PeerTls {
     }
 }
 
-/// Returns the certificate's public key as a DER structure.
-fn public_key(certificate: &CertificateDer<'_>) -> Result<Vec<u8>, Error> {
-    let parsed = ParsedCertificate::try_from(certificate)?;
-    Ok(parsed.subject_public_key_info().as_ref().to_vec())
-}
-
-/// Accepts exactly one public key, from servers and clients.
-#[derive(Debug)]
-struct SameKeyVerifier {
-    public_key: Vec<u8>,
-    provider: Arc<CryptoProvider>,
-}
-
-impl SameKeyVerifier {
-    fn check(
-        &self,
-        certificate: &CertificateDer<'_>,
-        chain: &[CertificateDer<'_>],
-    ) -> Result<(), Error> {
-        if chain.is_empty() && public_key(certificate)? == self.public_key {
-            Ok(())
-        } else {
-            Err(CertificateError::ApplicationVerificationFailure.into())
-        }
-    }
-}
-
-/// Implements the signature checks for two traits of rustls, which require the same methods: one trait for servers, one
-/// for clients. The checks refuse TLS 1.2, which nodes do not offer, and accept only Ed25519 keys.
-macro_rules! signatures_of_tls13 {
-    () => {
-        fn verify_tls12_signature(
-            &self,
-            _message: &[u8],
-            _certificate: &CertificateDer<'_>,
-            _signature: &DigitallySignedStruct,
-        ) -> Result<HandshakeSignatureValid, Error> {
-            Err(PeerIncompatible::Tls12NotOfferedOrEnabled.into())
-        }
-
-        fn verify_tls13_signature(
-            &self,
-            message: &[u8],
-            certificate: &CertificateDer<'_>,
-            signature: &DigitallySignedStruct,
-        ) -> Result<HandshakeSignatureValid, Error> {
-            let algorithms = &self.provider.signature_verification_algorithms;
-            verify_tls13_signature(message, certificate, signature, algorithms)
-        }
-
-        fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-            vec![SignatureScheme::ED25519]
-        }
-    };
-}
-
-impl ServerCertVerifier for SameKeyVerifier {
-    fn verify_server_cert(
-        &self,
-        certificate: &CertificateDer<'_>,
-        chain: &[CertificateDer<'_>],
-        _name: &ServerName<'_>,
-        _ocsp: &[u8],
-        _now: UnixTime,
-    ) -> Result<ServerCertVerified, Error> {
-        self.check(certificate, chain)
-            .map(|()| ServerCertVerified::assertion())
-    }
-
-    signatures_of_tls13!();
-}
-
-impl ClientCertVerifier for SameKeyVerifier {
-    fn root_hint_subjects(&self) -> &[DistinguishedName] {
-        &[]
-    }
-
-    fn verify_client_cert(
-        &self,
-        certificate: &CertificateDer<'_>,
-        chain: &[CertificateDer<'_>],
-        _now: UnixTime,
-    ) -> Result<ClientCertVerified, Error> {
-        self.check(certificate, chain)
-            .map(|()| ClientCertVerified::assertion())
-    }
-
-    signatures_of_tls13!();
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-    use rustls::{ClientConnection, ServerConnection};
+    use rustls::{CertificateError, ClientConnection, ServerConnection};
 
     fn secret(byte: char) -> Secret {
         Secret::new(byte.to_string().repeat(32).as_bytes()).unwrap()
@@ -204,14 +105,11 @@ mod tests {
             Err(refused.clone())
         );
         // This client accepts our server, but its own key comes from another secret, so the server refuses it.
-        let credulous = Arc::new(SameKeyVerifier {
-            public_key: public_key_of(&ours),
-            provider: Arc::new(ring::default_provider()),
-        });
+        let credulous = Arc::new(KeyVerifier::Only(public_key_of(&ours)));
         let (key, pair) = key_pair(&secret('b').peer_seed()).unwrap();
         let params = rcgen::CertificateParams::new([CERTIFICATE_NAME.to_owned()]).unwrap();
         let chain = vec![params.self_signed(&pair).unwrap().der().clone()];
-        let builder = |verifier: Arc<SameKeyVerifier>| {
+        let builder = |verifier: Arc<KeyVerifier>| {
             ClientConfig::builder_with_provider(Arc::new(ring::default_provider()))
                 .with_protocol_versions(&[&TLS13])
                 .unwrap()
@@ -229,10 +127,7 @@ mod tests {
     #[test]
     fn the_public_key_alone_does_not_open_a_link() {
         let ours = PeerTls::new(&secret('a')).unwrap();
-        let verifier = SameKeyVerifier {
-            public_key: public_key_of(&ours),
-            provider: Arc::new(ring::default_provider()),
-        };
+        let verifier = KeyVerifier::Only(public_key_of(&ours));
         let (_, pair) = key_pair(&secret('a').peer_seed()).unwrap();
         let params = rcgen::CertificateParams::new([CERTIFICATE_NAME.to_owned()]).unwrap();
         let certificate = params.self_signed(&pair).unwrap().der().clone();
