@@ -27,7 +27,7 @@ use crate::node::cluster::replication::limits::COPIES_WAIT;
 use crate::node::cluster::replication::{Effect, LinkId, Moment, Replication};
 use crate::node::lock::lock;
 use crate::node::replicator::NodeHandle;
-use crate::node::store::{Clock, Ingested, StoreError};
+use crate::node::store::Clock;
 use crate::protocol::peer::{Hello, PeerFrame};
 use crate::protocol::stats::NodeFigures;
 use crate::protocol::{Event, Origin, Seq};
@@ -333,7 +333,13 @@ impl Driver {
             }
             MeshInput::Presence(changes) => self.broadcast(&PeerFrame::Presence(changes)),
             MeshInput::Typing(typist) => self.broadcast(&typist.into()),
-            MeshInput::Ingested { events, result } => self.handle_ingested(now, &events, result),
+            MeshInput::Gaps(origins) => {
+                for origin in &origins {
+                    let effects = self.core.gap(now, origin);
+                    self.apply_effects(now, effects);
+                }
+            }
+            MeshInput::Refused(events) => self.core.refused(now, &events),
             MeshInput::RangeRead {
                 link,
                 origin,
@@ -352,26 +358,6 @@ impl Driver {
             }
             MeshInput::Figures { node, reply } => {
                 self.request_figures(now, node.as_deref(), &reply)
-            }
-        }
-    }
-
-    fn handle_ingested(
-        &mut self,
-        now: Moment,
-        events: &[Arc<Event>],
-        result: Result<Ingested, StoreError>,
-    ) {
-        match result {
-            Ok(ingested) => {
-                for origin in &ingested.gaps {
-                    let effects = self.core.gap(now, origin);
-                    self.apply_effects(now, effects);
-                }
-            }
-            Err(error) => {
-                tracing::warn!(%error, "cannot store data from other nodes; trying again");
-                self.core.refused(now, events);
             }
         }
     }

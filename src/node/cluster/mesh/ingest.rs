@@ -27,7 +27,14 @@ pub(super) async fn ingest_all(
         {
             events.append(&mut more);
         }
-        let result = node.ingest(events.clone()).await;
-        inputs.send(MeshInput::Ingested { events, result }).await;
+        match node.ingest(events.clone()).await {
+            // The driver learns of the stored events from their commit.
+            Ok(ingested) if ingested.gaps.is_empty() => {}
+            Ok(ingested) => inputs.send(MeshInput::Gaps(ingested.gaps)).await,
+            Err(error) => {
+                tracing::warn!(%error, "cannot store data from other nodes; trying again");
+                inputs.send(MeshInput::Refused(events)).await;
+            }
+        }
     }
 }

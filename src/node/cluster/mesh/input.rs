@@ -8,7 +8,6 @@ use tokio::sync::{mpsc, oneshot};
 
 use crate::node::cluster::replication::LinkId;
 use crate::node::replicator::{COPIES_WAIT_MAX, Later, Typist};
-use crate::node::store::{Ingested, StoreError};
 use crate::protocol::peer::PeerFrame;
 use crate::protocol::presence::PresenceChanges;
 use crate::protocol::stats::NodeFigures;
@@ -45,11 +44,10 @@ pub enum MeshInput {
     /// Users have connected to this node or left it, or have changed their rooms, names or away states.
     Presence(PresenceChanges),
     Typing(Typist),
-    /// The store has stored these events of peers, or failed to.
-    Ingested {
-        events: Vec<Arc<Event>>,
-        result: Result<Ingested, StoreError>,
-    },
+    /// The store has skipped events of these logs, because earlier ones are missing.
+    Gaps(Vec<Origin>),
+    /// The store has failed to store these events of peers.
+    Refused(Vec<Arc<Event>>),
     /// The store has read the events that a peer requested.
     RangeRead {
         link: LinkId,
