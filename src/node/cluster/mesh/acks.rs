@@ -53,12 +53,9 @@ impl Acks {
         let mut state = lock(&self.0);
         let reached = (word.up_to, word.copies);
         state.acknowledged.insert(word.origin.clone(), reached);
-        let first = (word.origin.clone(), 0);
-        let end = (word.origin.clone(), word.up_to + 1);
-        let mut rest = state.waiting.split_off(&first);
-        let mut after = rest.split_off(&end);
-        state.waiting.append(&mut after);
-        for reply in rest.into_values().flatten() {
+        let events = (word.origin.clone(), 0)..=(word.origin.clone(), word.up_to);
+        let released = state.waiting.extract_if(events, |_, _| true);
+        for reply in released.flat_map(|(_, replies)| replies) {
             // Ignore errors: sending fails only if the task no longer waits.
             let _ = reply.send(word.copies);
         }

@@ -8,14 +8,14 @@ use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use tokio::sync::{mpsc, oneshot};
+use tokio::sync::mpsc;
 use tokio::time::{MissedTickBehavior, interval};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
 use super::acks::Acks;
 use super::ingest::{BATCHES_MAX, ingest_all};
-use super::input::{InputSender, MeshInput};
+use super::input::{CopiesRequest, InputSender, MeshInput};
 use crate::node::cluster::common::fact_gate::{FactGate, needs_facts};
 use crate::node::cluster::common::figures::FigureRequests;
 use crate::node::cluster::common::known_nodes::KnownNodes;
@@ -30,7 +30,7 @@ use crate::node::replicator::NodeHandle;
 use crate::node::store::Clock;
 use crate::protocol::peer::{Hello, PeerFrame};
 use crate::protocol::stats::NodeFigures;
-use crate::protocol::{Event, Origin, Seq};
+use crate::protocol::{Event, Origin};
 use crate::spawn::SpawnBoxed;
 
 mod fact_frames;
@@ -41,14 +41,6 @@ const TICK_INTERVAL: Duration = Duration::from_millis(50);
 
 /// How long a stopping node waits at most until all peers have received its account facts.
 const FACTS_WAIT_MAX: Duration = Duration::from_secs(1);
-
-/// Asks how many nodes have an event on their disks. The node tells this number to the client that has written the
-/// event.
-struct CopiesRequest {
-    origin: Origin,
-    seq: Seq,
-    reply: oneshot::Sender<u32>,
-}
 
 pub(super) struct Driver {
     pub(super) node: NodeHandle,
@@ -323,10 +315,7 @@ impl Driver {
                 let effects = self.core.written(now, &events);
                 self.apply_effects(now, effects);
             }
-            MeshInput::Copies { origin, seq, reply } => {
-                let request = CopiesRequest { origin, seq, reply };
-                self.answer_copies(now, now + COPIES_WAIT, request);
-            }
+            MeshInput::Copies(request) => self.answer_copies(now, now + COPIES_WAIT, request),
             MeshInput::Hashed { piece, of, hash } => {
                 let effects = self.core.hashed(piece, of, hash);
                 self.apply_effects(now, effects);

@@ -36,11 +36,7 @@ pub enum MeshInput {
     },
     /// Requests the number of nodes that have an event. The driver answers when enough nodes have it, or after a
     /// timeout.
-    Copies {
-        origin: Origin,
-        seq: Seq,
-        reply: oneshot::Sender<u32>,
-    },
+    Copies(CopiesRequest),
     /// Users have connected to this node or left it, or have changed their rooms, names or away states.
     Presence(PresenceChanges),
     Typing(Typist),
@@ -65,6 +61,15 @@ pub enum MeshInput {
         node: Option<String>,
         reply: mpsc::Sender<NodeFigures>,
     },
+}
+
+/// Asks how many nodes have an event on their disks. The node tells this number to the client that has written the
+/// event.
+#[derive(Debug)]
+pub struct CopiesRequest {
+    pub origin: Origin,
+    pub seq: Seq,
+    pub reply: oneshot::Sender<u32>,
 }
 
 /// Sends inputs to the driver, the task that runs the replication.
@@ -118,7 +123,7 @@ impl InputSender {
         let inputs = self.clone();
         Box::pin(async move {
             let (reply, answer) = oneshot::channel();
-            let ask = MeshInput::Copies { origin, seq, reply };
+            let ask = MeshInput::Copies(CopiesRequest { origin, seq, reply });
             let asked = async {
                 inputs.send(ask).await;
                 answer.await
