@@ -99,11 +99,8 @@ impl KnownNodes {
 
     /// Returns each node name that more than one node uses, with the addresses of these nodes.
     fn duplicate_names(&self) -> impl Iterator<Item = (&str, BTreeSet<&str>)> {
-        let there = self.nodes.values().filter(|known| known.is_linked());
-        let there = there.map(|known| {
-            let hello = &known.hello;
-            (hello.node.as_str(), hello.peer_address.as_str())
-        });
+        let there = self.hellos();
+        let there = there.map(|hello| (hello.node.as_str(), hello.peer_address.as_str()));
         let (name, address) = &self.me;
         let mut places: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
         for (name, address) in there.chain([(name.as_str(), address.as_str())]) {

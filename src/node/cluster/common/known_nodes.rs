@@ -114,8 +114,7 @@ impl KnownNodes {
         }
         // A peer that has started a new event log has a second entry, under the new log's name. Remove the old entry.
         let name = known.hello.node.clone();
-        let is_back = |known: &KnownNode| known.is_linked() && known.hello.node == name;
-        if is_lost && self.nodes.values().any(is_back) {
+        if is_lost && self.named(&name).any(KnownNode::is_linked) {
             self.nodes.remove(origin);
         }
         is_lost
@@ -152,16 +151,11 @@ impl KnownNodes {
 
     /// Forgets a node that will not return. Returns false if the node is linked or unknown.
     pub fn forget(&mut self, name: &str) -> bool {
-        let is_it = |known: &KnownNode| known.hello.node == name;
-        if self
-            .nodes
-            .values()
-            .any(|known| is_it(known) && known.is_linked())
-        {
+        if self.named(name).any(KnownNode::is_linked) {
             return false;
         }
         let count = self.nodes.len();
-        self.nodes.retain(|_, known| !is_it(known));
+        self.nodes.retain(|_, known| known.hello.node != name);
         let was_seen = self.seen.remove(name);
         self.changed.notify_one();
         was_seen || self.nodes.len() < count
@@ -169,44 +163,36 @@ impl KnownNodes {
 
     /// Records which account facts the node behind `link` has.
     pub fn set_facts(&mut self, link: LinkId, held: &VersionVector) {
-        let of = |known: &&mut KnownNode| known.links.contains_key(&link);
-        if let Some(known) = self.nodes.values_mut().find(of) {
+        if let Some(known) = self.behind(link) {
             known.facts = Some(held.clone());
         }
     }
 
     /// Records the URL of the web page that a peer's web bridges serve. `link` identifies the peer.
     pub fn set_public_url(&mut self, link: LinkId, url: Option<PublicUrl>) {
-        let of = |known: &&mut KnownNode| known.links.contains_key(&link);
-        if let Some(known) = self.nodes.values_mut().find(of) {
+        if let Some(known) = self.behind(link) {
             known.public_url = url;
         }
     }
 
     /// Returns the URLs of the web pages that the linked nodes' web bridges serve.
     pub fn public_urls(&self) -> Vec<PublicUrl> {
-        let linked = self.nodes.values().filter(|known| known.is_linked());
-        linked
-            .filter_map(|known| known.public_url.clone())
-            .collect()
+        let urls = self.linked().filter_map(|known| known.public_url.clone());
+        urls.collect()
     }
 
     /// Returns whether the version vector `held` covers all account facts that the linked nodes have announced; `None`
     /// if no linked node has announced its facts yet.
     pub fn has_facts_of_peers(&self, held: &VersionVector) -> Option<bool> {
-        let linked = self.nodes.values().filter(|known| known.is_linked());
-        let mut facts = linked.filter_map(|known| known.facts.as_ref()).peekable();
+        let facts = self.linked().filter_map(|known| known.facts.as_ref());
+        let mut facts = facts.peekable();
         facts.peek()?;
         Some(facts.all(|facts| held.includes(facts)))
     }
 
     /// Returns whether all linked nodes have the account facts that the version vector `held` covers.
     pub fn peers_have_facts(&self, held: &VersionVector) -> bool {
-        let mut linked = self.nodes.values().filter(|known| known.is_linked());
-        linked.all(|known| {
-            let facts = known.facts.as_ref();
-            facts.is_some_and(|facts| facts.includes(held))
-        })
+        self.linked().all(|known| known.has_facts(held))
     }
 
     /// Returns the names of all nodes that were linked in the last 30 days and whose software version cannot store
@@ -228,28 +214,14 @@ impl KnownNodes {
     /// Returns all nodes that were linked in the last 30 days and have not confirmed that they have the account facts
     /// in `held`.
     pub fn missing_facts(&self, held: &VersionVector, now: Ts) -> Vec<UnconfirmedNode> {
-        let confirmed = |name: &str| {
-            let mut known = self.nodes.values();
-            known.any(|known| {
-                known.hello.node == name
-                    && known
-                        .facts
-                        .as_ref()
-                        .is_some_and(|facts| facts.includes(held))
-            })
-        };
-        let is_linked = |name: &str| {
-            let mut known = self.nodes.values();
-            known.any(|known| known.hello.node == name && known.is_linked())
-        };
+        let confirmed = |name: &str| self.named(name).any(|known| known.has_facts(held));
         // `seen` may lack a node whose link lasted only a moment, so add the nodes in `nodes`.
         let met = self.nodes.values();
         let met = met.map(|known| (known.hello.node.as_str(), now));
         let nodes: BTreeMap<&str, Ts> = self.seen.recent(now).chain(met).collect();
         let missing = nodes.into_iter().filter(|(name, _)| !confirmed(name));
         let lost = |name: &str| {
-            let mut known = self.nodes.values();
-            let known = known.find(|known| known.hello.node == name)?;
+            let known = self.named(name).next()?;
             Some(self.now.saturating_sub(known.lost_at).as_secs())
         };
         let unconfirmed = missing.map(|(name, seen)| {
@@ -257,7 +229,7 @@ impl KnownNodes {
             // link ended over an hour ago or before this node started. In that case, `down_s` is calculated from the
             // saved time `seen`, and can be an hour too high.
             let saved = || u64::try_from((now.0 - seen.0) / 1_000_000).unwrap_or(0);
-            let down_s = match is_linked(name) {
+            let down_s = match self.named(name).any(KnownNode::is_linked) {
                 true => 0,
                 false => lost(name).unwrap_or_else(saved).max(1),
             };
@@ -271,8 +243,7 @@ impl KnownNodes {
 
     /// Records how many frames wait to be sent to the node behind `link`.
     pub fn set_queued(&mut self, link: LinkId, frames: u32) {
-        let of = |known: &&mut KnownNode| known.links.contains_key(&link);
-        if let Some(known) = self.nodes.values_mut().find(of) {
+        if let Some(known) = self.behind(link) {
             known.queued = frames;
         }
     }
@@ -292,17 +263,12 @@ impl KnownNodes {
         self.log_rolled_back = true;
     }
 
-    /// Records that this node and another one have different copies of the event log `origin`. Returns true if this is
-    /// a new report.
-    pub fn report_diverged(&mut self, node: &str, origin: &Origin) -> bool {
-        self.diverged.len() < DIVERGED_MAX
-            && self.diverged.insert((node.to_owned(), origin.clone()))
-    }
-
     /// Raises an alarm because a piece of a log differs between this node and `node`, and logs it the first time.
     pub fn report_diverged_piece(&mut self, node: &str, piece: &Piece) {
         let (origin, first, last) = (&piece.origin, piece.after + 1, piece.up_to);
-        if self.report_diverged(node, origin) {
+        if self.diverged.len() < DIVERGED_MAX
+            && self.diverged.insert((node.to_owned(), origin.clone()))
+        {
             tracing::error!(%origin, first, last, node, "a log is not the same on two nodes");
         }
     }
@@ -332,15 +298,35 @@ impl KnownNodes {
     }
 
     /// Returns the `Hello` frames of the linked nodes.
-    pub fn linked(&self) -> impl Iterator<Item = &Hello> {
-        let linked = self.nodes.values().filter(|known| known.is_linked());
-        linked.map(|known| &known.hello)
+    pub fn hellos(&self) -> impl Iterator<Item = &Hello> {
+        self.linked().map(|known| &known.hello)
+    }
+
+    fn linked(&self) -> impl Iterator<Item = &KnownNode> {
+        self.nodes.values().filter(|known| known.is_linked())
+    }
+
+    /// Returns the entries with this node name. There are several if the node has begun a new log, or if nodes share a
+    /// name.
+    fn named(&self, name: &str) -> impl Iterator<Item = &KnownNode> {
+        let nodes = self.nodes.values();
+        nodes.filter(move |known| known.hello.node == name)
+    }
+
+    fn behind(&mut self, link: LinkId) -> Option<&mut KnownNode> {
+        let mut nodes = self.nodes.values_mut();
+        nodes.find(|known| known.links.contains_key(&link))
     }
 }
 
 impl KnownNode {
     pub(super) fn is_linked(&self) -> bool {
         !self.links.is_empty()
+    }
+
+    fn has_facts(&self, held: &VersionVector) -> bool {
+        let facts = self.facts.as_ref();
+        facts.is_some_and(|facts| facts.includes(held))
     }
 
     pub(super) fn figures(&self) -> PeerFigures {

@@ -134,7 +134,7 @@ impl KnownNodes {
                 address: hello.peer_address.parse().ok()?,
             })
         };
-        self.linked().filter_map(saved).collect()
+        self.hellos().filter_map(saved).collect()
     }
 }
 
