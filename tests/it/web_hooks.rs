@@ -105,6 +105,32 @@ async fn an_alert_is_one_message_that_changes_when_it_is_resolved() {
 }
 
 #[tokio::test]
+async fn an_alert_that_fires_again_is_a_new_message_even_if_its_end_was_reported_twice() {
+    let (node, bridge) = node_and_bridge().await;
+    let hook = hook(&node).await;
+    let mut alice = node.user_in("alice", "ops").await;
+    let reports = [
+        ("firing", "2026-11-01T08:00:00Z"),
+        ("resolved", "2026-11-01T08:00:00Z"),
+        ("resolved", "2026-11-01T08:00:00Z"),
+        ("firing", "2026-11-02T09:00:00Z"),
+    ];
+    for (status, start) in reports {
+        let alert =
+            json!({"status": status, "labels": {"alertname": "DiskFull"}, "startsAt": start});
+        let report =
+            json!({"version": "4", "groupKey": "disks", "status": status, "alerts": [alert]});
+        let answer = post(bridge.address, &hook, &report.to_string()).await;
+        assert_eq!(answer.status, 200);
+    }
+    let first = alice.next("new_message").await;
+    let second = alice.next("new_message").await;
+    assert_ne!(first["id"], second["id"]);
+    bridge.stop().await;
+    node.stop().await;
+}
+
+#[tokio::test]
 async fn the_message_of_an_alert_follows_it_back_to_an_earlier_state() {
     let (node, bridge) = node_and_bridge().await;
     let hook = hook(&node).await;

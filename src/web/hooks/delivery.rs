@@ -194,6 +194,9 @@ impl Hook<'_> {
         // Tools repeat the state of an incident. The message needs an edit only if its text has changed.
         let shown = self.hash(&["shown", nonce]);
         if self.app.hooks.text(&shown).as_ref() == Some(&text) {
+            if incident.is_over {
+                self.app.hooks.forget(&key);
+            }
             return Ok(());
         }
         let send = json!({"type": "send", "room": self.room, "text": text, "nonce": nonce});
