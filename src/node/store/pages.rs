@@ -24,6 +24,29 @@ enum Direction {
     After(i64),
 }
 
+impl Page {
+    /// Takes messages until the page is full, and keeps their order. A page never ends between two messages with the
+    /// same time, because the client asks for the next page by time.
+    pub(super) fn fill<E>(
+        messages: impl Iterator<Item = Result<Message, E>>,
+        limit: usize,
+    ) -> Result<Page, E> {
+        let (mut page, mut bytes) = (Page::default(), 0);
+        for message in messages {
+            let message = message?;
+            let is_full = page.messages.len() >= limit.min(HISTORY_MAX) || bytes >= PAGE_BYTES;
+            let is_tie = page.messages.last().is_some_and(|m| m.ts == message.ts);
+            if is_full && !is_tie {
+                page.more = true;
+                break;
+            }
+            bytes += message_bytes(&message);
+            page.messages.push(message);
+        }
+        Ok(page)
+    }
+}
+
 impl Reader {
     /// Returns the newest messages that the version vector `up_to` covers. A page ends after `limit` messages (200 at
     /// most) or about 256 KiB, but never between two messages with the same time. `limit` and `up_to` mean the same in
@@ -86,16 +109,25 @@ impl Reader {
         limit: usize,
         up_to: &VersionVector,
     ) -> Result<Page, StoreError> {
-        let pages = rooms
-            .iter()
-            .map(|room| self.page_of_room(room, direction, limit, up_to));
-        let mut pages = pages.collect::<Result<Vec<Page>, _>>()?;
-        Ok(match pages.len() {
-            1 => pages.remove(0),
-            _ => merge(pages, direction, limit.min(HISTORY_MAX)),
-        })
+        let (mut messages, mut more) = (Vec::new(), false);
+        for room in rooms {
+            let page = self.page_of_room(room, direction, limit, up_to)?;
+            messages.extend(page.messages);
+            more |= page.more;
+        }
+        messages.sort_by_key(|message| match direction {
+            Direction::Before(_) => -message.ts.0,
+            Direction::After(_) => message.ts.0,
+        });
+        // The messages of a room that has more fill the page by themselves. So the page ends no later than they do, and
+        // skips none of that room's further messages.
+        let mut page = Page::fill(messages.into_iter().map(Ok::<_, StoreError>), limit)?;
+        page.more |= more;
+        sort(&mut page.messages);
+        Ok(page)
     }
 
+    /// Returns a room's messages in the reading direction.
     fn page_of_room(
         &self,
         room: &RoomKey,
@@ -103,71 +135,24 @@ impl Reader {
         limit: usize,
         up_to: &VersionVector,
     ) -> Result<Page, StoreError> {
-        let mut page = Page::default();
         let Some(rid) = self.rid(room)? else {
-            return Ok(page);
+            return Ok(Page::default());
         };
-        let limit = limit.min(HISTORY_MAX);
         let bound = self.seq_limits(up_to)?;
         let (edge, sql) = match direction {
             Direction::Before(ts) => (ts, page_sql("<", "DESC")),
             Direction::After(ts) => (ts, page_sql(">", "ASC")),
         };
         let mut select = self.conn().prepare_cached(&sql)?;
-        let mut rows = select.query((rid, edge))?;
-        let mut bytes = 0;
-        while let Some(row) = rows.next()? {
+        let messages = select.query_and_then((rid, edge), |row| {
             let place = StoredPosition::read(row, 0)?;
             if place.seq > bound.get(&place.oid).copied().unwrap_or(0) {
-                continue;
+                return Ok(None);
             }
-            let full = page.messages.len() >= limit || bytes >= PAGE_BYTES;
-            let tie = page.messages.last().is_some_and(|m| m.ts.0 == place.ts);
-            if full && !tie {
-                page.more = true;
-                break;
-            }
-            let message = current_message::read_message(self.conn(), self.interner(), row)?;
-            bytes += message_bytes(&message);
-            page.messages.push(message);
-        }
-        sort(&mut page.messages);
-        Ok(page)
+            current_message::read_message(self.conn(), self.interner(), row).map(Some)
+        })?;
+        Page::fill(messages.filter_map(Result::transpose), limit)
     }
-}
-
-/// Merges the pages of several rooms. All pages must have the same start time and direction.
-fn merge(pages: Vec<Page>, direction: Direction, limit: usize) -> Page {
-    // A sort key that grows in the reading direction.
-    let distance = |message: &Message| match direction {
-        Direction::Before(_) => -message.ts.0,
-        Direction::After(_) => message.ts.0,
-    };
-    // If a room's page has `more` set, that room has messages beyond the page's end. The merged page must stop at the
-    // first such end in the reading direction, or it would skip those messages.
-    let ends = pages.iter().filter(|page| page.more);
-    let ends = ends.filter_map(|page| page.messages.iter().map(distance).max());
-    let end = ends.min().unwrap_or(i64::MAX);
-    let has_more = pages.iter().any(|page| page.more);
-    let mut messages: Vec<Message> = pages.into_iter().flat_map(|page| page.messages).collect();
-    messages.sort_by_key(distance);
-    let mut merged = Page {
-        more: has_more,
-        ..Page::default()
-    };
-    let mut bytes = 0;
-    for message in messages {
-        let is_full = merged.messages.len() >= limit || bytes >= PAGE_BYTES;
-        let is_tie = merged.messages.last().is_some_and(|m| m.ts == message.ts);
-        if distance(&message) > end || (is_full && !is_tie) {
-            merged.more = true;
-            break;
-        }
-        bytes += message_bytes(&message);
-        merged.messages.push(message);
-    }
-    sort(&mut merged.messages);
-    merged
 }
 
 pub(super) fn page_sql(than: &str, order: &str) -> String {

@@ -11,14 +11,11 @@ use super::index_file::{IndexError, first_id_at};
 use super::indexer::TERM_CHARS_MIN;
 use super::query::{Query, Term};
 use super::words::{self, words};
-use crate::node::store::current_message::{
-    MESSAGE_COLUMNS, MESSAGE_JOINS, message_bytes, read_message,
-};
+use crate::node::store::current_message::{MESSAGE_COLUMNS, MESSAGE_JOINS, read_message};
 use crate::node::store::error::StoreError;
 use crate::node::store::interner::{Oid, Rid};
-use crate::node::store::pages::Page;
+use crate::node::store::pages::{Page, sort};
 use crate::node::store::reader::Reader;
-use crate::protocol::limits::{HISTORY_MAX, PAGE_BYTES};
 use crate::protocol::server::Message;
 
 /// Maximum number of words to which a prefix such as `dep*` is expanded (`deploy OR depth OR …`). For an expanded
@@ -36,12 +33,10 @@ pub(super) fn find(
     scope: &Scope,
     limit: usize,
 ) -> Result<Page, IndexError> {
-    let mut page = Page::default();
     let rids = rids(log, scope)?;
     let Some(wanted) = match_expression(index, query, scope, &rids)? else {
-        return Ok(page);
+        return Ok(Page::default());
     };
-    let limit = limit.clamp(1, HISTORY_MAX);
     let to = query
         .before
         .map_or(i64::MAX, |before| first_id_at(before.0));
@@ -54,31 +49,16 @@ pub(super) fn find(
         "SELECT p.oid, p.seq FROM docs CROSS JOIN places p ON p.id = docs.rowid
          WHERE docs MATCH ?1 AND docs.rowid < ?2 AND docs.rowid >= ?3 ORDER BY docs.rowid DESC",
     )?;
-    let mut rows = select.query((wanted, to, from))?;
-    let mut bytes = 0;
-    while let Some(row) = rows.next()? {
+    let messages = select.query_and_then((wanted, to, from), |row| {
         let found = current_message(log, (row.get(0)?, row.get(1)?))?;
-        let Some((_, message)) = found.filter(|(rid, message)| {
+        let found = found.filter(|(rid, message)| {
             is_in_scope(log, scope, &rids, *rid) && matches_query(query, message)
-        }) else {
-            continue;
-        };
-        let full = page.messages.len() >= limit || bytes >= PAGE_BYTES;
-        if full
-            && page
-                .messages
-                .last()
-                .is_none_or(|last| last.ts != message.ts)
-        {
-            page.more = true;
-            break;
-        }
-        bytes += message_bytes(&message);
-        page.messages.push(message);
-    }
-    let place = |message: &Message| (message.ts, message.origin.clone(), message.seq);
-    page.messages
-        .sort_by_cached_key(|message| std::cmp::Reverse(place(message)));
+        });
+        Ok::<_, IndexError>(found.map(|(_, message)| message))
+    })?;
+    let mut page = Page::fill(messages.filter_map(Result::transpose), limit.max(1))?;
+    sort(&mut page.messages);
+    page.messages.reverse();
     Ok(page)
 }
 
