@@ -401,16 +401,15 @@ impl Store {
     ) -> Result<SearchHits, StoreError> {
         let searching = self
             .search
-            .as_ref()
+            .clone()
             .ok_or_else(|| StoreError::NoSearch("it was opened without an index".to_owned()))?;
         let indexed = searching.wait_until_indexed(&self.held()).await?;
         let permit = searching.permit().await;
-        let find = searching.finder();
         let read = self.read(move |log| {
             // The permit limits the number of concurrent searches. It moves into the closure, because the search keeps
             // running even if the caller drops this future.
             let _permit = permit;
-            find(log, &query, &scope, limit)
+            searching.find(log, &query, &scope, limit)
         });
         let Page { messages, more } = read.await?;
         Ok(SearchHits {

@@ -25,7 +25,6 @@ use std::sync::{Arc, Condvar, Mutex, PoisonError};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
-use rusqlite::Connection;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
 
 pub use query::Query;
@@ -107,7 +106,6 @@ struct SearchState {
     signals: Mutex<Signals>,
     signalled: Condvar,
     permits: Arc<Semaphore>,
-    idle: Mutex<IdleConnections>,
 }
 
 /// Signals to the indexing thread.
@@ -120,14 +118,6 @@ struct Signals {
     damaged: bool,
     /// Messages have expired, and their words must leave the file.
     outdated: bool,
-}
-
-/// Open connections to the index, which the next searches reuse. `generation` rises when the file is replaced,
-/// so that nobody reuses a connection to the old file.
-#[derive(Default)]
-struct IdleConnections {
-    generation: u64,
-    conns: Vec<Connection>,
 }
 
 impl SearchService {
@@ -145,7 +135,6 @@ impl SearchService {
             signals: Mutex::default(),
             signalled: Condvar::new(),
             permits: Arc::new(Semaphore::new(SEARCHES_MAX)),
-            idle: Mutex::default(),
         });
         let running = Arc::clone(&state);
         let thread = std::thread::Builder::new()
@@ -190,14 +179,29 @@ impl SearchService {
         permits.acquire_owned().await.ok()
     }
 
-    /// Returns a function that runs a search. The function does not borrow this service, so it can run on another
-    /// thread.
-    pub(super) fn finder(
+    /// Runs a search. It opens the index for itself, because the indexing thread may have replaced the file since the
+    /// last search. That takes less than half a millisecond.
+    pub(super) fn find(
         &self,
-    ) -> impl FnOnce(&Reader, &Query, &Scope, usize) -> Result<Page, StoreError> + Send + use<>
-    {
-        let state = Arc::clone(&self.state);
-        move |log, query, scope, limit| state.find(log, query, scope, limit)
+        log: &Reader,
+        query: &Query,
+        scope: &Scope,
+        limit: usize,
+    ) -> Result<Page, StoreError> {
+        let found = index_file::open_reader(&self.state.path)
+            .and_then(|index| find::find(&index, log, query, scope, limit));
+        found.map_err(|fault| match fault {
+            IndexError::Log(error) => error,
+            // These errors do not trigger a rebuild, because their cause may be that the indexing thread is replacing
+            // the file right now. If the problem persists, the indexing thread gets the error too.
+            IndexError::Unavailable(why) | IndexError::Unexpected(why) => StoreError::NoSearch(why),
+            IndexError::Damaged(why) => {
+                self.state.signal(|told| told.damaged = true);
+                StoreError::NoSearch(format!(
+                    "the search index is damaged and is being rebuilt: {why}"
+                ))
+            }
+        })
     }
 
     pub(super) fn rebuild(&self) {
@@ -211,7 +215,6 @@ impl SearchService {
         if let Some(thread) = thread {
             let _ = tokio::task::spawn_blocking(move || thread.join()).await;
         }
-        lock(&self.state.idle).conns.clear();
     }
 }
 
@@ -254,12 +257,7 @@ impl SearchState {
         }
     }
 
-    /// Removes the index's file. Also closes the idle connections to it, so that no later search reads the removed
-    /// file.
     fn discard_index(&self) -> std::io::Result<()> {
-        let mut idle = lock(&self.idle);
-        idle.generation += 1;
-        idle.conns.clear();
         lock(&self.signals).damaged = false;
         index_file::remove(&self.path)
     }
@@ -267,12 +265,6 @@ impl SearchState {
     /// Opens the index and adds new events of the log to it, until it is outdated, the node stops or an error occurs.
     fn follow_log(&self) -> Result<(), IndexError> {
         let log = Reader::new(schema::open_reader(&self.log)?);
-        {
-            // Opening the index may replace its file, and idle connections would still read the old one.
-            let mut idle = lock(&self.idle);
-            idle.generation += 1;
-            idle.conns.clear();
-        }
         let mut index = Index::open(&self.path, &log)?;
         loop {
             let seen = self.shared.events.load(Ordering::Relaxed);
@@ -326,42 +318,5 @@ impl SearchState {
             .wait_timeout_while(told, time, |told| !until(told));
         let (told, _) = waited.unwrap_or_else(PoisonError::into_inner);
         until(&told)
-    }
-
-    fn find(
-        &self,
-        log: &Reader,
-        query: &Query,
-        scope: &Scope,
-        limit: usize,
-    ) -> Result<Page, StoreError> {
-        let (generation, idle) = {
-            let mut idle = lock(&self.idle);
-            (idle.generation, idle.conns.pop())
-        };
-        let found = idle
-            .map_or_else(|| index_file::open_reader(&self.path), Ok)
-            .and_then(|conn| {
-                let page = find::find(&conn, log, query, scope, limit)?;
-                let mut idle = lock(&self.idle);
-                if idle.generation == generation && idle.conns.len() < SEARCHES_MAX {
-                    idle.conns.push(conn);
-                }
-                Ok(page)
-            });
-        found.map_err(|fault| match fault {
-            IndexError::Log(error) => error,
-            // These errors do not trigger a rebuild, because their cause may be that the indexing thread is replacing
-            // the file right now. If the problem persists, the indexing thread gets the error too.
-            IndexError::Unavailable(why) | IndexError::Unexpected(why) => StoreError::NoSearch(why),
-            IndexError::Damaged(why) => {
-                if lock(&self.idle).generation == generation {
-                    self.signal(|told| told.damaged = true);
-                }
-                StoreError::NoSearch(format!(
-                    "the search index is damaged and is being rebuilt: {why}"
-                ))
-            }
-        })
     }
 }
