@@ -104,11 +104,8 @@ impl Reader {
             "SELECT uid, signed_in_at, last_seen, address, name, exposed FROM soft_devices
              WHERE uid = ?1",
         )?;
-        let mut rows = select.query([uid.as_str()])?;
-        let mut found = Vec::new();
-        while let Some(row) = rows.next()? {
-            found.push(read_device(row)?);
-        }
+        let found = select.query_and_then([uid.as_str()], read_device)?;
+        let mut found: Vec<DeviceRecord> = found.collect::<Result<_, _>>()?;
         found.sort_by_key(|device| std::cmp::Reverse(device.last_seen));
         Ok(found)
     }
@@ -121,17 +118,12 @@ impl Reader {
         if !has_devices(self.conn())? {
             return Ok(Vec::new());
         }
-        let mut select = self.conn().prepare_cached(
+        let select =
             "SELECT uid, signed_in_at, last_seen, address, name, exposed, rev FROM soft_devices
-             WHERE rev > ?1 ORDER BY rev LIMIT ?2",
-        )?;
-        let mut rows = select.query((rev as i64, limit as i64 + 1))?;
-        let mut found = Vec::new();
-        while let Some(row) = rows.next()? {
-            let device = SoftRow::Device(read_device(row)?);
-            found.push((row.get::<_, i64>(6)? as u64, device));
-        }
-        Ok(found)
+                      WHERE rev > ?1 ORDER BY rev LIMIT ?2";
+        self.rows_since(select, rev, limit, |row| {
+            read_device(row).map(SoftRow::Device)
+        })
     }
 }
 

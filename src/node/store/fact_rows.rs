@@ -64,15 +64,12 @@ impl Reader {
             return Ok(Vec::new());
         }
         let mut select = self.conn().prepare("SELECT json FROM facts")?;
-        let mut rows = select.query([])?;
-        let mut facts = Vec::new();
-        while let Some(row) = rows.next()? {
+        let facts = select.query_and_then([], |row| {
             let json = row.get_ref(0)?;
             let json = json.as_str().map_err(StoreError::damaged("a fact"))?;
-            let fact = serde_json::from_str::<Fact>(json);
-            facts.push(Arc::new(fact.map_err(StoreError::damaged("a fact"))?));
-        }
-        Ok(facts)
+            serde_json::from_str(json).map_err(StoreError::damaged("a fact"))
+        })?;
+        facts.collect()
     }
 }
 

@@ -6,7 +6,7 @@
 //! request. A store that was restored from a backup reuses some revision numbers, but it also gets a new *origin* (its
 //! unique name). A peer that sees the new origin requests all rows of that store again, from `rev` 0.
 
-use rusqlite::{Connection, OptionalExtension};
+use rusqlite::{Connection, OptionalExtension, Row};
 
 use super::device_rows;
 use super::error::StoreError;
@@ -141,9 +141,14 @@ impl Reader {
     /// Returns at most `limit` rows of soft state (rooms, names, read markers, devices) that changed after revision
     /// `rev`.
     pub fn soft_since(&self, rev: u64, limit: usize) -> Result<SoftPage, StoreError> {
-        let mut found = self.soft_rooms_since(rev, limit)?;
-        found.extend(self.soft_users_since(rev, limit)?);
-        found.extend(self.soft_reads_since(rev, limit)?);
+        let rooms = "SELECT rid, rev FROM soft_rooms WHERE rev > ?1 ORDER BY rev LIMIT ?2";
+        let users = "SELECT uid, name, claimed_at, last_seen, rev FROM soft_users
+                     WHERE rev > ?1 ORDER BY rev LIMIT ?2";
+        let reads =
+            "SELECT uid, rid, oid, seq, rev FROM soft_reads WHERE rev > ?1 ORDER BY rev LIMIT ?2";
+        let mut found = self.rows_since(rooms, rev, limit, |row| self.read_room_row(row))?;
+        found.extend(self.rows_since(users, rev, limit, |row| read_user(row).map(SoftRow::User))?);
+        found.extend(self.rows_since(reads, rev, limit, |row| self.read_marker_row(row))?);
         found.extend(self.soft_devices_since(rev, limit)?);
         found.sort_unstable_by_key(|(rev, _)| *rev);
         let more = found.len() > limit;
@@ -166,12 +171,9 @@ impl Reader {
         let mut select = self.conn().prepare_cached(
             "SELECT uid, name, claimed_at, last_seen FROM soft_users WHERE key = ?1",
         )?;
-        let mut rows = select.query([key.as_str()])?;
-        let mut found = Vec::new();
-        while let Some(row) = rows.next()? {
-            found.push(read_user(row)?);
-        }
-        found.sort_by_key(|user: &UserRecord| std::cmp::Reverse(user.last_seen));
+        let found = select.query_and_then([key.as_str()], read_user)?;
+        let mut found: Vec<UserRecord> = found.collect::<Result<_, _>>()?;
+        found.sort_by_key(|user| std::cmp::Reverse(user.last_seen));
         Ok(found)
     }
 
@@ -206,51 +208,39 @@ impl Reader {
         Ok((marker, own))
     }
 
-    fn soft_rooms_since(&self, rev: u64, limit: usize) -> Result<Vec<(u64, SoftRow)>, StoreError> {
-        let mut select = self.conn().prepare_cached(
-            "SELECT rev, rid FROM soft_rooms WHERE rev > ?1 ORDER BY rev LIMIT ?2",
-        )?;
-        let mut rows = select.query((rev as i64, limit as i64 + 1))?;
-        let mut found = Vec::new();
-        while let Some(row) = rows.next()? {
-            if let RoomKey::Room(room) = self.room(row.get(1)?)? {
-                found.push((row.get::<_, i64>(0)? as u64, SoftRow::Room { room }));
-            }
-        }
-        Ok(found)
+    /// Runs `select`, a query for the rows of one table that changed after `rev`. Returns each row with its revision,
+    /// and one row beyond `limit` if there are more.
+    pub(super) fn rows_since(
+        &self,
+        select: &str,
+        rev: u64,
+        limit: usize,
+        read: impl Fn(&Row<'_>) -> Result<SoftRow, StoreError>,
+    ) -> Result<Vec<(u64, SoftRow)>, StoreError> {
+        let mut select = self.conn().prepare_cached(select)?;
+        let rows = select.query_and_then((rev as i64, limit as i64 + 1), |row| {
+            Ok((row.get::<_, i64>("rev")? as u64, read(row)?))
+        })?;
+        rows.collect()
     }
 
-    fn soft_users_since(&self, rev: u64, limit: usize) -> Result<Vec<(u64, SoftRow)>, StoreError> {
-        let mut select = self.conn().prepare_cached(
-            "SELECT uid, name, claimed_at, last_seen, rev FROM soft_users
-             WHERE rev > ?1 ORDER BY rev LIMIT ?2",
-        )?;
-        let mut rows = select.query((rev as i64, limit as i64 + 1))?;
-        let mut found = Vec::new();
-        while let Some(row) = rows.next()? {
-            found.push((row.get::<_, i64>(4)? as u64, SoftRow::User(read_user(row)?)));
+    fn read_room_row(&self, row: &Row<'_>) -> Result<SoftRow, StoreError> {
+        match self.room(row.get(0)?)? {
+            RoomKey::Room(room) => Ok(SoftRow::Room { room }),
+            RoomKey::Direct(..) => Err(StoreError::Damaged(
+                "a conversation among the rooms".to_owned(),
+            )),
         }
-        Ok(found)
     }
 
-    fn soft_reads_since(&self, rev: u64, limit: usize) -> Result<Vec<(u64, SoftRow)>, StoreError> {
-        let mut select = self.conn().prepare_cached(
-            "SELECT rev, uid, rid, oid, seq FROM soft_reads
-             WHERE rev > ?1 ORDER BY rev LIMIT ?2",
-        )?;
-        let mut rows = select.query((rev as i64, limit as i64 + 1))?;
-        let mut found = Vec::new();
-        while let Some(row) = rows.next()? {
-            let read = SoftRow::Read {
-                uid: Uid::parse(&row.get::<_, String>(1)?)
-                    .map_err(StoreError::damaged("a user's id"))?,
-                room: self.room(row.get(2)?)?,
-                origin: self.origin(row.get(3)?)?,
-                seq: row.get::<_, i64>(4)? as Seq,
-            };
-            found.push((row.get::<_, i64>(0)? as u64, read));
-        }
-        Ok(found)
+    fn read_marker_row(&self, row: &Row<'_>) -> Result<SoftRow, StoreError> {
+        Ok(SoftRow::Read {
+            uid: Uid::parse(&row.get::<_, String>(0)?)
+                .map_err(StoreError::damaged("a user's id"))?,
+            room: self.room(row.get(1)?)?,
+            origin: self.origin(row.get(2)?)?,
+            seq: row.get::<_, i64>(3)? as Seq,
+        })
     }
 }
 
@@ -261,7 +251,7 @@ fn user(conn: &Connection, uid: &Uid) -> Result<Option<UserRecord>, StoreError> 
     found.optional()?.transpose()
 }
 
-fn read_user(row: &rusqlite::Row<'_>) -> Result<UserRecord, StoreError> {
+fn read_user(row: &Row<'_>) -> Result<UserRecord, StoreError> {
     Ok(UserRecord {
         uid: Uid::parse(&row.get::<_, String>(0)?).map_err(StoreError::damaged("a user's id"))?,
         name: UserName::from_stored(&row.get::<_, String>(1)?)
