@@ -2,7 +2,7 @@
 //! characters. If the log may have lost events that peers have received, the store begins a new origin, so that no new
 //! event gets the number of a lost one.
 
-use rusqlite::{Connection, OptionalExtension};
+use rusqlite::{Connection, OptionalExtension, Transaction, TransactionBehavior};
 
 use super::error::StoreError;
 use super::fact_rows;
@@ -26,37 +26,32 @@ pub(super) fn load_or_create(
     identity: &str,
     mark: &HighWaterMark,
 ) -> Result<(Oid, Origin), StoreError> {
-    conn.execute_batch("BEGIN IMMEDIATE")?;
-    let done = (|| {
-        let same = meta(conn, "file")?.as_deref() == Some(identity);
-        if is_injected(InjectedFault::KeepsItsOrigin)
-            && let Some(own) = load(conn, names)?
-        {
-            return Ok(own);
+    let transaction = Transaction::new_unchecked(conn, TransactionBehavior::Immediate)?;
+    let is_same_file = meta(conn, "file")?.as_deref() == Some(identity);
+    let own = match load(conn, names)? {
+        Some(own) if is_injected(InjectedFault::KeepsItsOrigin) => own,
+        Some(own) if is_same_file && reaches_mark(conn, &own, mark)? => own,
+        Some(_) | None => {
+            set_meta(conn, "file", identity)?;
+            create(conn, names, node)?
         }
-        if same
-            && let Some(own) = load(conn, names)?
-            && let Some(last) = mark.recorded()
-            && last.origin == own.1
-            && last.event <= last_seq(conn, own.0)?
-            && last.fact <= fact_rows::last_seq(conn, own.0)?
-        {
-            return Ok(own);
-        }
-        set_meta(conn, "file", identity)?;
-        create(conn, names, node)
-    })();
-    match done {
-        Ok(own) => conn
-            .execute_batch("COMMIT")
-            .map(|()| own)
-            .map_err(Into::into),
-        Err(error) => {
-            let _ = conn.execute_batch("ROLLBACK");
-            names.clear();
-            Err(error)
-        }
-    }
+    };
+    transaction.commit()?;
+    Ok(own)
+}
+
+/// Returns whether the log has all of its own events and facts that peers may have received.
+fn reaches_mark(
+    conn: &Connection,
+    (oid, origin): &(Oid, Origin),
+    mark: &HighWaterMark,
+) -> Result<bool, StoreError> {
+    let Some(sent) = mark.recorded() else {
+        return Ok(false);
+    };
+    Ok(sent.origin == *origin
+        && sent.event <= last_seq(conn, *oid)?
+        && sent.fact <= fact_rows::last_seq(conn, *oid)?)
 }
 
 /// Reads the store's current origin from the database.
