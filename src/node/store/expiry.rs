@@ -10,8 +10,9 @@ use rusqlite::OptionalExtension;
 
 use super::error::StoreError;
 use super::event_rows::{StoredPosition, kind};
-use super::interner::{Oid, Rid};
+use super::interner::{Oid, Rid, all_oids};
 use super::log::Log;
+use super::merge::remove_from_timeline;
 use super::reader::Reader;
 use super::schema::{EXPIRY_VERSION, raise_version};
 use crate::protocol::{MessageId, RoomKey, Ts};
@@ -68,13 +69,8 @@ impl Log {
     }
 
     fn expire_batch(&self, rid: Option<Rid>, cutoff: Ts) -> Result<Expired, StoreError> {
-        let oids: Vec<Oid> = self
-            .conn
-            .prepare_cached("SELECT oid FROM origins")?
-            .query_map([], |row| row.get(0))?
-            .collect::<Result<_, _>>()?;
         let (mut events, mut left) = (0, BATCH_EVENTS_MAX);
-        for oid in oids {
+        for oid in all_oids(&self.conn)? {
             let cursor = format!(
                 "expired/{}/{oid}",
                 rid.map_or("all".to_owned(), |rid| rid.to_string())
@@ -190,11 +186,7 @@ impl Log {
 
     /// Turns the event at this position into a tombstone. Returns 0 if it is one already, and otherwise 1.
     fn overwrite(&self, rid: Rid, at: StoredPosition) -> Result<usize, StoreError> {
-        self.conn
-            .prepare_cached(
-                "DELETE FROM timeline WHERE rid = ?1 AND ts = ?2 AND oid = ?3 AND seq = ?4",
-            )?
-            .execute((rid, at.ts, at.oid, at.seq))?;
+        remove_from_timeline(&self.conn, rid, at)?;
         let mut update = self.conn.prepare_cached(
             "UPDATE events SET kind = ?3, target = NULL, text = '', active = NULL
              WHERE oid = ?1 AND seq = ?2 AND kind <> ?3",

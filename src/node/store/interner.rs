@@ -140,3 +140,10 @@ impl Maps {
         self.rids.insert(room.clone(), rid);
     }
 }
+
+/// Returns the integer ids of all origins in this database.
+pub(super) fn all_oids(conn: &Connection) -> Result<Vec<Oid>, StoreError> {
+    let mut select = conn.prepare_cached("SELECT oid FROM origins ORDER BY oid")?;
+    let oids = select.query_map([], |row| row.get(0))?;
+    Ok(oids.collect::<Result<_, _>>()?)
+}

@@ -12,7 +12,7 @@ use super::commit::{Ingested, NewEvent, Outcome, WriteReceipt};
 use super::error::StoreError;
 use super::event_rows::StoredPosition;
 use super::high_water_mark::HighWaterMark;
-use super::interner::{Interner, Oid, Rid};
+use super::interner::{Interner, Oid, Rid, all_oids};
 use super::merge::{self, Merge};
 use super::message_id_index::{MessagePosition, MessagePositions};
 use super::{device_rows, fact_rows, origin, registers};
@@ -183,12 +183,7 @@ impl Log {
             .ok_or_else(|| StoreError::Damaged("the log has no origin".to_owned()))?;
         self.soft_rev = super::soft_state::greatest_rev(&self.conn)?;
         self.last_fact = fact_rows::last_seq(&self.conn, self.own.0)?;
-        let oids: Vec<Oid> = self
-            .conn
-            .prepare_cached("SELECT oid FROM origins")?
-            .query_map([], |row| row.get(0))?
-            .collect::<Result<_, _>>()?;
-        for oid in oids {
+        for oid in all_oids(&self.conn)? {
             self.load_head(oid)?;
         }
         self.message_positions.load(&self.conn)

@@ -78,7 +78,7 @@ impl Merge<'_> {
             if is_earlier == is_injected(InjectedFault::MergesByMaximum) {
                 return Ok(Outcome::Hidden);
             }
-            self.remove_from_timeline(standing)?;
+            remove_from_timeline(self.conn, standing.rid, standing.position)?;
         }
         let late = !event.origin.is_of_import() && self.is_late(rid, place.ts)?;
         self.message_positions.insert(
@@ -118,31 +118,13 @@ impl Merge<'_> {
         self.message_positions.position(self.conn, uid, nonce)
     }
 
-    fn remove_from_timeline(&self, standing: MessagePosition) -> Result<(), StoreError> {
-        let MessagePosition {
-            rid,
-            position: place,
-        } = standing;
-        self.conn
-            .prepare_cached(
-                "DELETE FROM timeline WHERE rid = ?1 AND ts = ?2 AND oid = ?3 AND seq = ?4",
-            )?
-            .execute((rid, place.ts, place.oid, place.seq))?;
-        Ok(())
-    }
-
     /// Returns whether clients should mark a message as late: it arrives more than 5 s after its time `ts`, and
     /// the room already has newer messages.
     fn is_late(&self, rid: Rid, ts: i64) -> Result<bool, StoreError> {
         if self.now.0 - ts <= LATE_AFTER_US {
             return Ok(false);
         }
-        let newest: Option<i64> = self
-            .conn
-            .prepare_cached("SELECT ts FROM timeline WHERE rid = ?1 ORDER BY ts DESC LIMIT 1")?
-            .query_row([rid], |row| row.get(0))
-            .optional()?;
-        Ok(newest.is_some_and(|newest| newest > ts))
+        Ok(newest_time(self.conn, rid)?.is_some_and(|newest| newest.0 > ts))
     }
 
     fn merge_update(
@@ -221,6 +203,26 @@ impl Merge<'_> {
         }
         Ok(Outcome::Updated { kind, view })
     }
+}
+
+pub(super) fn remove_from_timeline(
+    conn: &Connection,
+    rid: Rid,
+    place: StoredPosition,
+) -> Result<(), StoreError> {
+    conn.prepare_cached(
+        "DELETE FROM timeline WHERE rid = ?1 AND ts = ?2 AND oid = ?3 AND seq = ?4",
+    )?
+    .execute((rid, place.ts, place.oid, place.seq))?;
+    Ok(())
+}
+
+/// Returns the time of the room's newest message.
+pub(super) fn newest_time(conn: &Connection, rid: Rid) -> Result<Option<Ts>, StoreError> {
+    let newest = conn
+        .prepare_cached("SELECT ts FROM timeline WHERE rid = ?1 ORDER BY ts DESC LIMIT 1")?
+        .query_row([rid], |row| row.get(0).map(Ts));
+    Ok(newest.optional()?)
 }
 
 /// Returns whether the event edits or deletes another user's message. Only a faulty node sends such an event.

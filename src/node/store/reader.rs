@@ -5,7 +5,7 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use rusqlite::{Connection, OptionalExtension};
+use rusqlite::Connection;
 
 use super::error::StoreError;
 use super::interner::{Interner, Oid, Rid};
@@ -187,15 +187,10 @@ impl Reader {
     }
 
     fn summary(&self, rid: Rid) -> Result<RoomSummary, StoreError> {
-        let last: Option<i64> = self
-            .conn
-            .prepare_cached("SELECT ts FROM timeline WHERE rid = ?1 ORDER BY ts DESC LIMIT 1")?
-            .query_row([rid], |row| row.get(0))
-            .optional()?;
         Ok(RoomSummary {
             room: self.room(rid)?,
             topic: self.topic_of(rid)?.map_or(String::new(), |t| t.topic),
-            last: Ts(last.unwrap_or(0)),
+            last: merge::newest_time(&self.conn, rid)?.unwrap_or(Ts(0)),
         })
     }
 

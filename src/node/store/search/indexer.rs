@@ -12,7 +12,7 @@ use super::words::{self, words};
 use crate::node::store::current_message::MESSAGE_JOINS;
 use crate::node::store::error::StoreError;
 use crate::node::store::event_rows::{StoredPosition, kind};
-use crate::node::store::interner::{Oid, Rid};
+use crate::node::store::interner::{Oid, Rid, all_oids};
 use crate::node::store::reader::Reader;
 use crate::protocol::limits::QUERY_PREFIX_CHARS_MIN;
 use crate::protocol::{MessageId, Origin, RoomKey, Seq, UserName, VersionVector};
@@ -110,12 +110,7 @@ impl Index {
 
 fn read_batch(log: &Reader, progress: &BTreeMap<Oid, i64>) -> Result<IndexBatch, StoreError> {
     let mut batch = IndexBatch::default();
-    let oids: Vec<Oid> = log
-        .conn()
-        .prepare_cached("SELECT oid FROM origins ORDER BY oid")?
-        .query_map([], |row| row.get(0))?
-        .collect::<Result<_, _>>()?;
-    for oid in oids {
+    for oid in all_oids(log.conn())? {
         if batch.events >= BATCH_EVENTS_MAX {
             break;
         }
