@@ -8,9 +8,10 @@
 //! again by then, a new replay starts.
 
 use std::collections::{BTreeSet, VecDeque};
-use std::pin::Pin;
 use std::sync::Arc;
 use std::time::Duration;
+
+use futures_util::stream::{self, BoxStream, StreamExt};
 
 use super::metrics::GaugeGuard;
 use super::people::RoomView;
@@ -34,15 +35,8 @@ const PAGE_EVENTS: usize = 200;
 /// until the connection can read the ring buffer again.
 pub struct LogReplay {
     slot: SubscriptionId,
-    shared: Arc<Shared>,
-    state: ReplayState,
+    pages: BoxStream<'static, ReplayPage>,
     _counted: GaugeGuard,
-}
-
-enum ReplayState {
-    Idle(Box<ReplayTask>),
-    Reading(Pin<Box<dyn Future<Output = (Box<ReplayTask>, ReplayPage)> + Send>>),
-    Done,
 }
 
 /// The events that a connection has missed, and that the node still has to read from the event log for it.
@@ -83,10 +77,18 @@ impl LogReplay {
             rooms: VecDeque::new(),
         };
         shared.metrics.replays.inc();
+        let pages = stream::unfold(Some(task), |task| async move {
+            let mut task = task?;
+            let page = task.next_page().await;
+            if page.caught_up.is_some() {
+                tracing::debug!(channel = ?task.channel.key, node = %task.shared.config.name, "caught up");
+                return Some((page, None));
+            }
+            Some((page, Some(task)))
+        });
         Some(LogReplay {
             slot,
-            shared: Arc::clone(shared),
-            state: ReplayState::Idle(Box::new(task)),
+            pages: pages.fuse().boxed(),
             _counted: shared.metrics.reads_from_log(),
         })
     }
@@ -99,29 +101,17 @@ impl LogReplay {
     /// Returns the next page of missed frames. After the last page, the future stays pending forever, so the connection
     /// can keep it in a `select!`. Cancel-safe.
     pub async fn next(&mut self) -> ReplayPage {
-        if let ReplayState::Idle(_) = self.state
-            && let ReplayState::Idle(task) = std::mem::replace(&mut self.state, ReplayState::Done)
-        {
-            self.state = ReplayState::Reading(Box::pin(task.next_page()));
+        match self.pages.next().await {
+            Some(page) => page,
+            None => std::future::pending().await,
         }
-        let ReplayState::Reading(reading) = &mut self.state else {
-            return std::future::pending().await;
-        };
-        let (task, page) = reading.await;
-        if page.caught_up.is_none() {
-            self.state = ReplayState::Idle(task);
-        } else {
-            self.state = ReplayState::Done;
-            tracing::debug!(channel = ?task.channel.key, node = %self.shared.config.name, "caught up");
-        }
-        page
     }
 }
 
 impl ReplayTask {
-    async fn next_page(mut self: Box<ReplayTask>) -> (Box<ReplayTask>, ReplayPage) {
+    async fn next_page(&mut self) -> ReplayPage {
         match self.read_page().await {
-            Ok(page) => (self, page),
+            Ok(page) => page,
             Err(error) => {
                 tracing::error!(%error, "a slow reader cannot be given what it missed");
                 self.shared.metrics.faults.inc();
@@ -129,12 +119,11 @@ impl ReplayTask {
                     // Reading the list of the user's direct conversations failed. A `gap` frame must name its
                     // conversation, so none can be sent; the node retries instead.
                     tokio::time::sleep(RETRY_PAUSE).await;
-                    return (self, ReplayPage::default());
+                    return ReplayPage::default();
                 }
                 // The log cannot be read. So the client gets a `gap` frame, which makes it request the missed events
                 // itself.
-                let page = self.gap_page();
-                (self, page)
+                self.gap_page()
             }
         }
     }
