@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::future::Future;
 use std::pin::Pin;
-use std::task::{Context, Poll};
+use std::task::{Context, Poll, ready};
 use std::time::Duration;
 
 use crate::node::facts::SignedOut;
@@ -208,15 +208,10 @@ pub const IN_FLIGHT_MAX: usize = 256;
 /// Responses in the order of their requests.
 #[derive(Default)]
 pub struct AnswerQueue {
-    queue: VecDeque<QueuedResponse>,
+    queue: VecDeque<Handling>,
     /// Whether the queue contains a request that runs alone: until it has finished, the node takes no further request
     /// of the session.
     is_exclusive: bool,
-}
-
-enum QueuedResponse {
-    Ready(Answer),
-    Pending(AnswerFuture),
 }
 
 impl AnswerQueue {
@@ -230,14 +225,8 @@ impl AnswerQueue {
     }
 
     pub fn push(&mut self, handling: Handling) {
-        self.queue.push_back(match handling {
-            Handling::Now(answer) => QueuedResponse::Ready(answer),
-            Handling::Stored(coming) => QueuedResponse::Pending(coming),
-            Handling::Alone(coming) => {
-                self.is_exclusive = true;
-                QueuedResponse::Pending(coming)
-            }
-        });
+        self.is_exclusive |= matches!(handling, Handling::Alone(_));
+        self.queue.push_back(handling);
     }
 
     /// Returns the next response. Stays pending while no response is ready. Cancel-safe.
@@ -249,11 +238,10 @@ impl AnswerQueue {
     pub fn poll_next(&mut self, context: &mut Context<'_>) -> Poll<Answer> {
         let answer = match self.queue.front_mut() {
             None => return Poll::Pending,
-            Some(QueuedResponse::Ready(answer)) => std::mem::take(answer),
-            Some(QueuedResponse::Pending(coming)) => match coming.as_mut().poll(context) {
-                Poll::Ready(answer) => answer,
-                Poll::Pending => return Poll::Pending,
-            },
+            Some(Handling::Now(answer)) => std::mem::take(answer),
+            Some(Handling::Stored(coming) | Handling::Alone(coming)) => {
+                ready!(coming.as_mut().poll(context))
+            }
         };
         self.queue.pop_front();
         if self.queue.is_empty() {
