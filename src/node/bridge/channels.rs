@@ -155,7 +155,8 @@ impl BridgedChannels {
         let (Some(channel), Ok(json)) = (self.get(slot), std::str::from_utf8(&line.bytes)) else {
             return 0;
         };
-        let mut except = self.excepted(channel, line.except.as_ref());
+        let mut except = self.excepted(line.except.as_ref());
+        except.retain(|id| channel.members.contains(id));
         // Skips sessions that already received this event on another node. A `message_update` is the exception: it
         // carries the whole message as this node has it, which may include edits or reactions that the other node
         // lacked.
@@ -173,27 +174,15 @@ impl BridgedChannels {
         )
     }
 
-    /// Returns whether `except` excludes the session `id` from the recipients of a frame.
-    pub fn is_excepted(&self, id: SessionId, except: Option<&Except>) -> bool {
+    /// Returns the sessions that `except` excludes from the recipients of a frame.
+    pub fn excepted(&self, except: Option<&Except>) -> BTreeSet<SessionId> {
         match except {
-            None => false,
-            Some(Except::User(uid)) => self.by_uid.get(uid).is_some_and(|all| all.contains(&id)),
-            Some(Except::Session(session)) => self.by_session.get(session) == Some(&id),
-        }
-    }
-
-    fn excepted(&self, heard: &BridgedChannel, except: Option<&Except>) -> BTreeSet<SessionId> {
-        let all: BTreeSet<SessionId> = match except {
-            None => return BTreeSet::new(),
-            Some(Except::User(uid)) => {
-                let all = self.by_uid.get(uid).into_iter().flatten();
-                all.copied().collect()
-            }
+            None => BTreeSet::new(),
+            Some(Except::User(uid)) => self.by_uid.get(uid).cloned().unwrap_or_default(),
             Some(Except::Session(session)) => {
                 self.by_session.get(session).copied().into_iter().collect()
             }
-        };
-        all.intersection(&heard.members).copied().collect()
+        }
     }
 }
 
@@ -327,7 +316,7 @@ mod tests {
         assert_eq!(written(&all, &line(None, but_one)), "r1!3 {\"x\":1}\n");
         let stranger = Some(Except::User(uid("carol")));
         assert_eq!(written(&all, &line(None, stranger)), "r1 {\"x\":1}\n");
-        assert!(all.is_excepted(2, but_bob.as_ref()) && !all.is_excepted(1, but_bob.as_ref()));
+        assert_eq!(all.excepted(but_bob.as_ref()), BTreeSet::from([2, 3]));
     }
 
     #[test]

@@ -160,7 +160,7 @@ impl BridgeLink {
             }
             lines -= 1;
             if let Ok(json) = std::str::from_utf8(&line.bytes)
-                && !heard.is_excepted(id, line.except.as_ref())
+                && !heard.excepted(line.except.as_ref()).contains(&id)
             {
                 ToBridge::Direct {
                     ids: vec![id],
