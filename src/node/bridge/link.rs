@@ -4,7 +4,7 @@
 //! Back-pressure: while the socket does not accept the pending output, the loop takes no responses from the sessions,
 //! no frames from the rooms, and no input from the web bridge.
 
-use std::collections::{HashMap, HashSet, VecDeque};
+use std::collections::{HashMap, VecDeque};
 use std::future;
 use std::io;
 use std::pin::pin;
@@ -25,7 +25,7 @@ use crate::node::output::Output;
 use crate::node::replay::{LogReplay, ReplayPage};
 use crate::node::replicator_trait::Later;
 use crate::node::rooms::{ChannelKey, Drained, SubscriptionId, Subscriptions};
-use crate::node::session::StatsEvery;
+use crate::node::session::{Answer, StatsEvery};
 use crate::node::shared::Shared;
 use crate::node::stats;
 use crate::protocol::ServerFrame;
@@ -75,9 +75,9 @@ pub(super) struct BridgeLink {
     /// per-address connection limit with these counts.
     pub(super) addresses: Counts,
     pub(super) wake_queue: Arc<WakeQueue>,
-    /// Sessions that are entering a room in which the link has fallen behind. Their responses wait until the link has
-    /// caught up from the node's event log.
-    pub(super) stalled: HashSet<SessionId>,
+    /// The responses of sessions that are entering a room in which the link has fallen behind. They wait until the link
+    /// has caught up from the node's event log.
+    pub(super) stalled: HashMap<SessionId, Answer>,
     /// The channels that the link has left in this round of its loop. Their replays never end, so `step` releases the
     /// stalled sessions. That cannot happen at once: `check_accounts` must finish before any room frame is written.
     pub(super) left_channels: Vec<ChannelKey>,
@@ -146,7 +146,7 @@ impl BridgeLink {
             sessions: HashMap::new(),
             addresses: Counts::default(),
             wake_queue: Arc::default(),
-            stalled: HashSet::new(),
+            stalled: HashMap::new(),
             left_channels: Vec::new(),
             channels: BridgedChannels::default(),
             subscriptions: Subscriptions::default(),
@@ -370,19 +370,10 @@ impl BridgeLink {
     /// Sends the responses to all requests that the node has begun to handle; otherwise the web bridge
     /// would repeat these requests on another node.
     async fn write_final_lines(&mut self) -> io::Result<()> {
-        let mut open: Vec<SessionId> = self.sessions.keys().copied().collect();
         for bridged in self.sessions.values_mut() {
             bridged.clear_queue();
         }
-        loop {
-            open.retain(|id| {
-                self.sessions
-                    .get(id)
-                    .is_some_and(|bridged| bridged.has_responses())
-            });
-            if open.is_empty() {
-                break;
-            }
+        while self.has_responses() {
             // `process_session` sends nothing while the output buffer is full, so the buffer must be emptied first.
             if !self.has_capacity() {
                 self.write_output().await?;
@@ -394,6 +385,14 @@ impl BridgeLink {
         }
         self.drain(usize::MAX);
         self.write_output().await
+    }
+
+    /// Returns whether a stopping node still has to send responses. Stalled sessions do not count, because the node does
+    /// not delay its shutdown for a replay from the event log.
+    fn has_responses(&self) -> bool {
+        let mut sessions = self.sessions.iter();
+        sessions
+            .any(|(id, bridged)| !bridged.responses.is_empty() && !self.stalled.contains_key(id))
     }
 
     async fn write_output(&mut self) -> io::Result<()> {

@@ -25,9 +25,8 @@ impl BridgeLink {
             if let Effect::Enter(entry) = effect
                 && !self.subscribe_link(entry)
             {
-                if let Some(bridged) = self.sessions.get_mut(&id) {
-                    bridged.stalled_response = Some(Box::new(answer));
-                    self.stalled.insert(id);
+                if self.sessions.contains_key(&id) {
+                    self.stalled.insert(id, answer);
                 }
                 return;
             }

@@ -190,21 +190,10 @@ impl BridgeLink {
 
     /// Sends the responses that were held back while the link caught up on this channel from the node's event log.
     pub(super) fn release_stalled(&mut self, key: &ChannelKey) {
-        let waits = |id: &SessionId| {
-            let stalled = self.sessions.get(id)?.stalled_response.as_ref()?;
-            stalled.enters(key).then_some(*id)
-        };
-        let ids: Vec<SessionId> = self.stalled.iter().filter_map(waits).collect();
-        for id in ids {
-            self.stalled.remove(&id);
-            let stalled = self
-                .sessions
-                .get_mut(&id)
-                .and_then(|bridged| bridged.stalled_response.take());
-            if let Some(answer) = stalled {
-                self.send_response(id, *answer);
-                self.process_session(id);
-            }
+        let ready = self.stalled.extract_if(|_, answer| answer.enters(key));
+        for (id, answer) in ready.collect::<Vec<_>>() {
+            self.send_response(id, answer);
+            self.process_session(id);
         }
     }
 }

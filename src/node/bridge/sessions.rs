@@ -32,9 +32,6 @@ pub(super) struct BridgedSession {
     wake_handle: WakeHandle,
     /// Frames that have arrived and are not handled yet.
     queued_frames: VecDeque<Box<str>>,
-    /// A response that makes the session enter a room. It is held back until the link has read the room's missed events
-    /// from the node's event log.
-    pub(super) stalled_response: Option<Box<Answer>>,
     /// The session's user, once the client has signed in.
     pub(super) uid: Option<Uid>,
     /// The rooms and conversations that the session was reading on another node. The link resumes them after the
@@ -55,12 +52,6 @@ impl BridgedSession {
     /// node.
     pub(super) fn clear_queue(&mut self) {
         self.queued_frames.clear();
-    }
-
-    /// Returns whether a stopping node still has to send responses to this session. Returns false if the session has a
-    /// `stalled_response`, because the node does not delay its shutdown for a replay from the event log.
-    pub(super) fn has_responses(&self) -> bool {
-        !self.responses.is_empty() && self.stalled_response.is_none()
     }
 }
 
@@ -123,7 +114,6 @@ impl BridgeLink {
             _counted: counted,
             wake_handle: self.wake_queue.register(id),
             queued_frames: VecDeque::new(),
-            stalled_response: None,
             uid: None,
             to_resume: Vec::new(),
         };
@@ -194,7 +184,7 @@ impl BridgeLink {
                 return;
             };
             let waker = bridged.wake_handle.arm();
-            if bridged.stalled_response.is_some() {
+            if self.stalled.contains_key(&id) {
                 return;
             }
             if !room {
