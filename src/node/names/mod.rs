@@ -182,9 +182,7 @@ impl Names {
         now: Ts,
     ) -> Result<UserRecord, Refusal> {
         let uid = by.uid;
-        if self.is_taken(&name.key(), by, presence, now) {
-            return Err(self.name_taken(name, by, presence, now));
-        }
+        self.check_free_for(by, name, presence, now)?;
         let record = UserRecord {
             uid: uid.clone(),
             name: name.clone(),
@@ -224,9 +222,7 @@ impl Names {
         let later = Ts(now.0.max(record.claimed_at.0 + 1));
         match wanted.filter(|_| !self.members.contains_key(uid)) {
             Some(name) if *name != record.name => {
-                if self.is_taken(&name.key(), by, presence, now) {
-                    return Err(self.name_taken(name, by, presence, now));
-                }
+                self.check_free_for(by, name, presence, now)?;
                 record.name = name.clone();
                 record.claimed_at = later;
             }
@@ -260,11 +256,7 @@ impl Names {
         presence: &Presence,
         now: Ts,
     ) -> Result<(), Refusal> {
-        let by = Claimant::from(uid);
-        if self.is_taken(&name.key(), by, presence, now) {
-            return Err(self.name_taken(name, by, presence, now));
-        }
-        Ok(())
+        self.check_free_for(uid.into(), name, presence, now)
     }
 
     /// Checks that the user's name is still free. Somebody else can take it during a brief session (for a message or
@@ -273,12 +265,9 @@ impl Names {
     /// # Errors
     /// `name_taken`, which suggests a free name.
     pub fn still_free(&self, uid: &Uid, presence: &Presence, now: Ts) -> Result<(), Refusal> {
-        let by = Claimant::from(uid);
         match self.name_of(uid) {
-            Some(name) if self.is_taken(&name.key(), by, presence, now) => {
-                Err(self.name_taken(name, by, presence, now))
-            }
-            Some(_) | None => Ok(()),
+            Some(name) => self.check_free(uid, name, presence, now),
+            None => Ok(()),
         }
     }
 
@@ -483,13 +472,16 @@ impl Names {
         bearers.filter_map(|uid| self.users.get(uid)).any(kept)
     }
 
-    fn name_taken(
+    fn check_free_for(
         &self,
-        name: &UserName,
         by: Claimant<'_>,
+        name: &UserName,
         presence: &Presence,
         now: Ts,
-    ) -> Refusal {
+    ) -> Result<(), Refusal> {
+        if !self.is_taken(&name.key(), by, presence, now) {
+            return Ok(());
+        }
         let free = self.free_name(name, by, presence, now);
         let member = self.is_members(&name.key(), by.uid);
         let message = match member {
@@ -500,11 +492,11 @@ impl Names {
                 "the name {name} is taken; {free} is free. If you are {name} on another device, get a code there"
             ),
         };
-        Refusal {
+        Err(Refusal {
             suggestion: Some(free.into()),
             member,
             ..Refusal::new(ErrorCode::NameTaken, message)
-        }
+        })
     }
 
     /// Returns a free name that is similar to `name`: `alice-2` for `alice`, `alice-3` for `alice-2`.
