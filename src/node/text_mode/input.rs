@@ -7,7 +7,7 @@ use crate::protocol::accounts::{AccountRequest, NewTicket, UserRef};
 use crate::protocol::limits::HISTORY_MAX;
 use crate::protocol::names::{RoomRef, UserName};
 use crate::protocol::text::{act, parse_topic};
-use crate::protocol::{ClientFrame, HistoryRange, Text, dates};
+use crate::protocol::{ClientFrame, HistoryRange, Refusal, Text, dates};
 
 /// The commands: how to type each one, and what it does.
 const COMMANDS: &[(&str, &str)] = &[
@@ -50,49 +50,78 @@ const GREETING: [&str; 2] = [
     "and what you type is said there. /help lists the commands, /quit goes.",
 ];
 
+/// Why a typed line has no effect: the text of the notice for the person.
+struct InputError(String);
+
+impl From<Refusal> for InputError {
+    fn from(refusal: Refusal) -> InputError {
+        InputError(refusal.message)
+    }
+}
+
+impl From<&str> for InputError {
+    fn from(why: &str) -> InputError {
+        InputError(why.to_owned())
+    }
+}
+
 pub(super) fn handle_line(mode: &mut TextMode, line: &str, out: &mut Vec<u8>) {
     let line = apply_edits(line);
     let line = line.trim_end();
     if line.trim().is_empty() {
         return;
     }
-    if let Some(command) = line.strip_prefix('/') {
-        match command.strip_prefix('/') {
-            Some(_) if mode.user.is_some() => send_text(mode, &line[1..], out),
-            Some(_) | None => self::run_command(mode, line, command, out),
-        }
-    } else if mode.user.is_none() {
-        name_claim::handle_line(mode, line, out);
-    } else {
-        send_text(mode, line, out);
+    let done = match line.strip_prefix('/') {
+        Some(text) if text.starts_with('/') && mode.user.is_some() => send_text(mode, text),
+        Some(command) => run_command(mode, line, command, out),
+        None if mode.user.is_none() => return name_claim::handle_line(mode, line, out),
+        None => send_text(mode, line),
+    };
+    if let Err(InputError(why)) = done {
+        write_notice(out, &why);
     }
 }
 
-fn send_text(mode: &mut TextMode, text: &str, out: &mut Vec<u8>) {
-    match mode.current_room() {
-        Some(room) => send(mode, room, text, out),
-        None => write_notice(out, "not sent: you are in no room; /join one first"),
+/// Joins a room that the person has not typed, such as the lobby after the session was opened.
+pub(super) fn auto_join(mode: &mut TextMode, name: &str, out: &mut Vec<u8>) {
+    if let Err(InputError(why)) = join(mode, name) {
+        write_notice(out, &why);
     }
 }
 
-fn send(mode: &mut TextMode, room: RoomRef, text: &str, out: &mut Vec<u8>) {
-    match Text::parse(text) {
-        Ok(text) => {
-            mode.unanswered.push(text.as_str());
-            mode.send(ClientFrame::Send {
-                room,
-                text,
-                nonce: None,
-                reply_to: None,
-                after: None,
-            });
-        }
-        Err(refusal) => write_notice(out, &format!("not sent: {}", refusal.message)),
-    }
+fn send_text(mode: &mut TextMode, text: &str) -> Result<(), InputError> {
+    let room = mode.current_room();
+    send(
+        mode,
+        room.ok_or("not sent: you are in no room; /join one first")?,
+        text,
+    )
+}
+
+fn send(mode: &mut TextMode, room: RoomRef, text: &str) -> Result<(), InputError> {
+    let text = Text::parse(text).map_err(not_sent)?;
+    mode.unanswered.push(text.as_str());
+    mode.send(ClientFrame::Send {
+        room,
+        text,
+        nonce: None,
+        reply_to: None,
+        after: None,
+    });
+    Ok(())
+}
+
+fn not_sent(refusal: Refusal) -> InputError {
+    InputError(format!("not sent: {}", refusal.message))
 }
 
 /// Runs a command; `line` is the whole line, with its slash.
-fn run_command(mode: &mut TextMode, line: &str, command: &str, out: &mut Vec<u8>) {
+fn run_command(
+    mode: &mut TextMode,
+    line: &str,
+    command: &str,
+    out: &mut Vec<u8>,
+) -> Result<(), InputError> {
     let (verb, rest) = command
         .split_once(char::is_whitespace)
         .unwrap_or((command, ""));
@@ -106,39 +135,40 @@ fn run_command(mode: &mut TextMode, line: &str, command: &str, out: &mut Vec<u8>
             let request = AccountRequest::Ticket(NewTicket::Device);
             mode.send(ClientFrame::Account(request));
         }
-        "code" => write_notice(
-            out,
-            "you are signed in; /quit, and type the code after connecting",
-        ),
-        "join" | "j" => join(mode, rest, out),
-        "query" => join(mode, &format!("@{}", rest.trim_start_matches('@')), out),
+        "code" => {
+            return Err("you are signed in; /quit, and type the code after connecting".into());
+        }
+        "join" | "j" => join(mode, rest)?,
+        "query" => join(mode, &format!("@{}", rest.trim_start_matches('@')))?,
         // Ignores all words after the room's name, because IRC users put a parting message there.
         "leave" | "part" => leave(
             mode,
             rest.split_whitespace().next().unwrap_or_default(),
             out,
-        ),
-        "create" => create(mode, rest, out),
-        "add" => set_member(mode, rest, true, out),
-        "expel" => set_member(mode, rest, false, out),
-        "remove" => remove(mode, rest, out),
-        "who" | "names" => who(mode, rest, out),
+        )?,
+        "create" => create(mode, rest)?,
+        "add" => set_member(mode, rest, true)?,
+        "expel" => set_member(mode, rest, false)?,
+        "remove" => remove(mode, rest)?,
+        "who" | "names" => {
+            let room = room_or_current(mode, rest)?;
+            mode.send_and_wait(AwaitedRequest::Who, ClientFrame::Who { room });
+        }
         "away" => mode.send_and_wait(AwaitedRequest::Away(true), ClientFrame::Away { on: true }),
         "back" => mode.send_and_wait(AwaitedRequest::Away(false), ClientFrame::Away { on: false }),
-        "nick" => match UserName::parse(rest) {
-            Ok(name) => {
-                let request = AccountRequest::Nick { name, user: None };
-                mode.send(ClientFrame::Account(request));
-            }
-            Err(refusal) => write_notice(out, &refusal.message),
-        },
+        "nick" => {
+            let name = UserName::parse(rest)?;
+            let request = AccountRequest::Nick { name, user: None };
+            mode.send(ClientFrame::Account(request));
+        }
         "rooms" | "list" => mode.send_and_wait(AwaitedRequest::Rooms, ClientFrame::Rooms),
-        "topic" => topic(mode, rest, out),
-        "msg" => direct_message(mode, rest, out),
-        "me" if rest.is_empty() => show_usage("me", out),
-        "me" => send_text(mode, &act(rest), out),
-        "history" => history(mode, rest, out),
-        "search" | "find" => search(mode, rest, out),
+        "topic" => topic(mode, rest, out)?,
+        "msg" => direct_message(mode, rest)?,
+        "me" if rest.is_empty() => return Err(usage("me")),
+        "me" => send_text(mode, &act(rest))?,
+        "history" => history(mode, rest)?,
+        "search" | "find" if rest.is_empty() => return Err(usage("search")),
+        "search" | "find" => search(mode, rest),
         _ => {
             let verb = line_parts::excerpt(verb, 32);
             write_notice(
@@ -148,98 +178,79 @@ fn run_command(mode: &mut TextMode, line: &str, command: &str, out: &mut Vec<u8>
             write_notice(out, "to send a text that begins with a slash, type two: //");
         }
     }
+    Ok(())
 }
 
-pub(super) fn join(mode: &mut TextMode, name: &str, out: &mut Vec<u8>) {
+fn join(mode: &mut TextMode, name: &str) -> Result<(), InputError> {
     if name.is_empty() {
-        return show_usage("join", out);
+        return Err(usage("join"));
     }
-    match RoomRef::parse(name.strip_prefix('#').unwrap_or(name)) {
-        Ok(room @ (RoomRef::Room(_) | RoomRef::Private(_))) => mode.send_and_wait(
+    let limit = Some(JOIN_MESSAGES);
+    match room_or_current(mode, name)? {
+        room @ (RoomRef::Room(_) | RoomRef::Private(_)) => mode.send_and_wait(
             AwaitedRequest::Join,
             ClientFrame::Join {
                 room,
                 since: None,
-                limit: Some(JOIN_MESSAGES),
+                limit,
             },
         ),
         // Direct conversations have no join request, so `/join @bob` shows the latest messages instead.
-        Ok(room @ (RoomRef::Direct(_) | RoomRef::DirectUid(_))) => mode.send_and_wait(
+        room @ (RoomRef::Direct(_) | RoomRef::DirectUid(_)) => mode.send_and_wait(
             AwaitedRequest::OpenDirect,
             ClientFrame::History {
                 room,
                 range: HistoryRange::Newest,
-                limit: Some(JOIN_MESSAGES),
+                limit,
             },
         ),
-        Err(refusal) => write_notice(out, &refusal.message),
     }
+    Ok(())
 }
 
 /// Creates a private room, and enters it.
-fn create(mode: &mut TextMode, name: &str, out: &mut Vec<u8>) {
-    match RoomRef::parse(name) {
-        Ok(room @ RoomRef::Private(_)) => {
-            let request = ClientFrame::Account(AccountRequest::Create { room });
-            mode.send_and_wait(AwaitedRequest::Join, request);
-        }
-        Ok(_) => show_usage("create", out),
-        Err(refusal) => write_notice(out, &refusal.message),
-    }
+fn create(mode: &mut TextMode, name: &str) -> Result<(), InputError> {
+    let room @ RoomRef::Private(_) = RoomRef::parse(name)? else {
+        return Err(usage("create"));
+    };
+    let request = ClientFrame::Account(AccountRequest::Create { room });
+    mode.send_and_wait(AwaitedRequest::Join, request);
+    Ok(())
 }
 
 /// Adds the user `name` to the current private room, or removes the user if `on` is false.
-fn set_member(mode: &mut TextMode, name: &str, on: bool, out: &mut Vec<u8>) {
+fn set_member(mode: &mut TextMode, name: &str, on: bool) -> Result<(), InputError> {
     let Some(room @ RoomRef::Private(_)) = mode.current_room() else {
-        return write_notice(out, "go to a private room first: /create &ROOM makes one");
+        return Err("go to a private room first: /create &ROOM makes one".into());
     };
-    match UserRef::parse(name) {
-        Ok(user) => {
-            let manager = false;
-            mode.send(ClientFrame::Account(AccountRequest::Member {
-                room,
-                user,
-                on,
-                manager,
-            }));
-        }
-        Err(refusal) => write_notice(out, &refusal.message),
-    }
+    mode.send(ClientFrame::Account(AccountRequest::Member {
+        room,
+        user: UserRef::parse(name)?,
+        on,
+        manager: false,
+    }));
+    Ok(())
 }
 
-/// Joins the lobby, after the session was opened.
-pub(super) fn join_first(mode: &mut TextMode, out: &mut Vec<u8>) {
-    join(mode, FIRST_ROOM, out);
+fn leave(mode: &mut TextMode, name: &str, out: &mut Vec<u8>) -> Result<(), InputError> {
+    let room = room_or_current(mode, name)?;
+    if !room.is_direct() {
+        let asked = AwaitedRequest::Leave(room.to_string());
+        mode.send_and_wait(asked, ClientFrame::Leave { room });
+    } else if mode.current_room() == Some(room) {
+        let left = mode.current.take().unwrap_or_default();
+        switch_room(mode, &left, out);
+    } else {
+        return Err("you cannot leave a direct conversation; /join ROOM enters a room".into());
+    }
+    Ok(())
 }
 
-fn leave(mode: &mut TextMode, name: &str, out: &mut Vec<u8>) {
-    let Some(room) = room_or_current(mode, name, out) else {
-        return;
-    };
-    match room {
-        room @ (RoomRef::Room(_) | RoomRef::Private(_)) => {
-            let asked = AwaitedRequest::Leave(room.to_string());
-            mode.send_and_wait(asked, ClientFrame::Leave { room });
-        }
-        direct @ (RoomRef::Direct(_) | RoomRef::DirectUid(_)) => {
-            if mode.current_room() == Some(direct) {
-                let left = mode.current.take().unwrap_or_default();
-                switch_room(mode, &left, out);
-            } else {
-                write_notice(
-                    out,
-                    "you cannot leave a direct conversation; /join ROOM enters a room",
-                );
-            }
-        }
-    }
-}
-
-fn remove(mode: &mut TextMode, name: &str, out: &mut Vec<u8>) {
-    if let Some(room) = room_or_current(mode, name, out) {
-        let asked = AwaitedRequest::Remove(room.to_string());
-        mode.send_and_wait(asked, ClientFrame::RemoveRoom { room });
-    }
+fn remove(mode: &mut TextMode, name: &str) -> Result<(), InputError> {
+    let room = room_or_current(mode, name)?;
+    let asked = AwaitedRequest::Remove(room.to_string());
+    mode.send_and_wait(asked, ClientFrame::RemoveRoom { room });
+    Ok(())
 }
 
 /// Chooses a new current room after the person has left one: the lobby if the person is in it, otherwise any other
@@ -259,49 +270,34 @@ pub(super) fn switch_room(mode: &mut TextMode, left: &str, out: &mut Vec<u8>) {
     }
 }
 
-fn who(mode: &mut TextMode, name: &str, out: &mut Vec<u8>) {
-    if let Some(room) = room_or_current(mode, name, out) {
-        mode.send_and_wait(AwaitedRequest::Who, ClientFrame::Who { room });
-    }
-}
-
-fn topic(mode: &mut TextMode, topic: &str, out: &mut Vec<u8>) {
-    let Some(room) = room_or_current(mode, "", out) else {
-        return;
-    };
+fn topic(mode: &mut TextMode, topic: &str, out: &mut Vec<u8>) -> Result<(), InputError> {
+    let room = room_or_current(mode, "")?;
     if topic.is_empty() {
         let room = mode.current.clone().unwrap_or_default();
         let topic = mode.rooms.get(&room).map_or("", String::as_str);
-        return line_parts::write_topic(out, &room, topic);
+        line_parts::write_topic(out, &room, topic);
+        return Ok(());
     }
-    match parse_topic(topic) {
-        Ok(topic) => mode.send_and_wait(
-            AwaitedRequest::Topic,
-            ClientFrame::Topic {
-                room,
-                topic,
-                nonce: None,
-                after: None,
-            },
-        ),
-        Err(refusal) => write_notice(out, &refusal.message),
-    }
+    let request = ClientFrame::Topic {
+        room,
+        topic: parse_topic(topic)?,
+        nonce: None,
+        after: None,
+    };
+    mode.send_and_wait(AwaitedRequest::Topic, request);
+    Ok(())
 }
 
-fn direct_message(mode: &mut TextMode, rest: &str, out: &mut Vec<u8>) {
-    let Some((name, text)) = rest.split_once(char::is_whitespace) else {
-        return show_usage("msg", out);
-    };
-    match UserName::parse(name.strip_prefix('@').unwrap_or(name)) {
-        Ok(name) => send(mode, RoomRef::Direct(name), text.trim_start(), out),
-        Err(refusal) => write_notice(out, &format!("not sent: {}", refusal.message)),
-    }
+fn direct_message(mode: &mut TextMode, rest: &str) -> Result<(), InputError> {
+    let (name, text) = rest
+        .split_once(char::is_whitespace)
+        .ok_or_else(|| usage("msg"))?;
+    let name = UserName::parse(name.strip_prefix('@').unwrap_or(name)).map_err(not_sent)?;
+    send(mode, RoomRef::Direct(name), text.trim_start())
 }
 
-fn history(mode: &mut TextMode, rest: &str, out: &mut Vec<u8>) {
-    let Some(room) = room_or_current(mode, "", out) else {
-        return;
-    };
+fn history(mode: &mut TextMode, rest: &str) -> Result<(), InputError> {
+    let room = room_or_current(mode, "")?;
     let older = rest == "more";
     let before = mode
         .older_than
@@ -312,19 +308,17 @@ fn history(mode: &mut TextMode, rest: &str, out: &mut Vec<u8>) {
         (true, None, _) => (HistoryRange::Newest, HISTORY_MESSAGES),
         (false, _, Ok(count)) => (HistoryRange::Newest, count.clamp(1, HISTORY_MAX)),
         (false, _, Err(_)) if rest.is_empty() => (HistoryRange::Newest, HISTORY_MESSAGES),
-        (false, _, Err(_)) => return show_usage("history", out),
+        (false, _, Err(_)) => return Err(usage("history")),
     };
     let limit = Some(limit);
     mode.send_and_wait(
         AwaitedRequest::History { older },
         ClientFrame::History { room, range, limit },
     );
+    Ok(())
 }
 
-fn search(mode: &mut TextMode, query: &str, out: &mut Vec<u8>) {
-    if query.is_empty() {
-        return show_usage("search", out);
-    }
+fn search(mode: &mut TextMode, query: &str) {
     mode.send_and_wait(
         AwaitedRequest::Search,
         ClientFrame::Search {
@@ -355,28 +349,19 @@ pub(super) fn show_greeting(out: &mut Vec<u8>) {
     }
 }
 
-fn show_usage(verb: &str, out: &mut Vec<u8>) {
-    let command = COMMANDS
-        .iter()
-        .find(|(typed, _)| typed[1..].starts_with(verb));
-    if let Some((typed, does)) = command {
-        write_notice(out, &format!("{typed}: {does}"));
-    }
+fn usage(verb: &str) -> InputError {
+    let mut commands = COMMANDS.iter();
+    let command = commands.find(|(typed, _)| typed[1..].starts_with(verb));
+    let (typed, does) = command.expect("the caller names one of the commands");
+    InputError(format!("{typed}: {does}"))
 }
 
 /// Parses `name`, the room argument of a command. Returns the current room if `name` is empty.
-fn room_or_current(mode: &TextMode, name: &str, out: &mut Vec<u8>) -> Option<RoomRef> {
-    if name.is_empty() {
-        if mode.current.is_none() {
-            write_notice(out, "you are in no room; /join one first");
-        }
-        return mode.current_room();
-    }
-    match RoomRef::parse(name.strip_prefix('#').unwrap_or(name)) {
-        Ok(room) => Some(room),
-        Err(refusal) => {
-            write_notice(out, &refusal.message);
-            None
-        }
-    }
+fn room_or_current(mode: &TextMode, name: &str) -> Result<RoomRef, InputError> {
+    Ok(match name {
+        "" => mode
+            .current_room()
+            .ok_or("you are in no room; /join one first")?,
+        name => RoomRef::parse(name.strip_prefix('#').unwrap_or(name))?,
+    })
 }

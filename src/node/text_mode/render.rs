@@ -88,7 +88,7 @@ fn session_opened(mode: &mut TextMode, session: &Session, out: &mut Vec<u8>) {
         session.user
     );
     write_notice(out, &welcome);
-    input::join_first(mode, out);
+    input::auto_join(mode, FIRST_ROOM, out);
 }
 
 fn room_entered(mode: &mut TextMode, room: &Room, out: &mut Vec<u8>) {
@@ -127,7 +127,7 @@ fn lose_room(mode: &mut TextMode, room: &str, now: Option<&str>, out: &mut Vec<u
         return false;
     };
     write_notice(out, &format!("{room} is private now, and is called {now}"));
-    input::join(mode, now, out);
+    input::auto_join(mode, now, out);
     true
 }
 
