@@ -82,22 +82,22 @@ pub(super) fn user_join(
     };
     let shared = Arc::clone(session.shared());
     let returns = returning_guest(&shared, &identity, stay).is_some();
+    let request = SignIn {
+        re,
+        identity,
+        admin,
+        stay,
+    };
     if returns || !shared.accounts.is_current() {
-        let sign_in = SignIn {
-            re,
-            identity,
-            admin,
-            stay,
-        };
         return Handling::Alone(Box::pin(async move {
             shared.accounts.current().await;
-            if let Some(guest) = returning_guest(&shared, &sign_in.identity, sign_in.stay) {
+            if let Some(guest) = returning_guest(&shared, &request.identity, request.stay) {
                 return_to_guest(&shared, guest).await;
             }
-            Answer::none().and(Effect::SignIn(Box::new(sign_in)))
+            Answer::none().and(Effect::SignIn(Box::new(request)))
         }));
     }
-    Handling::Now(open(session, re, identity, admin, stay))
+    Handling::Now(sign_in(session, request))
 }
 
 /// Parses the password in a request. Refuses the request if the connection is not secure against eavesdropping.
@@ -181,15 +181,14 @@ async fn refuse_ticket(re: Option<Re>, refusal: Refusal, wrong_tickets: &AtomicU
     refused
 }
 
-/// Opens the session for a user whom the node had to check first, for example by a password.
-pub fn sign_in(session: &mut NodeSession, sign_in: SignIn) -> Answer {
-    let SignIn {
-        re,
-        identity,
-        admin,
-        stay,
-    } = sign_in;
-    open(session, re, identity, admin, stay)
+/// Opens the session, once the node has done the checks that take time, for example of a password.
+pub fn sign_in(session: &mut NodeSession, request: SignIn) -> Answer {
+    if !session.is_new() {
+        // The session has ended while the password was checked.
+        return Answer::none();
+    }
+    let re = request.re.clone();
+    open(session, request).unwrap_or_else(|refusal| Answer::refused(re, refusal))
 }
 
 /// Returns the member with this name and password.
@@ -234,24 +233,11 @@ async fn check_password(
     })
 }
 
-fn open(
-    session: &mut NodeSession,
-    re: Option<Re>,
-    identity: Identity,
-    admin: bool,
-    stay: Stay,
-) -> Answer {
-    if !session.is_new() {
-        // The session has ended while the password was checked.
-        return Answer::none();
-    }
+fn open(session: &mut NodeSession, request: SignIn) -> Result<Answer, Refusal> {
     let shared = Arc::clone(session.shared());
     let now = shared.now();
-    let is_new_device = matches!(identity, Identity::Verified(_));
-    let identity = match identify_app(session, identity) {
-        Ok(identity) => identity,
-        Err(refusal) => return Answer::refused(re, refusal),
-    };
+    let is_new_device = matches!(request.identity, Identity::Verified(_));
+    let identity = identify_app(session, request.identity)?;
     let rooms = match &identity {
         Identity::Verified(user) => user.rooms.clone(),
         Identity::Guest(_) | Identity::Token { .. } => Vec::new(),
@@ -259,13 +245,14 @@ fn open(
     let is_closed = shared.accounts.look(|accounts| accounts.access()) == Access::Closed;
     // In a closed chat, a client with the administrator token but no account may see the node's statistics, and nothing
     // else.
-    let figures_only = admin && is_closed && matches!(identity, Identity::Guest(_));
-    let stay = if figures_only { Stay::Brief } else { stay };
-    let is_refused = is_closed && !figures_only;
-    let (record, sign_in) = match identify(&shared, session, identity, is_refused, stay, now) {
-        Ok(identified) => identified,
-        Err(refusal) => return Answer::refused(re, refusal),
+    let figures_only = request.admin && is_closed && matches!(identity, Identity::Guest(_));
+    let stay = if figures_only {
+        Stay::Brief
+    } else {
+        request.stay
     };
+    let is_refused = is_closed && !figures_only;
+    let (record, sign_in) = identify(&shared, session, identity, is_refused, stay, now)?;
     let seen_at = if is_new_device { sign_in.at } else { now };
     let device = session.device(&record.uid, sign_in.at, seen_at);
     if is_new_device {
@@ -286,9 +273,9 @@ fn open(
             .accounts
             .look(|accounts| rights_of(accounts, &record.uid)),
     };
-    let user = session.open(device, admin, stay, sign_in, rights);
+    let user = session.open(device, request.admin, stay, sign_in, rights);
     let frame = server::Session {
-        re,
+        re: request.re,
         rooms,
         ..session_frame(&shared, &record, &user)
     };
@@ -299,11 +286,11 @@ fn open(
         let replaced = AccountAnswer::PasswordReplaced { until };
         answer.frames.push(ServerFrame::Account(replaced));
     }
-    match user.rights.only_sends() {
+    Ok(match user.rights.only_sends() {
         // An app that may only send gets no direct messages.
         true => answer,
         false => answer.and(Effect::Enter(personal)),
-    }
+    })
 }
 
 /// If the identity is an app's token, returns the app's user. Returns any other identity unchanged. Refuses an app's
