@@ -493,6 +493,14 @@ impl Shared {
         }
     }
 
+    /// Returns whether the room exists, whoever may see it.
+    pub(super) async fn room_exists(&self, room: &RoomName) -> Result<bool, StoreError> {
+        let room = RoomKey::Room(room.clone());
+        self.store
+            .read(move |reader| reader.room_exists(&room))
+            .await
+    }
+
     /// Stores soft rows (rooms, users, read markers), and returns those that changed something. Logs an error instead
     /// of returning it, because nothing depends on the rows being stored at once.
     pub async fn remember_rows(&self, rows: Vec<SoftRow>) -> Vec<SoftRow> {

@@ -2,7 +2,7 @@
 //! other modules in this folder contain the handlers by topic.
 //!
 //! A handler gets the session's data as a [`RequestContext`]. It returns a [`Handling`], which
-//! contains the response or a future of it.
+//! contains the response or a future of it, or a [`RequestError`], which this module turns into the response.
 
 mod accounts;
 mod incoming;
@@ -33,7 +33,7 @@ use super::store::StoreError;
 use crate::protocol::accounts::AccountRequest;
 use crate::protocol::server::{CloseReason, Done};
 use crate::protocol::{
-    Body, ClientFrame, ErrorCode, Re, Refusal, Request, RoomKey, RoomRef, ServerFrame,
+    Body, ClientFrame, ErrorCode, Re, Refusal, Request, RoomKey, RoomName, RoomRef, ServerFrame,
 };
 
 /// The data of a session that the handler of a request needs. The future of a pending response owns it.
@@ -55,19 +55,19 @@ fn handle(session: &mut NodeSession, request: Request) -> Handling {
     }
     let shared = Arc::clone(session.shared());
     let context = RequestContext { shared, user, re };
-    match frame {
+    let handling = match frame {
         frame @ (ClientFrame::UserJoin { .. }
         | ClientFrame::UserJoinWithDevice { .. }
         | ClientFrame::Ping
         | ClientFrame::Stats { .. }
         | ClientFrame::Quit
         | ClientFrame::Account(AccountRequest::TicketLookup { .. })) => {
-            handle_without_user(session, context.re, frame)
+            return handle_without_user(session, context.re, frame);
         }
-        ClientFrame::Account(request) => accounts::handle(session, context, request),
-        ClientFrame::Join { room, since, limit } => rooms::join(context, room, since, limit),
-        ClientFrame::Leave { room } => rooms::leave(context, room),
-        ClientFrame::RemoveRoom { room } => room_removal::remove(context, room),
+        ClientFrame::Account(request) => accounts::handle(session, &context, request),
+        ClientFrame::Join { room, since, limit } => rooms::join(&context, room, since, limit),
+        ClientFrame::Leave { room } => rooms::leave(&context, room),
+        ClientFrame::RemoveRoom { room } => room_removal::remove(&context, room),
         ClientFrame::Send {
             room,
             text,
@@ -76,7 +76,7 @@ fn handle(session: &mut NodeSession, request: Request) -> Handling {
             after,
         } => {
             let body = Body::Message { text, reply_to };
-            writes::write_event(context, room, body, nonce, after)
+            return writes::write_event(context, room, body, nonce, after);
         }
         ClientFrame::Edit {
             room,
@@ -84,13 +84,13 @@ fn handle(session: &mut NodeSession, request: Request) -> Handling {
             text,
             nonce,
             after,
-        } => writes::write_event(context, room, Body::Edit { id, text }, nonce, after),
+        } => return writes::write_event(context, room, Body::Edit { id, text }, nonce, after),
         ClientFrame::Delete {
             room,
             id,
             nonce,
             after,
-        } => writes::write_event(context, room, Body::Delete { id }, nonce, after),
+        } => return writes::write_event(context, room, Body::Delete { id }, nonce, after),
         ClientFrame::React {
             room,
             id,
@@ -100,27 +100,28 @@ fn handle(session: &mut NodeSession, request: Request) -> Handling {
             after,
         } => {
             let body = Body::React { id, emoji, on };
-            writes::write_event(context, room, body, nonce, after)
+            return writes::write_event(context, room, body, nonce, after);
         }
         ClientFrame::Topic {
             room,
             topic,
             nonce,
             after,
-        } => writes::write_event(context, room, Body::Topic { topic }, nonce, after),
-        ClientFrame::History { room, range, limit } => reads::history(context, room, range, limit),
-        ClientFrame::Typing { room, on } => rooms::typing(context, room, on),
-        ClientFrame::Read { room, since } => reads::move_read_marker(context, room, since),
-        ClientFrame::Rooms => reads::rooms(context),
-        ClientFrame::Who { room } => rooms::who(context, room),
-        ClientFrame::Away { on } => rooms::away(context, on),
+        } => return writes::write_event(context, room, Body::Topic { topic }, nonce, after),
+        ClientFrame::History { room, range, limit } => reads::history(&context, room, range, limit),
+        ClientFrame::Typing { room, on } => rooms::typing(&context, room, on),
+        ClientFrame::Read { room, since } => reads::move_read_marker(&context, room, since),
+        ClientFrame::Rooms => Ok(context.run_alone(reads::rooms)),
+        ClientFrame::Who { room } => rooms::who(&context, room),
+        ClientFrame::Away { on } => Ok(rooms::away(&context, on)),
         ClientFrame::Search {
             query,
             room,
             before,
             limit,
-        } => search::search(context, &query, room, before, limit),
-    }
+        } => search::search(&context, &query, room, before, limit),
+    };
+    handling.unwrap_or_else(|error| context.deny(error))
 }
 
 /// Checks that the session may make this request: an app, for example, may only use the rooms that it was granted.
@@ -166,15 +167,28 @@ fn handle_without_user(session: &mut NodeSession, re: Option<Re>, frame: ClientF
 }
 
 impl RequestContext {
+    /// Runs the rest of a request as a [`Handling::Alone`], and answers with an `error` frame if it fails.
+    fn run_alone<F>(&self, rest: impl FnOnce(RequestContext) -> F) -> Handling
+    where
+        F: Future<Output = Result<Answer, RequestError>> + Send + 'static,
+    {
+        let (context, rest) = (self.clone(), rest(self.clone()));
+        Handling::Alone(Box::pin(async move {
+            match rest.await {
+                Ok(answer) => answer,
+                Err(error) => context.error_response(error).await,
+            }
+        }))
+    }
+
     fn refuse(self, refusal: Refusal) -> Handling {
         Handling::refused(self.re, refusal)
     }
 
     /// Returns an `ok` frame, the response to a request that has stored no event.
-    fn ok_frame(self) -> ServerFrame {
-        let re = self.re;
+    fn ok_frame(&self) -> ServerFrame {
         ServerFrame::Ok(Done {
-            re,
+            re: self.re.clone(),
             ..Done::default()
         })
     }
@@ -196,12 +210,9 @@ impl RequestContext {
     }
 
     /// Returns the room that the user refers to, if the user may read and write there.
-    fn authorize_room(&self, room: &RoomRef) -> Result<RoomKey, RoomDenial> {
-        let key = self.shared.find_room(room, &self.user.uid);
-        match key.map_err(RoomDenial::Refused)? {
-            RoomKey::Room(name) if !self.user.is_in(&name) => {
-                Err(RoomDenial::NotInRoom(RoomKey::Room(name)))
-            }
+    fn authorize_room(&self, room: &RoomRef) -> Result<RoomKey, RequestError> {
+        match self.shared.find_room(room, &self.user.uid)? {
+            RoomKey::Room(name) if !self.user.is_in(&name) => Err(RequestError::NotInRoom(name)),
             key => Ok(key),
         }
     }
@@ -236,22 +247,22 @@ impl RequestContext {
         self.shared.people().stored_rooms(room, &self.user.uid)
     }
 
-    /// Returns the error for a request about a room in which the user may not read and write.
-    fn deny(self, denied: RoomDenial) -> Handling {
-        match denied {
-            RoomDenial::Refused(refusal) => self.refuse(refusal),
-            RoomDenial::NotInRoom(room) => Handling::Alone(Box::pin(self.deny_not_in_room(room))),
+    /// Refuses a request before any of its work has begun.
+    fn deny(self, error: RequestError) -> Handling {
+        match error {
+            RequestError::Refused(refusal) => self.refuse(refusal),
+            error => Handling::Alone(Box::pin(self.error_response(error))),
         }
     }
 
-    async fn deny_not_in_room(self, room: RoomKey) -> Answer {
-        let (asked, label) = (room.clone(), self.room_label(&room));
-        let known = self
-            .shared
-            .store
-            .read(move |reader| reader.room_exists(&asked))
-            .await;
-        let refusal = match known {
+    async fn error_response(self, error: RequestError) -> Answer {
+        let room = match error {
+            RequestError::Refused(refusal) => return self.refusal_response(refusal),
+            RequestError::Store(error) => return self.store_failure(error),
+            RequestError::NotInRoom(room) => room,
+        };
+        let label = self.room_label(&RoomKey::Room(room.clone()));
+        let refusal = match self.shared.room_exists(&room).await {
             Ok(true) => Refusal::new(
                 ErrorCode::NotInRoom,
                 format!("you are not in the room {label}; join it first"),
@@ -266,9 +277,22 @@ impl RequestContext {
     }
 }
 
-/// Why a user may not read and write in a room.
-enum RoomDenial {
+/// Why a request has failed.
+enum RequestError {
     Refused(Refusal),
     /// The session is not in the room. The node has not looked up yet whether the room exists.
-    NotInRoom(RoomKey),
+    NotInRoom(RoomName),
+    Store(StoreError),
+}
+
+impl From<Refusal> for RequestError {
+    fn from(refusal: Refusal) -> RequestError {
+        RequestError::Refused(refusal)
+    }
+}
+
+impl From<StoreError> for RequestError {
+    fn from(error: StoreError) -> RequestError {
+        RequestError::Store(error)
+    }
 }

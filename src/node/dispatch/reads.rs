@@ -5,8 +5,8 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::RequestContext;
 use super::published_changes::PublishedChanges;
+use super::{RequestContext, RequestError};
 use crate::node::rooms::ChannelKey;
 use crate::node::session::{Answer, Handling, User};
 use crate::node::shared::Shared;
@@ -28,15 +28,12 @@ const COUNTED_ROOMS_MAX: usize = 200;
 const ROOM_BYTES: usize = 170;
 
 pub(super) fn history(
-    context: RequestContext,
+    context: &RequestContext,
     room: RoomRef,
     range: HistoryRange,
     limit: Option<usize>,
-) -> Handling {
-    let room = match context.authorize_room(&room) {
-        Ok(room) => room,
-        Err(denied) => return context.deny(denied),
-    };
+) -> Result<Handling, RequestError> {
+    let room = context.authorize_room(&room)?;
     let limit = limit.unwrap_or(HISTORY_DEFAULT).clamp(1, HISTORY_MAX);
     let range = match range {
         HistoryRange::Since(since) => {
@@ -44,7 +41,7 @@ pub(super) fn history(
         }
         range => range,
     };
-    Handling::Alone(Box::pin(async move {
+    Ok(context.run_alone(move |context| async move {
         if let HistoryRange::Since(since) = &range {
             context.shared.reach(since).await;
         }
@@ -52,19 +49,14 @@ pub(super) fn history(
             page,
             updates,
             since,
-        } = match read_current(&context, &room, &range, limit).await {
-            Ok(read) => read,
-            Err(error) => return context.store_failure(error),
-        };
-        if let Err(refusal) = context.check_still_visible(&room) {
-            return context.refusal_response(refusal);
-        }
+        } = read_current(&context, &room, &range, limit).await?;
+        context.check_still_visible(&room)?;
         let view = context.view(&room);
         let with = room.other_side(&context.user.uid).map(|uid| OtherSide {
             uid: uid.clone(),
             here: context.shared.people().presence.is_here(uid),
         });
-        Answer::frame(ServerFrame::History(History {
+        Ok(Answer::frame(ServerFrame::History(History {
             with,
             messages: view.messages(page.messages),
             updates: view.updates(updates),
@@ -72,7 +64,7 @@ pub(super) fn history(
             re: context.re,
             more: page.more,
             since,
-        }))
+        })))
     }))
 }
 
@@ -146,23 +138,18 @@ fn read_range(
 
 /// Moves the user's read marker, and notifies the user's other sessions.
 pub(super) fn move_read_marker(
-    context: RequestContext,
+    context: &RequestContext,
     room: RoomRef,
     since: VersionVector,
-) -> Handling {
-    let room = match context.authorize_room(&room) {
-        Ok(room) => room,
-        Err(denied) => return context.deny(denied),
-    };
-    let uid = context.user.uid.clone();
-    Handling::Alone(Box::pin(async move {
-        let shared = Arc::clone(&context.shared);
-        match store_marker(&shared, &uid, &room, &since).await {
-            Ok(news) if news.is_empty() => {}
-            Ok(_) => shared.show_read(&uid, &room, since, Some(context.user.session)),
-            Err(error) => return context.store_failure(error),
+) -> Result<Handling, RequestError> {
+    let room = context.authorize_room(&room)?;
+    Ok(context.run_alone(|context| async move {
+        let (shared, user) = (&context.shared, &context.user);
+        let changed = store_marker(shared, &user.uid, &room, &since).await?;
+        if !changed.is_empty() {
+            shared.show_read(&user.uid, &room, since, Some(user.session));
         }
-        Answer::frame(context.ok_frame())
+        Ok(Answer::frame(context.ok_frame()))
     }))
 }
 
@@ -203,60 +190,55 @@ struct ListedRoom {
 }
 
 /// Returns all rooms and the user's direct conversations.
-pub(super) fn rooms(context: RequestContext) -> Handling {
-    Handling::Alone(Box::pin(async move {
-        let identities = context.shared.people().identities(&context.user.uid);
-        let logs = context
-            .shared
-            .held_logs(Arc::new(context.shared.store.held()));
-        let (shared, user) = (Arc::clone(&context.shared), context.user.clone());
-        let read = context.shared.store.read(move |reader| {
-            let mut rooms = listed_rooms(reader, &shared, &user, &logs)?;
-            let directs = directs(reader, &identities, &logs)?.into_iter();
-            rooms.extend(directs.map(|(room, unread)| ListedRoom {
-                room,
-                unread,
-                is_visited: true,
-                is_own: false,
-            }));
-            Ok(rooms)
-        });
-        let mut found = match read.await {
-            Ok(found) => found,
-            Err(error) => return context.store_failure(error),
-        };
-        // Somebody may have taken the user out of a private room while the store read the list.
-        let user = &context.user;
-        found.retain(|listed| context.shared.may_see(&listed.room.room, &user.uid));
-        let people = context.shared.people();
-        let info = |ListedRoom {
-                        room,
-                        unread,
-                        is_visited,
-                        is_own,
-                    }| RoomInfo {
-            total: online_count(&people, &room.room),
-            joined: room_name(&room.room).is_none_or(|name| user.is_in(name)),
-            room: context
-                .shared
-                .room_label_with(&people, &room.room, &user.uid),
-            topic: room.topic,
-            private: room_name(&room.room).is_none_or(|name| {
-                let channel = context.shared.channel_of(name, &user.uid);
-                matches!(channel, ChannelKey::Private(_))
-            }),
-            last: room.last,
+pub(super) async fn rooms(context: RequestContext) -> Result<Answer, RequestError> {
+    let identities = context.shared.people().identities(&context.user.uid);
+    let logs = context
+        .shared
+        .held_logs(Arc::new(context.shared.store.held()));
+    let (shared, user) = (Arc::clone(&context.shared), context.user.clone());
+    let read = context.shared.store.read(move |reader| {
+        let mut rooms = listed_rooms(reader, &shared, &user, &logs)?;
+        let directs = directs(reader, &identities, &logs)?.into_iter();
+        rooms.extend(directs.map(|(room, unread)| ListedRoom {
+            room,
             unread,
-            visited: is_visited,
-            own: is_own,
-            user: people.former_name(&room.room, &user.uid),
-        };
-        let rooms: Vec<RoomInfo> = found.into_iter().map(info).collect();
-        drop(people);
-        let rooms = truncate_to_line(rooms);
-        let re = context.re;
-        Answer::frame(ServerFrame::Rooms(RoomList { re, rooms }))
-    }))
+            is_visited: true,
+            is_own: false,
+        }));
+        Ok(rooms)
+    });
+    let mut found = read.await?;
+    // Somebody may have taken the user out of a private room while the store read the list.
+    let user = &context.user;
+    found.retain(|listed| context.shared.may_see(&listed.room.room, &user.uid));
+    let people = context.shared.people();
+    let info = |ListedRoom {
+                    room,
+                    unread,
+                    is_visited,
+                    is_own,
+                }| RoomInfo {
+        total: online_count(&people, &room.room),
+        joined: room_name(&room.room).is_none_or(|name| user.is_in(name)),
+        room: context
+            .shared
+            .room_label_with(&people, &room.room, &user.uid),
+        topic: room.topic,
+        private: room_name(&room.room).is_none_or(|name| {
+            let channel = context.shared.channel_of(name, &user.uid);
+            matches!(channel, ChannelKey::Private(_))
+        }),
+        last: room.last,
+        unread,
+        visited: is_visited,
+        own: is_own,
+        user: people.former_name(&room.room, &user.uid),
+    };
+    let rooms: Vec<RoomInfo> = found.into_iter().map(info).collect();
+    drop(people);
+    let rooms = truncate_to_line(rooms);
+    let re = context.re;
+    Ok(Answer::frame(ServerFrame::Rooms(RoomList { re, rooms })))
 }
 
 /// Returns the rooms that the user may see, each with its number of unread messages.

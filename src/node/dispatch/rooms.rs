@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::published_changes::PublishedChanges;
-use super::{RequestContext, own_rooms};
+use super::{RequestContext, RequestError, own_rooms};
 use crate::node::names::Stay;
 use crate::node::people::RoomView;
 use crate::node::replicator_trait::Typist;
@@ -27,19 +27,16 @@ const WHO_USERS_MAX: usize = SERVER_LINE_BYTES_MAX / USER_BYTES_MAX;
 
 /// Joins a room, and creates it if it does not exist.
 pub(super) fn join(
-    context: RequestContext,
+    context: &RequestContext,
     room: RoomRef,
     since: Option<VersionVector>,
     limit: Option<usize>,
-) -> Handling {
-    let name = match find_room_to_join(&context, &room) {
-        Ok(name) => name,
-        Err(refusal) => return context.refuse(refusal),
-    };
+) -> Result<Handling, RequestError> {
+    let name = find_room_to_join(context, &room)?;
     if context.user.rights.only_sends() {
         return enter_to_send(context, &name);
     }
-    Handling::Alone(Box::pin(enter(context, name, since, limit)))
+    Ok(context.run_alone(|context| enter(context, name, since, limit)))
 }
 
 fn find_room_to_join(context: &RequestContext, room: &RoomRef) -> Result<RoomName, Refusal> {
@@ -78,13 +75,11 @@ pub(super) fn check_knows_private_rooms(context: &RequestContext) -> Result<(), 
 }
 
 /// Lets a send-only app enter the room, so that it can send there. The response contains neither messages nor users.
-fn enter_to_send(context: RequestContext, name: &RoomName) -> Handling {
+fn enter_to_send(context: &RequestContext, name: &RoomName) -> Result<Handling, RequestError> {
     let channel = context.shared.channel_of(name, &context.user.uid);
-    if !context.user.enter_room(&channel, SESSION_ROOMS_MAX) {
-        return context.refuse(too_many_rooms());
-    }
+    enter_within_limit(&context.user, &channel)?;
     let frame = ServerFrame::Room(Box::new(server::Room {
-        re: context.re,
+        re: context.re.clone(),
         room: channel.room_label().unwrap_or_default(),
         topic: String::new(),
         private: matches!(channel, ChannelKey::Private(_)),
@@ -98,12 +93,15 @@ fn enter_to_send(context: RequestContext, name: &RoomName) -> Handling {
         since: VersionVector::new(),
         read: VersionVector::new(),
     }));
-    Handling::Now(Answer::frame(frame))
+    Ok(Handling::frame(frame))
 }
 
-fn too_many_rooms() -> Refusal {
+fn enter_within_limit(user: &User, channel: &ChannelKey) -> Result<(), Refusal> {
+    if user.enter_room(channel, SESSION_ROOMS_MAX) {
+        return Ok(());
+    }
     let message = format!("a session is in {SESSION_ROOMS_MAX} rooms at most; leave one first");
-    Refusal::new(ErrorCode::Forbidden, message)
+    Err(Refusal::new(ErrorCode::Forbidden, message))
 }
 
 /// Lets the session enter a room, and returns the room's newest messages, or those after `since`.
@@ -112,16 +110,12 @@ pub(super) async fn enter(
     name: RoomName,
     since: Option<VersionVector>,
     limit: Option<usize>,
-) -> Answer {
+) -> Result<Answer, RequestError> {
     let limit = limit.unwrap_or(HISTORY_DEFAULT).min(HISTORY_MAX);
-    if let Err(refusal) = check_may_create(&context, &name).await {
-        return context.refusal_response(refusal);
-    }
+    check_may_create(&context, &name).await?;
     let was_in = context.user.is_in(&name);
     let channel = channel_to_enter(&context.shared, &context.user, &name);
-    if !context.user.enter_room(&channel, SESSION_ROOMS_MAX) {
-        return context.refusal_response(too_many_rooms());
-    }
+    enter_within_limit(&context.user, &channel)?;
     let since = since.map(|since| context.shared.retirement().expand(since));
     if let Some(since) = &since {
         context.shared.reach(since).await;
@@ -137,7 +131,7 @@ pub(super) async fn enter(
             if !was_in {
                 leave_room(&context.shared, &context.user, &name);
             }
-            return context.store_failure(error);
+            return Err(error.into());
         }
     };
     if let Err(refusal) = context.check_still_visible(&RoomKey::Room(name.clone())) {
@@ -145,7 +139,7 @@ pub(super) async fn enter(
         if !was_in || !context.user.is_in(&name) {
             leave_room(&context.shared, &context.user, &name);
         }
-        return context.refusal_response(refusal);
+        return Err(refusal.into());
     }
     own_rooms::add(&context, &name, &room.read, room.own).await;
     let view = RoomView::named(channel.room_label().unwrap_or_default());
@@ -164,7 +158,7 @@ pub(super) async fn enter(
         read: with_imports(room.read, &entry.cursor.held),
         room: view.label,
     }));
-    Answer::frame(frame).and(Effect::Enter(entry))
+    Ok(Answer::frame(frame).and(Effect::Enter(entry)))
 }
 
 /// Adds the imported events in `held` to a read marker, so that clients do not show them as unread. An empty marker stays
@@ -182,12 +176,7 @@ async fn check_may_create(context: &RequestContext, name: &RoomName) -> Result<(
     let Err(muted) = context.shared.check_not_muted(&context.user.uid, None) else {
         return Ok(());
     };
-    let key = RoomKey::Room(name.clone());
-    let exists = context
-        .shared
-        .store
-        .read(move |reader| reader.room_exists(&key));
-    match exists.await.map_err(Refusal::from)? {
+    match context.shared.room_exists(name).await? {
         true => Ok(()),
         false => Err(muted),
     }
@@ -326,24 +315,20 @@ fn read_room(
     })
 }
 
-pub(super) fn leave(context: RequestContext, room: RoomRef) -> Handling {
-    let room = match context.authorize_room(&room) {
-        Ok(RoomKey::Room(room)) => room,
-        Ok(RoomKey::Direct(..)) => {
-            let message = "a direct conversation cannot be left";
-            return context.refuse(Refusal::new(ErrorCode::BadRoom, message));
-        }
-        Err(denied) => return context.deny(denied),
+pub(super) fn leave(context: &RequestContext, room: RoomRef) -> Result<Handling, RequestError> {
+    let RoomKey::Room(room) = context.authorize_room(&room)? else {
+        let message = "a direct conversation cannot be left";
+        return Err(Refusal::new(ErrorCode::BadRoom, message).into());
     };
     let left = leave_room(&context.shared, &context.user, &room);
-    let answer = Answer::frame(context.clone().ok_frame());
+    let answer = Answer::frame(context.ok_frame());
     let answer = match left {
         Some(channel) => answer.and(Effect::Leave(channel)),
         None => answer,
     };
-    Handling::Alone(Box::pin(async move {
+    Ok(context.run_alone(|context| async move {
         own_rooms::remove(&context, &room).await;
-        answer
+        Ok(answer)
     }))
 }
 
@@ -358,15 +343,14 @@ pub(in crate::node) fn leave_room(
     channel
 }
 
-pub(super) fn who(context: RequestContext, room: RoomRef) -> Handling {
-    let room = match context.authorize_room(&room) {
-        Ok(RoomKey::Room(room)) => room,
-        Ok(direct @ RoomKey::Direct(..)) => return who_direct(context, &direct),
-        Err(denied) => return context.deny(denied),
+pub(super) fn who(context: &RequestContext, room: RoomRef) -> Result<Handling, RequestError> {
+    let room = match context.authorize_room(&room)? {
+        RoomKey::Room(room) => room,
+        direct @ RoomKey::Direct(..) => return Ok(who_direct(context, &direct)),
     };
     // With `Handling::Alone`, the session's next request waits for this response, so that long lists for a slow client
     // do not pile up in memory.
-    Handling::Alone(Box::pin(async move {
+    Ok(context.run_alone(|context| async move {
         let people = context.shared.people();
         let total = people.presence.total(&room);
         let users = people.presence.users(&room, WHO_USERS_MAX);
@@ -374,15 +358,13 @@ pub(super) fn who(context: RequestContext, room: RoomRef) -> Handling {
         let room = RoomKey::Room(room);
         let label = context.room_label(&room);
         let members = context.shared.members_of(&room);
-        match context.check_still_visible(&room) {
-            Ok(()) => user_list(context, label, total, users, members),
-            Err(refusal) => context.refusal_response(refusal),
-        }
+        context.check_still_visible(&room)?;
+        Ok(user_list(&context, label, total, users, members))
     }))
 }
 
 /// Returns which of the two users of a direct conversation are online.
-fn who_direct(context: RequestContext, room: &RoomKey) -> Handling {
+fn who_direct(context: &RequestContext, room: &RoomKey) -> Handling {
     let label = context.room_label(room);
     let people = context.shared.people();
     let mut uids = vec![&context.user.uid];
@@ -404,14 +386,14 @@ fn who_direct(context: RequestContext, room: &RoomKey) -> Handling {
 }
 
 fn user_list(
-    context: RequestContext,
+    context: &RequestContext,
     room: String,
     total: u32,
     users: Vec<UserInfo>,
     members: Option<Vec<MemberInfo>>,
 ) -> Answer {
     Answer::frame(ServerFrame::UserListUpdate(UserListUpdate {
-        re: context.re,
+        re: context.re.clone(),
         room,
         total,
         joined: Vec::new(),
@@ -421,7 +403,7 @@ fn user_list(
     }))
 }
 
-pub(super) fn away(context: RequestContext, on: bool) -> Handling {
+pub(super) fn away(context: &RequestContext, on: bool) -> Handling {
     let now = context.shared.now();
     let session = context.user.session;
     context
@@ -431,14 +413,15 @@ pub(super) fn away(context: RequestContext, on: bool) -> Handling {
 }
 
 /// Shows the others in the room that the user is typing. The request has no response.
-pub(super) fn typing(context: RequestContext, room: RoomRef, on: bool) -> Handling {
-    let room = match context.authorize_room(&room) {
-        Ok(room) => room,
-        Err(denied) => return context.deny(denied),
-    };
+pub(super) fn typing(
+    context: &RequestContext,
+    room: RoomRef,
+    on: bool,
+) -> Result<Handling, RequestError> {
+    let room = context.authorize_room(&room)?;
     let uid = context.user.uid.clone();
     let Some(name) = context.shared.people().name(&uid).cloned() else {
-        return Handling::Now(Answer::none());
+        return Ok(Handling::Now(Answer::none()));
     };
     let open = match &room {
         RoomKey::Room(name) => Some(name),
@@ -446,7 +429,7 @@ pub(super) fn typing(context: RequestContext, room: RoomRef, on: bool) -> Handli
     };
     let is_muted = context.shared.check_not_muted(&uid, open).is_err();
     if context.user.stay == Stay::Brief || is_muted {
-        return Handling::Now(Answer::none());
+        return Ok(Handling::Now(Answer::none()));
     }
     let typist = Typist {
         room,
@@ -456,5 +439,5 @@ pub(super) fn typing(context: RequestContext, room: RoomRef, on: bool) -> Handli
     };
     context.shared.show_typing(&typist);
     context.shared.replicator().typing(typist);
-    Handling::Now(Answer::none())
+    Ok(Handling::Now(Answer::none()))
 }

@@ -1,6 +1,6 @@
 //! `search`: finds messages.
 
-use super::{RequestContext, RoomDenial};
+use super::{RequestContext, RequestError};
 use crate::node::session::{Answer, Handling};
 use crate::node::store::{Query, Scope, SearchHits, StoreError};
 use crate::protocol::limits::SEARCH_DEFAULT;
@@ -8,30 +8,21 @@ use crate::protocol::server::Results;
 use crate::protocol::{RoomKey, RoomRef, ServerFrame, Ts};
 
 pub(super) fn search(
-    context: RequestContext,
+    context: &RequestContext,
     query: &str,
     room: Option<RoomRef>,
     before: Option<Ts>,
     limit: Option<usize>,
-) -> Handling {
-    let mut query = match Query::parse(query) {
-        Ok(query) => query,
-        Err(refusal) => return context.refuse(refusal),
-    };
+) -> Result<Handling, RequestError> {
+    let mut query = Query::parse(query)?;
     context.shared.accounts.look(|accounts| {
         query.add_former_names(|name| accounts.name_before(name).cloned());
     });
     query.before = [query.before, before].into_iter().flatten().min();
-    let scope = match scope(&context, room.as_ref(), &query.rooms) {
-        Ok(scope) => scope,
-        Err(denied) => return context.deny(denied),
-    };
+    let scope = scope(context, room.as_ref(), &query.rooms)?;
     let limit = limit.unwrap_or(SEARCH_DEFAULT);
-    Handling::Alone(Box::pin(async move {
-        let found = match find(&context, query, scope, limit).await {
-            Ok(found) => found,
-            Err(error) => return context.store_failure(error),
-        };
+    Ok(context.run_alone(move |context| async move {
+        let found = find(&context, query, scope, limit).await?;
         let mut messages = found.messages;
         messages.retain_mut(|message| {
             let Ok(room) = RoomKey::try_from(message.room.clone()) else {
@@ -40,12 +31,12 @@ pub(super) fn search(
             context.view(&room).apply_to(message);
             context.check_still_visible(&room).is_ok()
         });
-        Answer::frame(ServerFrame::Results(Results {
+        Ok(Answer::frame(ServerFrame::Results(Results {
             re: context.re,
             messages,
             more: found.more,
             indexed: (!found.indexed).then_some(false),
-        }))
+        })))
     }))
 }
 
@@ -78,7 +69,7 @@ fn scope(
     context: &RequestContext,
     room: Option<&RoomRef>,
     typed: &[RoomRef],
-) -> Result<Scope, RoomDenial> {
+) -> Result<Scope, RequestError> {
     let one = room.map(|room| context.authorize_room(room)).transpose()?;
     let typed: Vec<RoomKey> = typed
         .iter()

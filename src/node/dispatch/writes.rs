@@ -3,7 +3,7 @@
 //! Each event is queued in the store immediately, so a session's events are stored in the order of its requests. The
 //! response is sent once enough nodes have written the event to disk.
 
-use super::{RequestContext, deleter};
+use super::{RequestContext, RequestError, deleter};
 use crate::node::names::Stay;
 use crate::node::session::{Answer, Handling};
 use crate::node::store::{NewEvent, StoreError, WriteReceipt};
@@ -53,7 +53,7 @@ pub(super) fn write_event(
         && let Some(by) = deleter(&context.shared, &context.user.uid, &room, &id.uid())
     {
         let id = id.clone();
-        return Handling::Alone(Box::pin(delete_of_other(context, by, room, id, nonce)));
+        return context.run_alone(|context| delete_of_other(context, by, room, id, nonce));
     }
     let kind = match &body {
         Body::Message { .. } => ResponseKind::Message(nonce.clone()),
@@ -105,23 +105,21 @@ async fn delete_of_other(
     room: RoomKey,
     id: MessageId,
     nonce: Nonce,
-) -> Answer {
+) -> Result<Answer, RequestError> {
     let asked = id.clone();
     let found = context
         .shared
         .store
         .read(move |reader| reader.message(&asked));
-    let is_here = |message: &Message| !message.deleted && message.room == room.to_string();
-    match found.await {
-        Ok(Some(message)) if is_here(&message) => {}
-        Ok(_) => return context.store_failure(StoreError::NoSuchMessage),
-        Err(error) => return context.store_failure(error),
+    let is_here = |message: Message| !message.deleted && message.room == room.to_string();
+    if !found.await?.is_some_and(is_here) {
+        return Err(StoreError::NoSuchMessage.into());
     }
     let author = id.uid();
     let name = context.shared.people().name(&author).cloned();
     let name = name.or_else(|| UserName::parse(author.as_str()).ok());
     let (Some(name), RoomKey::Room(room_name)) = (name, room.clone()) else {
-        return context.store_failure(StoreError::NoSuchMessage);
+        return Err(StoreError::NoSuchMessage.into());
     };
     // Writes the audit record before the deletion, so that nobody can delete a message without a trace.
     let recorded = Change::MessageDeleted {
@@ -134,7 +132,7 @@ async fn delete_of_other(
             // would hold up its later messages.
             refusal.code = ErrorCode::Forbidden;
         }
-        return context.refusal_response(refusal);
+        return Err(refusal.into());
     }
     // Every node accepts a deletion only from the message's author. So the event carries the author's `uid`, not that
     // of the person who deletes the message.
@@ -147,7 +145,7 @@ async fn delete_of_other(
         after: None,
     };
     let stored = context.shared.store.submit(event).await;
-    respond(context, stored, ResponseKind::Change).await
+    Ok(respond(context, stored, ResponseKind::Change).await)
 }
 
 async fn store(context: &RequestContext, event: NewEvent) -> Result<WriteReceipt, StoreError> {

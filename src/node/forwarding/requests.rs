@@ -9,7 +9,7 @@ use crate::node::dispatch::random_uid;
 use crate::node::shared::Shared;
 use crate::protocol::control::ForwardInfo;
 use crate::protocol::fact::{Author, Change, Forward};
-use crate::protocol::{ErrorCode, Refusal, RoomKey, RoomName, UserName};
+use crate::protocol::{ErrorCode, Refusal, RoomName, UserName};
 
 /// Maximum number of webhooks. Each has a task on every node.
 const WEBHOOKS_MAX: usize = 100;
@@ -37,9 +37,7 @@ pub async fn create(
     {
         return Err(Refusal::field("word", "is one word, without spaces"));
     }
-    let key = RoomKey::Room(room.clone());
-    let exists = shared.store.read(move |reader| reader.room_exists(&key));
-    if !exists.await? || shared.is_private(&room) {
+    if !shared.room_exists(&room).await? || shared.is_private(&room) {
         let message = format!("there is no open room {room}");
         return Err(Refusal::new(ErrorCode::NoSuchRoom, message));
     }

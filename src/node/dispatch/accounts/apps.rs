@@ -174,9 +174,7 @@ async fn find_room(shared: &Shared, actor: &Actor, room: &RoomRef) -> Result<Roo
     let RoomKey::Room(name) = found else {
         return Err(no_room_of_people());
     };
-    let asked = RoomKey::Room(name.clone());
-    let exists = shared.store.read(move |reader| reader.room_exists(&asked));
-    match exists.await.map_err(Refusal::from)? {
+    match shared.room_exists(&name).await? {
         true => Ok(name),
         false => Err(Refusal::new(
             ErrorCode::NoSuchRoom,

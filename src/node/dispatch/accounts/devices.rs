@@ -2,7 +2,7 @@
 
 use super::password::undo_until;
 use super::{AccountOutcome, forbidden};
-use crate::node::dispatch::RequestContext;
+use crate::node::dispatch::{RequestContext, RequestError};
 use crate::node::session::{Answer, Effect};
 use crate::protocol::accounts::{AccountAnswer, DeviceInfo};
 use crate::protocol::fact::{Author, Change, Rank};
@@ -62,60 +62,35 @@ pub(super) async fn sign_out(
     context: RequestContext,
     device: Option<String>,
     others: bool,
-) -> Answer {
-    match context.end_devices(device, others).await {
-        Ok(signed_out) => {
-            let answer = Answer::frame(context.ok_frame());
-            match signed_out {
-                SignedOutDevices::This => answer.and(Effect::Close),
-                SignedOutDevices::Others => answer,
-            }
-        }
-        Err(refusal) => context.refusal_response(refusal),
+) -> Result<Answer, RequestError> {
+    require_password(&context)?;
+    let (shared, user) = (&context.shared, &context.user);
+    let (uid, this) = (user.uid.clone(), user.sign_in().at);
+    let by = Author::Self_ { uid: uid.clone() };
+    let unknown = || Refusal::field("device", "is none of your devices");
+    let signed_in_at = match device {
+        Some(device) => Ts(device.parse().map_err(|_| unknown())?),
+        None => this,
+    };
+    let done = Answer::frame(context.ok_frame());
+    if others {
+        let change = Change::OtherDevicesSignedOut { uid, kept: this };
+        shared.decide(by, "", vec![change]).await?;
+        return Ok(done);
     }
-}
-
-/// The devices that a request has signed out.
-enum SignedOutDevices {
-    This,
-    Others,
-}
-
-impl RequestContext {
-    async fn end_devices(
-        &self,
-        device: Option<String>,
-        others: bool,
-    ) -> Result<SignedOutDevices, Refusal> {
-        require_password(self)?;
-        let (uid, this) = (self.user.uid.clone(), self.user.sign_in().at);
-        let by = Author::Self_ { uid: uid.clone() };
-        let device = device.map(|device| {
-            let signed_in_at = device.parse().map(Ts);
-            signed_in_at.map_err(|_| Refusal::field("device", "is none of your devices"))
-        });
-        let signed_in_at = device.transpose()?.unwrap_or(this);
-        if others {
-            let change = Change::OtherDevicesSignedOut { uid, kept: this };
-            self.shared.decide(by, "", vec![change]).await?;
-            return Ok(SignedOutDevices::Others);
-        }
-        let known = signed_in(self).await?;
-        if !known.iter().any(|known| known.signed_in_at == signed_in_at) {
-            return Err(Refusal::field("device", "is none of your devices"));
-        }
-        let change = Change::DeviceSignedOut { uid, signed_in_at };
-        if signed_in_at != this {
-            self.shared.decide(by, "", vec![change]).await?;
-            return Ok(SignedOutDevices::Others);
-        }
-        self.user.set_signing_out(true);
-        if let Err(refusal) = self.shared.decide(by, "", vec![change]).await {
-            self.user.set_signing_out(false);
-            return Err(refusal);
-        }
-        Ok(SignedOutDevices::This)
+    let known = signed_in(&context).await?;
+    if !known.iter().any(|known| known.signed_in_at == signed_in_at) {
+        return Err(unknown().into());
     }
+    let change = Change::DeviceSignedOut { uid, signed_in_at };
+    if signed_in_at != this {
+        shared.decide(by, "", vec![change]).await?;
+        return Ok(done);
+    }
+    user.set_signing_out(true);
+    let decided = shared.decide(by, "", vec![change]).await;
+    decided.inspect_err(|_| user.set_signing_out(false))?;
+    Ok(done.and(Effect::Close))
 }
 
 fn require_password(context: &RequestContext) -> Result<(), Refusal> {

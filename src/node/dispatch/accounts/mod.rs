@@ -25,7 +25,7 @@ pub(super) use password::{check_secure, undo_until};
 pub(in crate::node) use tickets::random_uid;
 pub(super) use tickets::{WRONG_TICKET_PAUSE, look_up, redeem};
 
-use super::RequestContext;
+use super::{RequestContext, RequestError};
 use crate::node::session::{Answer, Handling, NodeSession};
 use crate::node::shared::Shared;
 use crate::protocol::accounts::{AccountAnswer, AccountRequest, NewTicket, UserRef};
@@ -100,33 +100,31 @@ impl Actor {
 
 pub(super) fn handle(
     session: &NodeSession,
-    context: RequestContext,
+    context: &RequestContext,
     request: AccountRequest,
-) -> Handling {
+) -> Result<Handling, RequestError> {
     let request = match request {
         AccountRequest::Password { new, old } => {
-            return password::set(session, context, new, old);
+            check_secure(session)?;
+            let from = session.address();
+            return Ok(context.run_alone(|context| context.set_password(new, old, from)));
         }
-        AccountRequest::UndoPassword { .. } => {
-            return Handling::Alone(Box::pin(password::undo(context)));
-        }
+        AccountRequest::UndoPassword { .. } => return Ok(context.run_alone(password::undo)),
         AccountRequest::SignOut { device, others } => {
-            return Handling::Alone(Box::pin(devices::sign_out(context, device, others)));
+            return Ok(context.run_alone(|context| devices::sign_out(context, device, others)));
         }
         AccountRequest::Create { room } => return rooms::create(context, room),
         request => request,
     };
     let uid = context.user.uid.clone();
     let rank = context.shared.accounts.look(|accounts| accounts.rank(&uid));
-    if gives_out_secret(&request, rank)
-        && let Err(refusal) = check_secure(session)
-    {
-        return context.refuse(refusal);
+    if gives_out_secret(&request, rank) {
+        check_secure(session)?;
     }
     let actor = Actor {
         user: Some((uid, rank)),
     };
-    Handling::Alone(Box::pin(async move {
+    Ok(context.run_alone(|context| async move {
         let outcome = match request {
             AccountRequest::Devices => devices::list(&context).await,
             AccountRequest::Member {
@@ -138,10 +136,7 @@ pub(super) fn handle(
             AccountRequest::FormerUser { token } => former_user::claim(&context, &token).await,
             request => administrate(&context.shared, &actor, request).await,
         };
-        match outcome {
-            Ok(answer) => Answer::frame(answer.into_frame(context.re)),
-            Err(refusal) => context.refusal_response(refusal),
-        }
+        Ok(Answer::frame(outcome?.into_frame(context.re)))
     }))
 }
 

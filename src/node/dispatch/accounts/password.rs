@@ -2,10 +2,10 @@
 
 use std::net::IpAddr;
 
-use crate::node::dispatch::RequestContext;
 use crate::node::dispatch::login::session_frame;
+use crate::node::dispatch::{RequestContext, RequestError};
 use crate::node::facts::NotReplaced;
-use crate::node::session::{Answer, Handling, NodeSession, User};
+use crate::node::session::{Answer, NodeSession, User};
 use crate::node::shared::Shared;
 use crate::protocol::fact::{Author, Change, PasswordHash};
 use crate::protocol::password::Password;
@@ -26,31 +26,30 @@ pub(in crate::node::dispatch) fn check_secure(session: &NodeSession) -> Result<(
     ))
 }
 
-pub(super) fn set(
-    session: &NodeSession,
-    context: RequestContext,
-    new: Password,
-    old: Option<Password>,
-) -> Handling {
-    if let Err(refusal) = check_secure(session) {
-        return context.refuse(refusal);
-    }
-    let from = session.address();
-    Handling::Alone(Box::pin(async move {
-        match context.set_password(new, old, from).await {
-            Ok(frame) => Answer::frame(frame),
-            Err(refusal) => context.refusal_response(refusal),
-        }
-    }))
-}
-
 /// Undoes a password reset that another device of the user has made without entering the old password. The old password
 /// becomes valid again.
-pub(super) async fn undo(context: RequestContext) -> Answer {
-    match context.undo_password().await {
-        Ok(()) => Answer::frame(context.ok_frame()),
-        Err(refusal) => context.refusal_response(refusal),
+pub(super) async fn undo(context: RequestContext) -> Result<Answer, RequestError> {
+    let (shared, uid, now) = (&context.shared, &context.user.uid, context.shared.now());
+    let (sign_in, by) = (context.user.sign_in(), Author::Self_ { uid: uid.clone() });
+    let (replacement, is_undone) = shared.accounts.look(|accounts| {
+        let replacement = accounts.undoable_replacement(uid, sign_in, now);
+        (replacement, accounts.has_undone_replacement(uid, now))
+    });
+    match replacement {
+        Some(replacement) => {
+            let (uid, device) = (uid.clone(), replacement.device);
+            let undone = Change::PasswordUndone { uid, device };
+            shared.decide(by, "", vec![undone]).await?;
+        }
+        // The reset is already undone: by another device, or by an earlier attempt whose answer was lost.
+        None if is_undone => {}
+        None => {
+            let message = "there is nothing to undo: if a device replaces a lost password, those that were signed in \
+                           before can undo that for 7 days";
+            return Err(Refusal::new(ErrorCode::Forbidden, message).into());
+        }
     }
+    Ok(Answer::frame(context.ok_frame()))
 }
 
 /// If another device of the user has reset the password without entering the old one, returns the deadline by which
@@ -64,12 +63,12 @@ pub(in crate::node::dispatch) fn undo_until(shared: &Shared, user: &User) -> Opt
 }
 
 impl RequestContext {
-    async fn set_password(
-        &self,
+    pub(super) async fn set_password(
+        self,
         new: Password,
         old: Option<Password>,
         from: IpAddr,
-    ) -> Result<ServerFrame, Refusal> {
+    ) -> Result<Answer, RequestError> {
         let (shared, uid) = (&self.shared, &self.user.uid);
         shared.check_facts_possible()?;
         let current = shared.accounts.look(|accounts| {
@@ -127,29 +126,6 @@ impl RequestContext {
         decided?;
         shared.device_opened(self.user.session, self.user.device(shared.now()));
         self.member_session()
-    }
-
-    async fn undo_password(&self) -> Result<(), Refusal> {
-        let (shared, uid, now) = (&self.shared, &self.user.uid, self.shared.now());
-        let (sign_in, by) = (self.user.sign_in(), Author::Self_ { uid: uid.clone() });
-        let (replacement, is_undone) = shared.accounts.look(|accounts| {
-            let replacement = accounts.undoable_replacement(uid, sign_in, now);
-            (replacement, accounts.has_undone_replacement(uid, now))
-        });
-        match replacement {
-            Some(replacement) => {
-                let (uid, device) = (uid.clone(), replacement.device);
-                let undone = Change::PasswordUndone { uid, device };
-                shared.decide(by, "", vec![undone]).await.map(|_| ())
-            }
-            // The reset is already undone: by another device, or by an earlier attempt whose answer was lost.
-            None if is_undone => Ok(()),
-            None => {
-                let message = "there is nothing to undo: if a device replaces a lost password, those that were signed in \
-                               before can undo that for 7 days";
-                Err(Refusal::new(ErrorCode::Forbidden, message))
-            }
-        }
     }
 
     /// Checks that the user may choose a new password on this device without entering the current one.
@@ -215,16 +191,16 @@ impl RequestContext {
         Ok(())
     }
 
-    /// Returns the `session` frame with this device's new token.
-    fn member_session(&self) -> Result<ServerFrame, Refusal> {
+    /// Returns the response: a `session` frame with this device's new token.
+    fn member_session(&self) -> Result<Answer, RequestError> {
         let (shared, uid) = (&self.shared, &self.user.uid);
         let record = shared.people().names.record(uid).cloned();
         let record =
             record.ok_or_else(|| Refusal::new(ErrorCode::NoSuchUser, "the user is gone"))?;
         let re = self.re.clone();
-        Ok(ServerFrame::Session(server::Session {
+        Ok(Answer::frame(ServerFrame::Session(server::Session {
             re,
             ..session_frame(shared, &record, &self.user)
-        }))
+        })))
     }
 }

@@ -3,7 +3,7 @@
 use super::{AccountOutcome, Actor, forbidden};
 use crate::node::shared::Shared;
 use crate::protocol::fact::{Author, Change, Rank};
-use crate::protocol::{ErrorCode, Refusal, RoomKey, RoomName, RoomRef};
+use crate::protocol::{ErrorCode, Refusal, RoomName, RoomRef};
 
 /// The longest limit, in days: a hundred years.
 const DAYS_MAX: u32 = 36_500;
@@ -53,9 +53,7 @@ async fn find_room(shared: &Shared, actor: &Actor, room: &RoomRef) -> Result<Roo
         return Err(Refusal::new(ErrorCode::BadRoom, message));
     }
     let name = super::muting::room_of(shared, actor, room)?;
-    let key = RoomKey::Room(name.clone());
-    let exists = shared.store.read(move |reader| reader.room_exists(&key));
-    match exists.await? {
+    match shared.room_exists(&name).await? {
         true => Ok(name),
         false => Err(Refusal::new(
             ErrorCode::NoSuchRoom,

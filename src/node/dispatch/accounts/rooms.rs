@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::moderation::{listed, wait_for_confirmations};
 use super::tickets::random_uid;
 use super::{AccountOutcome, Actor, find_person, find_user, forbidden};
-use crate::node::dispatch::{RequestContext, rooms};
+use crate::node::dispatch::{RequestContext, RequestError, rooms};
 use crate::node::session::Handling;
 use crate::node::shared::Shared;
 use crate::protocol::accounts::{Access, AccountAnswer, PersonInfo, UserRef};
@@ -13,17 +13,15 @@ use crate::protocol::fact::{Author, Change, Rank, RoomRole};
 use crate::protocol::{ErrorCode, FIRST_ROOM, Refusal, RoomKey, RoomName, RoomRef, Uid};
 
 /// Creates a private room, and lets the session enter it.
-pub(super) fn create(context: RequestContext, room: RoomRef) -> Handling {
+pub(super) fn create(context: &RequestContext, room: RoomRef) -> Result<Handling, RequestError> {
     let RoomRef::Private(label) = room else {
         let message =
             "a private room's name begins with &, such as &leads; joining makes an open one";
-        return context.refuse(Refusal::new(ErrorCode::BadRoom, message));
+        return Err(Refusal::new(ErrorCode::BadRoom, message).into());
     };
-    Handling::Alone(Box::pin(async move {
-        match make(&context, &label).await {
-            Ok(room) => rooms::enter(context, room, None, None).await,
-            Err(refusal) => context.refusal_response(refusal),
-        }
+    Ok(context.run_alone(|context| async move {
+        let room = make(&context, &label).await?;
+        rooms::enter(context, room, None, None).await
     }))
 }
 
