@@ -189,7 +189,6 @@ impl Store {
             events: AtomicU64::new(events),
             last_written: AtomicI64::new(log.last_written().0),
         });
-        shown.counters.set_event_count(events);
         shown.update_day_index(&log, &[]);
         let (requests, waiting) = mpsc::channel(QUEUE_MAX);
         let (commits, committed) = mpsc::channel(COMMITS_WAITING_MAX);
@@ -474,7 +473,8 @@ impl Store {
 
     pub fn figures(&self) -> Figures {
         let waiting = self.requests.max_capacity() - self.requests.capacity();
-        self.shared.counters.snapshot(waiting)
+        let events = self.shared.events.load(Ordering::Relaxed);
+        self.shared.counters.snapshot(waiting, events)
     }
 
     /// Stores the queued events, then closes the files and unlocks the folder. After this, all calls return the error

@@ -55,8 +55,8 @@ impl Counters {
     }
 
     /// Records a committed transaction. `received` holds the arrival time of each request in the transaction. `written`
-    /// is the number of events in the transaction, and `events` is the number now in the log.
-    pub(super) fn record_commit(&self, received: &[Instant], written: u64, events: u64) {
+    /// is the number of events in the transaction.
+    pub(super) fn record_commit(&self, received: &[Instant], written: u64) {
         let now = Instant::now();
         let mut state = lock(&self.state);
         for at in received {
@@ -66,7 +66,6 @@ impl Counters {
         state.counts.failing = false;
         state.counts.events_written += written;
         state.counts.batch_max = state.counts.batch_max.max(written);
-        state.counts.events = events;
     }
 
     pub(super) fn record_failure(&self) {
@@ -80,12 +79,7 @@ impl Counters {
         state.counts.failing
     }
 
-    pub(super) fn set_event_count(&self, events: u64) {
-        let mut state = lock(&self.state);
-        state.counts.events = events;
-    }
-
-    pub(super) fn snapshot(&self, queue: usize) -> Figures {
+    pub(super) fn snapshot(&self, queue: usize, events: u64) -> Figures {
         let bytes = |path: &Path| std::fs::metadata(path).map_or(0, |metadata| metadata.len());
         let mut wal = self.path.clone().into_os_string();
         wal.push("-wal");
@@ -94,6 +88,7 @@ impl Counters {
         Figures {
             commit_us_p50: commits.p50,
             commit_us_p99: commits.p99,
+            events,
             queue,
             file_bytes: bytes(&self.path),
             wal_bytes: bytes(Path::new(&wal)),

@@ -228,10 +228,8 @@ impl Writer {
             *shown = rev;
             changed
         });
-        let events = self.shared.events.fetch_add(written, Ordering::Relaxed) + written;
-        self.shared
-            .counters
-            .record_commit(received, written, events);
+        self.shared.events.fetch_add(written, Ordering::Relaxed);
+        self.shared.counters.record_commit(received, written);
         if !committed.is_empty() {
             // Sending fails only if the node is shutting down and nobody reads the committed events any more. The
             // writer then continues to store events.
