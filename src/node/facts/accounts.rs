@@ -186,10 +186,7 @@ impl Accounts {
         accounts.find_former_names(decisions);
         // Removed users and apps do not count as managers of a private room. A room needs a manager who can add people,
         // so if none is left, another member becomes the manager.
-        let is_away = |uid: &Uid| {
-            let account = accounts.get(uid);
-            account.is_some_and(|account| account.removed || account.app.is_some())
-        };
+        let is_away = |uid: &Uid| accounts.is_removed(uid) || accounts.is_app(uid);
         accounts.rooms = PrivateRooms::new(decisions, is_away);
         let former_users = FormerUserRecords::new(decisions, |uid| accounts.is_guest(uid));
         accounts.former_users = Arc::new(former_users);
@@ -200,6 +197,10 @@ impl Accounts {
     pub fn is_guest(&self, uid: &Uid) -> bool {
         let account = self.get(uid);
         account.is_none_or(|account| account.password.is_none() && account.app.is_none())
+    }
+
+    pub fn is_app(&self, uid: &Uid) -> bool {
+        self.get(uid).is_some_and(|account| account.app.is_some())
     }
 
     /// Returns the guest accounts whose owners have moved to other accounts.

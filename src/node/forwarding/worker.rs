@@ -181,10 +181,7 @@ impl Worker {
             return false;
         };
         let is_own_answer = self.shared.accounts.look(|accounts| {
-            let is_app = accounts
-                .get(&message.uid)
-                .is_some_and(|account| account.app.is_some());
-            is_app && accounts.holder(&self.name.key()) == Some(&message.uid)
+            accounts.is_app(&message.uid) && accounts.holder(&self.name.key()) == Some(&message.uid)
         });
         let first_word = text.split_whitespace().next();
         let word = self.webhook.word.as_deref();

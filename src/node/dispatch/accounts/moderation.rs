@@ -47,9 +47,7 @@ pub(super) fn listed(shared: &Shared, matches: impl Fn(&PersonInfo) -> bool) -> 
                 false => people.names.last_here(uid).unwrap_or(Ts(0)),
             };
             Some(PersonInfo {
-                app: accounts
-                    .get(uid)
-                    .is_some_and(|account| account.app.is_some()),
+                app: accounts.is_app(uid),
                 name: people.name(uid)?.to_string(),
                 uid: uid.clone(),
                 rank: accounts.rank(uid),

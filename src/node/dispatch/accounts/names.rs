@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use super::{AccountOutcome, Actor, find_user};
-use crate::node::facts::Accounts;
 use crate::node::shared::Shared;
 use crate::protocol::accounts::UserRef;
 use crate::protocol::fact::{Author, Change, Rank};
@@ -31,10 +30,9 @@ pub(super) async fn rename(
         actor.require_above(rank, current.as_str())?;
     }
     shared.check_name_free(&uid, &name)?;
-    let is_app = |accounts: &Accounts| accounts.get(&uid).is_some_and(|one| one.app.is_some());
     // A guest is renamed directly. Members and apps have reserved names, so renaming them requires a stored account
     // fact.
-    if rank == Rank::Guest && !shared.accounts.look(is_app) {
+    if rank == Rank::Guest && !shared.accounts.look(|accounts| accounts.is_app(&uid)) {
         shared.rename_guest(&uid, name);
         return Ok(AccountOutcome::Done);
     }

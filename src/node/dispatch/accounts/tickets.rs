@@ -64,15 +64,11 @@ pub(super) async fn make(
         NewTicket::Password { user } => {
             actor.require(Rank::Administrator, "let somebody choose a new password")?;
             let (uid, name) = find_user(shared, &user)?;
-            let (rank, is_app) = shared.accounts.look(|accounts| {
-                let account = accounts.get(&uid);
-                let is_app = account.is_some_and(|account| account.app.is_some());
-                (accounts.rank(&uid), is_app)
-            });
-            if is_app {
+            if shared.accounts.look(|accounts| accounts.is_app(&uid)) {
                 let message = format!("{name} is an app, which has a token and no password");
                 return Err(forbidden(message));
             }
+            let rank = shared.accounts.look(|accounts| accounts.rank(&uid));
             actor.require_above(rank, name.as_str())?;
             (TicketPurpose::Password { uid }, DAY_US, 1, CLICKED_CHARS)
         }
