@@ -94,7 +94,7 @@ pub(super) fn write_event(
         Err(StoreError::Busy) => {
             Handling::Alone(Box::pin(store_and_respond(context, event, elsewhere, kind)))
         }
-        Err(error) => Handling::Now(context.store_failure(error)),
+        Err(error) => context.deny(error.into()),
     }
 }
 
