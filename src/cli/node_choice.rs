@@ -10,8 +10,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use futures_util::StreamExt;
-use futures_util::future::join_all;
-use futures_util::stream::FuturesUnordered;
+use futures_util::stream::FuturesOrdered;
 use tokio::time::timeout;
 
 use super::exit_error::{ExitError, print_notice};
@@ -30,84 +29,40 @@ const GREETING_TIMEOUT: Duration = Duration::from_millis(300);
 /// a node even if the node's port has changed.
 const FOLDERS_MAX: usize = 64;
 
-/// The nodes that a client tries first.
-#[derive(Debug)]
-pub(super) struct StartNodes {
-    pub(super) nodes: Vec<String>,
-    /// Finds the nodes that the client tries after `nodes`.
-    pub(super) search: NodeSearch,
-}
-
-impl StartNodes {
-    /// Creates the list of nodes to try first. `named` is true if the user chose them, as with `--node`. If `usual` is
-    /// true, the cluster that the client reaches becomes the default for programs that are started without an address.
-    fn new(nodes: Vec<String>, named: bool, usual: bool) -> StartNodes {
-        let search = NodeSearch {
-            start_nodes: nodes.clone(),
-            is_explicit: named,
-            is_default: usual,
-            ..NodeSearch::default()
-        };
-        StartNodes { nodes, search }
-    }
-
-    /// Returns these nodes and all known nodes of the same cluster.
-    pub(super) fn cluster_nodes(&self) -> Vec<String> {
-        let known = SavedNodes::read();
-        let mut nodes = known.with_cluster_nodes(&self.nodes);
-        let usual = known
-            .default_fingerprint()
-            .filter(|_| !self.search.is_explicit);
-        for running in local_nodes::registered_nodes() {
-            let is_same = usual.is_some() && running.cluster.as_deref() == usual;
-            if is_same && !nodes.contains(&running.address) {
-                nodes.push(running.address);
-            }
-        }
-        nodes
-    }
-
-    /// Returns all nodes to try, in order.
-    pub(super) fn all_nodes(&self) -> Vec<String> {
-        let mut all = self.nodes.clone();
-        for node in self.search.nodes() {
-            if !all.contains(&node) {
-                all.push(node);
-            }
-        }
-        all
-    }
-
-    /// Asks the person at the terminal for an address if no node answers.
-    ///
-    /// # Errors
-    /// When the person gives no address.
-    pub(super) async fn or_prompt(self) -> Result<StartNodes, ExitError> {
-        let all = self.all_nodes();
-        let Reachable::No(why) = probe_any(&all).await else {
-            return Ok(self);
-        };
-        let is_usual = all == default_nodes();
-        let typed = address_prompt::prompt(&mut std::io::stdin().lock(), is_usual, &why).await?;
-        Ok(match typed {
-            // Treats the typed address like one from `--node`, so the client does not try this machine's nodes, which
-            // may belong to another cluster.
-            Some(address) => StartNodes::new(vec![address], true, true),
-            None => self,
-        })
-    }
+/// The nodes that a client tries first, and the search for more if none of them answers. The search saves the addresses
+/// for later starts. Once the client has reached a node, the search returns only nodes of that node's cluster.
+#[derive(Debug, Default)]
+pub(super) struct NodeSearch {
+    pub(super) start_nodes: Vec<String>,
+    /// True if the user chose the nodes, as with `--node`. The client then does not try this machine's nodes.
+    is_explicit: bool,
+    /// True if the cluster that the client reaches becomes the default for programs started without an address.
+    is_default: bool,
+    /// Whether the search also returns the admin tokens of the OS user's nodes.
+    pub(super) admin: bool,
+    reached: Option<String>,
+    /// The cluster fingerprints and the data folders of the local nodes that the client has connected to. A local node
+    /// belongs to the client's cluster if its fingerprint or its data folder is listed here. The data folder serves for
+    /// nodes of earlier versions: they register no fingerprint, and their port may change.
+    clusters: BTreeSet<String>,
+    data_folders: BTreeSet<PathBuf>,
 }
 
 /// Chooses the nodes that a client tries first.
-pub(super) async fn choose_nodes(named: &[String]) -> StartNodes {
-    if !named.is_empty() {
-        return StartNodes::new(named.to_vec(), true, false);
-    }
-    let nodes = match SavedNodes::read().default_nodes().first() {
-        Some(node) => vec![node.clone()],
-        None => find_local_nodes().await,
+pub(super) async fn choose_nodes(named: &[String]) -> NodeSearch {
+    let start_nodes = if !named.is_empty() {
+        named.to_vec()
+    } else if let Some(node) = SavedNodes::read().default_nodes().first() {
+        vec![node.clone()]
+    } else {
+        find_local_nodes().await
     };
-    StartNodes::new(nodes, false, true)
+    NodeSearch {
+        start_nodes,
+        is_explicit: !named.is_empty(),
+        is_default: named.is_empty(),
+        ..NodeSearch::default()
+    }
 }
 
 /// Returns two lists of nodes for a web bridge: the nodes to try first, and the fallbacks. A node of the wrong cluster
@@ -127,13 +82,14 @@ pub(super) fn bridge_nodes(named: &[String]) -> (Vec<String>, Vec<String>) {
 /// Chooses the nodes to try first if the user has no default cluster: nodes on this machine, or else a node of the
 /// cluster that the user's programs have found last.
 async fn find_local_nodes() -> Vec<String> {
-    if matches!(probe_any(&default_nodes()).await, Reachable::Yes) {
+    if first_reachable(&default_nodes()).await.is_ok() {
         return default_nodes();
     }
     let running = local_nodes::registered_nodes()
         .into_iter()
         .map(|running| running.address);
-    if let Some(address) = first_reachable(running.chain(legacy_address()).collect()).await {
+    let candidates: Vec<String> = running.chain(legacy_address()).collect();
+    if let Ok(address) = first_reachable(&candidates).await {
         warn_other_cluster(&address).await;
         return vec![address];
     }
@@ -163,8 +119,8 @@ async fn warn_other_cluster(chosen: &str) {
     };
     let is_another = |cluster: &Option<String>| cluster.as_ref().is_some_and(|of| *of != own);
     let others = running.iter().filter(|node| is_another(&node.cluster));
-    let others = others.map(|node| node.address.clone()).collect();
-    if let Some(other) = first_reachable(others).await {
+    let others: Vec<String> = others.map(|node| node.address.clone()).collect();
+    if let Ok(other) = first_reachable(&others).await {
         let line = format!(
             "using the system at {chosen}; another one runs at {other}: choose with --node"
         );
@@ -172,26 +128,54 @@ async fn warn_other_cluster(chosen: &str) {
     }
 }
 
-/// Finds more nodes for a client when none of its nodes answers, and saves the addresses for later starts. Once the
-/// client has reached a node, the search returns only nodes of that node's cluster.
-#[derive(Debug, Default)]
-pub(super) struct NodeSearch {
-    start_nodes: Vec<String>,
-    /// True if the user chose the nodes, as with `--node`. The client then does not try this machine's nodes.
-    is_explicit: bool,
-    /// True if the cluster that the client reaches becomes the default for programs started without an address.
-    is_default: bool,
-    /// Whether the search also returns the admin tokens of the OS user's nodes.
-    pub(super) admin: bool,
-    reached: Option<String>,
-    /// The cluster fingerprints and the data folders of the local nodes that the client has connected to. A local node
-    /// belongs to the client's cluster if its fingerprint or its data folder is listed here. The data folder serves for
-    /// nodes of earlier versions: they register no fingerprint, and their port may change.
-    clusters: BTreeSet<String>,
-    data_folders: BTreeSet<PathBuf>,
-}
-
 impl NodeSearch {
+    /// Returns the start nodes and all known nodes of the same cluster.
+    pub(super) fn cluster_nodes(&self) -> Vec<String> {
+        let known = SavedNodes::read();
+        let mut nodes = known.with_cluster_nodes(&self.start_nodes);
+        let usual = known.default_fingerprint().filter(|_| !self.is_explicit);
+        for running in local_nodes::registered_nodes() {
+            let is_same = usual.is_some() && running.cluster.as_deref() == usual;
+            if is_same && !nodes.contains(&running.address) {
+                nodes.push(running.address);
+            }
+        }
+        nodes
+    }
+
+    /// Returns all nodes to try, in order.
+    pub(super) fn all_nodes(&self) -> Vec<String> {
+        let mut all = self.start_nodes.clone();
+        for node in self.nodes() {
+            if !all.contains(&node) {
+                all.push(node);
+            }
+        }
+        all
+    }
+
+    /// Asks the person at the terminal for an address if no node answers.
+    ///
+    /// # Errors
+    /// When the person gives no address.
+    pub(super) async fn prompt_if_unreachable(&mut self) -> Result<(), ExitError> {
+        let all = self.all_nodes();
+        let why = match first_reachable(&all).await {
+            Err(why) if why.len() == all.len() => why,
+            // A node has answered, or may still answer.
+            Ok(_) | Err(_) => return Ok(()),
+        };
+        let is_usual = all == default_nodes();
+        let typed = address_prompt::prompt(&mut std::io::stdin().lock(), is_usual, &why).await?;
+        if let Some(address) = typed {
+            // Treats the typed address like one from `--node`, so the client does not try this machine's nodes, which
+            // may belong to another cluster.
+            self.start_nodes = vec![address];
+            (self.is_explicit, self.is_default) = (true, true);
+        }
+        Ok(())
+    }
+
     fn nodes(&self) -> Vec<String> {
         let known = SavedNodes::read();
         let begun_at: &[String] = match &self.reached {
@@ -278,45 +262,24 @@ impl Seek for NodeSearch {
     }
 }
 
-/// Whether any node answers.
-enum Reachable {
-    Yes,
-    /// No node has answered within the time limit, but some attempts are still under way.
-    Unknown,
-    /// No node answers. The list has each address with the reason.
-    No(Vec<(String, String)>),
-}
-
 /// Tries all addresses at the same time, and returns the first one in the list where a node answers.
-async fn first_reachable(addresses: Vec<String>) -> Option<String> {
-    let greet = |address: String| async move {
-        let greeted = timeout(GREETING_TIMEOUT, query::greeting(&address)).await;
-        matches!(greeted, Ok(Ok(_))).then_some(address)
-    };
-    let answers = join_all(addresses.into_iter().map(greet)).await;
-    answers.into_iter().flatten().next()
-}
-
-/// Probes all addresses concurrently, to find out whether any node answers.
-async fn probe_any(addresses: &[String]) -> Reachable {
-    let greet = |address: &String| {
-        let address = address.clone();
-        async move { (query::greeting(&address).await, address) }
-    };
-    let mut greeted: FuturesUnordered<_> = addresses.iter().map(greet).collect();
-    let first = async {
-        let mut why = Vec::new();
-        while let Some((answer, address)) = greeted.next().await {
-            match answer {
-                Ok(_) => return Reachable::Yes,
-                Err(error) => why.push((address, error.to_string())),
-            }
+///
+/// # Errors
+/// If no node answers. The list has each address with the reason, except those whose attempt was still under way after
+/// [`GREETING_TIMEOUT`].
+async fn first_reachable(addresses: &[String]) -> Result<String, Vec<(String, String)>> {
+    let attempts = addresses.iter().map(|address| async move {
+        let answer = timeout(GREETING_TIMEOUT, query::greeting(address)).await;
+        (address.clone(), answer)
+    });
+    let mut attempts: FuturesOrdered<_> = attempts.collect();
+    let mut why = Vec::new();
+    while let Some((address, answer)) = attempts.next().await {
+        match answer {
+            Ok(Ok(_)) => return Ok(address),
+            Ok(Err(error)) => why.push((address, error.to_string())),
+            Err(_) => {}
         }
-        // Sorts by the order in which the nodes are tried, not by the order of the answers.
-        why.sort_by_key(|(address, _)| addresses.iter().position(|known| known == address));
-        Reachable::No(why)
-    };
-    timeout(GREETING_TIMEOUT, first)
-        .await
-        .unwrap_or(Reachable::Unknown)
+    }
+    Err(why)
 }

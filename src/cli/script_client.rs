@@ -12,7 +12,7 @@ use tokio_util::sync::CancellationToken;
 use super::args::Person;
 use super::exit_error::{ExitError, failure, print_notice, usage_error};
 use super::identity::{SavedIdentity, TokenStored};
-use super::node_choice::StartNodes;
+use super::node_choice::NodeSearch;
 use super::{address_prompt, node_choice, stop_signal};
 use crate::client::{Client, ClientEvent, Handle, Options};
 use crate::nearest_word::nearest;
@@ -131,7 +131,7 @@ impl ScriptClient {
     fn start(
         program: &'static str,
         identity: SavedIdentity,
-        start: StartNodes,
+        start: NodeSearch,
         connect: impl FnOnce(
             Options,
             Box<node_choice::NodeSearch>,
@@ -139,14 +139,14 @@ impl ScriptClient {
     ) -> Result<ScriptClient, ExitError> {
         let stop = stop_signal::stop_signal()?;
         let options = Options {
-            nodes: start.nodes,
+            nodes: start.start_nodes.clone(),
             name: identity.name.clone(),
             token: identity.token.clone(),
             take_suggestion: true,
             stays_here: false,
             admin: BTreeMap::new(),
         };
-        let (client, events) = connect(options, Box::new(start.search));
+        let (client, events) = connect(options, Box::new(start));
         Ok(ScriptClient {
             client,
             stop,

@@ -15,11 +15,11 @@ pub(super) async fn run(args: &Status) -> Result<(), ExitError> {
         status_wait::wait(args).await?;
     }
     let (mut answer, mut silent) = (None, Vec::new());
-    let start = node_choice::choose_nodes(&args.node).await;
-    for node in start.cluster_nodes() {
-        // Always asks the nodes in `start.nodes`, which come first in the list. Asks the remaining nodes only as long
-        // as no node has answered.
-        if answer.is_some() && !start.nodes.contains(&node) {
+    let search = node_choice::choose_nodes(&args.node).await;
+    for node in search.cluster_nodes() {
+        // Always asks the start nodes, which come first in the list. Asks the remaining nodes only as long as no node
+        // has answered.
+        if answer.is_some() && !search.start_nodes.contains(&node) {
             break;
         }
         match query::stats(&node).await {

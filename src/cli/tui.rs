@@ -34,15 +34,15 @@ pub(super) async fn run(args: &Tui, ticket: Option<TicketCode>) -> Result<(), Ex
         Some(name) => name,
         None => prompt_name(&mut std::io::stdin().lock(), std::io::stdin().is_terminal())?,
     };
-    let mut start = node_choice::choose_nodes(&args.person.node).await;
-    let mut identity = SavedIdentity::find(Some(name.clone()), &start.cluster_nodes());
+    let mut search = node_choice::choose_nodes(&args.person.node).await;
+    let mut identity = SavedIdentity::find(Some(name.clone()), &search.cluster_nodes());
     // Only a new user is asked for an address if no node answers. For a returning user, the client starts anyway, and
     // sends messages once a node answers.
     if identity.token.is_none() {
-        start = start.or_prompt().await?;
-        identity = SavedIdentity::find(Some(name.clone()), &start.cluster_nodes());
+        search.prompt_if_unreachable().await?;
+        identity = SavedIdentity::find(Some(name.clone()), &search.cluster_nodes());
     }
-    start.search.admin = true;
+    search.admin = true;
     let key = identity.name.key();
     let state = dirs::state_dir()?;
     let rooms_file = state.join("rooms").join(key.as_str());
@@ -58,8 +58,8 @@ pub(super) async fn run(args: &Tui, ticket: Option<TicketCode>) -> Result<(), Ex
     let muted = read_rooms(&muted_file);
     let ignored = read_lines(&ignored_file, UserName::parse);
     let config = tui::Config {
-        nodes: start.nodes,
-        seek: Some(Box::new(start.search)),
+        nodes: search.start_nodes.clone(),
+        seek: Some(Box::new(search)),
         name,
         token: identity.token,
         admin: local_nodes::admin_tokens(),
