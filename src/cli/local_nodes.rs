@@ -40,41 +40,35 @@ const REGISTRY: &str = "nodes";
 const CLUSTER_FILE: &str = "cluster";
 
 /// A node's record in the registry, which the node wrote when it started.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct LocalNode {
-    /// The address at which clients on this machine can connect to the node.
+    /// The address at which clients on this machine can connect to the node. It is the name of the record's file.
+    #[serde(skip)]
     pub address: String,
     pub node: String,
     pub data: PathBuf,
     /// The fingerprint of the cluster's secret. Earlier versions do not save it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cluster: Option<String>,
     /// Whether the node listens on all addresses of this machine.
+    #[serde(default, rename = "everywhere")]
     pub all_interfaces: bool,
-}
-
-#[derive(Serialize, Deserialize)]
-struct NodeRecord {
-    node: String,
-    data: PathBuf,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    cluster: Option<String>,
-    #[serde(default)]
-    everywhere: bool,
 }
 
 /// Registers a node that listens at `listen`. A failure is only logged, because the node works without a record.
 pub(super) fn register(listen: SocketAddr, node: &str, data: &Path, secret: &Secret) {
     let told = || -> io::Result<()> {
         private_file::replace(&data.join(CLUSTER_FILE), &(secret.fingerprint() + "\n"))?;
-        let word = NodeRecord {
+        let record = LocalNode {
+            address: dialable_address(listen).to_string(),
             node: node.to_owned(),
             data: std::fs::canonicalize(data)?,
             cluster: Some(secret.fingerprint()),
-            everywhere: listen.ip().is_unspecified(),
+            all_interfaces: listen.ip().is_unspecified(),
         };
         let path = registry_dir().ok_or(io::ErrorKind::NotFound)?;
-        let line = serde_json::to_string(&word)? + "\n";
-        private_file::replace(&path.join(dialable_address(listen).to_string()), &line)
+        let line = serde_json::to_string(&record)? + "\n";
+        private_file::replace(&path.join(record.address), &line)
     };
     if let Err(error) = told() {
         tracing::debug!(%error, "no word can be left of where the node runs");
@@ -137,15 +131,10 @@ fn read_nodes(folder: &Path) -> Vec<LocalNode> {
     };
     let told = |path: PathBuf| -> Option<(SystemTime, LocalNode)> {
         let address = path.file_name()?.to_str()?.parse::<SocketAddr>().ok()?;
-        let word: NodeRecord = serde_json::from_str(&std::fs::read_to_string(&path).ok()?).ok()?;
+        let text = std::fs::read_to_string(&path).ok()?;
+        let mut running: LocalNode = serde_json::from_str(&text).ok()?;
+        running.address = address.to_string();
         let since = path.metadata().and_then(|file| file.modified()).ok()?;
-        let running = LocalNode {
-            address: address.to_string(),
-            node: word.node,
-            data: word.data,
-            cluster: word.cluster,
-            all_interfaces: word.everywhere,
-        };
         Some((since, running))
     };
     let entries = entries.filter_map(Result::ok).take(FILES_MAX);
