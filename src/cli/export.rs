@@ -8,7 +8,7 @@ use tokio::time::sleep;
 use super::args::Export;
 use super::exit_error::{ExitError, failure, print_notice};
 use super::export_format::ExportWriter;
-use super::script_client::ScriptClient;
+use super::script_client::{ScriptClient, SignIn};
 use crate::client::Command;
 use crate::protocol::limits::HISTORY_MAX;
 use crate::protocol::server::{History, RoomInfo};
@@ -20,7 +20,7 @@ const PROGRAM: &str = "chat export";
 const RETRY_DELAY: Duration = Duration::from_secs(1);
 
 pub(super) async fn run(args: &Export) -> Result<(), ExitError> {
-    let mut script = ScriptClient::connect_briefly(PROGRAM, &args.person).await?;
+    let mut script = ScriptClient::connect(PROGRAM, &args.person, SignIn::Brief).await?;
     let rooms = choose_rooms(&mut script, args).await?;
     let mut writer = ExportWriter::new(args.format, BufWriter::new(io::stdout().lock()));
     let written = write_rooms(&mut script, &rooms, args.since, &mut writer).await;

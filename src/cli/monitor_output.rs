@@ -1,6 +1,5 @@
 //! `chat-tui --monitor` without a screen: prints the stats of the nodes once (`--once`), or as JSON (`--json`).
 
-use std::collections::BTreeMap;
 use std::io::Write;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
@@ -10,7 +9,7 @@ use tokio::time::{Instant, timeout, timeout_at};
 use super::args::Tui;
 use super::exit_error::{ExitError, failure};
 use super::message_format;
-use super::script_client::ScriptClient;
+use super::script_client::{ScriptClient, SignIn};
 use crate::client::ClientEvent;
 use crate::protocol::server::Role;
 use crate::protocol::{ClientFrame, Re, ServerFrame, Ts};
@@ -33,11 +32,8 @@ const RETRY_DELAY_MAX: Duration = Duration::from_secs(3600);
 /// The time limit for connecting and receiving [`ONCE_UPDATES`] updates.
 const ONCE_TIMEOUT: Duration = Duration::from_secs(15);
 
-/// Prints the stats. `admin` holds the admin tokens of the OS user's nodes, as `local_nodes::admin_tokens` returns
-/// them.
-pub(super) async fn run(args: &Tui, admin: BTreeMap<String, String>) -> Result<(), ExitError> {
-    let mut script = ScriptClient::connect_as_admin(PROGRAM, &args.person, admin).await?;
-    script.accepts_any_name = true;
+pub(super) async fn run(args: &Tui) -> Result<(), ExitError> {
+    let mut script = ScriptClient::connect(PROGRAM, &args.person, SignIn::Admin).await?;
     let watched = if args.once {
         let mut refused = None;
         let watching = print_updates(&mut script, args, &mut refused);

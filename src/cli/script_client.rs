@@ -2,7 +2,7 @@
 //! client accepts the free name that the node suggests. It reports every error in one line.
 
 use std::collections::BTreeMap;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use tokio::sync::mpsc;
@@ -12,8 +12,7 @@ use tokio_util::sync::CancellationToken;
 use super::args::Person;
 use super::exit_error::{ExitError, failure, print_notice, usage_error};
 use super::identity::{SavedIdentity, TokenStored};
-use super::node_choice::NodeSearch;
-use super::{address_prompt, node_choice, stop_signal};
+use super::{address_prompt, local_nodes, node_choice, stop_signal};
 use crate::client::{Client, ClientEvent, Handle, Options};
 use crate::nearest_word::nearest;
 use crate::protocol::accounts::APP_TOKEN_PREFIX;
@@ -25,14 +24,34 @@ use crate::protocol::{
 /// How long to wait for the list of rooms, in which the client looks for a room with a similar name.
 const LIST_TIMEOUT: Duration = Duration::from_secs(2);
 
+/// Says how a command signs in, and whether other users see it.
+#[derive(Debug, PartialEq)]
+pub(super) enum SignIn {
+    /// As a user who appears in the user lists of rooms.
+    Listed,
+    /// As a user whom others do not see join or leave, for a short command.
+    Brief,
+    /// Like `Brief`, but as an app: a script with its own name, and with its token in this file.
+    App(PathBuf),
+    /// Like `Listed`, with the rights of an administrator on the OS user's nodes.
+    Admin,
+    /// Like `Brief`, with the rights of an administrator. It does not matter which user the session has.
+    UnseenAdmin,
+}
+
+impl SignIn {
+    /// Returns whether the session may have any user name, because the command only reads or an app token determines
+    /// the name.
+    fn accepts_any_name(&self) -> bool {
+        !matches!(self, SignIn::Listed | SignIn::Brief)
+    }
+}
+
 /// The connection to a node for a command that scripts use, such as `chat send`.
 pub(super) struct ScriptClient {
     pub client: Handle,
     pub stop: CancellationToken,
-    /// True if the session may have any user name, because the command only reads or an app token determines the name.
-    pub accepts_any_name: bool,
-    /// True if it does not matter whether the session has the same user as earlier ones.
-    accepts_any_user: bool,
+    sign_in: SignIn,
     events: mpsc::Receiver<ClientEvent>,
     /// The failed connection attempts before the first session: each address with its error.
     unreachable: Vec<(String, String)>,
@@ -44,114 +63,45 @@ pub(super) struct ScriptClient {
 }
 
 impl ScriptClient {
-    /// Starts to connect as `person`, who appears in the user lists of rooms. Must be called within a Tokio runtime.
+    /// Starts to connect as `person`. Must be called within a Tokio runtime.
     ///
     /// # Errors
-    /// When signals cannot be received.
+    /// If an app's file contains no token, or if signals cannot be received.
     pub(super) async fn connect(
         program: &'static str,
         person: &Person,
+        sign_in: SignIn,
     ) -> Result<ScriptClient, ExitError> {
-        ScriptClient::connect_as_admin(program, person, BTreeMap::new()).await
-    }
-
-    /// Starts to connect for a short command. Other users do not see this user join or leave.
-    ///
-    /// # Errors
-    /// When signals cannot be received.
-    pub(super) async fn connect_briefly(
-        program: &'static str,
-        person: &Person,
-    ) -> Result<ScriptClient, ExitError> {
-        let start = node_choice::choose_nodes(&person.node).await;
-        let identity = SavedIdentity::find(person.name.clone(), &start.cluster_nodes());
-        ScriptClient::start(program, identity, start, |options, search| {
-            Client::connect_briefly(options, search)
-        })
-    }
-
-    /// Connects as an app, which is a script with its own name and token. The token is in `token_file`. Other users do
-    /// not see the app join.
-    ///
-    /// # Errors
-    /// If the file contains no such token, or if signals cannot be received.
-    pub(super) async fn connect_app(
-        program: &'static str,
-        nodes: &[String],
-        token_file: &Path,
-    ) -> Result<ScriptClient, ExitError> {
-        let token = read_app_token(token_file)?;
-        let start = node_choice::choose_nodes(nodes).await;
-        let identity = SavedIdentity::of_app(token);
-        let mut script = ScriptClient::start(program, identity, start, |options, search| {
-            Client::connect_briefly(options, search)
-        })?;
-        script.accepts_any_name = true;
-        Ok(script)
-    }
-
-    /// Starts to connect as `person`, with the rights of an administrator on the OS user's nodes. `admin` holds the
-    /// admin tokens, as `local_nodes::admin_tokens` returns them.
-    ///
-    /// # Errors
-    /// When signals cannot be received.
-    pub(super) async fn connect_as_admin(
-        program: &'static str,
-        person: &Person,
-        admin: BTreeMap<String, String>,
-    ) -> Result<ScriptClient, ExitError> {
-        let start = node_choice::choose_nodes(&person.node).await;
-        let identity = SavedIdentity::find(person.name.clone(), &start.cluster_nodes());
-        ScriptClient::start(program, identity, start, |mut options, mut search| {
-            use_admin_tokens(admin, &mut options, &mut search);
-            Client::connect_seeking(options, search)
-        })
-    }
-
-    /// Like `connect_as_admin`, for a command that only watches the nodes. Others do not see its user join.
-    ///
-    /// # Errors
-    /// When signals cannot be received.
-    pub(super) async fn connect_as_unseen_admin(
-        program: &'static str,
-        nodes: &[String],
-        admin: BTreeMap<String, String>,
-    ) -> Result<ScriptClient, ExitError> {
-        let start = node_choice::choose_nodes(nodes).await;
-        let identity = SavedIdentity::find(None, &start.cluster_nodes());
-        let mut script =
-            ScriptClient::start(program, identity, start, |mut options, mut search| {
-                use_admin_tokens(admin, &mut options, &mut search);
-                Client::connect_briefly(options, search)
-            })?;
-        (script.accepts_any_name, script.accepts_any_user) = (true, true);
-        Ok(script)
-    }
-
-    fn start(
-        program: &'static str,
-        identity: SavedIdentity,
-        start: NodeSearch,
-        connect: impl FnOnce(
-            Options,
-            Box<node_choice::NodeSearch>,
-        ) -> (Handle, mpsc::Receiver<ClientEvent>),
-    ) -> Result<ScriptClient, ExitError> {
-        let stop = stop_signal::stop_signal()?;
+        let mut search = node_choice::choose_nodes(&person.node).await;
+        let identity = match &sign_in {
+            SignIn::App(token_file) => SavedIdentity::of_app(read_app_token(token_file)?),
+            _ => SavedIdentity::find(person.name.clone(), &search.cluster_nodes()),
+        };
+        let admin = match sign_in {
+            SignIn::Admin | SignIn::UnseenAdmin => local_nodes::admin_tokens(),
+            SignIn::Listed | SignIn::Brief | SignIn::App(_) => BTreeMap::new(),
+        };
+        search.admin = !admin.is_empty();
         let options = Options {
-            nodes: start.start_nodes.clone(),
+            nodes: search.start_nodes.clone(),
             name: identity.name.clone(),
             token: identity.token.clone(),
             take_suggestion: true,
-            stays_here: false,
-            admin: BTreeMap::new(),
+            // A client with admin tokens stays at this machine's nodes, where they count.
+            stays_here: search.admin,
+            admin,
         };
-        let (client, events) = connect(options, Box::new(start));
+        let stop = stop_signal::stop_signal()?;
+        let (client, events) = match sign_in {
+            SignIn::Listed | SignIn::Admin => Client::connect_seeking(options, Box::new(search)),
+            SignIn::Brief | SignIn::App(_) | SignIn::UnseenAdmin => {
+                Client::connect_briefly(options, Box::new(search))
+            }
+        };
         Ok(ScriptClient {
             client,
             stop,
-            accepts_any_name: false,
-            accepts_any_user: false,
+            sign_in,
             events,
             unreachable: Vec::new(),
             current_address: String::new(),
@@ -184,7 +134,7 @@ impl ScriptClient {
                     return Err(address_prompt::unreachable_error(&self.unreachable));
                 }
             }
-            ClientEvent::NameRefused { error, .. } if self.accepts_any_name => {
+            ClientEvent::NameRefused { error, .. } if self.sign_in.accepts_any_name() => {
                 return Err(failure(&error.message));
             }
             ClientEvent::NameRefused { error, .. } if error.code == ErrorCode::BadPassword => {
@@ -295,12 +245,12 @@ impl ScriptClient {
     fn save_session(&mut self, session: &Session) {
         let asked = &self.identity.name;
         let is_asked = |user: UserName| user.key() == asked.key();
-        if !self.accepts_any_name && !UserName::parse(&session.user).is_ok_and(is_asked) {
+        if !self.sign_in.accepts_any_name() && !UserName::parse(&session.user).is_ok_and(is_asked) {
             let line = format!("the name {asked} is taken: you are {}", session.user);
             print_notice(self.program, &line);
         }
         match self.identity.store_token(&session.token) {
-            _ if self.accepts_any_user => {}
+            _ if self.sign_in == SignIn::UnseenAdmin => {}
             Ok(TokenStored::InPlace) => {}
             Ok(TokenStored::Separately(file)) => {
                 let line = format!(
@@ -317,17 +267,6 @@ impl ScriptClient {
             }
         }
     }
-}
-
-/// Gives the client the admin tokens. A client with such tokens stays at this machine's nodes, where they count.
-fn use_admin_tokens(
-    admin: BTreeMap<String, String>,
-    options: &mut Options,
-    search: &mut node_choice::NodeSearch,
-) {
-    search.admin = !admin.is_empty();
-    options.stays_here = search.admin;
-    options.admin = admin;
 }
 
 /// Reads an app's token from the file given with `--token-file`. An app is a script that has its own name and token.

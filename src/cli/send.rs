@@ -7,7 +7,7 @@ use tokio::time::{Instant, timeout, timeout_at};
 
 use super::args::Send;
 use super::exit_error::{ExitError, failure, print_notice};
-use super::script_client::ScriptClient;
+use super::script_client::{ScriptClient, SignIn};
 use super::stdin;
 use crate::client::ClientEvent;
 use crate::protocol::accounts::AccountAnswer;
@@ -25,10 +25,8 @@ pub(super) async fn run(args: &Send) -> Result<(), ExitError> {
     if texts.is_empty() {
         return Err(failure("there is nothing to send: the text is empty"));
     }
-    let mut script = match &args.token_file {
-        Some(file) => ScriptClient::connect_app(PROGRAM, &args.person.node, file).await?,
-        None => ScriptClient::connect_briefly(PROGRAM, &args.person).await?,
-    };
+    let sign_in = args.token_file.clone().map_or(SignIn::Brief, SignIn::App);
+    let mut script = ScriptClient::connect(PROGRAM, &args.person, sign_in).await?;
     let mut is_new = false;
     if !args.room.is_direct() {
         let asked = timeout(SEND_TIMEOUT, script.room_exists(&args.room)).await;

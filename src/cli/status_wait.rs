@@ -6,9 +6,9 @@ use std::time::{Duration, Instant};
 
 use tokio::time::{sleep, timeout};
 
-use super::args::Status;
+use super::args::{Person, Status};
 use super::exit_error::{ExitError, failure, print_notice};
-use super::script_client::ScriptClient;
+use super::script_client::{ScriptClient, SignIn};
 use super::{local_nodes, node_choice};
 use crate::client::{ClientEvent, query};
 use crate::protocol::server::Role;
@@ -43,8 +43,12 @@ const PROGRESS_INTERVAL: Duration = Duration::from_secs(10);
 pub(super) async fn wait(args: &Status) -> Result<(), ExitError> {
     let node = wait_for_node(args).await;
     wait_for_registration(&node).await;
-    let admin = local_nodes::admin_tokens();
-    let mut script = ScriptClient::connect_as_unseen_admin(PROGRAM, &args.node, admin).await?;
+    let person = Person {
+        node: args.node.clone(),
+        ca: args.ca.clone(),
+        name: None,
+    };
+    let mut script = ScriptClient::connect(PROGRAM, &person, SignIn::UnseenAdmin).await?;
     let (mut complete, mut recent) = (0, EventCounts::default());
     let (mut told, mut told_at) = (String::new(), Instant::now());
     while complete < COMPLETE_UPDATES {

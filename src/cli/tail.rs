@@ -9,7 +9,7 @@ use super::args::Tail;
 use super::exit_error::{ExitError, failure, print_notice};
 use super::message_format::{self, LocalClock, Transcript};
 use super::ready_notice::{ReadyNotifier, ServingInfo};
-use super::script_client::ScriptClient;
+use super::script_client::{ScriptClient, SignIn};
 use super::tail_dedup::TailDedup;
 use crate::client::ClientEvent;
 use crate::protocol::accounts::AccountAnswer;
@@ -23,11 +23,12 @@ const PROGRAM: &str = "chat tail";
 const OUTAGE_REPEAT: Duration = Duration::from_secs(60);
 
 pub(super) async fn run(args: &Tail, ready: ReadyNotifier) -> Result<(), ExitError> {
-    let mut script = match &args.token_file {
-        Some(file) => ScriptClient::connect_app(PROGRAM, &args.person.node, file).await?,
-        None if args.follow => ScriptClient::connect(PROGRAM, &args.person).await?,
-        None => ScriptClient::connect_briefly(PROGRAM, &args.person).await?,
+    let sign_in = match &args.token_file {
+        Some(file) => SignIn::App(file.clone()),
+        None if args.follow => SignIn::Listed,
+        None => SignIn::Brief,
     };
+    let mut script = ScriptClient::connect(PROGRAM, &args.person, sign_in).await?;
     // Checks first whether the room exists, because joining would create a missing room.
     if !args.room.is_direct() && !script.room_exists(&args.room).await? {
         if !args.follow {

@@ -18,7 +18,7 @@ use crate::tui::{self, attention::Quiet, keymap::Keymap};
 /// Runs the program. `ticket` is the one-time sign-in code from a link on the command line, if there was one.
 pub(super) async fn run(args: &Tui, ticket: Option<TicketCode>) -> Result<(), ExitError> {
     if args.once || args.json {
-        return monitor_output::run(args, local_nodes::admin_tokens()).await;
+        return monitor_output::run(args).await;
     }
     if args.monitor && !std::io::stdout().is_terminal() {
         return Err(failure(
