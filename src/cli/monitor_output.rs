@@ -11,10 +11,9 @@ use super::exit_error::{ExitError, failure};
 use super::message_format;
 use super::script_client::{ScriptClient, SignIn};
 use crate::client::ClientEvent;
-use crate::protocol::server::Role;
-use crate::protocol::{ClientFrame, Re, ServerFrame, Ts};
+use crate::protocol::{Re, ServerFrame, Ts};
 use crate::tui::monitor::cluster::Cluster;
-use crate::tui::monitor::{NOT_ADMIN_TEXT, UPDATE_INTERVAL_MS, json, report};
+use crate::tui::monitor::{UPDATE_INTERVAL_MS, json, report};
 
 const PROGRAM: &str = "chat-tui";
 
@@ -69,19 +68,16 @@ async fn print_updates(
                 Ok(event) => event?,
                 Err(_) => {
                     again_at = None;
-                    question = Some(request_stats(script)?);
+                    question = Some(script.request_stats()?);
                     continue;
                 }
             },
         };
         match event {
             ClientEvent::Online { session, .. } => {
-                if session.role != Role::Admin {
-                    return Err(failure(format!("{}: {NOT_ADMIN_TEXT}", session.node)));
-                }
                 node = session.node;
                 again_at = None;
-                question = Some(request_stats(script)?);
+                question = Some(script.request_stats()?);
             }
             ClientEvent::Offline { .. } => again_at = None,
             ClientEvent::Frame(frame) => {
@@ -124,15 +120,6 @@ async fn print_updates(
             _ => {}
         }
     }
-}
-
-/// Asks the node to send the stats of all nodes once a second, and returns the id of the request.
-fn request_stats(script: &ScriptClient) -> Result<i64, ExitError> {
-    let question = ClientFrame::Stats {
-        every: Some(UPDATE_INTERVAL_MS),
-        node: Some("*".to_owned()),
-    };
-    script.client.ask(question).map_err(failure)
 }
 
 fn now() -> Ts {

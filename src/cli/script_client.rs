@@ -16,10 +16,11 @@ use super::{address_prompt, local_nodes, node_choice, stop_signal};
 use crate::client::{Client, ClientEvent, Handle, Options};
 use crate::nearest_word::nearest;
 use crate::protocol::accounts::APP_TOKEN_PREFIX;
-use crate::protocol::server::{RoomList, Session};
+use crate::protocol::server::{Role, RoomList, Session};
 use crate::protocol::{
     ClientFrame, ErrorCode, FIRST_ROOM, HistoryRange, Re, RoomRef, ServerFrame, UserName,
 };
+use crate::tui::monitor::{NOT_ADMIN_TEXT, UPDATE_INTERVAL_MS};
 
 /// How long to wait for the list of rooms, in which the client looks for a room with a similar name.
 const LIST_TIMEOUT: Duration = Duration::from_secs(2);
@@ -114,7 +115,8 @@ impl ScriptClient {
     /// Waits for the next event. Turns events after which the command cannot continue into errors.
     ///
     /// # Errors
-    /// When no node answers at the start, the name or a room is refused, or a signal arrives.
+    /// When no node answers at the start, the name, a room or an administrator's rights are refused, or a signal
+    /// arrives.
     pub(super) async fn next_event(&mut self) -> Result<ClientEvent, ExitError> {
         let event = tokio::select! {
             event = self.events.recv() => event,
@@ -126,6 +128,10 @@ impl ScriptClient {
             ClientEvent::Online { session, .. } => {
                 self.was_online = true;
                 self.save_session(session);
+                let needs_admin = matches!(self.sign_in, SignIn::Admin | SignIn::UnseenAdmin);
+                if needs_admin && session.role != Role::Admin {
+                    return Err(failure(format!("{}: {NOT_ADMIN_TEXT}", session.node)));
+                }
             }
             ClientEvent::Offline { reason, retry_in } if !self.was_online => {
                 let why = (std::mem::take(&mut self.current_address), reason.clone());
@@ -173,8 +179,8 @@ impl ScriptClient {
         Ok(event)
     }
 
-    /// Sends a `rooms` or `history` request, and returns its answer, which may be an `error`. Sends it again after the
-    /// connection has broken. Drops the events that arrive meanwhile.
+    /// Sends a request, and returns its answer, which may be an `error`. Sends it again after the connection has
+    /// broken. Drops the events that arrive meanwhile.
     ///
     /// # Errors
     /// As [`next_event`](ScriptClient::next_event).
@@ -186,20 +192,19 @@ impl ScriptClient {
                 ClientEvent::Online { .. } if asked.is_none() => {
                     asked = Some(self.client.ask(question.clone()).map_err(failure)?);
                 }
-                ClientEvent::Frame(frame) if asked.is_some() => {
-                    let re = match &*frame {
-                        ServerFrame::Error(error) => &error.re,
-                        ServerFrame::Rooms(list) => &list.re,
-                        ServerFrame::History(page) => &page.re,
-                        _ => continue,
-                    };
-                    if *re == asked.map(Re::Number) {
-                        return Ok(*frame);
-                    }
-                }
+                ClientEvent::Frame(frame) if is_answer(frame.re(), asked) => return Ok(*frame),
                 _ => {}
             }
         }
+    }
+
+    /// Asks the node to send the stats of all nodes once a second, and returns the id of the request.
+    pub(super) fn request_stats(&self) -> Result<i64, ExitError> {
+        let question = ClientFrame::Stats {
+            every: Some(UPDATE_INTERVAL_MS),
+            node: Some("*".to_owned()),
+        };
+        self.client.ask(question).map_err(failure)
     }
 
     /// Returns whether the room exists. Does not join the room, because joining a missing room would create it.
@@ -267,6 +272,11 @@ impl ScriptClient {
             }
         }
     }
+}
+
+/// Returns whether `re` is the id of the request that waits for its answer.
+pub(super) fn is_answer(re: Option<&Re>, asked: Option<i64>) -> bool {
+    matches!((re, asked), (Some(Re::Number(number)), Some(asked)) if *number == asked)
 }
 
 /// Reads an app's token from the file given with `--token-file`. An app is a script that has its own name and token.

@@ -4,17 +4,15 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::time::{Duration, Instant};
 
-use tokio::time::{sleep, timeout};
+use tokio::time::sleep;
 
 use super::args::{Person, Status};
-use super::exit_error::{ExitError, failure, print_notice};
+use super::exit_error::{ExitError, print_notice};
 use super::script_client::{ScriptClient, SignIn};
 use super::{local_nodes, node_choice};
 use crate::client::{ClientEvent, query};
-use crate::protocol::server::Role;
+use crate::protocol::ServerFrame;
 use crate::protocol::stats::{NodeFigures, Stats};
-use crate::protocol::{ClientFrame, ServerFrame};
-use crate::tui::monitor::{NOT_ADMIN_TEXT, UPDATE_INTERVAL_MS};
 
 const PROGRAM: &str = "chat status";
 
@@ -53,15 +51,8 @@ pub(super) async fn wait(args: &Status) -> Result<(), ExitError> {
     let (mut told, mut told_at) = (String::new(), Instant::now());
     while complete < COMPLETE_UPDATES {
         let missing = match script.next_event().await? {
-            ClientEvent::Online { session, .. } => {
-                if session.role != Role::Admin {
-                    return Err(failure(format!("{}: {NOT_ADMIN_TEXT}", session.node)));
-                }
-                let question = ClientFrame::Stats {
-                    every: Some(UPDATE_INTERVAL_MS),
-                    node: Some("*".to_owned()),
-                };
-                script.client.ask(question).map_err(failure)?;
+            ClientEvent::Online { .. } => {
+                script.request_stats()?;
                 continue;
             }
             ClientEvent::Offline { reason, .. } => Some(format!("the node is lost ({reason})")),
@@ -93,7 +84,7 @@ async fn wait_for_node(args: &Status) -> String {
     let mut is_told = false;
     loop {
         for node in &nodes {
-            if let Ok(Ok(greeting)) = timeout(query::QUERY_TIMEOUT, query::greeting(node)).await {
+            if let Ok(greeting) = query::greeting(node).await {
                 return greeting.node;
             }
         }

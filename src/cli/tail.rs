@@ -9,13 +9,13 @@ use super::args::Tail;
 use super::exit_error::{ExitError, failure, print_notice};
 use super::message_format::{self, LocalClock, Transcript};
 use super::ready_notice::{ReadyNotifier, ServingInfo};
-use super::script_client::{ScriptClient, SignIn};
+use super::script_client::{ScriptClient, SignIn, is_answer};
 use super::tail_dedup::TailDedup;
 use crate::client::ClientEvent;
 use crate::protocol::accounts::AccountAnswer;
 use crate::protocol::limits::HISTORY_MAX;
 use crate::protocol::server::{History, Message, Room};
-use crate::protocol::{ClientFrame, HistoryRange, Re, RoomRef, ServerFrame, VersionVector};
+use crate::protocol::{ClientFrame, HistoryRange, RoomRef, ServerFrame, VersionVector};
 
 const PROGRAM: &str = "chat tail";
 
@@ -295,10 +295,6 @@ fn is_tailed_room(name: &RoomRef, room: &str) -> bool {
         (ours, Ok(theirs)) => *ours == theirs,
         (_, Err(_)) => false,
     }
-}
-
-fn is_answer(re: Option<&Re>, asked: Option<i64>) -> bool {
-    matches!((re, asked), (Some(Re::Number(number)), Some(asked)) if *number == asked)
 }
 
 #[cfg(test)]

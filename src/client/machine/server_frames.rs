@@ -69,7 +69,7 @@ impl Machine {
     /// Finds the request that a frame responds to, and handles the response. A frame that responds to no request
     /// reports something that has just happened.
     fn handle_response(&mut self, frame: ServerFrame) {
-        let asked = match request_id(&frame) {
+        let asked = match frame.re() {
             Some(Re::Number(number)) => self
                 .pending_requests
                 .remove(number)
@@ -455,34 +455,4 @@ fn event_position(done: Done) -> Option<Place> {
         origin: done.origin?,
         seq: done.seq?,
     })
-}
-
-/// Returns the id of the request that a frame responds to.
-fn request_id(frame: &ServerFrame) -> Option<&Re> {
-    match frame {
-        ServerFrame::Session(answer) => answer.re.as_ref(),
-        ServerFrame::Room(answer) => answer.re.as_ref(),
-        ServerFrame::Ok(answer) => answer.re.as_ref(),
-        ServerFrame::UserListUpdate(answer) => answer.re.as_ref(),
-        ServerFrame::Rooms(answer) => answer.re.as_ref(),
-        ServerFrame::Topic(answer) => answer.re.as_ref(),
-        ServerFrame::Sent(answer) => answer.re.as_ref(),
-        ServerFrame::History(answer) => answer.re.as_ref(),
-        ServerFrame::Results(answer) => answer.re.as_ref(),
-        ServerFrame::Pong(answer) => answer.re.as_ref(),
-        ServerFrame::Stats(answer) => answer.re.as_ref(),
-        ServerFrame::Error(answer) => answer.re.as_ref(),
-        ServerFrame::Account(answer) => answer.re(),
-        ServerFrame::Connect(_)
-        | ServerFrame::UserJoin(_)
-        | ServerFrame::UserLeave(_)
-        | ServerFrame::Away(_)
-        | ServerFrame::Renamed(_)
-        | ServerFrame::NewMessage(_)
-        | ServerFrame::MessageUpdate(_)
-        | ServerFrame::Gap(_)
-        | ServerFrame::Typing(_)
-        | ServerFrame::Read(_)
-        | ServerFrame::Disconnect(_) => None,
-    }
 }
