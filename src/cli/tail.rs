@@ -14,8 +14,8 @@ use super::tail_dedup::TailDedup;
 use crate::client::ClientEvent;
 use crate::protocol::accounts::AccountAnswer;
 use crate::protocol::limits::HISTORY_MAX;
-use crate::protocol::server::{History, Message, Room};
-use crate::protocol::{ClientFrame, HistoryRange, RoomRef, ServerFrame, VersionVector};
+use crate::protocol::server::Message;
+use crate::protocol::{ClientFrame, HistoryRange, RoomRef, ServerFrame};
 
 const PROGRAM: &str = "chat tail";
 
@@ -122,14 +122,14 @@ async fn load_backlog(
                 // This is always the room to print, because the script joins no other room.
                 (ServerFrame::Room(room), None) => {
                     *name = RoomRef::parse(&room.room).unwrap_or_else(|_| name.clone());
-                    roll.take_first_page(&room);
+                    roll.start_at(room.since);
                     more = room.more;
                     backlog = Some(room.messages);
                 }
                 // The client requests the `history` of a direct conversation instead of joining it, so there is no
                 // `room` answer.
                 (ServerFrame::History(page), None) if is_tailed_room(name, &page.room) => {
-                    roll.take_first_page(&page_as_room(&page));
+                    roll.start_at(page.since.unwrap_or_default());
                     more = page.more;
                     backlog = Some(page.messages);
                 }
@@ -264,26 +264,6 @@ fn history_request(room: &RoomRef, range: HistoryRange, limit: usize) -> ClientF
         room: room.clone(),
         range,
         limit: Some(limit),
-    }
-}
-
-/// Converts the first page of a direct conversation to the form of an answer to `join`, so that `TailDedup` can handle
-/// both alike.
-fn page_as_room(page: &History) -> Room {
-    Room {
-        re: None,
-        room: page.room.clone(),
-        topic: String::new(),
-        private: true,
-        created: false,
-        retention: None,
-        total: 0,
-        users: Vec::new(),
-        messages: page.messages.clone(),
-        updates: page.updates.clone(),
-        more: page.more,
-        since: page.since.clone().unwrap_or_default(),
-        read: VersionVector::new(),
     }
 }
 

@@ -4,8 +4,8 @@
 use std::collections::{HashSet, VecDeque};
 
 use crate::client::ResumePoint;
-use crate::protocol::MessageId;
 use crate::protocol::server::{Gap, History, Message, MessageUpdate, Room};
+use crate::protocol::{MessageId, VersionVector};
 
 /// The ids of this many printed messages are remembered. A node sends a message again if its position in the room
 /// changes, and `chat tail` must not print it twice.
@@ -32,10 +32,10 @@ struct RecentIds {
 }
 
 impl TailDedup {
-    /// Takes the answer to the first `join`. The caller adds older pages to the answer's messages, and then passes all
-    /// of them to [`unprinted`](TailDedup::unprinted).
-    pub(super) fn take_first_page(&mut self, room: &Room) {
-        self.held.take_room(room, false);
+    /// Takes the position of the room's first page. The caller adds older pages to that page's messages, and then
+    /// passes all of them to [`unprinted`](TailDedup::unprinted).
+    pub(super) fn start_at(&mut self, since: VersionVector) {
+        self.held.since = since;
     }
 
     /// Returns those of `messages` that have not been printed yet.
@@ -159,7 +159,7 @@ mod tests {
     fn chat_tail_prints_missed_messages_in_order_and_each_once() {
         let mut roll = TailDedup::default();
         let first = room(5, &[4, 5], true);
-        roll.take_first_page(&first);
+        roll.start_at(first.since);
         assert_eq!(seqs(&roll.unprinted(first.messages)), [4, 5]);
         assert_eq!(seqs(&roll.take_live(live(6))), [6]);
         assert_eq!(seqs(&roll.take_rejoin(room(8, &[6, 7, 8], true))), [7, 8]);
@@ -171,7 +171,7 @@ mod tests {
     #[test]
     fn a_message_stored_at_two_log_positions_is_printed_once() {
         let mut roll = TailDedup::default();
-        roll.take_first_page(&room(5, &[], false));
+        roll.start_at(room(5, &[], false).since);
         let at_another_place = |seq: u64| {
             let mut again = live(seq);
             (again.ts.0, again.seq) = (again.ts.0 - 5, seq + 1);
@@ -192,7 +192,7 @@ mod tests {
     #[test]
     fn an_old_message_that_was_changed_meanwhile_is_not_printed() {
         let mut roll = TailDedup::default();
-        roll.take_first_page(&room(5, &[], true));
+        roll.start_at(room(5, &[], true).since);
         let mut answer = room(7, &[2, 6], false);
         answer.messages[0].edited = Some(crate::protocol::Ts(70));
         assert_eq!(seqs(&roll.take_rejoin(answer)), [6]);
