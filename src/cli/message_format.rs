@@ -2,7 +2,6 @@
 //! message reach the terminal.
 
 use std::fmt::Write;
-use std::time::{Duration, Instant};
 
 use jiff::Zoned;
 use jiff::civil::Date;
@@ -14,26 +13,6 @@ use crate::protocol::{ServerFrame, outgoing_text};
 /// The indent of all lines of a message after its first. Without the indent, a line of a message could look like
 /// another message.
 const INDENT: &str = "      ";
-
-/// How often the clock checks whether the machine's time zone has changed.
-const ZONE_CHECKED_EVERY: Duration = Duration::from_secs(1);
-
-/// The local time, which follows changes of the machine's time zone.
-#[derive(Debug, Default)]
-pub(super) struct LocalClock {
-    zone_checked: Option<Instant>,
-}
-
-impl LocalClock {
-    pub(super) fn now(&mut self) -> Zoned {
-        let fresh = |checked: Instant| checked.elapsed() < ZONE_CHECKED_EVERY;
-        if !self.zone_checked.is_some_and(fresh) {
-            jiff::tz::db().reset();
-            self.zone_checked = Some(Instant::now());
-        }
-        Zoned::now()
-    }
-}
 
 /// Formats successive messages for people.
 #[derive(Debug, Default)]

@@ -5,9 +5,12 @@ use std::io::{ErrorKind, Write};
 use std::os::fd::AsFd;
 use std::time::{Duration, Instant};
 
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+
 use super::args::Tail;
 use super::exit_error::{ExitError, failure, print_notice};
-use super::message_format::{self, LocalClock, Transcript};
+use super::message_format::{self, Transcript};
 use super::ready_notice::{ReadyNotifier, ServingInfo};
 use super::script_client::{ScriptClient, SignIn, is_answer};
 use super::tail_dedup::TailDedup;
@@ -16,6 +19,7 @@ use crate::protocol::accounts::AccountAnswer;
 use crate::protocol::limits::HISTORY_MAX;
 use crate::protocol::server::Message;
 use crate::protocol::{ClientFrame, HistoryRange, RoomRef, ServerFrame};
+use crate::tui::runtime::LocalZone;
 
 const PROGRAM: &str = "chat tail";
 
@@ -219,7 +223,8 @@ async fn next_messages(
 struct TailPrinter {
     /// Formats the messages as lines for people. `None` if the output is JSON.
     transcript: Option<Transcript>,
-    clock: LocalClock,
+    local_zone: LocalZone,
+    zone: TimeZone,
 }
 
 impl TailPrinter {
@@ -229,7 +234,8 @@ impl TailPrinter {
         let transcript = Transcript::new(out.is_ok_and(|out| out.is_file()));
         TailPrinter {
             transcript: (!json).then_some(transcript),
-            clock: LocalClock::default(),
+            local_zone: LocalZone::new(),
+            zone: TimeZone::UTC,
         }
     }
 
@@ -240,7 +246,10 @@ impl TailPrinter {
         }
         let text: String = match &mut self.transcript {
             Some(transcript) => {
-                let now = self.clock.now();
+                if let Some(zone) = self.local_zone.take_change() {
+                    self.zone = zone;
+                }
+                let now = Timestamp::now().to_zoned(self.zone.clone());
                 let lines = messages.iter();
                 lines
                     .map(|message| transcript.format_message(message, &now))

@@ -36,7 +36,7 @@ mod persistence;
 mod zone;
 
 pub use self::config::{Config, KeptFiles};
-use self::zone::LocalZone;
+pub(crate) use self::zone::LocalZone;
 
 /// The interval between two clock ticks.
 const TICK: Duration = Duration::from_millis(250);

@@ -1,4 +1,5 @@
-//! The machine's time zone. The client reloads it when it changes, because a laptop may travel while the client runs.
+//! The machine's time zone. The terminal client and `chat tail` reload it when it changes, because a laptop may travel
+//! while they run.
 
 use std::fs;
 use std::os::unix::fs::MetadataExt;
@@ -10,7 +11,7 @@ use jiff::tz::TimeZone;
 const LOCAL_TIME: &str = "/etc/localtime";
 
 #[derive(Debug)]
-pub(super) struct LocalZone {
+pub(crate) struct LocalZone {
     /// The file with the time zone, or `None` if the environment variable `TZ` sets the zone. That zone does not change
     /// while the process runs.
     file: Option<PathBuf>,
@@ -22,7 +23,7 @@ pub(super) struct LocalZone {
 type FileStamp = (u64, u64, i64, i64);
 
 impl LocalZone {
-    pub(super) fn new() -> LocalZone {
+    pub(crate) fn new() -> LocalZone {
         let file = std::env::var_os("TZ").is_none().then(|| LOCAL_TIME.into());
         LocalZone {
             file,
@@ -32,7 +33,7 @@ impl LocalZone {
     }
 
     /// Returns the zone if it has changed since the last call; the first call always returns it.
-    pub(super) fn take_change(&mut self) -> Option<TimeZone> {
+    pub(crate) fn take_change(&mut self) -> Option<TimeZone> {
         let stamp = self.file.as_ref().and_then(|file| {
             let file = fs::metadata(file).ok()?;
             Some((file.dev(), file.ino(), file.mtime(), file.mtime_nsec()))
