@@ -3,10 +3,10 @@
 
 use std::io;
 use std::path::{Path, PathBuf};
-use std::time::{SystemTime, UNIX_EPOCH};
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use jiff::Timestamp;
 use serde::Deserialize;
 
 use super::dirs;
@@ -170,8 +170,7 @@ pub(super) fn token_user(token: &str) -> String {
 /// Returns whether the token is more than a month old. Nodes refuse such a token, unless its user has been online within
 /// the last month.
 fn is_expired(token: &str) -> bool {
-    let now = SystemTime::now().duration_since(UNIX_EPOCH);
-    let now_us = i64::try_from(now.unwrap_or_default().as_micros()).unwrap_or(i64::MAX);
+    let now_us = Timestamp::now().as_microsecond();
     decode_payload(token)
         .is_some_and(|payload| now_us.saturating_sub(payload.issued) > TOKEN_VALID_US)
 }
@@ -217,8 +216,7 @@ mod tests {
 
     /// Returns a token for the user `uid` that was issued `days` days ago.
     fn token(uid: &str, days: i64) -> String {
-        let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap();
-        let issued = i64::try_from(now.as_micros()).unwrap() - days * 24 * 3600 * 1_000_000;
+        let issued = Timestamp::now().as_microsecond() - days * 24 * 3600 * 1_000_000;
         let payload =
             serde_json::json!({"v": 1, "uid": uid, "name": "x", "claimed": 0, "issued": issued});
         format!("{}.c2ln", URL_SAFE_NO_PAD.encode(payload.to_string()))

@@ -3,7 +3,6 @@
 use std::io::{self, Write};
 
 use tracing_subscriber::EnvFilter;
-use tracing_subscriber::fmt::MakeWriter;
 
 use crate::protocol::text::clean;
 
@@ -15,7 +14,7 @@ pub(super) fn start_log(filter: &str) {
     let log = tracing_subscriber::fmt()
         .with_env_filter(filter)
         .with_ansi(false)
-        .with_writer(CleanStderr);
+        .with_writer(|| CleanStderr);
     // Fails only in a test that runs two programs in one process, where the log is already set up.
     let _ = log.try_init();
 }
@@ -35,13 +34,5 @@ impl Write for CleanStderr {
 
     fn flush(&mut self) -> io::Result<()> {
         Ok(())
-    }
-}
-
-impl MakeWriter<'_> for CleanStderr {
-    type Writer = CleanStderr;
-
-    fn make_writer(&self) -> CleanStderr {
-        CleanStderr
     }
 }

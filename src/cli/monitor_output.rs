@@ -1,8 +1,9 @@
 //! `chat-tui --monitor` without a screen: prints the stats of the nodes once (`--once`), or as JSON (`--json`).
 
 use std::io::Write;
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::time::Duration;
 
+use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use tokio::time::{Instant, timeout, timeout_at};
 
@@ -100,7 +101,7 @@ async fn print_updates(
                     }
                     _ => continue,
                 };
-                cluster.update(now(), *stats);
+                cluster.update(Ts(Timestamp::now().as_microsecond()), *stats);
                 updates += 1;
                 if args.once && updates < ONCE_UPDATES {
                     continue;
@@ -120,10 +121,4 @@ async fn print_updates(
             _ => {}
         }
     }
-}
-
-fn now() -> Ts {
-    let since_epoch = SystemTime::now().duration_since(UNIX_EPOCH);
-    let us = since_epoch.unwrap_or_default().as_micros();
-    Ts(i64::try_from(us).unwrap_or(i64::MAX))
 }

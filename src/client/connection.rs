@@ -8,8 +8,9 @@ use std::ffi::OsStr;
 use std::io;
 use std::path::Path;
 use std::sync::atomic::{AtomicI64, Ordering};
-use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
+use std::time::{Duration, Instant};
 
+use jiff::Timestamp;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::sync::mpsc;
@@ -415,11 +416,9 @@ impl ClientTask {
     }
 
     fn now(&self) -> Moment {
-        let wall = SystemTime::now().duration_since(UNIX_EPOCH);
-        let wall_us = wall.unwrap_or_default().as_micros();
         Moment {
             ms: self.started.elapsed().as_millis() as u64,
-            wall: Ts(i64::try_from(wall_us).unwrap_or(i64::MAX)),
+            wall: Ts(Timestamp::now().as_microsecond()),
         }
     }
 

@@ -3,10 +3,11 @@
 
 use std::collections::{BTreeMap, VecDeque};
 use std::io::Write;
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::time::Duration;
 
 use crossterm::event::{Event as TerminalEvent, EventStream, KeyEventKind};
 use futures_util::StreamExt;
+use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use nix::sys::signal::Signal;
 use tokio::signal::unix::{SignalKind, signal};
@@ -416,10 +417,7 @@ fn connect(config: &mut Config) -> (Handle, mpsc::Receiver<ClientEvent>) {
 }
 
 fn now() -> Ts {
-    let since_epoch = SystemTime::now()
-        .duration_since(UNIX_EPOCH)
-        .unwrap_or_default();
-    Ts(i64::try_from(since_epoch.as_micros()).unwrap_or(i64::MAX))
+    Ts(Timestamp::now().as_microsecond())
 }
 
 /// Returns the session that the event contains, if any, so that the caller can save its token.

@@ -4,6 +4,7 @@ use std::net::SocketAddr;
 use std::time::Duration;
 
 use crate::client::bridge_stream::is_bridge;
+use crate::dial::is_loopback;
 
 /// Shortest pause after a round in which all nodes have failed.
 pub const RETRY_DELAY_MIN: Duration = Duration::from_millis(100);
@@ -162,12 +163,6 @@ pub fn is_reachable(address: &str, same_machine: bool) -> bool {
             && !parsed.ip().is_unspecified()
             && (same_machine || !parsed.ip().is_loopback())
     })
-}
-
-fn is_loopback(address: &str) -> bool {
-    address
-        .parse::<SocketAddr>()
-        .is_ok_and(|parsed| parsed.ip().is_loopback())
 }
 
 #[cfg(test)]
