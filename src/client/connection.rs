@@ -10,6 +10,7 @@ use std::path::Path;
 use std::sync::atomic::{AtomicI64, Ordering};
 use std::time::{Duration, Instant};
 
+use futures_util::future::BoxFuture;
 use jiff::Timestamp;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
@@ -224,12 +225,9 @@ struct ClientTask {
 
 enum SocketState {
     Closed,
-    /// The task that opens the socket. Dropping this value ends the attempt.
-    Dialing(AbortOnDrop<io::Result<TcpStream>>, Box<Expectations>),
-    /// The task that connects to a node through a web bridge.
-    DialingBridge(AbortOnDrop<io::Result<NodeStream>>),
-    /// The task that reads the greeting of a node on another machine, and upgrades the connection to TLS.
-    Securing(AbortOnDrop<io::Result<NodeStream>>),
+    /// A step towards an open connection: dialing, or reading the greeting and upgrading to TLS. Dropping the future
+    /// ends the attempt.
+    Opening(BoxFuture<'static, io::Result<ConnectionEvent>>),
     Open {
         reader: Reader,
         writer: Writer,
@@ -237,26 +235,8 @@ enum SocketState {
     },
 }
 
-struct AbortOnDrop<T>(JoinHandle<T>);
-
-impl<T> AbortOnDrop<io::Result<T>> {
-    async fn outcome(&mut self, event: fn(T) -> ConnectionEvent) -> ConnectionEvent {
-        match (&mut self.0).await {
-            Ok(Ok(value)) => event(value),
-            Ok(Err(error)) => ConnectionEvent::Lost(describe_io_error(&error)),
-            Err(error) => ConnectionEvent::Lost(error.to_string()),
-        }
-    }
-}
-
-impl<T> Drop for AbortOnDrop<T> {
-    fn drop(&mut self) {
-        self.0.abort();
-    }
-}
-
 enum ConnectionEvent {
-    Dialed(TcpStream),
+    Dialed(TcpStream, Box<Expectations>),
     Secured(NodeStream),
     Bridged(NodeStream),
     Bytes(Vec<u8>),
@@ -296,10 +276,10 @@ impl ClientTask {
 
     async fn handle_connection_event(&mut self, brought: ConnectionEvent) -> bool {
         match brought {
-            ConnectionEvent::Dialed(stream) => {
+            ConnectionEvent::Dialed(stream, expected) => {
                 // This turns off Nagle's algorithm, because small lines must not wait for more data.
                 let _ = stream.set_nodelay(true);
-                self.connection.greet(stream);
+                self.connection = SocketState::secure(stream, *expected);
                 self.apply_input(Input::Dialed).await
             }
             ConnectionEvent::Secured(node) => self.open(node).await,
@@ -376,7 +356,7 @@ impl ClientTask {
             for effect in effects {
                 match effect {
                     Effect::Dial(address) => match self.expectations(&address) {
-                        Ok(expected) => self.connection = SocketState::dial(address, expected),
+                        Ok(expected) => self.connection = SocketState::dial(expected),
                         Err(error) => {
                             self.connection = SocketState::Closed;
                             input = Some(Input::Lost(describe_io_error(&error)));
@@ -444,36 +424,37 @@ impl ClientTask {
 }
 
 impl SocketState {
-    fn dial(address: String, expected: Expectations) -> SocketState {
-        if bridge_stream::is_bridge(&address) {
-            let connecting = async move { bridge_stream::connect(&address).await };
-            return SocketState::DialingBridge(AbortOnDrop(tokio::spawn(connecting)));
-        }
-        let dialing = tokio::spawn(dial::connect(address));
-        SocketState::Dialing(AbortOnDrop(dialing), Box::new(expected))
+    fn dial(expected: Expectations) -> SocketState {
+        SocketState::Opening(Box::pin(async move {
+            if bridge_stream::is_bridge(&expected.address) {
+                let bridge = bridge_stream::connect(&expected.address).await?;
+                return Ok(ConnectionEvent::Bridged(bridge));
+            }
+            let stream = dial::connect(&expected.address).await?;
+            Ok(ConnectionEvent::Dialed(stream, Box::new(expected)))
+        }))
     }
 
-    /// Starts a task that prepares the open socket for use. If the node is on another machine, the task reads the
-    /// greeting, and upgrades to TLS if the node offers it.
-    fn greet(&mut self, stream: TcpStream) {
-        if let SocketState::Dialing(_, expected) = std::mem::replace(self, SocketState::Closed) {
-            let securing = async move {
-                if starttls::is_local(&stream) {
-                    return Ok(NodeStream::plain(stream, Vec::new()));
-                }
-                NodeStream::secure(stream, *expected).await
+    /// Prepares the open socket for use. If the node is on another machine, this reads the greeting, and upgrades to
+    /// TLS if the node offers it.
+    fn secure(stream: TcpStream, expected: Expectations) -> SocketState {
+        SocketState::Opening(Box::pin(async move {
+            let node = match starttls::is_local(&stream) {
+                true => NodeStream::plain(stream, Vec::new()),
+                false => NodeStream::secure(stream, expected).await?,
             };
-            *self = SocketState::Securing(AbortOnDrop(tokio::spawn(securing)));
-        }
+            Ok(ConnectionEvent::Secured(node))
+        }))
     }
 
     /// Waits for the next event; without a connection it waits forever.
     async fn next_event(&mut self) -> ConnectionEvent {
         match self {
             SocketState::Closed => std::future::pending().await,
-            SocketState::Dialing(attempt, _) => attempt.outcome(ConnectionEvent::Dialed).await,
-            SocketState::DialingBridge(attempt) => attempt.outcome(ConnectionEvent::Bridged).await,
-            SocketState::Securing(attempt) => attempt.outcome(ConnectionEvent::Secured).await,
+            SocketState::Opening(step) => match step.await {
+                Ok(event) => event,
+                Err(error) => ConnectionEvent::Lost(describe_io_error(&error)),
+            },
             SocketState::Open { reader, buffer, .. } => match reader.read(buffer).await {
                 Ok(0) => ConnectionEvent::Lost("the node closed the connection".to_owned()),
                 Ok(count) => ConnectionEvent::Bytes(buffer[..count].to_vec()),
@@ -493,10 +474,9 @@ impl SocketState {
                 timeout(WRITE_TIMEOUT, writing).await?
             }
             // The connection was lost a moment ago. The caller reports this error to the state machine.
-            SocketState::Closed
-            | SocketState::Dialing(..)
-            | SocketState::DialingBridge(_)
-            | SocketState::Securing(_) => Err(io::ErrorKind::NotConnected.into()),
+            SocketState::Closed | SocketState::Opening(_) => {
+                Err(io::ErrorKind::NotConnected.into())
+            }
         }
     }
 }
