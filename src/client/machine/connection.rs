@@ -58,79 +58,62 @@ impl Machine {
 
     /// Returns the deadline for the next call of `update`, in milliseconds of the monotonic clock.
     pub fn wake_at_ms(&self) -> u64 {
-        let due = match &self.phase {
-            ClientPhase::Waiting { until_ms } => *until_ms,
-            ClientPhase::Dialing { since_ms } | ClientPhase::Greeting { since_ms } => {
-                since_ms + DIAL_TIMEOUT_MS
-            }
-            ClientPhase::Online {
-                last_heard_ms: heard_ms,
-                probe_until_ms,
-                ..
-            } => {
-                let silence = probe_until_ms.unwrap_or(heard_ms + SILENCE_MS);
-                let rooms = self.rooms.next_due_ms().unwrap_or(u64::MAX);
-                let write = self.outbox.next_due_ms(|room| self.rooms.can_write(room));
-                let write = write.unwrap_or(u64::MAX);
-                silence.min(rooms).min(write)
-            }
-            ClientPhase::OpeningSession { since_ms, .. } => since_ms + OPEN_TIMEOUT_MS,
-            ClientPhase::FindingNodes | ClientPhase::NeedsName | ClientPhase::Closed => u64::MAX,
-        };
-        let asked = self
-            .pending_requests
-            .values()
-            .map(|asked| asked.since_ms)
-            .min();
-        due.min(asked.map_or(u64::MAX, |since_ms| since_ms + ANSWER_TIMEOUT_MS))
+        let mut deadlines = vec![self.phase_deadline_ms(), self.answer_deadline_ms()];
+        if self.is_online() {
+            deadlines.push(self.rooms.next_due_ms());
+            deadlines.push(self.outbox.next_due_ms(|room| self.rooms.can_write(room)));
+        }
+        deadlines.into_iter().flatten().min().unwrap_or(u64::MAX)
     }
 
     pub(super) fn check_deadlines(&mut self) {
         let now_ms = self.now.ms;
-        match &self.phase {
-            ClientPhase::Waiting { until_ms } if *until_ms <= now_ms => self.retry_dial(),
-            ClientPhase::Dialing { since_ms } if since_ms + DIAL_TIMEOUT_MS <= now_ms => {
-                self.connection_lost("no answer to the attempt to connect".to_owned(), 0);
-            }
-            ClientPhase::Greeting { since_ms } if since_ms + DIAL_TIMEOUT_MS <= now_ms => {
-                self.connection_lost(
-                    "the program there does not answer like a chat node".to_owned(),
-                    0,
-                );
-            }
-            ClientPhase::OpeningSession { since_ms, .. }
-                if since_ms + OPEN_TIMEOUT_MS <= now_ms =>
-            {
-                self.connection_lost("the node does not open the session".to_owned(), 0);
-            }
-            ClientPhase::Online {
-                probe_until_ms: Some(until_ms),
-                ..
-            } if *until_ms <= now_ms => {
-                self.connection_lost("the node has stopped answering".to_owned(), 0)
-            }
-            ClientPhase::Online {
-                probe_until_ms: None,
-                last_heard_ms: heard_ms,
-                ..
-            } if heard_ms + SILENCE_MS <= now_ms => self.probe(PROBE_TIMEOUT_MS),
-            ClientPhase::Waiting { .. }
-            | ClientPhase::FindingNodes
-            | ClientPhase::Dialing { .. }
-            | ClientPhase::Greeting { .. }
-            | ClientPhase::OpeningSession { .. }
-            | ClientPhase::NeedsName
-            | ClientPhase::Online { .. }
-            | ClientPhase::Closed => {}
+        if self.phase_deadline_ms().is_some_and(|at| at <= now_ms) {
+            self.handle_phase_timeout();
         }
-        let stuck = |since_ms: u64| since_ms + ANSWER_TIMEOUT_MS <= now_ms;
-        if self
-            .pending_requests
-            .values()
-            .any(|asked| stuck(asked.since_ms))
-        {
+        if self.answer_deadline_ms().is_some_and(|at| at <= now_ms) {
             self.connection_lost("the node does not answer".to_owned(), 0);
         }
+    }
+
+    /// Returns when the current phase ends, unless something arrives from the node before.
+    fn phase_deadline_ms(&self) -> Option<u64> {
+        match &self.phase {
+            ClientPhase::Waiting { until_ms } => Some(*until_ms),
+            ClientPhase::Dialing { since_ms } | ClientPhase::Greeting { since_ms } => {
+                Some(since_ms + DIAL_TIMEOUT_MS)
+            }
+            ClientPhase::OpeningSession { since_ms, .. } => Some(since_ms + OPEN_TIMEOUT_MS),
+            ClientPhase::Online {
+                last_heard_ms,
+                probe_until_ms,
+                ..
+            } => Some(probe_until_ms.unwrap_or(last_heard_ms + SILENCE_MS)),
+            ClientPhase::FindingNodes | ClientPhase::NeedsName | ClientPhase::Closed => None,
+        }
+    }
+
+    /// Returns when the oldest pending request must have its response.
+    fn answer_deadline_ms(&self) -> Option<u64> {
+        let pending = self.pending_requests.values();
+        pending
+            .map(|asked| asked.since_ms + ANSWER_TIMEOUT_MS)
+            .min()
+    }
+
+    fn handle_phase_timeout(&mut self) {
+        let reason = match self.phase {
+            ClientPhase::Waiting { .. } => return self.retry_dial(),
+            ClientPhase::Dialing { .. } => "no answer to the attempt to connect",
+            ClientPhase::Greeting { .. } => "the program there does not answer like a chat node",
+            ClientPhase::OpeningSession { .. } => "the node does not open the session",
+            ClientPhase::Online { probe_until_ms, .. } => match probe_until_ms {
+                None => return self.probe(PROBE_TIMEOUT_MS),
+                Some(_) => "the node has stopped answering",
+            },
+            ClientPhase::FindingNodes | ClientPhase::NeedsName | ClientPhase::Closed => return,
+        };
+        self.connection_lost(reason.to_owned(), 0);
     }
 
     pub(super) fn dial(&mut self) {
