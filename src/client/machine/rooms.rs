@@ -464,16 +464,8 @@ impl Rooms {
     }
 
     /// Records the time of an event in a room. The user's next message there must get a later time, so that everybody
-    /// sees it below this event. `room` is the name that the server uses for the room.
-    pub(super) fn note_time(&mut self, room: &str, ts: Ts) {
-        if let Some(held) = self.cursor_mut(room) {
-            held.note(ts);
-        }
-    }
-
-    /// Records the time of an event in a room. The user's next message there must get a later time, so that everybody
-    /// sees it below this event. `room` is the name that the client uses for the room.
-    pub(super) fn note_time_in(&mut self, room: &RoomRef, ts: Ts) {
+    /// sees it below this event.
+    pub(super) fn note_time(&mut self, room: &RoomRef, ts: Ts) {
         if let Some(held) = self.get_mut(room).and_then(|state| state.cursor.as_mut()) {
             held.note(ts);
         }
@@ -483,14 +475,6 @@ impl Rooms {
     pub(super) fn newest_time(&self, room: &RoomRef) -> Option<Ts> {
         let held = self.rooms.get(&self.key(room)?)?.cursor.as_ref()?;
         (held.newest > Ts(0)).then_some(held.newest)
-    }
-
-    fn cursor_mut(&mut self, room: &str) -> Option<&mut ResumePoint> {
-        if !self.rooms.contains_key(room) {
-            let named = RoomRef::parse(room).ok()?;
-            return self.get_mut(&named)?.cursor.as_mut();
-        }
-        self.rooms.get_mut(room)?.cursor.as_mut()
     }
 }
 

@@ -403,14 +403,16 @@ impl Machine {
             self.rooms.open_conversation(&sent.room);
             self.rooms.identify_partner(&sent.room, &uid);
         }
-        self.rooms.note_time(&sent.room, sent.ts);
+        if let Ok(room) = RoomRef::parse(&sent.room) {
+            self.rooms.note_time(&room, sent.ts);
+        }
         self.outbox.finish(&sent.nonce);
         self.emit(ClientEvent::Sent(sent));
     }
 
     fn handle_stored(&mut self, nonce: Nonce, place: Option<Place>) {
         if let (Some(room), Some(place)) = (self.outbox.room(&nonce), &place) {
-            self.rooms.note_time_in(&room, place.ts);
+            self.rooms.note_time(&room, place.ts);
         }
         self.outbox.finish(&nonce);
         self.emit(ClientEvent::Done { nonce, place });
