@@ -40,7 +40,7 @@
 //! A `{frame}` is one JSON object without line ends. A `{vector}` is a version vector: a JSON object that maps each log
 //! to the `seq` of its last known event. Parsing never panics, whatever the input.
 
-use std::fmt::Write as _;
+use std::io::Write as _;
 use std::net::IpAddr;
 
 pub use crate::deprecated_aliases::protocol_bridge::*;
@@ -205,43 +205,27 @@ impl<'a> ToNode<'a> {
 
     /// Appends the line with its line end.
     pub fn write(&self, to: &mut Vec<u8>) {
-        let mut line = String::new();
-        match self {
+        let written = match self {
             ToNode::Open {
                 id,
                 address,
                 secure,
             } => {
-                put(&mut line, format_args!("o{id} {address}"));
-                if *secure {
-                    line.push_str(" secure");
-                }
+                let secure = if *secure { " secure" } else { "" };
+                writeln!(to, "o{id} {address}{secure}")
             }
-            ToNode::Frame { id, json } => {
-                put(&mut line, format_args!("s{id} "));
-                line.push_str(json);
-            }
+            ToNode::Frame { id, json } => writeln!(to, "s{id} {json}"),
             ToNode::Resume { ids, room, held } => {
-                line.push('j');
-                put_ids(&mut line, ids);
-                put(
-                    &mut line,
-                    format_args!(" {} {}", room.stored(), json_of(held)),
-                );
+                writeln!(to, "j{} {} {}", id_list(ids), room.stored(), json_of(held))
             }
-            ToNode::ResumeDirect { id, held } => {
-                put(&mut line, format_args!("d{id} {}", json_of(held)));
-            }
-            ToNode::Gone { id } => put(&mut line, format_args!("x{id}")),
-            ToNode::Ping { number } => put(&mut line, format_args!("p{number}")),
-            ToNode::Figures { number } => put(&mut line, format_args!("f{number}")),
-            ToNode::Certificate { number, expires } => {
-                put(&mut line, format_args!("t{number} {expires}"));
-            }
-            ToNode::PublicUrl { number, url } => put(&mut line, format_args!("u{number} {url}")),
-        }
-        to.extend_from_slice(line.as_bytes());
-        to.push(b'\n');
+            ToNode::ResumeDirect { id, held } => writeln!(to, "d{id} {}", json_of(held)),
+            ToNode::Gone { id } => writeln!(to, "x{id}"),
+            ToNode::Ping { number } => writeln!(to, "p{number}"),
+            ToNode::Figures { number } => writeln!(to, "f{number}"),
+            ToNode::Certificate { number, expires } => writeln!(to, "t{number} {expires}"),
+            ToNode::PublicUrl { number, url } => writeln!(to, "u{number} {url}"),
+        };
+        written.expect("a vector takes everything");
     }
 }
 
@@ -314,49 +298,35 @@ impl<'a> ToBridge<'a> {
 
     /// Appends the line with its line end.
     pub fn write(&self, to: &mut Vec<u8>) {
-        let mut line = String::new();
-        match self {
+        let written = match self {
             ToBridge::Direct { ids, place, json } => {
-                line.push('s');
-                put_ids(&mut line, ids);
-                put_place_and_frame(&mut line, place.as_ref(), json);
+                writeln!(to, "s{} {}{json}", id_list(ids), place_prefix(place))
             }
             ToBridge::Handle { handle, room, held } => {
-                put(
-                    &mut line,
-                    format_args!("n{handle} {} {}", room.stored(), json_of(held)),
-                );
+                writeln!(to, "n{handle} {} {}", room.stored(), json_of(held))
             }
-            ToBridge::Entered { handle, id } => put(&mut line, format_args!("m{handle} {id}")),
-            ToBridge::Left { handle, id } => put(&mut line, format_args!("l{handle} {id}")),
+            ToBridge::Entered { handle, id } => writeln!(to, "m{handle} {id}"),
+            ToBridge::Left { handle, id } => writeln!(to, "l{handle} {id}"),
             ToBridge::Room {
                 handle,
                 except,
                 place,
                 json,
             } => {
-                put(&mut line, format_args!("r{handle}"));
-                if !except.is_empty() {
-                    line.push('!');
-                    put_ids(&mut line, except);
-                }
-                put_place_and_frame(&mut line, place.as_ref(), json);
+                let mark = if except.is_empty() { "" } else { "!" };
+                let (except, place) = (id_list(except), place_prefix(place));
+                writeln!(to, "r{handle}{mark}{except} {place}{json}")
             }
-            ToBridge::Held { handle, held } => {
-                put(&mut line, format_args!("v{handle} {}", json_of(held)));
-            }
-            ToBridge::HeldDirect { id, held } => {
-                put(&mut line, format_args!("d{id} {}", json_of(held)));
-            }
-            ToBridge::Closed { id } => put(&mut line, format_args!("c{id}")),
+            ToBridge::Held { handle, held } => writeln!(to, "v{handle} {}", json_of(held)),
+            ToBridge::HeldDirect { id, held } => writeln!(to, "d{id} {}", json_of(held)),
+            ToBridge::Closed { id } => writeln!(to, "c{id}"),
             ToBridge::Pong { number, closed } => {
                 let closed = if *closed { " closed" } else { "" };
-                put(&mut line, format_args!("p{number}{closed}"));
+                writeln!(to, "p{number}{closed}")
             }
-            ToBridge::Figures { number, json } => put(&mut line, format_args!("f{number} {json}")),
-        }
-        to.extend_from_slice(line.as_bytes());
-        to.push(b'\n');
+            ToBridge::Figures { number, json } => writeln!(to, "f{number} {json}"),
+        };
+        written.expect("a vector takes everything");
     }
 }
 
@@ -434,23 +404,17 @@ fn json_of(vector: &VersionVector) -> String {
     serde_json::to_string(vector).expect("a map of numbers always becomes JSON")
 }
 
-fn put(line: &mut String, what: std::fmt::Arguments<'_>) {
-    line.write_fmt(what).expect("a string takes everything");
+fn id_list(ids: &[SessionId]) -> String {
+    let ids: Vec<String> = ids.iter().map(ToString::to_string).collect();
+    ids.join(",")
 }
 
-fn put_ids(line: &mut String, ids: &[SessionId]) {
-    for (at, id) in ids.iter().enumerate() {
-        let comma = if at == 0 { "" } else { "," };
-        put(line, format_args!("{comma}{id}"));
+/// Returns the position with the space that follows it, or an empty text for a frame that is no event.
+fn place_prefix(place: &Option<EventPosition>) -> String {
+    match place {
+        Some(EventPosition { origin, seq }) => format!("{seq}:{origin} "),
+        None => String::new(),
     }
-}
-
-fn put_place_and_frame(line: &mut String, place: Option<&EventPosition>, json: &str) {
-    line.push(' ');
-    if let Some(place) = place {
-        put(line, format_args!("{}:{} ", place.seq, place.origin));
-    }
-    line.push_str(json);
 }
 
 #[cfg(test)]
