@@ -18,9 +18,6 @@ use crate::nearest_word::nearest;
 use crate::text_file;
 use crate::tui::keymap::{Keymap, Rebinding};
 
-/// The TOML tables that a configuration file may have.
-pub const TABLES: [&str; 4] = ["chat", "node", "web", "tui"];
-
 /// Options that cannot be set in the configuration file.
 const EXCLUDED_OPTIONS: [&str; 5] = ["config", "ready-fd", "check-config", "help", "version"];
 
@@ -45,15 +42,11 @@ struct Source<'a> {
     text: &'a str,
 }
 
-/// Reads the settings of `table`. Each key must be an option of at least one of `commands`.
+/// Reads the settings in the program's table. Each key must be an option of the program or of one of its commands.
 ///
 /// # Errors
 /// When the file cannot be read, is not TOML, or has an unknown table, key or value.
-pub(super) fn read_settings(
-    path: &Path,
-    table: &str,
-    commands: &[&Command],
-) -> Result<Vec<Setting>, ExitError> {
+pub(super) fn read_settings(path: &Path, program: Program) -> Result<Vec<Setting>, ExitError> {
     let text = text_file::read(path)
         .map_err(|error| usage_error(format!("{}: cannot be read: {error}", path.display())))?;
     let source = Source { path, text: &text };
@@ -66,18 +59,20 @@ pub(super) fn read_settings(
         let why = toml_hints::explain_line(line).unwrap_or_else(|| why.to_owned());
         source.error_at(at, &format!("not TOML: {}: {why}", truncate(line.trim())))
     })?;
+    let tables = Program::ALL.map(Program::table);
     let mut settings = Vec::new();
     for (name, value) in parsed.get_ref() {
         let at = name.span().start;
-        if !TABLES.contains(&name.get_ref().as_ref()) {
+        if !tables.contains(&name.get_ref().as_ref()) {
             return Err(source.error_at(at, &unknown_table(name.get_ref())));
         }
         let DeValue::Table(keys) = value.get_ref() else {
             let wrong = format!("\"{}\" is a table: write [{0}]", name.get_ref());
             return Err(source.error_at(at, &wrong));
         };
-        if name.get_ref() == table {
-            settings = source.read_table(table, keys, commands)?;
+        if name.get_ref() == program.table() {
+            let options = program.options();
+            settings = source.read_table(program.table(), keys, &subcommands(&options))?;
         }
     }
     Ok(settings)
@@ -89,8 +84,7 @@ pub(super) fn read_settings(
 /// When the file cannot be read, is not TOML, or has an unknown table, key or value.
 pub(super) fn check_all(path: &Path) -> Result<(), ExitError> {
     for program in Program::ALL {
-        let options = program.options();
-        read_settings(path, program.layers().table, &subcommands(&options))?;
+        read_settings(path, program)?;
     }
     Ok(())
 }
@@ -102,14 +96,13 @@ fn unknown_table(name: &str) -> String {
         let options = program.options();
         find_option(name, &subcommands(&options)).is_some()
     });
-    let homes: Vec<String> = homes
-        .map(|program| format!("[{}]", program.layers().table))
-        .collect();
+    let header = |program: Program| format!("[{}]", program.table());
+    let homes: Vec<String> = homes.map(header).collect();
     if !homes.is_empty() {
         let homes = homes.join(" or ");
         return format!("\"{name}\" stands in no table: write {homes} in a line above it");
     }
-    let known = TABLES.map(|table| format!("[{table}]")).join(", ");
+    let known = Program::ALL.map(header).join(", ");
     format!("there is no table or key \"{name}\"; tables are {known}")
 }
 

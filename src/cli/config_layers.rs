@@ -24,14 +24,10 @@ use super::{Program, config_file, dirs, option_values};
 /// Options of the terminal client that people rarely change: `--help` omits them, the man page has them.
 const HIDDEN_IN_HELP: [&str; 3] = ["keys", "plain", "no_joins"];
 
-/// A program, and the names under which its settings appear in the configuration file and the environment.
+/// The sources of the settings of one program.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct ConfigLayers {
     pub program: Program,
-    /// The name of the program's table in the configuration file.
-    pub table: &'static str,
-    /// The prefix of the program's environment variables.
-    pub variable_prefix: &'static str,
 }
 
 /// The source of a value. Each source overrides the sources below it in this list.
@@ -81,7 +77,7 @@ impl ConfigLayers {
         self.add_layer(&mut given, command, self.read_variables(command)?)?;
         let named = values_of(&given, "config").first().map(PathBuf::from);
         if let Some(path) = config_file::locate(named, dirs::config_file()) {
-            let settings = config_file::read_settings(&path, self.table, &subcommands(&bare))?;
+            let settings = config_file::read_settings(&path, self.program)?;
             let settings = settings.into_iter().filter_map(|setting| {
                 let mut options = command.get_arguments();
                 let arg = options.find(|arg| arg.get_long() == Some(setting.key.as_str()))?;
@@ -108,11 +104,6 @@ impl ConfigLayers {
                 usage(own.unwrap_or(error))
             }
         })
-    }
-
-    /// Returns the options of `P` with their environment variables, for help, man pages and completions.
-    pub(super) fn definition<P: Parser>(&self) -> Command {
-        self.with_variables(P::command())
     }
 
     /// Parses only the command line, without the environment variables and the configuration file. Each value stays as
@@ -245,14 +236,14 @@ impl ConfigLayers {
         match given.layer {
             Layer::Option => format!("--{long}"),
             Layer::Variable => self.variable_name(long),
-            Layer::File => format!("\"{long}\" in [{}]", self.table),
+            Layer::File => format!("\"{long}\" in [{}]", self.program.table()),
         }
     }
 
     /// Returns the name of the environment variable for an option.
     fn variable_name(&self, long: &str) -> String {
-        let name = long.to_uppercase().replace('-', "_");
-        format!("{}_{name}", self.variable_prefix)
+        let name = format!("{}_{long}", self.program.name());
+        name.to_uppercase().replace('-', "_")
     }
 
     /// Returns the message if `error` is about an invalid value, else `None`. If the value came from an environment
@@ -289,7 +280,7 @@ impl ConfigLayers {
     }
 
     /// Adds to each option the name of its environment variable, so that the help and the man page show it.
-    fn with_variables(&self, bare: Command) -> Command {
+    pub(super) fn with_variables(&self, bare: Command) -> Command {
         let with_variable = |arg: Arg| match arg.get_long().map(|long| self.variable_name(long)) {
             Some(variable) => arg.env(variable).hide_env_values(true),
             None => arg,
@@ -300,7 +291,7 @@ impl ConfigLayers {
     /// Shortens the terminal client's help to one screen. Hides each option's environment variable, because a note at
     /// the end of the help explains the variables.
     fn short_help(&self, command: Command) -> Command {
-        if self.table != "tui" {
+        if self.program != Program::Tui {
             return command;
         }
         let command = command.mut_args(|arg| {

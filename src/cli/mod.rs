@@ -98,18 +98,14 @@ impl Program {
         }
     }
 
+    /// Returns the name of the program's table in the configuration file. For a program other than `chat`, this is also
+    /// the command of `chat` that runs it.
+    fn table(self) -> &'static str {
+        self.name().trim_start_matches("chat-")
+    }
+
     fn layers(self) -> ConfigLayers {
-        let (table, variables) = match self {
-            Program::Chat => ("chat", "CHAT"),
-            Program::Node => ("node", "CHAT_NODE"),
-            Program::Web => ("web", "CHAT_WEB"),
-            Program::Tui => ("tui", "CHAT_TUI"),
-        };
-        ConfigLayers {
-            program: self,
-            table,
-            variable_prefix: variables,
-        }
+        ConfigLayers { program: self }
     }
 
     /// Returns the program's clap definition, without the names of the options' environment variables.
@@ -125,26 +121,16 @@ impl Program {
 
 /// Returns a program's clap definition, in which each option names its environment variable.
 fn clap_definition(program: Program) -> clap::Command {
-    let layers = program.layers();
-    match program {
-        Program::Chat => {
-            let others = [
-                ("tui", Program::Tui),
-                ("node", Program::Node),
-                ("web", Program::Web),
-            ];
-            let chat = layers.definition::<Chat>();
-            others.into_iter().fold(chat, |chat, (name, program)| {
-                chat.mut_subcommand(name, |part| {
-                    let about = part.get_about().cloned().unwrap_or_default();
-                    clap_definition(program).name(name).about(about)
-                })
-            })
+    let mut command = program.layers().with_variables(program.options());
+    if program == Program::Chat {
+        for other in [Program::Tui, Program::Node, Program::Web] {
+            command = command.mut_subcommand(other.table(), |part| {
+                let about = part.get_about().cloned().unwrap_or_default();
+                clap_definition(other).name(other.table()).about(about)
+            });
         }
-        Program::Node => layers.definition::<args::NodeArgs>(),
-        Program::Web => layers.definition::<args::Web>(),
-        Program::Tui => layers.definition::<args::Tui>(),
     }
+    command
 }
 
 /// Runs a program with the arguments of this process, and returns its exit code.
