@@ -12,11 +12,7 @@ use crate::node::store::backup;
 use crate::protocol::cluster_secret::Secret;
 
 pub(super) fn save(args: &Backup) -> Result<(), ExitError> {
-    let data = match &args.data {
-        Some(data) => data.clone(),
-        None => local_nodes::running_node_data()
-            .ok_or_else(|| failure(local_nodes::no_node_message()))?,
-    };
+    let data = local_nodes::node_data(args.data.as_ref())?;
     let secret = match args.without_secret {
         true => None,
         false => Some(find_secret(&data, args.secret_file.as_deref())?),

@@ -18,22 +18,15 @@ impl ControlClient {
     /// Connects to the node with the data folder `data`, or by default to a running node on this machine. The node closes
     /// a connection that is silent for a minute.
     pub(super) async fn connect(data: Option<&PathBuf>) -> Result<ControlClient, ExitError> {
-        let folders = match data {
-            Some(folder) => vec![folder.clone()],
-            None => local_nodes::registered_nodes()
-                .into_iter()
-                .map(|node| node.data)
-                .collect(),
-        };
-        for folder in &folders {
-            if let Ok(stream) = UnixStream::connect(folder.join(CONTROL_SOCKET)).await {
-                return Ok(ControlClient(BufReader::new(stream)));
-            }
-        }
-        Err(failure(match data {
-            Some(folder) => format!("no node runs with the data folder {}", folder.display()),
-            None => local_nodes::no_node_message(),
-        }))
+        let folder = local_nodes::node_data(data)?;
+        let stream = UnixStream::connect(folder.join(CONTROL_SOCKET)).await;
+        let stream = stream.map_err(|_| {
+            failure(format!(
+                "no node runs with the data folder {}",
+                folder.display()
+            ))
+        })?;
+        Ok(ControlClient(BufReader::new(stream)))
     }
 
     /// Sends a request of the client protocol, and returns the answer, which may be an `error` frame.

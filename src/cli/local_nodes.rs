@@ -18,7 +18,7 @@ use nix::sys::socket::SockaddrStorage;
 use serde::{Deserialize, Serialize};
 
 use super::dirs;
-use super::exit_error::failure;
+use super::exit_error::{ExitError, failure};
 use crate::dial::dialable_address;
 use crate::node::CONTROL_SOCKET;
 use crate::node::admin::FILE_NAME as ADMIN_TOKEN;
@@ -75,12 +75,18 @@ pub(super) fn register(listen: SocketAddr, node: &str, data: &Path, secret: &Sec
     }
 }
 
-/// Returns the data folder of the running node that registered last.
-pub(super) fn running_node_data() -> Option<PathBuf> {
+/// Returns the data folder `named`, or by default that of the running node that registered last.
+///
+/// # Errors
+/// When no folder is named, and no node runs on this machine.
+pub(super) fn node_data(named: Option<&PathBuf>) -> Result<PathBuf, ExitError> {
+    if let Some(folder) = named {
+        return Ok(folder.clone());
+    }
     let folders = registered_nodes().into_iter().map(|node| node.data);
     // Only a running node accepts connections at its socket.
     let mut folders = folders.filter(|data| UnixStream::connect(data.join(CONTROL_SOCKET)).is_ok());
-    folders.next()
+    folders.next().ok_or_else(|| failure(no_node_message()))
 }
 
 /// Returns the fingerprint of the secret with which the node in this data folder was last started. Earlier versions do
@@ -109,7 +115,7 @@ pub(super) fn registered_nodes() -> Vec<LocalNode> {
 }
 
 /// Returns the error message for a management command that has found no node on this machine.
-pub(super) fn no_node_message() -> String {
+fn no_node_message() -> String {
     let has_service = Path::new(dirs::SERVICE_DIR).exists();
     match (has_service, nix::unistd::geteuid().is_root()) {
         (true, true) => "no node runs on this machine: systemctl start chat-node".to_owned(),
