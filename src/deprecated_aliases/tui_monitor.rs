@@ -23,10 +23,6 @@ pub mod root {
         functions! { at(self: &Self, names: &[String]) -> usize = Self::selected_index; }
     }
 
-    impl columns::Sort {
-        functions! { step(self: &mut Self, columns: usize) = Self::next_column; }
-    }
-
     impl alarms::Level {
         constants! { Wrong: Self = Self::Error; }
         functions! { word(self: Self) -> &'static str = Self::label; }
@@ -71,6 +67,59 @@ pub mod cluster {
 
     impl NodeState {
         functions! { word(self: Self) -> &'static str = Self::label; }
+    }
+}
+
+/// Sorting by any column. The monitor itself shows each table in a fixed order.
+#[allow(deprecated)]
+pub mod columns {
+    use std::borrow::Borrow;
+
+    use crate::tui::monitor::cluster::{Cluster, MonitoredNode};
+    use crate::tui::monitor::columns::{self, Column, LINKS, LinkRow, NODES, ROOMS, RoomRow};
+
+    #[deprecated = "the monitor's tables have a fixed order"]
+    #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+    pub struct Sort {
+        pub column: usize,
+        pub reversed: bool,
+    }
+
+    impl Sort {
+        pub fn step(&mut self, columns: usize) {
+            self.column = (self.column + 1) % columns.max(1);
+            self.reversed = false;
+        }
+    }
+
+    #[deprecated = "the monitor's tables have a fixed order"]
+    pub fn node_rows(cluster: &Cluster, by: Sort) -> Vec<&MonitoredNode> {
+        sorted(columns::nodes(cluster), NODES, by)
+    }
+
+    #[deprecated = "the monitor's tables have a fixed order"]
+    pub fn room_rows(cluster: &Cluster, by: Sort) -> Vec<RoomRow> {
+        sorted(columns::rooms(cluster), ROOMS, by)
+    }
+
+    #[deprecated = "the monitor's tables have a fixed order"]
+    pub fn link_rows(cluster: &Cluster, by: Sort) -> Vec<LinkRow> {
+        sorted(columns::links(cluster), LINKS, by)
+    }
+
+    /// Sorts texts in ascending and numbers in descending order, or the other way round with `reversed`.
+    fn sorted<T, R: Borrow<T>>(mut rows: Vec<R>, columns: &[Column<T>], by: Sort) -> Vec<R> {
+        if let Some(column) = columns.get(by.column) {
+            rows.sort_by(|a, b| {
+                let (a, b): (&T, &T) = (a.borrow(), b.borrow());
+                let order = match column.value {
+                    Some(value) => value(b).total_cmp(&value(a)),
+                    None => (column.text)(a).cmp(&(column.text)(b)),
+                };
+                if by.reversed { order.reverse() } else { order }
+            });
+        }
+        rows
     }
 }
 

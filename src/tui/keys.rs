@@ -103,6 +103,7 @@ pub enum MonitorAction {
     Back,
     NextList,
     PreviousList,
+    /// `Sort` and `Reverse` do nothing. They exist so that settings which bind their names stay valid.
     Sort,
     Reverse,
     Pause,
@@ -284,8 +285,8 @@ pub const BINDINGS: &[Binding] = {
         bind(Monitoring, "pane-last", &[plain(K::End)], Pane(self::MonitorAction::Last), "last row"),
         bind(Monitoring, "pane-open", &[plain(K::Enter)], Pane(self::MonitorAction::Open), "details of the node or room"),
         bind(Monitoring, "pane-back", &[plain(K::Esc)], Pane(self::MonitorAction::Back), "back to the lists"),
-        bind(Monitoring, "pane-sort", &[plain(K::Char('s'))], Pane(self::MonitorAction::Sort), "sort by the next column"),
-        bind(Monitoring, "pane-reverse", &[plain(K::Char('r'))], Pane(self::MonitorAction::Reverse), "reverse the order"),
+        bind(Monitoring, "pane-sort", &[], Pane(self::MonitorAction::Sort), ""),
+        bind(Monitoring, "pane-reverse", &[], Pane(self::MonitorAction::Reverse), ""),
         bind(Monitoring, "pane-pause", &[plain(K::Char(' '))], Pane(self::MonitorAction::Pause), "pause, or go on"),
     ]
 };

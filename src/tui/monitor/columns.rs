@@ -1,14 +1,14 @@
-//! The columns of the monitor's tables of nodes, rooms and links: their texts, and the values to sort by. The tables on
-//! the screen and those that `chat-tui --monitor --once` prints both use them.
+//! The columns and rows of the monitor's tables of nodes, rooms and links. The tables on the screen and those that
+//! `chat-tui --monitor --once` prints both use them.
 
-use std::borrow::Borrow;
-use std::cmp::Ordering;
+use std::cmp::Reverse;
 
 use super::alarms::{
     COMMIT_P99_WARNING_US, CPU_WARNING, DELIVERY_P99_WARNING_US, LAG_WARNING, STORE_QUEUE_WARNING,
 };
 use super::cluster::{Cluster, MonitoredNode, MonitoredRoom, NODES_MAX, NodeState};
 use super::format;
+pub use crate::deprecated_aliases::tui_monitor::columns::*;
 use crate::protocol::stats::PeerFigures;
 
 /// A column of a table whose rows have the type `T`.
@@ -17,7 +17,7 @@ pub struct Column<T: 'static> {
     /// The width in cells. The first column also takes the space that is left.
     pub cells: usize,
     pub text: fn(&T) -> String,
-    /// The value to sort by; `None` for columns that sort as text.
+    /// The column's value as a number; `None` for a column of text. Numbers are aligned at the right.
     pub value: Option<fn(&T) -> f64>,
     /// Returns whether to highlight the value as a warning.
     pub warns: fn(&T) -> bool,
@@ -106,60 +106,26 @@ fn link_text(row: &LinkRow, words: String) -> String {
     if row.peer.up { words } else { "–".to_owned() }
 }
 
-/// How a table is sorted.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Sort {
-    /// The column's index in its table.
-    pub column: usize,
-    pub reversed: bool,
+/// Returns the nodes in the order of their names.
+pub(crate) fn nodes(cluster: &Cluster) -> Vec<&MonitoredNode> {
+    cluster.nodes.values().collect()
 }
 
-impl Sort {
-    /// Sorts by the next column, wrapping around after the last one.
-    pub fn next_column(&mut self, columns: usize) {
-        self.column = (self.column + 1) % columns.max(1);
-        self.reversed = false;
-    }
-}
-
-/// Sorts texts in ascending and numbers in descending order, or the other way round with `reversed`. Rows with equal
-/// values are in the order of the first column.
-fn sort<T, R: Borrow<T>>(rows: &mut [R], columns: &[Column<T>], by: Sort) {
-    let Some(column) = columns.get(by.column) else {
-        return;
-    };
-    let named = |row: &R| columns.first().map(|first| (first.text)(row.borrow()));
-    rows.sort_by(|one, other| {
-        let (a, b) = (one.borrow(), other.borrow());
-        let order = match column.value {
-            Some(value) => value(b).partial_cmp(&value(a)),
-            None => Some((column.text)(a).cmp(&(column.text)(b))),
-        };
-        let order = order.unwrap_or(Ordering::Equal);
-        let order = if by.reversed { order.reverse() } else { order };
-        order.then_with(|| named(one).cmp(&named(other)))
-    });
-}
-
-pub fn node_rows(cluster: &Cluster, by: Sort) -> Vec<&MonitoredNode> {
-    let mut rows: Vec<&MonitoredNode> = cluster.nodes.values().collect();
-    sort(&mut rows, NODES, by);
-    rows
-}
-
-pub fn room_rows(cluster: &Cluster, by: Sort) -> Vec<RoomRow> {
+/// Returns the rooms, the busiest first. Rooms with equally many messages are in the order of their names.
+pub(crate) fn rooms(cluster: &Cluster) -> Vec<RoomRow> {
     let row = |(name, room): (&String, &MonitoredRoom)| RoomRow {
         name: name.clone(),
         messages: room.messages,
         users: room.users,
     };
     let mut rows: Vec<RoomRow> = cluster.rooms.iter().map(row).collect();
-    sort(&mut rows, ROOMS, by);
+    rows.sort_by_key(|room| Reverse(room.messages));
     rows
 }
 
-/// Returns the links of all nodes that are up. A link between two such nodes has two rows, one for each end.
-pub fn link_rows(cluster: &Cluster, by: Sort) -> Vec<LinkRow> {
+/// Returns the links of all nodes that are up, in the order of their names. A link between two such nodes has two rows,
+/// one for each end.
+pub(crate) fn links(cluster: &Cluster) -> Vec<LinkRow> {
     let mut rows = Vec::new();
     for node in cluster.nodes_up() {
         let peers = node.figures.iter().flat_map(|figures| &figures.peers);
@@ -168,7 +134,7 @@ pub fn link_rows(cluster: &Cluster, by: Sort) -> Vec<LinkRow> {
             peer: peer.clone(),
         }));
     }
-    sort(&mut rows, LINKS, by);
+    rows.sort_by_cached_key(LinkRow::name);
     rows
 }
 

@@ -15,7 +15,6 @@ pub mod report;
 use crossterm::event::KeyEvent;
 
 use self::cluster::Cluster;
-use self::columns::Sort;
 use super::event::Effect;
 use super::keys::{Action, MonitorAction};
 use super::state::{PendingRequest, State};
@@ -37,7 +36,7 @@ pub const NOT_ADMIN_TEXT: &str = "the monitoring pane is for administrators: on 
 const PAGE_ROWS: usize = 10;
 
 /// The state of the monitoring pane.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Monitor {
     /// Whether the pane is shown in place of the chat.
     pub open: bool,
@@ -89,10 +88,12 @@ impl List {
     }
 }
 
-/// A table's sort order and selected row. The row is stored by name, so that it stays selected when rows are reordered.
+/// A table's selected row. The row is stored by name, so that it stays selected when rows are reordered.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[allow(deprecated)]
 pub struct Table {
-    pub sort: Sort,
+    #[deprecated = "has no effect: the tables have a fixed order"]
+    pub sort: columns::Sort,
     /// The name of the selected row.
     pub chosen: Option<String>,
 }
@@ -119,32 +120,6 @@ pub enum Detail {
     Room(String),
 }
 
-impl Default for Monitor {
-    fn default() -> Monitor {
-        let busiest = Sort {
-            column: 1,
-            reversed: false,
-        };
-        Monitor {
-            open: false,
-            subscription: None,
-            retry_at: None,
-            live: Cluster::default(),
-            paused: None,
-            list: List::Nodes,
-            nodes: Table::default(),
-            rooms: Table {
-                sort: busiest,
-                chosen: None,
-            },
-            links: Table::default(),
-            events_row: 0,
-            detail: None,
-            detail_row: 0,
-        }
-    }
-}
-
 impl Monitor {
     /// Returns the data to show: the latest data or, while the pane is paused, the data from the moment of the pause.
     pub fn cluster(&self) -> &Cluster {
@@ -159,16 +134,13 @@ impl Monitor {
     pub fn names(&self, list: List) -> Vec<String> {
         let cluster = self.cluster();
         match list {
-            List::Nodes => {
-                let rows = columns::node_rows(cluster, self.nodes.sort);
-                rows.into_iter().map(|node| node.name.clone()).collect()
-            }
+            List::Nodes => cluster.nodes.keys().cloned().collect(),
             List::Rooms => {
-                let rows = columns::room_rows(cluster, self.rooms.sort);
+                let rows = columns::rooms(cluster);
                 rows.into_iter().map(|room| room.name).collect()
             }
             List::Links => {
-                let rows = columns::link_rows(cluster, self.links.sort);
+                let rows = columns::links(cluster);
                 rows.iter().map(columns::LinkRow::name).collect()
             }
             List::Events => Vec::new(),
@@ -212,7 +184,7 @@ impl Monitor {
             List::Nodes => chosen.map(Detail::Node),
             List::Rooms => chosen.map(Detail::Room),
             List::Links => {
-                let rows = columns::link_rows(self.cluster(), self.links.sort);
+                let rows = columns::links(self.cluster());
                 let link = rows.into_iter().find(|link| Some(link.name()) == chosen);
                 link.map(|link| Detail::Node(link.from))
             }
@@ -224,16 +196,6 @@ impl Monitor {
             }
         };
         self.detail_row = 0;
-    }
-
-    fn sort(&mut self, change: impl FnOnce(&mut Sort, usize)) {
-        let columns = match self.list {
-            List::Nodes => columns::NODES.len(),
-            List::Rooms => columns::ROOMS.len(),
-            List::Links => columns::LINKS.len(),
-            List::Events => return,
-        };
-        change(&mut self.table_mut(self.list).sort, columns);
     }
 
     fn pause(&mut self) {
@@ -344,8 +306,7 @@ pub fn press(state: &mut State, key: &KeyEvent) -> Option<Action> {
             monitor.detail = None;
             monitor.list = monitor.list.step(List::ALL.len() - 1);
         }
-        MonitorAction::Sort => monitor.sort(Sort::next_column),
-        MonitorAction::Reverse => monitor.sort(|sort, _| sort.reversed = !sort.reversed),
+        MonitorAction::Sort | MonitorAction::Reverse => {}
         MonitorAction::Pause => monitor.pause(),
     }
     None

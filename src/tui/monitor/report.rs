@@ -4,7 +4,7 @@ use jiff::tz::TimeZone;
 
 use super::alarms::{Alarm, alarms};
 use super::cluster::{Cluster, MonitoredNode, NodeState};
-use super::columns::{Column, LINKS, NODES, ROOMS, Sort, link_rows, node_rows, room_rows};
+use super::columns::{self, Column, LINKS, NODES, ROOMS};
 use super::format;
 pub use crate::deprecated_aliases::tui_monitor::report::*;
 use crate::tui::sanitize::{pad, sanitize_text, width};
@@ -22,22 +22,15 @@ pub fn text_report(cluster: &Cluster, zone: &TimeZone) -> String {
         "{at}  as {} sees it\n\n",
         sanitize_text(&cluster.asked, false)
     );
-    let by = Sort::default();
-    let nodes = node_rows(cluster, by);
+    let nodes = columns::nodes(cluster);
     text += &table(NODES, &nodes, |node| down_state(node, cluster, zone));
-    let links = link_rows(cluster, by);
+    let links = columns::links(cluster);
     if !links.is_empty() {
         text.push('\n');
         let links: Vec<_> = links.iter().collect();
         text += &table(LINKS, &links, |_| None);
     }
-    let rooms = room_rows(
-        cluster,
-        Sort {
-            column: 1,
-            reversed: false,
-        },
-    );
+    let rooms = columns::rooms(cluster);
     if !rooms.is_empty() {
         text.push('\n');
         let rooms: Vec<_> = rooms.iter().take(ROOMS_MAX).collect();

@@ -11,8 +11,8 @@ use crate::protocol::stats::{
 };
 use crate::protocol::{ClientFrame, ErrorCode, Re, Ts};
 use crate::tui::event::{Effect, TuiEvent};
-use crate::tui::monitor::json;
 use crate::tui::monitor::report::text_report;
+use crate::tui::monitor::{List, json};
 use crate::tui::test_support::{TestClient, uid};
 
 /// Starts as an administrator, with the monitoring pane open.
@@ -374,34 +374,19 @@ fn a_paused_pane_stands_still_and_catches_up() {
 }
 
 #[test]
-fn the_selected_row_stays_selected_when_the_pane_is_sorted_differently() {
+fn the_selected_room_stays_selected_when_it_becomes_the_busiest() {
     let mut alice = admin_story(80, 24);
     receive_stats(&mut alice, two_nodes(100));
-    alice.press(KeyCode::Down);
-    let first = |alice: &TestClient| {
-        let screen = alice.screen();
-        let heading = screen
-            .lines()
-            .position(|line| line.contains("NODE"))
-            .unwrap();
-        screen.lines().nth(heading + 1).unwrap().trim_start()[..2].to_owned()
-    };
-    assert_eq!(first(&alice), "n1");
-    // Each `s` selects the next column to sort by: from name to state, messages, deliveries and CPU use.
-    for _ in 0..4 {
-        alice.press(KeyCode::Char('s'));
-    }
-    assert_eq!(first(&alice), "n1", "neither has been measured twice");
-    receive_stats(&mut alice, two_nodes(101));
-    assert_eq!(first(&alice), "n2");
-    alice.press(KeyCode::Char('r'));
-    assert_eq!(first(&alice), "n1");
+    alice.press(KeyCode::Tab);
+    alice.press(KeyCode::End);
+    let rooms = |alice: &TestClient| alice.state.monitor.names(List::Rooms);
+    assert_eq!(rooms(&alice), ["lobby", "運用-デプロイ", "ops"]);
+    let mut busy = two_nodes(101);
+    busy.figures[0].top_rooms[2].messages = 1_000;
+    receive_stats(&mut alice, busy);
+    assert_eq!(rooms(&alice), ["ops", "lobby", "運用-デプロイ"]);
     alice.press(KeyCode::Enter);
-    assert!(
-        alice.screen().contains("n2 · 127.0.0.1:9002"),
-        "{}",
-        alice.screen()
-    );
+    assert!(alice.screen().contains("#ops"), "{}", alice.screen());
 }
 
 #[test]
@@ -467,10 +452,7 @@ fn every_size_of_the_pane_can_be_drawn() {
         let mut alice = node_failure(80, 24);
         alice.handle_event(TuiEvent::Resize(columns, rows));
         for _ in 0..4 {
-            for _ in 0..30 {
-                alice.press(KeyCode::Char('s'));
-                alice.screen();
-            }
+            alice.screen();
             alice.press(KeyCode::Enter);
             alice.screen();
             alice.press(KeyCode::End);

@@ -268,10 +268,7 @@ fn hints(state: &State, area: Rect, buffer: &mut Buffer) {
         LISTS_NAMED_FROM_CELLS.. => others.join(", "),
         _ => "list".to_owned(),
     };
-    let (list, sort) = (
-        key(MonitorAction::NextList, &others),
-        key(MonitorAction::Sort, "sort"),
-    );
+    let list = key(MonitorAction::NextList, &others);
     let open = key(MonitorAction::Open, "open");
     let mut hints = match (&state.monitor.detail, state.monitor.is_paused()) {
         (Some(_), _) => vec![
@@ -279,13 +276,12 @@ fn hints(state: &State, area: Rect, buffer: &mut Buffer) {
             arrows("scroll"),
             key(MonitorAction::Pause, "pause"),
         ],
-        (None, true) => vec![key(MonitorAction::Pause, "go on"), list, sort, open],
+        (None, true) => vec![key(MonitorAction::Pause, "go on"), list, open],
         (None, false) => {
             vec![
                 list,
                 arrows("choose"),
                 open,
-                sort,
                 key(MonitorAction::Pause, "pause"),
             ]
         }

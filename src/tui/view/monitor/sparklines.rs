@@ -5,7 +5,6 @@ use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
 use crate::tui::monitor::cluster::{Cluster, SAMPLES_MAX, Sample, Totals};
-use crate::tui::monitor::columns::node_rows;
 use crate::tui::monitor::format;
 use crate::tui::sanitize::{pad, width};
 use crate::tui::state::State;
@@ -67,8 +66,7 @@ pub fn draw_nodes(state: &State, area: Rect, buffer: &mut Buffer) {
         ),
     ];
     let theme = state.theme;
-    let monitor = &state.monitor;
-    let rows = node_rows(monitor.cluster(), monitor.nodes.sort);
+    let nodes = state.monitor.cluster().nodes.values();
     let each = usize::from(area.width).saturating_sub(NODE_NAME_CELLS + 1) / courses.len();
     let heading = courses
         .map(|(title, _, _)| pad(&format!("{title}, 5 min"), each))
@@ -77,10 +75,7 @@ pub fn draw_nodes(state: &State, area: Rect, buffer: &mut Buffer) {
         format!(" {}{heading}", pad("COURSE", NODE_NAME_CELLS)),
         theme.quiet(),
     ))];
-    for node in rows
-        .into_iter()
-        .take(usize::from(area.height).saturating_sub(2))
-    {
+    for node in nodes.take(usize::from(area.height).saturating_sub(2)) {
         let name = format!(" {}", pad(&node.name, NODE_NAME_CELLS));
         let mut spans = vec![Span::styled(name, theme.plain())];
         for (_, of, in_words) in &courses {

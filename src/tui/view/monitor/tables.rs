@@ -9,9 +9,7 @@ use ratatui::text::{Line, Span};
 
 use super::has_focus;
 use crate::tui::monitor::cluster::MonitoredNode;
-use crate::tui::monitor::columns::{
-    Column, LINKS, NODES, ROOMS, Sort, link_rows, node_rows, room_rows,
-};
+use crate::tui::monitor::columns::{self, Column, LINKS, NODES, ROOMS};
 use crate::tui::monitor::events::{ClusterEvent, Severity};
 use crate::tui::monitor::report::down_state;
 use crate::tui::monitor::{List, Table, format};
@@ -33,23 +31,20 @@ struct TableView<'a, T: 'static> {
 
 /// Draws the table of the nodes. If `blank` is true, the last row of the area stays empty as a gap above the next list.
 pub fn nodes(state: &State, blank: bool, area: Rect, buffer: &mut Buffer) {
-    let monitor = &state.monitor;
-    let cluster = monitor.cluster();
-    let rows = node_rows(cluster, monitor.nodes.sort);
+    let cluster = state.monitor.cluster();
+    let rows = columns::nodes(cluster);
     let height = area.height.saturating_sub(u16::from(blank));
     let gone = |node: &MonitoredNode| down_state(node, cluster, &state.zone);
     TableView::new(state, List::Nodes, NODES, Rect { height, ..area }).draw(&rows, gone, buffer);
 }
 
 pub fn rooms(state: &State, area: Rect, buffer: &mut Buffer) {
-    let monitor = &state.monitor;
-    let rows = room_rows(monitor.cluster(), monitor.rooms.sort);
+    let rows = columns::rooms(state.monitor.cluster());
     TableView::new(state, List::Rooms, ROOMS, area).draw(&rows, |_| None, buffer);
 }
 
 pub fn links(state: &State, area: Rect, buffer: &mut Buffer) {
-    let monitor = &state.monitor;
-    let rows = link_rows(monitor.cluster(), monitor.links.sort);
+    let rows = columns::links(state.monitor.cluster());
     TableView::new(state, List::Links, LINKS, area).draw(&rows, |_| None, buffer);
 }
 
@@ -130,12 +125,12 @@ impl<'a, T> TableView<'a, T> {
         let chosen = self.table.selected_index(&names);
         let room = usize::from(self.area.height).saturating_sub(1).max(1);
         let from = (chosen + 1).saturating_sub(room);
-        let mut lines = vec![self.heading(&shown, first)];
+        let mut lines = vec![self.heading(shown, first)];
         for (at, row) in rows.iter().enumerate().skip(from).take(room) {
             let row: &T = row.borrow();
             let mut line = match instead(row) {
                 Some(words) => self.words(&name(row), &words, first, cells),
-                None => self.row(row, &shown, first),
+                None => self.row(row, shown, first),
             };
             if self.has_focus && at == chosen {
                 line = line.style(self.theme.chosen());
@@ -145,64 +140,45 @@ impl<'a, T> TableView<'a, T> {
         crate::tui::view::draw_lines(lines, self.area, buffer);
     }
 
-    /// Returns the indexes of the columns that fit, and the width of the first column. The sort column is always
-    /// included: if necessary, it replaces the last column that fits.
-    fn visible_columns(&self, cells: usize, longest: usize) -> (Vec<usize>, usize) {
+    /// Returns how many columns fit, and the width of the first column.
+    fn visible_columns(&self, cells: usize, longest: usize) -> (usize, usize) {
         let least = self.columns.first().map_or(0, |first| first.cells);
         let mut first = least.max(longest.min(cells / 4));
         // Count a space before the first column, and one after each column.
         let mut used = 2 + first;
-        let mut shown = vec![0];
-        for (at, column) in self.columns.iter().enumerate().skip(1) {
+        let mut shown = 1;
+        for column in &self.columns[1..] {
             if used + column.cells + 1 > cells {
                 break;
             }
             used += column.cells + 1;
-            shown.push(at);
-        }
-        let sorted = self.table.sort.column;
-        if !shown.contains(&sorted) && shown.len() > 1 {
-            let last = shown.pop().map_or(0, |last| self.columns[last].cells);
-            let cells_of_sorted = self.columns[sorted].cells;
-            used = used - last + cells_of_sorted;
-            // The sort column may be wider than the column that it replaces. If so, the first column becomes narrower.
-            first = first.saturating_sub(used.saturating_sub(cells));
-            shown.push(sorted);
+            shown += 1;
         }
         let free = cells.saturating_sub(used);
         first += free.min(longest.saturating_sub(first));
         (shown, first)
     }
 
-    fn heading(&self, shown: &[usize], first: usize) -> Line<'static> {
+    fn heading(&self, shown: usize, first: usize) -> Line<'static> {
         let style = heading_style(self.theme, self.has_focus);
-        let Sort { column, reversed } = self.table.sort;
         let mut text = String::from(" ");
-        for at in shown {
-            let title = self.columns[*at].title;
-            text += &self.cell(*at, title, first);
-            // By default, numeric columns sort descending and text columns ascending. `reversed` flips that.
-            let falling = self.columns[*at].value.is_some() != reversed;
-            text.push(match (*at == column, falling) {
-                (true, true) => '▼',
-                (true, false) => '▲',
-                (false, _) => ' ',
-            });
+        for (at, column) in self.columns[..shown].iter().enumerate() {
+            text += &self.cell(at, column.title, first);
+            text.push(' ');
         }
         Line::from(Span::styled(text, style))
     }
 
-    fn row(&self, row: &T, shown: &[usize], first: usize) -> Line<'static> {
+    fn row(&self, row: &T, shown: usize, first: usize) -> Line<'static> {
         let mut spans = vec![Span::raw(" ")];
-        for at in shown {
-            let column = &self.columns[*at];
+        for (at, column) in self.columns[..shown].iter().enumerate() {
             let style = if (column.warns)(row) {
                 self.theme.warning()
             } else {
                 self.theme.plain()
             };
             spans.push(Span::styled(
-                self.cell(*at, &(column.text)(row), first),
+                self.cell(at, &(column.text)(row), first),
                 style,
             ));
             spans.push(Span::raw(" "));
