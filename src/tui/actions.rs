@@ -6,7 +6,8 @@ use super::keys::Action;
 use super::room::TuiRoom;
 use super::state::{Overlay, State};
 use super::{
-    completion, first_unread, monitor, navigation, outbox, search, selection, sending, switcher,
+    completion, first_unread, monitor, navigation, outbox, reader, search, selection, sending,
+    switcher,
 };
 
 /// A second Ctrl+C within this many microseconds quits.
@@ -27,13 +28,13 @@ pub(super) fn perform(state: &mut State, action: Action) -> Vec<Effect> {
         Action::Up => line_up(state),
         Action::Down => line_down(state),
         Action::PageUp => {
-            navigation::scroll(state, -navigation::page_rows(state));
+            reader::scroll(state, -navigation::page_rows(state));
             navigation::flash_if_cut_off(state);
         }
-        Action::PageDown => navigation::scroll(state, navigation::page_rows(state)),
-        Action::ScrollUp => navigation::scroll(state, -1),
-        Action::ScrollDown => navigation::scroll(state, 1),
-        Action::Newest => return navigation::to_newest(state),
+        Action::PageDown => reader::scroll(state, navigation::page_rows(state)),
+        Action::ScrollUp => reader::scroll(state, -1),
+        Action::ScrollDown => reader::scroll(state, 1),
+        Action::Newest => return reader::to_newest(state),
         Action::NewestOrEnd => return newest_or_end(state),
         Action::FirstUnread => return first_unread::go(state),
         Action::Search => return search::open(state, ""),
@@ -107,7 +108,7 @@ fn line_down(state: &mut State) {
 fn newest_or_end(state: &mut State) -> Vec<Effect> {
     let elsewhere = |room: &TuiRoom| room.top_item().is_some() || room.found.is_some();
     if state.room().is_some_and(elsewhere) {
-        return navigation::to_newest(state);
+        return reader::to_newest(state);
     }
     state.composer_mut().line_end();
     Vec::new()

@@ -2,35 +2,29 @@
 //! this message.
 
 use super::event::Effect;
-use super::room::{ScrollPosition, TuiRoom};
+use super::room::TuiRoom;
 use super::state::{Destination, Me, State};
-use super::timeline::{HistoryEdge, Item, ItemPosition};
-use super::{jump, navigation, unseen_mentions};
+use super::timeline::{HistoryEdge, ItemPosition};
+use super::{jump, reader, unseen_mentions};
+use crate::protocol::server::Message;
 
 /// Scrolls to the first unread message. If older messages that are not loaded may be unread too, loads them page by
 /// page until the first unread message appears or the user navigates away.
 pub fn go(state: &mut State) -> Vec<Effect> {
-    let height = navigation::message_rows(state);
-    let place = state.room().and_then(|room| room.first_unread.clone());
-    let position = match (&place, navigation::timeline_view(state)) {
-        (Some(place), Some(sheet)) => sheet.position_at(place, height),
-        (None, _) | (_, None) => return go_to_mention(state),
+    let Some(place) = state.room().and_then(|room| room.first_unread.clone()) else {
+        return go_to_mention(state);
     };
-    let before = state.room().map(|room| room.position.clone());
-    navigation::set_scroll(state, position);
-    let room = state.room();
-    if room.map(|room| room.position.clone()) == before
-        && room.is_some_and(|room| unseen_mentions::in_room(state, &room.name).next().is_some())
-    {
+    let at = state.active;
+    let before = state.rooms[at].position.clone();
+    reader::scroll_to(state, &place);
+    let room = &state.rooms[at];
+    if room.position == before && unseen_mentions::in_room(state, &room.name).next().is_some() {
         // The first unread message is on the screen already, so go on to a mention that the user has not seen.
         return go_to_mention(state);
     }
-    let me = state.me.clone();
-    if let (Some(place), Some(room)) = (place, state.room_mut())
-        && may_begin_before(room, me.as_ref(), &place)
-    {
-        room.position = ScrollPosition::At { top: place, row: 0 };
-        state.destination = Some(Destination::FirstUnread);
+    if may_begin_before(room, state.me.as_ref(), &place) {
+        reader::put_at_top(&mut state.rooms[at], &place);
+        reader::seek(state, Destination::FirstUnread);
     }
     Vec::new()
 }
@@ -67,31 +61,19 @@ pub fn locate(room: &mut TuiRoom, me: Option<&Me>, count: u32) {
 /// from `before` if it is given. That number is in `unread_back`, which afterwards holds how many unread
 /// messages are not loaded yet.
 fn count_back(room: &mut TuiRoom, me: Option<&Me>, before: Option<&ItemPosition>) {
-    let posts = room.timeline.iter().rev();
-    let posts = posts.filter_map(|(place, item)| Some((place, &item.post()?.message)));
-    let unread = posts.filter(|(place, message)| {
-        let mine = me.is_some_and(|me| me.is_author_of(message));
-        !mine && !message.deleted && before.is_none_or(|before| *place < before)
-    });
-    let mut found: Vec<&ItemPosition> = unread
-        .map(|(place, _)| place)
-        .take(room.unread_back as usize)
-        .collect();
+    let unread = countable(room, me).rev().map(|(place, _)| place);
+    let unread = unread.filter(|place| before.is_none_or(|before| *place < before));
+    let mut found: Vec<ItemPosition> = unread.take(room.unread_back as usize).cloned().collect();
     room.unread_back -= u32::try_from(found.len()).unwrap_or(0);
     if let Some(first) = found.pop() {
-        room.first_unread = Some(first.clone());
+        room.first_unread = Some(first);
     }
 }
 
 /// Returns the position of the first unread message that is loaded. Skips the user's own messages and deleted ones.
 pub fn first(room: &TuiRoom, me: Option<&Me>) -> Option<ItemPosition> {
-    let unread = room.timeline.iter().find(|(_, item)| match item {
-        Item::Post(post) => {
-            let message = &post.message;
-            !room.read_before.covers(&message.origin, message.seq) && can_be_unread(item, me)
-        }
-        Item::Presence { .. } | Item::Note(_) => false,
-    });
+    let is_read = |message: &Message| room.read_before.covers(&message.origin, message.seq);
+    let unread = countable(room, me).find(|(_, message)| !is_read(message));
     unread.map(|(place, _)| place.clone())
 }
 
@@ -103,24 +85,25 @@ fn may_begin_before(room: &TuiRoom, me: Option<&Me>, first: &ItemPosition) -> bo
 /// Returns the position of the oldest loaded message that can count as unread. Skips the user's own messages and
 /// deleted ones.
 pub fn oldest_countable(room: &TuiRoom, me: Option<&Me>) -> Option<ItemPosition> {
-    let mut items = room.timeline.iter();
-    let found = items.find(|(_, item)| can_be_unread(item, me));
-    found.map(|(place, _)| place.clone())
+    countable(room, me).next().map(|(place, _)| place.clone())
 }
 
-fn can_be_unread(item: &Item, me: Option<&Me>) -> bool {
-    match item {
-        Item::Post(post) => {
-            let mine = me.is_some_and(|me| me.is_author_of(&post.message));
-            !mine && !post.message.deleted
-        }
-        Item::Presence { .. } | Item::Note(_) => false,
-    }
+/// Returns the shown messages that can count as unread, the oldest first: those of other users that are not deleted.
+fn countable<'a>(
+    room: &'a TuiRoom,
+    me: Option<&'a Me>,
+) -> impl DoubleEndedIterator<Item = (&'a ItemPosition, &'a Message)> {
+    room.timeline.iter().filter_map(move |(place, item)| {
+        let message = &item.post()?.message;
+        let mine = me.is_some_and(|me| me.is_author_of(message));
+        (!mine && !message.deleted).then_some((place, message))
+    })
 }
 
 /// Finds the first unread message again after older messages have loaded. `oldest` is what [`oldest_countable`]
 /// returned before they were loaded. Returns true if the function has scrolled to the first unread message.
 pub fn older_loaded(state: &mut State, at: usize, oldest: Option<ItemPosition>) -> bool {
+    let is_sought = reader::is_seeking(state, at, &Destination::FirstUnread);
     let me = state.me.clone();
     let room = &mut state.rooms[at];
     if room.unread_back > 0 {
@@ -130,15 +113,12 @@ pub fn older_loaded(state: &mut State, at: usize, oldest: Option<ItemPosition>) 
     } else {
         room.first_unread = first(room, me.as_ref());
     }
-    if at != state.active || state.destination != Some(Destination::FirstUnread) {
-        return false;
-    }
-    let Some(top) = room.first_unread.clone() else {
+    let Some(top) = room.first_unread.clone().filter(|_| is_sought) else {
         return false;
     };
+    reader::put_at_top(room, &top);
     if !may_begin_before(room, me.as_ref(), &top) {
-        state.destination = None;
+        reader::stop_seeking(state);
     }
-    room.position = ScrollPosition::At { top, row: 0 };
     true
 }

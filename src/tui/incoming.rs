@@ -7,7 +7,7 @@ use super::room::{Membership, Refresh, TuiRoom};
 use super::state::{PendingRequest, State};
 use super::timeline::{HistoryEdge, InsertResult};
 use super::{
-    attention, conversation, outbox, read_marker, refresh, responses, room_members, unread,
+    attention, conversation, outbox, read_marker, reader, refresh, responses, room_members, unread,
     unseen_mentions,
 };
 use crate::protocol::server::Room as RoomFrame;
@@ -148,7 +148,7 @@ fn add_message(state: &mut State, at: usize, message: Message, missed: bool) -> 
     room.typing.remove(&message.uid);
     let place = super::timeline::position_of(&message);
     let seen = room.read.covers(&message.origin, message.seq);
-    let reader = room.top_item().cloned();
+    let top = room.top_item().cloned();
     // A message that is older than all loaded ones is usually not new: the node sends it again because it has changed.
     // It is new only if it reached the node late.
     let is_older = |oldest: Ts| message.ts < oldest;
@@ -161,7 +161,7 @@ fn add_message(state: &mut State, at: usize, message: Message, missed: bool) -> 
     if stood_at.is_some() && room.first_unread == stood_at {
         room.first_unread = room.timeline.position(&id).cloned();
     }
-    room.timeline.trim(reader.as_ref());
+    room.timeline.trim(top.as_ref());
     if deleted {
         // The deleted message may have been unread, so correct the unread count.
         unread::uncount_removed(room, &id);
@@ -175,9 +175,7 @@ fn add_message(state: &mut State, at: usize, message: Message, missed: bool) -> 
     {
         return false;
     }
-    if reader.is_some() {
-        room.new_below += 1;
-    }
+    reader::count_new_message(room);
     if !reading {
         unread::add(room, id.clone(), as_unread, counted);
         let all_read_before = room.unread == 1;

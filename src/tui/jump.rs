@@ -4,10 +4,10 @@
 use super::conversation;
 use super::event::Effect;
 use super::navigation;
-use super::room::{ScrollPosition, room_title};
+use super::reader;
+use super::room::room_title;
 use super::selection::{self, MessageTarget};
 use super::state::{Destination, RoomRequest, State};
-use super::timeline::ItemPosition;
 use super::viewport::AHEAD_ITEMS;
 use crate::protocol::limits::HISTORY_MAX;
 use crate::protocol::server::History;
@@ -25,8 +25,7 @@ pub fn to(state: &mut State, room: &str, id: &MessageId) -> Vec<Effect> {
         return Vec::new();
     };
     let mut effects = navigation::show_room(state, at);
-    if let Some(place) = state.rooms[at].timeline.position(id).cloned() {
-        scroll_into_view(state, at, id, place);
+    if show_if_loaded(state, at, id) {
         return effects;
     }
     match request_page(state, at, id) {
@@ -50,7 +49,7 @@ fn request_page(state: &mut State, at: usize, id: &MessageId) -> Option<Effect> 
         range: HistoryRange::UpTo(id.clone()),
         limit: Some(HISTORY_MAX.min(AHEAD_ITEMS * 3)),
     };
-    state.destination = Some(Destination::Message(id.clone()));
+    reader::seek(state, Destination::Message(id.clone()));
     Some(state.send_request(about, frame))
 }
 
@@ -65,11 +64,10 @@ pub fn apply_page(
     page: History,
 ) -> Vec<Effect> {
     // Ignore the page if the user has gone to another room or message since the request.
-    let is_wanted = state.destination == Some(Destination::Message(id.clone()));
-    if at != state.active || !is_wanted {
+    if !reader::is_seeking(state, at, &Destination::Message(id.clone())) {
         return Vec::new();
     }
-    state.destination = None;
+    reader::stop_seeking(state);
     let room = &mut state.rooms[at];
     if room.timeline.position(id).is_none() {
         if !page.messages.iter().any(|message| message.id == *id) {
@@ -84,26 +82,20 @@ pub fn apply_page(
         state.rooms[at].unread_back = 0;
         state.drop_page_requests(&name);
     }
-    if let Some(place) = state.rooms[at].timeline.position(id).cloned() {
-        scroll_into_view(state, at, id, place);
-    }
+    show_if_loaded(state, at, id);
     Vec::new()
 }
 
-/// Scrolls to the message, with some rows above it for context.
-fn scroll_into_view(state: &mut State, at: usize, id: &MessageId, place: ItemPosition) {
+/// Scrolls to the message in the shown room, which has the index `at`. Returns false if the message is not loaded.
+fn show_if_loaded(state: &mut State, at: usize, id: &MessageId) -> bool {
+    let Some(place) = state.rooms[at].timeline.position(id).cloned() else {
+        return false;
+    };
     state.rooms[at].timeline.reveal(id);
     // If a message is selected, move the selection to the target of the jump.
     if state.selection.is_some() {
         selection::choose(state, MessageTarget::Post(id.clone()));
     }
-    let room = &mut state.rooms[at];
-    room.position = ScrollPosition::At { top: place, row: 0 };
-    if at == state.active {
-        let above = isize::try_from(navigation::message_rows(state) / 3).unwrap_or(0);
-        navigation::scroll(state, -above);
-    }
-    // `found` highlights the message. Set the field last, because scrolling to the newest message clears it, and
-    // the code above may scroll that far.
-    state.rooms[at].found = Some(id.clone());
+    reader::show_found(state, id, &place);
+    true
 }

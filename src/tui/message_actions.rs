@@ -10,7 +10,7 @@ use super::selection::{
 };
 use super::state::{Destination, State};
 use super::timeline::{HistoryEdge, Post};
-use super::{jump, navigation, outbox, reaction_picker, sending};
+use super::{jump, navigation, outbox, reaction_picker, reader, sending};
 use crate::private_file::OnDisk;
 use crate::protocol::text::clean_to_edit;
 use crate::protocol::{MessageId, Nonce};
@@ -27,8 +27,8 @@ pub fn perform(state: &mut State, message_action: MessageAction) -> Outcome {
             let room = state.room();
             let is_cut = room.is_some_and(|room| room.timeline.newer != HistoryEdge::End);
             if is_cut && state.is_online() {
-                let effects = navigation::to_newest(state);
-                state.destination = Some(Destination::NewestMessage);
+                let effects = reader::to_newest(state);
+                reader::seek(state, Destination::NewestMessage);
                 return Ok(effects);
             }
             move_by(state, false, usize::MAX);
@@ -101,7 +101,7 @@ fn move_page(state: &mut State, up: bool) {
         return choose(state, edge);
     }
     let rows = navigation::page_rows(state);
-    navigation::scroll(state, if up { -rows } else { rows });
+    reader::scroll(state, if up { -rows } else { rows });
     match other_edge(state) {
         Some(edge) => choose(state, edge),
         // No other message is fully visible, because the next one is taller than the screen.
@@ -111,9 +111,8 @@ fn move_page(state: &mut State, up: bool) {
 
 /// Returns the first or last message that is fully visible or fills the whole view.
 fn visible_edge(state: &State, first: bool) -> Option<MessageTarget> {
-    let height = navigation::message_rows(state);
     let sheet = navigation::timeline_view(state)?;
-    let targets = sheet.fully_visible(height).into_iter();
+    let targets = sheet.fully_visible().into_iter();
     let mut targets = targets.filter(|target| is_selectable(state, target));
     if first {
         targets.next()

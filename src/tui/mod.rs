@@ -4,7 +4,7 @@
 //!
 //! Parts of `update`: `actions` handles keys, and `mouse` handles the mouse. `client_events` passes the frames from the
 //! node (the chat server) on to `incoming` (messages), `user_activity` (what other users do) and `responses` (responses
-//! to requests).
+//! to requests). `reader` makes every change of where the user reads.
 //!
 //! Invariants: only [`runtime`] reads the clock, keys or sockets. [`view`] does not change the state. Text of other
 //! users reaches the screen only through [`sanitize`]. All keys are in one table ([`keys`]), and all slash commands in
@@ -48,6 +48,7 @@ pub(crate) mod picker;
 mod private_rooms;
 pub mod reaction_picker;
 mod read_marker;
+mod reader;
 mod refresh;
 mod responses;
 mod retention;
@@ -55,7 +56,7 @@ pub mod room;
 mod room_members;
 pub mod runtime;
 pub mod sanitize;
-mod scroll_into_view;
+mod scrolling;
 pub mod search;
 mod search_highlight;
 pub mod selection;

@@ -7,7 +7,7 @@ use super::event::Effect;
 use super::state::{Overlay, State};
 use super::view::help;
 use super::{
-    flash, monitor, navigation, reaction_picker, read_marker, search, selection, switcher,
+    flash, monitor, navigation, reaction_picker, read_marker, reader, search, selection, switcher,
 };
 
 /// The rows that one step of the wheel scrolls.
@@ -30,7 +30,7 @@ pub(super) fn handle_mouse(state: &mut State, mouse: &MouseEvent) -> Vec<Effect>
         | MouseEventKind::ScrollRight => return Vec::new(),
     };
     let last_of_help = help::last_row(state);
-    state.destination = None;
+    reader::stop_seeking(state);
     match (&mut state.overlay, up) {
         (Overlay::Help { row }, up) => {
             let by = if up { -WHEEL_ROWS } else { WHEEL_ROWS };
@@ -52,8 +52,8 @@ pub(super) fn handle_mouse(state: &mut State, mouse: &MouseEvent) -> Vec<Effect>
         (Overlay::None, _) if state.monitor.open => {
             monitor::move_by(state, if up { -1 } else { 1 })
         }
-        (Overlay::None, true) => navigation::scroll(state, -WHEEL_ROWS),
-        (Overlay::None, false) => navigation::scroll(state, WHEEL_ROWS),
+        (Overlay::None, true) => reader::scroll(state, -WHEEL_ROWS),
+        (Overlay::None, false) => reader::scroll(state, WHEEL_ROWS),
     }
     selection::follow(state);
     Vec::new()
@@ -63,7 +63,7 @@ pub(super) fn handle_mouse(state: &mut State, mouse: &MouseEvent) -> Vec<Effect>
 fn handle_click(state: &mut State, mouse: &MouseEvent) -> Vec<Effect> {
     let at = Cell::new(mouse.column, mouse.row);
     flash::key_pressed(state, false);
-    state.destination = None;
+    reader::stop_seeking(state);
     let mut effects: Vec<Effect> = read_marker::mark_before_hiding(state).into_iter().collect();
     effects.extend(click_target(state, mouse, at));
     effects
@@ -103,7 +103,7 @@ fn click_target(state: &mut State, mouse: &MouseEvent, at: Cell) -> Vec<Effect> 
         return selection::leave(state);
     }
     if parts.notice.contains(at) && state.room().is_some_and(|room| room.new_below > 0) {
-        return navigation::to_newest(state);
+        return reader::to_newest(state);
     }
     Vec::new()
 }

@@ -1,10 +1,11 @@
-//! Navigation between rooms and through a room's history.
+//! Navigation between rooms, and the requests for pages of history as the user scrolls.
 
 use super::composer::Purpose;
 use super::event::Effect;
 use super::first_unread;
 use super::flash;
 use super::layout::{composer_width, regions};
+use super::reader;
 use super::room::{Membership, ScrollPosition, TuiRoom};
 use super::selection;
 use super::state::{RoomRequest, State};
@@ -27,12 +28,12 @@ pub fn show_room(state: &mut State, at: usize) -> Vec<Effect> {
     {
         left.first_unread = None;
         left.unread_back = 0;
-        left.found = None;
+        reader::forget_found(left);
         left.typing_sent = None;
         state.shown_before = Some(left.name.clone());
     }
     state.active = at;
-    state.destination = None;
+    reader::stop_seeking(state);
     state.completion = None;
     state.sent_lines.stop_browsing();
     let me = state.me.clone();
@@ -84,26 +85,6 @@ pub fn show_next_unread(state: &mut State) -> Vec<Effect> {
     }
 }
 
-/// Scrolls through the room's messages by this many rows; negative is up.
-pub fn scroll(state: &mut State, rows: isize) {
-    let height = message_rows(state);
-    if rows != 0
-        && let Some(room) = state.room_mut()
-    {
-        room.timeline.reset_skipped();
-    }
-    let Some(sheet) = timeline_view(state) else {
-        return;
-    };
-    let by = rows.unsigned_abs();
-    let position = if rows < 0 {
-        sheet.scrolled_up(by, height)
-    } else {
-        sheet.scrolled_down(by, height)
-    };
-    set_scroll(state, position);
-}
-
 /// If the user has scrolled to the oldest loaded message while offline, tells the user that older ones will load later.
 pub fn flash_if_cut_off(state: &mut State) {
     let at_top = state.room().is_some_and(|room| {
@@ -116,26 +97,10 @@ pub fn flash_if_cut_off(state: &mut State) {
     }
 }
 
-/// If the newest message is visible, makes the view follow new messages again.
-pub fn snap_to_newest(state: &mut State) {
-    scroll(state, 0);
-}
-
 /// Returns how many rows Page Up and Page Down scroll: one less than the screen shows, so that one row stays visible
 /// for orientation.
 pub fn page_rows(state: &State) -> isize {
     isize::try_from(message_rows(state).saturating_sub(1).max(1)).unwrap_or(1)
-}
-
-/// Scrolls to the newest message, and requests it if it is not loaded.
-pub fn to_newest(state: &mut State) -> Vec<Effect> {
-    state.destination = None;
-    let Some(room) = state.room_mut() else {
-        return Vec::new();
-    };
-    room.to_newest();
-    room.timeline.reset_skipped();
-    prefetch(state)
 }
 
 /// Drops the loaded messages if the user has jumped to the end of the room and the newest message is not loaded. The
@@ -158,11 +123,10 @@ pub fn prefetch(state: &mut State) -> Vec<Effect> {
         return Vec::new();
     }
     drop_window(state);
-    let height = message_rows(state);
     let Some(sheet) = timeline_view(state) else {
         return Vec::new();
     };
-    let (older, newer) = (sheet.wants_older(height), sheet.wants_newer(height));
+    let (older, newer) = (sheet.wants_older(), sheet.wants_newer());
     if !(older || newer) {
         return Vec::new();
     }
@@ -221,34 +185,6 @@ pub fn timeline_view(state: &State) -> Option<TimelineView<'_>> {
     Some(TimelineView::new(
         state,
         room,
-        screen_regions(state).messages.width,
+        screen_regions(state).messages,
     ))
-}
-
-/// Returns the height in rows of the item (a message or a note) at the top of the view.
-pub fn rows_at_top(state: &State) -> Option<usize> {
-    timeline_view(state)?.rows_at_top()
-}
-
-/// Keeps the visible text from shifting after older messages have loaded. If the message now above the top item is from
-/// the same day, the top item loses its date heading, so this function adjusts the scroll position by the lost rows.
-/// The parameter `before` is the item's height in rows before the load.
-pub fn keep_top_row(state: &mut State, before: Option<usize>) {
-    let after = rows_at_top(state);
-    let gone = match (before, after) {
-        (Some(before), Some(after)) => before.saturating_sub(after),
-        (None, _) | (_, None) => 0,
-    };
-    if gone > 0 {
-        scroll(state, -isize::try_from(gone).unwrap_or(0));
-    }
-}
-
-pub fn set_scroll(state: &mut State, position: ScrollPosition) {
-    let Some(room) = state.room_mut() else { return };
-    if position == ScrollPosition::Newest {
-        room.to_newest();
-    } else {
-        room.position = position;
-    }
 }

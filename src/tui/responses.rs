@@ -13,7 +13,7 @@ use super::state::{
 };
 use super::timeline::HistoryEdge;
 use super::{
-    first_unread, jump, monitor, navigation, password_prompt, private_rooms, search, selection,
+    first_unread, jump, monitor, password_prompt, private_rooms, reader, search, selection,
     switcher, unknown_user, unread,
 };
 use crate::client::Command;
@@ -45,7 +45,7 @@ pub fn history_page(
         return jump::apply_page(state, at, id, *mark, page);
     }
     let older = matches!(about, RoomRequest::Older | RoomRequest::Newest);
-    let top = navigation::rows_at_top(state);
+    let top = reader::rows_at_top(state);
     let (now, me) = (state.now, state.me.clone());
     let room = &mut state.rooms[at];
     let oldest = first_unread::oldest_countable(room, me.as_ref());
@@ -93,15 +93,15 @@ pub fn history_page(
     }
     let sought = older && first_unread::older_loaded(state, at, oldest);
     let room = &mut state.rooms[at];
-    let reader = room.top_item().cloned();
-    room.timeline.trim(reader.as_ref());
+    let top_item = room.top_item().cloned();
+    room.timeline.trim(top_item.as_ref());
     if sought {
         selection::follow(state);
     } else {
-        navigation::keep_top_row(state, top);
+        reader::keep_top_row(state, top);
     }
-    if at == state.active && state.destination == Some(Destination::NewestMessage) {
-        state.destination = None;
+    if reader::is_seeking(state, at, &Destination::NewestMessage) {
+        reader::stop_seeking(state);
         selection::begin(state);
     }
     Vec::new()

@@ -257,12 +257,6 @@ impl TuiRoom {
         }
     }
 
-    pub fn to_newest(&mut self) {
-        self.position = ScrollPosition::Newest;
-        self.new_below = 0;
-        self.found = None;
-    }
-
     /// Returns the names of the users who are typing.
     pub fn typing_names(&self, now: Ts) -> Vec<&str> {
         let current = self.typing.values().filter(|(_, until)| now < *until);

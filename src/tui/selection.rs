@@ -11,7 +11,7 @@ use super::event::Effect;
 use super::keys::{Action, MessageAction, typed};
 use super::room::ScrollPosition;
 use super::state::State;
-use super::{message_actions, navigation, outbox};
+use super::{message_actions, navigation, outbox, reader};
 pub use crate::deprecated_aliases::tui::selection::*;
 use crate::protocol::{MessageId, Ts};
 
@@ -41,9 +41,7 @@ pub struct Selection {
 
 /// Selects the newest visible message.
 pub fn begin(state: &mut State) {
-    let height = navigation::message_rows(state);
-    let in_sight = navigation::timeline_view(state).map(|sheet| sheet.visible_targets(height));
-    let mut targets = in_sight.unwrap_or_default().into_iter().flatten().rev();
+    let mut targets = rows(state).into_iter().flatten().rev();
     let Some(target) = targets.find(|target| is_selectable(state, target)) else {
         return state.show_flash("there is no message in sight");
     };
@@ -62,17 +60,7 @@ pub fn click(state: &mut State, row: usize) -> Vec<Effect> {
 
 /// Returns the message of each row in the message area, or `None` for a row without one.
 pub fn rows(state: &State) -> Vec<Option<MessageTarget>> {
-    let height = navigation::message_rows(state);
-    let Some(sheet) = navigation::timeline_view(state) else {
-        return Vec::new();
-    };
-    let targets = sheet.visible_targets(height);
-    // If the messages do not fill the area, they are aligned to the bottom, and the rows above them are blank.
-    let free = match sheet.room.position {
-        ScrollPosition::Newest => height.saturating_sub(targets.len()),
-        ScrollPosition::At { .. } => 0,
-    };
-    std::iter::repeat_n(None, free).chain(targets).collect()
+    navigation::timeline_view(state).map_or(Vec::new(), |view| view.visible_targets())
 }
 
 /// Ends the selection, so that key presses go to the composer again. If the view followed new messages before the
@@ -83,9 +71,9 @@ pub fn leave(state: &mut State) -> Vec<Effect> {
     };
     let position = state.room().map(|room| &room.position);
     if selection.held_position.as_ref() == position {
-        return navigation::to_newest(state);
+        return reader::to_newest(state);
     }
-    navigation::snap_to_newest(state);
+    reader::snap_to_newest(state);
     Vec::new()
 }
 
@@ -115,22 +103,11 @@ pub fn keep_visible(state: &mut State, frequent: bool) {
     if is_held && frequent && just_looked {
         return;
     }
-    navigation::snap_to_newest(state);
-    let height = navigation::message_rows(state);
-    if let Some(held) =
-        navigation::timeline_view(state).and_then(|sheet| match sheet.room.position {
-            ScrollPosition::Newest => sheet.held_position(height),
-            ScrollPosition::At { .. } => None,
-        })
-    {
-        selection.held_position = Some(held.clone());
-        set_position(state, held);
+    reader::snap_to_newest(state);
+    if let Some(held) = reader::pin(state) {
+        selection.held_position = Some(held);
     }
-    let sheet = navigation::timeline_view(state);
-    let moved = sheet.and_then(|sheet| sheet.position_to_show(&selection.target, height));
-    if let Some(moved) = moved {
-        set_position(state, moved);
-    }
+    reader::scroll_into_view(state, &selection.target);
     state.selection = Some(selection);
 }
 
@@ -182,15 +159,14 @@ pub fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
 
 /// Selects the nearest visible message if scrolling has moved the selected one out of view.
 pub fn follow(state: &mut State) {
-    let height = navigation::message_rows(state);
     let (Some(selection), Some(sheet)) = (&state.selection, navigation::timeline_view(state))
     else {
         return;
     };
-    if sheet.position_to_show(&selection.target, height).is_none() {
+    if sheet.position_to_show(&selection.target).is_none() {
         return;
     }
-    let in_sight = sheet.fully_visible(height);
+    let in_sight = sheet.fully_visible();
     let mut wholly = in_sight
         .iter()
         .filter(|target| is_selectable(state, target));
@@ -230,10 +206,4 @@ pub(super) fn choose(state: &mut State, target: MessageTarget) {
         deleting: false,
         held_position: held,
     });
-}
-
-fn set_position(state: &mut State, position: ScrollPosition) {
-    if let Some(room) = state.room_mut() {
-        room.position = position;
-    }
 }

@@ -9,7 +9,7 @@ use super::keys::Action;
 use super::room::Membership;
 use super::state::State;
 use super::timeline::HistoryEdge;
-use super::{navigation, outbox, room_members, unknown_user};
+use super::{outbox, reader, room_members, unknown_user};
 use crate::private_file::OnDisk;
 use crate::protocol::error::ErrorCode;
 use crate::protocol::outgoing_text::messages;
@@ -107,7 +107,7 @@ pub fn send(state: &mut State, text: &str, reply_to: Option<MessageId>) -> Outco
     };
     (room.first_unread, room.unread_back) = (None, 0);
     room.typing_sent = None;
-    let mut effects = navigation::to_newest(state);
+    let mut effects = reader::to_newest(state);
     let mut reply_to = reply_to;
     for text in parts {
         let reply_to = reply_to.take();

@@ -1,13 +1,13 @@
 //! Renders the messages and notices of a timeline as rows of styled text.
 
+use ratatui::layout::Rect;
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
 use super::changes;
 use super::event::OutboxEntry;
-use super::keymap::Keymap;
 use super::keys::Action;
-use super::markup::{self, cache::MarkupCache};
+use super::markup;
 use super::outbox;
 use super::room::TuiRoom;
 use super::sanitize::{expand_tabs, pad, truncate, width};
@@ -33,25 +33,31 @@ pub const NAME_SPAN: usize = 1;
 /// The width of a time such as "12:04 " in cells.
 const TIME_CELLS: usize = 6;
 
+/// A message or notice of the timeline, with the item above it. That item determines whether separators and the
+/// author's name appear.
+#[derive(Clone, Copy)]
+pub struct ItemContext<'a> {
+    pub before: Option<(&'a ItemPosition, &'a Item)>,
+    pub place: &'a ItemPosition,
+    pub item: &'a Item,
+}
+
 /// Renders the messages and notices of a room as rows of text.
 #[derive(Clone, Copy)]
 pub struct TimelineView<'a> {
     state: &'a State,
     pub room: &'a TuiRoom,
-    me: Option<&'a Me>,
     theme: Theme,
-    keys: &'a Keymap,
-    rooms: &'a [TuiRoom],
-    markup_cache: &'a MarkupCache,
-    selected: Option<&'a MessageTarget>,
+    /// The number of rows that the screen has for messages.
+    pub height: usize,
     /// The width of a row in cells.
     cells: usize,
     name_cells: usize,
 }
 
 impl<'a> TimelineView<'a> {
-    pub fn new(state: &'a State, room: &'a TuiRoom, cells: u16) -> TimelineView<'a> {
-        let cells = usize::from(cells);
+    pub fn new(state: &'a State, room: &'a TuiRoom, area: Rect) -> TimelineView<'a> {
+        let cells = usize::from(area.width);
         let name_cells = match cells {
             ..30 => 4,
             30..45 => 8,
@@ -61,26 +67,16 @@ impl<'a> TimelineView<'a> {
         TimelineView {
             state,
             room,
-            me: state.me.as_ref(),
             theme: state.theme,
-            keys: &state.keys,
-            rooms: &state.rooms,
-            markup_cache: &state.memo,
-            selected: state.selection.as_ref().map(|selection| &selection.target),
+            height: usize::from(area.height),
             cells,
             name_cells,
         }
     }
 
-    /// Renders a message or a notice. `before` is the preceding item. It determines whether separators and the author's
-    /// name appear. If `topmost` is true, the name always appears.
-    pub fn item_rows(
-        &self,
-        before: Option<(&ItemPosition, &Item)>,
-        place: &ItemPosition,
-        item: &Item,
-        topmost: bool,
-    ) -> Vec<Line<'static>> {
+    /// Renders a message or a notice. If `topmost` is true, the author's name always appears.
+    pub fn item_rows(&self, context: ItemContext<'_>, topmost: bool) -> Vec<Line<'static>> {
+        let (before, place) = (context.before, context.place);
         let mut rows = Vec::new();
         if before.is_none_or(|(above, _)| self.day(above.ts) != self.day(place.ts)) {
             rows.push(self.separator(&self.day(place.ts), self.theme.quiet()));
@@ -88,14 +84,14 @@ impl<'a> TimelineView<'a> {
         if self.room.first_unread.as_ref() == Some(place) && before.is_some() {
             rows.push(self.separator("new", self.theme.accent()));
         }
-        match item {
+        match context.item {
             Item::Post(post) => {
                 let continued = !topmost
                     && rows.is_empty()
                     && before.is_some_and(|(_, above)| is_continuation(above, &post.message));
                 let first = rows.len();
                 self.push_post(post, continued, &mut rows);
-                if let Some(MessageTarget::Post(id)) = self.selected
+                if let Some(MessageTarget::Post(id)) = self.selected()
                     && *id == post.message.id
                 {
                     self.mark_selected(&mut rows[first..]);
@@ -126,7 +122,7 @@ impl<'a> TimelineView<'a> {
         let (sign, style) = match &own.failed {
             None => (" … sending".to_owned(), theme.quiet()),
             Some(reason) => {
-                let again = self.keys.first(Action::Resend);
+                let again = self.state.keys.first(Action::Resend);
                 let again = again.unwrap_or_else(|| "/resend".to_owned());
                 let sign =
                     format!(" ✗ not sent: {reason} ({again} sends it again, /discard drops it)");
@@ -134,16 +130,20 @@ impl<'a> TimelineView<'a> {
             }
         };
         let mut rows = Vec::new();
-        let me = self.me.map(|me| (me.name.as_str(), &me.uid));
+        let me = self.state.me.as_ref().map(|me| (me.name.as_str(), &me.uid));
         let mut text = self.quote(own.reply_to());
         text.extend(self.text_rows(own.text(), theme.quiet(), None, &[(&sign, style)]));
         self.push_body(Some(own.ts), me, text, false, &mut rows);
-        if let Some(MessageTarget::Pending(nonce)) = self.selected
+        if let Some(MessageTarget::Pending(nonce)) = self.selected()
             && *nonce == own.nonce
         {
             self.mark_selected(&mut rows);
         }
         rows
+    }
+
+    fn selected(&self) -> Option<&MessageTarget> {
+        Some(&self.state.selection.as_ref()?.target)
     }
 
     /// Highlights the time and the name of the selected message. The text keeps its style.
@@ -173,7 +173,7 @@ impl<'a> TimelineView<'a> {
                 let text = m
                     .text
                     .as_deref()
-                    .map(|text| self.markup_cache.plain_text(after_leading_quote(text)));
+                    .map(|text| self.state.memo.plain_text(after_leading_quote(text)));
                 let text = text.unwrap_or_else(|| "deleted".to_owned());
                 let words: Vec<&str> = text.split_whitespace().collect();
                 format!("↱ {}: {}", m.from, words.join(" "))
@@ -187,8 +187,9 @@ impl<'a> TimelineView<'a> {
     fn push_post(&self, post: &Post, continued: bool, rows: &mut Vec<Line<'static>>) {
         let theme = self.theme;
         let message = &post.message;
-        let mentioned = self.mentions_me(message);
-        let text_style = if mentioned {
+        let mentioned = self.state.me.as_ref();
+        let mentioned = mentioned.filter(|me| me.is_mentioned_in(message));
+        let text_style = if mentioned.is_some() {
             theme.accent()
         } else {
             theme.plain()
@@ -207,10 +208,9 @@ impl<'a> TimelineView<'a> {
             1 => tail.push((" ✓", theme.quiet())),
             2.. => tail.push((" ✓✓", theme.quiet())),
         }
-        let me = self.me.filter(|_| mentioned);
         let mut text = self.quote(message.reply_to.as_ref());
         text.extend(match &message.text {
-            Some(text) => self.text_rows(text, text_style, me, &tail),
+            Some(text) => self.text_rows(text, text_style, mentioned, &tail),
             None => self.text_rows("message deleted", theme.quiet(), None, &tail),
         });
         let writer = (!continued).then_some((message.from.as_str(), &message.uid));
@@ -284,7 +284,7 @@ impl<'a> TimelineView<'a> {
             theme: self.theme,
             base,
             me,
-            is_room: &|name| self.rooms.iter().any(|room| room.name == name),
+            is_room: &|name| self.state.rooms.iter().any(|room| room.name == name),
             cells: self.cells.saturating_sub(self.indent()).max(2),
         };
         if self.state.plain {
@@ -292,7 +292,7 @@ impl<'a> TimelineView<'a> {
         } else if markup::is_plain(text) {
             dress.plain_rows(text, tail)
         } else {
-            dress.rows(&self.markup_cache.parts(text), tail)
+            dress.rows(&self.state.memo.parts(text), tail)
         }
     }
 
@@ -359,20 +359,11 @@ impl<'a> TimelineView<'a> {
     }
 
     fn time(&self, ts: Ts) -> String {
-        self.format(ts, "%H:%M")
+        self.state.format_time(ts, "%H:%M")
     }
 
     fn day(&self, ts: Ts) -> String {
-        self.format(ts, "%A, %-d %B %Y")
-    }
-
-    /// Formats a timestamp in local time.
-    pub fn format(&self, ts: Ts, form: &str) -> String {
-        self.state.format_time(ts, form)
-    }
-
-    fn mentions_me(&self, message: &Message) -> bool {
-        self.me.is_some_and(|me| me.is_mentioned_in(message))
+        self.state.format_time(ts, "%A, %-d %B %Y")
     }
 }
 

@@ -186,10 +186,7 @@ pub fn mark_seen(state: &mut State, to_newest: bool) {
     if unseen_mentions::in_room(state, &room.name).next().is_some()
         && let Some(sheet) = navigation::timeline_view(state)
     {
-        let seen = sheet
-            .visible_targets(navigation::message_rows(state))
-            .into_iter()
-            .flatten();
+        let seen = sheet.visible_targets().into_iter().flatten();
         let seen: HashSet<MessageTarget> = seen.collect();
         let is_seen = |id: &MessageId| seen.contains(&MessageTarget::Post(id.clone()));
         state.mentions.retain(|mention| !is_seen(&mention.id));

@@ -12,8 +12,8 @@ use super::state::{ConnectionState, Destination, Overlay, PendingRequest, State}
 use super::view::help;
 use super::{
     attention, client_events, composer, conversation, flash, message_actions, monitor, mouse,
-    navigation, password_prompt, reaction_picker, read_marker, refresh, search, selection, sending,
-    switcher, unseen_mentions,
+    navigation, password_prompt, reaction_picker, read_marker, reader, refresh, search, selection,
+    sending, switcher, unseen_mentions,
 };
 use crate::client::{ClientEvent, Command};
 pub use crate::deprecated_aliases::tui::update::*;
@@ -126,7 +126,7 @@ fn tick(state: &mut State, now: Ts) -> Vec<Effect> {
 fn before_key(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
     let writes = is_writing(state, state.keys.action(key));
     if !writes || state.destination == Some(Destination::NewestMessage) {
-        state.destination = None;
+        reader::stop_seeking(state);
     }
     let marker = (!writes).then(|| read_marker::mark_before_hiding(state));
     marker.flatten().into_iter().collect()
@@ -324,7 +324,7 @@ fn insert_text(state: &mut State, text: &str) -> Vec<Effect> {
 }
 
 fn paste(state: &mut State, text: &str) -> Vec<Effect> {
-    state.destination = None;
+    reader::stop_seeking(state);
     state.completion = None;
     flash::key_pressed(state, true);
     match &mut state.overlay {

@@ -170,7 +170,7 @@ impl Simulation {
             Step::PageUp(times) => (0..*times).for_each(|_| self.alice.press(KeyCode::PageUp)),
             Step::PageDown(times) => (0..*times).for_each(|_| self.alice.press(KeyCode::PageDown)),
             Step::ToNewest => {
-                let effects = crate::tui::navigation::to_newest(&mut self.alice.state);
+                let effects = crate::tui::reader::to_newest(&mut self.alice.state);
                 self.record_requests(effects);
             }
             Step::Jump(part) => {

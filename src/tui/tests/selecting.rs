@@ -36,15 +36,14 @@ pub fn select(alice: &mut TestClient) {
 fn chosen(alice: &TestClient) -> String {
     let selection = alice.state.selection.as_ref().expect("a message is chosen");
     let sheet = navigation::timeline_view(&alice.state).unwrap();
-    let height = navigation::message_rows(&alice.state);
     assert_eq!(
-        sheet.position_to_show(&selection.target, height),
+        sheet.position_to_show(&selection.target),
         None,
         "out of sight\n{}",
         alice.screen()
     );
     let marked = marked_rows(alice);
-    let rows = sheet.visible_targets(height);
+    let rows = sheet.visible_targets();
     let rows = rows
         .iter()
         .filter(|target| target.as_ref() == Some(&selection.target));

@@ -14,6 +14,7 @@ use crate::tui::sanitize::{truncate, width};
 use crate::tui::state::{Completion, ConnectionState, State};
 use crate::tui::theme::Theme;
 use crate::tui::timeline::HistoryEdge;
+use crate::tui::viewport::Row;
 
 /// Maximum number of typing users whose names are shown. If there are more, only their number is shown.
 const TYPING_NAMES_MAX: usize = 3;
@@ -91,22 +92,10 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
         };
         return draw_empty(&way, state, area, buffer);
     };
-    let height = usize::from(area.height);
-    let rows = sheet.visible_rows(height);
-    if rows.is_empty() {
+    let rows = sheet.visible_rows();
+    if rows.iter().all(Row::is_blank) {
         return draw_empty(empty_reason(state, room), state, area, buffer);
     }
-    // If the messages do not fill the area, align them at the bottom, and leave the top rows empty.
-    let free = match room.position {
-        ScrollPosition::Newest => height.saturating_sub(rows.len()),
-        ScrollPosition::At { .. } => 0,
-    };
-    let top = u16::try_from(free).unwrap_or(0);
-    let area = Rect {
-        y: area.y + top,
-        height: area.height - top,
-        ..area
-    };
     super::draw_lines(rows.into_iter().map(|row| row.line), area, buffer);
 }
 

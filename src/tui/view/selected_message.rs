@@ -5,26 +5,22 @@ use ratatui::text::{Line, Span};
 use crate::protocol::Ts;
 use crate::tui::event::OutboxEntry;
 use crate::tui::keys::{Action, MessageAction};
-use crate::tui::navigation::timeline_view;
 use crate::tui::sanitize::{sanitize_text, truncate, width};
 use crate::tui::selection::{SelectedMessage, chosen};
 use crate::tui::state::State;
 use crate::tui::timeline::Post;
-use crate::tui::timeline_view::TimelineView;
 
 /// The label of the key that leaves the selection.
 const LEAVE_LABEL: &str = "back";
 
 /// Returns the details of the selected message that fit into `cells`, the most important first.
 pub fn detail(state: &State, cells: usize) -> Line<'static> {
-    let (theme, Some(sheet)) = (state.theme, timeline_view(state)) else {
-        return Line::default();
-    };
+    let theme = state.theme;
     let (parts, style) = match chosen(state) {
-        Some(SelectedMessage::Post(post)) => (post_details(state, &sheet, post), theme.strong()),
+        Some(SelectedMessage::Post(post)) => (post_details(state, post), theme.strong()),
         Some(SelectedMessage::Pending(own)) => match own.failed {
-            None => (unsent_details(&sheet, own), theme.warning()),
-            Some(_) => (unsent_details(&sheet, own), theme.wrong()),
+            None => (unsent_details(state, own), theme.warning()),
+            Some(_) => (unsent_details(state, own), theme.wrong()),
         },
         None => return Line::default(),
     };
@@ -41,7 +37,7 @@ pub fn detail(state: &State, cells: usize) -> Line<'static> {
     Line::from(Span::styled(truncate(&told, cells), style))
 }
 
-fn post_details(state: &State, sheet: &TimelineView<'_>, post: &Post) -> Vec<String> {
+fn post_details(state: &State, post: &Post) -> Vec<String> {
     let message = &post.message;
     let mine = state.is_me(&message.uid);
     let mut parts = vec![if mine {
@@ -60,9 +56,9 @@ fn post_details(state: &State, sheet: &TimelineView<'_>, post: &Post) -> Vec<Str
     if message.deleted {
         parts.push("deleted".to_owned());
     }
-    parts.push(format_time(state, sheet, message.ts));
+    parts.push(format_time(state, message.ts));
     if let Some(edited) = message.edited {
-        parts.push(format!("edited {}", sheet.format(edited, "%H:%M")));
+        parts.push(format!("edited {}", state.format_time(edited, "%H:%M")));
     }
     if message.late {
         parts.push("came late".to_owned());
@@ -74,17 +70,17 @@ fn post_details(state: &State, sheet: &TimelineView<'_>, post: &Post) -> Vec<Str
 }
 
 /// Formats a time, with the year if that is not the current one.
-fn format_time(state: &State, sheet: &TimelineView<'_>, ts: Ts) -> String {
-    let year = |ts| sheet.format(ts, "%Y");
+fn format_time(state: &State, ts: Ts) -> String {
+    let year = |ts| state.format_time(ts, "%Y");
     if year(ts) == year(state.now) {
-        sheet.format(ts, "%a %-d %b, %H:%M:%S")
+        state.format_time(ts, "%a %-d %b, %H:%M:%S")
     } else {
-        sheet.format(ts, "%a %-d %b %Y, %H:%M:%S")
+        state.format_time(ts, "%a %-d %b %Y, %H:%M:%S")
     }
 }
 
-fn unsent_details(sheet: &TimelineView<'_>, own: &OutboxEntry) -> Vec<String> {
-    let written = sheet.format(own.ts, "%H:%M:%S");
+fn unsent_details(state: &State, own: &OutboxEntry) -> Vec<String> {
+    let written = state.format_time(own.ts, "%H:%M:%S");
     match &own.failed {
         None => vec![
             "yours".to_owned(),
