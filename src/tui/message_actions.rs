@@ -4,13 +4,10 @@ use super::commands::Outcome;
 use super::event::Effect;
 use super::keys::MessageAction;
 use super::markup::link_addresses;
-use super::selection::{
-    MessageTarget, SelectedMessage, choose, chosen, is_selectable, leave, targets_above,
-    targets_below,
-};
+use super::selection::{MessageTarget, SelectedMessage, choose, chosen, leave, move_by, move_page};
 use super::state::{Destination, State};
 use super::timeline::{HistoryEdge, Post};
-use super::{jump, navigation, outbox, reaction_picker, reader, sending};
+use super::{jump, outbox, reaction_picker, reader, sending};
 use crate::private_file::OnDisk;
 use crate::protocol::text::clean_to_edit;
 use crate::protocol::{MessageId, Nonce};
@@ -74,51 +71,6 @@ pub fn perform(state: &mut State, message_action: MessageAction) -> Outcome {
         }
     }
     Ok(Vec::new())
-}
-
-/// Moves the selection by this many messages, or as far as possible.
-fn move_by(state: &mut State, up: bool, by: usize) {
-    let Some(selection) = &state.selection else {
-        return;
-    };
-    let targets = if up {
-        targets_above(state, &selection.target)
-    } else {
-        targets_below(state, &selection.target)
-    };
-    if let Some(target) = targets.take(by).last() {
-        choose(state, target);
-    }
-}
-
-/// Selects the first or last visible message. If that message is already selected, scrolls by a page first.
-fn move_page(state: &mut State, up: bool) {
-    let other_edge = |state: &State| {
-        let chosen = state.selection.as_ref().map(|selection| &selection.target);
-        visible_edge(state, up).filter(|edge| Some(edge) != chosen)
-    };
-    if let Some(edge) = other_edge(state) {
-        return choose(state, edge);
-    }
-    let rows = navigation::page_rows(state);
-    reader::scroll(state, if up { -rows } else { rows });
-    match other_edge(state) {
-        Some(edge) => choose(state, edge),
-        // No other message is fully visible, because the next one is taller than the screen.
-        None => move_by(state, up, 1),
-    }
-}
-
-/// Returns the first or last message that is fully visible or fills the whole view.
-fn visible_edge(state: &State, first: bool) -> Option<MessageTarget> {
-    let sheet = navigation::timeline_view(state)?;
-    let targets = sheet.fully_visible().into_iter();
-    let mut targets = targets.filter(|target| is_selectable(state, target));
-    if first {
-        targets.next()
-    } else {
-        targets.next_back()
-    }
 }
 
 /// Selects the message that the selected one replies to, however old it is.

@@ -18,8 +18,7 @@ use crate::protocol::{MessageId, Ts};
 mod targets;
 
 pub use self::targets::{MessageTarget, SelectedMessage};
-use self::targets::{find_selected, is_above};
-pub(super) use self::targets::{is_selectable, targets_above, targets_below};
+use self::targets::{find_selected, is_above, is_selectable, step_from};
 
 /// The shortest time, in microseconds, between two checks that the selected message is still visible. The limit keeps a
 /// flood of messages cheap. It applies only to checks after incoming messages and clock ticks.
@@ -159,25 +158,52 @@ pub fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
 
 /// Selects the nearest visible message if scrolling has moved the selected one out of view.
 pub fn follow(state: &mut State) {
-    let (Some(selection), Some(sheet)) = (&state.selection, navigation::timeline_view(state))
-    else {
-        return;
-    };
-    if sheet.position_to_show(&selection.target).is_none() {
-        return;
+    if let (Some(selection), Some(view)) = (&state.selection, navigation::timeline_view(state))
+        && view.position_to_show(&selection.target).is_some()
+        && let Some(first) = visible_edge(state, true)
+        && let Some(nearest) = visible_edge(state, is_above(state, &selection.target, &first))
+    {
+        choose(state, nearest);
     }
-    let in_sight = sheet.fully_visible();
-    let mut wholly = in_sight
-        .iter()
-        .filter(|target| is_selectable(state, target));
-    let is_above = is_above(sheet.room, &selection.target, wholly.clone().next());
-    let next = if is_above {
-        wholly.next()
-    } else {
-        wholly.next_back()
+}
+
+/// Moves the selection by this many messages, or as far as possible.
+pub(super) fn move_by(state: &mut State, up: bool, by: usize) {
+    if let Some(selection) = &state.selection
+        && let Some(target) = step_from(state, &selection.target, up, by)
+    {
+        choose(state, target);
+    }
+}
+
+/// Selects the first or last visible message. If that message is already selected, scrolls by a page first.
+pub(super) fn move_page(state: &mut State, up: bool) {
+    let other_edge = |state: &State| {
+        let chosen = state.selection.as_ref().map(|selection| &selection.target);
+        visible_edge(state, up).filter(|edge| Some(edge) != chosen)
     };
-    if let Some(next) = next.cloned() {
-        choose(state, next);
+    if let Some(edge) = other_edge(state) {
+        return choose(state, edge);
+    }
+    let rows = navigation::page_rows(state);
+    reader::scroll(state, if up { -rows } else { rows });
+    match other_edge(state) {
+        Some(edge) => choose(state, edge),
+        // No other message is fully visible, because the next one is taller than the screen.
+        None => move_by(state, up, 1),
+    }
+}
+
+/// Returns the first or last selectable message that is fully visible or fills the whole view.
+fn visible_edge(state: &State, first: bool) -> Option<MessageTarget> {
+    let targets = navigation::timeline_view(state)?
+        .fully_visible()
+        .into_iter();
+    let mut targets = targets.filter(|target| is_selectable(state, target));
+    if first {
+        targets.next()
+    } else {
+        targets.next_back()
     }
 }
 
