@@ -1,5 +1,7 @@
 //! The flash: a short text for the user on the bottom line.
 
+use super::commands::Outcome;
+use super::event::Effect;
 use super::sanitize::{sanitize_text, width};
 use super::state::{ConnectionState, State};
 use super::wrap::wrap;
@@ -46,6 +48,14 @@ impl State {
     /// Shows what a key has done, for at most this many microseconds. The text disappears with the next key.
     pub fn show_flash_for(&mut self, us: i64, word: impl Into<String>) {
         self.flash(us, Lifetime::UntilKey, word.into());
+    }
+
+    /// Returns the effects of what a key has done. If the key has failed, shows the reason.
+    pub(super) fn flash_if_failed(&mut self, outcome: Outcome) -> Vec<Effect> {
+        outcome.unwrap_or_else(|why| {
+            self.show_flash(why);
+            Vec::new()
+        })
     }
 
     /// Shows news that no key press has caused.

@@ -224,9 +224,6 @@ fn accept(state: &mut State) -> Vec<Effect> {
     // React first, because ending the selection may unload this message from the timeline.
     let done = sending::react(state, id, emoji);
     let mut effects = selection::leave(state);
-    match done {
-        Ok(done) => effects.extend(done),
-        Err(why) => state.show_flash(why),
-    }
+    effects.extend(state.flash_if_failed(done));
     effects
 }

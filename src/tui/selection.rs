@@ -6,7 +6,6 @@
 use crossterm::event::KeyEvent;
 
 use super::actions::{interrupt_twice, perform};
-use super::commands::Outcome;
 use super::event::Effect;
 use super::keys::{Action, MessageAction, typed};
 use super::room::ScrollPosition;
@@ -122,38 +121,33 @@ pub fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
         return Vec::new();
     };
     let sure = std::mem::take(&mut selection.deleting);
-    match action {
-        Some(Action::Deed(MessageAction::Delete)) if sure => {
-            run_or_flash(state, message_actions::delete)
-        }
+    let outcome = match action {
+        Some(Action::Deed(MessageAction::Delete)) if sure => message_actions::delete(state),
         // While a deletion waits for confirmation, any other key only cancels it.
-        _ if sure => Vec::new(),
-        Some(Action::Deed(message_action)) => run_or_flash(state, |state| {
-            message_actions::perform(state, message_action)
-        }),
-        Some(Action::Cancel | Action::Select) => leave(state),
+        _ if sure => Ok(Vec::new()),
+        Some(Action::Deed(message_action)) => message_actions::perform(state, message_action),
+        Some(Action::Cancel | Action::Select) => Ok(leave(state)),
         Some(Action::Interrupt) => {
             let mut effects = leave(state);
             effects.extend(interrupt_twice(state));
-            effects
+            Ok(effects)
         }
-        Some(Action::Newest | Action::NewestOrEnd) => run_or_flash(state, |state| {
+        Some(Action::Newest | Action::NewestOrEnd) => {
             message_actions::perform(state, MessageAction::Last)
-        }),
+        }
         Some(action) => {
             let effects = perform(state, action);
             follow(state);
-            effects
+            Ok(effects)
         }
-        None => {
-            if let (Some(c), Some(back)) = (typed(key), state.keys.first(LEAVE)) {
-                state.show_flash(format!(
-                    "{c} does nothing here: {back} goes back to writing"
-                ));
-            }
-            Vec::new()
-        }
-    }
+        None => match (typed(key), state.keys.first(LEAVE)) {
+            (Some(c), Some(back)) => Err(format!(
+                "{c} does nothing here: {back} goes back to writing"
+            )),
+            (None, _) | (_, None) => Ok(Vec::new()),
+        },
+    };
+    state.flash_if_failed(outcome)
 }
 
 /// Selects the nearest visible message if scrolling has moved the selected one out of view.
@@ -204,20 +198,6 @@ fn visible_edge(state: &State, first: bool) -> Option<MessageTarget> {
         targets.next()
     } else {
         targets.next_back()
-    }
-}
-
-/// Runs an action and shows its error, if any.
-fn run_or_flash(
-    state: &mut State,
-    message_action: impl FnOnce(&mut State) -> Outcome,
-) -> Vec<Effect> {
-    match message_action(state) {
-        Ok(effects) => effects,
-        Err(why) => {
-            state.show_flash(why);
-            Vec::new()
-        }
     }
 }
 

@@ -157,13 +157,8 @@ fn accept(state: &mut State) -> Vec<Effect> {
         }
     }
     state.overlay = Overlay::None;
-    match open_target(state, &target, &line) {
-        Ok(effects) => effects,
-        Err(why) => {
-            state.show_flash(why);
-            Vec::new()
-        }
-    }
+    let outcome = open_target(state, &target, &line);
+    state.flash_if_failed(outcome)
 }
 
 fn open_target(state: &mut State, target: &EntryTarget, line: &str) -> Outcome {
