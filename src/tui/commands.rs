@@ -1,9 +1,10 @@
 //! The table of slash commands.
 
 use super::event::Effect;
-use super::state::State;
+use super::state::{PendingRequest, State};
 pub use crate::deprecated_aliases::shared_type_names::commands::*;
 use crate::nearest_word::nearest;
+use crate::protocol::ClientFrame;
 
 mod administration;
 mod messages;
@@ -108,9 +109,9 @@ pub type Outcome = Result<Vec<Effect>, String>;
 
 /// Runs a command. `line` is the typed text without its leading slash.
 pub fn run(state: &mut State, line: &str) -> Outcome {
-    let (name, arguments) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
+    let (name, arguments) = split_word(line);
     match find(name) {
-        Some(command) => (command.run)(state, arguments.trim()),
+        Some(command) => (command.run)(state, arguments),
         None => reject(unknown_command(&name.to_lowercase())),
     }
 }
@@ -150,11 +151,14 @@ fn reject(text: impl Into<String>) -> Outcome {
     Err(text.into())
 }
 
-/// Runs `then` if the client is connected to a node, else returns an error.
-fn if_online(state: &mut State, then: impl FnOnce(&mut State) -> Effect) -> Outcome {
-    if state.is_online() {
-        Ok(vec![then(state)])
-    } else {
-        reject("there is no connection at the moment")
-    }
+/// Splits a text into its first word and the trimmed rest.
+fn split_word(text: &str) -> (&str, &str) {
+    let (word, rest) = text.split_once(char::is_whitespace).unwrap_or((text, ""));
+    (word, rest.trim())
+}
+
+/// Sends a request to the node, or returns an error if there is no connection.
+fn send_if_online(state: &mut State, purpose: PendingRequest, frame: ClientFrame) -> Outcome {
+    state.check_online()?;
+    Ok(vec![state.send_request(purpose, frame)])
 }

@@ -189,9 +189,7 @@ pub fn refused(state: &mut State, error: &ErrorFrame) {
 /// # Errors
 /// If the user has not left a guest account in the last 30 days, or if there is no connection.
 pub fn sign_in_again(state: &mut State) -> Result<Vec<Effect>, String> {
-    if !state.is_online() {
-        return Err("there is no connection at the moment".to_owned());
-    }
+    state.check_online()?;
     let guest = state.former.saved.clone();
     let guest = guest.filter(|guest| guest.left_at.is_within(KEPT_US, state.now));
     let FormerUser { name, token, .. } =

@@ -195,9 +195,7 @@ pub fn look_up_code_at_start(state: &mut State) -> Vec<Effect> {
 /// # Errors
 /// The reason why the user cannot choose a password now.
 pub fn ask_for_new(state: &mut State) -> Result<(), String> {
-    if !state.is_online() {
-        return Err("there is no connection at the moment".to_owned());
-    }
+    state.check_online()?;
     if !state.is_secure {
         return Err(NOT_SECURE.to_owned());
     }

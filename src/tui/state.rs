@@ -422,6 +422,12 @@ impl State {
         matches!(self.link, ConnectionState::Online { .. })
     }
 
+    /// Returns an error for the user if there is no connection.
+    pub(super) fn check_online(&self) -> Result<(), &'static str> {
+        let why = "there is no connection at the moment";
+        self.is_online().then_some(()).ok_or(why)
+    }
+
     pub fn is_me(&self, uid: &Uid) -> bool {
         self.me.as_ref().is_some_and(|me| me.uid == *uid)
     }

@@ -1,6 +1,6 @@
 //! Commands about people: sign-in codes, invitations, ranks, bans, and access to the chat.
 
-use super::{Outcome, if_online, reject};
+use super::{Outcome, reject, send_if_online, split_word};
 use crate::client::Command;
 use crate::protocol::accounts::{Access, AccountRequest, NewTicket, TicketCode, UserRef};
 use crate::protocol::fact::Rank;
@@ -35,7 +35,8 @@ pub(super) fn code(state: &mut State, arguments: &str) -> Outcome {
     // Signing in with the code would end the current session, so first only ask the node whether the code is valid. If
     // it is, the response sets `state.ticket`, so that a second `/code CODE` signs in.
     let purpose = PendingRequest::LookUpCode(ticket.clone());
-    ask_for(state, purpose, AccountRequest::TicketLookup { ticket })
+    let request = AccountRequest::TicketLookup { ticket };
+    send_if_online(state, purpose, ClientFrame::Account(request))
 }
 
 pub(super) fn former(state: &mut State, _: &str) -> Outcome {
@@ -166,13 +167,10 @@ pub(super) fn people(state: &mut State, _: &str) -> Outcome {
 /// Requests the audit log of administrative actions, such as rank changes and removals of users. In a private room,
 /// requests only the actions of the room's managers.
 pub(super) fn audit(state: &mut State, _: &str) -> Outcome {
-    let (before, limit) = (None, None);
-    let room = state.room().and_then(|room| room.to_room_ref());
-    let room = room.filter(|room| matches!(room, RoomRef::Private(_)));
     let request = AccountRequest::Audit {
-        before,
-        limit,
-        room,
+        before: None,
+        limit: None,
+        room: shown_private_room(state),
     };
     ask(state, request)
 }
@@ -201,28 +199,25 @@ pub(super) fn rank(state: &mut State, arguments: &str) -> Outcome {
 }
 
 pub(super) fn access(state: &mut State, arguments: &str) -> Outcome {
-    let mut words = arguments.split_whitespace();
-    let access = match words.next() {
-        None => None,
-        Some("open") => Some(Access::Open),
-        Some("closed" | "close") => Some(Access::Closed),
-        Some(_) => {
+    let (access, names) = split_word(arguments);
+    let access = match access {
+        "" => None,
+        "open" => Some(Access::Open),
+        "closed" | "close" => Some(Access::Closed),
+        _ => {
             return reject(
                 "/access shows who would have to leave; /access closed, with the names of guests who may stay",
             );
         }
     };
-    let keep = words.map(|name| Ok(parse_user(state, name)?.0));
-    let keep = keep.collect::<Result<Vec<UserRef>, String>>()?;
+    let keep = parse_users(state, names)?;
     ask(state, AccountRequest::Access { access, keep })
 }
 
 /// Splits off the first word, which names a user. If that user is listed in an open room, returns the user's id instead
 /// of the name. The command then reaches the right person even if the name changes hands meanwhile.
 pub(super) fn parse_user(state: &State, arguments: &str) -> Result<(UserRef, String), String> {
-    let (name, rest) = arguments
-        .split_once(char::is_whitespace)
-        .unwrap_or((arguments, ""));
+    let (name, rest) = split_word(arguments);
     if name.is_empty() {
         return Err("whose name?".to_owned());
     }
@@ -233,20 +228,25 @@ pub(super) fn parse_user(state: &State, arguments: &str) -> Result<(UserRef, Str
         Some(user) => UserRef::Uid(user.uid.clone()),
         None => UserRef::parse(name).map_err(|refusal| refusal.message)?,
     };
-    Ok((user, rest.trim().to_owned()))
+    Ok((user, rest.to_owned()))
+}
+
+/// Parses each word as [`parse_user`] does.
+pub(super) fn parse_users(state: &State, names: &str) -> Result<Vec<UserRef>, String> {
+    let names = names.split_whitespace();
+    names.map(|name| Ok(parse_user(state, name)?.0)).collect()
+}
+
+/// Returns the shown room if it is a private one.
+pub(super) fn shown_private_room(state: &State) -> Option<RoomRef> {
+    let room = state.room()?.to_room_ref();
+    room.filter(|room| matches!(room, RoomRef::Private(_)))
 }
 
 pub(super) fn ask(state: &mut State, request: AccountRequest) -> Outcome {
-    ask_for(state, PendingRequest::Account, request)
-}
-
-/// Like [`ask`], for a request whose answer needs more than to be shown.
-pub(super) fn ask_for(
-    state: &mut State,
-    purpose: PendingRequest,
-    request: AccountRequest,
-) -> Outcome {
-    if_online(state, |state| {
-        state.send_request(purpose, ClientFrame::Account(request))
-    })
+    send_if_online(
+        state,
+        PendingRequest::Account,
+        ClientFrame::Account(request),
+    )
 }

@@ -60,21 +60,13 @@ pub fn show_whois(state: &mut State, room: &str, name: &UserName, newest: Option
     });
     let ignored = state.ignored.contains(name.as_str());
     let ignored = ignored.then(|| "you ignore them".to_owned());
-    let text = match (known, wrote) {
-        (None, None) if state.is_online() => [Some(format!("nothing is known of {name}")), None],
-        (None, None) => [
-            Some(format!("there is no connection to ask about {name}")),
-            None,
-        ],
-        (None, wrote) => [Some(format!("{name} is in none of your rooms")), wrote],
-        (Some(known), wrote) => [Some(known), wrote],
-    };
-    let text = text
-        .into_iter()
-        .flatten()
-        .chain(ignored)
-        .collect::<Vec<_>>()
-        .join("; ");
+    let known = known.unwrap_or_else(|| match wrote {
+        Some(_) => format!("{name} is in none of your rooms"),
+        None if state.is_online() => format!("nothing is known of {name}"),
+        None => format!("there is no connection to ask about {name}"),
+    });
+    let parts = [Some(known), wrote, ignored].into_iter().flatten();
+    let text = parts.collect::<Vec<_>>().join("; ");
     state.add_note(room, sanitize_text(&text, false));
 }
 

@@ -1,6 +1,6 @@
 //! The command `/retain`, which shows or sets how long messages are kept.
 
-use super::{Outcome, if_online, reject};
+use super::{Outcome, reject, send_if_online};
 use crate::protocol::ClientFrame;
 use crate::protocol::accounts::AccountRequest;
 use crate::tui::state::{RoomRequest, State};
@@ -30,14 +30,13 @@ pub(super) fn retain(state: &mut State, arguments: &str) -> Outcome {
         (false, false, _) => Some(shown.to_room_ref().ok_or("there is no room")?),
     };
     let asked = RoomRequest::Retention { days }.in_room(&shown.name);
-    if_online(state, |state| {
-        if let Some(shown) = state.room_mut() {
-            shown.awaits_retention_notice |= days.is_some();
-        }
-        let now = false;
-        let request = AccountRequest::Retention { room, days, now };
-        state.send_request(asked, ClientFrame::Account(request))
-    })
+    let now = false;
+    let request = AccountRequest::Retention { room, days, now };
+    let effects = send_if_online(state, asked, ClientFrame::Account(request))?;
+    if let Some(shown) = state.room_mut() {
+        shown.awaits_retention_notice |= days.is_some();
+    }
+    Ok(effects)
 }
 
 /// Returns the days as the protocol has them, where 0 means no limit. Refuses a typed 0, because the user may mean

@@ -1,6 +1,6 @@
 //! Slash commands for rooms, such as `/join` and `/topic`, and `/msg`, which opens a direct conversation.
 
-use super::{Outcome, if_online, reject};
+use super::{Outcome, reject, send_if_online, split_word};
 use crate::protocol::names::PRIVATE_PREFIX;
 use crate::protocol::text::parse_topic;
 use crate::protocol::{ClientFrame, RoomName, RoomRef, UserName};
@@ -42,12 +42,9 @@ pub(super) fn leave(state: &mut State, arguments: &str) -> Outcome {
 }
 
 pub(super) fn remove(state: &mut State, arguments: &str) -> Outcome {
-    let room = match shown_room(state) {
-        Some((_, room)) if arguments.is_empty() => room,
-        None if arguments.is_empty() => return reject("there is no room"),
-        _ => {
-            RoomRef::parse(arguments.trim_start_matches('#')).map_err(|refusal| refusal.message)?
-        }
+    let room = match arguments {
+        "" => shown_room(state)?,
+        name => RoomRef::parse(name.trim_start_matches('#')).map_err(|refusal| refusal.message)?,
     };
     if room.is_direct() {
         return reject("a direct conversation cannot be removed: /leave closes it");
@@ -56,19 +53,12 @@ pub(super) fn remove(state: &mut State, arguments: &str) -> Outcome {
     if let Some(at) = state.index_of(&name) {
         membership::check_closable(state, at)?;
     }
-    if_online(state, |state| {
-        state.send_request(
-            RoomRequest::Removing.in_room(name),
-            ClientFrame::RemoveRoom { room },
-        )
-    })
+    let purpose = RoomRequest::Removing.in_room(name);
+    send_if_online(state, purpose, ClientFrame::RemoveRoom { room })
 }
 
 pub(super) fn message(state: &mut State, arguments: &str) -> Outcome {
-    let (name, text) = arguments
-        .split_once(char::is_whitespace)
-        .unwrap_or((arguments, ""));
-    let text = text.trim();
+    let (name, text) = split_word(arguments);
     if !text.is_empty() {
         // Check the text before switching rooms, so that a rejected line stays in the composer where the user typed it.
         sending::parse(text)?;
@@ -105,57 +95,40 @@ pub(super) fn rooms(state: &mut State, _: &str) -> Outcome {
     let Some(room) = state.room() else {
         return Ok(switcher::open_with(state, "#"));
     };
-    let show_in = room.name.clone();
-    if_online(state, |state| {
-        state.send_request(RoomRequest::Rooms.in_room(show_in), ClientFrame::Rooms)
-    })
+    let purpose = RoomRequest::Rooms.in_room(&room.name);
+    send_if_online(state, purpose, ClientFrame::Rooms)
 }
 
 pub(super) fn who(state: &mut State, _: &str) -> Outcome {
-    let Some((name, reference)) = shown_room(state) else {
-        return reject("there is no room");
-    };
-    if name.starts_with('@') {
+    let room = shown_room(state)?;
+    if room.is_direct() {
         return reject("this is between the two of you");
     }
-    if_online(state, |state| {
-        state.send_request(
-            RoomRequest::Who.in_room(name),
-            ClientFrame::Who { room: reference },
-        )
-    })
+    let purpose = RoomRequest::Who.in_room(room.to_string());
+    send_if_online(state, purpose, ClientFrame::Who { room })
 }
 
 pub(super) fn topic(state: &mut State, arguments: &str) -> Outcome {
-    let Some((name, _)) = shown_room(state) else {
-        return reject("there is no room");
-    };
-    if name.starts_with('@') {
+    let room = state.room().ok_or("there is no room")?;
+    if room.is_direct() {
         return reject("a direct conversation has no topic");
     }
     if arguments.is_empty() {
-        if state
-            .room()
-            .is_some_and(|room| room.fresh && room.membership == Membership::Joining)
-        {
-            return reject(format!(
-                "the topic of {} is not loaded yet",
-                room_title(&name)
-            ));
+        if room.fresh && room.membership == Membership::Joining {
+            let title = room_title(&room.name);
+            return reject(format!("the topic of {title} is not loaded yet"));
         }
-        let topic = state.room().map(|room| room.topic.clone());
-        let topic = topic.filter(|topic| !topic.is_empty());
-        state.add_note(
-            &name,
-            topic.unwrap_or_else(|| "there is no topic".to_owned()),
-        );
+        let topic = match room.topic.as_str() {
+            "" => "there is no topic",
+            topic => topic,
+        };
+        let (name, topic) = (room.name.clone(), topic.to_owned());
+        state.add_note(&name, topic);
         return Ok(Vec::new());
     }
     let text = if arguments == "-" { "" } else { arguments };
-    match parse_topic(text) {
-        Ok(topic) => changes::submit(state, OutboxChange::Topic { topic }),
-        Err(refusal) => reject(refusal.message),
-    }
+    let topic = parse_topic(text).map_err(|refusal| refusal.message)?;
+    changes::submit(state, OutboxChange::Topic { topic })
 }
 
 /// Returns the index of the room or conversation with this name, if the client has opened it. If the name is empty,
@@ -171,8 +144,8 @@ pub(super) fn find_open_room(state: &State, arguments: &str) -> Result<usize, St
     found.ok_or_else(|| format!("you are not in {name}"))
 }
 
-/// Returns the name of the shown room, and the `RoomRef` that identifies it in requests to the node.
-fn shown_room(state: &State) -> Option<(String, RoomRef)> {
-    let room = state.room()?;
-    Some((room.name.clone(), room.to_room_ref()?))
+/// Returns the `RoomRef` that identifies the shown room in requests to the node.
+fn shown_room(state: &State) -> Result<RoomRef, &'static str> {
+    let room = state.room().and_then(|room| room.to_room_ref());
+    room.ok_or("there is no room")
 }

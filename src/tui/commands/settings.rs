@@ -1,7 +1,8 @@
 //! Commands about the user's own account, the display and the notifications.
 
+use super::administration::ask;
 use super::rooms::find_open_room;
-use super::{Outcome, if_online, private_rooms, reject};
+use super::{Outcome, private_rooms, reject, send_if_online};
 use crate::protocol::accounts::AccountRequest;
 use crate::protocol::{ClientFrame, RoomRef};
 use crate::tui::attention::Quiet;
@@ -12,10 +13,7 @@ use crate::tui::theme::Ground;
 
 pub(super) fn password(state: &mut State, arguments: &str) -> Outcome {
     if arguments == "undo" {
-        let undo = AccountRequest::UndoPassword { undo: true };
-        return if_online(state, |state| {
-            state.send_request(PendingRequest::Account, ClientFrame::Account(undo))
-        });
+        return ask(state, AccountRequest::UndoPassword { undo: true });
     }
     // The user may have typed the password itself after `/password`. Ignore it, and ask for the password in a prompt
     // that hides it. The caller keeps such a line out of the input history.
@@ -27,21 +25,15 @@ pub(super) fn away(state: &mut State, arguments: &str) -> Outcome {
     if !arguments.is_empty() {
         return reject("/away takes no reason: others only see that you are away");
     }
-    if_online(state, |state| {
-        state.send_request(
-            PendingRequest::Away { on: true },
-            ClientFrame::Away { on: true },
-        )
-    })
+    set_away(state, true)
 }
 
 pub(super) fn back(state: &mut State, _: &str) -> Outcome {
-    if_online(state, |state| {
-        state.send_request(
-            PendingRequest::Away { on: false },
-            ClientFrame::Away { on: false },
-        )
-    })
+    set_away(state, false)
+}
+
+fn set_away(state: &mut State, on: bool) -> Outcome {
+    send_if_online(state, PendingRequest::Away { on }, ClientFrame::Away { on })
 }
 
 pub(super) fn quiet(state: &mut State, arguments: &str) -> Outcome {
