@@ -17,7 +17,7 @@ use super::{
 use crate::client::ClientEvent;
 use crate::protocol::accounts::AccountAnswer;
 use crate::protocol::error::ErrorCode;
-use crate::protocol::server::{ErrorFrame, Role, ServerFrame, Session};
+use crate::protocol::server::{ErrorFrame, Role, Room, ServerFrame, Session};
 use crate::protocol::{ClientFrame, RoomRef, Ts, UserName, VersionVector};
 
 pub fn handle(state: &mut State, event: ClientEvent) -> Vec<Effect> {
@@ -30,10 +30,9 @@ pub fn handle(state: &mut State, event: ClientEvent) -> Vec<Effect> {
                 address: node,
                 attempt,
             };
-            Vec::new()
         }
-        ClientEvent::Online { session, .. } => connected(state, *session),
-        ClientEvent::NameRefused { name, error } => name_refused(state, &name, error),
+        ClientEvent::Online { session, .. } => return connected(state, *session),
+        ClientEvent::NameRefused { name, error } => return name_refused(state, &name, error),
         ClientEvent::Offline { reason, retry_in } => {
             let wait_us = i64::try_from(retry_in.as_micros()).unwrap_or(i64::MAX);
             let retry_at = Ts(state.now.0.saturating_add(wait_us));
@@ -46,38 +45,32 @@ pub fn handle(state: &mut State, event: ClientEvent) -> Vec<Effect> {
                 _ => reason,
             };
             disconnected(state, ConnectionState::Offline { reason, retry_at });
-            Vec::new()
         }
-        ClientEvent::Closed { reason } => {
-            disconnected(state, ConnectionState::Closed { reason });
-            Vec::new()
-        }
-        ClientEvent::Frame(frame) => handle_frame(state, *frame),
+        ClientEvent::Closed { reason } => disconnected(state, ConnectionState::Closed { reason }),
+        ClientEvent::Frame(frame) => return handle_frame(state, *frame),
         ClientEvent::CaughtUp { room } => {
             if let Some(room) = state.find(&room.to_string()) {
                 (room.caught_up, room.holes) = (true, false);
             }
-            Vec::new()
         }
-        ClientEvent::Sent(sent) => sending::sent(state, sent),
-        ClientEvent::Done { nonce, place } => changes::acknowledged(state, &nonce, place),
+        ClientEvent::Sent(sent) => return sending::sent(state, sent),
+        ClientEvent::Done { nonce, place } => return changes::acknowledged(state, &nonce, place),
         ClientEvent::PutOff { error, .. } => {
             // The network client retries the message or change automatically. A rate limit ends soon, so tell the user
             // only about other errors.
             if error.code != ErrorCode::RateLimited {
                 state.flash_news(format!("not stored yet: {}", error.message));
             }
-            Vec::new()
         }
-        ClientEvent::Failed { nonce, error } => sending::failed(state, &nonce, error),
-        ClientEvent::JoinRefused { room, error } => join_refused(state, &room, error),
+        ClientEvent::Failed { nonce, error } => return sending::failed(state, &nonce, error),
+        ClientEvent::JoinRefused { room, error } => return join_refused(state, &room, error),
         ClientEvent::Unanswered { re } => {
             if let Some(asked) = state.asked.remove(&re) {
                 responses::request_lost(state, asked);
             }
-            Vec::new()
         }
     }
+    Vec::new()
 }
 
 fn connected(state: &mut State, session: Session) -> Vec<Effect> {
@@ -268,18 +261,23 @@ fn account_answer(state: &mut State, answer: &AccountAnswer) -> Vec<Effect> {
     Vec::new()
 }
 
+/// Handles the response to the creation of a private room, or to a join.
+fn room_answer(state: &mut State, room: Room) -> Vec<Effect> {
+    match state.take_request(room.re.as_ref()) {
+        Some(PendingRequest::CreateRoom(people)) => {
+            private_rooms::created(state, &room.room, people)
+        }
+        Some(PendingRequest::Account) => private_rooms::created(state, &room.room, Vec::new()),
+        Some(_) | None => incoming::room_entered(state, room),
+    }
+}
+
 fn handle_frame(state: &mut State, frame: ServerFrame) -> Vec<Effect> {
     match frame {
-        ServerFrame::Room(room) => match state.take_request(room.re.as_ref()) {
-            Some(PendingRequest::CreateRoom(people)) => {
-                private_rooms::created(state, &room.room, people)
-            }
-            Some(PendingRequest::Account) => private_rooms::created(state, &room.room, Vec::new()),
-            Some(_) | None => incoming::room_entered(state, *room),
-        },
-        ServerFrame::NewMessage(message) => incoming::new_message(state, message),
+        ServerFrame::Room(room) => return room_answer(state, *room),
+        ServerFrame::NewMessage(message) => return incoming::new_message(state, message),
         ServerFrame::MessageUpdate(update) => incoming::message_update(state, &update),
-        ServerFrame::History(history) => incoming::history_page(state, history),
+        ServerFrame::History(history) => return incoming::history_page(state, history),
         ServerFrame::UserJoin(joined) => user_activity::user_join(state, joined),
         ServerFrame::UserLeave(left) => user_activity::user_leave(state, left),
         ServerFrame::UserListUpdate(update) => user_activity::user_list(state, update),
@@ -287,58 +285,48 @@ fn handle_frame(state: &mut State, frame: ServerFrame) -> Vec<Effect> {
         ServerFrame::Renamed(renamed) => user_activity::user_renamed(state, &renamed),
         ServerFrame::Topic(topic) => user_activity::topic_changed(state, topic),
         ServerFrame::Typing(typing) => user_activity::user_typing(state, typing),
-        ServerFrame::Read(read) => {
-            unread::read_in_other_session(state, &read);
-            Vec::new()
-        }
+        ServerFrame::Read(read) => unread::read_in_other_session(state, &read),
         ServerFrame::Gap(gap) => {
             if let Some(room) = state.find(&gap.room) {
                 (room.caught_up, room.holes) = (false, true);
             }
-            Vec::new()
         }
         ServerFrame::Rooms(list) => {
             let asked = state.take_request(list.re.as_ref());
-            responses::room_list(state, asked, &list.rooms)
+            return responses::room_list(state, asked, &list.rooms);
         }
         ServerFrame::Ok(done) => {
             let asked = state.take_request(done.re.as_ref());
-            responses::acknowledged(state, asked)
+            return responses::acknowledged(state, asked);
         }
-        ServerFrame::Results(results) => {
-            match state.take_request(results.re.as_ref()) {
-                Some(PendingRequest::Search { serial }) => {
-                    search::apply_results(state, serial, results)
-                }
-                Some(PendingRequest::In {
-                    room,
-                    about: RoomRequest::Whois(name),
-                }) => people::show_whois(state, &room, &name, results.messages.first()),
-                Some(_) | None => {}
+        ServerFrame::Results(results) => match state.take_request(results.re.as_ref()) {
+            Some(PendingRequest::Search { serial }) => {
+                search::apply_results(state, serial, results)
             }
-            Vec::new()
-        }
+            Some(PendingRequest::In {
+                room,
+                about: RoomRequest::Whois(name),
+            }) => people::show_whois(state, &room, &name, results.messages.first()),
+            Some(_) | None => {}
+        },
         ServerFrame::Pong(pong) => {
             let asked = state.take_request(pong.re.as_ref());
-            responses::pong(state, asked)
+            responses::pong(state, asked);
         }
-        ServerFrame::Stats(stats) => monitor::update_stats(state, *stats),
+        ServerFrame::Stats(stats) => return monitor::update_stats(state, *stats),
         ServerFrame::Error(error) => match (state.take_request(error.re.as_ref()), &error.re) {
             // The client no longer waits for the response to this request, so ignore the error.
-            (None, Some(_)) => Vec::new(),
-            (asked, _) => responses::error(state, asked, error),
+            (None, Some(_)) => {}
+            (asked, _) => return responses::error(state, asked, error),
         },
-        ServerFrame::Connect(connect) => {
-            state.is_secure = connect.secure;
-            Vec::new()
-        }
+        ServerFrame::Connect(connect) => state.is_secure = connect.secure,
         ServerFrame::Session(session) => {
             if state.take_request(session.re.as_ref()) == Some(PendingRequest::Password) {
                 password_prompt::stored(state, &session);
             }
-            Vec::new()
         }
-        ServerFrame::Account(answer) => account_answer(state, &answer),
-        ServerFrame::Sent(_) | ServerFrame::Disconnect(_) => Vec::new(),
+        ServerFrame::Account(answer) => return account_answer(state, &answer),
+        ServerFrame::Sent(_) | ServerFrame::Disconnect(_) => {}
     }
+    Vec::new()
 }

@@ -199,7 +199,7 @@ fn mentions_me(state: &State, message: &Message) -> bool {
         .is_some_and(|me| me.is_mentioned_in(message))
 }
 
-pub(super) fn message_update(state: &mut State, update: &MessageUpdate) -> Vec<Effect> {
+pub(super) fn message_update(state: &mut State, update: &MessageUpdate) {
     if let Some(at) = conversation::room_of_update(state, update) {
         let room = &mut state.rooms[at];
         room.mark_received(&update.origin, update.seq);
@@ -207,7 +207,6 @@ pub(super) fn message_update(state: &mut State, update: &MessageUpdate) -> Vec<E
         room.timeline.update_live(update);
         unread::uncount_removed(room, &update.id);
     }
-    Vec::new()
 }
 
 /// Applies a page of history. If its `since` field is set, the page holds messages that the client has missed. Any

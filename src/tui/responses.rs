@@ -239,7 +239,6 @@ pub fn acknowledged(state: &mut State, asked: Option<PendingRequest>) -> Vec<Eff
             } else {
                 "you are here again"
             });
-            Vec::new()
         }
         Some(
             PendingRequest::Account
@@ -248,18 +247,15 @@ pub fn acknowledged(state: &mut State, asked: Option<PendingRequest>) -> Vec<Eff
             | PendingRequest::Nick(_),
         ) => {
             state.show_flash("done");
-            Vec::new()
         }
-        Some(PendingRequest::FormerUser) => {
-            former_user::accepted(state);
-            Vec::new()
-        }
+        Some(PendingRequest::FormerUser) => former_user::accepted(state),
         Some(PendingRequest::In {
             room,
             about: RoomRequest::Removing,
-        }) => room_removed(state, &room),
-        Some(_) | None => Vec::new(),
+        }) => return room_removed(state, &room),
+        Some(_) | None => {}
     }
+    Vec::new()
 }
 
 /// Handles the answer to a request about accounts, such as the list of devices.
@@ -345,14 +341,13 @@ fn room_removed(state: &mut State, room: &str) -> Vec<Effect> {
     effects
 }
 
-pub fn pong(state: &mut State, asked: Option<PendingRequest>) -> Vec<Effect> {
+pub fn pong(state: &mut State, asked: Option<PendingRequest>) {
     let now = state.now;
     if let (Some(PendingRequest::Ping { sent }), ConnectionState::Online { round_trip_us, .. }) =
         (asked, &mut state.link)
     {
         *round_trip_us = Some((now.0 - sent.0).max(0));
     }
-    Vec::new()
 }
 
 pub fn error(state: &mut State, asked: Option<PendingRequest>, error: ErrorFrame) -> Vec<Effect> {

@@ -1,7 +1,6 @@
 //! Activity of other users apart from messages: joining and leaving, typing, going away, new names and topics.
 
 use super::conversation::OtherUser;
-use super::event::Effect;
 use super::room::TYPING_ENDS_US;
 use super::sanitize::sanitize_text;
 use super::state::State;
@@ -16,7 +15,7 @@ fn announces_presence(state: &State, uid: &Uid, name: &str) -> bool {
     !state.hides_joins && !state.is_me(uid) && !state.ignored.contains(name)
 }
 
-pub(super) fn user_join(state: &mut State, joined: UserJoined) -> Vec<Effect> {
+pub(super) fn user_join(state: &mut State, joined: UserJoined) {
     let (now, told) = (
         state.now,
         announces_presence(state, &joined.user.uid, &joined.user.name),
@@ -30,10 +29,9 @@ pub(super) fn user_join(state: &mut State, joined: UserJoined) -> Vec<Effect> {
         room.people.put(joined.user);
         room.people.total = joined.total;
     }
-    Vec::new()
 }
 
-pub(super) fn user_leave(state: &mut State, left: UserLeft) -> Vec<Effect> {
+pub(super) fn user_leave(state: &mut State, left: UserLeft) {
     let (now, told) = (state.now, announces_presence(state, &left.uid, &left.user));
     if let Some(room) = state.find(&left.room) {
         // If the leaving user was removed from a private room, a note in the room already says so. Add no second
@@ -47,10 +45,9 @@ pub(super) fn user_leave(state: &mut State, left: UserLeft) -> Vec<Effect> {
         room.people.total = left.total;
         room.typing.remove(&left.uid);
     }
-    Vec::new()
 }
 
-pub(super) fn user_list(state: &mut State, update: UserListUpdate) -> Vec<Effect> {
+pub(super) fn user_list(state: &mut State, update: UserListUpdate) {
     let asked = state.take_request(update.re.as_ref());
     if let Some(room) = state.find(&update.room) {
         match update.users {
@@ -69,18 +66,16 @@ pub(super) fn user_list(state: &mut State, update: UserListUpdate) -> Vec<Effect
     if let Some(members) = update.members {
         room_members::replace(state, &update.room, members);
     }
-    Vec::new()
 }
 
-pub(super) fn away_changed(state: &mut State, away: &AwayChanged) -> Vec<Effect> {
+pub(super) fn away_changed(state: &mut State, away: &AwayChanged) {
     let room = state.find(&away.room);
     if let Some(user) = room.and_then(|room| room.people.list.get_mut(&away.uid)) {
         user.away = away.on;
     }
-    Vec::new()
 }
 
-pub(super) fn user_renamed(state: &mut State, renamed: &Renamed) -> Vec<Effect> {
+pub(super) fn user_renamed(state: &mut State, renamed: &Renamed) {
     let Renamed { uid, from, to } = renamed;
     let (now, mine) = (state.now, state.is_me(uid));
     for room in &mut state.rooms {
@@ -112,7 +107,6 @@ pub(super) fn user_renamed(state: &mut State, renamed: &Renamed) -> Vec<Effect> 
         ));
     }
     conversation::user_renamed(state, uid, to);
-    Vec::new()
 }
 
 /// Returns an explanation for a rename such as `bob` to `bob-2`, by which a node resolves a name collision. Returns an
@@ -127,13 +121,13 @@ fn rename_reason(from: &str, to: &str) -> &'static str {
     }
 }
 
-pub(super) fn topic_changed(state: &mut State, topic: TopicChanged) -> Vec<Effect> {
+pub(super) fn topic_changed(state: &mut State, topic: TopicChanged) {
     let now = state.now;
     if let Some(room) = state.find(&topic.room) {
         // The user who set the topic receives the change twice: as the response and as the broadcast. Ignore the second
         // copy.
         if room.held.covers(&topic.origin, topic.seq) {
-            return Vec::new();
+            return;
         }
         room.mark_received(&topic.origin, topic.seq);
         let user = sanitize_text(&topic.user, false);
@@ -148,12 +142,11 @@ pub(super) fn topic_changed(state: &mut State, topic: TopicChanged) -> Vec<Effec
         room.topic = topic.topic;
         room.timeline.add_note(now, text, false);
     }
-    Vec::new()
 }
 
-pub(super) fn user_typing(state: &mut State, typing: Typing) -> Vec<Effect> {
+pub(super) fn user_typing(state: &mut State, typing: Typing) {
     if state.ignored.contains(&typing.user) {
-        return Vec::new();
+        return;
     }
     let (until, mine) = (Ts(state.now.0 + TYPING_ENDS_US), state.is_me(&typing.uid));
     let other = (!mine).then(|| OtherUser {
@@ -168,5 +161,4 @@ pub(super) fn user_typing(state: &mut State, typing: Typing) -> Vec<Effect> {
             room.typing.remove(&typing.uid);
         }
     }
-    Vec::new()
 }
