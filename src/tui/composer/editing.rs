@@ -198,15 +198,7 @@ fn grapheme_boundary(line: &str, col: usize) -> usize {
 
 /// Returns the number of `char`s in the grapheme that ends at `col`; 0 at the start of the line.
 fn grapheme_before(line: &str, col: usize) -> usize {
-    let mut at = 0;
-    for grapheme in line.graphemes(true) {
-        let chars = grapheme.chars().count();
-        if at + chars >= col {
-            return col - at;
-        }
-        at += chars;
-    }
-    0
+    col - grapheme_boundary(line, col.saturating_sub(1))
 }
 
 /// Returns the number of `char`s in the grapheme that begins at `col`; 0 at the end of the line.

@@ -11,7 +11,7 @@ use super::picker;
 use super::rooms::unread_label;
 use crate::tui::keys::{Action, ListAction};
 use crate::tui::layout::switcher;
-use crate::tui::sanitize::{grapheme_width, truncate, width};
+use crate::tui::sanitize::{truncate, width};
 use crate::tui::state::State;
 use crate::tui::switcher::{Switcher, SwitcherEntry};
 
@@ -96,30 +96,10 @@ fn highlight_label(
     plain: Style,
     matched: Style,
 ) -> (Vec<Span<'static>>, usize) {
-    let whole = width(&entry.label) <= cells_max;
-    let most = if whole {
-        cells_max
-    } else {
-        cells_max.saturating_sub(1)
-    };
-    let mut spans: Vec<Span<'static>> = Vec::new();
-    let mut used = 0;
-    for (at, grapheme) in entry.label.graphemes(true).enumerate() {
-        let cells = grapheme_width(grapheme);
-        if used + cells > most {
-            break;
-        }
-        used += cells;
-        let is_marked = entry.marks.binary_search(&at).is_ok();
-        let style = if is_marked { matched } else { plain };
-        match spans.last_mut() {
-            Some(last) if last.style == style => last.content.to_mut().push_str(grapheme),
-            Some(_) | None => spans.push(Span::styled(grapheme.to_owned(), style)),
-        }
-    }
-    if !whole && cells_max > 0 {
-        spans.push(Span::styled("…", plain));
-        used += 1;
-    }
-    (spans, used)
+    let label = truncate(&entry.label, cells_max);
+    let spans = label.graphemes(true).enumerate().map(|(at, grapheme)| {
+        let is_marked = grapheme != "…" && entry.marks.binary_search(&at).is_ok();
+        Span::styled(grapheme.to_owned(), if is_marked { matched } else { plain })
+    });
+    (spans.collect(), width(&label))
 }
