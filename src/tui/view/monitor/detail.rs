@@ -196,8 +196,7 @@ impl DetailLines {
         self.heading("links");
         for peer in f.peers.iter().take(LISTED_MAX) {
             let (style, words) = self.link(peer);
-            let name = pad(&format!(" {}", peer.name), TITLE_CELLS);
-            self.row(name, words, style);
+            self.row(&peer.name, &words, style);
         }
     }
 
@@ -246,9 +245,8 @@ impl DetailLines {
                     format!("its https certificate is good for {lasting}")
                 }
             };
-            let name = pad(&format!(" {}", bridge.name), TITLE_CELLS);
             let words = format!("{} · {certificate}", bridge.address);
-            self.row(name, words, self.theme.plain());
+            self.figure(&bridge.name, &words);
         }
     }
 
@@ -258,13 +256,12 @@ impl DetailLines {
         }
         self.heading("busiest rooms");
         for room in f.top_rooms.iter().take(LISTED_MAX) {
-            let name = pad(&format!(" {}", room.room), TITLE_CELLS);
             let words = format!(
                 "{} in the last minute · {}",
                 format::count_of(room.messages, "message"),
                 format::count_of(room.users.into(), "user"),
             );
-            self.row(name, words, self.theme.plain());
+            self.figure(&room.room, &words);
         }
     }
 
@@ -282,11 +279,7 @@ impl DetailLines {
         self.figure("users", &format::count(room.users.into()));
         self.heading("messages of the last minute by node");
         for (node, messages) in room.by_node.iter().take(LISTED_MAX) {
-            self.row(
-                pad(&format!(" {node}"), TITLE_CELLS),
-                format::count(*messages),
-                self.theme.plain(),
-            );
+            self.figure(node, &format::count(*messages));
         }
     }
 
@@ -305,16 +298,13 @@ impl DetailLines {
     }
 
     fn figure(&mut self, title: &str, text: &str) {
-        self.row(
-            pad(&format!(" {title}"), TITLE_CELLS),
-            text.to_owned(),
-            self.theme.plain(),
-        );
+        self.row(title, text, self.theme.plain());
     }
 
-    fn row(&mut self, title: String, text: String, style: Style) {
+    fn row(&mut self, title: &str, text: &str, style: Style) {
+        let title = pad(&format!(" {title}"), TITLE_CELLS);
         let room = self.cells.saturating_sub(width(&title));
-        let text = truncate(&text, room);
+        let text = truncate(text, room);
         let title = Span::styled(title, self.theme.quiet());
         self.lines
             .push(Line::from(vec![title, Span::styled(text, style)]));
