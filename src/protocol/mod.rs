@@ -29,6 +29,7 @@ pub mod peer;
 pub mod presence;
 pub mod printed;
 pub mod public_url;
+mod response_id;
 pub mod retired;
 pub mod server;
 pub mod soft;

@@ -587,36 +587,6 @@ impl ServerFrame {
     pub fn decode(line: &str) -> Result<ServerFrame, serde_json::Error> {
         serde_json::from_str(line)
     }
-
-    /// Returns the id of the request that the frame responds to.
-    pub(crate) fn re(&self) -> Option<&Re> {
-        match self {
-            ServerFrame::Session(answer) => answer.re.as_ref(),
-            ServerFrame::Room(answer) => answer.re.as_ref(),
-            ServerFrame::Ok(answer) => answer.re.as_ref(),
-            ServerFrame::UserListUpdate(answer) => answer.re.as_ref(),
-            ServerFrame::Rooms(answer) => answer.re.as_ref(),
-            ServerFrame::Topic(answer) => answer.re.as_ref(),
-            ServerFrame::Sent(answer) => answer.re.as_ref(),
-            ServerFrame::History(answer) => answer.re.as_ref(),
-            ServerFrame::Results(answer) => answer.re.as_ref(),
-            ServerFrame::Pong(answer) => answer.re.as_ref(),
-            ServerFrame::Stats(answer) => answer.re.as_ref(),
-            ServerFrame::Error(answer) => answer.re.as_ref(),
-            ServerFrame::Account(answer) => answer.re(),
-            ServerFrame::Connect(_)
-            | ServerFrame::UserJoin(_)
-            | ServerFrame::UserLeave(_)
-            | ServerFrame::Away(_)
-            | ServerFrame::Renamed(_)
-            | ServerFrame::NewMessage(_)
-            | ServerFrame::MessageUpdate(_)
-            | ServerFrame::Gap(_)
-            | ServerFrame::Typing(_)
-            | ServerFrame::Read(_)
-            | ServerFrame::Disconnect(_) => None,
-        }
-    }
 }
 
 fn is_false(value: &bool) -> bool {
