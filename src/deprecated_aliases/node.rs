@@ -89,7 +89,6 @@ pub mod rooms {
     impl Member {
         pub fn mark(&self, _: When) {
             self.signal.push(self.id);
-            self.signal.task.wake();
         }
 
         /// Does nothing: `mark` needs no reset any more.

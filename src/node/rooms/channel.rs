@@ -148,9 +148,7 @@ impl Channel {
 
     pub fn wake_subscribers(&self) {
         for Subscriber { signal, id } in lock(&self.subscribers).iter() {
-            if signal.push(*id) {
-                signal.task.wake();
-            }
+            signal.push(*id);
         }
     }
 }
@@ -168,14 +166,14 @@ impl Signal {
         .await;
     }
 
-    /// Queues a subscription that has lines to read. Returns false if it is in the queue already.
-    pub fn push(&self, id: SubscriptionId) -> bool {
+    /// Queues a subscription that has lines to read, and wakes the task, unless the subscription is queued already.
+    pub fn push(&self, id: SubscriptionId) {
         let mut ready = lock(&self.ready);
-        let is_new = !ready.contains(&id);
-        if is_new {
+        if !ready.contains(&id) {
             ready.push(id);
+            drop(ready);
+            self.task.wake();
         }
-        is_new
     }
 
     /// Moves a subscription to the front of the queue, because the connection has read only a part of its lines.
