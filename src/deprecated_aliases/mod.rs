@@ -42,6 +42,7 @@ mod node_methods;
 pub mod shared_type_names;
 pub mod signatures;
 pub mod tui;
+pub mod tui_fields;
 pub mod tui_monitor;
 
 pub mod cli {

@@ -183,7 +183,7 @@ impl Me {
 #[doc(hidden)]
 impl Speaks {
     #[deprecated = "use `copy_sequence`"]
-    pub fn clipboard(&self, text: &str) -> String {
+    pub fn clipboard(self, text: &str) -> String {
         self.copy_sequence(text, false)
     }
 }

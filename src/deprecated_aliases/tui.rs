@@ -105,6 +105,7 @@ pub mod layout {
 }
 
 pub mod room {
+    pub use crate::deprecated_aliases::tui_fields::{Delivery, Pending};
     use crate::protocol::{Origin, RoomRef, Seq, Ts};
     use crate::tui::room::*;
     use crate::tui::timeline::ItemPosition;
@@ -229,6 +230,11 @@ pub mod switcher {
     types! { Target = EntryTarget; }
     functions! { take(state: &mut State, rooms: &[RoomInfo]) = apply_rooms; }
 
+    #[deprecated = "use `insert_text`"]
+    pub fn paste(state: &mut State, text: &str) {
+        crate::tui::switcher::insert_text(state, text);
+    }
+
     impl Switcher {
         #[deprecated = "use `list.move_by`"]
         pub fn go(&mut self, by: isize, size: (u16, u16)) {
@@ -252,6 +258,7 @@ mod terminal {
 }
 
 pub mod timeline {
+    pub use crate::deprecated_aliases::tui_fields::Counted;
     use crate::protocol::server::Message;
     use crate::protocol::{MessageId, Ts};
     use crate::tui::timeline::*;

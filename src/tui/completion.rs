@@ -214,6 +214,8 @@ fn candidate(word: &str, after: &str) -> Candidate {
     Candidate {
         text: format!("{word}{after}"),
         label: word,
+        #[allow(deprecated)]
+        tail: 0,
     }
 }
 

@@ -27,7 +27,7 @@ enum Multiplexer {
 }
 
 /// The escape sequences that this terminal supports.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Speaks {
     /// Whether to send notifications as OSC 9 (iTerm2) and as OSC 777 (rxvt). An unknown terminal gets both sequences,
     /// because terminals ignore those that they do not support. A terminal known to support both gets only one, or it
@@ -38,7 +38,7 @@ pub struct Speaks {
     has_clipboard: bool,
     /// The terminal multiplexers around this program, from the innermost to the outermost. Each forwards only sequences
     /// that are wrapped in its passthrough syntax.
-    multiplexers: Vec<Multiplexer>,
+    multiplexers: &'static [Multiplexer],
 }
 
 impl Speaks {
@@ -91,21 +91,18 @@ impl Speaks {
             && (programs.contains(&program.as_str()) || terms.iter().any(|t| term.starts_with(t)))
     }
 
-    pub fn notification(&self, notice: &DesktopNotification) -> String {
+    pub fn notification(self, notice: &DesktopNotification) -> String {
         // Replace semicolons in the title, because they separate the fields of the sequence. If the title begins with a
         // number and a semicolon, as in `4;3`, some terminals would even take the notification for another command.
         let title = notice.title.replace(';', ",");
         let words = &notice.words;
         let mut told = String::new();
         if self.osc_9 {
-            told += &wrap_for(
-                &format!("\x1b]9;{title}: {words}\x1b\\"),
-                &self.multiplexers,
-            );
+            told += &wrap_for(&format!("\x1b]9;{title}: {words}\x1b\\"), self.multiplexers);
         }
         if self.osc_777 {
             let sequence = format!("\x1b]777;notify;{title};{words}\x1b\\");
-            told += &wrap_for(&sequence, &self.multiplexers);
+            told += &wrap_for(&sequence, self.multiplexers);
         }
         told
     }
@@ -127,7 +124,7 @@ impl Speaks {
                 told += &wrap_for(&sequence, &self.multiplexers[..at]);
             }
         }
-        told + &wrap_for(&sequence, &self.multiplexers)
+        told + &wrap_for(&sequence, self.multiplexers)
     }
 
     /// Loads the text into a buffer of the `tmux` in which this program runs. Whatever its settings are, `tmux` then
@@ -164,11 +161,11 @@ fn detect_multiplexers(
     screen: &str,
     term: &str,
     mut ancestors: impl Iterator<Item = u32>,
-) -> Vec<Multiplexer> {
+) -> &'static [Multiplexer] {
     match (tmux.is_empty(), screen.is_empty()) {
-        (true, true) => Vec::new(),
-        (false, true) => vec![Multiplexer::Tmux],
-        (true, false) => vec![Multiplexer::Screen],
+        (true, true) => &[],
+        (false, true) => &[Multiplexer::Tmux],
+        (true, false) => &[Multiplexer::Screen],
         (false, false) => {
             // The variables `TMUX` and `STY` look like `/tmp/tmux-1000/default,1234,0` and `5678.pts-0.host`. Each
             // contains a process id.
@@ -180,9 +177,9 @@ fn detect_multiplexers(
                 None => term.starts_with("tmux"),
             };
             if in_tmux {
-                vec![Multiplexer::Tmux, Multiplexer::Screen]
+                &[Multiplexer::Tmux, Multiplexer::Screen]
             } else {
-                vec![Multiplexer::Screen, Multiplexer::Tmux]
+                &[Multiplexer::Screen, Multiplexer::Tmux]
             }
         }
     }

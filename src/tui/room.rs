@@ -98,6 +98,8 @@ pub struct TuiRoom {
     pub way_back: Option<String>,
     /// When this client last sent a typing notice. The client uses this time to throttle the notices.
     pub typing_sent: Option<Ts>,
+    #[deprecated = "stays empty: use `State.unsent`"]
+    pub pending: Vec<Pending>,
 }
 
 /// Whether this client is in the room.
@@ -187,6 +189,8 @@ impl TuiRoom {
             draft: None,
             way_back: None,
             typing_sent: None,
+            #[allow(deprecated)]
+            pending: Vec::new(),
         }
     }
 

@@ -27,6 +27,7 @@ use super::theme::Theme;
 use super::timeline::HistoryEdge;
 use super::unseen_mentions::Mention;
 pub use crate::deprecated_aliases::tui::state::*;
+use crate::deprecated_aliases::tui_fields::{Behind, Changing};
 use crate::protocol::accounts::TicketCode;
 use crate::protocol::fact::Rank;
 use crate::protocol::names::PRIVATE_PREFIX;
@@ -171,6 +172,10 @@ pub struct State {
     pub asked: HashMap<i64, PendingRequest>,
     /// This user's messages and changes that no node has acknowledged, oldest first.
     pub unsent: Vec<OutboxEntry>,
+    #[deprecated = "stays empty: use `unsent`"]
+    pub changes: Vec<Changing>,
+    #[deprecated = "punctuation no longer replaces the space after a completion"]
+    pub behind: Behind,
     /// Saved drafts of rooms that the client has not opened yet. When it opens a room, the draft moves into the room's
     /// composer.
     pub drafts: Vec<Draft>,
@@ -287,6 +292,8 @@ pub struct Candidate {
     pub text: String,
     /// The text in the list of candidates.
     pub label: String,
+    #[deprecated = "always 0: punctuation no longer replaces the space after a completion"]
+    pub tail: usize,
 }
 
 impl State {
@@ -347,6 +354,10 @@ impl State {
             known_rooms: Vec::new(),
             asked: HashMap::new(),
             unsent: Vec::new(),
+            #[allow(deprecated)]
+            changes: Vec::new(),
+            #[allow(deprecated)]
+            behind: Behind,
             drafts: Vec::new(),
             lists_rooms: false,
             keeps_anew: false,

@@ -99,7 +99,7 @@ pub fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
     handle_pressed(state, pressed)
 }
 
-pub fn paste(state: &mut State, text: &str) -> Vec<Effect> {
+pub fn insert_text(state: &mut State, text: &str) -> Vec<Effect> {
     let Overlay::Switcher(switcher) = &mut state.overlay else {
         return Vec::new();
     };

@@ -57,6 +57,8 @@ pub struct Post {
     pub copies: u32,
     /// Whether the message's author is ignored, so that the timeline hides the message.
     pub ignored: bool,
+    #[deprecated = "always `Not`: use the room's `unread` and `mentions`"]
+    pub counted: Counted,
 }
 
 impl Item {

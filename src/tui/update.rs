@@ -350,7 +350,7 @@ fn paste(state: &mut State, text: &str) -> Vec<Effect> {
             prompt.insert(text);
             Vec::new()
         }
-        Overlay::Switcher(_) => switcher::paste(state, text),
+        Overlay::Switcher(_) => switcher::insert_text(state, text),
         Overlay::Search => {
             state.search.list.insert(text);
             Vec::new()

@@ -44,7 +44,7 @@ fields! {
     listen::Counted { address }
     node::Config { name listen peer join data marks secret copies rate }
     node::Node { listen peer name }
-    node::Shared { config tuning listen store hub tokens admin metrics bridge_warnings started clock stop connections
+    node::Shared { config tuning listen store hub tokens marked admin metrics bridge_warnings started clock stop connections
         tasks }
     node::Tuning { hello text_hello connections_per_address loopback_limited compare_every node_silent clock_error_us }
     node::cluster::links::Me { node origin incarnation client_address clock }
@@ -69,7 +69,8 @@ fields! {
     node::rooms::Piece { bytes lines received_at }
     node::session::Answer { frames effects }
     node::session::StatsEvery { interval re node }
-    node::session::User { session uid admin stay }
+    node::session::User { session uid admin stay new }
+    node::rooms::Hub { delivery }
     node::shared::Parts { config tuning listen store hub people admin clock }
     node::store::Committed { event outcome local received_at }
     node::store::Deed { room uid name nonce body after }
@@ -169,14 +170,15 @@ fields! {
     tui::room::People { list total }
     tui::room::Room { name with is_begun called topic membership fresh caught_up holes people timeline again position
         new_below unread mentions muted counted_to first_unread unread_back read_before found read read_lost held typing
-        composer draft way_back typing_sent }
+        composer draft way_back typing_sent pending }
+    tui::room::Pending { uid nonce text reply_to ts state }
     tui::search::Search { input query found at phase more partial }
     tui::selection::Selection { target deleting }
-    tui::state::Candidate { text label }
+    tui::state::Candidate { text label tail }
     tui::state::Completion { words at chars }
     tui::state::Me { name uid away admin words }
     tui::state::State { now zone theme keys size focused focused_at link last_node me rooms active shown_before roomless
-        selection overlay monitor destination search quiet muted ignored plain hides_joins words rung held_back pressed
+        behind changes selection overlay monitor destination search quiet muted ignored plain hides_joins words rung held_back pressed
         touched title flash refused interrupted sent_lines memo completion known_rooms asked unsent drafts lists_rooms
         keeps_anew pinged read_and_closed read_sent nonces }
     tui::switcher::Entry { target label marks note keys unread urgent }
@@ -184,7 +186,7 @@ fields! {
     tui::theme::Theme { ground colour }
     tui::timeline::Note { text wrong }
     tui::timeline::Place { ts origin tie }
-    tui::timeline::Post { message copies ignored }
+    tui::timeline::Post { message copies ignored counted }
     tui::timeline::Timeline { older newer }
     web::Bridge { address }
     web::Config { listen nodes origins secret tls }
@@ -254,7 +256,8 @@ variants! {
     tui::event::What { Message{text, reply_to} Change{change} }
     tui::keys::Action { Edit(..) Room(..) Pane(..) Choice(..) Deed(..) }
     tui::monitor::Detail { Node(..) Room(..) }
-    tui::monitor::events::Happening { Back{after_s} Version{from, to} Alarm(..) Over(..) Moved{from} }
+    tui::monitor::events::Happening { Back{after_s} Version{from, to} Alarm(..) Over(..) Moved{from} Healed{merged}
+        CatchingUp{merged} }
     tui::room::Again { Due(..) Asked{before, changed} }
     tui::room::Position { At{top, row} }
     tui::search::Phase { Failed(..) }

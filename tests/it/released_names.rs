@@ -119,7 +119,7 @@ released! {
     tui::monitor::words { bytes clock count counted lasting micros percent rate signed_micros spark }
     tui::near { nearest }
     tui::reacting { Offer Reactions click open parts paste press }
-    tui::room { Again Membership People Position Room TYPING_ENDS_US calling_in former_title }
+    tui::room { Again Delivery Membership Pending People Position Room TYPING_ENDS_US calling_in former_title }
     tui::search { Phase Search click go lost open paste press refused take }
     tui::selection { Chosen Selection Target begin chosen click follow hold leave press rows }
     tui::shown { Emoji TAB fit grapheme_width pad pieces safe show_emoji width }
@@ -127,7 +127,7 @@ released! {
     tui::switcher { Entry Switcher Target click open open_with paste press take }
     tui::terminal { Guard Ours Screen Speaks TerminalError is_here title wipe }
     tui::theme { Ground Theme }
-    tui::timeline { Beyond Item Note Place Post Put Timeline WINDOW_ITEMS_MAX place_of }
+    tui::timeline { Beyond Counted Item Note Place Post Put Timeline WINDOW_ITEMS_MAX place_of }
     tui::update { is_moving update }
     tui::view { counts draw first_room_in_sight }
     tui::view::help { draw last_row }

@@ -42,6 +42,14 @@ pub enum ClusterEventKind {
     },
     /// The node was down, and has now exchanged the missed messages and changes with the other nodes.
     CaughtUp,
+    #[deprecated = "the monitor reports `CaughtUp`"]
+    Healed {
+        merged: u64,
+    },
+    #[deprecated = "the monitor reports only `CaughtUp`"]
+    CatchingUp {
+        merged: u64,
+    },
     /// The node was shut down normally.
     Left,
     /// The node was down for so long that the other nodes no longer list it.
@@ -79,6 +87,10 @@ impl ClusterEventKind {
                 Severity::Wrong
             }
             ClusterEventKind::Over(_) => Severity::Good,
+            #[allow(deprecated)]
+            ClusterEventKind::Healed { .. } => Severity::Good,
+            #[allow(deprecated)]
+            ClusterEventKind::CatchingUp { .. } => Severity::Neutral,
             ClusterEventKind::Left
             | ClusterEventKind::Restarted
             | ClusterEventKind::Version { .. }
@@ -96,6 +108,10 @@ impl ClusterEventKind {
                 format!("back after {}", format::duration(*after_s))
             }
             ClusterEventKind::CaughtUp => "has caught up".to_owned(),
+            #[allow(deprecated)]
+            ClusterEventKind::Healed { .. } => "has caught up".to_owned(),
+            #[allow(deprecated)]
+            ClusterEventKind::CatchingUp { .. } => "still catches up".to_owned(),
             ClusterEventKind::Left => "was shut down normally".to_owned(),
             ClusterEventKind::Forgotten => {
                 "is still down, and the nodes no longer list it".to_owned()

@@ -51,6 +51,8 @@ impl Timeline {
                 ignored: self.ignored.contains(&message.from),
                 message,
                 copies: 0,
+                #[allow(deprecated)]
+                counted: super::Counted::Not,
             };
             self.items.insert(place, Item::Post(Box::new(post)));
             return InsertResult::New;
