@@ -1,9 +1,9 @@
-//! The former threads that wrote to all clients. The node's own connections no longer use them. A program's own
-//! [`Link`] still gets its calls, from one task for each link.
+//! Stand-ins for the delivery threads of version 0.1.0, which wrote to all clients. The node's own connections do not
+//! use them. A program's own [`Link`] still gets its calls, from one task for each link.
 #![allow(deprecated)]
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::sync::{Arc, OnceLock, Weak};
+use std::sync::{Arc, Mutex, OnceLock, Weak};
 use std::task::{Wake, Waker};
 
 use tokio::runtime::Handle;
@@ -13,7 +13,7 @@ use tokio_util::task::AbortOnDropHandle;
 
 use super::node::rooms::{Together, When};
 use super::node::store::Answering;
-use crate::node::rooms::Signal;
+use crate::node::rooms::{Signal, lock};
 use crate::node::store::Commits;
 use crate::node::{Shared, publish};
 
@@ -42,7 +42,8 @@ pub enum Delivered {
 #[doc(hidden)]
 #[derive(Debug, Default)]
 pub struct Delivery {
-    stop: CancellationToken,
+    /// The links that have a ticket. Each ticket owns its entry.
+    links: Mutex<Vec<Weak<Weak<dyn Link>>>>,
     /// The node's runtime, for tickets that a program makes on another thread.
     runtime: OnceLock<Handle>,
 }
@@ -70,7 +71,10 @@ impl Delivery {
     }
 
     pub fn stop_links(&self) {
-        self.stop.cancel();
+        let links = lock(&self.links).clone();
+        for link in links.iter().filter_map(|entry| entry.upgrade()?.upgrade()) {
+            link.stop();
+        }
     }
 
     #[deprecated = "answers are written as they come"]
@@ -82,30 +86,25 @@ impl Delivery {
     #[deprecated = "let a task wait in `Signal::woken`, and write there"]
     pub fn ticket(&self, link: Weak<dyn Link>) -> Ticket {
         let queued = Arc::new(Notify::new());
-        let calls = call_link(link, Arc::clone(&queued), self.stop.clone());
+        let calls = call_link(link.clone(), Arc::clone(&queued));
+        let (entry, mut links) = (Arc::new(link), lock(&self.links));
+        links.retain(|other| other.strong_count() > 0);
+        links.push(Arc::downgrade(&entry));
         let runtime = self.runtime.get().cloned().or(Handle::try_current().ok());
         Ticket {
             queued,
+            _entry: entry,
             _task: runtime.map(|runtime| AbortOnDropHandle::new(runtime.spawn(calls))),
         }
     }
 }
 
-async fn call_link(link: Weak<dyn Link>, queued: Arc<Notify>, stop: CancellationToken) {
-    let mut has_stopped = false;
+async fn call_link(link: Weak<dyn Link>, queued: Arc<Notify>) {
     loop {
-        let stops = tokio::select! {
-            () = stop.cancelled(), if !has_stopped => true,
-            () = queued.notified() => false,
-        };
-        has_stopped |= stops;
+        queued.notified().await;
         let Some(link) = link.upgrade() else {
             continue;
         };
-        if stops {
-            link.stop();
-            continue;
-        }
         match catch_unwind(AssertUnwindSafe(|| Arc::clone(&link).deliver())) {
             Ok(Delivered::Done) => {}
             Ok(Delivered::Part) => queued.notify_one(),
@@ -120,6 +119,7 @@ async fn call_link(link: Weak<dyn Link>, queued: Arc<Notify>, stop: Cancellation
 #[derive(Debug)]
 pub struct Ticket {
     queued: Arc<Notify>,
+    _entry: Arc<Weak<dyn Link>>,
     _task: Option<AbortOnDropHandle<()>>,
 }
 
@@ -157,7 +157,7 @@ impl Signal {
     }
 }
 
-/// The queue of a former thread. Programs could create one, but not fill it.
+/// An empty stand-in for the queue of a delivery thread. Programs could create such a queue, but not fill it.
 #[doc(hidden)]
 #[derive(Debug, Default)]
 pub struct Desk {}

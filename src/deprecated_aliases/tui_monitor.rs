@@ -107,7 +107,8 @@ pub mod columns {
         sorted(columns::links(cluster), LINKS, by)
     }
 
-    /// Sorts texts in ascending and numbers in descending order, or the other way round with `reversed`.
+    /// Sorts texts in ascending and numbers in descending order, or the other way round with `reversed`. The first
+    /// column breaks ties.
     fn sorted<T, R: Borrow<T>>(mut rows: Vec<R>, columns: &[Column<T>], by: Sort) -> Vec<R> {
         if let Some(column) = columns.get(by.column) {
             rows.sort_by(|a, b| {
@@ -116,7 +117,8 @@ pub mod columns {
                     Some(value) => value(b).total_cmp(&value(a)),
                     None => (column.text)(a).cmp(&(column.text)(b)),
                 };
-                if by.reversed { order.reverse() } else { order }
+                let order = if by.reversed { order.reverse() } else { order };
+                order.then_with(|| (columns[0].text)(a).cmp(&(columns[0].text)(b)))
             });
         }
         rows

@@ -101,8 +101,9 @@ async fn a_link_of_a_program_gets_each_message_and_hears_that_the_node_stops() {
         link.wait_for(text).await;
     }
     drop(alice);
+    node.node.shared().begin_stop();
+    assert!(link.output.borrow().contains("stopped"));
     node.stop().await;
-    link.wait_for("stopped").await;
 }
 
 #[test]

@@ -22,7 +22,8 @@ impl ByHand {
         Ok((ByHand(writer), store, commits))
     }
 
-    /// Commits the queued requests, and returns whether there were any.
+    /// Commits the queued requests, and returns whether there were any. Blocks while too many transactions wait in the
+    /// [`Commits`].
     pub fn transaction(&mut self) -> bool {
         let first = self.0.requests.try_recv();
         first.map(|first| self.0.run_transaction(first)).is_ok()
