@@ -34,7 +34,7 @@ pub(super) enum SignIn {
     Brief,
     /// Like `Brief`, but as an app: a script with its own name, and with its token in this file.
     App(PathBuf),
-    /// Like `Listed`, with the rights of an administrator on the OS user's nodes.
+    /// Like `Listed`, with the rights of an administrator on the OS user's nodes. It accepts any name.
     Admin,
     /// Like `Brief`, with the rights of an administrator. It does not matter which user the session has.
     UnseenAdmin,
@@ -88,7 +88,7 @@ impl ScriptClient {
             name: identity.name.clone(),
             token: identity.token.clone(),
             take_suggestion: true,
-            // A client with admin tokens stays at this machine's nodes, where they count.
+            // A client with admin tokens stays at this machine's nodes, because only these accept the tokens.
             stays_here: search.admin,
             admin,
         };

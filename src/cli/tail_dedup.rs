@@ -32,7 +32,7 @@ struct RecentIds {
 }
 
 impl TailDedup {
-    /// Takes the position of the room's first page. The caller adds older pages to that page's messages, and then
+    /// Sets the version vector of the room's first page. The caller adds older pages to that page's messages, and then
     /// passes all of them to [`unprinted`](TailDedup::unprinted).
     pub(super) fn start_at(&mut self, since: VersionVector) {
         self.held.since = since;

@@ -4,7 +4,7 @@
 //!
 //! All nodes of a cluster have the same key, derived from the cluster's secret, so a client that knows one node
 //! recognises all of them. There are no certificates to issue or to renew: the certificate is only a container for the
-//! key.
+//! key. The links between nodes check their key with the same code.
 
 mod client;
 mod key;

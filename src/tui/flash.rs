@@ -50,7 +50,7 @@ impl State {
         self.flash(us, Lifetime::UntilKey, word.into());
     }
 
-    /// Returns the effects of what a key has done. If the key has failed, shows the reason.
+    /// Returns the effects of a successful action. If the action has failed, shows the reason and returns none.
     pub(super) fn flash_if_failed(&mut self, outcome: Outcome) -> Vec<Effect> {
         outcome.unwrap_or_else(|why| {
             self.show_flash(why);

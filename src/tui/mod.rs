@@ -4,7 +4,7 @@
 //!
 //! Parts of `update`: `actions` handles keys, and `mouse` handles the mouse. `client_events` passes the frames from the
 //! node (the chat server) on to `incoming` (messages), `user_activity` (what other users do) and `responses` (responses
-//! to requests). `reader` makes every change of where the user reads.
+//! to requests). `reader` changes a room's scroll position and the target of a jump.
 //!
 //! Invariants: only [`runtime`] reads the clock, keys or sockets. [`view`] does not change the state. Text of other
 //! users reaches the screen only through [`sanitize`]. All keys are in one table ([`keys`]), and all slash commands in

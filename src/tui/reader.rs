@@ -1,4 +1,4 @@
-//! Where the user reads. Only this module changes a room's `position`, `found` and `new_below`, and the state's
+//! Scrolls the shown room. Only this module changes a room's `position`, `found` and `new_below`, and the state's
 //! `destination`. [`scrolling`](super::scrolling) computes the positions.
 //!
 //! Invariant: unless the view is at the newest message, the same row stays at the top, whatever arrives below or loads

@@ -89,8 +89,8 @@ impl TimelineView<'_> {
         }
     }
 
-    /// Returns the nearest scroll position that shows `rows` rows, from row `first` of the item at `place` on. They go
-    /// to the top of the view if they are above it now, and otherwise to its bottom.
+    /// Returns the position that shows a message with the least scrolling. The message begins at row `first` of the
+    /// item at `place`, and is `rows` high.
     fn position_showing(&self, place: &ItemPosition, first: usize, rows: usize) -> ScrollPosition {
         match &self.room.position {
             ScrollPosition::At { top, row } if (place, first) >= (top, *row) => {

@@ -77,7 +77,7 @@ impl<'a> TimelineView<'a> {
         }
     }
 
-    /// Returns the height in rows of the first item from `place` on, or 0 if there is none.
+    /// Returns the height in rows of the item at `place`, or of the next one if that is gone; 0 if there is none.
     pub fn height_at(&self, place: &ItemPosition) -> usize {
         let first = self.forward_from(place).next();
         first.map_or(0, |context| self.item_rows(context, false).len())

@@ -76,7 +76,7 @@ impl Machine {
         }
     }
 
-    /// Returns when the current phase ends, unless something arrives from the node before.
+    /// Returns the time at which the current phase times out.
     fn phase_deadline_ms(&self) -> Option<u64> {
         match &self.phase {
             ClientPhase::Waiting { until_ms } => Some(*until_ms),
@@ -93,7 +93,7 @@ impl Machine {
         }
     }
 
-    /// Returns when the oldest pending request must have its response.
+    /// Returns the time by which the oldest pending request must have its response.
     fn answer_deadline_ms(&self) -> Option<u64> {
         let pending = self.pending_requests.values();
         pending

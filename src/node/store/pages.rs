@@ -119,8 +119,8 @@ impl Reader {
             Direction::Before(_) => -message.ts.0,
             Direction::After(_) => message.ts.0,
         });
-        // The messages of a room that has more fill the page by themselves. So the page ends no later than they do, and
-        // skips none of that room's further messages.
+        // If a room's page has `more` set, that page alone is full. So the merged page ends at or before its last
+        // message, and skips none of the room's further messages.
         let mut page = Page::fill(messages.into_iter().map(Ok::<_, StoreError>), limit)?;
         page.more |= more;
         sort(&mut page.messages);

@@ -225,7 +225,7 @@ impl<'a> ToNode<'a> {
             ToNode::Certificate { number, expires } => writeln!(to, "t{number} {expires}"),
             ToNode::PublicUrl { number, url } => writeln!(to, "u{number} {url}"),
         };
-        written.expect("a vector takes everything");
+        written.expect("writing to a `Vec` cannot fail");
     }
 }
 
@@ -326,7 +326,7 @@ impl<'a> ToBridge<'a> {
             }
             ToBridge::Figures { number, json } => writeln!(to, "f{number} {json}"),
         };
-        written.expect("a vector takes everything");
+        written.expect("writing to a `Vec` cannot fail");
     }
 }
 

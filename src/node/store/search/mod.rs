@@ -180,7 +180,7 @@ impl SearchService {
     }
 
     /// Runs a search. It opens the index for itself, because the indexing thread may have replaced the file since the
-    /// last search. That takes less than half a millisecond.
+    /// last search. Opening takes less than half a millisecond.
     pub(super) fn find(
         &self,
         log: &Reader,
