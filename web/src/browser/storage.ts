@@ -105,6 +105,7 @@ export function toTabChange(key: string, oldValue: string | null, value: string 
     case "muted":
     case "ignored":
     case "unsent":
+    case "owner":
       return { kind: "list", key: key.slice(PREFIX.length) as ListName, names: parseNames(value) };
     case "left":
       return value === null ? null : { kind: "room_left", room: value.slice(value.indexOf(" ") + 1) };

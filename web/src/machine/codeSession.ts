@@ -29,7 +29,6 @@ export function continueWithSession(
   const rooms = state.rooms
     .filter((room) => room.joined && !room.name.startsWith("@"))
     .map((room) => room.name);
-  const { muted, ignored } = state.lists;
   if (changesUser) run(signOut);
   run((context) => {
     context.state.needsConversations = formerUid !== uid;
@@ -41,8 +40,7 @@ export function continueWithSession(
   if (session.rooms) run(onTabChange, { kind: "rooms", rooms: [DEFAULT_ROOM, ...session.rooms] });
   if (changesUser && isSamePerson) {
     run(onTabChange, { kind: "rooms", rooms });
-    run(saveList, "muted", muted);
-    run(saveList, "ignored", ignored);
+    run(saveList, "owner", [uid, name]);
   }
 }
 

@@ -4,7 +4,7 @@ import { ask } from "./accountRequests";
 import { continueWithSession } from "./codeSession";
 import { changeDraft } from "./composer";
 import { openRoom } from "./rooms";
-import { chooseAnotherName, chooseName, signOut } from "./session";
+import { chooseAnotherName, chooseName, onSession, signOut } from "./session";
 import { MY_UID, newMessageFrame, sessionFrame, TestClient } from "./testClient";
 import { setOverlay } from "./ui";
 
@@ -284,18 +284,16 @@ test("the next user finds nothing of the user who has signed out", () => {
 });
 
 test.each([
-  ["muted", "/mute", "lobby"],
-  ["ignored", "/ignore bob", "bob"],
-] as const)(
-  "the next user does not get the list `%s` of the user who has signed out",
-  (key, command, name) => {
-    const client = TestClient.inLobby();
-    client.submitText(command, "n1");
-    expect(client.state.lists[key]).toEqual([name]);
-    expect(client.run(signOut)).toContainEqual({ type: "save_value", key, value: null });
-    expect(client.state.lists[key]).toEqual([]);
-  },
-);
+  ["the same member", {}, { muted: ["lobby"], ignored: ["bob"] }],
+  ["somebody else", { user: "ann", uid: "ann" }, { muted: [], ignored: [] }],
+])("muted rooms and ignored people wait after a sign-out, and then %s signs in", (_, next, lists) => {
+  const client = TestClient.inLobby();
+  client.submitText("/mute", "n1");
+  client.submitText("/ignore bob", "n2");
+  client.run(signOut);
+  client.run(onSession, memberSession(undefined, next), true);
+  expect(client.state.lists).toMatchObject(lists);
+});
 
 test.each([
   [true, { muted: ["lobby"], ignored: ["bob"] }],
@@ -308,6 +306,7 @@ test.each([
     client.submitText("/ignore bob", "n2");
     const session = { ...(sessionFrame(undefined) as Frame<"session">), user: "ann", uid: "ann" };
     continueWithSession(client, session, isSamePerson);
+    client.run(onSession, session, true);
     expect(client.state.lists).toMatchObject(lists);
   },
 );

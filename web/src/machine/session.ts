@@ -2,10 +2,11 @@
 import type { Frame } from "../protocol/frames";
 import { scheduleRefresh } from "./reloadMessages";
 import { endConnection, dropConnection, openConnection } from "./connection";
+import { saveList } from "./mentions";
 import { flushOutbox, failOthersEntries } from "./outbox";
 import { renameRoom } from "./roomNotices";
 import { joinRoom, joinRooms, openRoom, saveRooms } from "./rooms";
-import { initialState, LIST_NAMES, newSignInForm, type State } from "./state";
+import { initialState, newSignInForm, type State } from "./state";
 import type { UpdateContext } from "./updateContext";
 import { SOCKET_PROBE_EVERY_MS, SOCKET_PROBE_FIRST_MS } from "../protocol/limits";
 
@@ -66,6 +67,7 @@ export function onSession(context: UpdateContext, frame: Frame<"session">, isSig
     showNewName(context, state.name, frame.user);
   }
   if (isOtherUser(state, frame.uid)) forgetUser(context);
+  takeOverLists(context, frame);
   state.me = { name: frame.user, uid: frame.uid, former: frame.former };
   state.name = frame.user;
   state.token = frame.token;
@@ -94,6 +96,16 @@ export function onSession(context: UpdateContext, frame: Frame<"session">, isSig
     scheduleRefresh(context);
   }
   flushOutbox(context);
+}
+
+/** Muted rooms and ignored people outlast a sign-out, until somebody with another uid and name signs in. */
+function takeOverLists(context: UpdateContext, { uid, user }: Frame<"session">): void {
+  const [ownerUid = uid, ownerName] = context.state.lists.owner;
+  if (ownerUid !== uid && ownerName !== user) {
+    saveList(context, "muted", []);
+    saveList(context, "ignored", []);
+  }
+  saveList(context, "owner", [uid, user]);
 }
 
 /**
@@ -196,13 +208,13 @@ export function signOut(context: UpdateContext): void {
   forgetUser(context);
 }
 
-/** Deletes the user's name, rooms, lists, drafts and unsent texts, from this page and from the browser's storage. */
+/** Deletes the user's name, rooms, drafts and unsent texts, from this page and from the browser's storage. */
 function forgetUser(context: UpdateContext): void {
   const state = context.state;
   for (const entry of state.outbox) context.addEffect({ type: "delete_outbox_entry", nonce: entry.nonce });
   // The next user of this browser must not see this user's drafts and rooms.
   for (const room of state.drafts.keys()) context.addEffect({ type: "save_draft", room, text: "" });
-  for (const key of ["name", "uid", "token", "current", ...LIST_NAMES] as const)
+  for (const key of ["name", "uid", "token", "current", "mentions", "unsent"] as const)
     context.addEffect({ type: "save_value", key, value: null });
   resetUser(state);
   saveRooms(context);
@@ -231,7 +243,7 @@ export function resetUser(state: State): void {
     hasRoomList: false,
     outbox: [],
     rareFrames: [],
-    lists: initial.lists,
+    lists: { ...state.lists, mentions: [], unsent: [] },
     drawer: "none",
     overlay: initial.overlay,
     search: initial.search,

@@ -174,9 +174,10 @@ export interface CurrentUser {
 /**
  * The lists that the browser keeps for the next visit. `mentions`: unseen mentions, each as `"<room> <message id>"`.
  * `muted`: muted rooms. `ignored`: the lower-case names of ignored people. `unsent`: unsent texts for rooms to which
- * the user has lost access, each as `"<room> <text>"`.
+ * the user has lost access, each as `"<room> <text>"`. `owner`: the uid and the name of the user who has muted
+ * and ignored.
  */
-export const LIST_NAMES = ["mentions", "muted", "ignored", "unsent"] as const;
+export const LIST_NAMES = ["mentions", "muted", "ignored", "unsent", "owner"] as const;
 export type ListName = (typeof LIST_NAMES)[number];
 export type Lists = Record<ListName, string[]>;
 
@@ -449,7 +450,7 @@ export function initialState(): State {
     theme: "system",
     sound: false,
     notify: "unavailable",
-    lists: { mentions: [], muted: [], ignored: [], unsent: [] },
+    lists: { mentions: [], muted: [], ignored: [], unsent: [], owner: [] },
     visible: true,
     focused: true,
     updatedAt: 0,

@@ -29,7 +29,7 @@ export class TestClient {
       sound: false,
       activeTab: null,
       notify: "off",
-      lists: { mentions: [], muted: [], ignored: [], unsent: [] },
+      lists: { mentions: [], muted: [], ignored: [], unsent: [], owner: [] },
       outbox: [],
       drafts: new Map(),
     };
