@@ -79,9 +79,8 @@ impl Subscription {
 }
 
 impl Subscriptions {
-    /// Subscribes to a channel at the entry's cursor. An existing subscription continues where it was. The connection
-    /// must call [`Subscriptions::drain`] afterwards, because it gets no wake-up for frames that arrived since the
-    /// entry was created.
+    /// Subscribes to a channel at the entry's cursor. An existing subscription continues where it was. A new one
+    /// wakes the connection, because frames may have arrived since the entry was created.
     pub fn enter(&mut self, entry: SubscriptionStart) -> SubscriptionId {
         if let Some(slot) = self.slot(&entry.channel.key) {
             return slot;
