@@ -38,7 +38,7 @@ export function countUnread(context: UpdateContext, room: Room, message: WireMes
   const { uid, id, ts, from } = message;
   if (uid === context.state.me?.uid || isIgnored(context.state, from)) return;
   if (isReadingNewest(context, room)) {
-    room.isReadPending = true;
+    recordSeen(room);
     if (wasMissed(context.state, ts)) {
       addMention(context, room, message);
       const line = findMessage(room, room.firstUnread ?? "");
@@ -84,6 +84,12 @@ export function markRead(context: UpdateContext, room: Room): void {
   if (!isReadingNewest(context, room)) return;
   room.unread = 0;
   room.newMessagesBelow = 0;
+  recordSeen(room);
+}
+
+/** Records that the user has seen all received events of the room. The read marker is sent later. */
+function recordSeen(room: Room): void {
+  room.seen = { ...room.since };
   room.isReadPending = true;
 }
 
@@ -121,10 +127,13 @@ export function tickReadMarkers(context: UpdateContext): void {
 export function sendReadMarker(context: UpdateContext, room: Room): void {
   if (!room.isReadPending || room.catchUpPages !== null) return;
   room.isReadPending = false;
-  if (coversAll(room.readMarker, room.since)) return;
+  // Messages may have arrived after the user looked away, and these must stay unread. If there are none, the marker also
+  // covers later edits and reactions, because other clients count a room as read only if the marker covers everything.
+  const read = room.phase === "open" && room.unread === 0 ? room.since : room.seen;
+  if (coversAll(room.readMarker, read)) return;
   room.readSentAt = context.now;
-  merge(room.readMarker, room.since);
-  context.request({ type: "read", room: room.name, since: { ...room.since } }, { kind: "other" });
+  merge(room.readMarker, read);
+  context.request({ type: "read", room: room.name, since: { ...read } }, { kind: "other" });
 }
 
 /** Applies a read marker from the server: the user has read messages in another client. */
