@@ -4,6 +4,7 @@ use std::future::{self, poll_fn};
 use std::io;
 use std::net::SocketAddr;
 use std::sync::Arc;
+use std::task::Poll;
 
 use tokio::net::TcpStream;
 use tokio::time::{sleep_until, timeout};
@@ -34,6 +35,8 @@ enum Wakeup {
     Readable,
     Accounts,
     Deadline,
+    /// [`Connection::deliver_while_listening`] has found work that only a whole round of the loop does.
+    OtherWork,
 }
 
 /// Returns the `connect` frame, without what depends on the connection.
@@ -118,10 +121,18 @@ impl Connection {
             // The accounts have changed during this round, and `fill_output` may have consumed the wake-up for that.
             return true;
         }
-        match self.wait().await {
+        let wakeup = match self.only_listens() {
+            true => self.deliver_while_listening().await,
+            false => self.wait().await,
+        };
+        match wakeup {
             Wakeup::Response(answer) => self.send_ready_responses(answer),
             Wakeup::Page(page) => self.send_page(page),
-            Wakeup::Rooms | Wakeup::Writable | Wakeup::Accounts | Wakeup::Stop => {}
+            Wakeup::Rooms
+            | Wakeup::Writable
+            | Wakeup::Accounts
+            | Wakeup::Stop
+            | Wakeup::OtherWork => {}
             Wakeup::Readable => self.receive(),
             Wakeup::Deadline => self.handle_deadline(),
         }
@@ -156,6 +167,50 @@ impl Connection {
         self.session.set_secure();
         self.greet();
         true
+    }
+
+    /// Returns whether only the client's next line or one of its channels can give this connection work.
+    fn only_listens(&self) -> bool {
+        // In text mode, a frame can cause a request.
+        matches!(self.mode, Mode::Json)
+            // A session that reads no channel must watch the accounts and the shutdown itself.
+            && self.session.hears_of_stop()
+            && self.join_deadline.is_none()
+            && self.repeated_stats.is_none()
+            && self.responses.is_empty()
+            && !self.input.has_unhandled()
+            && self.is_open_and_up_to_date()
+    }
+
+    fn is_open_and_up_to_date(&self) -> bool {
+        self.phase == ConnectionPhase::Open && self.output.is_empty() && self.replay.is_none()
+    }
+
+    /// Returns whether the node stops or the accounts have changed. [`Connection::step`] must handle both before the
+    /// client gets another frame.
+    fn must_check_session(&self) -> bool {
+        self.shared.is_stopping() || self.session.has_unchecked_accounts()
+    }
+
+    /// Calls `fill_output` and `flush` whenever a channel has new frames, until the client sends something or the rest
+    /// of [`Connection::step`] has work. Most connections are here most of the time. Leaving out the rest of `step` saves
+    /// processor time in a large room.
+    async fn deliver_while_listening(&mut self) -> Wakeup {
+        poll_fn(|context| {
+            self.subscriptions.register_waker(context.waker());
+            if self.must_check_session() {
+                return Poll::Ready(Wakeup::OtherWork);
+            }
+            let is_done = self.fill_output() == Drained::Empty;
+            self.flush();
+            // Checks the session again, because `fill_output` may have consumed the wake-up for a change.
+            if !is_done || !self.is_open_and_up_to_date() || self.must_check_session() {
+                return Poll::Ready(Wakeup::OtherWork);
+            }
+            let readable = self.socket.tcp().poll_read_ready(context);
+            readable.map(|_| Wakeup::Readable)
+        })
+        .await
     }
 
     async fn wait(&mut self) -> Wakeup {

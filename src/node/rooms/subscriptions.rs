@@ -7,8 +7,9 @@
 
 use std::collections::{HashMap, VecDeque};
 use std::sync::Arc;
+use std::task::Waker;
 
-use slab::Slab;
+use smallvec::SmallVec;
 
 use super::channel::{Channel, ChannelKey, Signal};
 use super::ring::{Cursor, Reach, RingLine};
@@ -52,11 +53,44 @@ pub enum Drained {
 #[derive(Debug, Default)]
 pub struct Subscriptions {
     pub(crate) signal: Arc<Signal>,
-    all: Slab<Subscription>,
+    all: SubscriptionsById,
     by_key: HashMap<ChannelKey, SubscriptionId>,
     /// Subscriptions whose ring buffers have dropped lines that the connection has not read. These lines must be read
     /// from the log, and that read has not started yet.
     pub(crate) behind: VecDeque<SubscriptionId>,
+}
+
+/// The subscriptions by their index. The first two, the user's personal channel and one room, are stored inline, which
+/// saves their deliveries a cache miss.
+#[derive(Debug, Default)]
+struct SubscriptionsById {
+    slots: SmallVec<[Option<Subscription>; 2]>,
+    free: Vec<SubscriptionId>,
+}
+
+impl SubscriptionsById {
+    fn get(&self, slot: SubscriptionId) -> Option<&Subscription> {
+        self.slots.get(slot)?.as_ref()
+    }
+
+    fn get_mut(&mut self, slot: SubscriptionId) -> Option<&mut Subscription> {
+        self.slots.get_mut(slot)?.as_mut()
+    }
+
+    fn insert(&mut self, subscription: Subscription) -> SubscriptionId {
+        let slot = self.free.pop().unwrap_or_else(|| {
+            self.slots.push(None);
+            self.slots.len() - 1
+        });
+        self.slots[slot] = Some(subscription);
+        slot
+    }
+
+    fn remove(&mut self, slot: SubscriptionId) -> Option<Subscription> {
+        let subscription = self.slots.get_mut(slot)?.take()?;
+        self.free.push(slot);
+        Some(subscription)
+    }
 }
 
 #[derive(Debug)]
@@ -85,21 +119,15 @@ impl Subscriptions {
         if let Some(slot) = self.slot(&entry.channel.key) {
             return slot;
         }
-        if self.all.is_empty() {
-            // Most clients read only two channels: the user's personal channel and one room.
-            self.all.reserve_exact(2);
-        }
-        let place = self.all.vacant_entry();
-        let slot = place.key();
-        self.by_key.insert(entry.channel.key.clone(), slot);
-        self.signal.push(slot);
-        entry.channel.subscribe(&self.signal, slot);
-        place.insert(Subscription {
-            channel: entry.channel,
+        let slot = self.all.insert(Subscription {
+            channel: Arc::clone(&entry.channel),
             cursor: entry.cursor,
             is_behind: false,
             ahead: entry.ahead,
         });
+        self.by_key.insert(entry.channel.key.clone(), slot);
+        self.signal.push(slot);
+        entry.channel.subscribe(&self.signal, slot);
         slot
     }
 
@@ -127,7 +155,7 @@ impl Subscriptions {
     /// Stops reading a channel. Returns the index of the subscription, which is free again.
     pub fn leave(&mut self, key: &ChannelKey) -> Option<SubscriptionId> {
         let slot = self.by_key.remove(key)?;
-        let subscription = self.all.remove(slot);
+        let subscription = self.all.remove(slot)?;
         subscription.channel.unsubscribe(&self.signal);
         Some(slot)
     }
@@ -165,6 +193,12 @@ impl Subscriptions {
     /// Waits until a frame is pending. Cancel-safe.
     pub async fn woken(&self) {
         self.signal.woken().await;
+    }
+
+    /// Makes the next frame wake `waker`. Call [`Subscriptions::drain`] afterwards, because frames that are already
+    /// pending wake nobody.
+    pub(crate) fn register_waker(&self, waker: &Waker) {
+        self.signal.task.register(waker);
     }
 
     /// Passes the pending frames to `take`, one by one, until they make up about `budget` bytes.
@@ -231,7 +265,7 @@ impl Subscriptions {
 
     /// Ends all subscriptions, and returns the keys of their channels.
     pub fn leave_all(&mut self) -> Vec<ChannelKey> {
-        for subscription in self.all.drain() {
+        for subscription in std::mem::take(&mut self.all).slots.into_iter().flatten() {
             subscription.channel.unsubscribe(&self.signal);
         }
         self.by_key.drain().map(|(key, _)| key).collect()
