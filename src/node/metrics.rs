@@ -3,6 +3,7 @@
 //!
 //! Each node has its own registry of counters, because several nodes may run in one process.
 
+use std::cell::Cell;
 use std::sync::Mutex;
 use std::sync::atomic::AtomicU64;
 use std::time::{Duration, Instant};
@@ -17,6 +18,18 @@ use super::latencies;
 use super::linked_bridges::LinkedBridges;
 use super::lock::lock;
 use crate::protocol::stats::Quantiles;
+
+/// With this many connections or more, the node measures the latency of only some writes. Measuring every reader of a
+/// large room would cost 2 % of the processor time.
+const MANY_CONNECTIONS: i64 = 100;
+
+/// With [`MANY_CONNECTIONS`], one of this many writes is measured.
+const WRITES_PER_MEASUREMENT: u32 = 16;
+
+thread_local! {
+    /// Counts this thread's calls of [`Metrics::is_write_measured`] while the node has many connections.
+    static WRITES: Cell<u32> = const { Cell::new(0) };
+}
 
 pub use crate::deprecated_aliases::node::metrics::*;
 pub use crate::deprecated_aliases::shared_type_names::metrics::*;
@@ -141,6 +154,15 @@ impl Metrics {
         GaugeGuard::new(&self.connections)
     }
 
+    /// Counts a write to a client's socket, and returns whether to record its latency in [`Metrics::delivery`].
+    pub(crate) fn is_write_measured(&self) -> bool {
+        if self.connections.get() < MANY_CONNECTIONS {
+            return true;
+        }
+        let earlier = WRITES.replace(WRITES.get().wrapping_add(1));
+        earlier.is_multiple_of(WRITES_PER_MEASUREMENT)
+    }
+
     /// Counts a session until the returned value is dropped.
     pub fn joined(&self) -> GaugeGuard {
         GaugeGuard::new(&self.sessions)
@@ -227,6 +249,16 @@ impl DeliveryLatencies {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn every_write_is_measured_with_few_connections_and_every_sixteenth_with_many() {
+        let metrics = Metrics::new("n1");
+        let measured = || (0..64).filter(|_| metrics.is_write_measured()).count();
+        metrics.connections.set(MANY_CONNECTIONS - 1);
+        assert_eq!(measured(), 64);
+        metrics.connections.set(MANY_CONNECTIONS);
+        assert_eq!(measured(), 4);
+    }
 
     #[test]
     fn counters_are_rendered_with_the_nodes_name() {

@@ -51,9 +51,10 @@ impl Connection {
         {
             self.mark_disconnected();
         }
-        // Records one latency for each write: the age of the newest event among the written frames.
+        // The latency of a write is the age of the newest event among the written frames.
         if self.output.is_empty()
             && let Some(received_at) = self.newest_received_at.take()
+            && self.shared.metrics.is_write_measured()
         {
             self.shared.metrics.delivery.record(received_at.elapsed());
         }
