@@ -267,7 +267,7 @@ impl Engine {
 /// Returns a unique user name made of `run` and `number`. Each hexadecimal digit is written as one of 16 letters that
 /// cannot be confused, because servers refuse a name that looks like another user's (`b1` looks like `bl`).
 pub fn name(run: u32, number: usize) -> String {
-    let digits = format!("{:03x}-{number:x}", run & 0xfff);
+    let digits = format!("{:06x}-{number:x}", run & 0xff_ffff);
     let letter = |digit: char| match digit.to_digit(16) {
         Some(value) => char::from(b"acdefghjkpqtuxyz"[value as usize]),
         None => digit,
