@@ -1,14 +1,18 @@
 //! Uses the deprecated types whose mechanisms the chat no longer has, as a program for the released library would.
 #![allow(deprecated)]
 
+use std::path::Path;
 use std::sync::{Arc, Mutex, Weak};
 
 use chat::node::cluster::membership::datagram::{self, Forged, Head, Kind};
 use chat::node::cluster::membership::door::{Door, Entry};
 use chat::node::cluster::membership::window::{WINDOW_NUMBERS, Window};
-use chat::node::rooms::{ChannelKey, Delivered, Due, Hub, Line, Link, Memberships, Signal};
+use chat::node::rooms::publish::Publisher;
+use chat::node::rooms::{
+    ChannelKey, Delivered, Delivery, Due, Hub, Line, Link, Memberships, Signal,
+};
 use chat::node::store::by_hand::ByHand;
-use chat::node::store::{Deed, ManualClock};
+use chat::node::store::{Commits, Deed, ManualClock, Store};
 use chat::protocol::peer::Incarnation;
 use chat::protocol::{Body, Nonce, RoomKey, RoomName, Text, Ts, Uid, UserName};
 use tokio::sync::watch;
@@ -106,12 +110,11 @@ async fn a_link_of_a_program_gets_each_message_and_hears_that_the_node_stops() {
     node.stop().await;
 }
 
-#[test]
-fn a_store_without_a_thread_commits_when_its_owner_asks() {
-    let (data, marks) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+/// Opens a store without a thread in `folder`, and submits the message "hello" for the lobby. Commits nothing yet.
+fn store_with_hello(folder: &Path) -> (ByHand, Store, Commits) {
+    let (data, marks) = (folder.join("data"), folder.join("marks"));
     let clock = ManualClock::at(Ts(1_000_000));
-    let (mut writer, store, mut commits) =
-        ByHand::open(data.path(), marks.path(), "n1", clock).unwrap();
+    let (writer, store, commits) = ByHand::open(&data, &marks, "n1", clock).unwrap();
     let _receipt = store.submit(Deed {
         room: RoomKey::Room(RoomName::parse("lobby").unwrap()),
         uid: Uid::parse("alice").unwrap(),
@@ -123,10 +126,53 @@ fn a_store_without_a_thread_commits_when_its_owner_asks() {
         },
         after: None,
     });
+    (writer, store, commits)
+}
+
+#[test]
+fn a_store_without_a_thread_commits_when_its_owner_asks() {
+    let folder = tempfile::tempdir().unwrap();
+    let (mut writer, _store, mut commits) = store_with_hello(folder.path());
     assert!(commits.try_next().is_none());
     assert!(writer.transaction());
     assert_eq!(commits.try_next().unwrap().len(), 1);
     assert!(!writer.transaction());
+}
+
+/// Commits on another thread, because a transaction blocks.
+async fn commit(mut writer: ByHand) -> ByHand {
+    let committing = tokio::task::spawn_blocking(|| {
+        assert!(writer.transaction());
+        writer
+    });
+    committing.await.unwrap()
+}
+
+#[tokio::test]
+async fn a_publisher_publishes_commits_when_its_owner_asks() {
+    let (node, folder) = (TestNode::start().await, tempfile::tempdir().unwrap());
+    let mut bob = node.user_in("bob", "lobby").await;
+    let (writer, _store, commits) = store_with_hello(folder.path());
+    let mut publisher = Publisher::new(Arc::downgrade(node.node.shared()), commits);
+    assert_eq!(publisher.publish(), Some(false));
+    let _writer = commit(writer).await;
+    assert_eq!(publisher.publish(), Some(true));
+    assert_eq!(bob.next("new_message").await["text"], "hello");
+    drop(bob);
+    node.stop().await;
+}
+
+#[tokio::test]
+async fn a_started_delivery_publishes_commits_until_the_store_closes() {
+    let (node, folder) = (TestNode::start().await, tempfile::tempdir().unwrap());
+    let mut bob = node.user_in("bob", "lobby").await;
+    let (writer, store, commits) = store_with_hello(folder.path());
+    let ended = Delivery::start(node.node.shared(), commits);
+    let writer = commit(writer).await;
+    assert_eq!(bob.next("new_message").await["text"], "hello");
+    drop((writer, store, bob));
+    assert!(timeout(DEADLINE, ended.cancelled()).await.is_ok());
+    node.stop().await;
 }
 
 #[test]
