@@ -192,9 +192,7 @@ fn own_message(state: &State) -> Result<MessageId, String> {
 fn failed_message(state: &State) -> Result<Nonce, String> {
     match chosen(state) {
         Some(SelectedMessage::Pending(own)) if own.failed.is_some() => Ok(own.nonce.clone()),
-        Some(SelectedMessage::Pending(_)) => {
-            Err("this message is still being sent; no need to send it again".to_owned())
-        }
+        Some(SelectedMessage::Pending(_)) => Err("this message is still being sent".to_owned()),
         Some(SelectedMessage::Post(_)) | None => Err("it is stored".to_owned()),
     }
 }
