@@ -79,7 +79,7 @@ enum NodeLink {
     Up,
 }
 
-/// What the web bridge learns about a link in its handshake.
+/// The properties of a link to a node, which the web bridge learns in the link's handshake.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct LinkTerms {
     /// Whether the node can send the stats of all nodes.

@@ -150,7 +150,7 @@ export interface Room {
   readSentAt: number;
   isReadPending: boolean;
   /** The events that the page had received when the user last saw the room's newest message. */
-  seen: Vector;
+  seenEvents: Vector;
   unread: number;
   /** The id of the first unread message. The view shows a "New" line above it. */
   firstUnread: string | null;
@@ -223,7 +223,7 @@ export function newRoom(name: string, draft = ""): Room {
     readMarker: {},
     readSentAt: 0,
     isReadPending: false,
-    seen: {},
+    seenEvents: {},
     unread: 0,
     firstUnread: null,
     readMarkerAtLoad: {},

@@ -137,7 +137,6 @@ export function applyMissed(
   for (const update of updates ?? []) applyUpdate(room, update.id, changeOf(update));
   const before = JSON.stringify(room.since);
   room.since = since;
-  markRead(context, room);
   const stuck = messages.length === 0 && JSON.stringify(since) === before;
   if (!more || stuck) {
     room.catchUpPages = null;

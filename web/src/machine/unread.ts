@@ -89,7 +89,7 @@ export function markRead(context: UpdateContext, room: Room): void {
 
 /** Records that the user has seen all received events of the room. The read marker is sent later. */
 function recordSeen(room: Room): void {
-  room.seen = { ...room.since };
+  room.seenEvents = { ...room.since };
   room.isReadPending = true;
 }
 
@@ -127,9 +127,9 @@ export function tickReadMarkers(context: UpdateContext): void {
 export function sendReadMarker(context: UpdateContext, room: Room): void {
   if (!room.isReadPending || room.catchUpPages !== null) return;
   room.isReadPending = false;
-  // Messages may have arrived after the user looked away, and these must stay unread. If there are none, the marker also
-  // covers later edits and reactions, because other clients count a room as read only if the marker covers everything.
-  const read = room.phase === "open" && room.unread === 0 ? room.since : room.seen;
+  // Messages that arrived after the user looked away must stay unread. If nothing is unread, the marker also covers
+  // later edits and reactions, because other clients count a room as read only if the marker covers everything.
+  const read = room.unread === 0 ? room.since : room.seenEvents;
   if (coversAll(room.readMarker, read)) return;
   room.readSentAt = context.now;
   merge(room.readMarker, read);

@@ -81,9 +81,7 @@ export function RoomsPanel(): JSX.Element {
                     </span>
                     <span class="remote min-w-0 flex-1 truncate">{sanitizeLine(other.name)}</span>
                     <Badges room={other.name} unread={0} />
-                    <span class="text-xs" title="People online">
-                      {other.total}
-                    </span>
+                    <span class="shrink-0 text-xs">{other.total} online</span>
                   </a>
                 </li>
               )}
