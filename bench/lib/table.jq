@@ -85,4 +85,4 @@ alone(8), alone(64),
 server("limit"; "limit"), server("redis"; "redis"), server("inspircd"; "inspircd"),
 server("ours, TCP"; "node"), server("ours, WebSocket"; "web"),
 "",
-"\(faults) Medians of \($repetitions). \(map(select((.other_cores // 0) > $disturbed)) | length) of \(map(select(.other_cores)) | length) runs were disturbed: other processes took more than \($disturbed) cores."
+"\(faults) Medians of \($repetitions), and of more turns for ours and limit at 20 messages/s. \(map(select((.other_cores // 0) > $disturbed)) | length) of \(map(select(.other_cores)) | length) runs were disturbed: other processes took more than \($disturbed) cores."
