@@ -19,7 +19,7 @@ export function ChatPage(): JSX.Element {
   const chat = useChat();
   const { state, run } = chat;
   listenForKeys(chat);
-  loadDeferredParts();
+  void loadDeferredParts();
   createEffect(() => {
     const handler = deferredParts()?.handleRareFrames;
     if (handler && state.rareFrames.length > 0) run(handler);

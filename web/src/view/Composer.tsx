@@ -18,7 +18,7 @@ import type { CompletionProps } from "./Completion";
 import { useChat } from "./context";
 import { Send, Smile } from "./icons";
 import { lazyView } from "./lazyView";
-import { deferredParts } from "./loadDeferred";
+import { deferredParts, loadDeferredParts } from "./loadDeferred";
 
 /** The length counter shows a warning once the text reaches this fraction of the limit. */
 const WARN_FROM = 0.9;
@@ -59,9 +59,17 @@ export function Composer(props: { room: Room }): JSX.Element {
     const { text, editing } = draft();
     const parts = deferredParts();
     if (parts) run(parts.submitComposer, newNonce());
-    // Messages and edits can be sent before the deferred parts have loaded; commands cannot.
+    // Messages and edits can be sent before the deferred parts have loaded; commands must wait.
     else if (editing !== null || messageTextOf(text) !== null) run(submitDraft, newNonce());
-    else run(onDeferredPartFailed);
+    else void submitWhenLoaded(text);
+  };
+  /** Runs a command once its code has loaded, unless the user has changed the text or the room by then. */
+  const submitWhenLoaded = async (command: string) => {
+    await loadDeferredParts();
+    const parts = deferredParts();
+    if (!parts) run(onDeferredPartFailed);
+    else if (state.current === props.room.name && draft().text === command)
+      run(parts.submitComposer, newNonce());
   };
   const [trigger, setTrigger] = createSignal<Trigger | null>(null);
   let dismissed: number | null = null;

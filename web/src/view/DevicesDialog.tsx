@@ -27,11 +27,11 @@ export function DevicesDialog(): JSX.Element {
     setUndoUntil(answer.undo_until);
   };
   onMount(load);
-  /** Sends a request that signs out devices, and then shows the text `result`. */
+  /** Sends a request that signs out devices, and then shows the remaining ones and the text `result`. */
   const signOut = async (frame: ClientFrame, result: string) => {
     if (!(await request("ok", frame))) return;
-    setDone(result);
     await load();
+    setDone(result);
     // The clicked button has disappeared, so the list gets the focus.
     list.focus();
   };

@@ -12,21 +12,21 @@ type Parts = typeof import("./deferredParts");
 const RETRY_MS = 3000;
 
 const [parts, setParts] = createSignal<Parts | null>(null);
-let isLoading = false;
+let loading: Promise<unknown> | null = null;
 
 /** Returns the lazily loaded module `deferredParts.tsx`, or null until it has loaded. */
 export const deferredParts = parts;
 
-export function loadDeferredParts(): void {
-  if (isLoading) return;
-  isLoading = true;
-  import("./deferredParts").then(
+/** Starts loading the parts, unless that is under way. Resolves when the attempt has succeeded or failed. */
+export function loadDeferredParts(): Promise<unknown> {
+  loading ??= import("./deferredParts").then(
     (loaded) => setParts(() => loaded),
     () => {
-      isLoading = false;
+      loading = null;
       setTimeout(loadDeferredParts, RETRY_MS);
     },
   );
+  return loading;
 }
 
 /** Returns a message's text on one line. */

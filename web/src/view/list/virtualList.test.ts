@@ -299,4 +299,13 @@ describe("the reader's position", () => {
       expect(place).toBeLessThan(VIEW_PX - 10);
     }
   });
+
+  test("a key that is pressed just as older messages arrive leads to the right message", () => {
+    const page = new FakePage(range(1000, 1400));
+    page.timeline = page.timeline.inserted(range(900, 999).map((n) => fromWire(wireMessage(n))));
+    page.list.scrollToIndex(page.timeline.indexOf("bob.1100"), "nearest");
+    const place = page.topOfMessage("bob.1100");
+    expect(place).toBeGreaterThanOrEqual(0);
+    expect(place).toBeLessThan(VIEW_PX);
+  });
 });

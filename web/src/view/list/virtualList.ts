@@ -293,6 +293,8 @@ export function createVirtualList(source: ListSource): VirtualList {
   };
 
   const scrollToIndex = (index: number, where: "nearest" | "middle"): void => {
+    // The index is one of the current timeline, which may have changed since the last render.
+    applySplices(source.timeline());
     if (!view || index < 0 || index >= heights.length) return;
     const current = viewport();
     const height = heights.at(index);
@@ -327,7 +329,10 @@ export function createVirtualList(source: ListSource): VirtualList {
       viewHeight = view?.clientHeight ?? 0;
       sync();
     },
-    indexAtOffset: (index, px) => heights.indexAt(heights.sumBefore(index) + px),
+    indexAtOffset: (index, px) => {
+      applySplices(source.timeline());
+      return heights.indexAt(heights.sumBefore(index) + px);
+    },
     detach: () => {
       cancelAnimationFrame(frame);
       clearTimeout(frameTimer);
