@@ -5,7 +5,7 @@ import { execFileSync } from "node:child_process";
 import { createRequire } from "node:module";
 import { after, before, test } from "node:test";
 
-import { FULL_CHROMIUM, join_as, launch, say } from "./support/browser.mjs";
+import { FULL_CHROMIUM, join_as, launch, say, say_and_wait } from "./support/browser.mjs";
 import { account } from "./support/page-checks.mjs";
 import { program, root, start, until, workspace } from "./support/programs.mjs";
 
@@ -270,7 +270,7 @@ test("the dialogs of private rooms meet the accessibility rules", { timeout: 180
 
 test("screen readers announce new messages, but not the history", async () => {
   const eve = await join_as(browser, `${url}#spoken`, "eve");
-  for (const n of [1, 2, 3]) await say(eve, `said before ${n}`);
+  for (const n of [1, 2, 3]) await say_and_wait(eve, `said before ${n}`);
   const fay = await join_as(browser, url, "fay");
   // From here on, records the texts that a screen reader would announce because they change in a live region.
   await fay.evaluate(() => {

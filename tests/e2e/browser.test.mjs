@@ -5,7 +5,8 @@ import { connect } from "node:net";
 import { after, before, test } from "node:test";
 
 import { join_as, launch, messages, show_all, say } from "./support/browser.mjs";
-import { start, until, workspace } from "./support/programs.mjs";
+import { enter } from "./support/page-checks.mjs";
+import { lasting_address, start, until, workspace } from "./support/programs.mjs";
 
 let space, browser, node, web, url;
 
@@ -14,7 +15,7 @@ before(async () => {
   browser = await launch();
   const args = ["--name", "n1", "--listen", "127.0.0.1:0", "--peer", "127.0.0.1:0", "--rate", "0"];
   node = await start("chat-node", [...args, "--data", `${space.folder}/n1`, "--secret-file", space.secret], space);
-  web = await bridge("127.0.0.1:0");
+  web = await bridge(await lasting_address());
   url = `http://${web.ready.web}/`;
 });
 
@@ -36,13 +37,6 @@ const connection = (page) => page.getByRole("status", { name: "Connection" });
 const article = (page, text) => page.locator("article", { hasText: text });
 const room_link = (page, name) => page.getByRole("navigation", { name: "Rooms" }).getByRole("link", { name });
 const is = (page, state) => connection(page).and(page.locator(`[data-state="${state}"]`)).waitFor();
-
-/** Opens a room through the page's input field. */
-async function enter(page, room) {
-  await page.getByRole("textbox", { name: "Room to join or create" }).fill(room);
-  await page.keyboard.press("Enter");
-  await page.getByRole("heading", { name: room }).waitFor();
-}
 
 /**
  * Connects a client over TCP and joins `room`. The client's method `ask` sends a request and waits for the response.
@@ -199,10 +193,13 @@ test("scrolling back through a long room shows every message once, without jumps
   await enter(page, "long");
   await until("the newest are there", async () => (await numbers(page)).at(-1) === 1300);
   const log = page.getByRole("log", { name: "Messages" });
+  let moved_most = 0;
   await until("the first message is there", async () => {
     // After each scroll step, watches one message for four animation frames: it must not move.
     const moved = await log.evaluate(async (view) => {
       view.scrollTop -= 700;
+      // With a mouse wheel, the page gets the new position and the event together. For a script the event comes later.
+      view.dispatchEvent(new Event("scroll"));
       const middle = view.getBoundingClientRect().top + view.clientHeight / 2;
       const watched = [...view.querySelectorAll("article")].find((a) => a.getBoundingClientRect().bottom > middle);
       const top = watched.getBoundingClientRect().top;
@@ -213,9 +210,10 @@ test("scrolling back through a long room shows every message once, without jumps
       }
       return most;
     });
-    assert.ok(moved < 2, `what is read moved by ${moved} pixels`);
+    moved_most = Math.max(moved_most, moved);
     return (await numbers(page))[0] === 1;
   }, 60_000);
+  assert.ok(moved_most < 2, `what is read moved by ${moved_most} pixels`);
   const shown = await numbers(page);
   assert_unbroken(shown, 1, shown.at(-1));
   assert.ok(shown.length <= 650, `${shown.length} messages on the page`);

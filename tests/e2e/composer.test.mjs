@@ -5,8 +5,9 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 
 import { join_as, messages, say, show_all } from "./support/browser.mjs";
+import { enter, is } from "./support/page-checks.mjs";
 import { until } from "./support/programs.mjs";
-import { article, composer, enter, has_focus, stage } from "./support/stack.mjs";
+import { article, composer, has_focus, stage } from "./support/stack.mjs";
 
 let on;
 
@@ -340,5 +341,22 @@ test("a refused message shows the reason, and its Retry button sends it again", 
   globalThis.let_through = true;
   await row.getByRole("button", { name: "Retry" }).click();
   await row.and(page.locator('[data-status="sent"]')).waitFor();
+  await page.context().close();
+});
+
+test("a command that is typed while the page still loads runs when it has loaded", async () => {
+  const page = await join_as(on.browser, `${on.url}#early`, "bo");
+  let let_through;
+  const waiting = new Promise((resolve) => (let_through = resolve));
+  await page.route(/\/assets\/deferredParts-/, async (route) => {
+    await waiting;
+    await route.continue();
+  });
+  await page.reload();
+  await is(page, "online");
+  await say(page, "/join later");
+  let_through();
+  await page.getByRole("heading", { name: "later", level: 1 }).waitFor();
+  assert.equal(await page.getByText("could not be fetched").count(), 0);
   await page.context().close();
 });

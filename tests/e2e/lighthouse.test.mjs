@@ -6,7 +6,7 @@ import { pathToFileURL } from "node:url";
 
 import { FULL_CHROMIUM, launch } from "./support/browser.mjs";
 import { slowdown } from "./support/machine-speed.mjs";
-import { root, start, workspace } from "./support/programs.mjs";
+import { lasting_address, root, start, workspace } from "./support/programs.mjs";
 
 const { default: lighthouse } = await import(pathToFileURL(`${root}/web/node_modules/lighthouse/core/index.js`));
 
@@ -27,7 +27,7 @@ before(async () => {
   node = await start("chat-node", [...args, "--data", `${space.folder}/n1`, "--secret-file", space.secret], space);
   const to = ["--listen", "127.0.0.1:0", "--node", node.ready.nodes[0].listen, "--secret-file", space.secret];
   web = await start("chat-web", to, space);
-  port = 20_000 + (process.pid % 20_000);
+  port = Number((await lasting_address()).split(":")[1]);
   browser = await launch(FULL_CHROMIUM, [`--remote-debugging-port=${port}`]);
 });
 

@@ -128,7 +128,11 @@ test("new messages, edits and resizing do not move the reader's position", async
   await page.locator(`article[data-message-id="m2029"]`).waitFor();
   assert.ok((await end()) <= 1, "at the end, and there still");
 
-  await page.evaluate(() => (list.view.scrollTop -= 5000));
+  await page.evaluate(() => {
+    list.view.scrollTop -= 5000;
+    // With a mouse wheel, the page gets the new position and the event together. For a script the event comes later.
+    list.view.dispatchEvent(new Event("scroll"));
+  });
   await page.waitForTimeout(400);
   const watched = await page.evaluate(() => list.first_in_view().dataset.messageId);
   const number = Number(watched.slice(1));
@@ -242,6 +246,8 @@ test("the keyboard moves between messages, and scrolling does not lose the focus
     });
   await page.locator(`article[data-message-id="m2999"]`).focus();
   for (let n = 2998; n > 2900; n--) {
+    // The page loads older messages as the focus comes near them.
+    await until(`message ${n} is loaded`, async () => (await numbers(page)).includes(n));
     await page.keyboard.press("ArrowUp");
     assert.equal(await focused(), n);
   }

@@ -4,8 +4,9 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 
 import { join_as, say } from "./support/browser.mjs";
+import { enter } from "./support/page-checks.mjs";
 import { until } from "./support/programs.mjs";
-import { article, composer, enter, has_focus, stage } from "./support/stack.mjs";
+import { article, composer, has_focus, stage } from "./support/stack.mjs";
 
 let on;
 

@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 
 import { join_as, launch, messages, say } from "./support/browser.mjs";
-import { start, until, workspace } from "./support/programs.mjs";
+import { lasting_address, start, until, workspace } from "./support/programs.mjs";
 import { silentProxy } from "./support/silent-proxy.mjs";
 
 let space, browser;
@@ -28,9 +28,9 @@ const keep = async (starting) => {
   return started;
 };
 
-async function node(name, join = []) {
+async function node(name, join = [], listen = "127.0.0.1:0") {
   const joins = join.flatMap((address) => ["--join", address]);
-  const args = ["--name", name, "--listen", "127.0.0.1:0", "--peer", "127.0.0.1:0", ...joins];
+  const args = ["--name", name, "--listen", listen, "--peer", "127.0.0.1:0", ...joins];
   const folders = ["--data", `${space.folder}/${name}`, "--secret-file", space.secret];
   const started = await keep(start("chat-node", [...args, ...folders], space));
   return { ...started, ...started.ready.nodes[0] };
@@ -78,7 +78,7 @@ test("an open page stays connected when its node is killed", async () => {
 });
 
 test("the page shows when its only node is lost and when it returns", async () => {
-  const only = await node("l1");
+  const only = await node("l1", [], await lasting_address());
   const web = await bridge([only]);
   const page = await join_as(browser, `http://${web.ready.web}/`, "ann");
   const state = () => page.$eval("[role=status][data-state]", (status) => status.dataset.state);
@@ -86,9 +86,7 @@ test("the page shows when its only node is lost and when it returns", async () =
   await only.kill();
   await until("the page says that it is not", async () => (await state()) === "connecting", 1000);
 
-  const address = only.listen;
-  const folders = ["--data", `${space.folder}/l1`, "--secret-file", space.secret];
-  await keep(start("chat-node", ["--name", "l1", "--listen", address, "--peer", "127.0.0.1:0", ...folders], space));
+  await node("l1", [], only.listen);
   await until("the page is connected again", async () => (await state()) === "online");
 });
 

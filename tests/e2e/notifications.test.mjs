@@ -3,9 +3,10 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 
-import { join_as, say } from "./support/browser.mjs";
+import { join_as, room_is_open, say } from "./support/browser.mjs";
+import { enter } from "./support/page-checks.mjs";
 import { until } from "./support/programs.mjs";
-import { article, composer, enter, has_focus, stage } from "./support/stack.mjs";
+import { article, composer, has_focus, stage } from "./support/stack.mjs";
 
 let on;
 
@@ -55,6 +56,7 @@ test("in a muted room only mentions count as unread, even after a reload", async
   await page.keyboard.press("Enter");
   await page.getByText("Only mentions count in busy now.").waitFor();
   await page.reload();
+  await room_is_open(page);
   await enter(page, "quiet");
   await story.send("chatter");
   await story.send("@pim, a question");

@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 
-import { join_as, launch, say } from "./support/browser.mjs";
+import { join_as, launch, room_is_open, say, say_and_wait } from "./support/browser.mjs";
 import { can_make_lan, lan } from "./support/lan.mjs";
 import { start, until, workspace } from "./support/programs.mjs";
 import { article, complaints, enter, figure, is, shows, sign_out } from "./support/page-checks.mjs";
@@ -42,6 +42,7 @@ async function open(page, room) {
   await page.goto(`${url}#${room}`);
   await is(page, "online");
   await page.getByRole("heading", { name: room }).waitFor();
+  await room_is_open(page);
 }
 
 test("over plain http, two tabs use separate connections and stay in sync", { skip }, async () => {
@@ -59,15 +60,15 @@ test("over plain http, two tabs use separate connections and stay in sync", { sk
     ]);
     assert.deepEqual(has, [false, false, false, false, false]);
   }
-  assert.equal(await figure(web, "chat_web_websockets"), 2);
+  await until("each tab has one connection", async () => (await figure(web, "chat_web_websockets")) === 2);
 
   const bob = await join_as(browser, `${url}#plain`, "bob");
   seen.push(complaints(bob));
   await composer(second).pressSequentially("from the se");
   await bob.getByTestId("typing").getByText("ann is typing").waitFor();
   await until("the draft follows", async () => (await composer(first).inputValue()) === "from the se");
-  await say(second, "from the second");
-  await say(first, "from the first");
+  await say_and_wait(second, "from the second");
+  await say_and_wait(first, "from the first");
   await say(bob, "from bob");
   const all = ["from the second", "from the first", "from bob"];
   for (const page of [first, second, bob]) await shows(page, all);

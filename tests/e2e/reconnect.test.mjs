@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 
 import { join_as, launch, messages, say } from "./support/browser.mjs";
-import { start, until, workspace } from "./support/programs.mjs";
+import { lasting_address, start, until, workspace } from "./support/programs.mjs";
 import { proxy } from "./support/proxy.mjs";
 import { article, connection, is, shows } from "./support/page-checks.mjs";
 import { silentProxy } from "./support/silent-proxy.mjs";
@@ -17,7 +17,7 @@ before(async () => {
   browser = await launch();
   const args = ["--name", "n1", "--listen", "127.0.0.1:0", "--peer", "127.0.0.1:0", "--rate", "0"];
   node = await start("chat-node", [...args, "--data", `${space.folder}/n1`, "--secret-file", space.secret], space);
-  web = await bridge("127.0.0.1:0");
+  web = await bridge(await lasting_address());
   url = `http://${web.ready.web}/`;
 });
 

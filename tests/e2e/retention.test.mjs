@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { after, afterEach, before, test } from "node:test";
 
 import { join_as, say } from "./support/browser.mjs";
-import { account, complaints } from "./support/page-checks.mjs";
-import { article, enter, stage } from "./support/stack.mjs";
+import { account, complaints, enter } from "./support/page-checks.mjs";
+import { article, stage } from "./support/stack.mjs";
 
 const PHONE = { viewport: { width: 375, height: 667 }, hasTouch: true, isMobile: true };
 

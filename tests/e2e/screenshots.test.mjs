@@ -9,8 +9,8 @@ import { after, before, test } from "node:test";
 
 import { join_as, say } from "./support/browser.mjs";
 import { target } from "./support/programs.mjs";
-import { article, composer, enter, stage } from "./support/stack.mjs";
-import { account, complaints } from "./support/page-checks.mjs";
+import { article, composer, stage } from "./support/stack.mjs";
+import { account, complaints, enter } from "./support/page-checks.mjs";
 
 const folder = join(target, "pictures");
 const SIZES = {
@@ -180,6 +180,7 @@ test("private rooms and their dialogs fit every screen size, in light and dark",
   const ava = await join_as(chat.browser, chat.url, "ava", { viewport: SIZES.wide });
   const others = [];
   for (const name of ["ulf-of-the-far-too-long-name-xyz", "uma", "uli"]) others.push(await chat.writer(name, "lobby"));
+  await ava.getByRole("list", { name: "People" }).getByText("uli", { exact: true }).waitFor();
   const dialog = ava.getByRole("dialog");
   await ava.getByRole("button", { name: "New private room" }).click();
   await dialog.getByRole("textbox", { name: "Name" }).fill("release-2026-with-a-rather-long-name-of-a-room");

@@ -4,14 +4,8 @@
 import assert from "node:assert/strict";
 import { after, afterEach, before, test } from "node:test";
 
-import {
-  join_as,
-  launch,
-  messages,
-  show_all,
-  say,
-} from "./support/browser.mjs";
-import { start, until, workspace } from "./support/programs.mjs";
+import { join_as, launch, messages, room_is_open, say, say_and_wait, show_all } from "./support/browser.mjs";
+import { lasting_address, start, until, workspace } from "./support/programs.mjs";
 import {
   article,
   complaints,
@@ -43,7 +37,7 @@ before(async () => {
     [...args, "--data", `${space.folder}/n1`, "--secret-file", space.secret],
     space,
   );
-  web = await bridge("127.0.0.1:0");
+  web = await bridge(await lasting_address());
   url = `http://${web.ready.web}/`;
 });
 
@@ -77,6 +71,7 @@ async function another(page, search = "") {
   const tab = await page.context().newPage();
   await tab.goto(new URL(search, url).href + new URL(page.url()).hash);
   await is(tab, search === "" ? "online" : "polling");
+  await room_is_open(tab);
   return tab;
 }
 
@@ -94,10 +89,10 @@ const theme = (page) => page.locator("html").getAttribute("data-theme");
 test("two tabs of one browser are one user and show the same messages", async () => {
   const first = await in_room("ann", "two");
   const second = await another(first);
-  const seen = [...complaints(first), ...complaints(second)];
+  const seen = [first, second].map(complaints);
   const bob = await in_room("bob", "two");
-  await say(second, "from the second");
-  await say(first, "from the first");
+  await say_and_wait(second, "from the second");
+  await say_and_wait(first, "from the first");
   await say(bob, "from bob");
   for (const page of [first, second, bob])
     await shows(page, ["from the second", "from the first", "from bob"]);
@@ -115,7 +110,7 @@ test("two tabs of one browser are one user and show the same messages", async ()
     "after closing",
   ]);
   assert.equal(await bob.getByText(/ann (joined|left)/).count(), 0);
-  assert.deepEqual(seen, []);
+  assert.deepEqual(seen.flat(), []);
 });
 
 test("closing tabs while all of them send loses and repeats no message", async () => {
@@ -253,11 +248,6 @@ test("only the tab that was last used plays the notification sound", async () =>
   const second = await another(first);
   const third = await another(first);
   const tabs = [first, second, third];
-  await first.getByRole("button", { name: "Sound" }).click();
-  for (const page of tabs)
-    await page.getByRole("button", { name: "Sound", pressed: true }).waitFor();
-  await second.getByRole("heading", { name: "sounds" }).click();
-  await enter(second, "elsewhere");
   for (const page of tabs) {
     await page.evaluate(() => {
       globalThis.tones = 0;
@@ -268,11 +258,18 @@ test("only the tab that was last used plays the notification sound", async () =>
       };
     });
   }
+  const tones = () =>
+    Promise.all(tabs.map((page) => page.evaluate(() => globalThis.tones)));
+  await first.getByRole("button", { name: "Sound" }).click();
+  await until("a sample is heard", async () => (await tones())[0] === 2);
+  await first.evaluate(() => (globalThis.tones = 0));
+  for (const page of tabs)
+    await page.getByRole("button", { name: "Sound", pressed: true }).waitFor();
+  await second.getByRole("heading", { name: "sounds" }).click();
+  await enter(second, "elsewhere");
   const hue = await in_room("hue", "sounds");
   await say(hue, "listen");
   for (const page of [first, third]) await article(page, "listen").waitFor();
-  const tones = () =>
-    Promise.all(tabs.map((page) => page.evaluate(() => globalThis.tones)));
   await until("it is heard", async () => (await tones())[1] === 2);
   assert.deepEqual(await tones(), [0, 2, 0]);
 });
@@ -357,7 +354,7 @@ test("signing in or out in one tab affects all tabs", async () => {
 test("a polling tab shares messages and the theme with other tabs", async () => {
   const first = await in_room("nat", "mixed", { colorScheme: "light" });
   const second = await another(first, "?transport=poll");
-  await say(second, "polled");
+  await say_and_wait(second, "polled");
   await say(first, "not polled");
   for (const page of [first, second])
     await shows(page, ["polled", "not polled"]);

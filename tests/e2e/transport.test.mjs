@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 
-import { join_as, launch, say } from "./support/browser.mjs";
+import { join_as, launch, say, say_and_wait } from "./support/browser.mjs";
 import { start, until, workspace } from "./support/programs.mjs";
 import { proxy } from "./support/proxy.mjs";
 import { connection, enter, is, shows } from "./support/page-checks.mjs";
@@ -55,7 +55,7 @@ for (const sockets of ["refuse", "cut", "mute"]) {
     const page = await join_as(browser, `http://${office.address}/#${sockets}`, `in-${sockets}`);
     const other = await join_as(browser, `${url}#${sockets}`, `out-${sockets}`);
     await is(page, "polling");
-    await say(page, "polled out");
+    await say_and_wait(page, "polled out");
     await say(other, "polled in");
     for (const one of [page, other]) await shows(one, ["polled out", "polled in"]);
     if (sockets === "refuse") await pass_and_refuse(office, page, other);

@@ -3,6 +3,7 @@
 import { createRequire } from "node:module";
 import { join } from "node:path";
 
+import { add_lag } from "./lag.mjs";
 import { root } from "./programs.mjs";
 
 const require = createRequire(join(root, "web/package.json"));
@@ -24,8 +25,12 @@ export const FULL_CHROMIUM = "/usr/bin/chromium";
 /** The same engine without windows and toolbars. The tests need about half the processor time with it. */
 export const HEADLESS_SHELL = "/usr/bin/chromium-headless-shell";
 
-export const launch = (executablePath = HEADLESS_SHELL, more = []) =>
-  chromium.launch({ executablePath, args: [...flags, ...more] });
+/** Starts Chromium. `CHAT_E2E_LAG_MS=100` delays the traffic of each page by up to 100 ms. */
+export async function launch(executablePath = HEADLESS_SHELL, more = []) {
+  const browser = await chromium.launch({ executablePath, args: [...flags, ...more] });
+  const lag_ms = Number(process.env.CHAT_E2E_LAG_MS ?? 0);
+  return lag_ms > 0 ? add_lag(browser, lag_ms) : browser;
+}
 
 /** Opens the page and logs in as `name`. */
 export async function join_as(browser, url, name, options = {}) {
@@ -38,14 +43,29 @@ export async function join_in(context, url, name) {
   await page.goto(url);
   await page.getByRole("textbox", { name: "Your name" }).fill(name);
   await page.getByRole("button", { name: "Join" }).click();
-  await page.getByRole("status", { name: "Connection" }).and(page.locator('[data-state="online"], [data-state="polling"]')).waitFor();
+  await room_is_open(page);
   return page;
+}
+
+/** Waits until the page is connected, has the messages of its room, and has loaded the parts that it loads late. */
+export async function room_is_open(page) {
+  const is_up = page.locator('[data-state="online"], [data-state="polling"]');
+  await page.getByRole("status", { name: "Connection" }).and(is_up).waitFor();
+  await page.locator("[role=log][aria-busy=false]").waitFor();
+  // The typing indicator is one of those parts.
+  await page.getByTestId("typing").waitFor({ state: "attached" });
 }
 
 /** Types a message and sends it. */
 export async function say(page, text) {
   await page.getByRole("textbox", { name: "Message" }).fill(text);
   await page.getByRole("button", { name: "Send" }).click();
+}
+
+/** Sends a message and waits until the node has stored it, so that whatever is said next comes after it. */
+export async function say_and_wait(page, text) {
+  await say(page, text);
+  await page.locator('article[data-status="sent"]', { hasText: text }).last().waitFor();
 }
 
 /** Makes the viewport tall enough for all message rows, because the page renders only the rows near the viewport. */

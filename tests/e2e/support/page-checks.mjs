@@ -1,6 +1,6 @@
 // Contains functions that many tests of the page use.
 
-import { messages } from "./browser.mjs";
+import { messages, room_is_open } from "./browser.mjs";
 import { until } from "./programs.mjs";
 
 export const connection = (page) => page.getByRole("status", { name: "Connection" });
@@ -31,7 +31,8 @@ export const shows = (page, expected, deadline_ms = 15_000) =>
 export async function enter(page, room) {
   await page.getByRole("textbox", { name: "Room to join or create" }).fill(room);
   await page.keyboard.press("Enter");
-  await page.getByRole("heading", { name: room }).waitFor();
+  await page.getByRole("heading", { name: room, level: 1 }).waitFor();
+  await room_is_open(page);
 }
 
 /** Opens the menu for the user's account, and chooses an item. */

@@ -66,11 +66,4 @@ async function writer(listen, name, room) {
 export const article = (page, text) => page.locator("article", { hasText: text });
 export const composer = (page) => page.getByRole("textbox", { name: "Message", exact: true });
 
-/** Opens a room by typing its name into the field "Room to join or create". */
-export async function enter(page, room) {
-  await page.getByRole("textbox", { name: "Room to join or create" }).fill(room);
-  await page.keyboard.press("Enter");
-  await page.getByRole("heading", { name: room, level: 1 }).waitFor();
-}
-
 export const has_focus = (locator) => locator.evaluate((element) => element === document.activeElement);
