@@ -63,9 +63,13 @@ export function Composer(props: { room: Room }): JSX.Element {
     else if (editing !== null || messageTextOf(text) !== null) run(submitDraft, newNonce());
     else void submitWhenLoaded(text);
   };
+  let submissions = 0;
   /** Runs a command once its code has loaded, unless the user has changed the text or the room by then. */
   const submitWhenLoaded = async (command: string) => {
+    const submission = ++submissions;
     await loadDeferredParts();
+    // Only the last Enter counts. Otherwise an impatient second one would confirm a warning that nobody has seen.
+    if (submission < submissions) return;
     const parts = deferredParts();
     if (!parts) run(onDeferredPartFailed);
     else if (state.current === props.room.name && draft().text === command)

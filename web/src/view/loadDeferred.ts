@@ -13,17 +13,19 @@ const RETRY_MS = 3000;
 
 const [parts, setParts] = createSignal<Parts | null>(null);
 let loading: Promise<unknown> | null = null;
+let retryTimer: ReturnType<typeof setTimeout> | undefined;
 
 /** Returns the lazily loaded module `deferredParts.tsx`, or null until it has loaded. */
 export const deferredParts = parts;
 
-/** Starts loading the parts, unless that is under way. Resolves when the attempt has succeeded or failed. */
+/** Starts loading the parts, unless that is under way or done. Resolves when the attempt has succeeded or failed. */
 export function loadDeferredParts(): Promise<unknown> {
+  clearTimeout(retryTimer);
   loading ??= import("./deferredParts").then(
     (loaded) => setParts(() => loaded),
     () => {
       loading = null;
-      setTimeout(loadDeferredParts, RETRY_MS);
+      retryTimer = setTimeout(loadDeferredParts, RETRY_MS);
     },
   );
   return loading;

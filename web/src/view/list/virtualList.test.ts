@@ -300,12 +300,20 @@ describe("the reader's position", () => {
     }
   });
 
-  test("a key that is pressed just as older messages arrive leads to the right message", () => {
+  test("`scrollToIndex` finds its message when older ones have arrived since the last render", () => {
     const page = new FakePage(range(1000, 1400));
     page.timeline = page.timeline.inserted(range(900, 999).map((n) => fromWire(wireMessage(n))));
     page.list.scrollToIndex(page.timeline.indexOf("bob.1100"), "nearest");
     const place = page.topOfMessage("bob.1100");
     expect(place).toBeGreaterThanOrEqual(0);
     expect(place).toBeLessThan(VIEW_PX);
+  });
+
+  test("`indexAtOffset` counts the older messages that have arrived since the last render", () => {
+    const page = new FakePage(range(1000, 1400));
+    const onePageUp = () => page.timeline.at(page.list.indexAtOffset(page.timeline.length - 1, -VIEW_PX))?.id;
+    const before = onePageUp();
+    page.timeline = page.timeline.inserted(range(900, 999).map((n) => fromWire(wireMessage(n))));
+    expect(onePageUp()).toBe(before);
   });
 });
