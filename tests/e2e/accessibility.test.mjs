@@ -13,7 +13,6 @@ const { source: AXE_SOURCE } = createRequire(`${root}/web/package.json`)("axe-co
 
 /** The WCAG 2.2 rules up to AA that a program can check. */
 const RULES = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22a", "wcag22aa", "best-practice"];
-const DIALOG = "[role=dialog]";
 const PHONE = { viewport: { width: 360, height: 740 }, hasTouch: true };
 
 let space, browser, node, web, url;
@@ -37,12 +36,8 @@ after(async () => {
 
 const article = (page, text) => page.locator("article", { hasText: text });
 
-/**
- * Checks all `RULES` in the light theme, and only colour contrast in the dark theme. While a dialog is open, checks
- * only the dialog, because the page behind it was checked before.
- */
+/** Checks all `RULES` in the light theme, and only colour contrast in the dark theme. */
 async function assert_accessible(page, where) {
-  const has_dialog = (await page.locator(DIALOG).count()) > 0;
   // Loading axe takes longer than most checks, so each page loads it once.
   if (await page.evaluate(() => !globalThis.axe)) await page.evaluate(AXE_SOURCE);
   for (const colorScheme of ["light", "dark"]) {
@@ -50,11 +45,11 @@ async function assert_accessible(page, where) {
     await page.waitForFunction((theme) => document.documentElement.dataset.theme === theme, colorScheme);
     // The dark theme differs only in its colours, so it needs only the check of their contrast.
     const runOnly = colorScheme === "light" ? { type: "tag", values: RULES } : { type: "rule", values: ["color-contrast"] };
-    const { violations, passed } = await page.evaluate(async ([within, runOnly]) => {
+    const { violations, passed } = await page.evaluate(async (runOnly) => {
       // `resultTypes` spares axe from describing every element that passes.
-      const { violations, passes } = await globalThis.axe.run(within ?? document, { runOnly, resultTypes: ["violations"] });
+      const { violations, passes } = await globalThis.axe.run(document, { runOnly, resultTypes: ["violations"] });
       return { violations, passed: passes.length };
-    }, [has_dialog ? DIALOG : null, runOnly]);
+    }, runOnly);
     assert.ok(passed > 0, `${where}, ${colorScheme}: no rule has applied`);
     const told = violations.map(({ id, help, nodes }) => `${id}: ${help}\n  ${nodes.map((n) => `${n.html.slice(0, 200)} ${n.failureSummary}`).join("\n  ")}`);
     assert.deepEqual(told, [], `${where}, ${colorScheme}`);
@@ -112,6 +107,7 @@ test("every part of the page meets the accessibility rules, in light and dark", 
   await ann.keyboard.press("Escape");
   await ann.getByRole("textbox", { name: "Message" }).press("Control+Shift+F");
   const search = ann.getByRole("complementary", { name: "Search" });
+  await search.waitFor();
   await assert_accessible(ann, "the help for searching");
   await search.getByRole("textbox").fill("answer");
   await search.getByRole("textbox").press("Enter");
@@ -231,6 +227,7 @@ test("the dialogs of private rooms meet the accessibility rules", { timeout: 180
   const owner = await join_as(browser, `${url}#open`, "pam");
   const guest = await join_as(browser, `${url}#open`, "gil", PHONE);
   const dialog = owner.getByRole("dialog");
+  await owner.getByRole("list", { name: "People" }).getByText("gil").waitFor();
   await owner.getByRole("button", { name: "New private room" }).click();
   await dialog.getByRole("textbox", { name: "Name" }).fill("board");
   await dialog.getByRole("combobox").pressSequentially("gi");
@@ -299,7 +296,7 @@ test("the keyboard focus is never lost, and reduced motion stops all animations"
   const kim = await join_as(browser, `${url}#focus`, "kim", { reducedMotion: "reduce" });
   const lou = await join_as(browser, `${url}#focus`, "lou");
   const focus = () => kim.evaluate(() => document.activeElement?.tagName ?? "none");
-  const kept = async (what) => assert.notEqual(await until(`the focus is somewhere after ${what}`, async () => ((await focus()) === "BODY" ? null : focus())), "BODY");
+  const kept = (what) => until(`the focus is somewhere after ${what}`, async () => (await focus()) !== "BODY");
   await say(kim, "to be deleted");
   await kept("sending");
   await article(kim, "to be deleted").and(kim.locator('[data-status="sent"]')).waitFor();
@@ -314,7 +311,9 @@ test("the keyboard focus is never lost, and reduced motion stops all animations"
   await kept("opening a room");
   await kim.getByRole("button", { name: "Theme" }).press("Enter");
   await kept("changing the theme");
+  await kim.getByRole("link", { name: "focus" }).click();
   await say(lou, "something new");
+  await article(kim, "something new").waitFor();
   const moving = await kim.evaluate(() =>
     document
       .getAnimations()

@@ -482,6 +482,7 @@ test("an owner removes somebody, lets them in again, and appoints an administrat
   const dialog = owner.getByRole("dialog");
 
   await account(owner, "People");
+  await person(owner, "quentin").waitFor();
   await dialog.getByRole("textbox", { name: "Find people" }).fill("rud");
   await person(owner, "quentin").waitFor({ state: "detached" });
   await act_on(owner, person(owner, "rudi"), "Remove from this chat");

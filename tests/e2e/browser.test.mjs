@@ -198,7 +198,8 @@ test("scrolling back through a long room shows every message once, without jumps
     // After each scroll step, watches one message for four animation frames: it must not move.
     const moved = await log.evaluate(async (view) => {
       view.scrollTop -= 700;
-      // With a mouse wheel, the page gets the new position and the event together. For a script the event comes later.
+      // With a mouse wheel, the page gets the new position and the event together. For a script the event comes later,
+      // and a render in between would restore the old position.
       view.dispatchEvent(new Event("scroll"));
       const middle = view.getBoundingClientRect().top + view.clientHeight / 2;
       const watched = [...view.querySelectorAll("article")].find((a) => a.getBoundingClientRect().bottom > middle);
@@ -306,6 +307,7 @@ test("hostile messages from other users are shown as plain text", async () => {
   for (const text of texts) assert.equal((await story.ask({ type: "send", room: "hostile", text })).type, "sent");
   await story.ask({ type: "topic", room: "hostile", topic: "<img src=x onerror=alert(1)>" });
   await until("all is shown", async () => (await messages(page)).length === texts.length);
+  await page.locator("header").getByText("<img src=x onerror=alert(1)>").waitFor();
   const log = page.getByRole("log");
   assert.equal(await log.locator("img, script, svg[onload], b").count(), 0);
   assert.deepEqual(await log.evaluate((view) => [...view.querySelectorAll("a")].map((a) => [new URL(a.href).protocol, a.rel])), [

@@ -36,7 +36,7 @@ test("the keyboard completes names and emoji, and the composer keeps the focus",
 
   await box.fill("");
   await box.pressSequentially("see #comp");
-  await page.getByRole("listbox", { name: "Rooms" }).waitFor().catch(() => {});
+  await page.getByRole("listbox", { name: "Rooms" }).waitFor();
   await page.keyboard.press("Escape");
   await box.fill("");
   await box.pressSequentially("done :tad");

@@ -130,7 +130,8 @@ test("new messages, edits and resizing do not move the reader's position", async
 
   await page.evaluate(() => {
     list.view.scrollTop -= 5000;
-    // With a mouse wheel, the page gets the new position and the event together. For a script the event comes later.
+    // With a mouse wheel, the page gets the new position and the event together. For a script the event comes later,
+    // and a render in between would restore the old position.
     list.view.dispatchEvent(new Event("scroll"));
   });
   await page.waitForTimeout(400);
@@ -211,9 +212,8 @@ test("new messages, edits and resizing do not move the reader's position", async
     },
     async () => (await page.getByRole("list", { name: "People" }).innerText()).includes("p4"),
   );
-  const asked = server.room.asked;
   await unmoved(
-    "older pages",
+    "a scroll event without a movement",
     () => page.evaluate(() => list.view.dispatchEvent(new Event("scroll"))),
     () => true,
   );
@@ -227,7 +227,6 @@ test("new messages, edits and resizing do not move the reader's position", async
     () => page.setViewportSize({ width: 1200, height: 800 }),
     () => true,
   );
-  assert.ok(server.room.asked >= asked);
 
   await page.getByRole("button", { name: "40 new messages" }).click();
   await page.locator(`article[data-message-id="m2069"]`).waitFor();

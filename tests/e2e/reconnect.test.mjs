@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 
-import { join_as, launch, messages, say } from "./support/browser.mjs";
+import { join_as, launch, messages, say, say_and_wait } from "./support/browser.mjs";
 import { lasting_address, start, until, workspace } from "./support/programs.mjs";
 import { proxy } from "./support/proxy.mjs";
 import { article, connection, is, shows } from "./support/page-checks.mjs";
@@ -45,7 +45,7 @@ for (const [transport, search, up, noticed_s] of [
     const room = `kept-${up}`;
     const page = await join_as(browser, `http://${office.address}/${search}#${room}`, `bo-${up}`);
     const other = await join_as(browser, `${url}#${room}`, `cy-${up}`);
-    await say(page, "before");
+    await say_and_wait(page, "before");
     await shows(other, ["before"]);
     Object.assign(office, { sockets: "refuse", requests: "refuse" });
     office.cut();

@@ -261,6 +261,7 @@ test("only the tab that was last used plays the notification sound", async () =>
   const tones = () =>
     Promise.all(tabs.map((page) => page.evaluate(() => globalThis.tones)));
   await first.getByRole("button", { name: "Sound" }).click();
+  // Switching the sound on plays it once. It consists of two tones.
   await until("a sample is heard", async () => (await tones())[0] === 2);
   await first.evaluate(() => (globalThis.tones = 0));
   for (const page of tabs)

@@ -47,12 +47,12 @@ export async function join_in(context, url, name) {
   return page;
 }
 
-/** Waits until the page is connected, has the messages of its room, and has loaded the parts that it loads late. */
+/** Waits until the page is connected, has the messages of its room, and has loaded `deferredParts.tsx`. */
 export async function room_is_open(page) {
   const is_up = page.locator('[data-state="online"], [data-state="polling"]');
   await page.getByRole("status", { name: "Connection" }).and(is_up).waitFor();
   await page.locator("[role=log][aria-busy=false]").waitFor();
-  // The typing indicator is one of those parts.
+  // The typing indicator comes from that file.
   await page.getByTestId("typing").waitFor({ state: "attached" });
 }
 

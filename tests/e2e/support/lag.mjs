@@ -27,7 +27,7 @@ function delay_connections(most_ms) {
     await pause();
     return response;
   };
-  for (const name of ["onmessage", "onclose"]) {
+  for (const name of ["onopen", "onmessage", "onerror", "onclose"]) {
     const { set } = Object.getOwnPropertyDescriptor(WebSocket.prototype, name);
     const handlers = new WeakMap();
     Object.defineProperty(WebSocket.prototype, name, {

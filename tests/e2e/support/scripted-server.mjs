@@ -66,7 +66,7 @@ export async function scripted({
   const { message, range, page } = log_of({ ...plain, text, over });
   const ts = (n) => begin_us + n * PACE_US;
   const said = [];
-  const room = { count: messages, asked: 0 };
+  const room = { count: messages };
   const sockets = new Set();
   const since = () => ({ [ORIGIN]: room.count });
 
@@ -101,7 +101,6 @@ export async function scripted({
         return { ...head, messages: held, more: !frame.since && first > 0, since: since(), read: read > 0 ? { [ORIGIN]: read } : {} };
       }
       case "history": {
-        room.asked++;
         if (frame.id !== undefined) {
           const n = Number(frame.id.slice(1));
           return { type: "history", re, room: "lobby", messages: range(Math.max(0, n - 50), n + 1), more: n > 50 };
