@@ -29,7 +29,8 @@ async function command(page, line) {
 
 /** Creates a private room, and adds each person by typing the start of the name and clicking the suggestion. */
 async function create_room(page, name, people) {
-  // The dialog suggests those whom the page knows when it opens. "attached", because a phone hides the list.
+  // The dialog suggests only people whom the page knew when the dialog opened. So this waits until they are in the list
+  // of people. That list need not be visible, because a phone hides it.
   for (const person of people) await page.locator("[aria-label=People]").getByText(person).waitFor({ state: "attached" });
   await page.getByRole("button", { name: "New private room" }).click();
   const dialog = page.getByRole("dialog");

@@ -293,7 +293,7 @@ export function createVirtualList(source: ListSource): VirtualList {
   };
 
   const scrollToIndex = (index: number, where: "nearest" | "middle"): void => {
-    // The index is one of the current timeline, which may have changed since the last render.
+    // `index` refers to the current timeline, which may have changed since the last render.
     applySplices(source.timeline());
     if (!view || index < 0 || index >= heights.length) return;
     const current = viewport();
