@@ -1,5 +1,5 @@
 /** Reads the browser's permission to show notifications, and asks the user for it, on desktops and phones. */
-import type { NotifySetting } from "../machine/notifications";
+import type { NotifySetting } from "../machine/state";
 
 /**
  * Returns the current state of notifications; never prompts for permission. `wanted` is true if the user has turned

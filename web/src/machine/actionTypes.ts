@@ -3,9 +3,8 @@
  * returns, such as sending a frame or playing a sound.
  */
 import type { ClientFrame, ServerFrame } from "../protocol/frames";
-import type { NotifySetting } from "./notifications";
 import type { UpdateContext } from "./updateContext";
-import type { OutboxEntry, ListName, SavedState, Theme, Transport } from "./state";
+import type { OutboxEntry, ListName, SavedState, Theme, Transport, NotifySetting } from "./state";
 
 /**
  * The time and the random number that come with an action: the state machine reads no clock and generates no random

@@ -5,9 +5,9 @@
 import type { PersonInfo } from "../protocol/generated";
 import { warningNote, wordsOf } from "./commandParts";
 import { hasName } from "./knownPeople";
-import { actionsOn, isAdministrator, isManager, type PersonAction } from "./personActions";
+import { actionsOn, isAdministrator, isManager } from "./personActions";
 import { choosePerson, requestNamesakes } from "./personLookup";
-import type { ComposerNote, Room, State } from "./state";
+import type { ComposerNote, Room, State, PersonAction } from "./state";
 import { setOverlay } from "./ui";
 import type { UpdateContext } from "./updateContext";
 

@@ -5,9 +5,8 @@
 import type { Frame } from "../protocol/frames";
 import type { Run } from "./actionTypes";
 import { saveList } from "./mentions";
-import { DEFAULT_ROOM } from "./rooms";
 import { signOut } from "./session";
-import type { State } from "./state";
+import { DEFAULT_ROOM, type State } from "./state";
 import { onTabChange } from "./tabSync";
 import type { UpdateContext } from "./updateContext";
 

@@ -23,7 +23,6 @@ import type { ServerFrame } from "../protocol/frames";
 import { hasPendingRequest, type UpdateContext } from "./updateContext";
 import type { ConnectionState, Connection } from "./state";
 import { flushOutbox } from "./outbox";
-import { sendSignIn } from "./session";
 
 export type { ConnectionState } from "./state";
 
@@ -64,6 +63,15 @@ export function onConnectionOpened(context: UpdateContext): void {
   connection.receivedAt = context.now;
   if (!isUnprovenSocket(connection)) connection.deadline = context.now + CONNECT_TIMEOUT_MS;
   sendSignIn(context);
+}
+
+/** Signs in with the saved token or the chosen name, if there is one. */
+export function sendSignIn(context: UpdateContext): void {
+  const { token, name, password } = context.state;
+  const request = { kind: "session" as const, token };
+  if (token !== null) context.request({ type: "user_join", token }, request);
+  else if (name !== null)
+    context.request({ type: "user_join", name, ...(password !== null ? { password } : {}) }, request);
 }
 
 export function onConnectionData(context: UpdateContext): void {

@@ -1,7 +1,7 @@
 /** Dispatches the server's frames to their handlers. */
 import type { Frame, ServerFrame } from "../protocol/frames";
 import { RESPONSE_TIMEOUT_MS } from "../protocol/limits";
-import { requestNewest, applyDeferred, onHistory } from "./history";
+import { requestNewest, applyDeferred, onHistory, reopen } from "./history";
 import { onAround, onAroundRefused } from "./jump";
 import { dropConnection, endConnection } from "./connection";
 import { onMessageUpdate, onNewMessage, onSent, onTopic } from "./messages";
@@ -9,7 +9,7 @@ import { onEntryRefused, TRANSIENT_ERRORS, RETRY_WAIT_MS, confirmEntry } from ".
 import { onAway, onTyping, onUserJoin, onUserLeave, onUserListUpdate } from "./presence";
 import { onRead } from "./unread";
 import { loseRoom, onExpelled, onRenamedRoom, openInBackground } from "./roomNotices";
-import { onJoinRefused, onRoom, onRooms, reopen } from "./rooms";
+import { onJoinRefused, onRoom, onRooms } from "./rooms";
 import { closeChat, onRenamed, onSession, onSessionRefused } from "./session";
 import { findRoom, isPrivate, type PendingRequest } from "./state";
 import type { UpdateContext } from "./updateContext";

@@ -14,12 +14,10 @@ import {
   SCROLLBACK_ITEMS_KEPT,
   SCROLLBACK_ITEMS_MAX,
 } from "../protocol/limits";
-import { clearDeletedMentions } from "./mentions";
-import { fromWire, deepCopy, applyUpdate } from "./messages";
+import { clearDeletedMentions, isIgnored, addMention } from "./mentions";
 import { unsentMessages } from "./outbox";
-import { markRead, moveFirstUnread } from "./unread";
+import { markRead, moveFirstUnread, countUnread } from "./unread";
 import { applyRefresh } from "./reloadMessages";
-import { reopen, applyMissed } from "./rooms";
 import { findRoom, isDirect, type PendingRequest, type Room } from "./state";
 import { Timeline } from "./timeline";
 import {
@@ -30,21 +28,14 @@ import {
   mergeMessages,
   trimNewest,
   trimOldest,
+  applyUpdate,
 } from "./mergeMessages";
-import { dropRequests, hasPendingRequest, type UpdateContext } from "./updateContext";
+import { dropRequests, hasPendingRequest, isLoadingHistory, type UpdateContext } from "./updateContext";
 import { advance } from "./versionVector";
+import { fromWire, changeOf } from "./wireMessages";
+import { notifyMessage } from "./notifications";
 
 type HistoryRequest = Extract<PendingRequest, { kind: "history" }>;
-
-/** Returns whether a request for messages of this room is pending. */
-export function isLoadingHistory(context: UpdateContext, room: Room): boolean {
-  return hasPendingRequest(
-    context.state,
-    (request) =>
-      (request.kind === "history" || request.kind === "join" || request.kind === "around") &&
-      request.room === room.name,
-  );
-}
 
 /** Returns whether a pending request will add or replace loaded messages of this room, and not just update them. */
 function isWindowChanging(context: UpdateContext, room: Room): boolean {
@@ -101,6 +92,26 @@ export function requestMissed(context: UpdateContext, room: Room): void {
   context.request(
     { type: "history", room: room.name, since: { ...room.since }, limit: CATCH_UP_EVENTS },
     { kind: "history", room: room.name, mode: "missed", boundaryTs: 0 },
+  );
+}
+
+/**
+ * Loads the newest messages of a room again, in place of the loaded ones. The page does this when it has missed too
+ * many events to request them all, or when the server has not answered in time.
+ */
+export function reopen(context: UpdateContext, room: Room): void {
+  dropRequests(
+    context.state,
+    (request) =>
+      "room" in request &&
+      request.room === room.name &&
+      (request.kind === "join" || request.kind === "history"),
+  );
+  room.catchUpPages = null;
+  if (isDirect(room.name)) return requestNewest(context, room);
+  context.request(
+    { type: "join", room: room.name, limit: INITIAL_MESSAGES },
+    { kind: "join", room: room.name, resumed: false },
   );
 }
 
@@ -171,6 +182,35 @@ function openNewest(context: UpdateContext, room: Room, frame: Frame<"history">)
   for (const message of frame.messages) advance(room.since, message.origin, message.seq);
 }
 
+/** Applies events that the page missed while it was disconnected, and requests the next ones if there are more. */
+export function applyMissed(
+  context: UpdateContext,
+  room: Room,
+  { messages, updates, more }: Pick<Frame<"history">, "messages" | "updates" | "more">,
+  since: Record<string, number>,
+): void {
+  for (const message of messages) {
+    const result = mergeMessage(room, fromWire(message), true);
+    if (result !== "new" && result !== "outside") continue;
+    countUnread(context, room, message);
+    // A mention in a missed message is marked as unseen even if the user is reading the room, because the message may
+    // be inserted above the visible part of the timeline.
+    const isOwn = message.uid === context.state.me?.uid;
+    if (!isOwn && !isIgnored(context.state, message.from)) addMention(context, room, message);
+    notifyMessage(context, room, message);
+  }
+  for (const update of updates ?? []) applyUpdate(room, update.id, changeOf(update));
+  const before = JSON.stringify(room.since);
+  room.since = since;
+  const stuck = messages.length === 0 && JSON.stringify(since) === before;
+  if (!more || stuck) {
+    room.catchUpPages = null;
+    return;
+  }
+  room.catchUpPages = (room.catchUpPages ?? 0) + 1;
+  requestMissed(context, room);
+}
+
 /** Replaces the loaded messages of the room, and appends the user's unsent ones. */
 export function fillRoom(context: UpdateContext, room: Room, messages: WireMessage[], more: boolean): void {
   room.phase = "open";
@@ -209,4 +249,12 @@ export function applyDeferred(context: UpdateContext, room: Room): void {
     if (change.type === "message") mergeMessage(room, change.message, false);
     else applyUpdate(room, change.id, change.change);
   }
+}
+
+/**
+ * Returns a plain copy of a value from Solid's reactive store. The store returns proxies, and timeline items must not
+ * be proxies.
+ */
+function deepCopy<T>(value: T): T {
+  return JSON.parse(JSON.stringify(value)) as T;
 }

@@ -108,6 +108,11 @@ function mergeKnown(room: Room, known: Message, message: Message, isComplete: bo
   return confirmed ? "known" : "moved";
 }
 
+export function applyUpdate(room: Room, id: string, change: MessageChange): void {
+  const message = findMessage(room, id);
+  if (message) replace(room, message, applyChange(message, change));
+}
+
 /** Returns the message with the change applied. Deletion is final; of two edits the later one wins. */
 export function applyChange(message: Message, change: MessageChange): Message {
   const updated = { ...message };

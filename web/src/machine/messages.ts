@@ -1,5 +1,5 @@
 /** Handles new messages, and edits, deletions and reactions, as the server sends them. */
-import type { Frame, WireMessage, WireUpdate } from "../protocol/frames";
+import type { Frame, WireMessage } from "../protocol/frames";
 import {
   DEFERRED_MAX,
   SINCE_ORIGINS_LONG,
@@ -8,48 +8,27 @@ import {
   WINDOW_ITEMS_MAX,
 } from "../protocol/limits";
 import { isIgnored, shouldAlert, clearMentions, addMention } from "./mentions";
-import { isLoadingHistory, requestMissed } from "./history";
+import { requestMissed } from "./history";
 import { notifyMessage } from "./notifications";
 import { sanitizeLine } from "../text/sanitize";
 import { findOutboxEntry, confirmEntry } from "./outbox";
 import { stopTyping } from "./presence";
 import { markRead, countUnread } from "./unread";
-import { saveJoined } from "./rooms";
-import { isActiveTab } from "./tabSync";
 import {
   findRoom,
   isDirect,
   isWatched,
   findOrAddRoom,
+  isActiveTab,
   type DeferredChange,
-  type MessageChange,
   type Message,
   type Room,
 } from "./state";
-import { applyChange, findMessage, mergeMessage, replace, trimOldest } from "./mergeMessages";
-import type { UpdateContext } from "./updateContext";
+import { mergeMessage, trimOldest, applyUpdate } from "./mergeMessages";
+import { isLoadingHistory, type UpdateContext } from "./updateContext";
 import { advance } from "./versionVector";
-
-/** Converts a message from the protocol's form to the page's. */
-export function fromWire(wireMessage: WireMessage): Message {
-  return {
-    kind: "message",
-    id: wireMessage.id,
-    nonce: wireMessage.nonce,
-    from: wireMessage.from,
-    uid: wireMessage.uid,
-    ts: wireMessage.ts,
-    origin: wireMessage.origin,
-    text: wireMessage.deleted ? "" : (wireMessage.text ?? ""),
-    replyTo: wireMessage.reply_to ?? null,
-    edited: wireMessage.edited ?? null,
-    deleted: wireMessage.deleted ?? false,
-    reactions: wireMessage.deleted ? {} : (wireMessage.reactions ?? {}),
-    late: wireMessage.late ?? false,
-    status: "sent",
-    problem: null,
-  };
-}
+import { fromWire, changeOf } from "./wireMessages";
+import { saveJoined } from "./savedRooms";
 
 export function onNewMessage(context: UpdateContext, frame: Frame<"new_message">): void {
   const ignored = isIgnored(context.state, frame.from);
@@ -146,19 +125,6 @@ export function onMessageUpdate(context: UpdateContext, frame: Frame<"message_up
   deferWhileLoading(context, room, { type: "change", id: frame.id, change });
 }
 
-export function changeOf(update: WireUpdate): MessageChange {
-  return {
-    ...(update.text !== undefined ? { text: update.text, edited: update.edited ?? update.ts } : {}),
-    ...(update.deleted ? { deleted: true } : {}),
-    ...(update.reactions ? { reactions: update.reactions } : {}),
-  };
-}
-
-export function applyUpdate(room: Room, id: string, change: MessageChange): void {
-  const message = findMessage(room, id);
-  if (message) replace(room, message, applyChange(message, change));
-}
-
 export function onTopic(context: UpdateContext, frame: Frame<"topic">): void {
   const room = findRoom(context.state, frame.room);
   if (!room) return;
@@ -176,14 +142,6 @@ function advanceSince(context: UpdateContext, room: Room, origin: string, seq: n
   advance(room.since, origin, seq);
   // Only an answer of the server drops retired logs from the vector.
   if (isNewLog && Object.keys(room.since).length === SINCE_ORIGINS_LONG) requestMissed(context, room);
-}
-
-/**
- * Returns a plain copy of a value from Solid's reactive store. The store returns proxies, and timeline items must not
- * be proxies.
- */
-export function deepCopy<T>(value: T): T {
-  return JSON.parse(JSON.stringify(value)) as T;
 }
 
 /**

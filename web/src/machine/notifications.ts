@@ -2,15 +2,8 @@
 import type { WireMessage } from "../protocol/frames";
 import { sanitizeLine, sanitizeText } from "../text/sanitize";
 import { isIgnored, mentionsUser } from "./mentions";
-import { isActiveTab } from "./tabSync";
-import { isDirect, isWatched, type Room } from "./state";
+import { isDirect, isWatched, isActiveTab, type Room, type NotifySetting } from "./state";
 import type { UpdateContext } from "./updateContext";
-
-/**
- * Whether the page shows desktop notifications. `unavailable`: the browser does not support notifications, or forbids
- * them because the page comes from a remote host over plain http. `blocked`: the user has denied permission.
- */
-export type NotifySetting = "unavailable" | "off" | "on" | "blocked";
 
 /** Maximum number of notifications to show at once: after a long absence there may be many mentions. */
 const NOTIFICATIONS_MAX = 3;

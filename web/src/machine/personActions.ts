@@ -3,12 +3,15 @@
  * another person.
  */
 import type { PersonInfo, Rank } from "../protocol/generated";
-import { DEFAULT_ROOM } from "./rooms";
-import { isDirect, isPrivate, type Room, type State } from "./state";
-
-export type MuteAction = "mute_ten_minutes" | "mute_hour" | "mute_day" | "unmute";
-export type PersonAction =
-  MuteAction | "rename" | "new_password" | "appoint" | "dismiss" | "remove" | "let_in";
+import {
+  isDirect,
+  isPrivate,
+  DEFAULT_ROOM,
+  type Room,
+  type State,
+  type MuteAction,
+  type PersonAction,
+} from "./state";
 
 export const MUTE_ACTIONS: MuteAction[] = ["mute_ten_minutes", "mute_hour", "mute_day", "unmute"];
 

@@ -7,8 +7,7 @@ import { sanitizeLine } from "../text/sanitize";
 import { momentText } from "../text/time";
 import { onRetentionNotice } from "./retention";
 import { openInBackground } from "./roomNotices";
-import { findOrAddRoom, isWatched, signedName, type RareFrame } from "./state";
-import { isActiveTab } from "./tabSync";
+import { findOrAddRoom, isWatched, signedName, isActiveTab, type RareFrame } from "./state";
 import type { UpdateContext } from "./updateContext";
 
 /** Handles the frames that arrived before this module was loaded, oldest first. */

@@ -7,12 +7,11 @@
  */
 import type { Frame } from "../protocol/frames";
 import { REFRESH_WITHIN_MS, WINDOW_ITEMS_MAX } from "../protocol/limits";
-import { fromWire } from "./messages";
-import { isLoadingHistory } from "./history";
 import { currentRoom, type Message, type Room } from "./state";
 import { findMessage, lastSent, mergeMessage } from "./mergeMessages";
 import { isSentMessage } from "./timeline";
-import type { UpdateContext } from "./updateContext";
+import { isLoadingHistory, type UpdateContext } from "./updateContext";
+import { fromWire } from "./wireMessages";
 
 /**
  * Schedules a reload of the messages in all open rooms. When a node fails, many browsers move to another node at the

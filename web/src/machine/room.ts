@@ -260,3 +260,6 @@ export function titleOf(room: Room): string {
   if (room.formerName !== null) return `${room.formerName} (former)`;
   return isDirect(room.name) ? room.name.slice(1) : room.name;
 }
+
+/** The room in which users begin if they have not chosen another one. */
+export const DEFAULT_ROOM = "lobby";

@@ -3,10 +3,18 @@ import { requestAnswer } from "./accountRequests";
 import { hasName } from "./knownPeople";
 import { canClose, isManager } from "./personActions";
 import { resolveUser } from "./personLookup";
-import { DEFAULT_ROOM, leaveRoom } from "./rooms";
+import { leaveRoom } from "./rooms";
 import { momentText } from "../text/time";
 import { roomNamed, warningNote, wordsOf } from "./commandParts";
-import { findRoom, isDirect, isPrivate, type ComposerNote, type MemberAction, type Room } from "./state";
+import {
+  findRoom,
+  isDirect,
+  isPrivate,
+  DEFAULT_ROOM,
+  type ComposerNote,
+  type MemberAction,
+  type Room,
+} from "./state";
 import { setOverlay } from "./ui";
 import type { UpdateContext } from "./updateContext";
 

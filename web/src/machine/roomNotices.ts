@@ -3,10 +3,11 @@ import type { Frame } from "../protocol/frames";
 import { saveDraft } from "./composer";
 import { clearMentions, isIgnored, saveList } from "./mentions";
 import { saveEntry } from "./outbox";
-import { closeRoom, joinRoom, onRoom, saveRooms } from "./rooms";
+import { closeRoom, joinRoom, onRoom } from "./rooms";
 import { findMessage } from "./mergeMessages";
 import { findOrAddRoom, findRoom, isDirect, isPrivate, signedName, type Room } from "./state";
 import { dropRequests, type UpdateContext } from "./updateContext";
+import { saveRooms } from "./savedRooms";
 
 /**
  * Adds a room to the list and loads it, after the user has joined it on another device. The user stays in the current

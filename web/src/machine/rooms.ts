@@ -1,13 +1,11 @@
 /** Joins and leaves rooms, and joins the user's rooms again on a new connection. */
 import type { Frame, WireMessage, RoomInfo } from "../protocol/frames";
 import { CATCH_UP_EVENTS, INITIAL_MESSAGES, ROOMS_EVERY_MS, ROOMS_FRESH_MS } from "../protocol/limits";
-import { requestMissed, requestNewest, applyDeferred, fillRoom } from "./history";
+import { requestMissed, requestNewest, applyDeferred, fillRoom, applyMissed } from "./history";
 import { clearDeletedMentions, isIgnored, clearMentions, addMention } from "./mentions";
-import { changeOf, fromWire, applyUpdate } from "./messages";
-import { notifyMessage } from "./notifications";
 import { requestPeople } from "./presence";
 import { Roster } from "./roster";
-import { markRead, countUnread, sendReadMarker, filterUnread } from "./unread";
+import { markRead, sendReadMarker, filterUnread } from "./unread";
 import {
   currentRoom,
   findRoom,
@@ -15,15 +13,13 @@ import {
   findOrAddRoom,
   isPrivate,
   unreadCount,
+  DEFAULT_ROOM,
   type Room,
   type State,
 } from "./state";
-import { mergeMessage } from "./mergeMessages";
 import { dropRequests, hasPendingRequest, type UpdateContext } from "./updateContext";
 import { isEmpty } from "./versionVector";
-
-/** The room in which users begin if they have not chosen another one. */
-export const DEFAULT_ROOM = "lobby";
+import { saveRooms, saveJoined } from "./savedRooms";
 
 /** How many of a member's most recent direct conversations the page opens after a sign-in in a new browser. */
 const RESTORED_CONVERSATIONS = 20;
@@ -72,26 +68,6 @@ export function joinRoom(context: UpdateContext, room: Room): void {
   );
 }
 
-/**
- * Loads the newest messages of a room again, in place of the loaded ones. The page does this when it has missed too
- * many events to request them all, or when the server has not answered in time.
- */
-export function reopen(context: UpdateContext, room: Room): void {
-  dropRequests(
-    context.state,
-    (request) =>
-      "room" in request &&
-      request.room === room.name &&
-      (request.kind === "join" || request.kind === "history"),
-  );
-  room.catchUpPages = null;
-  if (isDirect(room.name)) return requestNewest(context, room);
-  context.request(
-    { type: "join", room: room.name, limit: INITIAL_MESSAGES },
-    { kind: "join", room: room.name, resumed: false },
-  );
-}
-
 export function onRoom(context: UpdateContext, frame: Frame<"room">, resumed: boolean): void {
   const room = findRoom(context.state, frame.room);
   if (!room) return;
@@ -115,35 +91,6 @@ export function onRoom(context: UpdateContext, frame: Frame<"room">, resumed: bo
   clearDeletedMentions(context, frame);
   applyDeferred(context, room);
   markRead(context, room);
-}
-
-/** Applies events that the page missed while it was disconnected, and requests the next ones if there are more. */
-export function applyMissed(
-  context: UpdateContext,
-  room: Room,
-  { messages, updates, more }: Pick<Frame<"history">, "messages" | "updates" | "more">,
-  since: Record<string, number>,
-): void {
-  for (const message of messages) {
-    const result = mergeMessage(room, fromWire(message), true);
-    if (result !== "new" && result !== "outside") continue;
-    countUnread(context, room, message);
-    // A mention in a missed message is marked as unseen even if the user is reading the room, because the message may
-    // be inserted above the visible part of the timeline.
-    const isOwn = message.uid === context.state.me?.uid;
-    if (!isOwn && !isIgnored(context.state, message.from)) addMention(context, room, message);
-    notifyMessage(context, room, message);
-  }
-  for (const update of updates ?? []) applyUpdate(room, update.id, changeOf(update));
-  const before = JSON.stringify(room.since);
-  room.since = since;
-  const stuck = messages.length === 0 && JSON.stringify(since) === before;
-  if (!more || stuck) {
-    room.catchUpPages = null;
-    return;
-  }
-  room.catchUpPages = (room.catchUpPages ?? 0) + 1;
-  requestMissed(context, room);
 }
 
 /**
@@ -268,17 +215,6 @@ export function removeRoom(context: UpdateContext, name: string): void {
     state.current = next?.name ?? "";
     if (next) openRoom(context, next.name);
   }
-}
-
-export function saveRooms(context: UpdateContext): void {
-  saveJoined(context);
-  if (context.state.current !== "")
-    context.addEffect({ type: "save_value", key: "current", value: context.state.current });
-}
-
-export function saveJoined(context: UpdateContext): void {
-  const names = context.state.rooms.filter((room) => room.joined).map((room) => room.name);
-  context.addEffect({ type: "save_value", key: "rooms", value: JSON.stringify(names) });
 }
 
 export function requestRooms(context: UpdateContext): void {

@@ -1,26 +1,18 @@
 /** Signs the user in, by name, password or token, and signs them out. */
 import type { Frame } from "../protocol/frames";
 import { scheduleRefresh } from "./reloadMessages";
-import { endConnection, dropConnection, openConnection } from "./connection";
+import { endConnection, dropConnection, openConnection, sendSignIn } from "./connection";
 import { saveList } from "./mentions";
 import { flushOutbox, failOthersEntries } from "./outbox";
 import { renameRoom } from "./roomNotices";
-import { joinRoom, joinRooms, openRoom, saveRooms } from "./rooms";
+import { joinRoom, joinRooms, openRoom } from "./rooms";
 import { initialState, newSignInForm, type State } from "./state";
 import type { UpdateContext } from "./updateContext";
 import { SOCKET_PROBE_EVERY_MS, SOCKET_PROBE_FIRST_MS } from "../protocol/limits";
+import { saveRooms } from "./savedRooms";
 
 const SIGNED_OUT_NOTICE =
   "You are signed out here: by a new password, from another device, or after 30 days. What you wrote is still here.";
-
-/** Signs in with the saved token or the chosen name, if there is one. */
-export function sendSignIn(context: UpdateContext): void {
-  const { token, name, password } = context.state;
-  const request = { kind: "session" as const, token };
-  if (token !== null) context.request({ type: "user_join", token }, request);
-  else if (name !== null)
-    context.request({ type: "user_join", name, ...(password !== null ? { password } : {}) }, request);
-}
 
 export function changeName(context: UpdateContext, text: string): void {
   context.state.signInForm.name = text;

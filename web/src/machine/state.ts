@@ -4,8 +4,6 @@
  */
 import type { Frame, Limits, RoomInfo, ServerFrame, WireMessage } from "../protocol/frames";
 import { DEFAULT_LIMITS } from "../protocol/limits";
-import type { NotifySetting } from "./notifications";
-import type { PersonAction } from "./personActions";
 import { newRoom, type Room } from "./room";
 import type { UpdateContext } from "./updateContext";
 
@@ -183,6 +181,12 @@ export type Lists = Record<ListName, string[]>;
 
 export type Theme = "system" | "light" | "dark";
 
+/**
+ * Whether the page shows desktop notifications. `unavailable`: the browser does not support notifications, or forbids
+ * them because the page comes from a remote host over plain http. `blocked`: the user has denied permission.
+ */
+export type NotifySetting = "unavailable" | "off" | "on" | "blocked";
+
 export interface Toast {
   id: number;
   text: string;
@@ -195,6 +199,11 @@ export interface Toast {
 export type RareFrame = Frame<
   "signed_in" | "invited" | "kept" | "muted" | "successor" | "password_replaced" | "retention"
 >;
+
+export type MuteAction = "mute_ten_minutes" | "mute_hour" | "mute_day" | "unmute";
+
+export type PersonAction =
+  MuteAction | "rename" | "new_password" | "appoint" | "dismiss" | "remove" | "let_in";
 
 /** The panel or dialog over the chat or beside it; at most one is open. */
 export type Overlay =
@@ -484,6 +493,11 @@ export function newSignInForm(name: string): SignInForm {
  */
 export function isWatched({ visible, focused }: State): boolean {
   return visible && focused;
+}
+
+/** Returns whether this tab plays sounds and shows notifications: of several tabs, only the last used one does. */
+export function isActiveTab(state: State): boolean {
+  return state.activeTab === null || state.activeTab === state.tab;
 }
 
 /**

@@ -5,12 +5,13 @@
 import type { Action } from "./actionTypes";
 import { endConnection, reconnect } from "./connection";
 import { flushOutbox, hideUnsent, removeEntry, saveEntry, showUnsent, setEntryProblem } from "./outbox";
-import { joinRoom, removeRoom, saveJoined } from "./rooms";
+import { joinRoom, removeRoom } from "./rooms";
 import { isOtherUser, resetUser } from "./session";
 import type { Room } from "./room";
-import { findRoom, findOrAddRoom, newSignInForm, type OutboxEntry, type State } from "./state";
+import { findRoom, findOrAddRoom, newSignInForm, type OutboxEntry } from "./state";
 import { TAB_CHECK_EVERY_MS, DRAFT_SYNC_PAUSE_MS, OUTBOX_ADOPT_AFTER_MS } from "../protocol/limits";
 import type { UpdateContext } from "./updateContext";
+import { saveJoined } from "./savedRooms";
 
 /** How many of a room's newest messages `isRecentlyShown` searches for a message that another tab has sent. */
 const RECENT_MESSAGES = 200;
@@ -178,9 +179,4 @@ export function claimActiveTab(context: UpdateContext): void {
   if (state.activeTab === state.tab) return;
   state.activeTab = state.tab;
   context.addEffect({ type: "save_value", key: "used", value: state.tab });
-}
-
-/** Returns whether this tab plays sounds and shows notifications: of several tabs, only the last used one does. */
-export function isActiveTab(state: State): boolean {
-  return state.activeTab === null || state.activeTab === state.tab;
 }

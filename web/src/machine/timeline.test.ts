@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { cpuTimeMs } from "../cpuTime";
-import { fromWire } from "./messages";
 import { Timeline } from "./timeline";
 import type { TimelineItem, Message } from "./state";
 import { wireMessage, wireMessages } from "./testClient";
+import { fromWire } from "./wireMessages";
 
 const message = (n: number, overrides: Partial<Message> = {}): Message => ({
   ...fromWire(wireMessage(n)),

@@ -6,8 +6,7 @@ import type { Frame, WireMessage, Vector } from "../protocol/frames";
 import { READ_MARKER_EVERY_MS, SLEEP_MS } from "../protocol/limits";
 import { isIgnored, clearMentions, addMention } from "./mentions";
 import { findMessage } from "./mergeMessages";
-import { isActiveTab } from "./tabSync";
-import { currentRoom, findRoom, isWatched, type Room, type State } from "./state";
+import { currentRoom, findRoom, isWatched, isActiveTab, type Room, type State } from "./state";
 import type { UpdateContext } from "./updateContext";
 import { covers, coversAll, isEmpty, merge } from "./versionVector";
 

@@ -18,12 +18,13 @@ import {
   tickConnection,
 } from "./connection";
 import { tickOutbox } from "./outbox";
-import { startPage, expireToasts } from "./ui";
+import { expireToasts } from "./ui";
 import { expireTyping } from "./presence";
 import { noticeSleep, onWatchedChanged, tickReadMarkers } from "./unread";
 import { tickRooms } from "./rooms";
 import type { State } from "./state";
 import { UpdateContext } from "./updateContext";
+import { startPage } from "./startPage";
 
 export function update(state: State, action: Action, moment: Moment): Effect[] {
   const context = new UpdateContext(state, moment);

@@ -52,6 +52,16 @@ export function hasPendingRequest(state: State, test: (request: PendingRequest) 
   return Object.values(state.pendingRequests).some(test);
 }
 
+/** Returns whether a request for messages of this room is pending. */
+export function isLoadingHistory(context: UpdateContext, room: Room): boolean {
+  return hasPendingRequest(
+    context.state,
+    (request) =>
+      (request.kind === "history" || request.kind === "join" || request.kind === "around") &&
+      request.room === room.name,
+  );
+}
+
 /** Forgets the pending requests for which `test` returns true; their responses will be ignored. */
 export function dropRequests(state: State, test: (request: PendingRequest) => boolean): void {
   for (const [re, request] of Object.entries(state.pendingRequests))

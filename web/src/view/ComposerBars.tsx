@@ -6,11 +6,11 @@ import { Show, type JSX } from "solid-js";
 import { cancelReplyOrEdit, closeNote } from "../machine/composer";
 import { findMessage } from "../machine/mergeMessages";
 import type { Room } from "../machine/state";
+import { toPreview } from "../text/oneLine";
 import { sanitizeLine, sanitizeText } from "../text/sanitize";
 import { useChat } from "./context";
 import { Pencil } from "./deferredIcons";
 import { Close, Reply } from "./icons";
-import { excerpt } from "./loadDeferred";
 import { LongTextBar } from "./LongTextBar";
 import { NonMembersBar } from "./NonMembersBar";
 import { PastedCodeBar } from "./PastedCodeBar";
@@ -71,7 +71,7 @@ function ReplyOrEditBar(props: { room: Room }): JSX.Element {
             }
           >
             Replying to <strong class="font-semibold">{sanitizeLine(message()?.from ?? "a message")}</strong>{" "}
-            {excerpt(message()?.text ?? "", "toPreview")}
+            {toPreview(sanitizeText(message()?.text ?? ""))}
           </Show>
         </span>
         <button class="icon-button size-7" aria-label="Cancel" onClick={() => run(cancelReplyOrEdit)}>

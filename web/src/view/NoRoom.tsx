@@ -2,8 +2,9 @@
  * The placeholder that appears when no room is open: the user has left all rooms, or was removed from the current one.
  */
 import type { JSX } from "solid-js";
-import { DEFAULT_ROOM, openRoom } from "../machine/rooms";
+import { openRoom } from "../machine/rooms";
 import { useChat } from "./context";
+import { DEFAULT_ROOM } from "../machine/state";
 
 export function NoRoom(): JSX.Element {
   const { run } = useChat();

@@ -1,7 +1,6 @@
 /** Explains what an action on a person does, performs it, and shows the result. */
 import { createSignal, Show, type JSX } from "solid-js";
-import type { PersonAction } from "../machine/personActions";
-import type { Overlay } from "../machine/state";
+import type { Overlay, PersonAction } from "../machine/state";
 import { setOverlay } from "../machine/ui";
 import type { ClientFrame, Frame } from "../protocol/frames";
 import { sanitizeLine } from "../text/sanitize";

@@ -2,14 +2,8 @@
 import { createMemo, createSignal, type JSX } from "solid-js";
 import { ask } from "../machine/accountRequests";
 import { isIgnored } from "../machine/mentions";
-import {
-  actionsOn,
-  isAdministrator,
-  isManager,
-  MUTE_ACTIONS,
-  type PersonAction,
-} from "../machine/personActions";
-import { currentRoom, type CurrentUser, type Overlay } from "../machine/state";
+import { actionsOn, isAdministrator, isManager, MUTE_ACTIONS } from "../machine/personActions";
+import { currentRoom, type CurrentUser, type Overlay, type PersonAction } from "../machine/state";
 import type { PersonInfo } from "../protocol/generated";
 import { sanitizeLine } from "../text/sanitize";
 import { useChat } from "./context";

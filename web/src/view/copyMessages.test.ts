@@ -1,7 +1,7 @@
 import { afterEach, expect, test, vi } from "vitest";
-import { fromWire } from "../machine/messages";
 import { TestClient, wireMessage } from "../machine/testClient";
 import { formatMessage, messagesBetween } from "./copyMessages";
+import { fromWire } from "../machine/wireMessages";
 
 afterEach(() => vi.unstubAllEnvs());
 

@@ -4,11 +4,11 @@
  */
 import type { JSX } from "solid-js";
 import { parseMarkdown } from "../text/markdown";
-import { skipQuotes, toPlainText } from "../text/plainText";
 import { MarkdownBlocks } from "./Markdown";
 
 export { handleRareFrames } from "../machine/rareFrames";
 export { submitComposer } from "../machine/slashCommands";
+export { toOneLine, toPreview } from "../text/oneLine";
 export { showUnreadBadge } from "./badge";
 export { ComposerBars } from "./ComposerBars";
 export { copyMessages } from "./copyMessages";
@@ -28,16 +28,6 @@ export { SendFailure } from "./SendFailure";
 export { TopicField } from "./TopicField";
 export { TypingIndicator } from "./TypingIndicator";
 export { UnsentTexts } from "./UnsentTexts";
-
-/** Returns a message's text on one line, without Markdown. */
-export function toOneLine(text: string): string {
-  return toPlainText(parseMarkdown(text)).replace(/\s+/g, " ");
-}
-
-/** Returns a message's text on one line, without Markdown and without its leading block quotes. */
-export function toPreview(text: string): string {
-  return toPlainText(skipQuotes(parseMarkdown(text))).replace(/\s+/g, " ");
-}
 
 /** Renders a message's text as Markdown. */
 export function renderMarkdown(text: string): JSX.Element {

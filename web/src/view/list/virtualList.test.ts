@@ -2,11 +2,11 @@
 // rendered.
 
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { fromWire } from "../../machine/messages";
 import { Timeline } from "../../machine/timeline";
 import { wireMessage } from "../../machine/testClient";
 import { createVirtualList } from "./virtualList";
 import type { VirtualList } from "./types";
+import { fromWire } from "../../machine/wireMessages";
 
 /** The heights of the content above the rows (`HEAD_PX`) and below them (`FOOT_PX`). */
 const HEAD_PX = 44.5;
