@@ -1,5 +1,5 @@
 /** Reads the browser's permission to show notifications, and asks the user for it, on desktops and phones. */
-import type { NotifySetting } from "../machine/state";
+import type { NotifySetting } from "../machine/model/state";
 
 /**
  * Returns the current state of notifications; never prompts for permission. `wanted` is true if the user has turned

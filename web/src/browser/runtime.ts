@@ -4,11 +4,11 @@
  */
 import { batch } from "solid-js";
 import { createStore, produce } from "solid-js/store";
-import type { Effect, Action, Run } from "../machine/actionTypes";
-import { onNotifyPermission } from "../machine/notifications";
-import { openRoom } from "../machine/rooms";
-import { initialState, type State, type Transport } from "../machine/state";
-import { onCopied, setOverlay } from "../machine/ui";
+import type { Effect, Action, Run } from "../machine/model/actionTypes";
+import { onNotifyPermission } from "../machine/attention/notifications";
+import { openRoom } from "../machine/rooms/rooms";
+import { initialState, type State, type Transport } from "../machine/model/state";
+import { onCopied, setOverlay } from "../machine/panels/ui";
 import { update } from "../machine/update";
 import { CONNECT_TIMEOUT_MS } from "../protocol/limits";
 import type { ConnectionEvents, ServerConnection } from "../transport/connection";

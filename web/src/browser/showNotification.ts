@@ -1,7 +1,7 @@
 /** Shows notifications with `new Notification`, or through a service worker if the browser forbids the constructor. */
-import type { Effect, Run } from "../machine/actionTypes";
-import { onNotifyPermission } from "../machine/notifications";
-import { openRoom } from "../machine/rooms";
+import type { Effect, Run } from "../machine/model/actionTypes";
+import { onNotifyPermission } from "../machine/attention/notifications";
+import { openRoom } from "../machine/rooms/rooms";
 import { serverUrl } from "../transport/address";
 
 type NotifyEffect = Extract<Effect, { type: "notify" }>;

@@ -1,6 +1,6 @@
 /** Signs the user out in this browser. The page loads this module on demand. */
-import { signOut } from "../machine/session";
-import type { State } from "../machine/state";
+import { signOut } from "../machine/session/session";
+import type { State } from "../machine/model/state";
 import type { ClientFrame } from "../protocol/frames";
 import { serverUrl } from "../transport/address";
 import { saveFormerUser } from "./formerUser";

@@ -5,7 +5,7 @@
  * Each outbox entry has its own key, so that tabs do not overwrite each other's entries. The browser's `storage` event
  * tells each tab what other tabs write.
  */
-import type { TabChange } from "../machine/tabSync";
+import type { TabChange } from "../machine/session/tabSync";
 import { NAMESPACE as PREFIX } from "../transport/address";
 import { notifySetting } from "./notifyPermission";
 import {
@@ -15,7 +15,7 @@ import {
   type Lists,
   type SavedState,
   type Theme,
-} from "../machine/state";
+} from "../machine/model/state";
 
 /**
  * The prefix of the storage keys of outbox entries. It must match the prefix in earlier versions of the page, or an

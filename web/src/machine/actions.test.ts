@@ -8,13 +8,13 @@ import {
   startReply,
   submitDraft,
   toggleReaction,
-} from "./composer";
-import { finishJump, jumpToMessage } from "./jump";
-import { openRoom, stepRoom } from "./rooms";
+} from "./messages/composer";
+import { finishJump, jumpToMessage } from "./rooms/jump";
+import { openRoom, stepRoom } from "./rooms/rooms";
 import { loadMoreResults, startSearch } from "./search";
-import { findOrAddRoom } from "./state";
+import { findOrAddRoom } from "./model/state";
 import { MY_UID, ORIGIN, TestClient, wireMessage, wireMessages } from "./testClient";
-import { onDeferredPartFailed, setOverlay } from "./ui";
+import { onDeferredPartFailed, setOverlay } from "./panels/ui";
 
 const takeSentOfType = <T extends string>(client: TestClient, type: T) =>
   client.takeSent().find((frame): frame is Extract<typeof frame, { type: T }> => frame.type === type);

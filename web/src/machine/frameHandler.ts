@@ -1,18 +1,18 @@
 /** Dispatches the server's frames to their handlers. */
 import type { Frame, ServerFrame } from "../protocol/frames";
 import { RESPONSE_TIMEOUT_MS } from "../protocol/limits";
-import { requestNewest, applyDeferred, onHistory, reopen } from "./history";
-import { onAround, onAroundRefused } from "./jump";
-import { dropConnection, endConnection } from "./connection";
-import { onMessageUpdate, onNewMessage, onSent, onTopic } from "./messages";
-import { onEntryRefused, TRANSIENT_ERRORS, RETRY_WAIT_MS, confirmEntry } from "./outbox";
-import { onAway, onTyping, onUserJoin, onUserLeave, onUserListUpdate } from "./presence";
-import { onRead } from "./unread";
-import { loseRoom, onExpelled, onRenamedRoom, openInBackground } from "./roomNotices";
-import { onJoinRefused, onRoom, onRooms } from "./rooms";
-import { closeChat, onRenamed, onSession, onSessionRefused } from "./session";
-import { findRoom, isPrivate, type PendingRequest } from "./state";
-import type { UpdateContext } from "./updateContext";
+import { requestNewest, applyDeferred, onHistory, reopen } from "./messages/history";
+import { onAround, onAroundRefused } from "./rooms/jump";
+import { dropConnection, endConnection } from "./session/connection";
+import { onMessageUpdate, onNewMessage, onSent, onTopic } from "./messages/messages";
+import { onEntryRefused, TRANSIENT_ERRORS, RETRY_WAIT_MS, confirmEntry } from "./messages/outbox";
+import { onAway, onTyping, onUserJoin, onUserLeave, onUserListUpdate } from "./people/presence";
+import { onRead } from "./attention/unread";
+import { loseRoom, onExpelled, onRenamedRoom, openInBackground } from "./rooms/roomNotices";
+import { onJoinRefused, onRoom, onRooms } from "./rooms/rooms";
+import { closeChat, onRenamed, onSession, onSessionRefused } from "./session/session";
+import { findRoom, isPrivate, type PendingRequest } from "./model/state";
+import type { UpdateContext } from "./model/updateContext";
 
 export function onFrame(context: UpdateContext, frame: ServerFrame): void {
   updateNodeReachable(context, frame);

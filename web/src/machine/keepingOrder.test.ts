@@ -1,9 +1,9 @@
 /** Tests of muting people, of deleting their messages, and of what a muted user sees. */
 import { describe, expect, test } from "vitest";
-import { changeDraft, deleteMessage, startEdit, submitDraft, toggleReaction } from "./composer";
-import { retryNow } from "./connection";
-import { retryEntry } from "./outbox";
-import { openRoom } from "./rooms";
+import { changeDraft, deleteMessage, startEdit, submitDraft, toggleReaction } from "./messages/composer";
+import { retryNow } from "./session/connection";
+import { retryEntry } from "./messages/outbox";
+import { openRoom } from "./rooms/rooms";
 import { MY_UID, TestClient, wireMessage } from "./testClient";
 
 const MUTED = {

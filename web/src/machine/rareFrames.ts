@@ -5,10 +5,10 @@
 import type { Frame } from "../protocol/frames";
 import { sanitizeLine } from "../text/sanitize";
 import { momentText } from "../text/time";
-import { onRetentionNotice } from "./retention";
-import { openInBackground } from "./roomNotices";
-import { findOrAddRoom, isWatched, signedName, isActiveTab, type RareFrame } from "./state";
-import type { UpdateContext } from "./updateContext";
+import { onRetentionNotice } from "./commands/retention";
+import { openInBackground } from "./rooms/roomNotices";
+import { findOrAddRoom, isWatched, signedName, isActiveTab, type RareFrame } from "./model/state";
+import type { UpdateContext } from "./model/updateContext";
 
 /** Handles the frames that arrived before this module was loaded, oldest first. */
 export function handleRareFrames(context: UpdateContext): void {

@@ -5,7 +5,7 @@
 import type { Frame, ServerFrame } from "../protocol/frames";
 import { SEARCH_RESULTS } from "../protocol/limits";
 import { acceptFrames, boolean, messages, optional, re } from "../protocol/parseFrame";
-import type { UpdateContext } from "./updateContext";
+import type { UpdateContext } from "./model/updateContext";
 
 acceptFrames({ results: { re, messages, more: boolean, indexed: optional(boolean) } });
 

@@ -1,11 +1,18 @@
 /** Runs the state machine without a browser: a test dispatches actions and server frames, and reads the effects. */
 import type { ClientFrame, Frame, WireMessage, ServerFrame } from "../protocol/frames";
 import { RESPONSE_TIMEOUT_MS } from "../protocol/limits";
-import { changeDraft } from "./composer";
+import { changeDraft } from "./messages/composer";
 import { handleRareFrames } from "./rareFrames";
-import { submitComposer } from "./slashCommands";
-import type { Effect, Action, Handler } from "./actionTypes";
-import { findRoom, initialState, type OutboxEntry, type Message, type SavedState, type Room } from "./state";
+import { submitComposer } from "./commands/slashCommands";
+import type { Effect, Action, Handler } from "./model/actionTypes";
+import {
+  findRoom,
+  initialState,
+  type OutboxEntry,
+  type Message,
+  type SavedState,
+  type Room,
+} from "./model/state";
 import { update } from "./update";
 
 export const ORIGIN = "n1-aaaa2222";

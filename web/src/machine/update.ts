@@ -4,9 +4,9 @@
  * It is deterministic: it does no I/O, reads no clock and generates no random numbers. The `switch` only dispatches;
  * the handlers are in the other files of this folder.
  */
-import { tickRefresh } from "./reloadMessages";
-import { onTabChange, adoptOrphanedEntries, tickTabs, claimActiveTab } from "./tabSync";
-import type { Effect, Action, Moment } from "./actionTypes";
+import { tickRefresh } from "./messages/reloadMessages";
+import { onTabChange, adoptOrphanedEntries, tickTabs, claimActiveTab } from "./session/tabSync";
+import type { Effect, Action, Moment } from "./model/actionTypes";
 import { onFrame, expireRequests } from "./frameHandler";
 import {
   checkConnection,
@@ -16,15 +16,15 @@ import {
   openConnection,
   onSocketProbed,
   tickConnection,
-} from "./connection";
-import { tickOutbox } from "./outbox";
-import { expireToasts } from "./ui";
-import { expireTyping } from "./presence";
-import { noticeSleep, onWatchedChanged, tickReadMarkers } from "./unread";
-import { tickRooms } from "./rooms";
-import type { State } from "./state";
-import { UpdateContext } from "./updateContext";
-import { startPage } from "./startPage";
+} from "./session/connection";
+import { tickOutbox } from "./messages/outbox";
+import { expireToasts } from "./panels/ui";
+import { expireTyping } from "./people/presence";
+import { noticeSleep, onWatchedChanged, tickReadMarkers } from "./attention/unread";
+import { tickRooms } from "./rooms/rooms";
+import type { State } from "./model/state";
+import { UpdateContext } from "./model/updateContext";
+import { startPage } from "./session/startPage";
 
 export function update(state: State, action: Action, moment: Moment): Effect[] {
   const context = new UpdateContext(state, moment);

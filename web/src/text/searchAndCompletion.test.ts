@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
 import { cpuTimeMs } from "../cpuTime";
-import { Roster } from "../machine/roster";
-import { initialState, findOrAddRoom } from "../machine/state";
-import { findPeople, knownPeople, userRef } from "../machine/knownPeople";
-import { findCompletions, isCompletedByEnter } from "../view/completions";
-import { findSwitcherItems } from "../view/switcherItems";
+import { Roster } from "../machine/model/roster";
+import { initialState, findOrAddRoom } from "../machine/model/state";
+import { findPeople, knownPeople, userRef } from "../machine/people/knownPeople";
+import { findCompletions, isCompletedByEnter } from "../view/composer/completions";
+import { findSwitcherItems } from "../view/search/switcherItems";
 import * as emoji from "./emoji";
 import { bestMatches, fuzzyScore } from "./fuzzy";
 import { highlightCode } from "./codeHighlight";

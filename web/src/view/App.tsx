@@ -1,14 +1,14 @@
 /** Shows the sign-in page until the user has signed in, and then the chat. */
 import { createEffect, createSignal, onCleanup, Show, type JSX } from "solid-js";
 import type { Chat } from "../browser/runtime";
-import { unseenCount } from "../machine/mentions";
-import { findRoom, isDirect, titleOf, unreadCount, type State } from "../machine/state";
+import { unseenCount } from "../machine/attention/mentions";
+import { findRoom, isDirect, titleOf, unreadCount, type State } from "../machine/model/state";
 import { sanitizeLine } from "../text/sanitize";
 import { ChatPage } from "./ChatPage";
 import { ChatContext } from "./context";
-import { SignInPage } from "./SignInPage";
+import { SignInPage } from "./account/SignInPage";
 import { deferredParts } from "./loadDeferred";
-import { Toasts } from "./Toasts";
+import { Toasts } from "./parts/Toasts";
 
 /**
  * The delay between opening a room and writing its name into the URL. Changing the URL is slow in Chromium, which even

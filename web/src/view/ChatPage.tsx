@@ -3,17 +3,17 @@
  * the room.
  */
 import { createEffect, createMemo, onCleanup, Show, type JSX } from "solid-js";
-import { currentRoom, isDirect, type Room } from "../machine/state";
-import { toggleDrawer } from "../machine/ui";
-import { Composer } from "./Composer";
+import { currentRoom, isDirect, type Room } from "../machine/model/state";
+import { toggleDrawer } from "../machine/panels/ui";
+import { Composer } from "./composer/Composer";
 import { useChat } from "./context";
-import { MessageLog } from "./MessageLog";
+import { MessageLog } from "./messages/MessageLog";
 import { Overlays } from "./Overlays";
-import { RoomHeader } from "./RoomHeader";
-import { RoomsPanel } from "./RoomsPanel";
+import { RoomHeader } from "./rooms/RoomHeader";
+import { RoomsPanel } from "./rooms/RoomsPanel";
 import { listenForKeys } from "./shortcuts";
 import { loadDeferredParts, deferredParts } from "./loadDeferred";
-import { Toasts } from "./Toasts";
+import { Toasts } from "./parts/Toasts";
 
 export function ChatPage(): JSX.Element {
   const chat = useChat();

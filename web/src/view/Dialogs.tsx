@@ -1,25 +1,25 @@
 /** Chooses the dialog for `state.overlay`. The page loads these dialogs together, as one file. */
 import { Show, type JSX } from "solid-js";
-import type { Overlay } from "../machine/state";
-import { AccountDialog } from "./accountParts";
-import { AppDialog } from "./AppDialog";
-import { AuditDialog } from "./AuditDialog";
-import { ChatAccessDialog } from "./ChatAccessDialog";
-import { CloseRoomDialog } from "./CloseRoomDialog";
-import { DeviceDialog, InviteDialog } from "./codeDialogs";
-import { CodeForm } from "./CodeForm";
-import { CodesDialog } from "./CodesDialog";
+import type { Overlay } from "../machine/model/state";
+import { AccountDialog } from "./parts/accountParts";
+import { AppDialog } from "./admin/AppDialog";
+import { AuditDialog } from "./admin/AuditDialog";
+import { ChatAccessDialog } from "./admin/ChatAccessDialog";
+import { CloseRoomDialog } from "./rooms/CloseRoomDialog";
+import { DeviceDialog, InviteDialog } from "./account/codeDialogs";
+import { CodeForm } from "./account/CodeForm";
+import { CodesDialog } from "./account/CodesDialog";
 import { useChat } from "./context";
-import { CreateRoomDialog } from "./CreateRoomDialog";
-import { DevicesDialog } from "./DevicesDialog";
-import { FormerUserDialog } from "./FormerUserDialog";
-import { HookDialog } from "./HookDialog";
-import { MembersDialog } from "./MembersDialog";
-import { NameDialog } from "./NameDialog";
-import { PasswordDialog } from "./PasswordDialog";
-import { PeopleDialog } from "./PeopleDialog";
-import { PersonActionDialog } from "./PersonActionDialog";
-import { SignOutDialog } from "./SignOutDialog";
+import { CreateRoomDialog } from "./rooms/CreateRoomDialog";
+import { DevicesDialog } from "./account/DevicesDialog";
+import { FormerUserDialog } from "./account/FormerUserDialog";
+import { HookDialog } from "./admin/HookDialog";
+import { MembersDialog } from "./rooms/MembersDialog";
+import { NameDialog } from "./account/NameDialog";
+import { PasswordDialog } from "./account/PasswordDialog";
+import { PeopleDialog } from "./admin/PeopleDialog";
+import { PersonActionDialog } from "./admin/PersonActionDialog";
+import { SignOutDialog } from "./account/SignOutDialog";
 
 // The sign-in page shows this form too, and loads it from this file.
 export { CodeForm };

@@ -6,11 +6,11 @@ import { Match, Switch, type JSX } from "solid-js";
 import { useChat } from "./context";
 import { lazyView } from "./lazyView";
 
-const Switcher = lazyView(() => import("./Switcher").then((part) => part.Switcher));
+const Switcher = lazyView(() => import("./search/Switcher").then((part) => part.Switcher));
 const ShortcutsHelp = lazyView(() => import("./ShortcutsHelp").then((part) => part.ShortcutsHelp));
-const EmojiPicker = lazyView(() => import("./EmojiPicker").then((part) => part.EmojiPicker));
+const EmojiPicker = lazyView(() => import("./composer/EmojiPicker").then((part) => part.EmojiPicker));
 const Dialogs = lazyView(() => import("./Dialogs").then((part) => part.Dialogs));
-const SearchPanel = lazyView(() => import("./SearchPanel").then((part) => part.SearchPanel));
+const SearchPanel = lazyView(() => import("./search/SearchPanel").then((part) => part.SearchPanel));
 
 export function Overlays(): JSX.Element {
   const { state } = useChat();

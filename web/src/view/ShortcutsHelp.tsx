@@ -1,9 +1,9 @@
 /** The list of keyboard shortcuts. */
 import { For, type JSX } from "solid-js";
-import { setOverlay } from "../machine/ui";
+import { setOverlay } from "../machine/panels/ui";
 import { useChat } from "./context";
-import { Close } from "./icons";
-import { Modal } from "./Modal";
+import { Close } from "./parts/icons";
+import { Modal } from "./parts/Modal";
 
 const SHORTCUTS: { title: string; keys: [string[], string][] }[] = [
   {

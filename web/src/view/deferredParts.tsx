@@ -4,30 +4,30 @@
  */
 import type { JSX } from "solid-js";
 import { parseMarkdown } from "../text/markdown";
-import { MarkdownBlocks } from "./Markdown";
+import { MarkdownBlocks } from "./messages/Markdown";
 
 export { handleRareFrames } from "../machine/rareFrames";
-export { submitComposer } from "../machine/slashCommands";
+export { submitComposer } from "../machine/commands/slashCommands";
 export { toOneLine, toPreview } from "../text/oneLine";
-export { showUnreadBadge } from "./badge";
-export { ComposerBars } from "./ComposerBars";
-export { copyMessages } from "./copyMessages";
-export { DraftMark } from "./DraftMark";
-export { onListKey } from "./list/keyboard";
-export { JumpButtons } from "./JumpButtons";
-export { MessageActions } from "./MessageActions";
-export { Reactions } from "./Reactions";
-export { RetentionLabel } from "./RetentionLabel";
-export { RoomMenu, UserMenu } from "./MoreMenu";
-export { NoRoom } from "./NoRoom";
-export { NoticeRow } from "./NoticeRow";
-export { OfflineBar } from "./OfflineBar";
-export { PeoplePanel } from "./PeoplePanel";
-export { PersonMenu } from "./PersonMenu";
-export { SendFailure } from "./SendFailure";
-export { TopicField } from "./TopicField";
-export { TypingIndicator } from "./TypingIndicator";
-export { UnsentTexts } from "./UnsentTexts";
+export { showUnreadBadge } from "./status/badge";
+export { ComposerBars } from "./composer/ComposerBars";
+export { copyMessages } from "./messages/copyMessages";
+export { DraftMark } from "./rooms/DraftMark";
+export { onListKey } from "./messages/list/keyboard";
+export { JumpButtons } from "./messages/JumpButtons";
+export { MessageActions } from "./messages/MessageActions";
+export { Reactions } from "./messages/Reactions";
+export { RetentionLabel } from "./rooms/RetentionLabel";
+export { RoomMenu, UserMenu } from "./parts/MoreMenu";
+export { NoRoom } from "./rooms/NoRoom";
+export { NoticeRow } from "./messages/NoticeRow";
+export { OfflineBar } from "./status/OfflineBar";
+export { PeoplePanel } from "./people/PeoplePanel";
+export { PersonMenu } from "./people/PersonMenu";
+export { SendFailure } from "./messages/SendFailure";
+export { TopicField } from "./rooms/TopicField";
+export { TypingIndicator } from "./composer/TypingIndicator";
+export { UnsentTexts } from "./rooms/UnsentTexts";
 
 /** Renders a message's text as Markdown. */
 export function renderMarkdown(text: string): JSX.Element {

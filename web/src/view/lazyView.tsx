@@ -1,6 +1,6 @@
 /** Views whose code is loaded on first use. */
 import { createSignal, onMount, Show, type JSX } from "solid-js";
-import { onDeferredPartFailed } from "../machine/ui";
+import { onDeferredPartFailed } from "../machine/panels/ui";
 import { useChat } from "./context";
 
 type View<P> = (props: P) => JSX.Element;

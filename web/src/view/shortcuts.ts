@@ -1,8 +1,8 @@
 /** The page's keyboard shortcuts, which work wherever the focus is. */
 import { onCleanup, onMount } from "solid-js";
-import { stepRoom } from "../machine/rooms";
-import type { Overlay } from "../machine/state";
-import { setOverlay } from "../machine/ui";
+import { stepRoom } from "../machine/rooms/rooms";
+import type { Overlay } from "../machine/model/state";
+import { setOverlay } from "../machine/panels/ui";
 import type { ViewContext } from "./context";
 
 export function listenForKeys({ state, run }: ViewContext): void {

@@ -1,0 +1,22 @@
+/**
+ * Functions that all slash commands share. They read a command's arguments, and create the notes in which the composer
+ * shows the command's result.
+ */
+import { isDirect, type ComposerNote } from "../model/state";
+
+/** Converts a typed room name, such as `#Ops`, to the form that the page uses, such as `ops`. */
+export function roomNamed(typed: string): string {
+  return isDirect(typed) ? typed : typed.replace(/^#/, "").toLowerCase();
+}
+
+export function wordsOf(text: string): string[] {
+  return text.split(/[\s,]+/).filter((word) => word !== "");
+}
+
+export function infoNote(text: string): ComposerNote {
+  return { text, tone: "info" };
+}
+
+export function warningNote(text: string): ComposerNote {
+  return { text, tone: "warn" };
+}

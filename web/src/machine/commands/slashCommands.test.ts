@@ -1,0 +1,144 @@
+import { describe, expect, test } from "vitest";
+import { changeDraft, closeNote } from "../messages/composer";
+import { openRoom } from "../rooms/rooms";
+import { TestClient } from "../testClient";
+
+/** Returns the texts that were sent, each with its room. */
+function sentTexts(client: TestClient): [string, string][] {
+  const frames = client.takeSent().filter((frame) => frame.type === "send");
+  return frames.map((frame) => [frame.room, frame.text]);
+}
+
+describe("a line with a slash", () => {
+  test("the client does not send an unknown command, and keeps it in the composer", () => {
+    for (const line of ["/fly", "/", "/ x", "/etc/hosts is wrong", "/MSGalice secret"]) {
+      const client = TestClient.inLobby();
+      client.submitText(line, "n1");
+      expect(client.takeSent()).toEqual([]);
+      expect(client.texts()).toEqual([]);
+      expect(client.lobby.draft.text).toBe(line);
+      expect(client.lobby.note).toMatchObject({ tone: "warn" });
+      client.run(changeDraft, `${line}!`);
+      expect(client.lobby.note).toBeNull();
+    }
+  });
+
+  test("/password opens the dialog, and the browser keeps nothing that was typed after it", () => {
+    const client = TestClient.inLobby();
+    client.submitText("/password tea at four", "n1");
+    expect([client.state.overlay.kind, client.lobby.draft.text]).toEqual(["password", ""]);
+    expect(JSON.stringify([client.effects, [...client.state.drafts]])).not.toContain("tea");
+  });
+
+  test("/nick asks for the new name, and a refusal is shown", () => {
+    const client = TestClient.inLobby();
+    client.submitText("/nick maria", "n1");
+    const [request] = client.takeSent();
+    expect(request).toMatchObject({ type: "nick", name: "maria" });
+    client.receive({ type: "error", re: request?.re ?? 0, code: "name_taken", message: "maria is taken" });
+    expect(client.state.toasts.map((toast) => toast.text)).toEqual(["maria is taken"]);
+    client.submitText("/nick", "n2");
+    expect(client.state.overlay.kind).toBe("name");
+  });
+
+  test("typing a command sends no typing notification", () => {
+    const client = TestClient.inLobby();
+    client.run(changeDraft, "/msg alice se");
+    expect(client.takeSent()).toEqual([]);
+  });
+
+  test("the client sends a line with two slashes as a text with one slash", () => {
+    const client = TestClient.inLobby();
+    client.submitText("//etc is full", "n1");
+    expect(sentTexts(client)).toEqual([["lobby", "/etc is full"]]);
+    expect(client.lobby.draft.text).toBe("");
+  });
+
+  test("the client does not send a command as a reply", () => {
+    const client = TestClient.inLobby();
+    client.lobby.draft.replyTo = "bob.1";
+    client.submitText("/msg", "n1");
+    expect(client.takeSent()).toEqual([]);
+  });
+});
+
+describe("commands", () => {
+  test("/msg opens a direct conversation and sends the text there", () => {
+    const client = TestClient.inLobby();
+    client.submitText("/msg alice the\nsecret", "n1");
+    expect(sentTexts(client)).toEqual([["@alice", "the\nsecret"]]);
+    expect(client.state.current).toBe("@alice");
+    expect(client.lobby.draft.text).toBe("");
+    client.run(openRoom, "lobby");
+    client.submitText("/msg @Alice", "n2");
+    expect(client.state.current).toBe("@alice");
+    expect(sentTexts(client)).toEqual([]);
+  });
+
+  test("/me sends the text in italics", () => {
+    for (const [typed, text] of [
+      ["waves", "*waves*"],
+      ["types 2 * 2", "_types 2 * 2_"],
+    ]) {
+      const client = TestClient.inLobby();
+      client.submitText(`/me ${typed}`, "n1");
+      expect(sentTexts(client)).toEqual([["lobby", text]]);
+    }
+  });
+
+  test("/msg without a name or with the user's own name shows a warning", () => {
+    const client = TestClient.inLobby();
+    client.submitText("/msg", "n1");
+    expect(client.lobby.note?.text).toContain("To whom?");
+    client.submitText("/msg mia secret", "n2");
+    expect(client.lobby.note?.text).toBe("That is you.");
+    expect(sentTexts(client)).toEqual([]);
+  });
+
+  test("/join enters a room, and /leave leaves it", () => {
+    const client = TestClient.inLobby();
+    client.submitText("/join #Ops", "n1");
+    expect(client.state.current).toBe("ops");
+    expect(client.takeSent()).toContainEqual(expect.objectContaining({ type: "join", room: "ops" }));
+    client.submitText("/leave", "n2");
+    expect(client.state.current).toBe("lobby");
+    expect(client.takeSent()).toContainEqual(expect.objectContaining({ type: "leave", room: "ops" }));
+    client.submitText("/leave nowhere", "n3");
+    expect(client.lobby.note).toEqual({ text: "You are not in nowhere.", tone: "warn" });
+  });
+
+  test("/who, /topic and /help show a note and send nothing", () => {
+    const client = TestClient.inLobby([], { topic: "deploys", total: 3 });
+    client.takeSent();
+    client.submitText("/who", "n1");
+    expect(client.lobby.note?.text).toBe("In lobby: mia, 2 more");
+    client.submitText("/topic", "n2");
+    expect(client.lobby.note?.text).toBe("Topic: deploys");
+    client.submitText("/help", "n3");
+    expect(client.lobby.note?.text).toContain("/msg NAME [TEXT] – talk to one person");
+    expect(client.lobby.draft.text).toBe("");
+    expect(client.takeSent()).toEqual([]);
+    client.run(closeNote);
+    expect(client.lobby.note).toBeNull();
+  });
+
+  test("/hook needs a name and a room, and opens the dialog that makes the address", () => {
+    const client = TestClient.inLobby();
+    client.submitText("/hook", "n1");
+    expect(client.lobby.note?.text).toContain("Under which name");
+    client.submitText("/msg bob", "n2");
+    client.submitText("/hook grafana", "n3");
+    expect(client.state.overlay.kind).toBe("none");
+    client.run(openRoom, "lobby");
+    client.submitText("/hook grafana", "n4");
+    expect(client.state.overlay).toEqual({ kind: "hook", name: "grafana", room: "lobby" });
+  });
+
+  test("/topic with a text sets the room's topic", () => {
+    const client = TestClient.inLobby();
+    client.submitText("/topic deploys on Fridays", "n1");
+    expect(client.takeSent()).toContainEqual(
+      expect.objectContaining({ type: "topic", room: "lobby", topic: "deploys on Fridays" }),
+    );
+  });
+});

@@ -1,0 +1,358 @@
+/**
+ * Slash commands. A line that begins with one slash is never sent as a message: the command runs, or the composer keeps
+ * the line and shows the problem. A doubled slash is an escape: `//help` sends the message `/help`.
+ */
+import { requestAnswer } from "../people/accountRequests";
+import {
+  ban,
+  changeAccess,
+  changeRank,
+  openAppDialog,
+  resetPassword,
+  showAudit,
+  showPeople,
+  unban,
+} from "./administrationCommands";
+import { clearDraft, messageTextOf, sendTyping, submitDraft } from "../messages/composer";
+import { goToNewest } from "../messages/history";
+import { infoNote, roomNamed, warningNote } from "./commandParts";
+import { addToOutbox } from "../messages/outbox";
+import { toggleIgnore, toggleMute } from "../rooms/muting";
+import { retain } from "./retention";
+import { takeReusedNameWarning } from "./reusedNames";
+import { requestRoomRemoval } from "../rooms/roomRemoval";
+import {
+  addPeople,
+  closeRoom,
+  createRoom,
+  expel,
+  makePrivate,
+  renamePerson,
+  silence,
+  unmute,
+} from "./roomCommands";
+import { leaveRoom, openRoom } from "../rooms/rooms";
+import { currentRoom, findRoom, isDirect, type ComposerNote, type Room } from "../model/state";
+import { setTopic } from "../rooms/topic";
+import { setOverlay } from "../panels/ui";
+import type { UpdateContext } from "../model/updateContext";
+
+interface Command {
+  /** The names that the user can type after the slash. `/help` shows the first. */
+  names: string[];
+  arguments: string;
+  help: string;
+  run: (context: UpdateContext, room: Room, argument: string, nonce: string) => ComposerNote | null;
+}
+
+const COMMANDS: Command[] = [
+  { names: ["join", "j"], arguments: "ROOM", help: "enter a room, or create one with this name", run: join },
+  { names: ["create"], arguments: "&ROOM [NAMES]", help: "create a private room", run: createRoom },
+  {
+    names: ["leave", "part"],
+    arguments: "[ROOM]",
+    help: "leave a room, or close a conversation",
+    run: leave,
+  },
+  { names: ["msg", "query", "m"], arguments: "NAME [TEXT]", help: "talk to one person", run: message },
+  { names: ["add"], arguments: "NAMES", help: "add people to a private room", run: addPeople },
+  { names: ["expel"], arguments: "NAME", help: "take somebody out of a private room", run: expel },
+  { names: ["who", "names"], arguments: "", help: "who is in the room", run: listPeople },
+  {
+    names: ["mute"],
+    arguments: "[ROOM]",
+    help: "count only mentions in a room; again, everything",
+    run: mute,
+  },
+  {
+    names: ["silence"],
+    arguments: "NAME MINUTES [WHY]",
+    help: "let somebody read but not write, as an administrator or manager; 0 ends it",
+    run: silence,
+  },
+  {
+    names: ["private"],
+    arguments: "[NAMES]",
+    help: "make this open room private for these people, as an administrator",
+    run: makePrivate,
+  },
+  {
+    names: ["ignore"],
+    arguments: "[NAME]",
+    help: "hide a person's messages; again, show them",
+    run: ignore,
+  },
+  { names: ["remove"], arguments: "[ROOM]", help: "remove an empty room", run: remove },
+  { names: ["topic"], arguments: "[TEXT]", help: "show or set the room's topic; - clears it", run: topic },
+  {
+    names: ["retain"],
+    arguments: "[DAYS|forever]",
+    help: "show or set how long the room keeps messages; add everywhere for the whole chat",
+    run: retain,
+  },
+  {
+    names: ["password"],
+    arguments: "",
+    help: "choose or change your password, which keeps your name",
+    run: openPasswordDialog,
+  },
+  { names: ["nick"], arguments: "[NAME]", help: "take another name", run: changeName },
+  {
+    names: ["rename"],
+    arguments: "NAME NEWNAME",
+    help: "give somebody another name, as an administrator",
+    run: renamePerson,
+  },
+  { names: ["code"], arguments: "", help: "sign in another device", run: opensDialog("device") },
+  {
+    names: ["devices"],
+    arguments: "",
+    help: "where you are signed in, if you have a password",
+    run: opensDialog("devices"),
+  },
+  {
+    names: ["invite"],
+    arguments: "",
+    help: "invite somebody, as an administrator",
+    run: opensDialog("invite"),
+  },
+  { names: ["people"], arguments: "", help: "everybody in the chat, as an administrator", run: showPeople },
+  {
+    names: ["ban"],
+    arguments: "NAME [REASON]",
+    help: "remove somebody from the chat, as an administrator",
+    run: ban,
+  },
+  { names: ["unban"], arguments: "NAME", help: "let somebody in again, as an administrator", run: unban },
+  {
+    names: ["reset"],
+    arguments: "NAME",
+    help: "a link with which somebody chooses a new password, as an administrator",
+    run: resetPassword,
+  },
+  {
+    names: ["rank"],
+    arguments: "NAME RANK",
+    help: "make somebody administrator, or member again, as an owner",
+    run: changeRank,
+  },
+  {
+    names: ["access"],
+    arguments: "[open|closed]",
+    help: "let everybody in, or only people with a password, as an owner",
+    run: changeAccess,
+  },
+  {
+    names: ["audit"],
+    arguments: "",
+    help: "who decided what, as an administrator or manager",
+    run: showAudit,
+  },
+  {
+    names: ["app"],
+    arguments: "[NAME ROOMS]",
+    help: "a token with which a script sends to these rooms; /app NAME off ends it",
+    run: openAppDialog,
+  },
+  {
+    names: ["hook"],
+    arguments: "NAME",
+    help: "a webhook: an address with which other tools post to this room",
+    run: openHookDialog,
+  },
+  { names: ["me"], arguments: "TEXT", help: "say what you are doing, in italics", run: sendAction },
+  { names: ["help", "h", "?"], arguments: "", help: "these commands", run: help },
+];
+
+/**
+ * Commands that work but are missing from `/help`. `/help` lists only the command names that the page shares with the
+ * terminal client, and the terminal client names these commands differently. For the same reason, `/help` omits
+ * `/mute NAME MINUTES`, which the function `mute` handles.
+ */
+const UNLISTED_COMMANDS: Pick<Command, "names" | "run">[] = [
+  { names: ["unmute"], run: unmute },
+  { names: ["close"], run: closeRoom },
+];
+
+/** Submits what the user has typed in the open room's composer: an edit, a slash command or a message. */
+export function submitComposer(context: UpdateContext, nonce: string): void {
+  const room = currentRoom(context.state);
+  if (!room || !context.state.me) return;
+  if (room.draft.editing !== null) return submitDraft(context, nonce);
+  if (messageTextOf(room.draft.text) === null) return runDraftCommand(context, room, nonce);
+  const warning = takeReusedNameWarning(context.state, room.name);
+  if (warning) room.note = warning;
+  else submitDraft(context, nonce);
+}
+
+function runDraftCommand(context: UpdateContext, room: Room, nonce: string): void {
+  room.note = runCommand(context, room, room.draft.text, nonce);
+  // A command that failed stays in the composer, so that the user can correct it.
+  if (room.note?.tone === "warn") return;
+  sendTyping(context, room, false);
+  clearDraft(context, room);
+}
+
+/** Runs a command line and returns the note to show to the user, if any. */
+function runCommand(context: UpdateContext, room: Room, line: string, nonce: string): ComposerNote | null {
+  const [, commandName = "", argument = ""] = /^\/(\S*)\s*([^]*)$/.exec(line) ?? [];
+  const command = [...COMMANDS, ...UNLISTED_COMMANDS].find(({ names }) =>
+    names.includes(commandName.toLowerCase()),
+  );
+  if (command) return command.run(context, room, argument.trim(), nonce);
+  return warningNote(
+    `Not sent: there is no command /${commandName}. /help lists them; // begins a text with a slash.`,
+  );
+}
+
+function join(context: UpdateContext, _room: Room, argument: string): ComposerNote | null {
+  if (/^#?$/.test(argument)) return warningNote("Which room? /join ROOM");
+  if (/\s/.test(argument)) return warningNote("A room's name is one word: /join ROOM");
+  if (isOwnName(context, argument.replace(/^@/, "")) && isDirect(argument))
+    return warningNote("That is you.");
+  openRoom(context, argument);
+  return null;
+}
+
+function leave(context: UpdateContext, room: Room, argument: string): ComposerNote | null {
+  const name = argument === "" ? room.name : roomNamed(argument);
+  if (!findRoom(context.state, name)?.joined) return warningNote(`You are not in ${name}.`);
+  leaveRoom(context, name);
+  return null;
+}
+
+function message(context: UpdateContext, _room: Room, argument: string, nonce: string): ComposerNote | null {
+  const [, name = "", text = ""] = /^@?(\S*)\s*([^]*)$/.exec(argument) ?? [];
+  if (name === "") return warningNote("To whom? /msg NAME [TEXT]");
+  if (isOwnName(context, name)) return warningNote("That is you.");
+  // Matches the name against existing conversations case-insensitively.
+  const lowerCaseName = `@${name}`.toLowerCase();
+  const existing = context.state.rooms.find((room) => room.name.toLowerCase() === lowerCaseName);
+  const roomName = existing?.name ?? `@${name}`;
+  const warning = text === "" ? null : takeReusedNameWarning(context.state, roomName);
+  if (warning) return warning;
+  openRoom(context, roomName);
+  if (text !== "") {
+    const room = findRoom(context.state, roomName);
+    if (room) goToNewest(context, room);
+    addToOutbox(context, roomName, nonce, { kind: "send", text, replyTo: null });
+  }
+  return null;
+}
+
+/** Sends `/me waves` as `*waves*`, which others see in italics. */
+function sendAction(
+  context: UpdateContext,
+  room: Room,
+  argument: string,
+  nonce: string,
+): ComposerNote | null {
+  if (argument === "") return warningNote("What do you do? /me TEXT");
+  const warning = takeReusedNameWarning(context.state, room.name);
+  if (warning) return warning;
+  // The page would render `*.log*` literally, as a file pattern, and not in italics. So texts like `.log` are wrapped
+  // in underscores, which also mean italics.
+  const mark = /\*|^[/.]|[/$]$/.test(argument) ? "_" : "*";
+  goToNewest(context, room);
+  addToOutbox(context, room.name, nonce, { kind: "send", text: `${mark}${argument}${mark}`, replyTo: null });
+  return null;
+}
+
+function listPeople(_context: UpdateContext, room: Room): ComposerNote | null {
+  if (isDirect(room.name)) return warningNote("This is between the two of you.");
+  const names = room.users.sortedByName().map((user) => (user.away ? `${user.name} (away)` : user.name));
+  const unlisted = room.total - names.length;
+  if (unlisted > 0) names.push(`${unlisted} more`);
+  const absent = room.members.filter(({ uid }) => !room.users.byUid(uid)).map(({ name }) => name);
+  const others = absent.length > 0 ? `. Members who are not here now: ${absent.join(", ")}` : "";
+  return infoNote(`In ${room.name}: ${names.join(", ")}${others}`);
+}
+
+function mute(context: UpdateContext, commandRoom: Room, argument: string): ComposerNote | null {
+  if (/\s/.test(argument)) return silence(context, commandRoom, argument);
+  const name = roomNamed(argument);
+  const room = argument === "" ? commandRoom : findRoom(context.state, name);
+  if (!room?.joined) return warningNote(`You are not in ${name}.`);
+  if (isDirect(room.name))
+    return warningNote("A direct conversation cannot be muted. /ignore NAME hides a person's messages.");
+  return infoNote(toggleMute(context, room));
+}
+
+function remove(context: UpdateContext, commandRoom: Room, argument: string): ComposerNote | null {
+  const name = argument === "" ? commandRoom.name : roomNamed(argument);
+  if (isDirect(name)) return warningNote("A direct conversation cannot be removed. /leave closes it.");
+  const problem = requestRoomRemoval(context, name);
+  return problem === null ? null : warningNote(problem);
+}
+
+function ignore(context: UpdateContext, commandRoom: Room, argument: string): ComposerNote | null {
+  const name = argument.replace(/^@/, "");
+  const { ignored } = context.state.lists;
+  if (name === "")
+    return infoNote(
+      ignored.length === 0
+        ? "Nobody is ignored. /ignore NAME hides a person's messages."
+        : `Ignored: ${ignored.join(", ")}. /ignore NAME ends it.`,
+    );
+  if (/\s/.test(name)) return warningNote("A name is one word: /ignore NAME");
+  if (isOwnName(context, name)) return warningNote("That is you.");
+  const text = toggleIgnore(context, name);
+  if (context.state.current === commandRoom.name) return infoNote(text);
+  // Ignoring a person closes the conversation with them. If the user has typed the command in that conversation, its
+  // composer is gone, so a toast shows the output.
+  context.showToast(text);
+  return null;
+}
+
+function topic(context: UpdateContext, room: Room, argument: string): ComposerNote | null {
+  if (isDirect(room.name)) return warningNote("A direct conversation has no topic.");
+  if (argument === "") return infoNote(room.topic === "" ? "There is no topic." : `Topic: ${room.topic}`);
+  if (context.state.connection.phase !== "up") return warningNote("There is no connection at the moment.");
+  setTopic(context, argument === "-" ? "" : argument);
+  return null;
+}
+
+/**
+ * Opens the dialog for a new password. A password typed after the command is ignored, because only the dialog masks the
+ * input. `/password undo` opens the list of devices instead; there, the user can undo a password reset that was made
+ * from another device.
+ */
+function openPasswordDialog(context: UpdateContext, _room: Room, argument: string): null {
+  setOverlay(context, { kind: argument === "undo" ? "devices" : "password" });
+  return null;
+}
+
+function changeName(context: UpdateContext, _room: Room, name: string): null {
+  if (name === "") setOverlay(context, { kind: "name" });
+  else
+    requestAnswer(context, { type: "nick", name }, (answer, context) => {
+      if (answer.type === "error") context.showToast(answer.message, "warn");
+    });
+  return null;
+}
+
+/** Returns a command that only opens a dialog. */
+function opensDialog(kind: "device" | "devices" | "invite"): Command["run"] {
+  return (context) => {
+    setOverlay(context, { kind });
+    return null;
+  };
+}
+
+function openHookDialog(context: UpdateContext, room: Room, name: string): ComposerNote | null {
+  if (!/^\S+$/.test(name)) return warningNote("Under which name does it post? /hook NAME");
+  if (isDirect(room.name)) return warningNote("A webhook posts to a room: /join ROOM first.");
+  setOverlay(context, { kind: "hook", name, room: room.name });
+  return null;
+}
+
+function help(): ComposerNote | null {
+  const lines = COMMANDS.map(
+    (command) => `/${command.names[0]} ${command.arguments}`.trim() + ` – ${command.help}`,
+  );
+  return infoNote([...lines, "// begins a text with a slash"].join("\n"));
+}
+
+function isOwnName(context: UpdateContext, name: string): boolean {
+  return context.state.me?.name.toLowerCase() === name.toLowerCase();
+}

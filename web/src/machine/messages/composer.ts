@@ -1,0 +1,176 @@
+/** Handles what the user does in the composer: drafts, replies, edits and typing notifications. */
+import { TYPING_EVERY_MS } from "../../protocol/limits";
+import { countScalars } from "../../text/countScalars";
+import { addToOutbox } from "./outbox";
+import { goToNewest } from "./history";
+import { currentRoom, type Message, type Room, type State } from "../model/state";
+import { findMessage } from "../model/mergeMessages";
+import type { UpdateContext } from "../model/updateContext";
+
+/**
+ * Returns the message text for what the user typed, or null for a command such as `/help`. A doubled slash escapes the
+ * command: `//help` becomes the message `/help`.
+ */
+export function messageTextOf(typed: string): string | null {
+  if (!typed.startsWith("/")) return typed;
+  return typed.startsWith("//") ? typed.slice(1) : null;
+}
+
+export function changeDraft(context: UpdateContext, text: string): void {
+  const room = currentRoom(context.state);
+  if (!room) return;
+  room.draft.text = text;
+  room.typedAt = context.now;
+  room.note = null;
+  if (room.draft.editing !== null) return;
+  // The browser must not save a password that the user types after the command `/password`.
+  saveDraft(context, room.name, /^\/password/i.test(text) ? "" : text);
+  sendTyping(context, room, text.trim() !== "" && messageTextOf(text) !== null);
+}
+
+export function sendTyping(context: UpdateContext, room: Room, on: boolean): void {
+  if (context.state.connection.phase !== "up") return;
+  const wasTyping = room.typingSentAt > 0;
+  if (on && (!wasTyping || context.now - room.typingSentAt >= TYPING_EVERY_MS)) {
+    room.typingSentAt = context.now;
+    context.send({ type: "typing", room: room.name, on: true });
+  } else if (!on && wasTyping) {
+    room.typingSentAt = 0;
+    context.send({ type: "typing", room: room.name, on: false });
+  }
+}
+
+/** Sends the draft as a message or as an edit. Commands stay in the draft; `slashCommands.ts` runs them. */
+export function submitDraft(context: UpdateContext, nonce: string): void {
+  const room = currentRoom(context.state);
+  if (!room || !context.state.me) return;
+  const { text, editing } = room.draft;
+  if (text.trim() === "" || countScalars(text) > context.state.limits.text) return;
+  room.note = null;
+  if (editing !== null) {
+    const message = findMessage(room, editing);
+    if (message && message.text !== text)
+      addToOutbox(context, room.name, nonce, { kind: "edit", id: editing, text });
+    clearDraft(context, room);
+    return;
+  }
+  const messageText = messageTextOf(text);
+  if (messageText === null) return;
+  sendTexts(context, room, [messageText], [nonce]);
+}
+
+/**
+ * Empties the draft and sends `texts`, each as a message with its nonce. If the draft was a reply, only the first
+ * message becomes a reply.
+ */
+export function sendTexts(context: UpdateContext, room: Room, texts: string[], nonces: string[]): void {
+  const { replyTo } = room.draft;
+  clearDraft(context, room);
+  room.typingSentAt = 0;
+  room.firstUnread = null;
+  goToNewest(context, room);
+  texts.forEach((text, i) =>
+    addToOutbox(context, room.name, nonces[i] ?? "", { kind: "send", text, replyTo: i > 0 ? null : replyTo }),
+  );
+}
+
+export function closeNote(context: UpdateContext): void {
+  const room = currentRoom(context.state);
+  if (!room) return;
+  room.note = null;
+  context.addEffect({ type: "focus_composer" });
+}
+
+/** Clears the draft. If the user was editing a message, restores the text that the composer held before the edit. */
+export function clearDraft(context: UpdateContext, room: Room): void {
+  const text = room.draft.editing === null ? "" : room.draft.textBeforeEdit;
+  room.draft = { text, replyTo: null, editing: null, textBeforeEdit: "" };
+  if (text === "") saveDraft(context, room.name, text);
+}
+
+export function saveDraft(context: UpdateContext, room: string, text: string): void {
+  context.state.drafts.set(room, text);
+  context.addEffect({ type: "save_draft", room, text });
+}
+
+export function startReply(context: UpdateContext, id: string): void {
+  const room = currentRoom(context.state);
+  if (!room || !findMessage(room, id)) return;
+  if (room.draft.editing !== null) clearDraft(context, room);
+  room.draft.replyTo = id;
+  context.addEffect({ type: "focus_composer", evenOnPhones: true });
+}
+
+export function startEdit(context: UpdateContext, id: string): void {
+  const room = currentRoom(context.state);
+  const message = room && findMessage(room, id);
+  if (
+    !room ||
+    !message ||
+    !isSentBy(message, context.state.me) ||
+    message.deleted ||
+    message.status !== "sent"
+  )
+    return;
+  const { text, editing, textBeforeEdit } = room.draft;
+  room.draft = {
+    text: message.text,
+    replyTo: null,
+    editing: id,
+    textBeforeEdit: editing === null ? text : textBeforeEdit,
+  };
+  context.addEffect({ type: "focus_composer", evenOnPhones: true });
+}
+
+/** Starts editing the user's last message. The Up key in an empty composer does this. */
+export function editLastMessage(context: UpdateContext): void {
+  const room = currentRoom(context.state);
+  const last = room?.timeline.findLast(
+    (item): item is Message =>
+      item.kind === "message" && isSentBy(item, context.state.me) && !item.deleted && item.status === "sent",
+  );
+  if (last) startEdit(context, last.id);
+}
+
+export function cancelReplyOrEdit(context: UpdateContext): void {
+  const room = currentRoom(context.state);
+  if (!room) return;
+  if (room.draft.editing !== null) clearDraft(context, room);
+  room.draft.replyTo = null;
+  context.addEffect({ type: "focus_composer" });
+}
+
+export function deleteMessage(context: UpdateContext, id: string, nonce: string): void {
+  const room = currentRoom(context.state);
+  const message = room && findMessage(room, id);
+  // Administrators, and the managers of private rooms, may also delete other people's messages. So the page does not
+  // check the author; the server does.
+  if (!room || !message || message.deleted) return;
+  if (room.draft.editing === id) clearDraft(context, room);
+  addToOutbox(context, room.name, nonce, { kind: "delete", id });
+}
+
+export function toggleReaction(context: UpdateContext, id: string, emoji: string, nonce: string): void {
+  const room = currentRoom(context.state);
+  const message = room && findMessage(room, id);
+  if (!room || !message || message.deleted || message.status !== "sent" || !context.state.me) return;
+  // Reactions that are still in the outbox count too, so that a second click undoes the first even before the server
+  // has answered.
+  const pendingReaction = context.state.outbox.findLast(
+    ({ body }) => body.kind === "react" && body.id === id && body.emoji === emoji,
+  );
+  const isSet =
+    pendingReaction?.body.kind === "react"
+      ? pendingReaction.body.on
+      : (message.reactions[emoji] ?? []).includes(context.state.me.name);
+  const on = !isSet;
+  addToOutbox(context, room.name, nonce, { kind: "react", id, emoji, on });
+}
+
+/**
+ * Returns whether the user has written the message. A message's id starts with the author's uid, which stays the same
+ * when the author's name changes.
+ */
+export function isSentBy(message: Message, user: State["me"]): boolean {
+  return user !== null && message.id.startsWith(`${user.uid}.`);
+}

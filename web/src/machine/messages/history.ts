@@ -1,0 +1,265 @@
+/**
+ * Loads messages of a room: older and newer ones when the reader scrolls, the newest ones, and those that the page
+ * missed while it was disconnected.
+ *
+ * While a request is pending, the server keeps sending live events, and the response may lack these events. So the page
+ * also keeps them in `deferred` and applies them again after the response. Applying an event twice does no harm.
+ */
+import type { Frame, WireMessage } from "../../protocol/frames";
+import {
+  CATCH_UP_EVENTS,
+  CATCH_UP_PAGES_MAX,
+  INITIAL_MESSAGES,
+  PAGE_MESSAGES,
+  SCROLLBACK_ITEMS_KEPT,
+  SCROLLBACK_ITEMS_MAX,
+} from "../../protocol/limits";
+import { clearDeletedMentions, isIgnored, addMention } from "../attention/mentions";
+import { unsentMessages } from "./outbox";
+import { markRead, moveFirstUnread, countUnread } from "../attention/unread";
+import { applyRefresh } from "./reloadMessages";
+import { findRoom, isDirect, type PendingRequest, type Room } from "../model/state";
+import { Timeline } from "../model/timeline";
+import {
+  firstSent,
+  insert,
+  lastSent,
+  mergeMessage,
+  mergeMessages,
+  trimNewest,
+  trimOldest,
+  applyUpdate,
+} from "../model/mergeMessages";
+import {
+  dropRequests,
+  hasPendingRequest,
+  isLoadingHistory,
+  type UpdateContext,
+} from "../model/updateContext";
+import { advance } from "../model/versionVector";
+import { fromWire, changeOf } from "../model/wireMessages";
+import { notifyMessage } from "../attention/notifications";
+
+type HistoryRequest = Extract<PendingRequest, { kind: "history" }>;
+
+/** Returns whether a pending request will add or replace loaded messages of this room, and not just update them. */
+function isWindowChanging(context: UpdateContext, room: Room): boolean {
+  return hasPendingRequest(
+    context.state,
+    (request) =>
+      (request.kind === "join" ||
+        request.kind === "around" ||
+        (request.kind === "history" && request.mode !== "refresh")) &&
+      request.room === room.name,
+  );
+}
+
+export function requestOlder(context: UpdateContext, room: Room): void {
+  const first = firstSent(room.timeline);
+  if (!room.hasOlder || !first || context.state.connection.phase !== "up" || isWindowChanging(context, room))
+    return;
+  context.request(
+    { type: "history", room: room.name, before: first.ts, limit: PAGE_MESSAGES },
+    { kind: "history", room: room.name, mode: "older", boundaryTs: first.ts },
+  );
+}
+
+export function requestNewer(context: UpdateContext, room: Room): void {
+  const last = lastSent(room.timeline);
+  if (!room.hasNewer || !last || context.state.connection.phase !== "up" || isWindowChanging(context, room))
+    return;
+  context.request(
+    { type: "history", room: room.name, after: last.ts, limit: PAGE_MESSAGES },
+    { kind: "history", room: room.name, mode: "newer", boundaryTs: last.ts },
+  );
+}
+
+/** Requests the newest messages, which will replace the loaded ones. */
+export function requestNewest(context: UpdateContext, room: Room): void {
+  if (room.phase === "none") room.phase = "loading";
+  dropRequests(
+    context.state,
+    (request) => request.kind === "history" && request.room === room.name && request.mode !== "missed",
+  );
+  context.request(
+    { type: "history", room: room.name, limit: INITIAL_MESSAGES },
+    { kind: "history", room: room.name, mode: "newest", boundaryTs: 0 },
+  );
+}
+
+/**
+ * Requests the next batch of events that the page missed while it was disconnected. After `CATCH_UP_PAGES_MAX` batches,
+ * the page gives up and loads the room's newest messages instead.
+ */
+export function requestMissed(context: UpdateContext, room: Room): void {
+  if ((room.catchUpPages ?? 0) >= CATCH_UP_PAGES_MAX) return reopen(context, room);
+  room.catchUpPages ??= 0;
+  context.request(
+    { type: "history", room: room.name, since: { ...room.since }, limit: CATCH_UP_EVENTS },
+    { kind: "history", room: room.name, mode: "missed", boundaryTs: 0 },
+  );
+}
+
+/**
+ * Loads the newest messages of a room again, in place of the loaded ones. The page does this when it has missed too
+ * many events to request them all, or when the server has not answered in time.
+ */
+export function reopen(context: UpdateContext, room: Room): void {
+  dropRequests(
+    context.state,
+    (request) =>
+      "room" in request &&
+      request.room === room.name &&
+      (request.kind === "join" || request.kind === "history"),
+  );
+  room.catchUpPages = null;
+  if (isDirect(room.name)) return requestNewest(context, room);
+  context.request(
+    { type: "join", room: room.name, limit: INITIAL_MESSAGES },
+    { kind: "join", room: room.name, resumed: false },
+  );
+}
+
+export function goToNewest(context: UpdateContext, room: Room): void {
+  if (room.hasNewer) return requestNewest(context, room);
+  room.following = true;
+  markRead(context, room);
+}
+
+export function onHistory(context: UpdateContext, frame: Frame<"history">, request: HistoryRequest): void {
+  const room = findRoom(context.state, request.room);
+  if (!room) return;
+  switch (request.mode) {
+    case "older":
+      addOlder(context, room, frame, request.boundaryTs);
+      break;
+    case "newer":
+      addNewer(room, frame, request.boundaryTs);
+      break;
+    case "newest":
+      openNewest(context, room, frame);
+      break;
+    case "refresh":
+      applyRefresh(context, room, frame, request.boundaryTs);
+      break;
+    case "missed":
+      applyMissed(context, room, frame, frame.since ?? room.since);
+      break;
+  }
+  clearDeletedMentions(context, frame);
+  applyDeferred(context, room);
+  markRead(context, room);
+}
+
+function addOlder(context: UpdateContext, room: Room, frame: Frame<"history">, boundaryTs: number): void {
+  const first = firstSent(room.timeline);
+  if (!first || first.ts > boundaryTs) return;
+  room.hasOlder = false;
+  mergeMessages(room, frame.messages.map(fromWire));
+  moveFirstUnread(context, room, first.id, frame.messages);
+  room.hasOlder = frame.more && frame.messages.length > 0;
+  if (room.timeline.length > SCROLLBACK_ITEMS_MAX) {
+    trimNewest(room, SCROLLBACK_ITEMS_KEPT);
+    if (room.hasNewer) room.following = false;
+  }
+}
+
+function addNewer(room: Room, frame: Frame<"history">, boundaryTs: number): void {
+  const last = lastSent(room.timeline);
+  if (!last || last.ts < boundaryTs) return;
+  room.hasNewer = false;
+  mergeMessages(room, frame.messages.map(fromWire));
+  room.hasNewer = frame.more && frame.messages.length > 0;
+  if (room.timeline.length > SCROLLBACK_ITEMS_MAX) trimOldest(room, SCROLLBACK_ITEMS_KEPT);
+}
+
+function openNewest(context: UpdateContext, room: Room, frame: Frame<"history">): void {
+  const opening = room.phase !== "open";
+  fillRoom(context, room, frame.messages, frame.more);
+  if (!isDirect(room.name)) return;
+  if (opening && room.unread > 0) {
+    const others = frame.messages.filter(({ uid }) => uid !== context.state.me?.uid);
+    room.firstUnread = (others.at(-room.unread) ?? others[0])?.id ?? null;
+  }
+  // A direct conversation has no `join` response from which to take `since`, the version vector of the received events.
+  // So the page computes `since` from the loaded messages.
+  if (opening) room.since = {};
+  for (const message of frame.messages) advance(room.since, message.origin, message.seq);
+}
+
+/** Applies events that the page missed while it was disconnected, and requests the next ones if there are more. */
+export function applyMissed(
+  context: UpdateContext,
+  room: Room,
+  { messages, updates, more }: Pick<Frame<"history">, "messages" | "updates" | "more">,
+  since: Record<string, number>,
+): void {
+  for (const message of messages) {
+    const result = mergeMessage(room, fromWire(message), true);
+    if (result !== "new" && result !== "outside") continue;
+    countUnread(context, room, message);
+    // A mention in a missed message is marked as unseen even if the user is reading the room, because the message may
+    // be inserted above the visible part of the timeline.
+    const isOwn = message.uid === context.state.me?.uid;
+    if (!isOwn && !isIgnored(context.state, message.from)) addMention(context, room, message);
+    notifyMessage(context, room, message);
+  }
+  for (const update of updates ?? []) applyUpdate(room, update.id, changeOf(update));
+  const before = JSON.stringify(room.since);
+  room.since = since;
+  const stuck = messages.length === 0 && JSON.stringify(since) === before;
+  if (!more || stuck) {
+    room.catchUpPages = null;
+    return;
+  }
+  room.catchUpPages = (room.catchUpPages ?? 0) + 1;
+  requestMissed(context, room);
+}
+
+/** Replaces the loaded messages of the room, and appends the user's unsent ones. */
+export function fillRoom(context: UpdateContext, room: Room, messages: WireMessage[], more: boolean): void {
+  room.phase = "open";
+  room.refreshAt = null;
+  room.timeline = Timeline.of(messages.map(fromWire));
+  room.hasOlder = more;
+  room.hasNewer = false;
+  room.following = true;
+  room.newMessagesBelow = 0;
+  room.newestTs = messages.reduce((newest, message) => Math.max(newest, message.ts), room.newestTs);
+  for (const message of unsentMessages(context.state, room.name)) {
+    const known = messages.some((stored) => stored.nonce === message.nonce && stored.uid === message.uid);
+    if (!known) insert(room, message);
+  }
+}
+
+/**
+ * Replaces the loaded messages with `messages` from further back in the room. The user's unsent messages stay at the
+ * end.
+ */
+export function showAround(context: UpdateContext, room: Room, messages: WireMessage[]): void {
+  fillRoom(context, room, messages, true);
+  room.hasNewer = true;
+  room.following = false;
+}
+
+/**
+ * Applies the live events in `deferred` again, because the response to a request for messages may lack them. Does
+ * nothing while another request for the room's messages is pending.
+ */
+export function applyDeferred(context: UpdateContext, room: Room): void {
+  if (isLoadingHistory(context, room)) return;
+  const changes = deepCopy(room.deferred);
+  if (changes.length > 0) room.deferred = [];
+  for (const change of changes) {
+    if (change.type === "message") mergeMessage(room, change.message, false);
+    else applyUpdate(room, change.id, change.change);
+  }
+}
+
+/**
+ * Returns a plain copy of a value from Solid's reactive store. The store returns proxies, and timeline items must not
+ * be proxies.
+ */
+function deepCopy<T>(value: T): T {
+  return JSON.parse(JSON.stringify(value)) as T;
+}

@@ -1,0 +1,161 @@
+/** Handles new messages, and edits, deletions and reactions, as the server sends them. */
+import type { Frame, WireMessage } from "../../protocol/frames";
+import {
+  DEFERRED_MAX,
+  SINCE_ORIGINS_LONG,
+  BELOW_ITEMS_MAX,
+  WINDOW_ITEMS_KEPT,
+  WINDOW_ITEMS_MAX,
+} from "../../protocol/limits";
+import { isIgnored, shouldAlert, clearMentions, addMention } from "../attention/mentions";
+import { requestMissed } from "./history";
+import { notifyMessage } from "../attention/notifications";
+import { sanitizeLine } from "../../text/sanitize";
+import { findOutboxEntry, confirmEntry } from "./outbox";
+import { stopTyping } from "../people/presence";
+import { markRead, countUnread } from "../attention/unread";
+import {
+  findRoom,
+  isDirect,
+  isWatched,
+  findOrAddRoom,
+  isActiveTab,
+  type DeferredChange,
+  type Message,
+  type Room,
+} from "../model/state";
+import { mergeMessage, trimOldest, applyUpdate } from "../model/mergeMessages";
+import { isLoadingHistory, type UpdateContext } from "../model/updateContext";
+import { advance } from "../model/versionVector";
+import { fromWire, changeOf } from "../model/wireMessages";
+import { saveJoined } from "../model/savedRooms";
+
+export function onNewMessage(context: UpdateContext, frame: Frame<"new_message">): void {
+  const ignored = isIgnored(context.state, frame.from);
+  const opensRoom = isDirect(frame.room) && !ignored;
+  const isFirst = opensRoom && !findRoom(context.state, frame.room);
+  const room = opensRoom ? findOrAddRoom(context.state, frame.room) : findRoom(context.state, frame.room);
+  if (!room) return;
+  // Saves the list of rooms with the new direct conversation, so that the conversation stays open after a reload.
+  if (isFirst) saveJoined(context);
+  advanceSince(context, room, frame.origin, frame.seq);
+  stopTyping(room, frame.uid);
+  const message = fromWire(frame);
+  const isOwn = frame.uid === context.state.me?.uid;
+  if (room.phase !== "open") {
+    if (room.phase === "loading") deferWhileLoading(context, room, { type: "message", message });
+    else if (!isOwn && !ignored) room.unread++;
+    if (isOwn || ignored) return;
+    addMention(context, room, frame);
+    playSound(context, room, frame);
+    notifyMessage(context, room, frame);
+    return;
+  }
+  const result = addLiveMessage(context, room, message);
+  if (isOwn) {
+    confirmOwn(context, frame);
+    // The server counts even the user's own message as unread, until the page has sent a new read marker.
+    markRead(context, room);
+  }
+  if (isOwn || ignored || result === "known" || result === "moved") return;
+  countUnread(context, room, frame);
+  if (room.name === context.state.current)
+    context.state.announcement = sanitizeLine(`${frame.from}: ${frame.text ?? ""}`);
+  playSound(context, room, frame);
+  notifyMessage(context, room, frame);
+}
+
+/**
+ * Adds a new message and limits the number of loaded messages. If the reader is at the bottom, the oldest messages are
+ * dropped. If the reader has scrolled up, at most `BELOW_ITEMS_MAX` new messages are added; scrolling down loads the
+ * rest.
+ */
+function addLiveMessage(
+  context: UpdateContext,
+  room: Room,
+  message: Message,
+): ReturnType<typeof mergeMessage> {
+  const isScrolledUp = room.name === context.state.current && !room.following;
+  if (isScrolledUp && room.newMessagesBelow >= BELOW_ITEMS_MAX) room.hasNewer = true;
+  const result = mergeMessage(room, message, false);
+  if (result === "outside") deferWhileLoading(context, room, { type: "message", message });
+  else if (!isScrolledUp && room.timeline.length > WINDOW_ITEMS_MAX) trimOldest(room, WINDOW_ITEMS_KEPT);
+  return result;
+}
+
+/**
+ * Removes the user's own message from the outbox. Its `new_message` frame proves that the server has stored it, even if
+ * the `sent` frame is still on its way.
+ */
+function confirmOwn(context: UpdateContext, frame: Frame<"new_message">): void {
+  if (findOutboxEntry(context.state, frame.nonce)) confirmEntry(context, frame.nonce);
+}
+
+export function onSent(context: UpdateContext, frame: Frame<"sent">): void {
+  const { state } = context;
+  const room = findRoom(state, frame.room);
+  const entry = findOutboxEntry(state, frame.nonce);
+  if (room && state.me && entry?.body.kind === "send" && room.phase === "open") {
+    const wireMessage: WireMessage = {
+      room: room.name,
+      id: frame.id,
+      nonce: frame.nonce,
+      from: state.me.name,
+      uid: state.me.uid,
+      ts: frame.ts,
+      origin: frame.origin,
+      seq: frame.seq,
+      text: entry.body.text,
+      ...(entry.body.replyTo ? { reply_to: entry.body.replyTo } : {}),
+    };
+    // After a connection loss, the page requests only the events after `since`. So this message must not advance
+    // `since`: events before it may still be on their way, and the page would never request them.
+    addLiveMessage(context, room, fromWire(wireMessage));
+  }
+  confirmEntry(context, frame.nonce);
+}
+
+export function onMessageUpdate(context: UpdateContext, frame: Frame<"message_update">): void {
+  const room = findRoom(context.state, frame.room);
+  if (!room) return;
+  advanceSince(context, room, frame.origin, frame.seq);
+  const change = changeOf(frame);
+  applyUpdate(room, frame.id, change);
+  if (change.deleted) clearMentions(context, room.name, [frame.id]);
+  deferWhileLoading(context, room, { type: "change", id: frame.id, change });
+}
+
+export function onTopic(context: UpdateContext, frame: Frame<"topic">): void {
+  const room = findRoom(context.state, frame.room);
+  if (!room) return;
+  advanceSince(context, room, frame.origin, frame.seq);
+  room.topic = frame.topic;
+}
+
+/**
+ * Advances `since` to a live event, which marks that event and all earlier ones as received. Does nothing while the
+ * page is still loading missed events, because some earlier events are then missing.
+ */
+function advanceSince(context: UpdateContext, room: Room, origin: string, seq: number): void {
+  if (room.phase !== "open" || room.catchUpPages !== null) return;
+  const isNewLog = !room.since[origin];
+  advance(room.since, origin, seq);
+  // Only an answer of the server drops retired logs from the vector.
+  if (isNewLog && Object.keys(room.since).length === SINCE_ORIGINS_LONG) requestMissed(context, room);
+}
+
+/**
+ * Records a live event that arrives while a request for the room's messages is pending. The response may lack the
+ * event, so the page applies the event again after the response.
+ */
+function deferWhileLoading(context: UpdateContext, room: Room, change: DeferredChange): void {
+  if (!isLoadingHistory(context, room)) return;
+  if (room.deferred.length < DEFERRED_MAX) room.deferred.push(change);
+}
+
+function playSound(context: UpdateContext, room: Room, message: WireMessage): void {
+  const { state } = context;
+  if (!isActiveTab(state) || !shouldAlert(state, room, message)) return;
+  if (state.sound && (!isWatched(state) || room.name !== state.current || isDirect(room.name)))
+    context.addEffect({ type: "play_sound" });
+}

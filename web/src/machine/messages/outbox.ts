@@ -1,0 +1,261 @@
+/**
+ * The outbox: messages, edits, deletions and reactions that the server has not confirmed yet.
+ *
+ * The page keeps an entry, even across reloads, until the server has answered it, and resends it on each new
+ * connection. Every attempt uses the same nonce (an id that the page generates), so the server stores the entry only
+ * once. To keep the entries of a room in order, the page sends the next one only after the server has answered the
+ * previous one.
+ */
+import type { ClientFrame, ErrorCode, Frame } from "../../protocol/frames";
+import { RESPONSE_TIMEOUT_MS } from "../../protocol/limits";
+import { momentText } from "../../text/time";
+import { findRoom, isDirect, type OutboxEntry, type Message, type State } from "../model/state";
+import { findMessage, insert, remove, replace } from "../model/mergeMessages";
+import type { UpdateContext } from "../model/updateContext";
+
+/** Milliseconds to wait before retrying after a temporary error, if the error does not specify a delay. */
+export const RETRY_WAIT_MS = 1000;
+
+/** Temporary errors: the same request can succeed later. */
+export const TRANSIENT_ERRORS = new Set<ErrorCode>([
+  "rate_limited",
+  "unavailable",
+  "internal",
+  "too_many_connections",
+  "not_joined",
+]);
+
+export function addToOutbox(
+  context: UpdateContext,
+  room: string,
+  nonce: string,
+  body: OutboxEntry["body"],
+): void {
+  const state = context.state;
+  if (!state.me) return;
+  const entry: OutboxEntry = {
+    nonce,
+    uid: state.me.uid,
+    tab: state.tab,
+    room,
+    made: context.now,
+    body,
+    problem: null,
+    sentAt: null,
+    notBefore: 0,
+  };
+  state.outbox.push(entry);
+  saveEntry(context, entry);
+  if (body.kind === "send") showUnsent(state, entry);
+  flushOutbox(context);
+}
+
+/**
+ * Sends the oldest entry of each room, unless that entry is in flight or waits for a retry. If the server has removed
+ * the user from the chat, all entries fail, so that the page does not send them unexpectedly when the user is
+ * readmitted.
+ */
+export function flushOutbox(context: UpdateContext): void {
+  const state = context.state;
+  const { phase, endReason } = state.connection;
+  if (phase === "ended") {
+    const waiting = state.outbox.find((entry) => entry.tab === state.tab && entry.problem === null);
+    // Refuses only one entry here, because `onEntryRefused` calls this function again for the next one.
+    if (waiting)
+      onEntryRefused(context, waiting.nonce, { type: "error", code: "forbidden", message: endReason });
+  }
+  if (phase !== "up") return;
+  const busyRooms = new Set<string>();
+  for (const entry of state.outbox) {
+    if (entry.tab !== state.tab) continue;
+    if (entry.problem !== null || busyRooms.has(entry.room)) continue;
+    busyRooms.add(entry.room);
+    if (entry.sentAt !== null || entry.notBefore > context.now) continue;
+    const room = findRoom(state, entry.room);
+    if (!isDirect(entry.room) && !room?.joined) {
+      failEntry(context, entry, "You have left this room.");
+      continue;
+    }
+    entry.sentAt = context.now;
+    const newestTs = room?.newestTs ?? 0;
+    context.request(toFrame(entry, newestTs), { kind: "outbox_entry", nonce: entry.nonce });
+  }
+}
+
+function toFrame(entry: OutboxEntry, newestTs: number): ClientFrame {
+  const base = { room: entry.room, nonce: entry.nonce, ...(newestTs > 0 ? { after: newestTs } : {}) };
+  const body = entry.body;
+  switch (body.kind) {
+    case "send":
+      return { type: "send", ...base, text: body.text, ...(body.replyTo ? { reply_to: body.replyTo } : {}) };
+    case "edit":
+      return { type: "edit", ...base, id: body.id, text: body.text };
+    case "delete":
+      return { type: "delete", ...base, id: body.id };
+    case "react":
+      return { type: "react", ...base, id: body.id, emoji: body.emoji, on: body.on };
+  }
+}
+
+/**
+ * Resends entries that got no answer in time, because the web bridge (the web server) may have lost its connection to
+ * the chat node.
+ */
+export function tickOutbox(context: UpdateContext): void {
+  for (const entry of context.state.outbox) {
+    if (entry.sentAt !== null && context.now - entry.sentAt > RESPONSE_TIMEOUT_MS) entry.sentAt = null;
+  }
+  flushOutbox(context);
+}
+
+export function findOutboxEntry(state: State, nonce: string): OutboxEntry | undefined {
+  return state.outbox.find((entry) => entry.nonce === nonce);
+}
+
+/** Removes an outbox entry after the server has stored it, and sends the next entry. */
+export function confirmEntry(context: UpdateContext, nonce: string): void {
+  const name = findOutboxEntry(context.state, nonce)?.room;
+  const room = name !== undefined && findRoom(context.state, name);
+  // Clears the composer's warning, which may still say that the user is muted. The server has just accepted an entry,
+  // so the user can write again.
+  if (room && room.note?.tone === "warn") room.note = null;
+  dropEntry(context, nonce);
+}
+
+function dropEntry(context: UpdateContext, nonce: string): void {
+  if (!removeEntry(context.state, nonce)) return;
+  context.addEffect({ type: "delete_outbox_entry", nonce });
+  flushOutbox(context);
+}
+
+/** Removes an entry from the outbox, and returns whether it was there. */
+export function removeEntry(state: State, nonce: string): boolean {
+  const index = state.outbox.findIndex((entry) => entry.nonce === nonce);
+  if (index >= 0) state.outbox.splice(index, 1);
+  return index >= 0;
+}
+
+export function onEntryRefused(context: UpdateContext, nonce: string, error: Frame<"error">): void {
+  const entry = findOutboxEntry(context.state, nonce);
+  if (!entry) return;
+  if (TRANSIENT_ERRORS.has(error.code)) {
+    entry.sentAt = null;
+    entry.notBefore = context.now + (error.retry_after_ms ?? RETRY_WAIT_MS);
+    return;
+  }
+  const isMuted = error.code === "forbidden" && error.retry_after_ms !== undefined;
+  const message = isMuted
+    ? `You are muted until ${momentText(context.now + (error.retry_after_ms ?? 0), context.now)}: you can read, but not write.`
+    : error.message;
+  const { body } = entry;
+  const room = findRoom(context.state, entry.room);
+  if (room && isMuted) room.note = { text: message, tone: "warn" };
+  else if (body.kind !== "send") context.showToast(message, "warn");
+  if (body.kind === "send") failEntry(context, entry, message);
+  else {
+    // Puts the text of a refused edit back into the composer, because it would otherwise be lost.
+    if (body.kind === "edit" && room && room.draft.editing === null)
+      room.draft = { text: body.text, replyTo: null, editing: body.id, textBeforeEdit: room.draft.text };
+    dropEntry(context, nonce);
+  }
+  flushOutbox(context);
+}
+
+function failEntry(context: UpdateContext, entry: OutboxEntry, problem: string): void {
+  setEntryProblem(context, entry, problem);
+  saveEntry(context, entry);
+}
+
+/** Sets or clears the reason why an entry could not be sent, and updates the message in the timeline. */
+export function setEntryProblem(context: UpdateContext, entry: OutboxEntry, problem: string | null): void {
+  entry.problem = problem;
+  entry.sentAt = null;
+  updateUnsent(context.state, entry, {
+    status: problem === null ? "pending" : "failed",
+    problem,
+    uid: entry.uid,
+  });
+}
+
+export function retryEntry(context: UpdateContext, nonce: string): void {
+  const entry = findOutboxEntry(context.state, nonce);
+  if (!entry || !context.state.me) return;
+  entry.notBefore = 0;
+  entry.uid = context.state.me.uid;
+  entry.tab = context.state.tab;
+  setEntryProblem(context, entry, null);
+  saveEntry(context, entry);
+  flushOutbox(context);
+}
+
+export function discardEntry(context: UpdateContext, nonce: string): void {
+  hideUnsent(context.state, nonce);
+  dropEntry(context, nonce);
+}
+
+/**
+ * Marks the outbox entries of this browser's previous user as failed. Otherwise the page would send them under the new
+ * user's name without asking.
+ */
+export function failOthersEntries(context: UpdateContext): void {
+  const { outbox, me } = context.state;
+  for (const entry of outbox) {
+    if (entry.uid !== me?.uid && entry.problem === null)
+      // The failure is not saved to the browser's storage, because the tab that created the entry may still be signed
+      // in as the previous user, and can send the entry.
+      setEntryProblem(context, entry, `Not sent: you were here under another name.`);
+  }
+}
+
+/** Returns the user's messages in a room that are still in the outbox. */
+export function unsentMessages(state: State, room: string): Message[] {
+  return state.outbox
+    .filter((entry) => entry.room === room && entry.body.kind === "send")
+    .map((entry) => toUnsentMessage(state, entry));
+}
+
+/** Shows an unsent message at the end of its room. */
+export function showUnsent(state: State, entry: OutboxEntry): void {
+  const room = findRoom(state, entry.room);
+  if (room) insert(room, toUnsentMessage(state, entry));
+}
+
+/** Removes the message of an outbox entry from its room. */
+export function hideUnsent(state: State, nonce: string): void {
+  const entry = findOutboxEntry(state, nonce);
+  const room = entry && findRoom(state, entry.room);
+  const message = room && findMessage(room, nonce);
+  if (room && message) remove(room, message);
+}
+
+function toUnsentMessage(state: State, entry: OutboxEntry): Message {
+  return {
+    kind: "message",
+    id: entry.nonce,
+    nonce: entry.nonce,
+    from: state.me?.name ?? state.name ?? "",
+    uid: entry.uid,
+    ts: entry.made * 1000,
+    origin: "",
+    text: entry.body.kind === "send" ? entry.body.text : "",
+    replyTo: entry.body.kind === "send" ? entry.body.replyTo : null,
+    edited: null,
+    deleted: false,
+    reactions: {},
+    late: false,
+    status: entry.problem === null ? "pending" : "failed",
+    problem: entry.problem,
+  };
+}
+
+function updateUnsent(state: State, entry: OutboxEntry, change: Partial<Message>): void {
+  const room = findRoom(state, entry.room);
+  // Until the server has assigned an id to the message, the nonce serves as the id.
+  const message = room && findMessage(room, entry.nonce);
+  if (room && message && message.status !== "sent") replace(room, message, { ...message, ...change });
+}
+
+/** Saves a deep copy of the entry in the browser's storage. Later changes of the state do not affect the copy. */
+export function saveEntry(context: UpdateContext, entry: OutboxEntry): void {
+  context.addEffect({ type: "save_outbox_entry", entry: JSON.parse(JSON.stringify(entry)) as OutboxEntry });
+}

@@ -1,0 +1,117 @@
+/**
+ * The actions that the state machine handles, such as a tick or a frame from the server, and the effects that it
+ * returns, such as sending a frame or playing a sound.
+ */
+import type { ClientFrame, ServerFrame } from "../../protocol/frames";
+import type { UpdateContext } from "./updateContext";
+import type { OutboxEntry, ListName, SavedState, Theme, Transport, NotifySetting } from "./state";
+
+/**
+ * The time and the random number that come with an action: the state machine reads no clock and generates no random
+ * numbers.
+ */
+export interface Moment {
+  /** Milliseconds since the epoch. */
+  now: number;
+  /** A random number from 0 (inclusive) to 1 (exclusive). */
+  random: number;
+}
+
+export type Action =
+  // Actions about the page as a whole.
+  | {
+      type: "started";
+      tab: string;
+      savedState: SavedState;
+      pollOnly: boolean;
+      room: string | null;
+      /**
+       * The browser's `isSecureContext`. The page uses this value until the server says whether the connection is
+       * secure.
+       */
+      isSecure: boolean;
+    }
+  | { type: "tick" }
+  | { type: "visible"; on: boolean }
+  | { type: "focused"; on: boolean }
+  | { type: "network"; on: boolean }
+  // Actions about the connection to the server. `serial` identifies the connection, so that the page can ignore late
+  // events from an earlier connection.
+  | { type: "connection_opened"; serial: number }
+  | { type: "connection_data"; serial: number }
+  | { type: "connection_frame"; serial: number; frame: ServerFrame }
+  | { type: "connection_closed"; serial: number }
+  | { type: "retry_due"; serial: number }
+  | { type: "socket_probe_succeeded"; greeting: ServerFrame | null }
+  // Actions about other tabs of this browser.
+  | { type: "open_tabs_listed"; tabs: string[] | null }
+  | { type: "tab_used" }
+  | {
+      type: "tab_changed";
+      change:
+        | { kind: "theme"; theme: Theme }
+        | { kind: "sound"; on: boolean }
+        | { kind: "notify"; notify: NotifySetting }
+        | { kind: "list"; key: ListName; names: string[] }
+        | { kind: "active_tab"; tab: string | null }
+        | { kind: "signed_in"; name: string; uid: string; token: string }
+        | { kind: "signed_out" }
+        | { kind: "rooms"; rooms: string[] }
+        | { kind: "room_left"; room: string }
+        | { kind: "draft"; room: string; text: string }
+        | { kind: "outbox_entry"; entry: OutboxEntry }
+        | { kind: "outbox_entry_removed"; nonce: string; failed: boolean };
+    }
+  /** The action that `Run` dispatches. */
+  | { type: "run_handler"; handler: (context: UpdateContext) => void };
+
+/** A function that changes the state and adds effects, such as `openRoom`. */
+export type Handler<Args extends unknown[]> = (context: UpdateContext, ...args: Args) => void;
+
+/**
+ * Runs a handler as one action, as in `run(openRoom, "lobby")`. The caller imports the handler, so the handlers of a
+ * lazily loaded view can stay out of the initial bundle.
+ */
+export type Run = <Args extends unknown[]>(handler: Handler<Args>, ...args: Args) => void;
+
+export type Effect =
+  | { type: "open"; serial: number; transport: Transport }
+  | { type: "close"; serial: number }
+  | { type: "send"; serial: number; frame: ClientFrame }
+  | { type: "retry_after"; serial: number; ms: number }
+  | { type: "probe_socket" }
+  /** Asks the browser which tabs are open. The answer is the action `open_tabs_listed`. */
+  | { type: "list_tabs" }
+  /**
+   * Saves a value for the next visit and for other tabs. The key `left` holds the name of the last room that the user
+   * left, with a timestamp. The key `used` holds the id of the most recently used tab. The keys must not change,
+   * because older versions of the page use the same ones.
+   */
+  | {
+      type: "save_value";
+      key:
+        | "name"
+        | "uid"
+        | "token"
+        | "member"
+        | "rooms"
+        | "left"
+        | "current"
+        | "theme"
+        | "sound"
+        | "notify"
+        | "used"
+        | ListName;
+      value: string | null;
+    }
+  /** Deletes the saved sign-in token, unless another tab has saved a new one meanwhile. */
+  | { type: "forget_token"; token: string }
+  | { type: "save_draft"; room: string; text: string }
+  | { type: "save_outbox_entry"; entry: OutboxEntry }
+  | { type: "delete_outbox_entry"; nonce: string }
+  | { type: "play_sound" }
+  | { type: "copy"; text: string }
+  | { type: "request_notify_permission" }
+  /** The browser replaces an earlier notification with the same tag. */
+  | { type: "notify"; tag: string; room: string; title: string; body: string }
+  | { type: "focus_composer"; evenOnPhones?: boolean };

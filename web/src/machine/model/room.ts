@@ -1,0 +1,265 @@
+/**
+ * A room and its contents, as the page holds them.
+ *
+ * Invariant: a room's `timeline` holds consecutive messages of the room, in order, without gaps or duplicates.
+ * `hasOlder` and `hasNewer` tell whether the server has more messages before and after the timeline. The page loads
+ * those messages when the reader scrolls to them.
+ *
+ * The objects for messages and people are immutable: an update replaces the object. They are kept outside Solid's
+ * reactive store, which would otherwise create a proxy for each of up to 120,000 messages.
+ */
+import type { UserRef, Vector } from "../../protocol/frames";
+import type { MemberInfo } from "../../protocol/generated";
+import { Roster } from "./roster";
+import { Timeline } from "./timeline";
+
+export type MessageStatus = "pending" | "sent" | "failed";
+
+/**
+ * A message with its edits and reactions applied. Until the server has stored the message, `ts` is the browser's time,
+ * and the page shows the message below all stored ones.
+ */
+export interface Message {
+  kind: "message";
+  id: string;
+  nonce: string;
+  from: string;
+  uid: string;
+  /** The time of the message, in microseconds since the epoch. The page sorts messages by this time. */
+  ts: number;
+  origin: string;
+  text: string;
+  replyTo: string | null;
+  edited: number | null;
+  deleted: boolean;
+  reactions: Record<string, string[]>;
+  late: boolean;
+  status: MessageStatus;
+  /** Why sending failed, in words for the user. */
+  problem: string | null;
+}
+
+/**
+ * A timeline item that lists all joins, leaves and membership changes between two messages. The page creates these
+ * notices itself; the server does not store them.
+ */
+export interface PresenceNotice {
+  kind: "notice";
+  id: string;
+  ts: number;
+  origin: string;
+  /** The changes in the order in which they happened, at most one for each person. */
+  changes: PresenceChange[];
+}
+
+export interface PresenceChange {
+  user: UserRef;
+  /** `added` and `removed` mean that the person has gained or lost the membership of a private room. */
+  kind: "joined" | "left" | "added" | "removed";
+}
+
+export type TimelineItem = Message | PresenceNotice;
+
+export interface TypingUser {
+  uid: string;
+  name: string;
+  /** When this person's typing indicator expires, in milliseconds. */
+  until: number;
+}
+
+/** The text that the user is writing in a room. */
+export interface Draft {
+  text: string;
+  replyTo: string | null;
+  /** The id of the message that the user is editing; null while they write a new one. */
+  editing: string | null;
+  /** The unsent text that was in the composer before the user began the edit. */
+  textBeforeEdit: string;
+}
+
+/** `none`: only the room's name is known. `loading`: the page has requested messages. `open`: messages are loaded. */
+export type RoomPhase = "none" | "loading" | "open";
+
+export interface Room {
+  name: string;
+  /**
+   * For a direct conversation whose partner has lost their name to another user: the name that the partner had. The
+   * room's `name` then contains the partner's uid. Null for all other rooms.
+   */
+  formerName: string | null;
+  topic: string;
+  /** The number of days after which the room's messages are deleted; 0 if they are kept for good. */
+  retention: number;
+  /**
+   * Whether the user has changed a limit with `/retain` in this room, and the room's notice about it has not arrived
+   * yet. That notice shows no toast, because the answer to the command shows a note.
+   */
+  awaitsRetentionNotice: boolean;
+  /** Whether the user wants to be in the room; always true for direct conversations. */
+  joined: boolean;
+  phase: RoomPhase;
+  /** When to try to join again after a temporary error, in milliseconds. */
+  retryJoinAt: number | null;
+  /**
+   * The number of users online in the room. `users` may lack some of them, until the server has sent the whole list.
+   */
+  total: number;
+  users: Roster;
+  /**
+   * The people who can read a private room, online or not. Empty for other rooms, and until the server has sent the
+   * list.
+   */
+  members: MemberInfo[];
+
+  timeline: Timeline;
+  hasOlder: boolean;
+  hasNewer: boolean;
+  /**
+   * Live events that the server pushed while a request for messages was pending. The page applies them again after the
+   * response, because the response may lack them.
+   */
+  deferred: DeferredChange[];
+  /**
+   * The timestamp of the room's newest message, even if that message is not loaded. The page includes it in every
+   * `send` request, so that the server gives the new message a later timestamp.
+   */
+  newestTs: number;
+
+  /**
+   * The version vector of the room's events that the page has received: for each server log, the sequence number of the
+   * last event. After a connection loss, the page requests the events that follow.
+   */
+  since: Vector;
+  /**
+   * When to load the room's messages again, in milliseconds. The page sets this time when its session has moved to
+   * another chat node (server), because the new node may have stored different reactions.
+   */
+  refreshAt: number | null;
+
+  /**
+   * The number of requests for missed events since the page reconnected, or null once it has caught up. Until it has
+   * caught up, live events do not advance `since`, because earlier events may still be missing.
+   */
+  catchUpPages: number | null;
+
+  readMarker: Vector;
+  /**
+   * `readSentAt`: when the page last sent `readMarker` to the server, in milliseconds. `isReadPending`: whether the
+   * page must send it again. The marker records which messages the user has read.
+   */
+  readSentAt: number;
+  isReadPending: boolean;
+  /** The events that the page had received when the user last saw the room's newest message. */
+  seenEvents: Vector;
+  unread: number;
+  /** The id of the first unread message. The view shows a "New" line above it. */
+  firstUnread: string | null;
+  /**
+   * The value that `readMarker` had when the page loaded the room. The page uses it to find the unread messages among
+   * older ones that it loads later.
+   */
+  readMarkerAtLoad: Vector;
+  /** Whether the view is at the newest message and scrolls along with new ones. */
+  following: boolean;
+  /** The number of new messages below the reader's position. The button that jumps to the newest message shows it. */
+  newMessagesBelow: number;
+  /** The id of the message to which the user jumps; null after the view has scrolled to it. */
+  jumpTarget: string | null;
+
+  typing: TypingUser[];
+  /**
+   * When the page last told the server that the user is typing, in milliseconds; 0 if the user is not typing. While the
+   * user types, the page repeats this notification every few seconds.
+   */
+  typingSentAt: number;
+  draft: Draft;
+  /**
+   * When the user last typed in this tab, in milliseconds. For a short time afterwards, the page ignores drafts from
+   * other tabs, which would replace the typed text.
+   */
+  typedAt: number;
+  /** The output of the last slash command, which the composer shows. */
+  note: ComposerNote | null;
+}
+
+export interface ComposerNote {
+  text: string;
+  /** `warn` marks a problem, for example a command that has failed. */
+  tone: "info" | "warn";
+}
+
+export type DeferredChange =
+  { type: "message"; message: Message } | { type: "change"; id: string; change: MessageChange };
+
+/** A change to a message; missing fields stay as they are. */
+export interface MessageChange {
+  text?: string;
+  edited?: number;
+  deleted?: boolean;
+  reactions?: Record<string, string[]>;
+}
+
+export function newRoom(name: string, draft = ""): Room {
+  return {
+    name,
+    topic: "",
+    retention: 0,
+    awaitsRetentionNotice: false,
+    formerName: null,
+    joined: isDirect(name),
+    phase: "none",
+    retryJoinAt: null,
+    total: 0,
+    users: Roster.of(),
+    members: [],
+    timeline: Timeline.of(),
+    hasOlder: false,
+    hasNewer: false,
+    deferred: [],
+    newestTs: 0,
+    since: {},
+    refreshAt: null,
+    catchUpPages: null,
+    readMarker: {},
+    readSentAt: 0,
+    isReadPending: false,
+    seenEvents: {},
+    unread: 0,
+    firstUnread: null,
+    readMarkerAtLoad: {},
+    following: true,
+    newMessagesBelow: 0,
+    jumpTarget: null,
+    typing: [],
+    typingSentAt: 0,
+    draft: { text: draft, replyTo: null, editing: null, textBeforeEdit: "" },
+    typedAt: 0,
+    note: null,
+  };
+}
+
+export function isDirect(room: string): boolean {
+  return room.startsWith("@");
+}
+
+/** Returns whether a room is private, such as `&leads`: only its members can see it. */
+export function isPrivate(room: string): boolean {
+  return room.startsWith("&");
+}
+
+/** Returns the name of a room as people write it: `#ops`, `&leads` or `@bob`. */
+export function signedName(room: string): string {
+  return isPrivate(room) || isDirect(room) ? room : `#${room}`;
+}
+
+/**
+ * Returns the room's name for display, without the `@` of direct conversations. Appends "(former)" if another user has
+ * since taken the name of the conversation's partner.
+ */
+export function titleOf(room: Room): string {
+  if (room.formerName !== null) return `${room.formerName} (former)`;
+  return isDirect(room.name) ? room.name.slice(1) : room.name;
+}
+
+/** The room in which users begin if they have not chosen another one. */
+export const DEFAULT_ROOM = "lobby";

@@ -1,0 +1,538 @@
+/**
+ * The complete state of the page. It is plain data, except for the `onAnswer` callbacks of some pending requests. The
+ * views read the state; only the function `update` changes it.
+ */
+import type { Frame, Limits, RoomInfo, ServerFrame, WireMessage } from "../../protocol/frames";
+import { DEFAULT_LIMITS } from "../../protocol/limits";
+import { newRoom, type Room } from "./room";
+import type { UpdateContext } from "./updateContext";
+
+export * from "./room";
+
+/**
+ * A message, edit, deletion or reaction that the server has not confirmed yet. The page keeps the entry over reloads,
+ * and sends it again until the server answers. Every attempt uses the same `nonce`, an id that the page has created, so
+ * the server stores the entry only once.
+ *
+ * The field names must not change: the page saves entries as JSON in the browser, where tabs with an older version of
+ * the page read them too.
+ */
+export interface OutboxEntry {
+  nonce: string;
+  uid: string;
+  /** The id of the tab that sends the entry. */
+  tab: string;
+  room: string;
+  /** When the entry was created, in milliseconds. After a reload, the page sends the oldest entries first. */
+  made: number;
+  body:
+    | { kind: "send"; text: string; replyTo: string | null }
+    | { kind: "edit"; id: string; text: string }
+    | { kind: "delete"; id: string }
+    | { kind: "react"; id: string; emoji: string; on: boolean };
+  /**
+   * Why sending has failed, or null while the page is still trying. A failed entry waits until the user retries or
+   * discards it.
+   */
+  problem: string | null;
+  /**
+   * When the page last sent the entry, in milliseconds; null while the entry is waiting to be sent or resent. If no
+   * answer comes in time, the page resends the entry.
+   */
+  sentAt: number | null;
+  /** The earliest time to send the entry again after a temporary error, in milliseconds. */
+  notBefore: number;
+}
+
+export type Transport = "ws" | "poll";
+
+/** The connection state that the user sees. */
+export type ConnectionState = "online" | "polling" | "connecting" | "offline";
+
+/**
+ * `idle`: there is no connection, because nobody is signed in. `opening`: the page is opening a connection.
+ * `signing_in`: the connection is open, but the server has not accepted the user yet. `up`: the user is signed in.
+ * `waiting`: there is no connection, and the page waits before it tries again. `ended`: the server forbids the page to
+ * reconnect.
+ */
+export type ConnectionPhase = "idle" | "opening" | "signing_in" | "up" | "waiting" | "ended";
+
+export interface Connection {
+  phase: ConnectionPhase;
+  transport: Transport;
+  /**
+   * The serial number of the current connection. Each connection event carries its connection's number, so that the
+   * page can ignore late events from an older connection.
+   */
+  serial: number;
+  /**
+   * How many times the connection was lost or could not be opened since the last successful sign-in. The delay before
+   * the next attempt grows with this number.
+   */
+  tries: number;
+  socketFailures: number;
+  /**
+   * Whether a WebSocket has received anything since the page was loaded. If none has, the network may block WebSockets,
+   * and the page changes to polling after the first failure.
+   */
+  socketWorked: boolean;
+  /** Whether the page's URL forces polling over plain HTTP instead of a WebSocket. */
+  pollOnly: boolean;
+  node: string;
+  /**
+   * Whether this connection has received any data. A connection that opens but closes again without any data counts as
+   * a failed attempt.
+   */
+  hasReceived: boolean;
+  /** Whether the web bridge (the web server) responds, but reaches no chat node (a server that stores the messages). */
+  hasNoNode: boolean;
+  /** The page regularly checks whether a chat node responds. This is the time of the last check, in milliseconds. */
+  nodeCheckedAt: number;
+  /**
+   * Times in milliseconds. `receivedAt`: when data last arrived. `pingSentAt`: when the page sent a ping that is still
+   * unanswered. `deadline`: when the page drops the connection if no data has arrived by then.
+   */
+  receivedAt: number;
+  pingSentAt: number | null;
+  deadline: number | null;
+  /**
+   * While the page polls, it regularly tests whether a WebSocket works. This is the time of the last test, in
+   * milliseconds.
+   */
+  socketProbedAt: number;
+  /** When to make the next attempt in the phase `waiting`, in milliseconds. */
+  retryAt: number;
+  /**
+   * How far the browser's clock is ahead of the server's, in milliseconds. The page needs this to compare the times of
+   * messages with the browser's time.
+   */
+  clockAhead: number;
+  /** Whether the browser reports a network. Without a network, the page tells the user at once that it is offline. */
+  hasNetwork: boolean;
+  /** Whether the connection is secure against eavesdropping. The page sends passwords only if it is. */
+  isSecure: boolean;
+  /** Whether the chat is closed: people can sign in only with a password or an invitation, and not with just a name. */
+  isChatClosed: boolean;
+  /** In the phase `ended`: the reason why the page must not reconnect. */
+  endReason: string;
+}
+
+/**
+ * A request that waits for its response. `sentAt` is the time of sending, in milliseconds. Most requests time out after
+ * `RESPONSE_TIMEOUT_MS`.
+ */
+export type PendingRequest = { sentAt: number } &
+  /**
+   * `token` is the token that the page sent in this request. It can differ from `state.token`, which another tab may
+   * have replaced since.
+   */
+  (
+    | { kind: "session"; token: string | null }
+    | { kind: "join"; room: string; resumed: boolean }
+    | {
+        kind: "history";
+        room: string;
+        mode: "older" | "newer" | "newest" | "missed" | "refresh";
+        /**
+         * The timestamp at which the requested range starts or ends. For `older`: that of the first loaded message. For
+         * `newer`: that of the last loaded message. In both cases, the page ignores the response if it has dropped that
+         * message in the meantime. For `refresh`: the page requests the messages before this timestamp.
+         */
+        boundaryTs: number;
+      }
+    /** A request for the message that the user jumps to, and the messages before it. */
+    | { kind: "around"; room: string; id: string }
+    | { kind: "outbox_entry"; nonce: string }
+    | { kind: "rooms" }
+    | { kind: "node_check" }
+    /** A request from a lazily loaded module, such as a dialog. `onAnswer` gets null if no answer comes. */
+    | { kind: "callback"; onAnswer: (answer: ServerFrame | null, context: UpdateContext) => void }
+    | { kind: "other" }
+  );
+
+export interface SignInForm {
+  /** The text in the name field. */
+  name: string;
+  /** The name of the member whose password the form asks for; null while the form asks only for a name. */
+  member: string | null;
+  /** Why the form asks for the password. */
+  notice: string | null;
+  busy: boolean;
+  problem: string | null;
+  suggestion: string | null;
+}
+
+export interface CurrentUser {
+  name: string;
+  uid: string;
+  /** The member's previous name, while it is still reserved for them. Others may use it to mention the member. */
+  former?: string | undefined;
+}
+
+/**
+ * The lists that the browser keeps for the next visit. `mentions`: unseen mentions, each as `"<room> <message id>"`.
+ * `muted`: muted rooms. `ignored`: the lower-case names of ignored people. `unsent`: unsent texts for rooms to which
+ * the user has lost access, each as `"<room> <text>"`. `owner`: the uid and the name of the user who has muted
+ * and ignored.
+ */
+export const LIST_NAMES = ["mentions", "muted", "ignored", "unsent", "owner"] as const;
+export type ListName = (typeof LIST_NAMES)[number];
+export type Lists = Record<ListName, string[]>;
+
+export type Theme = "system" | "light" | "dark";
+
+/**
+ * Whether the page shows desktop notifications. `unavailable`: the browser does not support notifications, or forbids
+ * them because the page comes from a remote host over plain http. `blocked`: the user has denied permission.
+ */
+export type NotifySetting = "unavailable" | "off" | "on" | "blocked";
+
+export interface Toast {
+  id: number;
+  text: string;
+  tone: "info" | "warn";
+  /** When the toast disappears, in milliseconds. */
+  until: number;
+}
+
+/** Frames that the server rarely sends. `rareFrames.ts` handles them. */
+export type RareFrame = Frame<
+  "signed_in" | "invited" | "kept" | "muted" | "successor" | "password_replaced" | "retention"
+>;
+
+export type MuteAction = "mute_ten_minutes" | "mute_hour" | "mute_day" | "unmute";
+
+export type PersonAction =
+  MuteAction | "rename" | "new_password" | "appoint" | "dismiss" | "remove" | "let_in";
+
+/** The panel or dialog over the chat or beside it; at most one is open. */
+export type Overlay =
+  | { kind: "none" }
+  | { kind: "switcher" }
+  | { kind: "keys" }
+  | { kind: "search" }
+  /** Asks for a new password. */
+  | { kind: "password" }
+  /** Says what the user loses by signing out. */
+  | { kind: "sign_out" }
+  /** Lets the user take another name. */
+  | { kind: "name" }
+  /** Lists everybody in the chat whose name or rank contains `filter`. */
+  | { kind: "people"; filter: string }
+  /**
+   * Explains an action on a person, such as removing them from the chat, and performs it. If `room` is set, muting
+   * applies only to that private room. `back` is the overlay to show again when this dialog closes. `why` prefills the
+   * reason.
+   */
+  | {
+      kind: "person_action";
+      action: PersonAction;
+      person: CurrentUser;
+      room?: string;
+      why?: string;
+      back: Overlay;
+    }
+  /**
+   * Shows whether the chat is open or closed to guests, and lets an owner change this. `keep` preselects, by name, the
+   * guests who may stay.
+   */
+  | { kind: "access"; keep?: string[] }
+  /**
+   * Shows the audit log of the administrators' actions, such as removing a user. If `room` is set, shows the actions of
+   * that private room's managers instead.
+   */
+  | { kind: "audit"; room?: string }
+  /**
+   * Creates a private room. `name` and `people` prefill the form, with the user's input or the page's suggestions.
+   * `draft` is the initial text in the new room's composer.
+   */
+  | { kind: "create_room"; name: string; people: string[]; draft?: string }
+  /**
+   * Lists the members of a private room. `action` is what the user has already chosen to do, and `problem` says why an
+   * earlier attempt has failed.
+   */
+  | { kind: "members"; room: string; action?: MemberAction; problem?: string }
+  /** Makes a public room private. `names` are the people who stay; by default, everybody now in the room stays. */
+  | { kind: "close_room"; room: string; names?: string[] }
+  /** Lists the devices on which the user is signed in. */
+  | { kind: "devices" }
+  /** Shows a code with which the user can sign in on another device. */
+  | { kind: "device" }
+  /** Shows a link that invites somebody. */
+  | { kind: "invite" }
+  /** Lists the sign-in codes and invitations that are still valid. */
+  | { kind: "codes" }
+  /**
+   * Creates a token with which a script can send messages. `name` and `rooms` prefill the form. If `revokes` is set,
+   * the button that ends the token has the focus.
+   */
+  | { kind: "app"; name?: string; rooms?: string[]; revokes?: boolean }
+  /** Creates an incoming webhook that posts to `room` as `name`, and shows its address. */
+  | { kind: "hook"; name: string; room: string }
+  /** Asks the user whether to switch back to the guest account that they previously used in this browser. */
+  | { kind: "former_user" }
+  /**
+   * Signs the user in with a code or an invitation. `code` comes from a link, or is empty if the user still has to type
+   * it.
+   */
+  | { kind: "code"; code: string }
+  /** The emoji picker: for a reaction to `message`, or for the draft if `message` is null. */
+  | { kind: "emoji"; message: string | null };
+
+/** A change to the membership of a private room. `names` are the people to add or remove. */
+export type MemberAction = { kind: "add" | "expel"; names: string[] } | { kind: "leave" };
+
+export interface SearchState {
+  /**
+   * `query` is what the user typed. `serverQuery` is the same query, but with its dates converted to the numbers that
+   * the server expects.
+   */
+  query: string;
+  serverQuery: string;
+  /** The room to search; null means all rooms. */
+  room: string | null;
+  /** The number of the current search. The page ignores responses to requests of an older search. */
+  serial: number;
+  phase: "idle" | "loading" | "done";
+  /** The messages that the search has found, newest first. */
+  results: WireMessage[];
+  more: boolean;
+  /** Whether results may be missing, because the server has not indexed all messages yet. */
+  partial: boolean;
+  problem: string | null;
+}
+
+export interface State {
+  /** The id of this tab. */
+  tab: string;
+  /** The tab that the user used last, if known. Only this tab plays sounds and shows notifications. */
+  activeTab: string | null;
+  /**
+   * When this tab last checked which tabs are open, in milliseconds. It checks regularly, so that it can send the
+   * messages that closed tabs have left in the outbox.
+   */
+  tabsCheckedAt: number;
+  /** The current user; kept during connection losses and reloads. */
+  me: CurrentUser | null;
+  /** The user's name, and the token with which the page signs the same user in again. The browser saves both. */
+  name: string | null;
+  token: string | null;
+  /** Whether the user has a password. */
+  isMember: boolean;
+  /** The user's rank, such as administrator; undefined until the server has sent it. */
+  rank: Frame<"session">["rank"];
+  /**
+   * Prevents a second warning about the same password reset from another device. Holds the deadline for undoing the
+   * reset, in microseconds, that the last warning showed; null if there was no warning.
+   */
+  undoShown: number | null;
+  /** The password that the user has typed. The page keeps it only until the server has answered, and never saves it. */
+  password: string | null;
+  /**
+   * The uid of the previous user, after the server has signed them out. It stays set while the page still holds that
+   * user's rooms, drafts and unsent messages, which the page must not show to anybody else.
+   */
+  formerUid: string | null;
+  /**
+   * Whether the page must get the user's direct conversations from the server, because this browser has not saved them.
+   */
+  needsConversations: boolean;
+  /**
+   * Whether the server has sent its list of rooms since the page was loaded. When the first list arrives, the page
+   * opens the rooms that the user has joined on other devices.
+   */
+  hasRoomList: boolean;
+  signInForm: SignInForm;
+  connection: Connection;
+  limits: Limits;
+  rooms: Room[];
+  current: string;
+  /** Saved drafts by room, so that a reopened room gets its draft back. */
+  drafts: Map<string, string>;
+  /** Rooms on the server that this user has not joined. */
+  otherRooms: { name: string; topic: string; total: number }[];
+  /** The direct conversations in the last list of rooms whose partners have lost their names to other users. */
+  formerConversations: RoomInfo[];
+  /** The uids of the conversation partners whose loss of their name the page has already reported to the user. */
+  reportedPartners: string[];
+  roomsRequestedAt: number;
+  outbox: OutboxEntry[];
+  pendingRequests: Record<string, PendingRequest>;
+  nextRequestId: number;
+  nextId: number;
+  theme: Theme;
+  sound: boolean;
+  notify: NotifySetting;
+  lists: Lists;
+  /** Whether this tab is visible, as opposed to being in the background. */
+  visible: boolean;
+  /** Whether the page's window has the keyboard focus. */
+  focused: boolean;
+  /**
+   * When the state was last updated, in milliseconds. After a long gap, the page assumes that the machine has slept.
+   */
+  updatedAt: number;
+  /**
+   * The start and end, in milliseconds, of the user's last absence: the page was not watched, or the computer was
+   * asleep. Messages written during the absence are new to the user, even if they arrive after the user's return.
+   */
+  absence: { from: number; until: number };
+  drawer: "none" | "rooms" | "people";
+  overlay: Overlay;
+  search: SearchState;
+  toasts: Toast[];
+  /** Frames from the server that wait until the page has loaded the code that handles them. */
+  rareFrames: RareFrame[];
+  /** The text for screen readers to announce: the newest message of the open room. */
+  announcement: string;
+}
+
+/** The state that the browser saved during the last visit. */
+export interface SavedState {
+  name: string | null;
+  uid: string | null;
+  token: string | null;
+  /** The name of this browser's last user, if that user has a password. */
+  member: string | null;
+  rooms: string[];
+  current: string | null;
+  theme: Theme;
+  sound: boolean;
+  activeTab: string | null;
+  notify: NotifySetting;
+  lists: Lists;
+  outbox: OutboxEntry[];
+  drafts: Map<string, string>;
+}
+
+export function initialState(): State {
+  return {
+    tab: "",
+    activeTab: null,
+    tabsCheckedAt: 0,
+    me: null,
+    name: null,
+    token: null,
+    isMember: false,
+    rank: undefined,
+    undoShown: null,
+    password: null,
+    formerUid: null,
+    needsConversations: false,
+    hasRoomList: false,
+    signInForm: newSignInForm(""),
+    connection: {
+      phase: "idle",
+      transport: "ws",
+      serial: 0,
+      tries: 0,
+      socketFailures: 0,
+      socketWorked: false,
+      pollOnly: false,
+      node: "",
+      hasReceived: false,
+      hasNoNode: false,
+      nodeCheckedAt: 0,
+      receivedAt: 0,
+      pingSentAt: null,
+      deadline: null,
+      socketProbedAt: 0,
+      retryAt: 0,
+      clockAhead: 0,
+      hasNetwork: true,
+      isSecure: false,
+      isChatClosed: false,
+      endReason: "",
+    },
+    limits: DEFAULT_LIMITS,
+    rooms: [],
+    current: "",
+    drafts: new Map(),
+    otherRooms: [],
+    formerConversations: [],
+    reportedPartners: [],
+    roomsRequestedAt: 0,
+    outbox: [],
+    pendingRequests: {},
+    nextRequestId: 1,
+    nextId: 1,
+    theme: "system",
+    sound: false,
+    notify: "unavailable",
+    lists: { mentions: [], muted: [], ignored: [], unsent: [], owner: [] },
+    visible: true,
+    focused: true,
+    updatedAt: 0,
+    absence: { from: 0, until: 0 },
+    drawer: "none",
+    overlay: { kind: "none" },
+    search: {
+      query: "",
+      serverQuery: "",
+      room: null,
+      serial: 0,
+      phase: "idle",
+      results: [],
+      more: false,
+      partial: false,
+      problem: null,
+    },
+    toasts: [],
+    rareFrames: [],
+    announcement: "",
+  };
+}
+
+export function newSignInForm(name: string): SignInForm {
+  return { name, member: null, notice: null, busy: false, problem: null, suggestion: null };
+}
+
+/**
+ * Returns whether the user is looking at the page. A visible window without the focus may be on a second screen or
+ * behind another window, so its messages are not marked as read.
+ */
+export function isWatched({ visible, focused }: State): boolean {
+  return visible && focused;
+}
+
+/** Returns whether this tab plays sounds and shows notifications: of several tabs, only the last used one does. */
+export function isActiveTab(state: State): boolean {
+  return state.activeTab === null || state.activeTab === state.tab;
+}
+
+/**
+ * Returns the names by which others can mention the user: the current name, and the previous name while it is still
+ * reserved.
+ */
+export function ownNames({ me }: State): string[] {
+  return me ? [me.name, me.former ?? ""].filter((name) => name !== "") : [];
+}
+
+export function findRoom(state: State, name: string): Room | undefined {
+  return state.rooms.find((room) => room.name === name);
+}
+
+/** Returns the room of that name, and adds it if it is missing. */
+export function findOrAddRoom(state: State, name: string): Room {
+  const found = findRoom(state, name);
+  if (found) return found;
+  state.rooms.push(newRoom(name, state.drafts.get(name)));
+  return state.rooms[state.rooms.length - 1] as Room;
+}
+
+export function currentRoom(state: State): Room | undefined {
+  return findRoom(state, state.current);
+}
+
+/** Returns the ids of a room's unseen mentions, oldest first. */
+export function unseenMentions({ lists }: State, room: string): string[] {
+  const prefix = `${room} `;
+  return lists.mentions
+    .filter((mentionKey) => mentionKey.startsWith(prefix))
+    .map((mentionKey) => mentionKey.slice(prefix.length));
+}
+
+/** Returns a room's unread count; for a muted room, the number of its unseen mentions. */
+export function unreadCount(state: State, room: Room): number {
+  return state.lists.muted.includes(room.name) ? unseenMentions(state, room.name).length : room.unread;
+}

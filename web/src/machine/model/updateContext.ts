@@ -1,0 +1,69 @@
+/** The context in which an action is handled: the state, the time, a random number, and the list of effects to run. */
+import type { ClientFrame } from "../../protocol/frames";
+import { TOAST_MS } from "../../protocol/limits";
+import type { Effect, Handler, Moment } from "./actionTypes";
+import { currentRoom, type PendingRequest, type Room, type State, type Toast } from "./state";
+
+export class UpdateContext {
+  readonly effects: Effect[] = [];
+
+  constructor(
+    readonly state: State,
+    readonly moment: Moment,
+  ) {}
+
+  get now(): number {
+    return this.moment.now;
+  }
+
+  addEffect(effect: Effect): void {
+    this.effects.push(effect);
+  }
+
+  /** Sends a frame that needs no response. */
+  send(frame: ClientFrame): void {
+    this.addEffect({ type: "send", serial: this.state.connection.serial, frame });
+  }
+
+  /** Sends a frame and records the request, so that its response can be handled. */
+  request(frame: ClientFrame, request: WithoutTime<PendingRequest>): void {
+    const re = this.state.nextRequestId++;
+    this.state.pendingRequests[re] = { ...request, sentAt: this.now } as PendingRequest;
+    this.send({ ...frame, re });
+  }
+
+  showToast(text: string, tone: Toast["tone"] = "info"): void {
+    const toasts = this.state.toasts;
+    if (toasts.some((other) => other.text === text)) return;
+    toasts.push({ id: this.state.nextId++, text, tone, until: this.now + TOAST_MS });
+    if (toasts.length > 3) toasts.shift();
+  }
+}
+
+type WithoutTime<T> = T extends unknown ? Omit<T, "sentAt"> : never;
+
+/** Runs a handler for the current room, if there is one. */
+export function inCurrentRoom(context: UpdateContext, handler: Handler<[Room]>): void {
+  const room = currentRoom(context.state);
+  if (room) handler(context, room);
+}
+
+export function hasPendingRequest(state: State, test: (request: PendingRequest) => boolean): boolean {
+  return Object.values(state.pendingRequests).some(test);
+}
+
+/** Returns whether a request for messages of this room is pending. */
+export function isLoadingHistory(context: UpdateContext, room: Room): boolean {
+  return hasPendingRequest(
+    context.state,
+    (request) =>
+      (request.kind === "history" || request.kind === "join" || request.kind === "around") &&
+      request.room === room.name,
+  );
+}
+
+/** Forgets the pending requests for which `test` returns true; their responses will be ignored. */
+export function dropRequests(state: State, test: (request: PendingRequest) => boolean): void {
+  for (const [re, request] of Object.entries(state.pendingRequests))
+    if (test(request)) delete state.pendingRequests[re];
+}

@@ -1,0 +1,44 @@
+/** Opens and closes the page's panels and dialogs, and removes old toasts. */
+import { refreshRooms } from "../rooms/rooms";
+import type { Overlay } from "../model/state";
+import type { UpdateContext } from "../model/updateContext";
+
+export function toggleDrawer(context: UpdateContext, which: "none" | "rooms" | "people"): void {
+  context.state.drawer = context.state.drawer === which ? "none" : which;
+  if (context.state.drawer === "rooms") refreshRooms(context);
+}
+
+export function setOverlay(context: UpdateContext, overlay: Overlay): void {
+  context.state.overlay = overlay;
+  if (overlay.kind === "switcher") refreshRooms(context);
+  if (overlay.kind !== "none") context.state.drawer = "none";
+}
+
+export function onDeferredPartFailed(context: UpdateContext): void {
+  context.state.overlay = { kind: "none" };
+  context.showToast("This part of the page could not be fetched. Is there a connection?", "warn");
+}
+
+export function requestCopy(context: UpdateContext, text: string): void {
+  context.addEffect({ type: "copy", text });
+}
+
+export function onCopied(context: UpdateContext, done: boolean): void {
+  if (done) context.showToast("Copied.");
+  else
+    context.showToast(
+      "The browser does not let the page copy. Select the text and copy it yourself.",
+      "warn",
+    );
+}
+
+export function closeToast({ state }: UpdateContext, id: number): void {
+  state.toasts = state.toasts.filter((toast) => toast.id !== id);
+}
+
+export function expireToasts(context: UpdateContext): void {
+  const { state } = context;
+  if (state.toasts.some((toast) => toast.until <= context.now)) {
+    state.toasts = state.toasts.filter((toast) => toast.until > context.now);
+  }
+}

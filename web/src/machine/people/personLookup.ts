@@ -1,0 +1,56 @@
+/**
+ * Finds the person whom the user means by a name in a command. Requests name that person by uid, so that they do not
+ * affect somebody who has taken the name a moment ago.
+ */
+import type { PersonInfo } from "../../protocol/generated";
+import { requestAnswer } from "./accountRequests";
+import { hasName, listedUid, userRef } from "./knownPeople";
+import { isAdministrator } from "./personActions";
+import type { Message, State, TimelineItem } from "../model/state";
+import type { UpdateContext } from "../model/updateContext";
+
+/**
+ * Calls `onUser` with the person in the form that requests use. If the page knows nobody by this name, an administrator
+ * asks the server first. The name itself is the last resort.
+ */
+export function resolveUser(
+  context: UpdateContext,
+  name: string,
+  onUser: (user: string, context: UpdateContext) => void,
+): void {
+  const uid = knownUid(context.state, name);
+  if (uid !== null || !isAdministrator(context.state.rank)) return onUser(userRef({ name, uid }), context);
+  requestNamesakes(context, name, ([person], context) => onUser(person ? userRef(person) : name, context));
+}
+
+/**
+ * Asks the server for the people with this name, most recently seen first. There can be several, because a guest's name
+ * becomes free again. Only administrators may ask; a refusal appears as a toast.
+ */
+export function requestNamesakes(
+  context: UpdateContext,
+  name: string,
+  onPeople: (namesakes: PersonInfo[], context: UpdateContext) => void,
+): void {
+  requestAnswer(context, { type: "people" }, (answer, context) => {
+    if (answer.type === "error") context.showToast(answer.message, "warn");
+    if (answer.type !== "people") return;
+    const namesakes = answer.people.filter((person) => hasName(person, name));
+    namesakes.sort((a, b) => b.seen - a.seen);
+    onPeople(namesakes, context);
+  });
+}
+
+/** Returns the one of `namesakes` whom the page knows by this name, or else the first. */
+export function choosePerson(state: State, namesakes: PersonInfo[], name: string): PersonInfo | undefined {
+  const uid = knownUid(state, name);
+  return namesakes.find((person) => person.uid === uid) ?? namesakes[0];
+}
+
+/** Returns the uid of the person whom a room lists under this name, or else of the last author with this name. */
+function knownUid(state: State, name: string): string | null {
+  const isTheirs = (item: TimelineItem): item is Message =>
+    item.kind === "message" && hasName({ name: item.from }, name);
+  const messages = state.rooms.flatMap(({ timeline }) => timeline.findLast(isTheirs) ?? []);
+  return listedUid(state, name) ?? messages.sort((a, b) => b.ts - a.ts)[0]?.uid ?? null;
+}

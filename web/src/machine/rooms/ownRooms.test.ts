@@ -1,0 +1,41 @@
+/** Tests of the rooms that the user has joined on other devices, and of the notice that somebody has muted the user. */
+import { expect, test } from "vitest";
+import { TestClient } from "../testClient";
+
+const roomNames = (client: TestClient) => client.state.rooms.map(({ name }) => name);
+const listed = (room: string) => ({
+  room,
+  topic: "",
+  total: 1,
+  private: false,
+  joined: false,
+  last: 1,
+  unread: 0,
+  own: true,
+});
+
+test("a room that the user joins on another device opens in the background", () => {
+  const client = TestClient.inLobby();
+  client.receive({ type: "joined", room: "ops" });
+  expect(client.takeSent()).toContainEqual(expect.objectContaining({ type: "join", room: "ops" }));
+  expect(client.state.current).toBe("lobby");
+  expect(roomNames(client)).toEqual(["lobby", "ops"]);
+});
+
+test("the first list of rooms opens what was joined elsewhere, and later lists open nothing", () => {
+  const client = TestClient.inLobby();
+  client.receive({ type: "rooms", rooms: [listed("ops")] });
+  expect(roomNames(client)).toEqual(["lobby", "ops"]);
+  client.receive({ type: "rooms", rooms: [listed("ops"), listed("tea")] });
+  expect(roomNames(client)).toEqual(["lobby", "ops"]);
+});
+
+test("somebody who is muted reads until when, where and why", () => {
+  const client = TestClient.inLobby();
+  const until = (client.now + 300_000) * 1000;
+  client.receive({ type: "muted", room: "&leads", until, why: "spam" });
+  client.receive({ type: "muted" });
+  const [muted, ended] = client.state.toasts.map(({ text }) => text);
+  expect(muted).toMatch(/^You are muted in &leads until .+: you can read, but not write \(spam\)\.$/);
+  expect(ended).toBe("You can write again.");
+});

@@ -1,0 +1,119 @@
+/** Handles the frames that report that the user has joined a room on another device, or is no longer in a room. */
+import type { Frame } from "../../protocol/frames";
+import { saveDraft } from "../messages/composer";
+import { clearMentions, isIgnored, saveList } from "../attention/mentions";
+import { saveEntry } from "../messages/outbox";
+import { closeRoom, joinRoom, onRoom } from "./rooms";
+import { findMessage } from "../model/mergeMessages";
+import { findOrAddRoom, findRoom, isDirect, isPrivate, signedName, type Room } from "../model/state";
+import { dropRequests, type UpdateContext } from "../model/updateContext";
+import { saveRooms } from "../model/savedRooms";
+
+/**
+ * Adds a room to the list and loads it, after the user has joined it on another device. The user stays in the current
+ * room.
+ */
+export function openInBackground(context: UpdateContext, name: string): void {
+  if (isDirect(name) && isIgnored(context.state, name.slice(1))) return;
+  const room = findOrAddRoom(context.state, name);
+  // The page may have joined the room already, because another tab has told it about the room.
+  if (!room.joined) joinRoom(context, room);
+  saveRooms(context);
+}
+
+export function onExpelled(context: UpdateContext, { room: name, now }: Frame<"expelled">): void {
+  if (now === undefined) {
+    const isOpen = !isPrivate(name);
+    return loseRoom(
+      context,
+      name,
+      isOpen ? `#${name} is private now, and you are not in it.` : `You are not in ${name} any more.`,
+    );
+  }
+  renameRoom(context, name, now);
+  context.showToast(`${signedName(name)} is ${isPrivate(name) ? "now" : "private now, and"} called ${now}.`);
+  const room = findRoom(context.state, now);
+  if (room) joinRoom(context, room);
+}
+
+/**
+ * Removes a room to which the user has lost access, with all its data, and shows `why` in a toast. The user's unsent
+ * texts for the room move to a list from which the user can copy them.
+ */
+export function loseRoom(context: UpdateContext, name: string, why: string): void {
+  const { state } = context;
+  const unsent = state.outbox.filter((entry) => entry.room === name);
+  const texts = unsent.flatMap(({ body }) => ("text" in body ? body.text : []));
+  texts.push(state.drafts.get(name) ?? "", editedText(findRoom(state, name)));
+  const kept = texts.filter((text) => text.trim() !== "").map((text) => `${name} ${text}`);
+  context.showToast(kept.length > 0 ? `${why} What you had not sent there is kept.` : why, "warn");
+  // The set removes duplicates, because another tab may have saved the same texts already.
+  if (kept.length > 0) saveList(context, "unsent", [...new Set([...state.lists.unsent, ...kept])]);
+  state.outbox = state.outbox.filter((entry) => entry.room !== name);
+  for (const { nonce } of unsent) context.addEffect({ type: "delete_outbox_entry", nonce });
+  state.search.results = state.search.results.filter((message) => message.room !== name);
+  state.announcement = "";
+  clearMentions(context, name);
+  saveDraft(context, name, "");
+  // No other room opens by itself, because the text that the user is typing would go to that room.
+  if (state.current === name) state.current = "";
+  closeRoom(context, name);
+}
+
+/** Returns the new text of the message that the user is editing, or an empty string if the text is unchanged. */
+function editedText(room: Room | undefined): string {
+  const { editing = null, text = "" } = room?.draft ?? {};
+  return room && editing !== null && findMessage(room, editing)?.text !== text ? text : "";
+}
+
+/**
+ * Handles the `join` response for a room that was renamed while the user was offline. A room is renamed when an
+ * administrator makes it private.
+ */
+export function onRenamedRoom(
+  context: UpdateContext,
+  from: string,
+  frame: Frame<"room">,
+  resumed: boolean,
+): void {
+  if (renameRoom(context, from, frame.room)) onRoom(context, frame, resumed);
+}
+
+/**
+ * Renames the room `from` to `to`. The page keeps the room's messages and the reader's position, and moves the draft,
+ * the unsent messages and the unseen mentions to the new name. It drops the room's pending requests, so the caller must
+ * load the room or join it again.
+ *
+ * If the state already contains a room named `to`, only one of the two rooms is kept: the room `from` if its messages
+ * are loaded, otherwise the room `to`. Returns whether the room `from` was kept.
+ */
+export function renameRoom(context: UpdateContext, from: string, to: string): boolean {
+  const { state } = context;
+  const room = findRoom(state, from);
+  if (!room) return false;
+  const stays = room.phase === "open" || !findRoom(state, to);
+  const dropped = stays ? to : from;
+  dropRequests(state, (request) => "room" in request && [from, dropped].includes(request.room));
+  state.rooms = state.rooms.filter(({ name }) => name !== dropped);
+  if (stays) room.name = to;
+  if (state.current === from) state.current = to;
+  for (const entry of state.outbox) {
+    if (entry.room !== from) continue;
+    dropRequests(state, (request) => request.kind === "outbox_entry" && request.nonce === entry.nonce);
+    entry.room = to;
+    entry.sentAt = null;
+    saveEntry(context, entry);
+  }
+  const draft = state.drafts.get(from) ?? "";
+  if (draft !== "") {
+    saveDraft(context, to, draft);
+    saveDraft(context, from, "");
+  }
+  for (const key of ["mentions", "muted"] as const) {
+    const rename = (item: string) =>
+      item === from || item.startsWith(`${from} `) ? to + item.slice(from.length) : item;
+    saveList(context, key, state.lists[key].map(rename));
+  }
+  saveRooms(context);
+  return stays;
+}

@@ -1,0 +1,161 @@
+import { describe, expect, test } from "vitest";
+import { changeDraft } from "../messages/composer";
+import { leaveRoom, openRoom } from "./rooms";
+import { chooseName, signOut } from "../session/session";
+import { currentRoom, titleOf } from "../model/state";
+import { TestClient, roomFrame, wireMessage } from "../testClient";
+import { setOverlay, toggleDrawer } from "../panels/ui";
+
+test.each([
+  ["switcher", (client: TestClient) => client.run(setOverlay, { kind: "switcher" })],
+  ["drawer", (client: TestClient) => client.run(toggleDrawer, "rooms")],
+])("the client requests the list of rooms when the user opens it in the %s", (_where, openList) => {
+  const client = TestClient.inLobby([wireMessage(1)]);
+  client.advance(1500);
+  client.takeSent();
+  openList(client);
+  const [request, ...more] = client.takeSent().filter((frame) => frame.type === "rooms");
+  expect(more).toEqual([]);
+  const fresh = { room: "new", topic: "", total: 1, private: false, joined: false, last: 0, unread: 0 };
+  client.receive({ type: "rooms", re: request?.re ?? 0, rooms: [fresh] });
+  expect(client.state.otherRooms.map((room) => room.name)).toEqual(["new"]);
+  client.run(setOverlay, { kind: "none" });
+  openList(client);
+  expect(client.takeSent().filter((frame) => frame.type === "rooms")).toEqual([]);
+});
+
+test("if somebody else has taken the other user's name, the old conversation is marked as former", () => {
+  const client = TestClient.inLobby([wireMessage(1)]);
+  const former = { room: "@=uidbob", topic: "", total: 0, private: true, joined: true, last: 1, unread: 2 };
+  client.receive({
+    type: "rooms",
+    rooms: [
+      { ...former, user: "bob" },
+      { ...former, room: "@bob" },
+    ],
+  });
+  expect(client.state.rooms.map(titleOf)).toEqual(["lobby", "bob (former)", "bob"]);
+});
+
+describe("a closed conversation", () => {
+  const listed = { room: "@bob", topic: "", total: 0, private: true, joined: true, last: 1, unread: 0 };
+  const names = (client: TestClient) => client.state.rooms.map((room) => room.name);
+
+  test("an unread message opens the conversation again, but the server's list of rooms does not", () => {
+    const client = TestClient.inLobby();
+    client.run(openRoom, "@bob");
+    client.run(leaveRoom, "@bob");
+    client.receive({ type: "rooms", rooms: [listed] });
+    expect(names(client)).toEqual(["lobby"]);
+    client.receive({ type: "rooms", rooms: [{ ...listed, unread: 1 }] });
+    expect(names(client)).toEqual(["lobby", "@bob"]);
+  });
+
+  test("the client sends the read marker before it closes the conversation", () => {
+    const client = TestClient.inLobby();
+    client.run(openRoom, "@bob");
+    const history = client.takeSent().find((frame) => frame.type === "history");
+    client.receive({
+      type: "history",
+      re: history?.re ?? 0,
+      room: "@bob",
+      messages: [wireMessage(1)],
+      more: false,
+    });
+    client.run(leaveRoom, "@bob");
+    expect(client.takeSent()[0]).toMatchObject({ type: "read", room: "@bob" });
+  });
+});
+
+describe("drafts of closed rooms", () => {
+  const opened = (client: TestClient) => {
+    client.run(openRoom, "ops");
+    return currentRoom(client.state)?.draft.text;
+  };
+
+  test.each<[string, (client: TestClient) => void]>([
+    ["in this tab", (client) => client.run(leaveRoom, "ops")],
+    [
+      "in another tab",
+      (client) => client.dispatch({ type: "tab_changed", change: { kind: "room_left", room: "ops" } }),
+    ],
+  ])("a room that the user has left %s gets its draft back when they open it again", (_where, leave) => {
+    const client = TestClient.inLobby();
+    client.run(openRoom, "ops");
+    client.run(changeDraft, "half a thought");
+    leave(client);
+    expect(client.state.current).toBe("lobby");
+    expect(opened(client)).toBe("half a thought");
+  });
+
+  test("a room gets its draft back after a reload, but not for the next user of the browser", () => {
+    const client = new TestClient();
+    client.start({ name: "mia", token: "token", drafts: new Map([["ops", "half a thought"]]) });
+    client.connect();
+    expect(opened(client)).toBe("half a thought");
+    const effects = client.run(signOut);
+    expect(effects).toContainEqual({ type: "save_draft", room: "ops", text: "" });
+    client.run(chooseName, "bob");
+    client.connect();
+    expect(opened(client)).toBe("");
+  });
+
+  test("the command /leave does not stay as a draft", () => {
+    const client = TestClient.inLobby();
+    client.run(openRoom, "ops");
+    client.submitText("/leave", "n1");
+    expect(opened(client)).toBe("");
+  });
+});
+
+test("/remove closes a room when the server has removed it, or shows why the server refuses", () => {
+  const client = TestClient.inLobby();
+  client.submitText("/remove", "n1");
+  const [request] = client.takeSent();
+  expect(request).toMatchObject({ type: "remove_room", room: "lobby" });
+  client.receive({ type: "error", re: request?.re ?? 0, code: "forbidden", message: "bob is in lobby" });
+  expect([client.state.current, client.state.toasts.map(({ text }) => text)]).toEqual([
+    "lobby",
+    ["bob is in lobby"],
+  ]);
+  client.submitText("/remove #Lobby", "n2");
+  client.receive({ type: "ok", re: client.takeSent()[0]?.re ?? 0 });
+  expect(client.state.rooms).toEqual([]);
+});
+
+describe("the toast after /remove", () => {
+  const request = () => {
+    const client = TestClient.inLobby();
+    client.submitText("/remove ops", "n1");
+    return { client, re: client.takeSent()[0]?.re ?? 0 };
+  };
+  const toastTexts = (client: TestClient) => client.state.toasts.map(({ text }) => text);
+
+  test("the toast confirms the removal of a room that the user has not joined", () => {
+    const { client, re } = request();
+    client.receive({ type: "ok", re });
+    expect([toastTexts(client), client.state.current]).toEqual([["#ops is removed."], "lobby"]);
+  });
+
+  test.each<[string, (client: TestClient) => void]>([
+    ["the connection was lost", (client) => client.loseConnection()],
+    ["the server did not answer", (client) => client.waitForResponse()],
+  ])("the toast says that the room may still exist if %s", (_why, wait) => {
+    const { client } = request();
+    wait(client);
+    expect(toastTexts(client)).toEqual(["There was no answer: #ops may still be there."]);
+  });
+});
+
+test("a note tells the user that /join has created a room", () => {
+  const client = TestClient.inLobby([], { created: true });
+  expect(client.lobby.note).toBeNull();
+  client.submitText("/join opps", "n1");
+  const join = client.takeSent().find((frame) => frame.type === "join");
+  client.receive(roomFrame(join?.re, [], { room: "opps", created: true }));
+  expect(currentRoom(client.state)?.note?.text).toContain("#opps is a new room. /remove");
+  client.submitText("/join ops", "n2");
+  const other = client.takeSent().find((frame) => frame.type === "join");
+  client.receive(roomFrame(other?.re, [], { room: "ops" }));
+  expect(currentRoom(client.state)?.note).toBeNull();
+});

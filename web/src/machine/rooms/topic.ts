@@ -1,0 +1,23 @@
+/** Sets a room's topic, for the header and for the command `/topic`. */
+import type { ServerFrame } from "../../protocol/frames";
+import { TRANSIENT_ERRORS } from "../messages/outbox";
+import { currentRoom, isDirect } from "../model/state";
+import type { UpdateContext } from "../model/updateContext";
+
+export function setTopic(context: UpdateContext, topic: string): void {
+  const room = currentRoom(context.state);
+  if (!room || isDirect(room.name) || context.state.connection.phase !== "up") return;
+  if (topic.trim() === room.topic) return;
+  context.request({ type: "topic", room: room.name, topic: topic.trim() }, { kind: "callback", onAnswer });
+}
+
+function onAnswer(answer: ServerFrame | null, context: UpdateContext): void {
+  if (answer !== null && answer.type !== "error") return;
+  // The server's texts for temporary errors are meant for clients that retry automatically, so the page shows its own
+  // text instead.
+  const isTemporary = answer === null || TRANSIENT_ERRORS.has(answer.code);
+  context.showToast(
+    isTemporary ? "The topic was not changed. Try again in a moment." : answer.message,
+    "warn",
+  );
+}

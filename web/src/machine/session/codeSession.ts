@@ -1,0 +1,55 @@
+/**
+ * Switches the page to another user. This follows a sign-in with a code, with an invitation, or with the token of an
+ * earlier session.
+ */
+import type { Frame } from "../../protocol/frames";
+import type { Run } from "../model/actionTypes";
+import { saveList } from "../attention/mentions";
+import { signOut } from "./session";
+import { DEFAULT_ROOM, type State } from "../model/state";
+import { onTabChange } from "./tabSync";
+import type { UpdateContext } from "../model/updateContext";
+
+/**
+ * Switches the page to `session`, which was opened outside the page's main connection. `isSamePerson` means that the
+ * previous account belongs to the same person, so the page keeps that account's rooms, and what it has muted and
+ * ignored.
+ *
+ * Signing out is a separate action, so that the page removes the previous user's views before the next user signs in.
+ */
+export function continueWithSession(
+  { state, run }: { state: State; run: Run },
+  session: Frame<"session">,
+  isSamePerson = false,
+): void {
+  const { user: name, uid, token } = session;
+  const formerUid = state.me?.uid ?? state.formerUid;
+  const changesUser = formerUid !== null && formerUid !== uid;
+  const rooms = state.rooms
+    .filter((room) => room.joined && !room.name.startsWith("@"))
+    .map((room) => room.name);
+  if (changesUser) run(signOut);
+  run((context) => {
+    context.state.needsConversations = formerUid !== uid;
+    context.state.overlay = { kind: "none" };
+  });
+  // Reuses the handler for a sign-in in another tab, because the page must react in the same way.
+  run(onTabChange, { kind: "signed_in", name, uid, token });
+  // An invitation can name rooms. The page then opens these rooms.
+  if (session.rooms) run(onTabChange, { kind: "rooms", rooms: [DEFAULT_ROOM, ...session.rooms] });
+  if (changesUser && isSamePerson) {
+    run(onTabChange, { kind: "rooms", rooms });
+    run(saveList, "owner", [uid, name]);
+  }
+}
+
+/**
+ * Requests the user's direct conversations again, and opens the newest ones. When a guest signs in to another account,
+ * that account takes over the guest's conversations. The first request can miss them, because the server lists them
+ * only after every tab of the browser has ended the guest's session.
+ */
+export function reloadConversations(context: UpdateContext): void {
+  if (context.state.connection.phase !== "up") return;
+  context.state.needsConversations = true;
+  context.request({ type: "rooms" }, { kind: "rooms" });
+}

@@ -1,0 +1,334 @@
+import { describe, expect, test } from "vitest";
+import { changeDraft } from "../messages/composer";
+import { backoffMs, connectionState, retryNow } from "./connection";
+import { openRoom } from "../rooms/rooms";
+import { changeName, chooseName, signOut } from "./session";
+import { MY_UID, newMessageFrame, ORIGIN, TestClient, sessionFrame, wireMessage } from "../testClient";
+
+const openedTransports = (client: TestClient) =>
+  client.effects.filter((effect) => effect.type === "open").map((effect) => effect.transport);
+
+function failConnection(client: TestClient): void {
+  client.dispatch({ type: "connection_closed", serial: client.state.connection.serial });
+  client.dispatch({ type: "retry_due", serial: client.state.connection.serial });
+}
+
+describe("the connection", () => {
+  test("the retry delay doubles up to five seconds, and half of it is random", () => {
+    expect([0, 1, 2, 3, 10, 99].map((tries) => backoffMs(tries, 1))).toEqual([
+      100, 200, 400, 800, 5000, 5000,
+    ]);
+    expect([0, 1, 99].map((tries) => backoffMs(tries, 0))).toEqual([50, 100, 2500]);
+  });
+
+  test("the client sends a ping over a silent connection, and drops it if no answer comes", () => {
+    const client = TestClient.inLobby();
+    client.advance(2500);
+    expect(client.takeSent().filter((frame) => frame.type === "ping")).toEqual([]);
+    client.advance(1000);
+    const pings = client.takeSent().filter((frame) => frame.type === "ping");
+    expect(pings).toHaveLength(1);
+    client.advance(3000);
+    expect(client.effects.map((effect) => effect.type)).toContain("close");
+    expect(client.state.connection.phase).toBe("waiting");
+    expect(connectionState(client.state.connection)).toBe("connecting");
+  });
+
+  test.each([
+    { type: "no_node" },
+    { type: "error", code: "unavailable", message: "no node can be reached" },
+  ] as const)(
+    "after the frame `$type`, the client shows that it is connecting until a node answers",
+    (frame) => {
+      const client = TestClient.inLobby();
+      expect(connectionState(client.state.connection)).toBe("online");
+      client.receive(frame);
+      expect(connectionState(client.state.connection)).toBe("connecting");
+      client.receive(newMessageFrame(1));
+      expect(connectionState(client.state.connection)).toBe("online");
+    },
+  );
+
+  test("a pong in time keeps the connection", () => {
+    const client = TestClient.inLobby();
+    client.advance(3000);
+    const [ping] = client.takeSent().filter((frame) => frame.type === "ping");
+    client.receive({ type: "pong", re: ping?.re ?? 0, time: 1 });
+    client.advance(2500);
+    expect(client.state.connection.phase).toBe("up");
+  });
+
+  test("if the first WebSocket fails, the client polls, and if polling fails too, it alternates", () => {
+    const client = new TestClient();
+    client.start({ name: "mia", token: "token" });
+    for (let i = 0; i < 5; i++) {
+      client.dispatch({ type: "connection_opened", serial: client.state.connection.serial });
+      failConnection(client);
+    }
+    expect(openedTransports(client)).toEqual(["ws", "poll", "ws", "poll", "ws", "poll"]);
+    expect(connectionState(client.state.connection)).toBe("offline");
+  });
+
+  test("if the first WebSocket opens but receives nothing, the client polls within 1.5 seconds", () => {
+    const client = new TestClient();
+    client.start({ name: "mia", token: "token" });
+    client.dispatch({ type: "connection_opened", serial: client.state.connection.serial });
+    client.advance(1500);
+    client.dispatch({ type: "retry_due", serial: client.state.connection.serial });
+    expect(openedTransports(client)).toEqual(["ws", "poll"]);
+  });
+
+  test("if a WebSocket has worked before, the client polls only after two failures in a row", () => {
+    const client = TestClient.inLobby();
+    failConnection(client);
+    failConnection(client);
+    expect(client.state.connection.transport).toBe("ws");
+    failConnection(client);
+    expect(client.state.connection.transport).toBe("poll");
+  });
+
+  test("a client whose working connections are lost does not start polling", () => {
+    const client = TestClient.inLobby();
+    for (let i = 0; i < 3; i++) {
+      failConnection(client);
+      client.connect();
+    }
+    expect(client.state.connection.transport).toBe("ws");
+  });
+
+  test("a polling client switches to a WebSocket when a probe succeeds", () => {
+    const client = new TestClient();
+    client.start({ name: "mia", token: "token" });
+    failConnection(client);
+    client.connect();
+    expect(connectionState(client.state.connection)).toBe("polling");
+    client.advance(33_000);
+    expect(client.effects.filter((effect) => effect.type === "probe_socket")).toHaveLength(2);
+    client.dispatch({ type: "socket_probe_succeeded", greeting: null });
+    client.connect();
+    expect(connectionState(client.state.connection)).toBe("online");
+  });
+
+  test("the client ignores the frames and the end of an old connection", () => {
+    const client = TestClient.inLobby();
+    const old = client.state.connection.serial;
+    client.loseConnection();
+    client.connect();
+    client.dispatch({ type: "connection_frame", serial: old, frame: newMessageFrame(9) });
+    client.dispatch({ type: "connection_closed", serial: old });
+    expect([client.texts(), client.state.connection.phase]).toEqual([[], "up"]);
+  });
+
+  test("the client of a removed user reconnects only when the user asks for it", () => {
+    const client = TestClient.inLobby();
+    client.receive({ type: "disconnect", reason: "banned", message: "you were removed" });
+    client.advance(60_000);
+    expect(openedTransports(client)).toEqual([]);
+    expect([client.state.connection.phase, client.state.connection.endReason]).toEqual([
+      "ended",
+      "you were removed",
+    ]);
+    client.run(retryNow);
+    expect(openedTransports(client)).toEqual(["ws"]);
+  });
+});
+
+describe("signing in and out", () => {
+  test("if the name is taken, the sign-in form suggests a free one", () => {
+    const client = new TestClient();
+    client.start();
+    client.run(changeName, " alice ");
+    client.run(chooseName, " alice ");
+    client.dispatch({ type: "connection_opened", serial: client.state.connection.serial });
+    const [signIn] = client.takeSent();
+    expect(signIn).toMatchObject({ type: "user_join", name: "alice" });
+    client.receive({
+      type: "error",
+      re: signIn?.re ?? 0,
+      code: "name_taken",
+      message: "alice is taken",
+      suggestion: "alice-2",
+    });
+    expect(client.state.signInForm).toMatchObject({
+      name: "alice",
+      busy: false,
+      problem: "alice is taken",
+      suggestion: "alice-2",
+    });
+    client.run(chooseName, "alice-2");
+    expect(client.takeSent()).toMatchObject([{ type: "user_join", name: "alice-2" }]);
+  });
+
+  test("if the server refuses the token, the client signs in with the name", () => {
+    const client = new TestClient();
+    client.start({ name: "mia", token: "old" });
+    client.dispatch({ type: "connection_opened", serial: client.state.connection.serial });
+    const [signIn] = client.takeSent();
+    expect(signIn).toMatchObject({ type: "user_join", token: "old" });
+    client.receive({ type: "error", re: signIn?.re ?? 0, code: "bad_token", message: "no" });
+    const [again] = client.takeSent();
+    expect(again).toMatchObject({ type: "user_join", name: "mia" });
+    client.receive(sessionFrame(again?.re));
+    expect(client.state.me).toEqual({ name: "mia", uid: "meuid2345678" });
+  });
+
+  test("the sign-in page opens no connection before the user has chosen a name", () => {
+    const client = new TestClient();
+    client.start({ name: "mia" });
+    client.advance(60_000);
+    expect([openedTransports(client), client.state.signInForm.name]).toEqual([[], "mia"]);
+  });
+
+  test("signing out deletes the user's data, and the client does not reconnect", () => {
+    const client = TestClient.inLobby([wireMessage(1)]);
+    client.run(signOut);
+    expect(client.effects).toContainEqual({ type: "save_value", key: "token", value: null });
+    client.advance(60_000);
+    expect([client.state.me, client.state.rooms, openedTransports(client)]).toEqual([null, [], []]);
+  });
+});
+
+describe("rooms and people", () => {
+  test("a user counts as typing until their message arrives or six seconds have passed", () => {
+    const client = TestClient.inLobby();
+    const typing = (uid: string, user: string) =>
+      client.receive({ type: "typing", room: "lobby", uid, user, on: true });
+    typing("bob", "bob");
+    typing("carol", "carol");
+    client.receive(newMessageFrame(1));
+    expect(client.lobby.typing.map((one) => one.name)).toEqual(["carol"]);
+    client.advance(5500);
+    expect(client.lobby.typing).toHaveLength(1);
+    client.advance(1000);
+    expect(client.lobby.typing).toEqual([]);
+  });
+
+  test("the client sends typing notifications at most every three seconds", () => {
+    const client = TestClient.inLobby();
+    for (let i = 1; i <= 8; i++) {
+      client.run(changeDraft, "x".repeat(i));
+      client.now += 500;
+    }
+    expect(client.takeSent().filter((frame) => frame.type === "typing")).toHaveLength(2);
+    client.run(changeDraft, "");
+    expect(client.takeSent()).toMatchObject([{ type: "typing", on: false }]);
+  });
+
+  test("arrivals and departures share one notice, which omits users who joined and left", () => {
+    const client = TestClient.inLobby([wireMessage(1)]);
+    const join = (name: string) =>
+      client.receive({ type: "user_join", room: "lobby", user: { name, uid: name }, total: 3 });
+    join("bob");
+    join("carol");
+    client.receive({ type: "user_leave", room: "lobby", user: "bob", uid: "bob", reason: "leave", total: 2 });
+    expect([...client.lobby.timeline]).toMatchObject([
+      { kind: "message" },
+      { kind: "notice", changes: [{ user: { name: "carol" }, kind: "joined" }] },
+    ]);
+    client.receive({
+      type: "user_leave",
+      room: "lobby",
+      user: "carol",
+      uid: "carol",
+      reason: "lost",
+      total: 1,
+    });
+    expect([...client.lobby.timeline]).toHaveLength(1);
+    expect(client.lobby.total).toBe(1);
+  });
+
+  test("new messages count as unread while the page is hidden, and as read when the user returns", () => {
+    const client = TestClient.inLobby(Array.from({ length: 3 }, (_, i) => wireMessage(i + 1)));
+    client.dispatch({ type: "visible", on: false });
+    client.receive(newMessageFrame(4));
+    client.receive(newMessageFrame(5));
+    expect(client.lobby).toMatchObject({ unread: 2, firstUnread: "bob.4" });
+    client.dispatch({ type: "visible", on: true });
+    expect(client.lobby).toMatchObject({ unread: 0, firstUnread: "bob.4" });
+    client.advance(1500);
+    expect(client.takeSent().filter((frame) => frame.type === "read")).toMatchObject([
+      { room: "lobby", since: { [ORIGIN]: 5 } },
+    ]);
+    client.advance(5000);
+    expect(client.takeSent().filter((frame) => frame.type === "read")).toEqual([]);
+  });
+
+  test("the user's own message advances the read marker", () => {
+    const client = TestClient.inLobby([wireMessage(1)]);
+    client.advance(1500);
+    client.takeSent();
+    client.receive(newMessageFrame(2, { uid: MY_UID, from: "mia" }));
+    client.advance(1500);
+    expect(client.takeSent().filter((frame) => frame.type === "read")).toMatchObject([
+      { room: "lobby", since: { [ORIGIN]: 2 } },
+    ]);
+  });
+
+  test("the user can open a room called __proto__", () => {
+    const client = TestClient.inLobby();
+    client.run(openRoom, "__proto__");
+    expect(client.state.rooms.map((room) => room.name)).toEqual(["lobby", "__proto__"]);
+    expect(client.takeSent()).toMatchObject([{ type: "join", room: "__proto__" }]);
+  });
+
+  test("if the server refuses a room, the client closes it and shows the reason", () => {
+    const client = TestClient.inLobby();
+    client.run(openRoom, "no way");
+    const [join] = client.takeSent();
+    client.receive({ type: "error", re: join?.re ?? 0, code: "bad_room", message: "a room has no spaces" });
+    expect([client.state.current, client.state.toasts[0]?.text]).toEqual(["lobby", "a room has no spaces"]);
+  });
+
+  test("a direct conversation takes over the new name of the other user", () => {
+    const client = TestClient.inLobby();
+    client.run(openRoom, "@bob");
+    const [request] = client.takeSent();
+    client.receive({
+      type: "history",
+      re: request?.re ?? 0,
+      room: "@bob",
+      messages: [wireMessage(1)],
+      more: false,
+    });
+    client.receive({ type: "renamed", uid: "bob", from: "bob", to: "bob-2" });
+    expect([client.state.current, client.state.rooms.map((room) => room.name)]).toEqual([
+      "@bob-2",
+      ["lobby", "@bob-2"],
+    ]);
+  });
+
+  test("if the timer for a retry is late, the regular tick reconnects", () => {
+    const client = TestClient.inLobby();
+    client.dispatch({ type: "connection_closed", serial: client.state.connection.serial });
+    client.effects.length = 0;
+    client.advance(2000);
+    expect(client.effects.map((effect) => effect.type)).toContain("open");
+  });
+});
+
+describe("checking whether a node is reachable", () => {
+  const pong = (client: TestClient) => {
+    for (const frame of client.takeSent())
+      if (frame.type === "ping" && frame.re !== undefined)
+        client.receive({ type: "pong", re: frame.re, time: 1 });
+  };
+
+  test("if only the bridge answers, the client does not show that it is connected", () => {
+    const client = TestClient.inLobby();
+    for (let i = 0; i < 20; i++) {
+      client.advance(500);
+      pong(client);
+    }
+    expect(client.state.connection.phase).toBe("up");
+    expect(connectionState(client.state.connection)).toBe("connecting");
+    client.receive({ type: "stats", node: "n2", server: "x/1", uptime_s: 1, nodes: [] });
+    expect(connectionState(client.state.connection)).toBe("online");
+  });
+
+  test("a hidden page does not check for a node", () => {
+    const client = TestClient.inLobby();
+    client.dispatch({ type: "visible", on: false });
+    client.advance(30_000);
+    expect(client.takeSent().filter((frame) => frame.type === "stats")).toEqual([]);
+  });
+});

@@ -1,0 +1,279 @@
+/**
+ * Decides when the page opens, checks, closes and retries its connection to the server, and whether it uses a WebSocket
+ * or polling.
+ *
+ * Each connection has a serial number, so that the page can ignore events of older connections.
+ */
+import {
+  BACKOFF_MS_MAX,
+  BACKOFF_MS_MIN,
+  NODE_CHECK_EVERY_MS,
+  NODE_TIMEOUT_MS,
+  QUICK_PONG_WAIT_MS,
+  FIRST_SOCKET_TIMEOUT_MS,
+  RESPONSE_TIMEOUT_MS,
+  CONNECT_TIMEOUT_MS,
+  PONG_WAIT_MS,
+  SOCKET_PROBE_EVERY_MS,
+  RETRY_LATE_MS,
+  PING_AFTER_MS,
+  SOCKET_FAILURES_MAX,
+} from "../../protocol/limits";
+import type { ServerFrame } from "../../protocol/frames";
+import { hasPendingRequest, type UpdateContext } from "../model/updateContext";
+import type { ConnectionState, Connection } from "../model/state";
+import { flushOutbox } from "../messages/outbox";
+
+export type { ConnectionState } from "../model/state";
+
+/** Returns the connection state to show to the user. */
+export function connectionState(connection: Connection): ConnectionState {
+  if (connection.phase === "up" && connection.hasNoNode) return "connecting";
+  if (connection.phase === "up") return connection.transport === "ws" ? "online" : "polling";
+  if (connection.phase === "ended" || !connection.hasNetwork || connection.tries >= 2) return "offline";
+  return "connecting";
+}
+
+/**
+ * Returns the milliseconds to wait before reconnecting; `tries` is 0 for the first retry. The delay doubles with each
+ * retry, and half of it is random so that clients do not all reconnect at once.
+ */
+export function backoffMs(tries: number, random: number): number {
+  const delayMs = Math.min(BACKOFF_MS_MAX, BACKOFF_MS_MIN * 2 ** Math.min(tries, 16));
+  return Math.round(delayMs / 2 + (delayMs / 2) * random);
+}
+
+export function openConnection(context: UpdateContext): void {
+  const connection = context.state.connection;
+  connection.serial++;
+  connection.phase = "opening";
+  connection.hasReceived = false;
+  connection.hasNoNode = false;
+  connection.receivedAt = context.now;
+  connection.pingSentAt = null;
+  connection.deadline =
+    context.now + (isUnprovenSocket(connection) ? FIRST_SOCKET_TIMEOUT_MS : CONNECT_TIMEOUT_MS);
+  context.addEffect({ type: "open", serial: connection.serial, transport: connection.transport });
+}
+
+export function onConnectionOpened(context: UpdateContext): void {
+  const connection = context.state.connection;
+  if (connection.phase !== "opening") return;
+  connection.phase = "signing_in";
+  connection.receivedAt = context.now;
+  if (!isUnprovenSocket(connection)) connection.deadline = context.now + CONNECT_TIMEOUT_MS;
+  sendSignIn(context);
+}
+
+/** Signs in with the saved token or the chosen name, if there is one. */
+export function sendSignIn(context: UpdateContext): void {
+  const { token, name, password } = context.state;
+  const request = { kind: "session" as const, token };
+  if (token !== null) context.request({ type: "user_join", token }, request);
+  else if (name !== null)
+    context.request({ type: "user_join", name, ...(password !== null ? { password } : {}) }, request);
+}
+
+export function onConnectionData(context: UpdateContext): void {
+  const connection = context.state.connection;
+  connection.hasReceived = true;
+  if (connection.transport === "ws") connection.socketWorked = true;
+  connection.receivedAt = context.now;
+  connection.pingSentAt = null;
+  connection.deadline = null;
+}
+
+/** Closes the connection and schedules the next attempt, as if the connection had been lost. */
+export function dropConnection(context: UpdateContext): void {
+  context.addEffect({ type: "close", serial: context.state.connection.serial });
+  onConnectionLost(context);
+}
+
+/** Closes the connection without scheduling a retry. If `reason` is not empty, the page shows it to the user. */
+export function endConnection(context: UpdateContext, reason: string): void {
+  const connection = context.state.connection;
+  context.addEffect({ type: "close", serial: connection.serial });
+  resetConnection(context);
+  connection.serial++;
+  connection.phase = reason === "" ? "idle" : "ended";
+  connection.endReason = reason;
+  flushOutbox(context);
+}
+
+export function onConnectionLost(context: UpdateContext): void {
+  const { connection, name, token } = context.state;
+  if (connection.phase === "idle" || connection.phase === "ended" || connection.phase === "waiting") return;
+  const previousPhase = connection.phase;
+  resetConnection(context);
+  if (name === null && token === null) {
+    connection.phase = "idle";
+    context.state.signInForm.busy = false;
+    return;
+  }
+  chooseTransport(connection);
+  scheduleReconnect(context, previousPhase === "up" ? 0 : connection.tries);
+}
+
+function scheduleReconnect(context: UpdateContext, tries: number): void {
+  const connection = context.state.connection;
+  const ms = backoffMs(tries, context.moment.random);
+  connection.tries = tries + 1;
+  connection.phase = "waiting";
+  connection.retryAt = context.now + ms;
+  context.addEffect({ type: "retry_after", serial: connection.serial, ms });
+}
+
+/**
+ * Returns whether the page is trying a WebSocket and has never yet received data over one. Some proxies and browser
+ * extensions block WebSockets, or let them open but pass no data.
+ */
+function isUnprovenSocket(connection: Connection): boolean {
+  return connection.transport === "ws" && !connection.socketWorked;
+}
+
+/**
+ * Chooses the transport for the next attempt. The page changes to polling if no WebSocket has ever received anything,
+ * or if the last two WebSockets have received nothing. If polling receives nothing either, the page tries both
+ * transports in turn.
+ */
+function chooseTransport(connection: Connection): void {
+  if (connection.pollOnly) {
+    connection.transport = "poll";
+  } else if (connection.transport === "ws") {
+    connection.socketFailures = connection.hasReceived ? 0 : connection.socketFailures + 1;
+    if (!connection.socketWorked || connection.socketFailures >= SOCKET_FAILURES_MAX)
+      connection.transport = "poll";
+  } else if (!connection.hasReceived) {
+    connection.transport = "ws";
+    connection.socketFailures = SOCKET_FAILURES_MAX - 1;
+  }
+}
+
+/**
+ * Forgets all pending requests, because their responses are lost with the connection. The outbox resends its entries on
+ * the next connection.
+ */
+function resetConnection(context: UpdateContext): void {
+  const { state } = context;
+  for (const request of Object.values(state.pendingRequests)) {
+    if (request.kind === "callback") request.onAnswer(null, context);
+  }
+  state.pendingRequests = {};
+  state.connection.deadline = null;
+  state.connection.pingSentAt = null;
+  for (const entry of state.outbox) entry.sentAt = null;
+  for (const room of state.rooms) {
+    room.deferred = [];
+    room.typing = [];
+    room.typingSentAt = 0;
+    if (room.phase === "loading") room.phase = "none";
+  }
+}
+
+export function retryNow(context: UpdateContext): void {
+  const phase = context.state.connection.phase;
+  if (phase === "waiting" || phase === "ended") openConnection(context);
+}
+
+/**
+ * Checks the connection when the page becomes visible or the network changes, because the connection may have died
+ * unnoticed. A connected page sends a ping with a short timeout. A page that is waiting to reconnect skips the wait.
+ */
+export function checkConnection(context: UpdateContext): void {
+  const connection = context.state.connection;
+  connection.nodeCheckedAt = 0;
+  if (connection.phase === "waiting") openConnection(context);
+  else if (
+    connection.phase === "up" &&
+    connection.transport === "ws" &&
+    connection.pingSentAt === null &&
+    context.now - connection.receivedAt > 1000
+  ) {
+    sendPing(context, QUICK_PONG_WAIT_MS);
+  }
+}
+
+function sendPing(context: UpdateContext, waitMs: number): void {
+  const connection = context.state.connection;
+  connection.pingSentAt = context.now;
+  connection.deadline = context.now + waitMs;
+  context.request({ type: "ping" }, { kind: "other" });
+}
+
+export function tickConnection(context: UpdateContext): void {
+  const connection = context.state.connection;
+  if (connection.deadline !== null && context.now >= connection.deadline) return dropConnection(context);
+  if (connection.phase === "waiting" && context.now >= connection.retryAt + RETRY_LATE_MS)
+    return openConnection(context);
+  if (connection.phase !== "up" && connection.phase !== "signing_in") return;
+  if (
+    hasPendingRequest(
+      context.state,
+      (request) => request.kind === "session" && context.now - request.sentAt > RESPONSE_TIMEOUT_MS,
+    )
+  )
+    return dropConnection(context);
+  if (connection.phase === "up" && context.state.visible) checkNode(context);
+  if (
+    connection.transport === "ws" &&
+    connection.pingSentAt === null &&
+    context.now - connection.receivedAt >= PING_AFTER_MS
+  ) {
+    sendPing(
+      context,
+      context.now - connection.receivedAt > 4 * PING_AFTER_MS ? QUICK_PONG_WAIT_MS : PONG_WAIT_MS,
+    );
+  }
+  if (
+    connection.transport === "poll" &&
+    !connection.pollOnly &&
+    context.now - connection.socketProbedAt > SOCKET_PROBE_EVERY_MS
+  ) {
+    connection.socketProbedAt = context.now;
+    context.addEffect({ type: "probe_socket" });
+  }
+}
+
+/**
+ * Checks regularly that a chat node is reachable, because the page shows "connected" only while one is. The check is a
+ * `stats` request, which only a node can answer; the web bridge (the web server) sends some other frames by itself.
+ */
+function checkNode(context: UpdateContext): void {
+  const { connection, pendingRequests } = context.state;
+  const pendingCheck = Object.values(pendingRequests).find((request) => request.kind === "node_check");
+  // After a long silence, probably because the machine slept, the page cannot know whether a node is reachable. It
+  // assumes that none is, until one answers.
+  if (
+    context.now - connection.receivedAt > 4 * PING_AFTER_MS ||
+    (pendingCheck && context.now - pendingCheck.sentAt >= NODE_TIMEOUT_MS)
+  )
+    connection.hasNoNode = true;
+  if (!pendingCheck && context.now - connection.nodeCheckedAt >= NODE_CHECK_EVERY_MS) {
+    connection.nodeCheckedAt = context.now;
+    context.request({ type: "stats" }, { kind: "node_check" });
+  }
+}
+
+/**
+ * Handles the server's first frame on a WebSocket that the page has opened as a probe. The frame proves that WebSockets
+ * work, and tells whether the chat is closed to guests.
+ */
+export function onSocketProbed(context: UpdateContext, greeting: ServerFrame | null): void {
+  if (greeting?.type === "connect") context.state.connection.isChatClosed = greeting.access === "closed";
+  switchToSocket(context);
+}
+
+function switchToSocket(context: UpdateContext): void {
+  const connection = context.state.connection;
+  if (connection.pollOnly || connection.transport !== "poll" || connection.phase !== "up") return;
+  connection.transport = "ws";
+  connection.socketFailures = 0;
+  reconnect(context);
+}
+
+/** Replaces the connection with a fresh one at once. */
+export function reconnect(context: UpdateContext): void {
+  context.addEffect({ type: "close", serial: context.state.connection.serial });
+  resetConnection(context);
+  openConnection(context);
+}

@@ -1,0 +1,279 @@
+/** Signs the user in, by name, password or token, and signs them out. */
+import type { Frame } from "../../protocol/frames";
+import { scheduleRefresh } from "../messages/reloadMessages";
+import { endConnection, dropConnection, openConnection, sendSignIn } from "./connection";
+import { saveList } from "../attention/mentions";
+import { flushOutbox, failOthersEntries } from "../messages/outbox";
+import { renameRoom } from "../rooms/roomNotices";
+import { joinRoom, joinRooms, openRoom } from "../rooms/rooms";
+import { initialState, newSignInForm, type State } from "../model/state";
+import type { UpdateContext } from "../model/updateContext";
+import { SOCKET_PROBE_EVERY_MS, SOCKET_PROBE_FIRST_MS } from "../../protocol/limits";
+import { saveRooms } from "../model/savedRooms";
+
+const SIGNED_OUT_NOTICE =
+  "You are signed out here: by a new password, from another device, or after 30 days. What you wrote is still here.";
+
+export function changeName(context: UpdateContext, text: string): void {
+  context.state.signInForm.name = text;
+}
+
+/**
+ * Signs in with the name and password that the user has typed. Without a password, the user becomes a guest with this
+ * name, if the name is free.
+ */
+export function chooseName(context: UpdateContext, name: string, password = ""): void {
+  const { signInForm, connection } = context.state;
+  const trimmed = name.trim();
+  signInForm.name = trimmed;
+  if (password === "") signInForm.suggestion = null;
+  signInForm.problem =
+    trimmed === ""
+      ? "Please type a name."
+      : /^(?=.*\d)[A-HJ-NP-Z2-9]{8}$/.test(trimmed)
+        ? "This is a code."
+        : trimmed === signInForm.member && password === ""
+          ? "Please type your password."
+          : null;
+  if (signInForm.problem !== null) return;
+  signInForm.busy = true;
+  context.state.name = trimmed;
+  context.state.password = password === "" ? null : password;
+  if (connection.phase === "signing_in") sendSignIn(context);
+  else if (connection.phase !== "opening") openConnection(context);
+}
+
+/**
+ * Empties the sign-in form. The page also forgets the typed name and password, so that it does not sign in with them
+ * again.
+ */
+export function chooseAnotherName({ state }: UpdateContext): void {
+  state.signInForm = newSignInForm("");
+  state.name = null;
+  state.password = null;
+}
+
+export function onSession(context: UpdateContext, frame: Frame<"session">, isSignInResponse: boolean): void {
+  const state = context.state;
+  if (isSignInResponse && state.token !== null && state.name !== null && state.name !== frame.user) {
+    showNewName(context, state.name, frame.user);
+  }
+  if (isOtherUser(state, frame.uid)) forgetUser(context);
+  takeOverLists(context, frame);
+  state.me = { name: frame.user, uid: frame.uid, former: frame.former };
+  state.name = frame.user;
+  state.token = frame.token;
+  state.isMember = !frame.guest;
+  state.rank = frame.rank;
+  if (state.password !== null) state.needsConversations = state.formerUid !== frame.uid;
+  state.password = null;
+  state.formerUid = null;
+  state.connection.node = frame.node;
+  context.addEffect({ type: "save_value", key: "name", value: frame.user });
+  context.addEffect({ type: "save_value", key: "uid", value: frame.uid });
+  context.addEffect({ type: "save_value", key: "member", value: frame.guest ? null : frame.user });
+  context.addEffect({ type: "save_value", key: "token", value: frame.token });
+  state.signInForm = newSignInForm(frame.user);
+  if (isSignInResponse) {
+    state.connection.phase = "up";
+    state.connection.tries = 0;
+    state.connection.socketProbedAt = context.now - SOCKET_PROBE_EVERY_MS + SOCKET_PROBE_FIRST_MS;
+    failOthersEntries(context);
+    scheduleRefresh(context);
+    joinRooms(context);
+    for (const room of frame.rooms ?? []) openRoom(context, room);
+  } else if (frame.re === undefined) {
+    // An unsolicited `session` frame means that the session has moved to another chat node. The new node may have
+    // stored different reactions and edits, so the page reloads its messages.
+    scheduleRefresh(context);
+  }
+  flushOutbox(context);
+}
+
+/** Muted rooms and ignored people outlast a sign-out, until somebody with another uid and name signs in. */
+function takeOverLists(context: UpdateContext, { uid, user }: Frame<"session">): void {
+  const [ownerUid = uid, ownerName] = context.state.lists.owner;
+  if (ownerUid !== uid && ownerName !== user) {
+    saveList(context, "muted", []);
+    saveList(context, "ignored", []);
+  }
+  saveList(context, "owner", [uid, user]);
+}
+
+/**
+ * Handles a refused sign-in. Depending on the error, the page signs in again without the token, tries again later, or
+ * asks the user for a password or another name.
+ */
+export function onSessionRefused(
+  context: UpdateContext,
+  error: Frame<"error">,
+  refusedToken: string | null,
+): void {
+  const state = context.state;
+  const { signInForm: form, password } = state;
+  const name = state.name ?? form.name;
+  if (error.code === "bad_token" && refusedToken !== null) {
+    // Another tab has saved a new token meanwhile, so this tab signs in with that one.
+    if (state.token !== refusedToken) return sendSignIn(context);
+    // Deletes the saved token only if the user is a member. A guest's token may become valid again: the server refuses
+    // it while the chat is closed to guests, and accepts it once the chat reopens.
+    if (state.isMember) context.addEffect({ type: "forget_token", token: refusedToken });
+    state.token = null;
+    // A guest can sign in again by name. A member (a user with a password) needs the password for this.
+    if (!state.isMember) return sendSignIn(context);
+    endUser(context, name);
+    return askForPassword(state, name, form.notice ?? SIGNED_OUT_NOTICE);
+  }
+  if (error.code === "forbidden" && refusedToken !== null) return endConnection(context, error.message);
+  const passesByItself = ["unavailable", "internal", "too_many_connections"].includes(error.code);
+  if (passesByItself || (error.code === "rate_limited" && password === null)) {
+    form.problem = state.me === null ? error.message : null;
+    dropConnection(context);
+    return;
+  }
+  form.name = name;
+  form.busy = false;
+  form.problem = error.code === "rate_limited" ? waitText(error.retry_after_ms ?? 1000) : error.message;
+  form.suggestion = error.suggestion ?? form.suggestion;
+  if (error.code === "bad_password" && password === null) return closeChat(context, error.message);
+  if (error.member) {
+    if (state.me !== null) endUser(context, name);
+    askForPassword(state, name, `${name} belongs to somebody with a password. If that is you, sign in.`);
+  }
+  state.me = null;
+  state.name = null;
+  state.password = null;
+}
+
+/**
+ * Makes the sign-in page ask for a member's password. On an insecure connection, the page says instead that signing in
+ * needs https.
+ */
+export function askForPassword(state: State, name: string, notice: string | null): void {
+  const { suggestion } = state.signInForm;
+  state.signInForm = { ...newSignInForm(name), notice, suggestion };
+  if (state.connection.isSecure) state.signInForm.member = name;
+  else
+    state.signInForm.problem =
+      "Signing in needs https here: on this connection, others could read your password.";
+}
+
+/** Makes the sign-in page say that the chat is closed, and how to get in. */
+export function closeChat(context: UpdateContext, notice: string): void {
+  const { state } = context;
+  const name = state.name ?? "";
+  state.token = null;
+  endUser(context, null);
+  askForPassword(state, name, notice);
+  state.connection.isChatClosed = true;
+}
+
+/** Tells a user who typed too many wrong passwords how long to wait. */
+function waitText(ms: number): string {
+  const seconds = Math.ceil(ms / 1000);
+  const wait = seconds < 100 ? `${seconds} s` : `${Math.ceil(seconds / 60)} minutes`;
+  return `Too many wrong passwords. Try again in ${wait}.`;
+}
+
+/**
+ * Marks the user as signed out after the server has ended the session, but keeps their drafts and unsent messages.
+ * `member` is the name whose password the page asks for at the next visit, or null if it should not ask.
+ */
+function endUser(context: UpdateContext, member: string | null): void {
+  const { state } = context;
+  state.formerUid = state.me?.uid ?? state.formerUid;
+  state.me = null;
+  state.name = null;
+  if (state.overlay.kind !== "code") state.overlay = { kind: "none" };
+  state.drawer = "none";
+  context.addEffect({ type: "save_value", key: "member", value: member });
+}
+
+/** Returns whether the page still holds the rooms and drafts of a user other than `uid`. */
+export function isOtherUser({ formerUid }: State, uid: string): boolean {
+  return formerUid !== null && formerUid !== uid;
+}
+
+export function signOut(context: UpdateContext): void {
+  if (context.state.connection.phase === "up") context.send({ type: "quit" });
+  endConnection(context, "");
+  forgetUser(context);
+}
+
+/** Deletes the user's name, rooms, drafts and unsent texts, from this page and from the browser's storage. */
+function forgetUser(context: UpdateContext): void {
+  const state = context.state;
+  for (const entry of state.outbox) context.addEffect({ type: "delete_outbox_entry", nonce: entry.nonce });
+  // The next user of this browser must not see this user's drafts and rooms.
+  for (const room of state.drafts.keys()) context.addEffect({ type: "save_draft", room, text: "" });
+  for (const key of ["name", "uid", "token", "current", "mentions", "unsent"] as const)
+    context.addEffect({ type: "save_value", key, value: null });
+  resetUser(state);
+  saveRooms(context);
+}
+
+/** Removes everything that belongs to the user from this page's state. The browser's storage does not change. */
+export function resetUser(state: State): void {
+  const initial = initialState();
+  const name = state.me?.name ?? "";
+  state.signInForm = newSignInForm(name);
+  if (state.isMember) askForPassword(state, name, null);
+  Object.assign(state, {
+    me: null,
+    name: null,
+    token: null,
+    isMember: false,
+    rank: undefined,
+    undoShown: null,
+    formerUid: null,
+    rooms: [],
+    current: "",
+    drafts: initial.drafts,
+    otherRooms: [],
+    formerConversations: [],
+    reportedPartners: [],
+    hasRoomList: false,
+    outbox: [],
+    rareFrames: [],
+    lists: { ...state.lists, mentions: [], unsent: [] },
+    drawer: "none",
+    overlay: initial.overlay,
+    search: initial.search,
+    toasts: [],
+    announcement: "",
+  });
+}
+
+/** Handles the renaming of any user, including the signed-in one. */
+export function onRenamed(context: UpdateContext, frame: Frame<"renamed">): void {
+  const state = context.state;
+  for (const room of state.rooms) {
+    const user = room.users.byUid(frame.uid);
+    if (user) room.users = room.users.updated([{ ...user, name: frame.to }], []);
+    for (const member of room.members) if (member.uid === frame.uid) member.name = frame.to;
+    for (const typist of room.typing) if (typist.uid === frame.uid) typist.name = frame.to;
+  }
+  if (state.me?.uid === frame.uid) {
+    if (state.isMember && state.me.name !== frame.to) state.me.former = frame.from;
+    state.me.name = frame.to;
+    state.name = frame.to;
+    context.addEffect({ type: "save_value", key: "name", value: frame.to });
+    if (state.isMember) context.addEffect({ type: "save_value", key: "member", value: frame.to });
+    showNewName(context, frame.from, frame.to);
+    return;
+  }
+  const conversation = state.rooms.find((room) => room.name === `@${frame.from}`);
+  const isTheirs = conversation?.timeline.some((item) => item.kind === "message" && item.uid === frame.uid);
+  if (!conversation || !isTheirs || state.rooms.some((room) => room.name === `@${frame.to}`)) return;
+  renameRoom(context, conversation.name, `@${frame.to}`);
+  joinRoom(context, conversation);
+}
+
+/**
+ * Tells the user their new name. A numeric suffix, as in `mia-2`, means that the server has resolved a name conflict.
+ */
+function showNewName(context: UpdateContext, from: string, to: string): void {
+  if (to.startsWith(`${from}-`) && Number(to.slice(from.length + 1)) > 1)
+    context.showToast(`You are ${to} now: somebody else had the name ${from} first.`, "warn");
+  else context.showToast(`You are ${to} now.`);
+}

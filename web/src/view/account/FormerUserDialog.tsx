@@ -1,0 +1,56 @@
+/** Switches back to the guest account that a person used in this browser before signing in as another user. */
+import { Show, type JSX } from "solid-js";
+import { signInAgain } from "../../browser/codeRequests";
+import { loadFormerUser, saveFormerUser } from "../../browser/formerUser";
+import { endToken } from "../../browser/signOut";
+import { continueWithSession } from "../../machine/session/codeSession";
+import { sanitizeLine } from "../../text/sanitize";
+import {
+  AccountDialog,
+  MAIN_BUTTON,
+  Problem,
+  QUIET_BUTTON,
+  SignOutLosses,
+  useClose,
+  useRequests,
+} from "../parts/accountParts";
+import { useChat } from "../context";
+
+export function FormerUserDialog(): JSX.Element {
+  const { state, run } = useChat();
+  const close = useClose();
+  const { wait, problem, isBusy } = useRequests();
+  const guest = loadFormerUser();
+  const guestName = sanitizeLine(guest?.name ?? "");
+  const name = () => sanitizeLine(state.me?.name ?? "");
+  const signIn = async () => {
+    if (!guest) return close();
+    const session = await wait(signInAgain(guest.token));
+    if (!session) return;
+    if (state.isMember && state.token !== null) endToken(state.token);
+    saveFormerUser(null);
+    continueWithSession({ state, run }, session, true);
+  };
+  return (
+    <AccountDialog title={`Sign in as ${guestName} again?`}>
+      <div class="space-y-2 text-sm">
+        <p class="remote">
+          You are {name()} in this browser, and will be signed out here. After that, {name()} no longer sees
+          the conversations of {guestName}.
+        </p>
+        <SignOutLosses />
+      </div>
+      <Problem class="mt-3" text={problem()} />
+      <div class="mt-4 flex flex-wrap gap-2">
+        <Show when={problem() === null}>
+          <button class={MAIN_BUTTON} disabled={isBusy()} onClick={() => void signIn()}>
+            Sign in as {guestName}
+          </button>
+        </Show>
+        <button class={QUIET_BUTTON} onClick={close}>
+          Cancel
+        </button>
+      </div>
+    </AccountDialog>
+  );
+}

@@ -1,0 +1,57 @@
+/** Lets users change their own name, and lets administrators rename somebody else. */
+import { createEffect, type JSX } from "solid-js";
+import type { CurrentUser, Overlay } from "../../machine/model/state";
+import { sanitizeLine } from "../../text/sanitize";
+import { AccountDialog, MAIN_BUTTON, Problem, useClose, useRequests } from "../parts/accountParts";
+import { useChat } from "../context";
+
+/** Without `person`, the user changes their own name. `back` is the dialog or panel that appears afterwards. */
+export function NameDialog(props: { person?: CurrentUser; back?: Overlay }): JSX.Element {
+  const { person, back = { kind: "none" } } = props;
+  const { state } = useChat();
+  const { request, problem, isBusy } = useRequests();
+  const close = useClose(back);
+  const user = person ? { user: `=${person.uid}` } : {};
+  const formerName = person ? person.name : state.me?.name;
+  let input!: HTMLInputElement;
+  createEffect(() => problem() !== null && input.focus());
+  const submit = async (event: SubmitEvent) => {
+    event.preventDefault();
+    const name = input.value.trim();
+    if (name === formerName || (await request("ok", { type: "nick", name, ...user }))) close();
+  };
+  return (
+    <AccountDialog title={person ? `Rename ${sanitizeLine(person.name)}` : "Change your name"} back={back}>
+      <form onSubmit={submit}>
+        <p id="new-name-effect" class="remote text-sm">
+          {person
+            ? `Everybody sees the new name at once. Next time, ${sanitizeLine(person.name)} signs in with the new name.`
+            : "Everybody sees your new name at once, and what you wrote stays yours."}
+          {!person && state.isMember && " Next time, sign in with the new name."}
+        </p>
+        <label for="new-name" class="mt-4 mb-1.5 block text-sm font-medium">
+          New name
+        </label>
+        <input
+          ref={input}
+          id="new-name"
+          class="field w-full px-3.5 py-2.5"
+          // When the dialog opens, it focuses the field that has `autofocus`.
+          autofocus
+          autocomplete="off"
+          autocapitalize="none"
+          spellcheck={false}
+          maxlength={state.limits.name * 2}
+          value={formerName ?? ""}
+          onFocus={() => input.select()}
+          aria-invalid={problem() !== null}
+          aria-describedby="new-name-effect new-name-problem"
+        />
+        <Problem id="new-name-problem" class="mt-3" text={problem()} />
+        <button type="submit" class={`mt-3 ${MAIN_BUTTON}`} disabled={isBusy()}>
+          Change name
+        </button>
+      </form>
+    </AccountDialog>
+  );
+}

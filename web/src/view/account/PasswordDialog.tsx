@@ -1,0 +1,125 @@
+/**
+ * Lets a guest choose a password, and lets a member change it. Guests are users without a password, members those with
+ * one.
+ */
+import { createEffect, createSignal, Match, Show, Switch, type JSX } from "solid-js";
+import { sanitizeLine } from "../../text/sanitize";
+import {
+  AccountDialog,
+  FocusedButton,
+  insecureText,
+  MAIN_BUTTON,
+  PASSWORD_CHARS_MIN,
+  PasswordNotes,
+  useClose,
+  useRequests,
+} from "../parts/accountParts";
+import { useChat } from "../context";
+import { PasswordField } from "./PasswordField";
+
+export function PasswordDialog(): JSX.Element {
+  const { state } = useChat();
+  const [isAccepted, setAccepted] = createSignal(false);
+  // Reads `isMember` only once, so that the dialog's title and text do not change when the server accepts the password
+  // and the guest becomes a member.
+  const hadPassword = state.isMember;
+  const name = () => sanitizeLine(state.me?.name ?? "");
+  return (
+    <AccountDialog title={hadPassword ? "Change your password" : "Keep your name"}>
+      <Switch
+        fallback={
+          <>
+            <p class="text-sm">
+              {hadPassword
+                ? "Your other devices are signed out, and ask for the new password."
+                : `With a password, ${name()} stays your name, and you can sign in on other devices. Those that are signed in already will ask for it.`}
+            </p>
+            <PasswordForm hasPassword={hadPassword} onAccepted={() => setAccepted(true)} />
+          </>
+        }
+      >
+        <Match when={isAccepted()}>
+          <Accepted name={name()} />
+        </Match>
+        <Match when={!state.connection.isSecure}>
+          <p class="text-sm">{insecureText()}</p>
+        </Match>
+      </Switch>
+    </AccountDialog>
+  );
+}
+
+function PasswordForm(props: { hasPassword: boolean; onAccepted: () => void }): JSX.Element {
+  const { state } = useChat();
+  const { request, problem, isBusy } = useRequests();
+  let form!: HTMLFormElement;
+  const field = (name: string) => form.elements.namedItem(name) as HTMLInputElement | null;
+  const focus = () => (field("current-password") ?? field("new-password"))?.focus();
+  createEffect(() => {
+    if (problem() === null) return;
+    // The server's error does not say whether the current or the new password was at fault. If the new password is too
+    // short, its field gets the focus; otherwise the form's first password field does.
+    const isShort = (field("new-password")?.value.length ?? 0) < PASSWORD_CHARS_MIN;
+    isShort ? field("new-password")?.focus() : focus();
+  });
+  const submit = async (event: SubmitEvent) => {
+    event.preventDefault();
+    const password = field("new-password")?.value ?? "";
+    const current = field("current-password")?.value ?? "";
+    const old = current === "" ? {} : { old: current };
+    if (await request("session", { type: "password", new: password, ...old })) props.onAccepted();
+  };
+  return (
+    <form ref={form} method="post" class="mt-4 space-y-4" onSubmit={submit}>
+      {/* This hidden field tells password managers which user name to save with the password. */}
+      <input
+        class="hidden"
+        name="username"
+        autocomplete="username"
+        value={state.me?.name ?? ""}
+        readonly
+        tabindex="-1"
+      />
+      <Show when={props.hasPassword}>
+        <PasswordField
+          name="current-password"
+          label="Current password"
+          hasFocus
+          autocomplete="current-password"
+          isInvalid={problem() !== null}
+          describedBy="password-lost password-problem"
+        />
+        <p id="password-lost" class="text-sm text-muted">
+          Lost it? Leave it empty, on a device where you signed in more than a day ago.
+        </p>
+      </Show>
+      <PasswordField
+        name="new-password"
+        label="New password"
+        hasFocus={!props.hasPassword}
+        autocomplete="new-password"
+        isInvalid={problem() !== null}
+        describedBy="password-rule password-problem"
+      />
+      <PasswordNotes problem={problem()} />
+      <button type="submit" class={MAIN_BUTTON} disabled={isBusy()}>
+        {props.hasPassword ? "Change password" : "Choose password"}
+      </button>
+    </form>
+  );
+}
+
+function Accepted(props: { name: string }): JSX.Element {
+  const close = useClose();
+  return (
+    <>
+      <p role="status" class="text-sm">
+        Done: <strong>{props.name}</strong> is yours. On other devices, sign in with this name and your new
+        password.
+      </p>
+      <div class="mt-4">
+        <FocusedButton label="Close" onClick={close} />
+      </div>
+    </>
+  );
+}

@@ -1,0 +1,161 @@
+/**
+ * The sign-in page. It asks for a name. If the name belongs to a member (a user with a password), it also asks for the
+ * password.
+ */
+import { createEffect, onMount, Show, type JSX } from "solid-js";
+import { changeName, chooseAnotherName, chooseName } from "../../machine/session/session";
+import { setOverlay } from "../../machine/panels/ui";
+import { sanitizeText } from "../../text/sanitize";
+import { ConnectionStatus } from "../status/ConnectionStatus";
+import { useChat } from "../context";
+import { Logo } from "../parts/icons";
+import { lazyView } from "../lazyView";
+
+const CodeForm = lazyView(() => import("../Dialogs").then((part) => part.CodeForm));
+const PasswordField = lazyView(() => import("./PasswordField").then((part) => part.PasswordField));
+const ThemeButton = lazyView(() => import("./SettingsButtons").then((part) => part.ThemeButton));
+
+export function SignInPage(): JSX.Element {
+  const { state } = useChat();
+  return (
+    <main class="flex h-full flex-col overflow-y-auto bg-shade">
+      <div class="flex min-h-15 justify-end p-3 pointer-coarse:min-h-17">
+        <ThemeButton />
+      </div>
+      <div class="m-auto w-full max-w-sm px-5 pb-24">
+        <Logo class="mb-5 size-12" />
+        <h1 class="text-2xl font-semibold tracking-tight">Welcome to chat</h1>
+        <Show when={state.overlay.kind === "code"} fallback={<NameForm />}>
+          <CodeForm />
+        </Show>
+      </div>
+    </main>
+  );
+}
+
+function NameForm(): JSX.Element {
+  const { state, run } = useChat();
+  let nameInput!: HTMLInputElement;
+  let form!: HTMLFormElement;
+  const isClosed = () => state.connection.isChatClosed;
+  const asksPassword = () => state.signInForm.member !== null;
+  /**
+   * Whether the form asks for the password of this browser's last user, and not of a member whose name was just typed.
+   * `suggestion` tells the cases apart: only for a typed name does it hold a free name to use instead.
+   */
+  const knowsUser = () => asksPassword() && state.signInForm.suggestion === null;
+  const passwordInput = () => form.elements.namedItem("password") as HTMLInputElement | null;
+  onMount(() => nameInput.focus());
+  createEffect(() => {
+    if (state.signInForm.problem !== null) (passwordInput() ?? nameInput).focus();
+  });
+  const submit = (event: SubmitEvent) => {
+    event.preventDefault();
+    const password = passwordInput()?.value ?? "";
+    run(chooseName, state.signInForm.name, password);
+  };
+  return (
+    <>
+      <p class="mt-1 text-muted">
+        {knowsUser()
+          ? "Sign in with your password."
+          : isClosed()
+            ? "This chat is closed: sign in with a password or an invitation."
+            : "Type your name. If it is new, you are in; if it is yours, you sign in."}
+      </p>
+      <form ref={form} method="post" class="mt-6" onSubmit={submit}>
+        <label for="name" class="mb-1.5 block text-sm font-medium">
+          Your name
+        </label>
+        <div class="grid grid-cols-[minmax(0,1fr)_auto] items-end gap-x-2 gap-y-3">
+          <input
+            ref={nameInput}
+            id="name"
+            name="username"
+            class={`field min-w-0 px-3.5 py-2.5 ${asksPassword() ? "col-span-2" : ""}`}
+            autocomplete="username"
+            autocapitalize="none"
+            spellcheck={false}
+            maxlength={state.limits.name * 2}
+            value={state.signInForm.name}
+            aria-invalid={state.signInForm.problem !== null && !asksPassword()}
+            aria-describedby="notice name-problem"
+            onInput={(event) => run(changeName, event.currentTarget.value)}
+          />
+          <Show when={state.signInForm.notice}>
+            {(notice) => (
+              <p
+                id="notice"
+                class={`remote col-span-2 text-sm first-letter:uppercase ${asksPassword() ? "" : "order-last"}`}
+              >
+                {sanitizeText(notice())}
+              </p>
+            )}
+          </Show>
+          <Show when={asksPassword()}>
+            <PasswordField
+              hasFocus
+              name="password"
+              label="Password"
+              autocomplete="current-password"
+              isInvalid={state.signInForm.problem !== null}
+              describedBy="notice name-problem"
+            />
+          </Show>
+          <button
+            type="submit"
+            disabled={state.signInForm.busy}
+            class="rounded-xl border border-transparent bg-accent px-5 py-2.5 font-semibold text-accent-ink transition-opacity hover:opacity-90 disabled:opacity-60 pointer-coarse:min-h-11.5"
+          >
+            {asksPassword() ? "Sign in" : "Join"}
+          </button>
+        </div>
+        <div id="name-problem" role="alert" class="mt-3 min-h-6 text-sm">
+          <Show when={state.signInForm.problem}>
+            {(problem) => (
+              <>
+                <p class="remote text-bad">{sanitizeText(problem())}</p>
+                <Show when={asksPassword()}>
+                  Have you lost it? Use a code: from another device of yours, or from an administrator.
+                </Show>
+              </>
+            )}
+          </Show>
+        </div>
+        <Show when={state.signInForm.suggestion}>
+          {(suggestion) => (
+            <button
+              type="button"
+              class="remote mt-1 rounded-lg border border-line-strong bg-paper px-3 py-1.5 text-sm hover:bg-hover"
+              onClick={() => run(chooseName, suggestion())}
+            >
+              Use <strong>{sanitizeText(suggestion())}</strong>
+            </button>
+          )}
+        </Show>
+        <Show when={knowsUser()}>
+          <button
+            type="button"
+            class="mt-1 text-sm text-muted underline hover:text-ink"
+            onClick={() => {
+              run(chooseAnotherName);
+              nameInput.focus();
+            }}
+          >
+            Use another name
+          </button>
+        </Show>
+        <button
+          type="button"
+          class="mt-1 block text-sm text-muted underline hover:text-ink"
+          onClick={() => run(setOverlay, { kind: "code", code: "" })}
+        >
+          I have a code or an invitation
+        </button>
+        <Show when={state.signInForm.busy}>
+          <ConnectionStatus />
+        </Show>
+      </form>
+    </>
+  );
+}

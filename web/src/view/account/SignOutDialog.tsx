@@ -1,0 +1,26 @@
+/** Says what the user loses by signing out. A guest can choose a password instead. */
+import { Show, type JSX } from "solid-js";
+import { signOutHere } from "../../browser/signOut";
+import { setOverlay } from "../../machine/panels/ui";
+import { AccountDialog, MAIN_BUTTON, SignOutLosses, WARNING_BUTTON } from "../parts/accountParts";
+import { useChat } from "../context";
+
+export function SignOutDialog(): JSX.Element {
+  const chat = useChat();
+  const { state, run } = chat;
+  return (
+    <AccountDialog title="Sign out?">
+      <SignOutLosses />
+      <div class="mt-5 flex flex-wrap gap-2">
+        <Show when={!state.isMember && state.connection.isSecure}>
+          <button class={MAIN_BUTTON} onClick={() => run(setOverlay, { kind: "password" })}>
+            Choose a password instead
+          </button>
+        </Show>
+        <button class={WARNING_BUTTON} onClick={() => signOutHere(chat)}>
+          Sign out
+        </button>
+      </div>
+    </AccountDialog>
+  );
+}

@@ -1,0 +1,169 @@
+/**
+ * The dialogs that show a new sign-in code, either for adding another of the user's devices or for inviting somebody.
+ */
+import { createSignal, onCleanup, onMount, Show, type JSX } from "solid-js";
+import { onDeferredPartFailed, setOverlay } from "../../machine/panels/ui";
+import type { NewTicket } from "../../protocol/generated";
+import { serverUrl } from "../../transport/address";
+import { AccountDialog, LoadProblem, MAIN_BUTTON, QUIET_BUTTON, useRequests } from "../parts/accountParts";
+import { useChat } from "../context";
+import { CopyField, CopyStatus, useCopy } from "../parts/copyParts";
+import type { QrCode } from "./qrCode";
+
+/** How long the server accepts a code for another device. */
+const DEVICE_CODE_MINUTES = 10;
+const MINUTE_MS = 60_000;
+
+/** Returns the link for a sign-in code. The code is in the URL fragment, which browsers do not send to the server. */
+const linkOf = (code: string) => serverUrl(`#code=${code}`);
+
+/**
+ * Returns whether the page was loaded from a loopback address such as `localhost`. A link with such an address would
+ * not work on another device.
+ */
+const isLocalhost = () => /^(localhost|127\..*|\[::1\])$/.test(location.hostname);
+
+export function DeviceDialog(): JSX.Element {
+  const [minutesLeft, setMinutesLeft] = createSignal(DEVICE_CODE_MINUTES);
+  return (
+    <AccountDialog title="Sign in another device">
+      <NewCode ticket={{ for: "device" }}>
+        {(code, renew) => {
+          const madeAt = Date.now();
+          const update = () =>
+            setMinutesLeft(Math.ceil(DEVICE_CODE_MINUTES - (Date.now() - madeAt) / MINUTE_MS));
+          update();
+          const timer = setInterval(update, 1000);
+          onCleanup(() => clearInterval(timer));
+          return (
+            <Show
+              when={minutesLeft() > 0}
+              fallback={
+                <>
+                  <p role="status" class="text-sm">
+                    The code is not valid any more.
+                  </p>
+                  <button class={`mt-4 ${MAIN_BUTTON}`} onClick={renew}>
+                    Make a new code
+                  </button>
+                </>
+              }
+            >
+              <p class="text-sm">
+                On the other device, open this chat, choose “I have a code or an invitation”, and type:
+              </p>
+              <p
+                class="my-4 text-center font-mono text-4xl font-semibold tracking-widest select-all"
+                aria-label={[...code].join(" ")}
+                role="img"
+              >
+                {code}
+              </p>
+              <p class="text-sm">
+                In a terminal, type <code>/code {code}</code> in <code>chat-tui</code>, which asks first.
+              </p>
+              <Show
+                when={!isLocalhost()}
+                fallback={
+                  <p class="my-3 text-sm">
+                    Other devices cannot open {location.host}: they need this machine's address in the
+                    network.
+                  </p>
+                }
+              >
+                <p class="mt-2 text-sm">Or let a camera read this:</p>
+                <QrPicture text={linkOf(code)} />
+              </Show>
+              <p class="text-sm text-muted">
+                The code signs in one device, and is valid for{" "}
+                {minutesLeft() === 1 ? "one more minute" : `${minutesLeft()} minutes`}. Show it to nobody
+                else.
+              </p>
+            </Show>
+          );
+        }}
+      </NewCode>
+    </AccountDialog>
+  );
+}
+
+export function InviteDialog(): JSX.Element {
+  const { run } = useChat();
+  return (
+    <AccountDialog title="Invite somebody">
+      <NewLink
+        ticket={{ for: "invite" }}
+        text="Send this link to one person. It lets them in once, within 7 days."
+      />
+      <button class={`text-sm ${QUIET_BUTTON}`} onClick={() => run(setOverlay, { kind: "codes" })}>
+        Codes and invitations that are still valid
+      </button>
+    </AccountDialog>
+  );
+}
+
+/** Requests a code, and shows it as a link to copy. `text` says what the link is for. */
+export function NewLink(props: { ticket: NewTicket; text: string }): JSX.Element {
+  const { copy, copied } = useCopy("The browser does not let the page copy. Copy the link yourself.");
+  return (
+    <NewCode ticket={props.ticket}>
+      {(code) => (
+        <>
+          <label for="new-link" class="remote text-sm">
+            {props.text}
+          </label>
+          <div class="mt-4 flex gap-2">
+            <CopyField id="new-link" value={linkOf(code)} />
+            <button class={MAIN_BUTTON} onClick={() => copy(linkOf(code))}>
+              Copy
+            </button>
+          </div>
+          <CopyStatus text={copied()} />
+        </>
+      )}
+    </NewCode>
+  );
+}
+
+/** Requests a code. When the code arrives, `children` renders it. */
+function NewCode(props: {
+  ticket: NewTicket;
+  children: (code: string, renew: () => void) => JSX.Element;
+}): JSX.Element {
+  const { request, problem } = useRequests();
+  const [code, setCode] = createSignal<string>();
+  const renew = async () => {
+    const answer = await request("ticket", { type: "ticket", ...props.ticket });
+    if (answer) setCode(answer.ticket);
+  };
+  onMount(renew);
+  return (
+    <Show when={code()} keyed fallback={<LoadProblem text={problem()} retry={renew} />}>
+      {(made) => props.children(made, renew)}
+    </Show>
+  );
+}
+
+/** A QR code. It is black on white even in the dark theme, because many cameras cannot read white on black. */
+function QrPicture(props: { text: string }): JSX.Element {
+  const { run } = useChat();
+  const [code, setCode] = createSignal<QrCode>();
+  onMount(() => {
+    import("./qrCode").then(
+      ({ qrCode }) => setCode(qrCode(props.text)),
+      () => run(onDeferredPartFailed),
+    );
+  });
+  return (
+    <svg
+      viewBox={`0 0 ${code()?.size ?? 1} ${code()?.size ?? 1}`}
+      role="img"
+      aria-label="QR code of a link with the code"
+      shape-rendering="crispEdges"
+      class="mx-auto my-3 size-48 rounded-lg"
+    >
+      <rect width="100%" height="100%" fill="#fff" />
+      <path d={code()?.path} fill="#000" />
+    </svg>
+  );
+}

@@ -1,0 +1,146 @@
+/** Completes names after `@`, rooms after `#` and `&`, and emoji after `:`, with a list above the composer. */
+import { createEffect, createMemo, createSignal, For, on, onCleanup, Show, type JSX } from "solid-js";
+import type { Room } from "../../machine/model/state";
+import { sanitizeLine } from "../../text/sanitize";
+import type { Trigger } from "../../text/trigger";
+import { Avatar } from "../parts/Avatar";
+import { findCompletions, isCompletedByEnter, type EmojiTable, type CompletionOption } from "./completions";
+import { insertCompletion } from "./insertText";
+import { useChat } from "../context";
+import { RoomSign } from "../parts/icons";
+
+export interface CompletionProps {
+  room: Room;
+  trigger: Trigger;
+  area: HTMLTextAreaElement;
+  /**
+   * Sets the handler that the composer calls first for every key. The handler returns whether it has handled the key.
+   */
+  setKeyHandler: (handler: ((event: KeyboardEvent) => boolean) | null) => void;
+  close: () => void;
+}
+
+const LIST_LABELS = { mention: "People", room: "Rooms", private_room: "Private rooms", emoji: "Emoji" };
+
+export function Completion(props: CompletionProps): JSX.Element {
+  const { state } = useChat();
+  const [chosen, setChosen] = createSignal<number | null>(null);
+  const [emoji, setEmoji] = createSignal<EmojiTable | null>(null);
+  createEffect(() => {
+    if (props.trigger.kind !== "emoji" || emoji() !== null) return;
+    // If the emoji table fails to load, the typed text stays as it is.
+    import("../../text/emoji").then(
+      (table) => setEmoji(() => table),
+      () => undefined,
+    );
+  });
+  const found = createMemo(() => findCompletions(state, props.room, props.trigger, emoji()));
+  /** The index of the option that Enter inserts, or -1 if Enter sends the message. */
+  const picked = () => chosen() ?? (isCompletedByEnter(props.trigger, found()) ? 0 : -1);
+  let list: HTMLUListElement | undefined;
+  createEffect(
+    on(
+      () => props.trigger.query,
+      () => setChosen(null),
+      { defer: true },
+    ),
+  );
+  const insertOption = (option: CompletionOption) => {
+    const { area, trigger } = props;
+    const end = trigger.from + 1 + trigger.query.length + Number(trigger.closed);
+    props.close();
+    insertCompletion(area, trigger.from, end, option.text);
+  };
+  // Typing the closing colon, as in `:heart:`, inserts the emoji at once; the user need not pick it from the list.
+  createEffect(() => {
+    const [only] = found();
+    if (props.trigger.closed && only) insertOption(only);
+  });
+  const handleKey = (event: KeyboardEvent): boolean => {
+    const count = found().length;
+    if (count === 0 || event.ctrlKey || event.metaKey || event.altKey) return false;
+    if (event.key === "ArrowDown") setChosen((picked() + 1) % count);
+    else if (event.key === "ArrowUp") setChosen((Math.max(0, picked()) + count - 1) % count);
+    else if (event.key === "Escape") props.close();
+    else if (!event.shiftKey && (event.key === "Tab" || (event.key === "Enter" && picked() >= 0)))
+      insertOption(found()[Math.max(0, picked())] as CompletionOption);
+    else return false;
+    event.preventDefault();
+    event.stopPropagation();
+    return true;
+  };
+  props.setKeyHandler(handleKey);
+  createEffect(() => {
+    const open = found().length > 0;
+    const { area } = props;
+    setOrRemoveAttribute(area, "aria-controls", open ? "completion" : null);
+    setOrRemoveAttribute(
+      area,
+      "aria-activedescendant",
+      open && picked() >= 0 ? `completion-${picked()}` : null,
+    );
+    list?.querySelector('[aria-selected="true"]')?.scrollIntoView({ block: "nearest" });
+  });
+  onCleanup(() => {
+    props.setKeyHandler(null);
+    for (const name of ["aria-controls", "aria-activedescendant"])
+      setOrRemoveAttribute(props.area, name, null);
+  });
+  return (
+    <Show when={found().length > 0 && !props.trigger.closed}>
+      <div class="absolute bottom-full left-2 z-20 mb-1 w-80 max-w-[calc(100%-1rem)] rounded-xl border border-line bg-raised shadow-float sm:left-4">
+        <ul
+          ref={list}
+          id="completion"
+          role="listbox"
+          aria-label={LIST_LABELS[props.trigger.kind]}
+          class="max-h-[min(25rem,50dvh)] overflow-y-auto p-1.5"
+        >
+          <For each={found()}>
+            {(option, index) => (
+              <li
+                id={`completion-${index()}`}
+                role="option"
+                aria-selected={picked() === index()}
+                class={`flex min-h-9 cursor-pointer items-center gap-2.5 rounded-lg px-2 py-1 text-sm pointer-coarse:min-h-11 ${picked() === index() ? "bg-accent-soft" : "hover:bg-hover"}`}
+                // Keeps the focus in the text field.
+                onPointerDown={(event) => event.preventDefault()}
+                onClick={() => insertOption(option)}
+              >
+                <OptionView option={option} />
+                {picked() < 0 && index() === 0 && <kbd aria-hidden="true">Tab</kbd>}
+              </li>
+            )}
+          </For>
+        </ul>
+        <p class="sr-only" role="status">
+          {found().length === 1 ? "1 suggestion" : `${found().length} suggestions`}
+        </p>
+      </div>
+    </Show>
+  );
+}
+
+function OptionView(props: { option: CompletionOption }): JSX.Element {
+  const option = props.option;
+  return (
+    <>
+      {option.uid !== null ? (
+        <Avatar uid={option.uid} name={option.name} class="size-6 text-[11px] leading-6" />
+      ) : (
+        <span class="emoji w-6 flex-none text-center text-lg leading-6 text-muted" aria-hidden="true">
+          {option.symbol === "&" ? <RoomSign room={option.text} /> : option.symbol}
+        </span>
+      )}
+      <span class="remote min-w-0 truncate">{sanitizeLine(option.name)}</span>
+      <span class="remote min-w-0 flex-1 truncate text-right text-xs text-muted">
+        {sanitizeLine(option.description)}
+      </span>
+    </>
+  );
+}
+
+function setOrRemoveAttribute(element: Element, name: string, value: string | null): void {
+  if (value === null) element.removeAttribute(name);
+  else element.setAttribute(name, value);
+}

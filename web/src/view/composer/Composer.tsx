@@ -1,0 +1,244 @@
+/** The composer: the text field, the length counter and the typing indicator. */
+import { createEffect, createSignal, on, onCleanup, onMount, Show, type JSX } from "solid-js";
+import { newNonce } from "../../browser/nonce";
+import {
+  cancelReplyOrEdit,
+  changeDraft,
+  closeNote,
+  editLastMessage,
+  messageTextOf,
+  submitDraft,
+} from "../../machine/messages/composer";
+import { isDirect, isPrivate, titleOf, type Room } from "../../machine/model/state";
+import { onDeferredPartFailed, setOverlay } from "../../machine/panels/ui";
+import { countScalars } from "../../text/countScalars";
+import { sanitizeLine } from "../../text/sanitize";
+import { findTrigger, type Trigger } from "../../text/trigger";
+import type { CompletionProps } from "./Completion";
+import { useChat } from "../context";
+import { Send, Smile } from "../parts/icons";
+import { lazyView } from "../lazyView";
+import { deferredParts, loadDeferredParts } from "../loadDeferred";
+
+/** The length counter shows a warning once the text reaches this fraction of the limit. */
+const WARN_FROM = 0.9;
+const HEIGHT_PX_MAX = 220;
+
+/** Whether this is a touch device. A keyboard may still be attached to it. */
+const IS_TOUCH_DEVICE = matchMedia("(hover: none) and (pointer: coarse)").matches;
+
+/**
+ * Returns whether this press of Enter sends the message. On an on-screen keyboard, Enter inserts a line break instead,
+ * because there is no Shift+Enter and the Send button is near. On-screen keys have an empty `event.code`.
+ */
+function isSendKey(event: KeyboardEvent): boolean {
+  if (event.ctrlKey || event.metaKey) return true;
+  if (event.shiftKey || event.altKey) return false;
+  return !IS_TOUCH_DEVICE || event.code === "Enter" || event.code === "NumpadEnter";
+}
+
+const Completion = lazyView<CompletionProps>(() => import("./Completion").then((part) => part.Completion));
+
+export function Composer(props: { room: Room }): JSX.Element {
+  const { state, run } = useChat();
+  let area!: HTMLTextAreaElement;
+  let form!: HTMLFormElement;
+  const draft = () => props.room.draft;
+  const count = () => countScalars(draft().text);
+  const tooLong = () => count() > state.limits.text;
+  const nearLimit = () => count() >= state.limits.text * WARN_FROM;
+  /** Whether the server has removed the user from the chat. The field is then read-only, so the draft can be copied. */
+  const isClosed = () => state.connection.phase === "ended";
+  const cannotSend = () => draft().text.trim() === "" || tooLong() || isClosed();
+  const submit = () => {
+    area.focus();
+    // A text that is too long is not sent. Instead, the focus moves to the button that sends the text as several
+    // messages.
+    if (tooLong()) document.getElementById("send-parts")?.focus();
+    if (cannotSend()) return;
+    const { text, editing } = draft();
+    const parts = deferredParts();
+    if (parts) run(parts.submitComposer, newNonce());
+    // Messages and edits can be sent before the deferred parts have loaded; commands must wait.
+    else if (editing !== null || messageTextOf(text) !== null) run(submitDraft, newNonce());
+    else void submitWhenLoaded(text);
+  };
+  let submissions = 0;
+  /** Runs a command once its code has loaded, unless the user has changed the text or the room by then. */
+  const submitWhenLoaded = async (command: string) => {
+    const submission = ++submissions;
+    await loadDeferredParts();
+    // Only the last Enter counts. Otherwise an impatient second one would confirm a warning that nobody has seen.
+    if (submission < submissions) return;
+    const parts = deferredParts();
+    if (!parts) run(onDeferredPartFailed);
+    else if (state.current === props.room.name && draft().text === command)
+      run(parts.submitComposer, newNonce());
+  };
+  const [trigger, setTrigger] = createSignal<Trigger | null>(null);
+  let dismissed: number | null = null;
+  let completionKeyHandler: ((event: KeyboardEvent) => boolean) | null = null;
+  const lookForTrigger = (inputType = "") => {
+    const found =
+      area.selectionStart === area.selectionEnd ? findTrigger(area.value, area.selectionStart) : null;
+    // If the user has undone a completion, the list of completions does not open again at this place.
+    if (inputType.startsWith("history")) dismissed = found?.from ?? null;
+    // After the user has closed the list of completions, it stays closed until they type another `@`, `#`, `&` or `:`.
+    if (found?.from !== dismissed) dismissed = null;
+    setTrigger(found !== null && dismissed === null ? found : null);
+  };
+  const dismiss = () => {
+    dismissed = trigger()?.from ?? null;
+    setTrigger(null);
+  };
+  const onKeyDown = (event: KeyboardEvent) => {
+    if (completionKeyHandler?.(event)) return;
+    if (event.key === "Enter" && isSendKey(event)) {
+      event.preventDefault();
+      submit();
+    } else if (event.key === "Escape" && props.room.note !== null) {
+      event.stopPropagation();
+      run(closeNote);
+    } else if (event.key === "Escape" && (draft().editing ?? draft().replyTo) !== null) {
+      event.stopPropagation();
+      run(cancelReplyOrEdit);
+    } else if (event.key === "ArrowUp" && draft().text === "" && !event.altKey && !event.shiftKey) {
+      event.preventDefault();
+      run(editLastMessage);
+    }
+  };
+  /**
+   * Puts a changed draft into the text field. The draft may come from another tab, so the caret keeps its position. If
+   * the caret was at the end of the text, it stays at the end.
+   */
+  const showText = (text: string) => {
+    const { selectionStart, selectionEnd, value } = area;
+    area.value = text;
+    if (draft().editing === null && selectionEnd < value.length)
+      area.setSelectionRange(selectionStart, selectionEnd);
+  };
+  const fitHeight = () => {
+    // Keeps the form from shrinking while the field is measured. If it shrank for a moment, the browser would scroll
+    // the message list, and a reader at the bottom would no longer see the newest message.
+    form.style.minHeight = `${form.offsetHeight}px`;
+    area.style.height = "auto";
+    area.style.height = `${Math.min(area.scrollHeight, HEIGHT_PX_MAX)}px`;
+    form.style.minHeight = "";
+  };
+  createEffect(
+    on(
+      () => draft().text,
+      () => {
+        if (area.value !== draft().text) {
+          showText(draft().text);
+          setTrigger(null);
+        }
+        fitHeight();
+      },
+    ),
+  );
+  onMount(() => {
+    if (matchMedia("(hover: hover)").matches) area.focus();
+    addEventListener("resize", fitHeight);
+    onCleanup(() => removeEventListener("resize", fitHeight));
+  });
+  const recipient = () => {
+    const { name, members } = props.room;
+    if (!isPrivate(name)) return `${isDirect(name) ? "@" : "#"}${titleOf(props.room)}`;
+    const readers = members.length > 1 ? `${members.length} people` : "only you";
+    return `${name}, private${members.length > 0 ? `: ${readers} can read this` : ""}`;
+  };
+  const placeholder = () =>
+    isClosed() ? "You cannot write here now" : `Write to ${sanitizeLine(recipient())}`;
+  // Adjusts the field's height when the placeholder changes, because a long one needs a second line on a phone.
+  createEffect(on(placeholder, fitHeight, { defer: true }));
+  return (
+    <div class="relative order-2 flex-none px-2 pb-1 sm:px-4">
+      <Show when={trigger()}>
+        {(found) => (
+          <Completion
+            room={props.room}
+            trigger={found()}
+            area={area}
+            setKeyHandler={(handler) => (completionKeyHandler = handler)}
+            close={dismiss}
+          />
+        )}
+      </Show>
+      {deferredParts()?.ComposerBars(props)}
+      <form
+        ref={form}
+        class="field flex items-end gap-1 p-1 has-[textarea:read-only]:bg-shade"
+        onSubmit={(event) => {
+          event.preventDefault();
+          submit();
+        }}
+      >
+        <textarea
+          ref={area}
+          data-composer
+          rows={1}
+          readOnly={isClosed()}
+          dir="auto"
+          aria-label="Message"
+          aria-invalid={tooLong()}
+          aria-describedby="char-count"
+          placeholder={placeholder()}
+          aria-autocomplete="list"
+          enterkeyhint={IS_TOUCH_DEVICE ? "enter" : "send"}
+          class="max-h-[220px] min-w-0 flex-1 resize-none bg-transparent px-2.5 py-1.5 outline-none placeholder:text-muted read-only:text-muted"
+          onInput={(event) => {
+            run(changeDraft, event.currentTarget.value);
+            lookForTrigger(event.inputType);
+          }}
+          onKeyDown={onKeyDown}
+          onClick={() => trigger() !== null && lookForTrigger()}
+          onBlur={() => setTrigger(null)}
+        />
+        <button
+          type="button"
+          class="icon-button"
+          aria-label="Emoji"
+          aria-haspopup="dialog"
+          title="Emoji"
+          onClick={() => run(setOverlay, { kind: "emoji", message: null })}
+        >
+          <Smile />
+        </button>
+        <button
+          type="submit"
+          disabled={cannotSend()}
+          class="flex h-9 flex-none items-center gap-1.5 rounded-lg bg-accent px-3 text-sm font-semibold text-accent-ink transition-opacity hover:opacity-90 disabled:bg-hover disabled:text-muted disabled:opacity-100 pointer-coarse:h-11 pointer-coarse:min-w-11 pointer-coarse:justify-center"
+        >
+          <span class="max-sm:sr-only">Send</span>
+          <Send class="size-4.5" />
+        </button>
+      </form>
+      <div class="flex h-6 items-center gap-3 px-1.5 text-xs text-muted">
+        {deferredParts()?.TypingIndicator(props)}
+        <span
+          id="char-count"
+          data-testid="char-count"
+          class={`flex-none ${tooLong() ? "font-semibold text-bad" : nearLimit() ? "font-semibold text-warn" : ""}`}
+        >
+          {/* This must stay a single text node. If each key press added or removed nodes, Ctrl+Z would undo only
+              one letter at a time. */}
+          {count() > 0 ? `${count()}/${state.limits.text}` : ""}
+        </span>
+        <button
+          type="button"
+          class="size-6 flex-none rounded-md font-semibold hover:bg-hover hover:text-ink"
+          aria-label="Keys and formats"
+          aria-haspopup="dialog"
+          title="Keys and formats (Ctrl+/)"
+          onClick={() => run(setOverlay, { kind: "keys" })}
+        >
+          ?
+        </button>
+        <span class="sr-only" role="status">
+          {nearLimit() && !tooLong() ? "Nearly as long as can be sent" : ""}
+        </span>
+      </div>
+    </div>
+  );
+}

@@ -1,0 +1,83 @@
+/**
+ * The bars above the composer. Two of them show a command's output and the message being replied to or edited. Others
+ * offer to format pasted code or to split a long text, or warn that a mentioned person cannot read the room.
+ */
+import { Show, type JSX } from "solid-js";
+import { cancelReplyOrEdit, closeNote } from "../../machine/messages/composer";
+import { findMessage } from "../../machine/model/mergeMessages";
+import type { Room } from "../../machine/model/state";
+import { toPreview } from "../../text/oneLine";
+import { sanitizeLine, sanitizeText } from "../../text/sanitize";
+import { useChat } from "../context";
+import { Pencil } from "../parts/deferredIcons";
+import { Close, Reply } from "../parts/icons";
+import { LongTextBar } from "./LongTextBar";
+import { NonMembersBar } from "./NonMembersBar";
+import { PastedCodeBar } from "./PastedCodeBar";
+
+export function ComposerBars(props: { room: Room }): JSX.Element {
+  return (
+    <>
+      <CommandOutput room={props.room} />
+      <ReplyOrEditBar room={props.room} />
+      <PastedCodeBar room={props.room} />
+      <LongTextBar room={props.room} />
+      <NonMembersBar room={props.room} />
+    </>
+  );
+}
+
+/** The output of a slash command, or the reason why the command failed. */
+function CommandOutput(props: { room: Room }): JSX.Element {
+  const { run } = useChat();
+  return (
+    <Show when={props.room.note}>
+      {(note) => (
+        <div class="flex items-start gap-2 px-2 py-1 text-[13px]">
+          <p
+            role={note().tone === "warn" ? "alert" : "status"}
+            data-testid="note"
+            class={`remote max-h-48 min-w-0 flex-1 overflow-y-auto whitespace-pre-line ${note().tone === "warn" ? "text-warn" : "text-muted"}`}
+          >
+            {sanitizeText(note().text)}
+          </p>
+          <button class="icon-button size-7" aria-label="Close this answer" onClick={() => run(closeNote)}>
+            <Close class="size-4" />
+          </button>
+        </div>
+      )}
+    </Show>
+  );
+}
+
+/** The bar that shows which message the user is answering or editing. */
+function ReplyOrEditBar(props: { room: Room }): JSX.Element {
+  const { run } = useChat();
+  const messageId = () => props.room.draft.editing ?? props.room.draft.replyTo;
+  const message = () => findMessage(props.room, messageId() ?? "");
+  return (
+    <Show when={messageId() !== null}>
+      <div class="flex items-center gap-2 px-2 py-1 text-[13px] text-muted">
+        <Show when={props.room.draft.editing !== null} fallback={<Reply class="size-4 flex-none" />}>
+          <Pencil class="size-4 flex-none" />
+        </Show>
+        <span class="remote min-w-0 flex-1 truncate">
+          <Show
+            when={props.room.draft.editing === null}
+            fallback={
+              <>
+                Editing your message<span class="max-sm:hidden">. Esc leaves it as it was</span>
+              </>
+            }
+          >
+            Replying to <strong class="font-semibold">{sanitizeLine(message()?.from ?? "a message")}</strong>{" "}
+            {toPreview(sanitizeText(message()?.text ?? ""))}
+          </Show>
+        </span>
+        <button class="icon-button size-7" aria-label="Cancel" onClick={() => run(cancelReplyOrEdit)}>
+          <Close class="size-4" />
+        </button>
+      </div>
+    </Show>
+  );
+}

@@ -1,0 +1,69 @@
+/** A bar above the composer that offers to send a text as several messages if it is too long for one. */
+import { createMemo, Show, type JSX } from "solid-js";
+import { newNonce } from "../../browser/nonce";
+import { messageTextOf, sendTexts } from "../../machine/messages/composer";
+import { takeReusedNameWarning } from "../../machine/commands/reusedNames";
+import { currentRoom, type Room } from "../../machine/model/state";
+import { countScalars } from "../../text/countScalars";
+import { splitText } from "../../text/splitText";
+import { useChat } from "../context";
+
+/** The maximum number of messages into which the page splits a text. The terminal client has the same limit. */
+const PARTS_MAX = 10;
+
+export function LongTextBar(props: { room: Room }): JSX.Element {
+  const { state, run } = useChat();
+  const limit = () => state.limits.text;
+  const isTooLong = createMemo(() => countScalars(props.room.draft.text) > limit());
+  /** The draft split into messages. Empty if the draft needs no splitting or cannot be split. */
+  const parts = createMemo(() => {
+    const text = messageTextOf(props.room.draft.text);
+    if (!isTooLong() || text === null || props.room.draft.editing !== null) return [];
+    // Skips a text that is far too long even for `PARTS_MAX` messages, because splitting it at every key press would be
+    // slow.
+    const found = text.length > 4 * PARTS_MAX * limit() ? [] : splitText(text, limit());
+    return found.length > PARTS_MAX ? [] : found;
+  });
+  const problem = () => {
+    const { editing, text } = props.room.draft;
+    if (editing !== null) return `An edited message stays one message, with ${limit()} characters at most.`;
+    if (messageTextOf(text) === null)
+      return "A text that begins with a slash is a command. Type a second slash to send it as a text.";
+    return `Even ${PARTS_MAX} messages cannot hold this text. Nothing of it is sent until you shorten it.`;
+  };
+  const isOne = () => parts().length === 1;
+  const send = () => {
+    const texts = parts();
+    // Sorts the nonces, so that the parts stay in order if the page is reloaded before all are sent. After a reload,
+    // the page orders the remaining parts by nonce.
+    const nonces = texts.map(newNonce).sort();
+    run((context) => {
+      const room = currentRoom(context.state);
+      if (!room) return;
+      room.note = takeReusedNameWarning(context.state, room.name);
+      if (!room.note) sendTexts(context, room, texts, nonces);
+      context.addEffect({ type: "focus_composer" });
+    });
+  };
+  return (
+    <Show when={isTooLong() && state.connection.phase !== "ended"}>
+      <div class="flex flex-wrap items-center gap-x-3 px-2 py-1 text-[13px]">
+        <Show when={parts().length > 0} fallback={<p role="status">{problem()}</p>}>
+          <p role="status" class="min-w-0">
+            {isOne()
+              ? "Too long only because of the empty lines at its end."
+              : `Too long for one message. It can go as ${parts().length}, split at line ends.`}
+          </p>
+          <button
+            type="button"
+            id="send-parts"
+            class="rounded px-1 font-semibold text-accent underline focus:outline-2 focus:outline-accent pointer-coarse:min-h-11"
+            onClick={send}
+          >
+            {isOne() ? "Send without them" : `Send as ${parts().length} messages`}
+          </button>
+        </Show>
+      </div>
+    </Show>
+  );
+}

@@ -1,0 +1,123 @@
+/** Finds names that complete what the user types after `@`, `#`, `&` or `:`. */
+import { isDirect, isPrivate, signedName, type Room, type State } from "../../machine/model/state";
+import { bestMatches, foldText } from "../../text/fuzzy";
+import type { Trigger } from "../../text/trigger";
+
+export interface CompletionOption {
+  /** The text that the option inserts. */
+  text: string;
+  name: string;
+  description: string;
+  /** The user whose avatar is shown; if null, `symbol` is shown instead. */
+  uid: string | null;
+  symbol: string;
+}
+
+const SHOWN_MAX = 8;
+
+/** The functions of the emoji module, which the caller loads on demand. */
+export type EmojiTable = typeof import("../../text/emoji");
+
+export function findCompletions(
+  state: State,
+  room: Room,
+  trigger: Trigger,
+  emoji: EmojiTable | null,
+): CompletionOption[] {
+  switch (trigger.kind) {
+    case "mention":
+      return dropExactMatch(trigger, completePeople(state, room, trigger.query));
+    case "room":
+      return dropExactMatch(trigger, completeRooms(state, trigger.query));
+    case "private_room":
+      return dropExactMatch(
+        trigger,
+        completeRooms(state, trigger.query).filter(({ symbol }) => symbol === "&"),
+      );
+    case "emoji":
+      return emoji === null ? [] : completeEmoji(emoji, trigger);
+  }
+}
+
+/** Returns an empty list if the only option is exactly what the user has typed, so that Enter sends the message. */
+function dropExactMatch(trigger: Trigger, options: CompletionOption[]): CompletionOption[] {
+  const [only] = options;
+  return options.length === 1 && only?.name.toLowerCase() === trigger.query.toLowerCase() ? [] : options;
+}
+
+/**
+ * Returns whether Enter inserts the first option instead of sending the message. Enter inserts it if the option's name
+ * begins with the typed query, except in these cases:
+ * - The query is already a complete name.
+ * - The query has no letters, as in `#3`.
+ * - The query follows a colon. Such a word is often not meant as an emoji, as in "push :dev".
+ */
+export function isCompletedByEnter({ kind, query }: Trigger, options: CompletionOption[]): boolean {
+  const wanted = foldText(query);
+  const names = options.map((option) => foldText(option.name));
+  if (kind === "emoji" || !/\p{L}/u.test(wanted) || names.includes(wanted)) return false;
+  return names[0]?.startsWith(wanted) ?? false;
+}
+
+/**
+ * Returns the completions for `@`. The people in the room come first, beginning with the most recent authors. Then come
+ * authors who have left the room, and then people from other rooms.
+ */
+function completePeople(state: State, room: Room, query: string): CompletionOption[] {
+  const found = new Map<string, CompletionOption>();
+  const add = (name: string, uid: string, description: string) => {
+    if (uid === state.me?.uid || found.has(name.toLowerCase())) return;
+    found.set(name.toLowerCase(), { text: `@${name}`, name, description, uid, symbol: "" });
+  };
+  const here = new Set<string>();
+  for (const user of room.users) here.add(user.uid);
+  for (let at = room.timeline.length - 1; at >= 0; at--) {
+    const item = room.timeline.at(at);
+    if (item?.kind === "message") add(item.from, item.uid, here.has(item.uid) ? "" : "not here now");
+  }
+  const absent = [...found.values()].filter((option) => !here.has(option.uid ?? ""));
+  for (const option of absent) found.delete(option.name.toLowerCase());
+  for (const user of [...room.users].sort((a, b) => (a.name < b.name ? -1 : 1)))
+    add(user.name, user.uid, user.away ? "away" : "");
+  for (const option of absent) add(option.name, option.uid ?? "", option.description);
+  for (const other of state.rooms) {
+    if (other !== room && !isDirect(other.name))
+      for (const user of other.users) add(user.name, user.uid, `in ${signedName(other.name)}`);
+  }
+  return bestMatches(query, [...found.values()], (option) => option.name).slice(0, SHOWN_MAX);
+}
+
+function completeRooms(state: State, query: string): CompletionOption[] {
+  const all = [
+    ...state.rooms.filter((room) => !isDirect(room.name)),
+    ...state.otherRooms.filter((other) => !state.rooms.some((room) => room.name === other.name)),
+  ];
+  const options = all.map(({ name, topic }) => ({
+    text: signedName(name),
+    name: name.replace(/^&/, ""),
+    description: topic,
+    uid: null,
+    symbol: isPrivate(name) ? "&" : "#",
+  }));
+  return bestMatches(query, options, (option) => option.name).slice(0, SHOWN_MAX);
+}
+
+function completeEmoji(table: EmojiTable, trigger: Trigger): CompletionOption[] {
+  if (trigger.closed) {
+    const named = table.emojiNamed(trigger.query);
+    return named === undefined ? [] : [emojiOption(named, trigger.query, "")];
+  }
+  return table
+    .findEmoji(trigger.query, SHOWN_MAX)
+    .map((entry) =>
+      emojiOption(
+        entry.emoji,
+        entry.names.find((name) => name.startsWith(trigger.query)) ?? entry.names[0] ?? "",
+        entry.description,
+      ),
+    );
+}
+
+function emojiOption(emoji: string, name: string, description: string): CompletionOption {
+  return { text: emoji, name: `:${name}:`, description, uid: null, symbol: emoji };
+}

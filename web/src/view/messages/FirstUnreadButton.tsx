@@ -1,0 +1,91 @@
+/**
+ * A button that jumps to the "New" line above the first unread message. The button appears when that line is above the
+ * visible messages, and stays until the reader has seen the line.
+ */
+import { createEffect, createSignal, on, onCleanup, Show, type Accessor, type JSX } from "solid-js";
+import { jumpToFirstUnread, removeSeenLine } from "../../machine/rooms/firstUnread";
+import { isWatched, type Room } from "../../machine/model/state";
+import { useChat } from "../context";
+import { Up } from "../parts/deferredIcons";
+import { Close } from "../parts/icons";
+import type { VirtualList } from "./list/types";
+
+export function FirstUnreadButton(props: {
+  room: Room;
+  view: () => HTMLElement;
+  list: Pick<VirtualList, "shown" | "firstVisibleId">;
+}): JSX.Element {
+  const { state, run } = useChat();
+  const [seen, setSeen] = createSignal<string | null>(null);
+  const unseen = () => (props.room.firstUnread === seen() ? null : props.room.firstUnread);
+  watchLine(unseen, props.view, props.list.shown, setSeen);
+  createEffect(
+    on(
+      () => isWatched(state),
+      (watched) => {
+        if (watched || props.room.firstUnread !== seen()) return;
+        run(removeSeenLine, props.room.name);
+      },
+      { defer: true },
+    ),
+  );
+  const isAbove = () => {
+    const { timeline, phase } = props.room;
+    const first = unseen();
+    if (first === null || phase !== "open") return false;
+    return timeline.indexOf(first) < timeline.indexOf(props.list.firstVisibleId() ?? "");
+  };
+  return (
+    <Show when={isAbove()}>
+      <div class="flex items-center rounded-full border border-line bg-raised text-sm font-medium shadow-float">
+        <button
+          class="flex items-center gap-1.5 rounded-full py-1.5 pl-2.5 hover:underline"
+          onClick={() => run(jumpToFirstUnread, props.room.name)}
+        >
+          <Up class="size-4" />
+          First new message
+        </button>
+        <button
+          class="px-2.5 py-2 text-muted hover:text-ink"
+          aria-label="Stay here"
+          onClick={() => setSeen(props.room.firstUnread)}
+        >
+          <Close class="size-4" />
+        </button>
+      </div>
+    </Show>
+  );
+}
+
+/**
+ * Calls `onSeen` with the id of the first unread message when its "New" line comes into view. `unseen` returns that
+ * message's id, or null if there is no line to watch.
+ */
+function watchLine(
+  unseen: () => string | null,
+  view: () => HTMLElement,
+  shown: Accessor<unknown>,
+  onSeen: (id: string) => void,
+): void {
+  createEffect(() => {
+    const id = unseen();
+    if (id === null) return;
+    // Reading this signal reruns the effect after each rendering, which may replace the element of the "New" line.
+    shown();
+    const observer = new IntersectionObserver(
+      (entries) => entries.some((entry) => entry.isIntersecting) && onSeen(id),
+      { root: view() },
+    );
+    // Waits for the next animation frame, because new rows are not in the document before then.
+    const frame = requestAnimationFrame(() => {
+      const line = view().querySelector(
+        `article[data-message-id="${CSS.escape(id)}"]`,
+      )?.previousElementSibling;
+      if (line) observer.observe(line);
+    });
+    onCleanup(() => {
+      cancelAnimationFrame(frame);
+      observer.disconnect();
+    });
+  });
+}

@@ -1,0 +1,198 @@
+/**
+ * Renders the Markdown tree as elements. No text is ever parsed as HTML, and the parser has already checked the URLs.
+ */
+import { onMount, type JSX } from "solid-js";
+import { openRoom } from "../../machine/rooms/rooms";
+import { findRoom, ownNames } from "../../machine/model/state";
+import { lookForRoom } from "../../machine/rooms/unknownRooms";
+import { findMentionsOf, mentionedName } from "../../text/findMentions";
+import type { Inline } from "../../text/inlineMarkdown";
+import type { Block, ListItem } from "../../text/markdown";
+import { CodeBlock } from "./CodeBlock";
+import { useChat } from "../context";
+
+/** Renders blocks. A single paragraph, as in most messages, needs no element around it. */
+export function MarkdownBlocks(props: { blocks: Block[] }): JSX.Element {
+  const [first] = props.blocks;
+  if (props.blocks.length === 1 && first?.kind === "paragraph") return <InlineViews nodes={first.children} />;
+  return props.blocks.map((block) => <BlockView block={block} />);
+}
+
+function BlockView(props: { block: Block }): JSX.Element {
+  const block = props.block;
+  switch (block.kind) {
+    case "paragraph":
+      return (
+        <p>
+          <InlineViews nodes={block.children} />
+        </p>
+      );
+    case "code":
+      return <CodeBlock language={block.language} text={block.text} />;
+    case "quote":
+      return (
+        <blockquote class="my-0.5 border-s-3 border-line-strong/60 ps-3 text-muted">
+          <MarkdownBlocks blocks={block.children} />
+        </blockquote>
+      );
+    case "list":
+      return <ListView items={block.items} />;
+  }
+}
+
+/**
+ * Renders a list. Numbers and bullets are real text instead of CSS markers, so that users can copy them with the items.
+ * `styles.css` positions them.
+ */
+function ListView(props: { items: ListItem[] }): JSX.Element {
+  const items = props.items.map(({ number, children: [first, ...rest] }) => (
+    <li value={number === "" ? undefined : number}>
+      <span class="item-sign">{number === "" ? "•" : `${number}.`}</span>{" "}
+      {first?.kind === "paragraph" ? (
+        <InlineViews nodes={first.children} />
+      ) : (
+        first && <BlockView block={first} />
+      )}
+      {rest.map((block) => (
+        <BlockView block={block} />
+      ))}
+    </li>
+  ));
+  const digits = Math.max(...props.items.map((item) => item.number.length));
+  if (digits === 0) return <ul class="items">{items}</ul>;
+  // Long numbers, such as years or ticket numbers, need a wider indentation.
+  return (
+    <ol class="items" style={{ "--set-in": `calc(${digits}ch + 1.1em)` }}>
+      {items}
+    </ol>
+  );
+}
+
+function InlineViews(props: { nodes: Inline[] }): JSX.Element {
+  return props.nodes.map((piece) => <InlineView piece={piece} />);
+}
+
+function InlineView(props: { piece: Inline }): JSX.Element {
+  const piece = props.piece;
+  switch (piece.kind) {
+    case "text":
+      return <PlainText text={piece.text} />;
+    case "strong":
+      return (
+        <strong class="font-semibold">
+          <InlineViews nodes={piece.children} />
+        </strong>
+      );
+    case "emphasis":
+      return (
+        <em>
+          <InlineViews nodes={piece.children} />
+        </em>
+      );
+    case "strike":
+      return (
+        <s>
+          <InlineViews nodes={piece.children} />
+        </s>
+      );
+    case "code":
+      return <code class="rounded bg-hover px-1 py-px font-mono text-[0.9em]">{piece.text}</code>;
+    case "link":
+      return (
+        <>
+          <a
+            class="text-accent underline underline-offset-2"
+            href={piece.href}
+            target="_blank"
+            rel="noopener noreferrer"
+          >
+            <InlineViews nodes={piece.children} />
+          </a>
+          {piece.host !== null && <span class="text-[0.85em] text-muted"> ({piece.host})</span>}
+        </>
+      );
+    case "mention":
+      return <Mention run={piece.text} />;
+    case "room":
+      return <RoomName text={piece.text} name={piece.name} />;
+  }
+}
+
+/** Matches the name of a private room, such as `&leads`. */
+const PRIVATE_ROOM = /(?<![\p{L}\p{N}\p{M}_&])&([\p{L}\p{N}\p{M}_.-]*[\p{L}\p{N}\p{M}_])/gu;
+
+/** Renders plain text. A private room's name, such as `&leads`, becomes a link if the user is a member of the room. */
+function PlainText(props: { text: string }): JSX.Element {
+  if (!props.text.includes("&")) return <TextWithMentions text={props.text} />;
+  const pieces: JSX.Element[] = [];
+  let at = 0;
+  for (const { 0: name, index } of props.text.matchAll(PRIVATE_ROOM)) {
+    pieces.push(
+      <TextWithMentions text={props.text.slice(at, index)} />,
+      <RoomName text={name} name={name} />,
+    );
+    at = index + name.length;
+  }
+  return [pieces, <TextWithMentions text={props.text.slice(at)} />];
+}
+
+/** Renders a text, and highlights mentions of the signed-in user. */
+function TextWithMentions(props: { text: string }): JSX.Element {
+  const { state } = useChat();
+  const pieces: JSX.Element[] = [];
+  let at = 0;
+  for (const { from, to } of findMentionsOf(ownNames(state), props.text)) {
+    pieces.push(props.text.slice(at, from), <OwnName text={props.text.slice(from, to)} />);
+    at = to;
+  }
+  return at === 0 ? props.text : [pieces, props.text.slice(at)];
+}
+
+function OwnName(props: { text: string }): JSX.Element {
+  return <span class="rounded bg-accent px-1 font-medium text-accent-ink">{props.text}</span>;
+}
+
+/**
+ * Renders a mention. `run` is the `@` and the name. In writing systems without spaces between words, it may also
+ * include the words that follow the name.
+ */
+function Mention(props: { run: string }): JSX.Element {
+  const { state } = useChat();
+  if (findMentionsOf(ownNames(state), props.run).length > 0) return <TextWithMentions text={props.run} />;
+  const name = mentionedName(props.run);
+  return (
+    <>
+      <span class="rounded bg-accent-soft px-0.5 font-medium text-accent">{name}</span>
+      {props.run.slice(name.length)}
+    </>
+  );
+}
+
+/** Renders the name of a room as a link if the room is in the page's list of rooms, otherwise as text. */
+function RoomName(props: { text: string; name: string }): JSX.Element {
+  const { state, run } = useChat();
+  const name = props.name.toLowerCase();
+  const known = () =>
+    findRoom(state, name) !== undefined || state.otherRooms.some((other) => other.name === name);
+  onMount(() => {
+    if (!known()) run(lookForRoom, name);
+  });
+  return (
+    <>
+      {known() ? (
+        <a
+          class="font-medium text-accent hover:underline"
+          href={`#${encodeURIComponent(name)}`}
+          onClick={(event) => {
+            event.preventDefault();
+            run(openRoom, name);
+          }}
+        >
+          {props.text}
+        </a>
+      ) : (
+        props.text
+      )}
+    </>
+  );
+}

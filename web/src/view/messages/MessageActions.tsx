@@ -1,0 +1,175 @@
+/** The actions for a message, shown when it is hovered or focused. */
+import { createSignal, For, onMount, Show, type JSX } from "solid-js";
+import { newNonce } from "../../browser/nonce";
+import {
+  deleteMessage,
+  isSentBy,
+  startEdit,
+  startReply,
+  toggleReaction,
+} from "../../machine/messages/composer";
+import { keepsOrder } from "../../machine/people/personActions";
+import { currentRoom, type Message } from "../../machine/model/state";
+import { requestCopy, setOverlay } from "../../machine/panels/ui";
+import { sanitizeLine } from "../../text/sanitize";
+import { useChat } from "../context";
+import { Bin, Copy, Pencil } from "../parts/deferredIcons";
+import { Reply, Smile } from "../parts/icons";
+import { PersonMenu } from "../people/PersonMenu";
+
+/**
+ * The reactions that have their own buttons. Narrow screens show only the first of these buttons. The emoji picker
+ * offers all other reactions.
+ */
+const QUICK_REACTIONS = [
+  ["👍", "thumbs up"],
+  ["❤️", "heart"],
+  ["😂", "laughing"],
+  ["🎉", "party"],
+] as const;
+
+export function MessageActions(props: { message: Message; own: boolean }): JSX.Element {
+  const { state, run } = useChat();
+  const room = currentRoom(state);
+  // Only the account that wrote a message may change it, so `isSentBy` checks the uid in the message's id. `props.own`
+  // is not enough: it is also true for messages from the user's earlier guest account.
+  const isAuthor = () => props.message.status !== "sent" || isSentBy(props.message, state.me);
+  const canDelete = () => isAuthor() || (room !== undefined && keepsOrder(state, room));
+  const [isConfirming, setConfirming] = createSignal(false);
+  const id = () => props.message.id;
+  const author = () => ({ name: props.message.from, uid: props.message.uid });
+  let bar!: HTMLDivElement;
+  onMount(() => {
+    // The toolbar normally overlaps the previous row. If it would stick out above the visible area, it moves down into
+    // its own row.
+    const log = bar.closest('[role="log"]');
+    if (log && bar.getBoundingClientRect().top < log.getBoundingClientRect().top) bar.style.top = "0.25rem";
+  });
+  return (
+    <div
+      ref={bar}
+      role="toolbar"
+      aria-label="Actions for this message"
+      class="absolute -top-4 right-3 z-10 flex rounded-xl border border-line bg-raised p-0.5 shadow-float pointer-coarse:-top-8"
+      onKeyDown={moveFocus}
+    >
+      <Show
+        when={!isConfirming()}
+        fallback={
+          <ConfirmDelete
+            message={props.message}
+            own={props.own}
+            bar={bar}
+            cancel={() => setConfirming(false)}
+          />
+        }
+      >
+        <For each={QUICK_REACTIONS}>
+          {([emoji, name], index) => (
+            <button
+              class={`tool emoji text-base ${index() > 0 ? "max-sm:hidden" : ""}`}
+              aria-label={`React with ${name}`}
+              title={`React with ${name}`}
+              onClick={() => run(toggleReaction, id(), emoji, newNonce())}
+            >
+              {emoji}
+            </button>
+          )}
+        </For>
+        <button
+          class="tool"
+          aria-label="More reactions"
+          aria-haspopup="dialog"
+          title="More reactions"
+          onClick={() => run(setOverlay, { kind: "emoji", message: id() })}
+        >
+          <Smile class="size-4.5" />
+        </button>
+        <button class="tool" aria-label="Reply" title="Reply" onClick={() => run(startReply, id())}>
+          <Reply class="size-4.5" />
+        </button>
+        <button
+          class="tool"
+          aria-label="Copy text"
+          title="Copy text"
+          onClick={() => run(requestCopy, props.message.text)}
+        >
+          <Copy class="size-4.5" />
+        </button>
+        <Show when={!props.own}>
+          <PersonMenu person={author()} class="tool" />
+        </Show>
+        <Show when={isAuthor()}>
+          <button class="tool" aria-label="Edit" title="Edit" onClick={() => run(startEdit, id())}>
+            <Pencil class="size-4.5" />
+          </button>
+        </Show>
+        <Show when={canDelete()}>
+          <button class="tool" aria-label="Delete" title="Delete" onClick={() => setConfirming(true)}>
+            <Bin class="size-4.5" />
+          </button>
+        </Show>
+      </Show>
+    </div>
+  );
+}
+
+/** Asks for confirmation, because a deletion is final. The focus moves to the confirm button, and Escape cancels. */
+function ConfirmDelete(props: {
+  message: Message;
+  own: boolean;
+  bar: HTMLElement;
+  cancel: () => void;
+}): JSX.Element {
+  const { run } = useChat();
+  const row = () => props.bar.closest<HTMLElement>("article");
+  const cancel = () => {
+    props.cancel();
+    queueMicrotask(() => props.bar.querySelector<HTMLElement>('[aria-label="Delete"]')?.focus());
+  };
+  return (
+    <div
+      class="flex"
+      onKeyDown={(event) => {
+        if (event.key !== "Escape") return;
+        event.stopPropagation();
+        cancel();
+      }}
+      onFocusOut={(event) => {
+        if (!event.currentTarget.contains(event.relatedTarget as Node | null)) props.cancel();
+      }}
+    >
+      <button
+        ref={(element) => queueMicrotask(() => element.focus())}
+        class="h-8 rounded-lg bg-bad-soft px-2.5 text-sm font-semibold text-bad pointer-coarse:h-11"
+        onClick={() => {
+          // Deleting removes the focused button, so the focus moves to the row.
+          row()?.focus();
+          run(deleteMessage, props.message.id, newNonce());
+        }}
+      >
+        {props.own ? "Delete for good" : `Delete ${sanitizeLine(props.message.from)}'s message`}
+      </button>
+      <button
+        class="h-8 rounded-lg px-2.5 text-sm hover:bg-hover pointer-coarse:h-11"
+        // Keeps the focus where it is. Safari does not focus a button on click, so the confirmation would otherwise
+        // lose the focus and close before the `click` event fires.
+        onPointerDown={(event) => event.preventDefault()}
+        onClick={cancel}
+      >
+        Keep
+      </button>
+    </div>
+  );
+}
+
+/** Moves the focus along the toolbar with the left and right arrow keys. */
+function moveFocus(event: KeyboardEvent & { currentTarget: HTMLElement }): void {
+  const direction = event.key === "ArrowRight" ? 1 : event.key === "ArrowLeft" ? -1 : 0;
+  if (direction === 0) return;
+  const all = [...event.currentTarget.querySelectorAll("button")].filter((one) => one.offsetParent !== null);
+  const next = all[all.indexOf(document.activeElement as HTMLButtonElement) + direction];
+  if (!next) return;
+  event.preventDefault();
+  next.focus();
+}

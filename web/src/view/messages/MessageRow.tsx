@@ -1,0 +1,183 @@
+/** A message: its author, time, text and reactions, and the available actions. */
+import { createMemo, Show, type JSX } from "solid-js";
+import { jumpToMessage } from "../../machine/rooms/jump";
+import { isIgnored, mentionsUser } from "../../machine/attention/mentions";
+import type { TimelineItem, Message, Room } from "../../machine/model/state";
+import { findMessage } from "../../machine/model/mergeMessages";
+import { MESSAGE_GROUP_US } from "../../protocol/limits";
+import { sanitizeLine } from "../../text/sanitize";
+import { colourClass } from "../../text/colour";
+import { fullTime, isoTime } from "../../text/time";
+import { Avatar } from "../parts/Avatar";
+import { formatClock } from "../parts/displayTime";
+import { useChat } from "../context";
+import { Check, Clock, Reply } from "../parts/icons";
+import { MessageText } from "./MessageText";
+import { excerpt, deferredParts } from "../loadDeferred";
+
+interface MessageRowProps {
+  room: Room;
+  message: Message;
+  previous: TimelineItem | undefined;
+  active: boolean;
+  isTabStop: boolean;
+}
+
+/**
+ * Renders a message. Rendering rows is the slowest part of opening a room, so a row has few elements and no wrappers
+ * just for layout. Optional parts use plain conditional expressions instead of Solid's `<Show>`, which creates three
+ * reactive computations per use.
+ */
+export function MessageRow(props: MessageRowProps): JSX.Element {
+  const { state } = useChat();
+  const message = () => props.message;
+  const own = () => message().status !== "sent" || message().uid === state.me?.uid;
+  // Highlights no mentions until `deferredParts` has loaded, because it contains the whole-word matcher for names.
+  const mentionsMe = () => !own() && deferredParts() !== null && mentionsUser(state, message().text);
+  const grouped = createMemo(() => message().replyTo === null && continuesGroup(props.previous, message()));
+  return (
+    <article
+      data-message-id={message().id}
+      data-status={message().status}
+      tabindex={props.isTabStop ? 0 : -1}
+      aria-label={`${sanitizeLine(message().from)}, ${formatClock(message().ts)}${message().late ? ", arrived late" : ""}`}
+      class={`relative pr-3 pl-15 outline-offset-[-2px] sm:pr-4 sm:pl-16 ${grouped() ? "py-0.5" : "pt-2 pb-0.5"} ${mentionsMe() ? "to-me" : props.active ? "bg-hover/60" : ""}`}
+    >
+      {grouped() ? (
+        props.active && <MarginTime ts={message().ts} />
+      ) : (
+        <MessageHeader message={message()} active={props.active} />
+      )}
+      {message().replyTo !== null && <ReplyQuote room={props.room} id={message().replyTo ?? ""} />}
+      <div
+        class={`${own() && !message().deleted ? "relative pr-5.5" : ""} ${message().status === "pending" ? "text-muted" : ""}`}
+      >
+        {message().deleted ? (
+          <p class="text-muted italic">This message was deleted.</p>
+        ) : (
+          <MessageText text={message().text} edited={message().edited} />
+        )}
+        {own() && !message().deleted && <DeliveryStatus message={message()} />}
+      </div>
+      {message().status === "failed" && deferredParts()?.SendFailure(props)}
+      {deferredParts()?.Reactions(props)}
+      {props.active && message().status === "sent" && !message().deleted && (
+        <Show when={deferredParts()} keyed>
+          {({ MessageActions }) => <MessageActions message={message()} own={own()} />}
+        </Show>
+      )}
+    </article>
+  );
+}
+
+/** The author and the time. Consecutive messages from the same author share one header, above the first of them. */
+function MessageHeader(props: { message: Message; active: boolean }): JSX.Element {
+  const message = () => props.message;
+  return (
+    <>
+      <Avatar
+        uid={message().uid}
+        name={message().from}
+        class="absolute top-2.5 left-3 size-9 leading-9 sm:left-4"
+      />
+      <div class="flex items-baseline gap-2">
+        <span class={`remote min-w-0 truncate font-semibold ${colourClass(message().uid)}`}>
+          {sanitizeLine(message().from)}
+        </span>
+        <time
+          class="flex-none text-xs text-muted"
+          datetime={isoTime(message().ts)}
+          title={props.active ? fullTime(message().ts) : undefined}
+        >
+          {formatClock(message().ts)}
+        </time>
+        {message().late && (
+          <span
+            class="flex-none text-xs text-warn"
+            title="It reached this node after newer messages, and stands where it was written"
+          >
+            arrived late
+          </span>
+        )}
+      </div>
+    </>
+  );
+}
+
+/** The time of a message without a header, shown in the margin. */
+function MarginTime(props: { ts: number }): JSX.Element {
+  return (
+    <time
+      class="absolute left-0 w-12 pt-1 text-right text-[10px] tracking-tight whitespace-nowrap text-muted sm:w-13"
+      datetime={isoTime(props.ts)}
+    >
+      {formatClock(props.ts)}
+    </time>
+  );
+}
+
+/**
+ * Returns whether a message continues the previous one and needs no header. The header shows the time, so a long run of
+ * messages from one author gets a new header every few minutes.
+ */
+function continuesGroup(previous: TimelineItem | undefined, message: Message): boolean {
+  const span = (ts: number) => Math.floor(ts / MESSAGE_GROUP_US);
+  return (
+    previous?.kind === "message" &&
+    previous.uid === message.uid &&
+    previous.from === message.from &&
+    !previous.late &&
+    !message.late &&
+    span(message.ts) === span(previous.ts)
+  );
+}
+
+/** Quotes the message that a reply answers. A click jumps to that message, however old it is. */
+function ReplyQuote(props: { room: Room; id: string }): JSX.Element {
+  const { state, run } = useChat();
+  const original = createMemo(() => {
+    const found = findMessage(props.room, props.id);
+    return found && !isIgnored(state, found.from) ? found : undefined;
+  });
+  return (
+    <button
+      class="mb-0.5 flex min-h-6 max-w-full items-center gap-1.5 rounded border-l-2 border-line-strong bg-hover/70 px-2 py-0.5 text-left text-[13px] text-muted hover:text-ink"
+      title="Go to the message that is answered"
+      onClick={() => run(jumpToMessage, props.room.name, props.id)}
+    >
+      <Reply class="size-3.5 flex-none" />
+      <span class="remote truncate">
+        <Show when={original()} fallback="an earlier message">
+          {(message) => (
+            <>
+              <span class={`font-medium ${colourClass(message().uid)}`}>{sanitizeLine(message().from)}</span>{" "}
+              {message().deleted ? "deleted message" : excerpt(message().text, "toPreview")}
+            </>
+          )}
+        </Show>
+      </span>
+    </button>
+  );
+}
+
+function DeliveryStatus(props: { message: Message }): JSX.Element {
+  const { state } = useChat();
+  const saving = () =>
+    state.outbox.some((entry) => entry.body.kind === "edit" && entry.body.id === props.message.id);
+  return (
+    <Show when={props.message.status !== "failed"}>
+      <span
+        class="absolute right-0 bottom-0 pb-0.5 text-muted select-none"
+        title={props.message.status === "pending" ? "Sending" : saving() ? "Saving" : "Stored"}
+      >
+        <Show
+          when={props.message.status === "pending" || saving()}
+          fallback={<Check class="size-3.5 opacity-70" />}
+        >
+          <Clock class="size-3.5" />
+        </Show>
+        <span class="sr-only">{props.message.status === "pending" ? "Sending" : "Sent"}</span>
+      </span>
+    </Show>
+  );
+}

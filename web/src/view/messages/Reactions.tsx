@@ -1,0 +1,55 @@
+/** The reactions to a message, with a button to add another one. */
+import { For, type JSX } from "solid-js";
+import { newNonce } from "../../browser/nonce";
+import { toggleReaction } from "../../machine/messages/composer";
+import type { Message } from "../../machine/model/state";
+import { setOverlay } from "../../machine/panels/ui";
+import { sanitizeLine } from "../../text/sanitize";
+import { useChat } from "../context";
+import { Smile } from "../parts/icons";
+import { joinNames } from "../parts/noticeText";
+
+/** Maximum number of names to list in a reaction's tooltip. */
+const REACTORS_NAMED_MAX = 12;
+
+export function Reactions(props: { message: Message }): JSX.Element {
+  const { state, run } = useChat();
+  const shown = () => Object.entries(props.message.reactions).filter(([, names]) => names.length > 0);
+  const mine = (names: string[]) => names.includes(state.me?.name ?? "");
+  return (
+    <>
+      {shown().length > 0 && (
+        <div class="mt-1 mb-0.5 flex flex-wrap gap-1">
+          <For each={shown()}>
+            {([emoji, names]) => (
+              <button
+                class={`flex min-h-6.5 items-center gap-1 rounded-full border px-2 py-px text-[13px] pointer-coarse:min-h-9 ${mine(names) ? "border-accent bg-accent-soft text-accent" : "border-line bg-shade hover:bg-hover"}`}
+                aria-pressed={mine(names)}
+                aria-label={`${sanitizeLine(emoji)} ${names.length}: ${reactorNames(names, state.me?.name)}`}
+                title={reactorNames(names, state.me?.name)}
+                onClick={() => run(toggleReaction, props.message.id, emoji, newNonce())}
+              >
+                <span class="remote emoji max-w-24 truncate">{sanitizeLine(emoji)}</span>
+                <span>{names.length}</span>
+              </button>
+            )}
+          </For>
+          <button
+            class="flex min-h-6.5 items-center rounded-full border border-line bg-shade px-2 text-muted hover:bg-hover hover:text-ink pointer-coarse:min-h-9"
+            aria-label="Add a reaction"
+            title="Add a reaction"
+            onClick={() => run(setOverlay, { kind: "emoji", message: props.message.id })}
+          >
+            <Smile class="size-4" />
+          </button>
+        </div>
+      )}
+    </>
+  );
+}
+
+/** Returns the names of the people who reacted, with the user first. */
+function reactorNames(names: string[], me: string | undefined): string {
+  const others = names.filter((name) => name !== me);
+  return joinNames(others.length < names.length ? ["you", ...others] : others, REACTORS_NAMED_MAX);
+}

@@ -1,0 +1,42 @@
+/** Scrolls to the target of a jump, such as a search result or the message that a reply quotes. */
+import { createEffect, onCleanup } from "solid-js";
+import type { Room } from "../../machine/model/state";
+
+const HIGHLIGHT_MS = 2000;
+
+/** Maximum number of animation frames to wait until the list has rendered the message. Usually the list needs one. */
+const FRAMES_MAX = 10;
+
+interface JumpOptions {
+  room(): Room;
+  /** Returns false while a room is still opening, when the list renders only the newest messages. */
+  ready(): boolean;
+  /** Scrolls to the message at this index in the timeline and focuses it. */
+  show(index: number): void;
+  row(id: string): HTMLElement | null;
+  /** Called when the message is in view, or cannot be rendered. */
+  done(): void;
+}
+
+export function createJumpEffect({ room, ready, show, row, done }: JumpOptions): void {
+  createEffect(() => {
+    const id = room().jumpTarget;
+    // If the timeline is empty, the room's messages are still loading.
+    if (id === null || !ready() || room().timeline.length === 0) return;
+    let frame = 0;
+    const attempt = (left: number) => {
+      // Runs in the next frame, after all other changes to the scroll position and the focus.
+      frame = requestAnimationFrame(() => {
+        if (room().jumpTarget !== id) return;
+        show(room().timeline.indexOf(id));
+        const found = row(id);
+        if (!found) return left > 0 ? attempt(left - 1) : done();
+        found.classList.add("jumped-to");
+        setTimeout(() => found.classList.remove("jumped-to"), HIGHLIGHT_MS);
+        done();
+      });
+    };
+    attempt(FRAMES_MAX);
+    onCleanup(() => cancelAnimationFrame(frame));
+  });
+}

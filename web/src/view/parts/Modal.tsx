@@ -1,0 +1,77 @@
+/** A modal dialog. The browser's `<dialog>` keeps the focus inside and handles Escape. */
+import { onCleanup, onMount, type JSX } from "solid-js";
+import type { Overlay } from "../../machine/model/state";
+import { setOverlay } from "../../machine/panels/ui";
+import { useChat } from "../context";
+
+interface ModalProps {
+  label: string;
+  class: string;
+  children: JSX.Element;
+  /** The dialog or panel that appears when the user closes this one. */
+  back?: Overlay | undefined;
+}
+
+export function Modal(props: ModalProps): JSX.Element {
+  const { run } = useChat();
+  let dialog!: HTMLDialogElement;
+  let isRemoved = false;
+  const close = () => {
+    // The browser fires the `close` event asynchronously. By then, another overlay may have replaced this dialog, and
+    // that overlay must stay open.
+    if (!isRemoved) run(setOverlay, props.back ?? { kind: "none" });
+  };
+  onMount(() => {
+    const before = document.activeElement;
+    // Also remembers which message contains the focused element, as a fallback for restoring the focus. A button in a
+    // message's toolbar may be gone by the time the dialog closes.
+    const row = before?.closest<HTMLElement>("[data-message-id]")?.dataset["messageId"];
+    dialog.showModal();
+    onCleanup(() => {
+      isRemoved = true;
+      dialog.close();
+      restoreFocus(before, row);
+    });
+  });
+  return (
+    <dialog
+      ref={dialog}
+      aria-label={props.label}
+      class={`m-auto max-w-[calc(100vw-1rem)] rounded-2xl border border-line bg-raised p-0 text-ink shadow-float backdrop:bg-scrim ${props.class}`}
+      onClose={close}
+      onCancel={(event) => {
+        event.preventDefault();
+        close();
+      }}
+      onClick={(event) => {
+        // Clicks on the backdrop have the dialog itself as their target.
+        if (event.target === dialog) close();
+      }}
+    >
+      {props.children}
+    </dialog>
+  );
+}
+
+/**
+ * Moves the focus back to the element that had it before the dialog opened. If that element is gone, focuses the
+ * message that contained it, or else the composer.
+ */
+function restoreFocus(before: Element | null, row: string | undefined): void {
+  queueMicrotask(() => {
+    if (before instanceof HTMLElement && before === document.activeElement) {
+      // Chromium has already restored the focus to this element, but without a caret, so typing into a text field would
+      // have no effect. Blurring and focusing again brings the caret back.
+      before.blur();
+      return before.focus({ preventScroll: true });
+    }
+    if (document.activeElement !== document.body && document.activeElement !== null) return;
+    const isThere = before instanceof HTMLElement && before.isConnected && before !== document.body;
+    const back = isThere ? before : row !== undefined ? articleOf(row) : null;
+    (back ?? document.querySelector<HTMLElement>("[data-composer]"))?.focus({ preventScroll: true });
+  });
+}
+
+function articleOf(id: string): HTMLElement | null {
+  return document.querySelector(`article[data-message-id="${CSS.escape(id)}"]`);
+}

@@ -1,0 +1,259 @@
+/** Menu buttons for the less frequent actions on a room, a person or the user's own account. */
+import { createSignal, For, Show, type JSX } from "solid-js";
+import { loadFormerUser } from "../../browser/formerUser";
+import { losesBySigningOut, signOutHere } from "../../browser/signOut";
+import { continueInPrivate } from "../../machine/panels/continuation";
+import { canClose, isAdministrator, isManager } from "../../machine/people/personActions";
+import { toggleIgnore, toggleMute } from "../../machine/rooms/muting";
+import { isIgnored } from "../../machine/attention/mentions";
+import { requestRoomRemoval } from "../../machine/rooms/roomRemoval";
+import { isDirect, isPrivate, titleOf, type Overlay, type Room, type State } from "../../machine/model/state";
+import { setOverlay } from "../../machine/panels/ui";
+import type { UpdateContext } from "../../machine/model/updateContext";
+import { sanitizeLine } from "../../text/sanitize";
+import { Avatar } from "./Avatar";
+import { useChat } from "../context";
+import { Icon } from "./icons";
+
+interface MenuItem {
+  label: string;
+  run: (context: UpdateContext) => void;
+}
+
+/** The menu for a room or a direct conversation. */
+export function RoomMenu(props: { room: Room }): JSX.Element {
+  const entries = useRoomMenuItems(() => props.room);
+  const about = () => (isDirect(props.room.name) ? "this conversation" : "this room");
+  return <MoreMenu label={`More for ${about()}`} entries={entries()} class="icon-button" />;
+}
+
+/** The actions of `RoomMenu` as a column of buttons, for the drawer that lists the room's people. */
+export function RoomButtons(props: { room: Room }): JSX.Element {
+  const { run } = useChat();
+  const entries = useRoomMenuItems(() => props.room);
+  return (
+    <For each={entries()}>
+      {(entry) => (
+        <button
+          class="w-full rounded-lg px-2 py-1.5 text-left text-sm hover:bg-hover pointer-coarse:min-h-11"
+          onClick={() => run(entry.run)}
+        >
+          {entry.label}
+        </button>
+      )}
+    </For>
+  );
+}
+
+/** The menu for the user's account, whose button shows the user's name. */
+export function UserMenu(): JSX.Element {
+  const chat = useChat();
+  const { state } = chat;
+  const name = () => sanitizeLine(state.me?.name ?? state.name ?? "");
+  const signOutItem: MenuItem = {
+    label: "Sign out",
+    run: (context) => {
+      if (losesBySigningOut(context.state)) setOverlay(context, { kind: "sign_out" });
+      else signOutHere(chat);
+    },
+  };
+  const administration = () => [
+    dialogItem("Invite somebody", { kind: "invite" }),
+    dialogItem("People", { kind: "people", filter: "" }),
+    ...(state.rank === "owner" ? [dialogItem("Who gets in", { kind: "access" })] : []),
+    dialogItem("Decisions", { kind: "audit" }),
+  ];
+  const formerUserItems = () => {
+    const guest = loadFormerUser();
+    const label = `Sign in as ${sanitizeLine(guest?.name ?? "")} again`;
+    return guest ? [dialogItem(label, { kind: "former_user" })] : [];
+  };
+  const entries = (): MenuItem[] => [
+    dialogItem("Change your name", { kind: "name" }),
+    dialogItem(state.isMember ? "Change your password" : "Keep your name: choose a password", {
+      kind: "password",
+    }),
+    dialogItem("Sign in another device", { kind: "device" }),
+    ...(state.isMember
+      ? [dialogItem("Devices", { kind: "devices" }), dialogItem("Let a script write here", { kind: "app" })]
+      : []),
+    ...(isAdministrator(state.rank) ? administration() : []),
+    ...formerUserItems(),
+    signOutItem,
+  ];
+  return (
+    <MoreMenu
+      label={`${name()}: your account`}
+      entries={entries()}
+      class="flex w-full items-center rounded-lg p-1 text-left hover:bg-hover pointer-coarse:min-h-11"
+    >
+      <Avatar uid={state.me?.uid ?? ""} name={name()} class="size-8 text-sm leading-8" />
+      <span class="remote min-w-0 flex-1 truncate px-2 text-sm font-medium">{name()}</span>
+      <Icon class="size-4 flex-none text-muted">
+        <path d="M8 10l4-4 4 4M8 14l4 4 4-4" />
+      </Icon>
+    </MoreMenu>
+  );
+}
+
+function useRoomMenuItems(room: () => Room): () => MenuItem[] {
+  const { state } = useChat();
+  return () => {
+    const name = titleOf(room());
+    const continuing: MenuItem = {
+      label: "Continue in a private room…",
+      run: (context) => setOverlay(context, continueInPrivate(state, room())),
+    };
+    if (isDirect(room().name)) return [continuing, ignoreItem(isIgnored(state, name), name)];
+    const isMuted = state.lists.muted.includes(room().name);
+    const label = isMuted ? "Count everything here again" : "Mute: count only mentions here";
+    const muting: MenuItem = { label, run: (context) => context.showToast(toggleMute(context, room())) };
+    if (isPrivate(room().name)) return privateRoomItems(state, room(), muting);
+    return [
+      muting,
+      continuing,
+      ...(canClose(state, room())
+        ? [dialogItem("Make this room private…", { kind: "close_room", room: room().name })]
+        : []),
+      ...(isRemovable(state, room()) ? [removeRoomItem(room().name)] : []),
+    ];
+  };
+}
+
+function privateRoomItems(state: State, room: Room, muting: MenuItem): MenuItem[] {
+  return [
+    dialogItem("People in this room", { kind: "members", room: room.name }),
+    muting,
+    ...(isManager(state, room) ? [dialogItem("Decisions", { kind: "audit", room: room.name })] : []),
+    dialogItem("Leave for good…", { kind: "members", room: room.name, action: { kind: "leave" } }),
+  ];
+}
+
+/** Returns whether the room looks empty. The server checks again before it removes the room. */
+function isRemovable({ connection }: State, { phase, total, hasOlder, timeline }: Room): boolean {
+  const hasMessages = timeline.some((item) => item.kind === "message" && !item.deleted);
+  return connection.phase === "up" && phase === "open" && total <= 1 && !hasOlder && !hasMessages;
+}
+
+function removeRoomItem(room: string): MenuItem {
+  const run = (context: UpdateContext) => {
+    const problem = requestRoomRemoval(context, room);
+    if (problem !== null) context.showToast(problem);
+  };
+  return { label: "Remove this room", run };
+}
+
+export function ignoreItem(isIgnored: boolean, name: string): MenuItem {
+  const label = isIgnored ? `Show ${sanitizeLine(name)} again` : `Ignore ${sanitizeLine(name)}`;
+  return { label, run: (context) => context.showToast(toggleIgnore(context, name)) };
+}
+
+export function dialogItem(label: string, overlay: Overlay): MenuItem {
+  return { label, run: (context) => setOverlay(context, overlay) };
+}
+
+/** A button with a menu. Without `children`, the button shows three dots. */
+export function MoreMenu(props: {
+  label: string;
+  entries: MenuItem[];
+  class: string;
+  onOpen?: () => void;
+  children?: JSX.Element;
+}): JSX.Element {
+  const { run } = useChat();
+  /** The button's place on the screen while the menu is open. */
+  const [anchor, setAnchor] = createSignal<DOMRect | null>(null);
+  let button!: HTMLButtonElement;
+  const open = () => {
+    setAnchor(button.getBoundingClientRect());
+    props.onOpen?.();
+  };
+  const close = () => {
+    setAnchor(null);
+    // The action may have removed the button. Then the composer gets the focus.
+    const back = button.isConnected ? button : document.querySelector<HTMLElement>("[data-composer]");
+    back?.focus();
+  };
+  return (
+    <>
+      <button
+        ref={button}
+        class={props.class}
+        aria-label={props.label}
+        aria-haspopup="menu"
+        aria-expanded={anchor() !== null}
+        title={props.label}
+        onClick={open}
+      >
+        {props.children ?? (
+          <svg viewBox="0 0 24 24" fill="currentColor" aria-hidden="true" class="size-5">
+            <circle cx="5" cy="12" r="1.8" />
+            <circle cx="12" cy="12" r="1.8" />
+            <circle cx="19" cy="12" r="1.8" />
+          </svg>
+        )}
+      </button>
+      <Show when={anchor()}>
+        {(at) => (
+          <div
+            ref={(popover) =>
+              queueMicrotask(() => {
+                // A popover appears above everything else, wherever the button is.
+                if ("popover" in popover) popover.showPopover();
+                popover.querySelector("button")?.focus();
+              })
+            }
+            popover="manual"
+            class="fixed inset-0 z-40 h-full w-full bg-transparent"
+            onClick={close}
+          >
+            <div
+              role="menu"
+              aria-label={props.label}
+              class="absolute overflow-y-auto text-ink max-w-[calc(100vw-1rem)] rounded-xl border border-line bg-raised p-1.5 shadow-float"
+              style={menuPosition(at(), props.entries.length)}
+              onKeyDown={(event) => onMenuKey(event, close)}
+            >
+              <For each={props.entries}>
+                {(entry) => (
+                  <button
+                    role="menuitem"
+                    class="remote block min-h-9 w-full rounded-lg px-3 py-1.5 text-left text-sm hover:bg-hover focus-visible:bg-hover pointer-coarse:min-h-11"
+                    onClick={() => run(entry.run)}
+                  >
+                    {entry.label}
+                  </button>
+                )}
+              </For>
+            </div>
+          </div>
+        )}
+      </Show>
+    </>
+  );
+}
+
+/**
+ * Returns the CSS properties that position the menu. The menu opens below the button if it fits there, or if there is
+ * more space below the button than above it.
+ */
+function menuPosition({ top, bottom, left, right }: DOMRect, entryCount: number): Record<string, string> {
+  const below = innerHeight - bottom;
+  const isBelow = below > Math.min(48 * entryCount + 16, top);
+  return {
+    "max-height": `${(isBelow ? below : top) - 12}px`,
+    ...(isBelow ? { top: `${bottom + 4}px` } : { bottom: `${innerHeight - top + 4}px` }),
+    ...(left < innerWidth / 4 ? { left: `${left}px` } : { right: `${Math.max(8, innerWidth - right)}px` }),
+  };
+}
+
+function onMenuKey(event: KeyboardEvent & { currentTarget: HTMLElement }, close: () => void): void {
+  const all = [...event.currentTarget.querySelectorAll("button")];
+  const at = all.indexOf(document.activeElement as HTMLButtonElement);
+  if (event.key === "ArrowDown") all[(at + 1) % all.length]?.focus();
+  else if (event.key === "ArrowUp") all.at(at - 1)?.focus();
+  else if (event.key === "Escape" || event.key === "Tab") close();
+  else return;
+  event.preventDefault();
+  event.stopPropagation();
+}

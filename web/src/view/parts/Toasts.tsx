@@ -1,0 +1,30 @@
+/** Short messages that disappear by themselves. */
+import { For, type JSX } from "solid-js";
+import { closeToast } from "../../machine/panels/ui";
+import { sanitizeText } from "../../text/sanitize";
+import { useChat } from "../context";
+import { Close } from "./icons";
+
+export function Toasts(): JSX.Element {
+  const { state, run } = useChat();
+  return (
+    <div aria-live="polite" class="relative z-50 order-1 flex flex-none flex-col items-center px-2">
+      <For each={state.toasts}>
+        {(toast) => (
+          <div
+            class={`mb-2 flex max-w-md items-center gap-2 rounded-xl border border-line bg-raised py-1.5 pr-1.5 pl-4 text-sm shadow-float ${toast.tone === "warn" ? "text-warn" : ""}`}
+          >
+            <span class="remote">{sanitizeText(toast.text)}</span>
+            <button
+              class="icon-button"
+              aria-label="Close this notice"
+              onClick={() => run(closeToast, toast.id)}
+            >
+              <Close class="size-4" />
+            </button>
+          </div>
+        )}
+      </For>
+    </div>
+  );
+}

@@ -1,0 +1,169 @@
+/** Parts that several account dialogs and the sign-in page share. */
+import { createSignal, Show, type JSX } from "solid-js";
+import { ask } from "../../machine/people/accountRequests";
+import type { Overlay } from "../../machine/model/state";
+import { setOverlay } from "../../machine/panels/ui";
+import type { ClientFrame, Frame, ServerFrame } from "../../protocol/frames";
+import { sanitizeLine, sanitizeText } from "../../text/sanitize";
+import { useChat } from "../context";
+import { formatClock, formatDay } from "./displayTime";
+import { Close } from "./icons";
+import { Modal } from "./Modal";
+
+/** The server refuses new passwords with fewer characters. */
+export const PASSWORD_CHARS_MIN = 10;
+
+export const MAIN_BUTTON =
+  "rounded-xl bg-accent px-4 py-2 font-semibold text-accent-ink hover:opacity-90 disabled:opacity-60 pointer-coarse:min-h-11";
+
+/** The style of buttons for actions that cannot be undone or that take away somebody's access. */
+export const WARNING_BUTTON =
+  "rounded-xl bg-bad-soft px-4 py-2 font-semibold text-bad hover:opacity-90 disabled:opacity-60 pointer-coarse:min-h-11";
+
+export const QUIET_BUTTON =
+  "rounded-xl border border-line-strong px-4 py-2 font-semibold hover:bg-hover pointer-coarse:min-h-11";
+
+interface AccountDialogProps {
+  title: string;
+  children: JSX.Element;
+  /** The other dialog or panel that appears when the user closes this dialog. */
+  back?: Overlay;
+}
+
+export function AccountDialog(props: AccountDialogProps): JSX.Element {
+  const close = useClose(props.back);
+  return (
+    <Modal label={props.title} class="w-[26rem]" back={props.back}>
+      <div class="flex items-center border-b border-line py-2 pr-2 pl-5">
+        <h2 class="remote min-w-0 flex-1 font-semibold">{props.title}</h2>
+        <button class="icon-button" aria-label="Close" onClick={close}>
+          <Close class="size-4.5" />
+        </button>
+      </div>
+      <div class="p-5">{props.children}</div>
+    </Modal>
+  );
+}
+
+export function useClose(back: Overlay = { kind: "none" }): () => void {
+  const { run } = useChat();
+  return () => run(setOverlay, back);
+}
+
+/**
+ * Sends requests about accounts. If the last request has failed, `refusal` returns the error, and `problem` its text,
+ * which the dialog shows.
+ */
+export function useRequests() {
+  const { run } = useChat();
+  const [refusal, setRefusal] = createSignal<Frame<"error"> | null>(null);
+  const [isBusy, setBusy] = createSignal(false);
+  /** Waits for the answer to a request. Returns null if the request has failed. */
+  const wait = async <T extends ServerFrame>(pending: Promise<T | Frame<"error">>): Promise<T | null> => {
+    setBusy(true);
+    setRefusal(null);
+    const answer = await pending;
+    setBusy(false);
+    if (answer.type !== "error") return answer;
+    setRefusal(answer as Frame<"error">);
+    return null;
+  };
+  /** Sends a request on the page's connection, and waits for an answer of this `type`. */
+  const request = <T extends ServerFrame["type"]>(type: T, frame: ClientFrame) =>
+    wait<Frame<T>>(ask(run, type, frame));
+  const problem = () => refusal()?.message ?? null;
+  return { request, wait, refusal, problem, isBusy };
+}
+
+/**
+ * Shows why a request has failed. The outer element is rendered even when there is no error, because screen readers
+ * announce only changes inside an element that already exists.
+ */
+export function Problem(props: { text: string | null; id?: string; class?: string }): JSX.Element {
+  return (
+    <div id={props.id} role="alert" class={`text-sm text-bad ${props.class ?? ""}`}>
+      <Show when={props.text}>
+        {(text) => <p class="remote first-letter:uppercase">{sanitizeText(text())}</p>}
+      </Show>
+    </div>
+  );
+}
+
+/** Says why a dialog could not load its content, and lets the user try again. */
+export function LoadProblem(props: { text: string | null; retry: () => void }): JSX.Element {
+  return (
+    <>
+      <Problem text={props.text} />
+      <Show when={props.text !== null}>
+        <button class={`mt-4 ${QUIET_BUTTON}`} onClick={() => props.retry()}>
+          Try again
+        </button>
+      </Show>
+    </>
+  );
+}
+
+/** A button that has the focus when it appears, such as the one that closes a dialog after its last step. */
+export function FocusedButton(props: { label: string; onClick: () => void }): JSX.Element {
+  return (
+    <button
+      ref={(button) => queueMicrotask(() => button.focus())}
+      class={MAIN_BUTTON}
+      onClick={() => props.onClick()}
+    >
+      {props.label}
+    </button>
+  );
+}
+
+/** Formats an expiry time, such as that of an invitation. Omits the day if it is today. */
+export function formatEnd(ts: number): string {
+  const day = formatDay(ts);
+  return day === "Today" ? formatClock(ts) : `${day}, ${formatClock(ts)}`;
+}
+
+/** Returns the text that explains why passwords cannot be used on this connection. */
+export function insecureText(): string {
+  return location.protocol === "https:"
+    ? "The server of this chat does not know passwords yet: it needs an upgrade."
+    : "Passwords need https: on this connection, others could read them. Open this page with https:// to choose one.";
+}
+
+/** The rule for new passwords, or the reason why the server refused one. */
+export function PasswordNotes(props: { problem: string | null }): JSX.Element {
+  return (
+    <div class="text-sm">
+      <Show when={props.problem === null}>
+        <p id="password-rule" class="text-muted">
+          At least {PASSWORD_CHARS_MIN} characters. A few words in a row are good.
+        </p>
+      </Show>
+      <Problem id="password-problem" text={props.problem} />
+    </div>
+  );
+}
+
+/**
+ * Says what the user loses by signing out. `keepsConversations` omits the warning about direct conversations, for when
+ * the user switches to another of their accounts, which takes the conversations over.
+ */
+export function SignOutLosses(props: { keepsConversations?: boolean }): JSX.Element {
+  const { state } = useChat();
+  const unsent = () => state.outbox.length + state.lists.unsent.length;
+  return (
+    <>
+      <Show when={!state.isMember && !props.keepsConversations}>
+        <p class="text-sm">
+          You have no password. Unless you are signed in on another device, anybody can take the name{" "}
+          <strong>{sanitizeLine(state.me?.name ?? "")}</strong> ten minutes later, and you cannot open your
+          direct conversations again.
+        </p>
+      </Show>
+      <Show when={unsent() > 0}>
+        <p class="mt-2 text-sm">
+          {unsent() === 1 ? "One message is" : `${unsent()} messages are`} not sent yet, and will be lost.
+        </p>
+      </Show>
+    </>
+  );
+}

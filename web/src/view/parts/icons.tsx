@@ -1,0 +1,93 @@
+/** The page's icons. They are decorative: the text or label next to them carries the meaning. */
+import type { JSX } from "solid-js";
+import { isDirect, isPrivate } from "../../machine/model/state";
+
+export function Icon(props: { children: JSX.Element; class?: string | undefined }): JSX.Element {
+  return (
+    <svg
+      viewBox="0 0 24 24"
+      fill="none"
+      stroke="currentColor"
+      stroke-width="1.8"
+      stroke-linecap="round"
+      stroke-linejoin="round"
+      aria-hidden="true"
+      class={props.class ?? "size-5"}
+    >
+      {props.children}
+    </svg>
+  );
+}
+
+export interface IconProps {
+  class?: string;
+}
+
+/** Returns an icon that consists of one SVG path. */
+export function pathIcon(path: string): (props: IconProps) => JSX.Element {
+  return (props) => (
+    <Icon class={props.class}>
+      <path d={path} />
+    </Icon>
+  );
+}
+
+/** The sign before a room's name: a lock for a private room, `@` for a direct conversation, and `#` for other rooms. */
+export const RoomSign = (props: { room: string }) => (
+  <>
+    {isPrivate(props.room) ? (
+      <Icon class="mr-0.5 inline size-[0.95em] align-[-0.1em]">
+        <path d="M5 11h14v9H5zM8 11V8a4 4 0 0 1 8 0v3" />
+      </Icon>
+    ) : isDirect(props.room) ? (
+      "@"
+    ) : (
+      "#"
+    )}
+  </>
+);
+
+export const Logo = (props: IconProps) => (
+  <svg viewBox="0 0 32 32" aria-hidden="true" class={props.class ?? "size-7"}>
+    <path
+      class="fill-accent"
+      d="M6 4h20a4 4 0 0 1 4 4v12a4 4 0 0 1-4 4H14l-7 5.2A.6.6 0 0 1 6 28.7V24a4 4 0 0 1-4-4V8a4 4 0 0 1 4-4z"
+    />
+    <g class="fill-accent-ink">
+      <circle cx="10" cy="14" r="2.2" />
+      <circle cx="16" cy="14" r="2.2" />
+      <circle cx="22" cy="14" r="2.2" />
+    </g>
+  </svg>
+);
+export const Menu = pathIcon("M4 7h16M4 12h16M4 17h16");
+export const People = (p: IconProps) => (
+  <Icon class={p.class}>
+    <circle cx="9" cy="8" r="3.2" />
+    <path d="M3 19c.6-3.2 3-5 6-5s5.4 1.8 6 5M16 5.2a3 3 0 0 1 0 5.6M18 14.3c1.7.8 2.7 2.5 3 4.7" />
+  </Icon>
+);
+export const Close = pathIcon("M6 6l12 12M18 6L6 18");
+export const Plus = pathIcon("M12 5v14M5 12h14");
+export const Send = pathIcon("M5 12h13M12.5 5.5L19 12l-6.5 6.5");
+export const Reply = pathIcon("M10 6L4 12l6 6M4 12h9a7 7 0 0 1 7 7");
+export const Smile = (p: IconProps) => (
+  <Icon class={p.class}>
+    <circle cx="12" cy="12" r="8.5" />
+    <path d="M8.5 14.5a4.2 4.2 0 0 0 7 0M9 9.5v.01M15 9.5v.01" />
+  </Icon>
+);
+export const Magnifier = (p: IconProps) => (
+  <Icon class={p.class}>
+    <circle cx="11" cy="11" r="6.5" />
+    <path d="M16 16l4.5 4.5" />
+  </Icon>
+);
+export const Signpost = pathIcon("M12 3v18M12 5h6l2.5 2.5L18 10h-6M12 12H6l-2.5 2.5L6 17h6");
+export const Check = pathIcon("M5 12.5l4.5 4.5L19 7.5");
+export const Clock = (p: IconProps) => (
+  <Icon class={p.class}>
+    <circle cx="12" cy="12" r="8" />
+    <path d="M12 8v4l3 2" />
+  </Icon>
+);

@@ -1,0 +1,20 @@
+/** An indicator in the room list that shows that a room has an unsent draft. */
+import type { JSX } from "solid-js";
+import { showsDraftMark } from "../../machine/messages/drafts";
+import type { Room } from "../../machine/model/state";
+import { useChat } from "../context";
+import { Pencil } from "../parts/deferredIcons";
+
+export function DraftMark(props: { room: Room }): JSX.Element {
+  const { state } = useChat();
+  return (
+    <>
+      {showsDraftMark(state, props.room) && (
+        <span title="Unsent draft">
+          <Pencil class="size-3.5 opacity-70" />
+          <span class="sr-only"> unsent draft</span>
+        </span>
+      )}
+    </>
+  );
+}
