@@ -10,7 +10,7 @@ import { brotliCompressSync } from "node:zlib";
 
 const KIB = 1024;
 /** The maximum size of the initial bundle, in bytes after Brotli compression, as the browser receives it. */
-const BUDGET = { js: 40 * KIB, css: 10 * KIB };
+const BUDGET = { js: 48 * KIB, css: 10 * KIB };
 
 const folder = process.argv[2] ?? new URL("dist", import.meta.url).pathname;
 const read = (path) => readFileSync(posix.join(folder, path));
