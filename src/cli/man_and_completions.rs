@@ -7,7 +7,7 @@ use std::path::Path;
 use clap_complete::Shell;
 
 use super::args::Completions;
-use super::exit_error::{ExitError, failure};
+use super::process::exit_error::{ExitError, failure};
 use super::{Program, clap_definition};
 
 /// Prints a shell's completions for one program or for all.

@@ -2,55 +2,14 @@
 //!
 //! [`args`] defines the options. Each program's `main` only calls [`run`].
 
-mod address;
-mod address_prompt;
+pub(crate) mod admin;
 pub mod args;
-mod backup;
-mod config_file;
-mod config_layers;
-mod control_client;
-mod dirs;
-pub mod exit_error;
-mod export;
-mod export_format;
-mod export_markdown;
-mod how_to_run;
-mod identity;
-mod import;
-mod known_nodes;
-mod local_nodes;
-mod logging;
+pub(crate) mod discovery;
 mod man_and_completions;
-mod manage_people;
-mod message_format;
-mod monitor_output;
-mod node;
-mod node_choice;
-mod node_keys;
-mod operator;
-mod option_values;
-mod path_expansion;
-mod port_check;
-mod ready_notice;
-mod script_client;
-mod secret;
-mod send;
-mod service_notice;
-mod service_restore;
-mod status;
-mod status_wait;
-mod stdin;
-mod stop_signal;
-mod tail;
-mod tail_dedup;
-mod tls;
-mod token_issuers;
-mod toml_hints;
-mod tui;
-mod up;
-mod usage_hints;
-mod value_parsers;
-mod web;
+pub(crate) mod process;
+pub(crate) mod programs;
+pub(crate) mod scripts;
+pub(crate) mod settings;
 
 use std::ffi::{OsStr, OsString};
 use std::future::Future;
@@ -60,9 +19,14 @@ use std::process::ExitCode;
 
 use clap::CommandFactory;
 
+use self::admin::{backup, import, manage_people, operator};
 use self::args::{Chat, ChatCommand, Common, Passed};
-use self::config_layers::ConfigLayers;
-use self::exit_error::{ExitError, failure};
+pub use self::process::exit_error;
+use self::process::exit_error::{ExitError, failure};
+use self::process::logging;
+use self::programs::{node, tui, up, web};
+use self::scripts::{export, send, status, tail};
+use self::settings::config_layers::{self, ConfigLayers};
 use crate::client::bridge_stream;
 pub use crate::deprecated_aliases::cli::*;
 

@@ -13,9 +13,10 @@ use tokio_util::task::AbortOnDropHandle;
 
 use super::node::rooms::{Together, When};
 use super::node::store::Answering;
+use crate::node::Shared;
+use crate::node::jobs::publish;
 use crate::node::rooms::{Signal, lock};
 use crate::node::store::Commits;
-use crate::node::{Shared, publish};
 
 #[doc(hidden)]
 #[deprecated = "let a task wait in `Signal::woken`, and write there"]

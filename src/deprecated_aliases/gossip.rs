@@ -11,7 +11,7 @@ use tokio_util::task::TaskTracker;
 
 use crate::node::cluster::mesh::legacy_gossip::advertised_address;
 pub use crate::node::cluster::mesh::saved_peers::{FILE_NAME, SavedPeer, SavedPeers};
-use crate::node::metrics::PeerPortRefusals;
+use crate::node::monitoring::metrics::PeerPortRefusals;
 use crate::protocol::peer::Incarnation;
 use crate::protocol::{Origin, Ts};
 

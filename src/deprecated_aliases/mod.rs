@@ -50,7 +50,7 @@ pub mod cli {
     pub mod stop {
         use std::fmt::Display;
 
-        use crate::cli::exit_error::*;
+        use crate::cli::process::exit_error::*;
 
         types! { Stop = ExitError; }
         functions! {

@@ -12,7 +12,7 @@ pub mod cluster_links {
 }
 
 pub mod metrics {
-    use crate::node::metrics::DeliveryLatencies;
+    use crate::node::monitoring::metrics::DeliveryLatencies;
 
     types! { Latencies = DeliveryLatencies; }
 }
@@ -24,7 +24,7 @@ pub mod replication_limits {
 }
 
 mod presence {
-    use crate::node::presence::{Notice, Presence, SessionId};
+    use crate::node::online::presence::{Notice, Presence, SessionId};
     use crate::protocol::NameKey;
     use crate::protocol::presence::UserRecord;
 
@@ -163,10 +163,10 @@ pub mod rooms {
     pub mod replay {
         use std::sync::Arc;
 
-        pub use crate::node::replay::REPLAY_EVENTS_MAX;
-        use crate::node::replay::{LogReplay, ReplayPage};
         use crate::node::rooms::{SubscriptionId, Subscriptions};
         use crate::node::shared::Shared;
+        pub use crate::node::transport::replay::REPLAY_EVENTS_MAX;
+        use crate::node::transport::replay::{LogReplay, ReplayPage};
 
         types! {
             Page = ReplayPage;
@@ -192,18 +192,6 @@ mod session {
             skipped(self: &mut Self, refusal: Refusal) -> Handling = handle_skipped;
             request(self: &mut Self, request: Request) -> Handling = handle_request;
         }
-    }
-}
-
-/// The type of `Shared.marked`. It was a filter of the users who have read markers, and now lets everybody pass.
-#[doc(hidden)]
-pub struct Marked;
-
-impl Marked {
-    pub fn note(&self, _rows: &[crate::protocol::soft::SoftRow]) {}
-
-    pub fn may_have(&self, _: &crate::protocol::Uid) -> bool {
-        true
     }
 }
 

@@ -8,7 +8,7 @@ use super::node::store::Answering;
 use crate::node::Shared;
 use crate::node::cluster::links::Links;
 use crate::node::dispatch::repeated_stats;
-use crate::node::people::People;
+use crate::node::online::people::People;
 use crate::node::rooms::ring::Ring;
 use crate::node::rooms::{Channel, Cursor, Drained, Hub, Signal, SubscriptionId, Subscriptions};
 use crate::node::session::{Handling, NodeSession, StatsEvery};
@@ -151,6 +151,6 @@ impl NodeSession {
 impl Shared {
     #[deprecated = "a connection writes this frame itself"]
     pub fn connect_frame(&self) -> ServerFrame {
-        ServerFrame::Connect(crate::node::connection::greeting(self))
+        ServerFrame::Connect(crate::node::transport::connection::greeting(self))
     }
 }

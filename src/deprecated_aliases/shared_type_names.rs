@@ -20,7 +20,7 @@ pub mod links {
 }
 
 pub mod metrics {
-    types! { Counted = crate::node::metrics::GaugeGuard; }
+    types! { Counted = crate::node::monitoring::metrics::GaugeGuard; }
 }
 
 pub mod rooms {
@@ -57,7 +57,7 @@ pub mod commands {
 }
 
 pub mod event {
-    use crate::tui::event::{DesktopNotification, OutboxChange, TuiEvent};
+    use crate::tui::model::event::{DesktopNotification, OutboxChange, TuiEvent};
 
     types! {
         Change = OutboxChange;
@@ -67,7 +67,7 @@ pub mod event {
 }
 
 pub mod room {
-    use crate::tui::room::{OnlinePeople, TuiRoom};
+    use crate::tui::model::room::{OnlinePeople, TuiRoom};
 
     types! {
         People = OnlinePeople;
@@ -76,5 +76,5 @@ pub mod room {
 }
 
 pub mod switcher {
-    types! { Entry = crate::tui::switcher::SwitcherEntry; }
+    types! { Entry = crate::tui::dialogs::switcher::SwitcherEntry; }
 }

@@ -9,17 +9,17 @@ use std::sync::Arc;
 use super::node::rooms::Member;
 use crate::cli::args::{Reached, Web};
 use crate::node::Shared;
-use crate::node::presence::Notice;
+use crate::node::online::presence::Notice;
 use crate::node::rooms::{Channel, ChannelKey, Hub, Publishing, Signal, SubscriptionId};
 use crate::node::session::{NodeSession, User};
 use crate::protocol::server::Message;
 use crate::protocol::{RoomName, ServerFrame, VersionVector};
-use crate::tui::picker::Picker;
-use crate::tui::reaction_picker::{ReactionOption, ReactionPicker};
-use crate::tui::search::Search;
-use crate::tui::state::Me;
-use crate::tui::switcher::{Switcher, SwitcherEntry};
-use crate::tui::terminal::Speaks;
+use crate::tui::dialogs::reaction_picker::{ReactionOption, ReactionPicker};
+use crate::tui::dialogs::search::Search;
+use crate::tui::dialogs::switcher::{Switcher, SwitcherEntry};
+use crate::tui::input::picker::Picker;
+use crate::tui::model::state::Me;
+use crate::tui::tty::terminal::Speaks;
 
 /// Declares `Outer.field: Part;`, after which the fields of `Part` can be used as fields of `Outer`.
 macro_rules! moved_fields {
@@ -55,8 +55,8 @@ pub mod bridge {
     use tokio::net::TcpStream;
 
     use crate::node::Shared;
-    use crate::node::bridge::serve;
-    use crate::node::client_socket::ClientSocket;
+    use crate::node::transport::bridge::serve;
+    use crate::node::transport::client_socket::ClientSocket;
     use crate::protocol::bridge::BridgeHello;
 
     #[doc(hidden)]
@@ -91,7 +91,7 @@ pub mod links {
 }
 
 pub mod render {
-    use crate::node::people::RoomView;
+    use crate::node::online::people::RoomView;
     use crate::node::rooms::RingLine;
     use crate::node::rooms::render::event_line;
     use crate::node::store::Outcome;

@@ -13,9 +13,9 @@ pub mod root {
 
     /// The former name of the module `reaction_picker`.
     pub mod reacting {
-        use crate::tui::reaction_picker::{self, ReactionOption, ReactionPicker};
-        pub use crate::tui::reaction_picker::{click, open, parts, press};
-        use crate::tui::state::State;
+        use crate::tui::dialogs::reaction_picker::{self, ReactionOption, ReactionPicker};
+        pub use crate::tui::dialogs::reaction_picker::{click, open, parts, press};
+        use crate::tui::model::state::State;
 
         types! {
             Offer = ReactionOption;
@@ -42,7 +42,7 @@ pub mod root {
 
     /// The former name of the module `sanitize`.
     pub mod shown {
-        pub use crate::tui::sanitize::{
+        pub use crate::tui::text::sanitize::{
             Emoji, TAB, grapheme_width, pad, sanitize_text as safe, set_emoji_mode as show_emoji,
             terminal_cells as pieces, truncate as fit, width,
         };
@@ -50,8 +50,8 @@ pub mod root {
 }
 
 pub mod composer {
-    use crate::tui::composer::{Composer, ComposerSnapshot};
-    use crate::tui::keys::Action;
+    use crate::tui::input::composer::{Composer, ComposerSnapshot};
+    use crate::tui::input::keys::Action;
 
     types! { Written = ComposerSnapshot; }
 
@@ -68,7 +68,7 @@ pub mod composer {
 }
 
 pub mod event {
-    use crate::tui::event::{OutboxContent, OutboxEntry};
+    use crate::tui::model::event::{OutboxContent, OutboxEntry};
 
     types! {
         Unsent = OutboxEntry;
@@ -77,7 +77,7 @@ pub mod event {
 }
 
 pub mod keys {
-    use crate::tui::keys::*;
+    use crate::tui::input::keys::*;
 
     types! {
         Choice = ListAction;
@@ -94,8 +94,8 @@ pub mod keys {
 
 pub mod layout {
     // A forwarding function would have to name a type of the drawing library, which only `tui` may do.
-    pub use crate::tui::layout::reaction_picker as picker;
-    use crate::tui::layout::{PickerParts, result_rows, visible_results};
+    pub use crate::tui::model::layout::reaction_picker as picker;
+    use crate::tui::model::layout::{PickerParts, result_rows, visible_results};
 
     types! { Picker = PickerParts; }
     functions! {
@@ -107,8 +107,8 @@ pub mod layout {
 pub mod room {
     pub use crate::deprecated_aliases::tui_fields::{Delivery, Pending};
     use crate::protocol::{Origin, RoomRef, Seq, Ts};
-    use crate::tui::room::*;
-    use crate::tui::timeline::ItemPosition;
+    use crate::tui::model::room::*;
+    use crate::tui::model::timeline::ItemPosition;
 
     types! {
         Again = Refresh;
@@ -141,9 +141,9 @@ pub mod room {
 
 pub mod search {
     use crate::protocol::server::Results;
-    use crate::tui::layout::visible_results;
-    use crate::tui::search::{Search, apply_results};
-    use crate::tui::state::State;
+    use crate::tui::dialogs::search::{Search, apply_results};
+    use crate::tui::model::layout::visible_results;
+    use crate::tui::model::state::State;
 
     functions! { take(state: &mut State, serial: u32, results: Results) = apply_results; }
 
@@ -166,8 +166,8 @@ pub mod search {
 }
 
 pub mod selection {
-    use crate::tui::selection::{MessageTarget, SelectedMessage, keep_visible};
-    use crate::tui::state::State;
+    use crate::tui::model::state::State;
+    use crate::tui::reading::selection::{MessageTarget, SelectedMessage, keep_visible};
 
     types! {
         Chosen<'a> = SelectedMessage<'a>;
@@ -179,8 +179,8 @@ pub mod selection {
 pub mod state {
     use crate::protocol::server::Message;
     use crate::protocol::{ClientFrame, Re, Ts};
-    use crate::tui::event::Effect;
-    use crate::tui::state::*;
+    use crate::tui::model::event::Effect;
+    use crate::tui::model::state::*;
 
     types! {
         About = RoomRequest;
@@ -224,15 +224,15 @@ pub mod state {
 
 pub mod switcher {
     use crate::protocol::server::RoomInfo;
-    use crate::tui::state::State;
-    use crate::tui::switcher::{EntryTarget, Switcher, apply_rooms, in_sight};
+    use crate::tui::dialogs::switcher::{EntryTarget, Switcher, apply_rooms, in_sight};
+    use crate::tui::model::state::State;
 
     types! { Target = EntryTarget; }
     functions! { take(state: &mut State, rooms: &[RoomInfo]) = apply_rooms; }
 
     #[deprecated = "use `insert_text`"]
     pub fn paste(state: &mut State, text: &str) {
-        crate::tui::switcher::insert_text(state, text);
+        crate::tui::dialogs::switcher::insert_text(state, text);
     }
 
     impl Switcher {
@@ -249,7 +249,7 @@ pub mod switcher {
 }
 
 mod terminal {
-    impl crate::tui::terminal::Speaks {
+    impl crate::tui::tty::terminal::Speaks {
         functions! {
             emoji_are_whole() -> bool = Self::supports_joined_emoji;
             here() -> Self = Self::detect;
@@ -261,7 +261,7 @@ pub mod timeline {
     pub use crate::deprecated_aliases::tui_fields::Counted;
     use crate::protocol::server::Message;
     use crate::protocol::{MessageId, Ts};
-    use crate::tui::timeline::*;
+    use crate::tui::model::timeline::*;
 
     types! {
         Beyond = HistoryEdge;
@@ -302,7 +302,7 @@ pub mod timeline {
 }
 
 pub mod update {
-    use crate::tui::state::State;
+    use crate::tui::model::state::State;
     use crate::tui::update::changes_with_time;
 
     functions! { is_moving(state: &State) -> bool = changes_with_time; }

@@ -4,9 +4,9 @@
 
 use crate::client::Command;
 use crate::protocol::{MessageId, Nonce, Text, Ts, Uid};
-use crate::tui::event::{Effect, OutboxChange};
-use crate::tui::room::TuiRoom;
-use crate::tui::state::State;
+use crate::tui::model::event::{Effect, OutboxChange};
+use crate::tui::model::room::TuiRoom;
+use crate::tui::model::state::State;
 
 #[doc(hidden)]
 #[derive(Clone, Debug, PartialEq)]

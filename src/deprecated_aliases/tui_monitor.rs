@@ -3,9 +3,9 @@
 pub mod root {
     use crate::protocol::server::ErrorFrame;
     use crate::protocol::stats::Stats;
-    use crate::tui::event::Effect;
+    use crate::tui::model::event::Effect;
+    use crate::tui::model::state::State;
     use crate::tui::monitor::*;
-    use crate::tui::state::State;
 
     constants! {
         EVERY_MS: u64 = UPDATE_INTERVAL_MS;

@@ -12,8 +12,8 @@ use std::sync::Mutex;
 use std::sync::atomic::{AtomicI64, AtomicUsize, Ordering};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
-use super::lock::lock;
 use super::store::Clock;
+use crate::lock::lock;
 use crate::protocol::Ts;
 use crate::protocol::limits::CLOCK_AHEAD_MAX_US;
 

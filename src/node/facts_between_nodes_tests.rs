@@ -6,9 +6,9 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::account_store::FactLog;
+use super::accounts::account_store::FactLog;
 use super::config::{Config, PeerPort};
-use super::node_handle::NodeHandle;
+use super::replicator::node_handle::NodeHandle;
 use super::store::StoreError;
 use super::{Node, Tuning};
 use crate::protocol::cluster_secret::Secret;
@@ -147,7 +147,7 @@ async fn without_a_fact_the_log_keeps_the_format_that_earlier_versions_open() {
 
 #[tokio::test]
 async fn a_password_for_an_unknown_name_takes_as_long_as_a_wrong_one() {
-    let passwords = super::passwords::Passwords::default();
+    let passwords = super::accounts::passwords::Passwords::default();
     let from = std::net::IpAddr::from([192, 0, 2, 1]);
     let password = |text: &str| crate::protocol::password::Password::parse(text).unwrap();
     let hash = passwords.hash(password("tea at four"), from).await.unwrap();

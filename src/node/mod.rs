@@ -17,67 +17,25 @@
 //! `dispatch`, [`rooms`], [`people`], [`stats`], [`replicator`] (the interface to other nodes, with
 //! `node_handle` as its incoming side).
 
-pub mod accept;
-mod account_changes;
-pub mod account_store;
-pub mod admin;
-pub mod bridge;
-pub mod busy_rooms;
-pub(crate) mod client_socket;
+pub(crate) mod accounts;
 pub mod clock;
 pub mod cluster;
 pub mod config;
-pub mod connection;
-mod control_socket;
-mod critical_task;
 pub(crate) mod dispatch;
-mod engine;
-pub mod facts;
 #[cfg(test)]
 mod facts_between_nodes_tests;
-mod failed_sign_ins;
-mod first_passwords;
-mod forwarding;
-mod housekeeping;
-mod import;
-mod injected_faults;
-mod latencies;
-mod linked_bridges;
-mod lock;
-pub mod metrics;
-pub mod names;
-mod node_handle;
-mod output;
-mod passwords;
-pub mod people;
-pub mod presence;
-pub(crate) mod publish;
-pub(crate) mod replay;
-mod replicator_trait;
-mod retention;
-mod room_access;
+pub(crate) mod jobs;
+pub(crate) mod monitoring;
+pub(crate) mod online;
+pub mod replicator;
 pub mod rooms;
 pub mod session;
 pub mod shared;
-mod short_vectors;
-mod sign_in_pauses;
 mod start;
 pub mod stats;
 pub mod store;
-pub mod text_mode;
-pub mod tokens;
-mod unused_rooms;
-mod warning_limiter;
-
-/// The interface between a node and the engine that links it with other nodes;
-/// [`Engine`](replicator::Engine) describes the contract.
-pub mod replicator {
-    pub use super::engine::{Engine, EngineError};
-    pub use super::node_handle::NodeHandle;
-    #[expect(deprecated, reason = "for engines that were written against it")]
-    pub use super::replicator_trait::Together;
-    pub use super::replicator_trait::{Alone, COPIES_WAIT_MAX, Later, Replicator, Typist};
-}
+pub(crate) mod support;
+pub(crate) mod transport;
 
 use std::any::Any;
 use std::net::SocketAddr;
@@ -87,15 +45,19 @@ use std::time::Duration;
 use tokio::time::timeout;
 use tokio_util::task::TaskTracker;
 
+pub use self::accounts::{account_store, admin, facts, tokens};
 use self::cluster::both_engines::BothEngines;
 use self::cluster::mesh::{Mesh, MeshEngine};
 use self::cluster::nats::{NatsEngine, NatsServer};
 pub use self::config::Config;
-pub use self::control_socket::FILE_NAME as CONTROL_SOCKET;
-use self::engine::Engine;
-use self::replicator_trait::Alone;
+pub use self::monitoring::{busy_rooms, metrics};
+pub use self::online::{names, people, presence};
+use self::replicator::engine::Engine;
+use self::shared::replicator_trait::Alone;
 pub use self::shared::{Shared, Tuning};
 pub use self::start::StartError;
+pub use self::transport::control_socket::FILE_NAME as CONTROL_SOCKET;
+pub use self::transport::{accept, bridge, connection, text_mode};
 
 /// How long a stopping node waits for its connections to end. A connection takes that long only if its client does not
 /// read the final frames.

@@ -10,22 +10,22 @@ use tokio::net::TcpListener;
 use tokio::time::timeout;
 use tokio_util::task::TaskTracker;
 
-use super::account_store::AccountStore;
-use super::admin::{self, AdminToken};
+use super::Node;
+use super::accounts::account_store::AccountStore;
+use super::accounts::admin::{self, AdminToken};
 use super::clock::NodeClock;
 use super::config::Config;
-use super::engine::{Engine, EngineError};
-use super::names::Names;
-use super::node_handle::NodeHandle;
-use super::people::People;
-use super::presence::Presence;
+use super::jobs::{forwarding, housekeeping, publish, retention, unused_rooms};
+use super::online::names::Names;
+use super::online::people::People;
+use super::online::presence::Presence;
+use super::replicator::engine::{Engine, EngineError};
+use super::replicator::node_handle::NodeHandle;
 use super::rooms::Hub;
 use super::shared::{Parts, Shared, Tuning};
 use super::store::{Clock, Commits, SoftRow, Store, StoreError};
-use super::{
-    Node, accept, control_socket, critical_task, forwarding, housekeeping, publish, retention,
-    unused_rooms,
-};
+use super::support::critical_task;
+use super::transport::{accept, control_socket};
 use crate::protocol::peer::Incarnation;
 use crate::protocol::presence::UserRecord;
 use crate::spawn::SpawnBoxed;

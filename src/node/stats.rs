@@ -4,8 +4,8 @@ use std::sync::{Mutex, OnceLock};
 
 use sysinfo::{Pid, ProcessRefreshKind, ProcessesToUpdate, System};
 
-use super::lock::lock;
 use super::shared::{SERVER, Shared};
+use crate::lock::lock;
 use crate::protocol::RoomName;
 use crate::protocol::limits::SINCE_ORIGINS_MAX;
 use crate::protocol::stats::{NodeFigures, NodeInfo, Quantiles, RoomFigures, Stats};

@@ -1,7 +1,7 @@
 //! The table of slash commands.
 
-use super::event::Effect;
-use super::state::{PendingRequest, State};
+use super::model::event::Effect;
+use super::model::state::{PendingRequest, State};
 pub use crate::deprecated_aliases::shared_type_names::commands::*;
 use crate::nearest_word::nearest;
 use crate::protocol::ClientFrame;

@@ -11,80 +11,34 @@
 //! another ([`commands`]). The help and the [`switcher`], a search for rooms, people and commands, are built from these
 //! two tables.
 
-mod actions;
-mod aligned_backend;
-pub mod attention;
-mod changes;
-mod client_events;
 pub mod commands;
-mod completion;
-pub mod composer;
-mod conversation;
-mod drafts;
-mod emoji;
-mod escape_sequences;
-pub mod event;
-mod first_unread;
-mod flash;
-mod former_user;
-mod fuzzy;
-mod ignored;
-mod incoming;
-mod input_history;
-mod jump;
-mod keyboard;
-pub mod keymap;
-pub mod keys;
-pub mod layout;
-pub(crate) mod markup;
-mod membership;
-mod message_actions;
+pub(crate) mod dialogs;
+pub(crate) mod input;
+pub(crate) mod model;
 pub mod monitor;
-mod mouse;
-mod navigation;
-mod outbox;
-mod password_prompt;
-pub(crate) mod picker;
-mod private_rooms;
-pub mod reaction_picker;
-mod read_marker;
-mod reader;
-mod refresh;
-mod responses;
-mod retention;
-pub mod room;
-mod room_members;
+pub(crate) mod reading;
+pub(crate) mod rooms;
+pub(crate) mod rows;
 pub mod runtime;
-pub mod sanitize;
-mod scrolling;
-pub mod search;
-mod search_highlight;
-pub mod selection;
-mod sending;
-pub mod state;
-mod state_files;
+pub(crate) mod text;
+pub(crate) mod tty;
+pub(crate) mod writing;
 
-pub mod switcher;
-pub mod terminal;
 #[cfg(test)]
 mod test_support;
-mod text_renderer;
-pub mod theme;
-pub mod timeline;
-mod timeline_view;
-mod unknown_user;
-mod unread;
-mod unseen_mentions;
 pub mod update;
-mod user_activity;
 pub mod view;
-mod viewport;
-mod wrap;
 
 #[cfg(test)]
 mod tests;
 
+pub use self::dialogs::{reaction_picker, search, switcher};
+pub use self::input::{composer, keymap, keys};
+pub use self::model::{event, layout, room, state, timeline};
+pub use self::reading::{attention, selection};
+pub use self::text::{sanitize, theme};
+pub use self::tty::terminal;
 pub use crate::deprecated_aliases::tui::root::*;
 pub use runtime::{Config, KeptFiles, run};
 pub(crate) use runtime::{StartOptions, run_with};
-pub use terminal::TerminalError;
+pub use tty::terminal::TerminalError;

@@ -1,6 +1,8 @@
 //! The runtime of the terminal client: keyboard, clock, random seed, network and files. It runs the effects that
 //! [`update`] returns, and draws the screen.
 
+pub(super) mod state_files;
+
 use std::collections::{BTreeMap, VecDeque};
 use std::io::Write;
 use std::time::Duration;
@@ -14,19 +16,21 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::mpsc;
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep_until};
 
-use super::aligned_backend::AmbiguousRows;
-use super::drafts::Draft;
-use super::event::{Effect, OutboxEntry, TuiEvent};
-use super::former_user::{self, FormerUsers};
-use super::keyboard::Keyboard;
-use super::sanitize::{Emoji, set_emoji_mode};
-use super::state::State;
-use super::state_files::{self, SavedItems};
-use super::terminal::{self, Guard, Screen, Speaks, TerminalError};
-use super::theme::Theme;
-use super::unseen_mentions::Mention;
+use self::state_files::SavedItems;
+use super::dialogs::former_user::{self, FormerUsers};
+use super::dialogs::password_prompt;
+use super::model::event::{Effect, OutboxEntry, TuiEvent};
+use super::model::state::State;
+use super::reading::unseen_mentions::Mention;
+use super::rooms::membership;
+use super::text::sanitize::{Emoji, set_emoji_mode};
+use super::text::theme::Theme;
+use super::tty::aligned_backend::AmbiguousRows;
+use super::tty::keyboard::Keyboard;
+use super::tty::terminal::{self, Guard, Screen, Speaks, TerminalError};
 use super::update::{changes_with_time, update};
-use super::{membership, password_prompt, view};
+use super::view;
+use super::writing::drafts::Draft;
 use crate::client::{Client, ClientEvent, Command, Handle, Options};
 use crate::protocol::accounts::TicketCode;
 use crate::protocol::server::Session;

@@ -11,12 +11,12 @@ use ratatui::backend::TestBackend;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
-use super::drafts::Draft;
-use super::event::{Effect, OutboxEntry, TuiEvent};
-use super::state::State;
-use super::theme::{Ground, Theme};
+use super::model::event::{Effect, OutboxEntry, TuiEvent};
+use super::model::state::State;
+use super::text::theme::{Ground, Theme};
 use super::update::update;
 use super::view;
+use super::writing::drafts::Draft;
 use crate::client::{ClientEvent, Command};
 use crate::protocol::fact::Rank;
 use crate::protocol::server::{Message, Role, Room, Sent, ServerFrame, Session, UserInfo};
@@ -94,7 +94,7 @@ impl TestClient {
         let parse = |name: &str| RoomRef::parse(name).unwrap();
         let rooms: Vec<RoomRef> = rooms.iter().copied().map(parse).collect();
         let shown = shown.map(parse);
-        let effects = super::membership::open_initial(&mut state, &rooms, shown.as_ref());
+        let effects = super::rooms::membership::open_initial(&mut state, &rooms, shown.as_ref());
         TestClient { state, effects }
     }
 
@@ -213,14 +213,14 @@ impl TestClient {
     /// Returns alice's messages that no node has acknowledged yet, in the room with index `at`.
     pub fn pending_messages(&self, at: usize) -> Vec<OutboxEntry> {
         let room = &self.state.rooms[at].name;
-        let waiting = super::outbox::messages_in(&self.state, room);
+        let waiting = super::writing::outbox::messages_in(&self.state, room);
         waiting.cloned().collect()
     }
 
     /// Restores the unsent messages of an earlier run.
     pub fn restore_outbox(&mut self, unsent: &[OutboxEntry]) {
         self.state.unsent = unsent.to_vec();
-        let effects = super::outbox::open_rooms(&mut self.state);
+        let effects = super::writing::outbox::open_rooms(&mut self.state);
         self.effects.extend(effects);
     }
 
@@ -377,7 +377,7 @@ impl TestClient {
     pub fn message_rows(&self) -> Vec<String> {
         rows_of(
             &self.buffer(),
-            super::navigation::screen_regions(&self.state).messages,
+            super::reading::navigation::screen_regions(&self.state).messages,
         )
     }
 }
@@ -394,7 +394,7 @@ fn rows_of(buffer: &Buffer, area: Rect) -> Vec<String> {
             }
             let symbol = buffer[at].symbol();
             line.push_str(symbol);
-            hidden = super::sanitize::grapheme_width(symbol).saturating_sub(1);
+            hidden = super::text::sanitize::grapheme_width(symbol).saturating_sub(1);
         }
         line.trim_end().to_owned()
     };

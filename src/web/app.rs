@@ -1,8 +1,5 @@
 //! The state of the web bridge that all HTTP requests share.
 
-use std::sync::Arc;
-
-use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
@@ -12,29 +9,26 @@ use super::config::{BridgeOptions, Tuning};
 use super::health::Health;
 use super::hooks::HookMemory;
 use super::metrics::HttpCounters;
-use super::nodes::Nodes;
 use super::one_shot_send::OneShotUsers;
 use super::origin_guard::OriginGuard;
 use super::poll::PollSessions;
 use super::proxy_warnings::ProxyWarnings;
-use super::switchboard::Switchboard;
 use super::tls::Tls;
 use super::trusted_proxies::TrustedProxies;
+use crate::gateway::Gateway;
+use crate::gateway::nodes::Nodes;
 use crate::listen::Counts;
-use crate::protocol::public_url::PublicUrl;
 
 /// The shared state of the web bridge.
 #[derive(Debug)]
 pub struct App {
     pub tuning: Tuning,
-    pub switchboard: Arc<Switchboard>,
+    pub gateway: Gateway,
     pub guard: OriginGuard,
     /// The certificate, if the web bridge speaks https.
     pub tls: Option<Tls>,
     pub proxies: TrustedProxies,
     pub base_path: Option<BasePath>,
-    /// The public URL of the page, if the operator has configured one.
-    pub public_url: watch::Sender<Option<PublicUrl>>,
     /// The number of open connections per client IP address, for the per-address limit. For a client behind a trusted
     /// proxy, it counts open requests instead.
     pub open_per_address: Counts,
@@ -44,7 +38,6 @@ pub struct App {
     pub one_shot_users: OneShotUsers,
     /// Recent messages that arrived through `POST /hook/TOKEN`, to recognise retries of a webhook.
     pub hooks: HookMemory,
-    pub nodes: Nodes,
     pub health: Health,
     pub counts: HttpCounters,
     /// Cancelled when the web bridge begins to stop. It then accepts no more connections, and answers waiting polls at
@@ -62,19 +55,17 @@ impl App {
         let tuning = options.tuning;
         App {
             tuning,
-            switchboard: Arc::new(Switchboard::new()),
+            gateway: Gateway::new(Nodes::new(nodes, options.other_nodes.unwrap_or_default())),
             guard,
             tls: None,
             proxies: TrustedProxies::new(options.trusted_proxies),
             base_path: options.base_path,
-            public_url: watch::Sender::new(None),
             open_per_address: Counts::default(),
             proxy_warnings: ProxyWarnings::default(),
             assets: Assets::load(),
             polls: PollSessions::new(tuning.poll_session_idle),
             one_shot_users: Default::default(),
             hooks: Default::default(),
-            nodes: Nodes::new(nodes, options.other_nodes.unwrap_or_default()),
             health: Health::new(nodes),
             counts: Default::default(),
             stop: CancellationToken::new(),

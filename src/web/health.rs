@@ -14,9 +14,9 @@ use tokio::time::{Instant, timeout};
 
 use super::app::App;
 use super::http_error::json_response;
-use super::lock::lock;
-use super::switchboard::LinkState;
 use crate::dial;
+use crate::gateway::switchboard::LinkState;
+use crate::lock::lock;
 use crate::protocol::ServerFrame;
 use crate::protocol::stats::NodeInfo;
 
@@ -138,7 +138,7 @@ pub async fn health(State(app): State<Arc<App>>) -> Response<Body> {
     let nodes = app.health.nodes();
     let up = nodes.iter().filter(|seen| seen.node.up).count();
     let well = nodes.iter().filter(|seen| seen.is_healthy()).count();
-    let refused = *app.switchboard.link.borrow() == LinkState::Refused;
+    let refused = *app.gateway.switchboard.link.borrow() == LinkState::Refused;
     let (http, status) = match up {
         _ if refused => (StatusCode::SERVICE_UNAVAILABLE, "down"),
         0 => (StatusCode::SERVICE_UNAVAILABLE, "down"),
@@ -157,9 +157,9 @@ pub async fn health(State(app): State<Arc<App>>) -> Response<Body> {
 
 /// Probes each node, and starts over whenever the list of nodes changes. Never returns.
 pub async fn probe_all(app: Arc<App>) {
-    let mut discovered = app.nodes.subscribe_discovered();
+    let mut discovered = app.gateway.nodes.subscribe_discovered();
     loop {
-        let addresses = app.nodes.all();
+        let addresses = app.gateway.nodes.all();
         app.health.forget_all_but(&addresses);
         let probes = addresses.iter().map(|address| probe_loop(&app, address));
         tokio::select! {
@@ -191,9 +191,9 @@ async fn probe_loop(app: &App, address: &str) {
 /// Handles a node at `address` that cannot write to its disk. Users on such a node get no new messages. So if the web
 /// bridge is linked to it and another node is healthy, the web bridge switches nodes.
 fn leave_failing_node(app: &App, address: &str) {
-    let linked = matches!(&*app.switchboard.link.borrow(), LinkState::Up { address: to, .. } if to == address);
+    let linked = matches!(&*app.gateway.switchboard.link.borrow(), LinkState::Up { address: to, .. } if to == address);
     if linked && app.health.nodes().iter().any(NodeHealth::is_healthy) {
-        app.switchboard.change_node.notify_waiters();
+        app.gateway.switchboard.change_node.notify_waiters();
     }
 }
 

@@ -15,7 +15,7 @@ use prometheus_client::registry::Registry;
 
 use super::app::App;
 use super::node_metrics;
-use super::switchboard::LinkState;
+use crate::gateway::switchboard::LinkState;
 
 /// The content type of the OpenMetrics text format, in which the response is encoded.
 const CONTENT_TYPE: &str = "application/openmetrics-text; version=1.0.0; charset=utf-8";
@@ -69,7 +69,7 @@ impl Drop for OpenCount<'_> {
 pub async fn metrics(State(app): State<Arc<App>>) -> Response<Body> {
     let mut all = registry(&app);
     // Without a link to a node, the response has only the web bridge's own metrics, and `chat_web_link_up` is 0.
-    if let Some(stats) = app.switchboard.cluster_stats().await {
+    if let Some(stats) = app.gateway.switchboard.cluster_stats().await {
         node_metrics::register(&mut all, &stats);
     }
     encode_response(&all)
@@ -77,7 +77,7 @@ pub async fn metrics(State(app): State<Arc<App>>) -> Response<Body> {
 
 /// Handles `GET /metrics` on the port that `chat-node --metrics` opens.
 pub async fn cluster_metrics(State(app): State<Arc<App>>) -> Response<Body> {
-    let Some(stats) = app.switchboard.cluster_stats().await else {
+    let Some(stats) = app.gateway.switchboard.cluster_stats().await else {
         return StatusCode::SERVICE_UNAVAILABLE.into_response();
     };
     let mut all = Registry::default();
@@ -103,10 +103,10 @@ fn registry(app: &App) -> Registry {
 }
 
 fn gauges(all: &mut Registry, app: &App) {
-    let core = app.switchboard.lock();
+    let core = app.gateway.switchboard.lock();
     let (sessions, rooms) = (count(core.session_count()), count(core.room_count()));
     drop(core);
-    let linked = matches!(*app.switchboard.link.borrow(), LinkState::Up { .. });
+    let linked = matches!(*app.gateway.switchboard.link.borrow(), LinkState::Up { .. });
     if let Some(tls) = &app.tls {
         let expires: Gauge = Gauge::default();
         expires.set(tls.expires());
@@ -145,7 +145,7 @@ fn gauges(all: &mut Registry, app: &App) {
 }
 
 fn counters(all: &mut Registry, app: &App) {
-    let counts = app.switchboard.lock().counts;
+    let counts = app.gateway.switchboard.lock().counts;
     let polls = app.counts.polls.load(Relaxed);
     for (name, help, value) in [
         ("requests", "Frames from browsers", counts.requests),

@@ -5,28 +5,21 @@
 //! - [`trusted_proxies`] finds the client behind a proxy. [`base_path`] removes the proxy's path from requests.
 //! - [`ws`], [`send`] and [`poll`] are the three ways in which browsers and scripts exchange frames (the protocol's
 //!   lines of JSON) with the web bridge.
-//! - [`switchboard`] manages the sessions of all browsers, and combines their frames for the link.
-//! - [`link`] connects the switchboard to a node, and to another node when the first one is lost. [`announcements`]
-//!   tells the node about the web bridge itself.
+//! - `crate::gateway` has the sessions of all browsers, and the link to a node.
 //!
 //! The web bridge stores no messages and no users. It keeps only what it needs to reopen its sessions on another node.
 
 mod accept_encoding;
-mod announcements;
 mod app;
 mod assets;
 mod base_path;
 mod body;
-mod browser_name;
 pub mod config;
 mod health;
 pub(crate) mod hooks;
 mod http_error;
-mod link;
-mod lock;
 mod metrics;
 mod node_metrics;
-mod nodes;
 mod one_shot_send;
 mod origin_guard;
 mod poll;
@@ -34,7 +27,6 @@ mod proxy_warnings;
 mod router;
 mod send;
 mod server;
-mod switchboard;
 mod tls;
 mod trusted_proxies;
 mod ws;
@@ -55,6 +47,7 @@ use tokio_util::task::TaskTracker;
 use self::app::App;
 use self::origin_guard::OriginGuard;
 use crate::dial;
+use crate::gateway::{link, nodes};
 use crate::protocol::public_url::PublicUrl;
 use crate::spawn::SpawnBoxed;
 
@@ -148,16 +141,23 @@ impl Bridge {
         let guard = guard.map_err(StartError::BadOrigin)?;
         let learns = options.other_nodes.is_some();
         let mut app = App::new(options, guard, &config.nodes);
+        app.gateway.certificate = config.tls.clone().map(|tls| Arc::new(tls) as _);
         app.tls = config.tls;
         let app = Arc::new(app);
         let (stop_link, own_tasks) = (CancellationToken::new(), TaskTracker::new());
         let spawn = |task: BoxFuture<'static, ()>| {
             own_tasks.spawn_boxed(stop_link.clone().run_until_cancelled_owned(task));
         };
-        spawn(Box::pin(link::run(Arc::clone(&app), config.secret)));
+        let linked = Arc::clone(&app);
+        spawn(Box::pin(async move {
+            link::run(&linked.gateway, &config.secret).await;
+        }));
         spawn(Box::pin(health::probe_all(Arc::clone(&app))));
         if learns {
-            spawn(Box::pin(nodes::discover_nodes(Arc::clone(&app))));
+            let app = Arc::clone(&app);
+            spawn(Box::pin(async move {
+                nodes::discover_nodes(&app.gateway, || app.health.nodes_up()).await;
+            }));
         }
         spawn(Box::pin(poll::sweep_expired(Arc::clone(&app))));
         let router = router(Arc::clone(&app));
@@ -181,20 +181,20 @@ impl Bridge {
     /// Tells the nodes the page's public URL, so that terminals can show a link to the page with each sign-in code and
     /// invitation.
     pub fn announce(&self, page: PublicUrl) {
-        self.app.public_url.send_replace(Some(page));
-        self.app.switchboard.output_ready.notify_one();
+        self.app.gateway.public_url.send_replace(Some(page));
+        self.app.gateway.switchboard.output_ready.notify_one();
     }
 
     /// Subscribes to the list of node addresses that the web bridge discovers: see [`BridgeOptions::other_nodes`].
     pub fn cluster(&self) -> watch::Receiver<Vec<String>> {
-        self.app.nodes.subscribe_cluster()
+        self.app.gateway.nodes.subscribe_cluster()
     }
 
     /// Tells the browsers that the web bridge is shutting down, waits until they have received the notice, and ends all
     /// tasks.
     pub async fn stop(self) {
         self.app.stop.cancel();
-        self.app.switchboard.end_all();
+        self.app.gateway.switchboard.end_all();
         self.app.tasks.close();
         if timeout(STOP_DEADLINE, self.app.tasks.wait()).await.is_err() {
             self.app.abort.cancel();

@@ -11,10 +11,10 @@ use tokio::time::Instant;
 
 use super::app::App;
 use super::http_error::HttpError;
-use super::lock::lock;
 use super::send::{ask_first, error_to_result, open_session, request, sign_in_briefly};
-use super::switchboard::{BrowserSession, add_field, without_token};
 use super::trusted_proxies::{AddressSource, Caller};
+use crate::gateway::switchboard::{BrowserSession, add_field, without_token};
+use crate::lock::lock;
 use crate::protocol::outgoing_text::verbatim;
 use crate::protocol::{ErrorCode, NameKey, Nonce, Refusal, ServerFrame, UserName};
 

@@ -15,10 +15,10 @@ use tokio::time::{Instant, MissedTickBehavior, interval, sleep_until};
 
 use super::app::App;
 use super::http_error::HttpError;
-use super::lock::lock;
 use super::router::frames_response;
-use super::switchboard::BrowserSession;
-use super::switchboard::outbox::Polled;
+use crate::gateway::switchboard::BrowserSession;
+use crate::gateway::switchboard::outbox::Polled;
+use crate::lock::lock;
 use crate::protocol::ErrorCode;
 
 /// Maximum number of poll sessions at a time.
@@ -262,8 +262,8 @@ pub fn session_gone() -> HttpError {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::gateway::switchboard::Switchboard;
     use crate::web::config::Tuning;
-    use crate::web::switchboard::Switchboard;
 
     #[test]
     fn a_poll_waits_25_s_by_default_and_at_most_30_s() {

@@ -20,9 +20,9 @@ use super::http_error::HttpError;
 use super::one_shot_send::send_one_shot;
 use super::poll::{self, authorization_bearer, session_gone};
 use super::router::frames_response;
-use super::switchboard::outbox::encode_frame as encoded;
-use super::switchboard::{BrowserSession, RequestError, add_field, unavailable_frame};
 use super::trusted_proxies::Caller;
+use crate::gateway::switchboard::outbox::encode_frame as encoded;
+use crate::gateway::switchboard::{BrowserSession, RequestError, add_field, unavailable_frame};
 use crate::protocol::accounts::APP_TOKEN_PREFIX;
 use crate::protocol::limits::LINE_BYTES_MAX;
 use crate::protocol::server::{CloseReason, Disconnect, ErrorFrame};
@@ -154,7 +154,10 @@ fn frame_type(frame: &RawValue) -> String {
 pub fn open_session(app: &App, caller: &Caller) -> Result<BrowserSession, HttpError> {
     let message = "the bridge has too many sessions; try again later";
     let secure = caller.is_secure(app.tls.is_some());
-    let session = app.switchboard.open(caller.address, secure, caller.browser);
+    let session = app
+        .gateway
+        .switchboard
+        .open(caller.address, secure, caller.browser);
     session.ok_or_else(|| HttpError::new(ErrorCode::TooManyConnections, message))
 }
 

@@ -26,7 +26,8 @@ use tokio_rustls::TlsAcceptor;
 use self::chain::{CertificateWarning, Chain, ChainError};
 use self::pem::PemFile;
 use self::stream::TlsConnection;
-use super::lock::lock;
+use crate::gateway::Certificate;
+use crate::lock::lock;
 
 pub use self::error::{FileContent, TlsError};
 
@@ -49,6 +50,12 @@ pub struct Tls {
     files: Arc<Files>,
     resolver: Arc<CertificateResolver>,
     acceptor: TlsAcceptor,
+}
+
+impl Certificate for Tls {
+    fn expires(&self) -> i64 {
+        Tls::expires(self)
+    }
 }
 
 struct Files {

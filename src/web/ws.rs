@@ -23,9 +23,9 @@ use tokio_tungstenite::tungstenite::{Error, Message};
 use super::app::App;
 use super::http_error::HttpError;
 use super::send::open_session;
-use super::switchboard::outbox::{BrowserOutbox, Frame, encode_frame};
-use super::switchboard::{BrowserSession, LinkState, RequestError, now};
 use super::trusted_proxies::{AddressSource, Caller};
+use crate::gateway::switchboard::outbox::{BrowserOutbox, Frame, encode_frame};
+use crate::gateway::switchboard::{BrowserSession, LinkState, RequestError, now};
 use crate::protocol::accounts::Access;
 use crate::protocol::limits::{LINE_BYTES_MAX, Limits, PROTOCOL_VERSION};
 use crate::protocol::server::{CloseReason, Connect, ErrorFrame};
@@ -229,7 +229,7 @@ async fn exchange_frames(
             }
             () = silent => {
                 until_hello = None;
-                if !app.switchboard.lock().has_user(session.id()) {
+                if !app.gateway.switchboard.lock().has_user(session.id()) {
                     let seconds = app.tuning.hello.as_secs();
                     let message = format!("no user_join came within {seconds} s");
                     outbox.end(CloseReason::Quit, &message);
@@ -322,7 +322,7 @@ fn close_code(error: &Error) -> Option<CloseCode> {
 
 /// Returns the first frame of a connection, which the server sends.
 async fn greeting(app: &App, secure: bool) -> Frame {
-    let mut link = app.switchboard.link.subscribe();
+    let mut link = app.gateway.switchboard.link.subscribe();
     let up = link.wait_for(|state| matches!(state, LinkState::Up { .. }));
     let (node, is_link_secure) = match timeout(GREETING_TIMEOUT, up).await {
         Ok(Ok(state)) => match &*state {
@@ -339,7 +339,7 @@ async fn greeting(app: &App, secure: bool) -> Frame {
         time: now(),
         limits: Limits::CURRENT,
         secure: secure && is_link_secure,
-        access: match app.switchboard.lock().is_closed() {
+        access: match app.gateway.switchboard.lock().is_closed() {
             true => Access::Closed,
             false => Access::Open,
         },

@@ -7,8 +7,8 @@ use encoding_rs::Encoding;
 use jiff::tz::TimeZone;
 
 use super::Common;
-use crate::cli::stdin::parse_encoding;
-use crate::cli::value_parsers::room_name;
+use crate::cli::scripts::stdin::parse_encoding;
+use crate::cli::settings::value_parsers::room_name;
 use crate::protocol::RoomName;
 
 /// Bring in the history of Slack, Mattermost, IRC, or `chat export`

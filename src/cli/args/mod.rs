@@ -2,7 +2,7 @@
 //! use this definition.
 //!
 //! Every option `--some-thing` of a program also has an environment variable (`CHAT_NODE_SOME_THING`) and a key in the
-//! configuration file (`some-thing` in the table `[node]`). [`config_layers`](super::config_layers) adds them.
+//! configuration file (`some-thing` in the table `[node]`). [`config_layers`](super::settings::config_layers) adds them.
 
 mod backup;
 mod import;
@@ -27,7 +27,7 @@ pub use self::people::{PeopleCommand, Shell};
 pub use self::scripts::{Export, ExportFormat, Send, Status, Tail};
 pub use self::tui::Tui;
 pub use self::web::{Https, Reached, Web};
-use super::value_parsers::{listen_address, log_filter, node_or_bridge_address, port};
+use super::settings::value_parsers::{listen_address, log_filter, node_or_bridge_address, port};
 pub use crate::deprecated_aliases::shared_type_names::args::*;
 use crate::protocol::UserName;
 

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use clap::Parser;
 
 use super::{Common, Ready};
-use crate::cli::value_parsers::{listen_address, node_name, peer_address, port};
+use crate::cli::settings::value_parsers::{listen_address, node_name, peer_address, port};
 use crate::node::cluster::nats::NatsServer;
 
 /// A chat node: it keeps every message, and shares them with the other nodes.

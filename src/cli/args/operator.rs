@@ -3,7 +3,7 @@
 use clap::Args;
 
 use super::people::Shell;
-use crate::cli::value_parsers::{room_name, user};
+use crate::cli::settings::value_parsers::{room_name, user};
 use crate::protocol::accounts::UserRef;
 use crate::protocol::{RoomName, UserName};
 

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::{Args, Subcommand};
 
 use super::Common;
-use crate::cli::value_parsers::{retention_days, room, room_name, user};
+use crate::cli::settings::value_parsers::{retention_days, room, room_name, user};
 use crate::protocol::accounts::UserRef;
 use crate::protocol::{RoomName, RoomRef, UserName};
 

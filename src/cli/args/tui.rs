@@ -3,11 +3,11 @@
 use clap::Parser;
 
 use super::{Common, Person};
-use crate::cli::value_parsers::{highlight, node_or_bridge_address, room};
+use crate::cli::settings::value_parsers::{highlight, node_or_bridge_address, room};
 use crate::protocol::RoomRef;
-use crate::tui::keymap::Rebinding;
-use crate::tui::sanitize::Emoji;
-use crate::tui::theme::Ground;
+use crate::tui::input::keymap::Rebinding;
+use crate::tui::text::sanitize::Emoji;
+use crate::tui::text::theme::Ground;
 
 /// The chat in a terminal.
 #[derive(Debug, Parser)]

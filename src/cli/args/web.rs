@@ -8,7 +8,7 @@ use clap::{Args, Parser};
 use ipnet::IpNet;
 
 use super::{Common, Ready};
-use crate::cli::value_parsers::{address, listen_address, origin};
+use crate::cli::settings::value_parsers::{address, listen_address, origin};
 use crate::protocol::public_url::PublicUrl;
 use crate::web::{BasePath, Bridge, BridgeOptions};
 

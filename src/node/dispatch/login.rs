@@ -9,15 +9,15 @@ use super::accounts::{
     WRONG_TICKET_PAUSE, app_of_token, check_secure, look_up, random_uid, redeem, return_to_guest,
     returning_guest, undo_until,
 };
-use crate::node::facts::{Accounts, DeviceSignIn, SignedOut};
-use crate::node::names::Stay;
+use crate::node::accounts::facts::{Accounts, DeviceSignIn, SignedOut};
+use crate::node::accounts::tokens::TokenUser;
+use crate::node::online::names::Stay;
 use crate::node::rooms::ChannelKey;
 use crate::node::session::{
     Answer, Effect, Handling, Identity, NodeSession, Rights, SignIn, User, VerifiedUser,
     signed_out_message,
 };
 use crate::node::shared::Shared;
-use crate::node::tokens::TokenUser;
 use crate::protocol::accounts::{Access, AccountAnswer, TicketCode};
 use crate::protocol::fact::Rank;
 use crate::protocol::password::Password;

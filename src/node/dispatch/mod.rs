@@ -26,7 +26,7 @@ pub(crate) use incoming::{handle_line, handle_request, handle_skipped, repeated_
 pub(super) use login::sign_in;
 pub(super) use rooms::{leave_room, resume};
 
-use super::people::RoomView;
+use super::online::people::RoomView;
 use super::session::{Answer, Handling, NodeSession, User};
 use super::shared::Shared;
 use super::store::StoreError;

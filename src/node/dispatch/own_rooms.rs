@@ -2,7 +2,7 @@
 //! user opens these rooms automatically. [`FIRST_ROOM`] is never among them, because everybody enters it anyway.
 
 use super::RequestContext;
-use crate::node::names::Stay;
+use crate::node::online::names::Stay;
 use crate::node::session::Rights;
 use crate::node::store::{Reader, SoftRow};
 use crate::protocol::{FIRST_ROOM, RoomKey, RoomName, Seq, VersionVector};

@@ -337,7 +337,7 @@ fn room_name(room: &RoomKey) -> Option<&RoomName> {
 
 /// Returns the number of online users in the room. For a direct conversation, returns how many of its two users are
 /// online.
-fn online_count(people: &crate::node::people::People, room: &RoomKey) -> u32 {
+fn online_count(people: &crate::node::online::people::People, room: &RoomKey) -> u32 {
     match room {
         RoomKey::Room(name) => people.presence.total(name),
         RoomKey::Direct(one, other) => {

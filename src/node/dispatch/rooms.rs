@@ -4,12 +4,12 @@ use std::sync::Arc;
 
 use super::published_changes::PublishedChanges;
 use super::{RequestContext, RequestError, own_rooms};
-use crate::node::names::Stay;
-use crate::node::people::RoomView;
-use crate::node::replicator_trait::Typist;
+use crate::node::online::names::Stay;
+use crate::node::online::people::RoomView;
 use crate::node::rooms::{ChannelKey, SubscriptionStart};
 use crate::node::session::{Answer, Effect, Handling, User};
 use crate::node::shared::Shared;
+use crate::node::shared::replicator_trait::Typist;
 use crate::node::store::{HeldLogs, Reader, SincePage, SoftRow, StoreError};
 use crate::protocol::limits::{
     HISTORY_DEFAULT, HISTORY_MAX, ROOM_USERS_LISTED, SERVER_LINE_BYTES_MAX, SESSION_ROOMS_MAX,

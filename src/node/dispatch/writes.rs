@@ -4,7 +4,7 @@
 //! response is sent once enough nodes have written the event to disk.
 
 use super::{RequestContext, RequestError, deleter};
-use crate::node::names::Stay;
+use crate::node::online::names::Stay;
 use crate::node::session::{Answer, Handling};
 use crate::node::store::{NewEvent, StoreError, WriteReceipt};
 use crate::protocol::accounts::AccountAnswer;

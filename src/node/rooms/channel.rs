@@ -13,7 +13,7 @@ use super::ring::{Cursor, Reach, Ring, RingLine};
 use super::subscriptions::SubscriptionId;
 pub use crate::deprecated_aliases::node::rooms::{Member, Slots};
 // Programs import `lock` from here, its former place.
-pub use crate::node::lock::lock;
+pub use crate::lock::lock;
 use crate::protocol::names::PRIVATE_PREFIX;
 use crate::protocol::{RoomName, Uid, VersionVector};
 

@@ -10,8 +10,8 @@
 //!   the buffer under one lock.
 //!
 //! Reading order: [`ring`] (the ring buffer), [`channel`] (a ring buffer and its readers), [`subscriptions`] (the
-//! channels that one connection reads), [`render`] (converts events to frames). [`publish`](super::publish) passes the
-//! commits to this module, and [`replay`](super::replay) reads the log for readers that have fallen behind.
+//! channels that one connection reads), [`render`] (converts events to frames). [`publish`](super::jobs::publish) passes the
+//! commits to this module, and [`replay`](super::transport::replay) reads the log for readers that have fallen behind.
 
 pub mod channel;
 pub mod render;
@@ -26,9 +26,9 @@ pub use ring::{Cursor, Except, Reach, RingLine};
 pub use subscriptions::{Drained, SubscriptionId, SubscriptionStart, Subscriptions};
 
 // Programs import `lock` from here, its former place.
-pub use super::lock::lock;
 pub use crate::deprecated_aliases::node::rooms::*;
 pub use crate::deprecated_aliases::shared_type_names::rooms::*;
+pub use crate::lock::lock;
 use crate::protocol::{RoomName, ServerFrame, VersionVector};
 
 /// The channels of this node (a ring buffer of frames for each room and for each user), and the version vector of the

@@ -1,6 +1,6 @@
 //! Converts committed events to the frames that clients get. This module does no I/O.
 
-use crate::node::people::RoomView;
+use crate::node::online::people::RoomView;
 use crate::node::store::{Outcome, UpdateKind};
 use crate::protocol::server::{Message, MessageUpdate, TopicChanged};
 use crate::protocol::{Body, Event, ServerFrame};

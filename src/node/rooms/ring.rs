@@ -13,7 +13,7 @@ use bytes::Bytes;
 pub use crate::deprecated_aliases::node::rooms::Piece;
 #[allow(deprecated)]
 pub use crate::deprecated_aliases::shared_type_names::rooms::Line;
-use crate::node::presence::SessionId;
+use crate::node::online::presence::SessionId;
 use crate::protocol::{Origin, Seq, Uid, VersionVector};
 
 /// Maximum frames that the ring buffer of a room or a user keeps. Readers that need older ones read the log. At 50

@@ -26,14 +26,14 @@ pub use response::{
 
 pub use rights::Rights;
 
-use super::facts::{Accounts, DeviceSignIn, SignedOut};
-use super::lock::lock;
-use super::metrics::GaugeGuard;
-use super::names::Stay;
-use super::presence::{Notice, SessionId};
+use super::accounts::facts::{Accounts, DeviceSignIn, SignedOut};
+use super::monitoring::metrics::GaugeGuard;
+use super::online::names::Stay;
+use super::online::presence::{Notice, SessionId};
 use super::rooms::{ChannelKey, Except};
 use super::shared::Shared;
 pub use crate::deprecated_aliases::shared_type_names::session::*;
+use crate::lock::lock;
 use crate::protocol::accounts::AccountAnswer;
 use crate::protocol::presence::LeaveReason;
 use crate::protocol::soft::DeviceRecord;

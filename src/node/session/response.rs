@@ -6,8 +6,8 @@ use std::pin::Pin;
 use std::task::{Context, Poll, ready};
 use std::time::Duration;
 
-use crate::node::facts::SignedOut;
-use crate::node::names::Stay;
+use crate::node::accounts::facts::SignedOut;
+use crate::node::online::names::Stay;
 use crate::node::rooms::{ChannelKey, SubscriptionStart};
 use crate::protocol::server::{CloseReason, Disconnect, ErrorFrame};
 use crate::protocol::{ErrorCode, Re, Refusal, RoomRef, ServerFrame, Ts, Uid, UserName};

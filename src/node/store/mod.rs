@@ -41,44 +41,18 @@
 //! `removed_rooms`, `fact_rows`, `expiry`; `dump`, `backup`; `data_folder`, `origin`, `high_water_mark`, `wal`, `reader_pool`,
 //! `stats`; `search` (full-text search).
 
-pub mod backup;
-#[doc(hidden)]
-pub mod by_hand;
-pub mod clock;
-mod commit;
-mod current_message;
-mod data_folder;
 mod day_index;
-mod device_rows;
-mod dump;
+mod disk;
 mod error;
-mod event_rows;
-mod expiry;
-mod fact_rows;
-mod high_water_mark;
-mod interner;
-mod log;
-mod merge;
-mod message_id_index;
-mod missed_events;
-mod missed_messages;
-mod origin;
-mod pages;
-mod read_markers;
-mod reader;
-mod reader_pool;
-mod registers;
-mod removed_rooms;
+mod reading;
 mod retirement;
-mod schema;
 mod search;
 #[cfg(test)]
 pub(in crate::node) mod simulated;
-mod slow_reader_replay;
-mod soft_state;
+mod soft;
 mod stats;
-mod wal;
-mod writer;
+mod tables;
+mod writing;
 
 use std::path::Path;
 use std::pin::Pin;
@@ -89,36 +63,42 @@ use std::time::Instant;
 
 use tokio::sync::{mpsc, oneshot, watch};
 
+pub use self::disk::backup;
+pub use self::writing::{by_hand, clock};
 pub use crate::deprecated_aliases::node::store::*;
 pub use crate::deprecated_aliases::shared_type_names::store::*;
-pub use clock::{Clock, ManualClock};
-pub use commit::BeforeCommit;
-#[doc(hidden)]
-pub use commit::BeforeCommit as Early;
-pub use commit::{Commits, Committed, Ingested, NewEvent, Outcome, UpdateKind, WriteReceipt};
-pub use current_message::message_bytes;
+pub use disk::high_water_mark::MARKS;
 pub use error::StoreError;
-pub use expiry::Expired;
-pub use high_water_mark::MARKS;
-pub use missed_messages::SincePage;
-pub use pages::Page;
-pub use read_markers::HeldLogs;
-pub use reader::{Reader, RoomSummary, Topic};
+pub use reading::current_message::message_bytes;
+pub use reading::missed_messages::SincePage;
+pub use reading::pages::Page;
+pub use reading::reader::{Reader, RoomSummary, Topic};
+pub use reading::slow_reader_replay::{Replay, Replayed};
 pub use retirement::Retirement;
 pub use search::{Query, Scope, SearchHits};
-pub use slow_reader_replay::{Replay, Replayed};
+pub use soft::read_markers::HeldLogs;
 pub use stats::Figures;
+pub use writing::clock::{Clock, ManualClock};
+pub use writing::commit::BeforeCommit;
+#[doc(hidden)]
+pub use writing::commit::BeforeCommit as Early;
+pub use writing::commit::{
+    Commits, Committed, Ingested, NewEvent, Outcome, UpdateKind, WriteReceipt,
+};
+pub use writing::expiry::Expired;
 
-use super::lock::lock;
+use crate::lock::lock;
 use crate::protocol::fact::Fact;
 pub use crate::protocol::soft::{SoftPage, SoftRow};
 use crate::protocol::{Event, Origin, RoomKey, Seq, Ts, VersionVector};
-use high_water_mark::HighWaterMark;
-use log::Log;
-use reader_pool::ReaderPool;
+use disk::data_folder;
+use disk::high_water_mark::HighWaterMark;
+use disk::wal::Checkpointer;
+use reading::reader_pool::ReaderPool;
 use search::SearchService;
-use wal::Checkpointer;
-use writer::{COMMITS_WAITING_MAX, QUEUE_MAX, SharedState, WriteRequest, Writer};
+use tables::schema;
+use writing::log::Log;
+use writing::writer::{self, COMMITS_WAITING_MAX, QUEUE_MAX, SharedState, WriteRequest, Writer};
 
 /// A handle to the store. Clones are cheap and refer to the same store.
 #[derive(Clone)]

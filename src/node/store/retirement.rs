@@ -4,7 +4,7 @@
 use std::sync::{Arc, Mutex};
 
 use super::day_index::DayIndex;
-use crate::node::lock::lock;
+use crate::lock::lock;
 use crate::protocol::retired::{EpochDay, RETIRED, RetiredEntry};
 use crate::protocol::{Origin, Seq, Ts, VersionVector};
 

@@ -6,16 +6,16 @@ use std::sync::Arc;
 
 use tempfile::TempDir;
 
-pub(in crate::node) use super::origin::chosen;
+pub(in crate::node) use super::disk::origin::chosen;
 
-use super::clock::Clock;
-use super::commit::{Committed, Ingested, NewEvent, WriteReceipt};
-use super::data_folder::LOG_FILE;
+use super::disk::data_folder::LOG_FILE;
+use super::disk::high_water_mark::HighWaterMark;
 use super::error::StoreError;
-use super::high_water_mark::HighWaterMark;
-use super::log::Log;
-use super::reader::Reader;
-use super::schema;
+use super::reading::reader::Reader;
+use super::tables::schema;
+use super::writing::clock::Clock;
+use super::writing::commit::{Committed, Ingested, NewEvent, WriteReceipt};
+use super::writing::log::Log;
 use crate::protocol::fact::Fact;
 use crate::protocol::{Event, Origin, Ts, VersionVector};
 
@@ -207,7 +207,7 @@ impl Drop for SimulatedStore {
     }
 }
 
-fn committed((event, outcome): super::log::Appended, local: bool) -> Committed {
+fn committed((event, outcome): super::writing::log::Appended, local: bool) -> Committed {
     Committed {
         event,
         outcome,

@@ -4,8 +4,8 @@ use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 use std::time::Instant;
 
-use crate::node::latencies::Latencies;
-use crate::node::lock::lock;
+use crate::lock::lock;
+use crate::node::support::latencies::Latencies;
 
 /// The store's statistics at one moment.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]

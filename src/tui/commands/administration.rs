@@ -5,9 +5,9 @@ use crate::client::Command;
 use crate::protocol::accounts::{Access, AccountRequest, NewTicket, TicketCode, UserRef};
 use crate::protocol::fact::Rank;
 use crate::protocol::{ClientFrame, Refusal, RoomName, RoomRef, UserName};
-use crate::tui::event::Effect;
-use crate::tui::former_user;
-use crate::tui::state::{PendingRequest, State, by_name};
+use crate::tui::dialogs::former_user;
+use crate::tui::model::event::Effect;
+use crate::tui::model::state::{PendingRequest, State, by_name};
 
 /// Handles `/code` and `/code CODE`. `/code` requests a new code, with which the user can sign in on another device.
 /// `/code CODE` at first only asks the node what the code is for, because signing in ends the current session.

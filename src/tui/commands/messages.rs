@@ -3,9 +3,10 @@
 use super::{Outcome, reject};
 use crate::protocol::server::Message;
 use crate::protocol::{MessageId, text};
-use crate::tui::event::Effect;
-use crate::tui::state::{State, same_name};
-use crate::tui::{changes, emoji, outbox, sending};
+use crate::tui::model::event::Effect;
+use crate::tui::model::state::{State, same_name};
+use crate::tui::text::emoji;
+use crate::tui::writing::{changes, outbox, sending};
 
 /// Maximum number of similar emoji to suggest if the typed name is unknown.
 const SUGGESTIONS_MAX: usize = 3;
@@ -115,7 +116,7 @@ pub(super) fn discard(state: &mut State, _: &str) -> Outcome {
 }
 
 pub(super) fn search(state: &mut State, arguments: &str) -> Outcome {
-    Ok(crate::tui::search::open(state, arguments))
+    Ok(crate::tui::dialogs::search::open(state, arguments))
 }
 
 /// Explains that an emoji is unknown, and suggests similar ones.

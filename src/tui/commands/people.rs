@@ -3,12 +3,12 @@
 use super::{Outcome, reject};
 use crate::protocol::server::Message;
 use crate::protocol::{ClientFrame, UserName};
-use crate::tui::event::Effect;
-use crate::tui::room::{TuiRoom, room_title};
-use crate::tui::sanitize::sanitize_text;
-use crate::tui::state::{ConnectionState, RoomRequest, State, by_name, same_name};
-use crate::tui::timeline::HistoryEdge;
-use crate::tui::{selection, unread};
+use crate::tui::model::event::Effect;
+use crate::tui::model::room::{TuiRoom, room_title};
+use crate::tui::model::state::{ConnectionState, RoomRequest, State, by_name, same_name};
+use crate::tui::model::timeline::HistoryEdge;
+use crate::tui::reading::{selection, unread};
+use crate::tui::text::sanitize::sanitize_text;
 
 /// Shows what is known about a user. The time of that user's last message comes from the node; the shared rooms come
 /// from the lists of people in this client's open rooms.

@@ -4,7 +4,7 @@ use super::administration::{ask, parse_user, parse_users, shown_private_room};
 use super::{Outcome, reject, send_if_online, split_word};
 use crate::protocol::accounts::AccountRequest;
 use crate::protocol::{ClientFrame, RoomRef};
-use crate::tui::state::{Me, PendingRequest, State, same_name};
+use crate::tui::model::state::{Me, PendingRequest, State, same_name};
 
 /// Creates a private room, and adds the people whose names follow the room's name.
 pub(super) fn create(state: &mut State, arguments: &str) -> Outcome {

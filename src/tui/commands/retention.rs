@@ -3,7 +3,7 @@
 use super::{Outcome, reject, send_if_online};
 use crate::protocol::ClientFrame;
 use crate::protocol::accounts::AccountRequest;
-use crate::tui::state::{RoomRequest, State};
+use crate::tui::model::state::{RoomRequest, State};
 
 const USAGE: &str =
     "for how many days? /retain 30, or /retain forever; add everywhere for the whole chat";

@@ -4,10 +4,13 @@ use super::{Outcome, reject, send_if_online, split_word};
 use crate::protocol::names::PRIVATE_PREFIX;
 use crate::protocol::text::parse_topic;
 use crate::protocol::{ClientFrame, RoomName, RoomRef, UserName};
-use crate::tui::event::OutboxChange;
-use crate::tui::room::{Membership, room_title};
-use crate::tui::state::{RoomRequest, State, same_name};
-use crate::tui::{changes, conversation, membership, navigation, sending, switcher};
+use crate::tui::dialogs::switcher;
+use crate::tui::model::event::OutboxChange;
+use crate::tui::model::room::{Membership, room_title};
+use crate::tui::model::state::{RoomRequest, State, same_name};
+use crate::tui::reading::navigation;
+use crate::tui::rooms::{conversation, membership};
+use crate::tui::writing::{changes, sending};
 
 pub(super) fn join(state: &mut State, arguments: &str) -> Outcome {
     let name = arguments.trim_start_matches('#');

@@ -5,11 +5,11 @@ use super::rooms::find_open_room;
 use super::{Outcome, private_rooms, reject, send_if_online};
 use crate::protocol::accounts::AccountRequest;
 use crate::protocol::{ClientFrame, RoomRef};
-use crate::tui::attention::Quiet;
-use crate::tui::event::Effect;
-use crate::tui::password_prompt;
-use crate::tui::state::{Overlay, PendingRequest, State};
-use crate::tui::theme::Ground;
+use crate::tui::dialogs::password_prompt;
+use crate::tui::model::event::Effect;
+use crate::tui::model::state::{Overlay, PendingRequest, State};
+use crate::tui::reading::attention::Quiet;
+use crate::tui::text::theme::Ground;
 
 pub(super) fn password(state: &mut State, arguments: &str) -> Outcome {
     if arguments == "undo" {

@@ -15,9 +15,9 @@ pub mod report;
 use crossterm::event::KeyEvent;
 
 use self::cluster::Cluster;
-use super::event::Effect;
-use super::keys::{Action, MonitorAction};
-use super::state::{PendingRequest, State};
+use super::input::keys::{Action, MonitorAction};
+use super::model::event::Effect;
+use super::model::state::{PendingRequest, State};
 use super::view::monitor::detail;
 use crate::client::Command;
 pub use crate::deprecated_aliases::tui_monitor::root::*;

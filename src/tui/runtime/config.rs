@@ -9,10 +9,10 @@ use std::path::PathBuf;
 use crate::client::Seek;
 use crate::protocol::server::Session;
 use crate::protocol::{RoomRef, UserName};
-use crate::tui::attention::Quiet;
-use crate::tui::keymap::Keymap;
-use crate::tui::sanitize::Emoji;
-use crate::tui::theme::Ground;
+use crate::tui::input::keymap::Keymap;
+use crate::tui::reading::attention::Quiet;
+use crate::tui::text::sanitize::Emoji;
+use crate::tui::text::theme::Ground;
 
 /// A callback that saves the token of a session, so that the next start signs in as the same user.
 pub type KeepSession = Box<dyn FnMut(&Session) -> io::Result<()> + Send>;

@@ -6,8 +6,9 @@ use std::path::Path;
 use super::Runtime;
 use crate::private_file::OnDisk;
 use crate::protocol::RoomRef;
-use crate::tui::event::OutboxEntry;
-use crate::tui::{drafts, read_marker};
+use crate::tui::model::event::OutboxEntry;
+use crate::tui::reading::read_marker;
+use crate::tui::writing::drafts;
 
 impl Runtime {
     pub(super) fn save_unsent(&mut self, unsent: &[OutboxEntry]) {

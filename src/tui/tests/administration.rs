@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use crate::client::Command;
 use crate::protocol::server::ServerFrame;
 use crate::protocol::{ClientFrame, decode};
-use crate::tui::event::Effect;
+use crate::tui::model::event::Effect;
 use crate::tui::test_support::{MORNING, TestClient};
 
 /// Types a command, and checks that the client sends this request and no other.

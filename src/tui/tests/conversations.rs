@@ -8,9 +8,9 @@ use crate::protocol::server::{
     ErrorFrame, History, Message, Renamed, RoomInfo, RoomList, ServerFrame, Typing,
 };
 use crate::protocol::{ClientFrame, ErrorCode, MessageId, Nonce, Re, RoomRef, Ts, Uid};
-use crate::tui::event::Effect;
+use crate::tui::model::event::Effect;
+use crate::tui::model::timeline::HistoryEdge;
 use crate::tui::test_support::{TestClient, message, origin, uid};
-use crate::tui::timeline::HistoryEdge;
 
 /// Returns a message in the direct conversation that the node calls `label`, such as `@dave`.
 fn direct_message(label: &str, n: u64, from: &str, by: &Uid) -> Message {

@@ -14,11 +14,11 @@ use crate::client::machine::Machine;
 use crate::client::{ClientEvent, Command, Options};
 use crate::protocol::decode::decode;
 use crate::protocol::{MessageId, Request, UserName};
-use crate::tui::changes;
-use crate::tui::event::{Effect, TuiEvent};
-use crate::tui::room::Membership;
-use crate::tui::sending::newest_first;
+use crate::tui::model::event::{Effect, TuiEvent};
+use crate::tui::model::room::Membership;
 use crate::tui::test_support::{MORNING, TestClient, uid};
+use crate::tui::writing::changes;
+use crate::tui::writing::sending::newest_first;
 
 mod fake_node;
 

@@ -7,10 +7,10 @@ use insta::assert_snapshot;
 use ratatui::style::{Color, Modifier};
 
 use crate::protocol::server::{Message, ServerFrame, UserJoined, UserLeft};
-use crate::tui::event::TuiEvent;
-use crate::tui::sanitize::{Emoji, grapheme_width, set_emoji_mode};
+use crate::tui::model::event::TuiEvent;
 use crate::tui::test_support::{TestClient, message, uid, user};
-use crate::tui::theme::{Ground, Theme};
+use crate::tui::text::sanitize::{Emoji, grapheme_width, set_emoji_mode};
+use crate::tui::text::theme::{Ground, Theme};
 
 const MARKED: &str = "**Done**: _see_ `make check`, ~~by hand~~\n- first, with words that go on and on\n  - deeper\n2. two\n> quoted\n```rust\nfn main() { // why\n    let x = \"a long line that goes past a narrow screen\";\n}\n```\nand [the docs](https://example.org/d) or https://example.org/a";
 
@@ -206,7 +206,7 @@ fn the_screen_layout_stays_intact_with_emoji_and_any_script() {
 fn check_frame(alice: &TestClient) {
     let buffer = alice.buffer();
     let width = buffer.area.width;
-    let parts = crate::tui::navigation::screen_regions(&alice.state);
+    let parts = crate::tui::reading::navigation::screen_regions(&alice.state);
     for y in 0..buffer.area.height {
         let mut x = 0;
         while x < width {

@@ -9,8 +9,8 @@ use crate::protocol::server::{
     History, Message, Results, Room, RoomInfo, RoomList, ServerFrame, Typing, UserJoined, UserLeft,
 };
 use crate::protocol::{ClientFrame, HistoryRange, Re, UserName};
-use crate::tui::event::{Effect, TuiEvent};
-use crate::tui::selection::MessageTarget;
+use crate::tui::model::event::{Effect, TuiEvent};
+use crate::tui::reading::selection::MessageTarget;
 use crate::tui::test_support::{TestClient, message, origin, uid, user};
 
 fn save_ignored(names: &[&str]) -> Effect {

@@ -9,7 +9,7 @@ use super::selecting::{has_row_starting, keys, sample_story, select};
 use crate::client::ClientEvent;
 use crate::protocol::server::ErrorFrame;
 use crate::protocol::{ClientFrame, ErrorCode, Nonce};
-use crate::tui::event::{Effect, TuiEvent};
+use crate::tui::model::event::{Effect, TuiEvent};
 use crate::tui::test_support::{TestClient, message};
 
 #[test]

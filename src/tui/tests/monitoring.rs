@@ -10,7 +10,7 @@ use crate::protocol::stats::{
     BridgeFigures, NodeFigures, NodeInfo, PeerFigures, Quantiles, RoomFigures, Stats,
 };
 use crate::protocol::{ClientFrame, ErrorCode, Re, Ts};
-use crate::tui::event::{Effect, TuiEvent};
+use crate::tui::model::event::{Effect, TuiEvent};
 use crate::tui::monitor::report::text_report;
 use crate::tui::monitor::{List, json};
 use crate::tui::test_support::{TestClient, uid};

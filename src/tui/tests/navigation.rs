@@ -5,7 +5,7 @@ use crossterm::event::KeyCode;
 use crate::client::{ClientEvent, Command};
 use crate::protocol::server::{Renamed, RoomInfo, RoomList, ServerFrame};
 use crate::protocol::{ClientFrame, Re, RoomRef, Ts};
-use crate::tui::event::Effect;
+use crate::tui::model::event::Effect;
 use crate::tui::test_support::{TestClient, message, uid};
 
 fn joins(alice: &mut TestClient) -> Vec<RoomRef> {
@@ -110,7 +110,7 @@ fn a_new_direct_message_opens_a_conversation_and_counts_as_unread() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
     let mut direct = message(1, "bob", "psst");
     direct.room = "@bob".to_owned();
-    alice.handle_event(crate::tui::event::TuiEvent::Focus(false));
+    alice.handle_event(crate::tui::model::event::TuiEvent::Focus(false));
     alice.receive_message(direct);
     assert!(alice.take_effects().contains(&Effect::Bell));
     assert!(alice.screen().contains("@bob"), "{}", alice.screen());
@@ -221,7 +221,7 @@ fn the_status_line_shows_the_measured_round_trip_time() {
             _ => None,
         });
     let then = Ts(alice.state.now.0 + 1_500);
-    alice.handle_event(crate::tui::event::TuiEvent::Tick(then));
+    alice.handle_event(crate::tui::model::event::TuiEvent::Tick(then));
     alice.receive_frame(ServerFrame::Pong(crate::protocol::server::Pong {
         re: re.map(Re::Number),
         time: then,

@@ -4,9 +4,9 @@ use crossterm::event::KeyCode;
 
 use crate::client::ClientEvent;
 use crate::protocol::RoomRef;
-use crate::tui::event::{DesktopNotification, Effect, TuiEvent};
-use crate::tui::sanitize::sanitize_text;
+use crate::tui::model::event::{DesktopNotification, Effect, TuiEvent};
 use crate::tui::test_support::{TestClient, message};
+use crate::tui::text::sanitize::sanitize_text;
 
 fn notifications(alice: &mut TestClient) -> Vec<DesktopNotification> {
     let effects = alice.take_effects();

@@ -14,11 +14,12 @@ use crate::protocol::accounts::{
 use crate::protocol::password::Password;
 use crate::protocol::server::{ErrorFrame, ServerFrame, Session};
 use crate::protocol::{ClientFrame, ErrorCode, Re, Refusal, RoomRef, UserName};
-use crate::tui::event::Effect;
-use crate::tui::state::Overlay;
+use crate::tui::dialogs::password_prompt;
+use crate::tui::model::event::Effect;
+use crate::tui::model::state::Overlay;
+use crate::tui::rooms::conversation;
 use crate::tui::test_support::{MORNING, TestClient};
-use crate::tui::theme::{Ground, Theme};
-use crate::tui::{conversation, password_prompt};
+use crate::tui::text::theme::{Ground, Theme};
 
 const PASSWORD: &str = "sesame at four";
 
@@ -215,7 +216,7 @@ fn a_link_with_a_code_can_be_pasted_into_the_name_prompt() {
         &mut alice,
         Refusal::new(ErrorCode::NameTaken, "it is taken"),
     );
-    alice.handle_event(crate::tui::event::TuiEvent::Paste(LINK.to_owned()));
+    alice.handle_event(crate::tui::model::event::TuiEvent::Paste(LINK.to_owned()));
     alice.press(KeyCode::Enter);
     let uses_code = Effect::Net(Command::UseTicket {
         ticket: TicketCode::parse("K7QF2M4Z").unwrap(),

@@ -6,10 +6,10 @@ use crate::client::ClientEvent;
 use crate::private_file::OnDisk;
 use crate::protocol::server::{Renamed, ServerFrame};
 use crate::protocol::{ClientFrame, Nonce};
-use crate::tui::composer::Purpose;
-use crate::tui::drafts::{self, Draft};
-use crate::tui::event::{Effect, OutboxEntry, TuiEvent};
+use crate::tui::input::composer::Purpose;
+use crate::tui::model::event::{Effect, OutboxEntry, TuiEvent};
 use crate::tui::test_support::{TestClient, message, uid};
+use crate::tui::writing::drafts::{self, Draft};
 
 /// Returns the unsent messages that the client saved last.
 fn saved_unsent(alice: &mut TestClient) -> Vec<OutboxEntry> {
@@ -132,7 +132,7 @@ fn drafts_are_still_there_after_a_restart() {
     alice.alt(KeyCode::Char('1'));
     alice.handle_event(TuiEvent::Paste("two\nlines".to_owned()));
     let carol = crate::protocol::UserName::parse("carol").unwrap();
-    crate::tui::membership::open_conversation(&mut alice.state, &carol);
+    crate::tui::rooms::membership::open_conversation(&mut alice.state, &carol);
     alice.type_text("psst");
     let mut next = restart(&mut alice, &["lobby", "ops"]);
     let texts: Vec<String> = next

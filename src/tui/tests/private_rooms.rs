@@ -9,7 +9,7 @@ use crate::protocol::server::{
     ErrorFrame, MemberInfo, Room, ServerFrame, UserJoined, UserListUpdate,
 };
 use crate::protocol::{ClientFrame, ErrorCode, Re, Refusal, RoomRef, UserName, VersionVector};
-use crate::tui::event::Effect;
+use crate::tui::model::event::Effect;
 use crate::tui::test_support::{TestClient, user};
 
 fn room_frame(name: &str) -> ServerFrame {

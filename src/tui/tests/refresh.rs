@@ -6,7 +6,7 @@ use crossterm::event::KeyCode;
 use crate::client::Command;
 use crate::protocol::server::{History, Message, MessageUpdate, ServerFrame};
 use crate::protocol::{ClientFrame, HistoryRange, Re, Ts};
-use crate::tui::event::Effect;
+use crate::tui::model::event::Effect;
 use crate::tui::test_support::{TestClient, message, origin};
 
 fn numbered(range: std::ops::Range<u64>) -> Vec<Message> {

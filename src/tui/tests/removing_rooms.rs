@@ -7,7 +7,7 @@ use crate::client::Command;
 use crate::protocol::error::ErrorCode;
 use crate::protocol::server::{Done, ErrorFrame, Room, ServerFrame};
 use crate::protocol::{ClientFrame, Re, Refusal, RoomRef, VersionVector};
-use crate::tui::event::Effect;
+use crate::tui::model::event::Effect;
 use crate::tui::test_support::{TestClient, user};
 
 /// Starts in a room that the node created when the user joined it.

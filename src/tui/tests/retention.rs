@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 
 use crate::client::Command;
 use crate::protocol::{ServerFrame, VersionVector};
-use crate::tui::event::{Effect, TuiEvent};
+use crate::tui::model::event::{Effect, TuiEvent};
 use crate::tui::test_support::{MORNING, TestClient};
 
 /// 10:00 on the day of the tests, in microseconds.

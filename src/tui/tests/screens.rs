@@ -171,7 +171,7 @@ fn the_chat_can_be_drawn_at_every_screen_size() {
         (300, 100),
     ] {
         let mut alice = a_morning(80, 24);
-        alice.handle_event(crate::tui::event::TuiEvent::Resize(columns, rows));
+        alice.handle_event(crate::tui::model::event::TuiEvent::Resize(columns, rows));
         alice.press(KeyCode::PageUp);
         alice.screen();
         alice.press(KeyCode::F(1));

@@ -6,8 +6,8 @@ use insta::assert_snapshot;
 use crate::client::Command;
 use crate::protocol::server::{ErrorFrame, History, Message, Results, ServerFrame};
 use crate::protocol::{ClientFrame, ErrorCode, HistoryRange, Re, Ts};
-use crate::tui::event::Effect;
-use crate::tui::room::ScrollPosition;
+use crate::tui::model::event::Effect;
+use crate::tui::model::room::ScrollPosition;
 use crate::tui::test_support::{TestClient, message};
 
 /// Returns the search request that the client sent since the last call: its id, its text and its `before` time.

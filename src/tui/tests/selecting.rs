@@ -8,11 +8,12 @@ use ratatui::style::Modifier;
 
 use crate::protocol::server::{History, Message, MessageUpdate, ServerFrame};
 use crate::protocol::{HistoryRange, MessageId, Re};
-use crate::tui::event::TuiEvent;
-use crate::tui::room::ScrollPosition;
-use crate::tui::selection::MessageTarget;
+use crate::tui::model::event::TuiEvent;
+use crate::tui::model::room::ScrollPosition;
+use crate::tui::reading::navigation;
+use crate::tui::reading::selection::MessageTarget;
 use crate::tui::test_support::{TestClient, message, origin, uid};
-use crate::tui::{navigation, outbox};
+use crate::tui::writing::outbox;
 
 fn sample_messages(range: std::ops::Range<u64>) -> Vec<Message> {
     range
@@ -421,7 +422,7 @@ fn changing_rooms_ends_the_selection_but_opening_help_does_not() {
 
 #[test]
 fn the_hints_for_a_selected_message_show_rebound_keys() {
-    use crate::tui::keymap::{Keymap, Rebinding};
+    use crate::tui::input::keymap::{Keymap, Rebinding};
     let mut alice = sample_story(80, 24);
     let changes = ["message-reply=f5", "select=f4", "message-last=G"];
     let changes = changes.map(|text| Rebinding::parse(text).unwrap());

@@ -5,7 +5,7 @@ use crossterm::event::KeyCode;
 use crate::client::{ClientEvent, Command};
 use crate::protocol::server::{ErrorFrame, Message, ServerFrame, Typing};
 use crate::protocol::{ClientFrame, ErrorCode};
-use crate::tui::event::{Effect, OutboxEntry, TuiEvent};
+use crate::tui::model::event::{Effect, OutboxEntry, TuiEvent};
 use crate::tui::test_support::{TestClient, message, uid};
 
 fn sent_texts(frames: &[ClientFrame]) -> Vec<&str> {

@@ -3,7 +3,7 @@
 use crossterm::event::KeyCode;
 
 use crate::client::ClientEvent;
-use crate::tui::event::TuiEvent;
+use crate::tui::model::event::TuiEvent;
 use crate::tui::test_support::{TestClient, message};
 
 fn status_line(alice: &TestClient) -> String {

@@ -7,10 +7,10 @@ use ratatui::style::Modifier;
 use crate::client::Command;
 use crate::protocol::server::{RoomInfo, RoomList, ServerFrame, UserJoined};
 use crate::protocol::{ClientFrame, RoomRef, Ts};
-use crate::tui::event::{Effect, TuiEvent};
-use crate::tui::keymap::{Keymap, Rebinding};
-use crate::tui::layout;
-use crate::tui::state::Overlay;
+use crate::tui::input::keymap::{Keymap, Rebinding};
+use crate::tui::model::event::{Effect, TuiEvent};
+use crate::tui::model::layout;
+use crate::tui::model::state::Overlay;
 use crate::tui::test_support::{TestClient, message, user};
 use crate::tui::tests::monitoring::{admin_story, receive_stats, stats};
 

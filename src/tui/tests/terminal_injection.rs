@@ -16,9 +16,9 @@ use crate::protocol::server::{
 use crate::protocol::stats::{NodeInfo, Stats};
 use crate::protocol::{ClientFrame, RoomRef, Ts, VersionVector};
 use crate::tui::monitor::report::text_report;
-use crate::tui::sanitize::sanitize_text;
 use crate::tui::test_support::{TestClient, message, origin, uid};
 use crate::tui::tests::monitoring::{admin_story, figures, receive_stats, stats};
+use crate::tui::text::sanitize::sanitize_text;
 
 pub const PAYLOADS: &[&str] = &[
     "\u{1b}[31mred\u{1b}[0m",
@@ -96,11 +96,13 @@ fn check_switcher(alice: &mut TestClient, payload: &str) {
     alice.receive_frame(ServerFrame::Rooms(RoomList { re, rooms }));
     check_screen(alice, payload);
     for line in [">", "#x", "@x"] {
-        alice.handle_event(crate::tui::event::TuiEvent::Paste(line.to_owned()));
+        alice.handle_event(crate::tui::model::event::TuiEvent::Paste(line.to_owned()));
         check_screen(alice, payload);
         alice.ctrl('u');
     }
-    alice.handle_event(crate::tui::event::TuiEvent::Paste(payload.to_owned()));
+    alice.handle_event(crate::tui::model::event::TuiEvent::Paste(
+        payload.to_owned(),
+    ));
     check_screen(alice, payload);
     alice.press(KeyCode::Esc);
 }
@@ -113,7 +115,7 @@ fn check_search(alice: &mut TestClient, payload: &str) {
         alice.take_effects();
         alice.press(KeyCode::F(3));
         alice.ctrl('u');
-        alice.handle_event(crate::tui::event::TuiEvent::Paste(words.to_owned()));
+        alice.handle_event(crate::tui::model::event::TuiEvent::Paste(words.to_owned()));
         alice.press(KeyCode::Enter);
         check_screen(alice, payload);
         let re = alice.request_id(|frame| matches!(frame, ClientFrame::Search { .. }));

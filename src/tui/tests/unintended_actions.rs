@@ -7,10 +7,10 @@ use super::selecting::{has_row_starting, keys, select};
 use crate::client::{ClientEvent, Command};
 use crate::protocol::server::{ErrorFrame, History, Message, ServerFrame};
 use crate::protocol::{ClientFrame, ErrorCode, HistoryRange, Re, RoomRef};
-use crate::tui::event::{Effect, TuiEvent};
-use crate::tui::room::ScrollPosition;
+use crate::tui::model::event::{Effect, TuiEvent};
+use crate::tui::model::room::ScrollPosition;
+use crate::tui::model::timeline::HistoryEdge;
 use crate::tui::test_support::{TestClient, message};
-use crate::tui::timeline::HistoryEdge;
 
 fn lines(range: std::ops::Range<u64>) -> Vec<Message> {
     let from = |n| if n % 2 == 0 { "alice" } else { "bob" };
@@ -194,7 +194,7 @@ fn a_refused_edit_is_reported_even_while_reading_older_messages() {
         .messages_newest_first()
         .find(|m| m.from == "alice");
     let id = at.unwrap().id.clone();
-    let effects = crate::tui::sending::edit(&mut alice.state, id, "no").unwrap();
+    let effects = crate::tui::writing::sending::edit(&mut alice.state, id, "no").unwrap();
     let nonce = effects.iter().find_map(|effect| match effect {
         Effect::Net(Command::Write(ClientFrame::Edit { nonce, .. })) => nonce.clone(),
         _ => None,

@@ -9,7 +9,7 @@ use crate::protocol::server::{
     Done, Gap, History, Message, MessageUpdate, ReadMoved, RoomInfo, RoomList, ServerFrame,
 };
 use crate::protocol::{ClientFrame, MessageId, Origin, Re, Ts, VersionVector};
-use crate::tui::event::{Effect, TuiEvent};
+use crate::tui::model::event::{Effect, TuiEvent};
 use crate::tui::test_support::{TestClient, message, origin, uid};
 
 /// Starts with the room `ops` on the screen, and the lobby in the background.

@@ -6,11 +6,11 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::Widget;
 
 use crate::protocol::limits::TEXT_CHARS_MAX;
-use crate::tui::composer::Purpose;
-use crate::tui::keys::Action;
-use crate::tui::layout::PROMPT_CELLS;
-use crate::tui::sanitize::{pad, truncate, width};
-use crate::tui::state::State;
+use crate::tui::input::composer::Purpose;
+use crate::tui::input::keys::Action;
+use crate::tui::model::layout::PROMPT_CELLS;
+use crate::tui::model::state::State;
+use crate::tui::text::sanitize::{pad, truncate, width};
 
 /// The composer shows a counter of the remaining characters once this many or fewer are left.
 const CHARS_LEFT_SHOWN_FROM: usize = 300;

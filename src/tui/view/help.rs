@@ -6,11 +6,11 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::Block;
 
 use crate::tui::commands::COMMANDS;
-use crate::tui::keys::{Action, HelpSection};
-use crate::tui::sanitize::{pad, truncate};
-use crate::tui::state::State;
-use crate::tui::theme::Theme;
-use crate::tui::wrap::wrap;
+use crate::tui::input::keys::{Action, HelpSection};
+use crate::tui::model::state::State;
+use crate::tui::text::sanitize::{pad, truncate};
+use crate::tui::text::theme::Theme;
+use crate::tui::text::wrap::wrap;
 
 /// Maximum number of columns that the help takes.
 const COLUMNS_MAX: u16 = 76;

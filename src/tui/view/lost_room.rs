@@ -4,9 +4,9 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Rect};
 
 use super::{BORDER, draw_panel};
-use crate::tui::keys::Action;
-use crate::tui::state::State;
-use crate::tui::wrap::wrap;
+use crate::tui::input::keys::Action;
+use crate::tui::model::state::State;
+use crate::tui::text::wrap::wrap;
 
 /// Maximum number of columns that the notice takes.
 const COLUMNS_MAX: u16 = 60;

@@ -7,14 +7,14 @@ use ratatui::widgets::Widget;
 
 use super::rooms::room_unread_label;
 use crate::protocol::account_text::kept_for;
-use crate::tui::keys::Action;
-use crate::tui::navigation::{screen_regions, timeline_view};
-use crate::tui::room::{Membership, ScrollPosition, TuiRoom};
-use crate::tui::sanitize::{truncate, width};
-use crate::tui::state::{Completion, ConnectionState, State};
-use crate::tui::theme::Theme;
-use crate::tui::timeline::HistoryEdge;
-use crate::tui::viewport::Row;
+use crate::tui::input::keys::Action;
+use crate::tui::model::room::{Membership, ScrollPosition, TuiRoom};
+use crate::tui::model::state::{Completion, ConnectionState, State};
+use crate::tui::model::timeline::HistoryEdge;
+use crate::tui::reading::navigation::{screen_regions, timeline_view};
+use crate::tui::rows::viewport::Row;
+use crate::tui::text::sanitize::{truncate, width};
+use crate::tui::text::theme::Theme;
 
 /// Maximum number of typing users whose names are shown. If there are more, only their number is shown.
 const TYPING_NAMES_MAX: usize = 3;

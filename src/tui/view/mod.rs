@@ -1,5 +1,5 @@
 //! Draws the state. Nothing here changes the state, and every text from other users or from a node passes through
-//! [`sanitize`](super::sanitize).
+//! [`sanitize`](super::text::sanitize).
 
 mod composer;
 pub mod help;
@@ -25,10 +25,10 @@ use ratatui::text::Line;
 use ratatui::widgets::{Block, Clear, Widget};
 use unicode_segmentation::UnicodeSegmentation;
 
-use super::keys::Action;
-use super::navigation;
-use super::sanitize::terminal_cells;
-use super::state::{Overlay, State};
+use super::input::keys::Action;
+use super::model::state::{Overlay, State};
+use super::reading::navigation;
+use super::text::sanitize::terminal_cells;
 
 pub use rooms::{first_in_sight as first_room_in_sight, unread_label};
 

@@ -5,12 +5,12 @@ use ratatui::layout::{Constraint, Position, Rect};
 use ratatui::text::{Line, Span};
 
 use super::{draw_panel, key_hint};
-use crate::tui::composer::Composer;
-use crate::tui::keys::Action;
-use crate::tui::password_prompt::{PasswordPrompt, PasswordPurpose};
-use crate::tui::sanitize::width;
-use crate::tui::state::State;
-use crate::tui::wrap::wrap;
+use crate::tui::dialogs::password_prompt::{PasswordPrompt, PasswordPurpose};
+use crate::tui::input::composer::Composer;
+use crate::tui::input::keys::Action;
+use crate::tui::model::state::State;
+use crate::tui::text::sanitize::width;
+use crate::tui::text::wrap::wrap;
 
 /// Maximum number of columns that the prompt takes.
 const COLUMNS_MAX: u16 = 56;

@@ -6,8 +6,8 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Borders, Widget};
 
 use crate::protocol::server::UserInfo;
-use crate::tui::sanitize::truncate;
-use crate::tui::state::State;
+use crate::tui::model::state::State;
+use crate::tui::text::sanitize::truncate;
 
 pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
     if area.width < 4 {

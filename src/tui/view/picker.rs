@@ -4,11 +4,11 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 use ratatui::text::{Line, Span};
 
-use crate::tui::composer::Composer;
-use crate::tui::layout::PickerParts;
-use crate::tui::picker::Picker;
-use crate::tui::sanitize::truncate;
-use crate::tui::state::State;
+use crate::tui::input::composer::Composer;
+use crate::tui::input::picker::Picker;
+use crate::tui::model::layout::PickerParts;
+use crate::tui::model::state::State;
+use crate::tui::text::sanitize::truncate;
 
 /// Draws the input line and the visible entries, one per row. `hint` appears after the typed text. Returns the cursor's
 /// position on the screen.

@@ -5,9 +5,9 @@ use ratatui::layout::Position;
 use ratatui::text::{Line, Span};
 
 use super::picker;
-use crate::tui::reaction_picker::{ReactionOption, ReactionPicker, parts};
-use crate::tui::sanitize::{pad, sanitize_text, truncate, width};
-use crate::tui::state::State;
+use crate::tui::dialogs::reaction_picker::{ReactionOption, ReactionPicker, parts};
+use crate::tui::model::state::State;
+use crate::tui::text::sanitize::{pad, sanitize_text, truncate, width};
 
 /// The width of the column of emoji, in cells.
 const EMOJI_CELLS: usize = 3;

@@ -6,9 +6,9 @@ use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Borders, Widget};
 
-use crate::tui::room::{Membership, TuiRoom, total_attention};
-use crate::tui::sanitize::{pad, width};
-use crate::tui::state::State;
+use crate::tui::model::room::{Membership, TuiRoom, total_attention};
+use crate::tui::model::state::State;
+use crate::tui::text::sanitize::{pad, width};
 
 /// The highest number of unread messages that is shown; a higher count appears as "99+".
 const COUNTED_MAX: u32 = 99;

@@ -8,14 +8,14 @@ use ratatui::widgets::{Block, Clear, Widget};
 
 use crate::protocol::Ts;
 use crate::protocol::server::Message;
-use crate::tui::keys::{Action, ListAction};
-use crate::tui::layout::{result_rows, search as regions, visible_results};
-use crate::tui::room::room_title;
-use crate::tui::sanitize::{truncate, width};
-use crate::tui::search::Phase;
-use crate::tui::search_highlight::{highlight, query_words};
-use crate::tui::state::State;
-use crate::tui::wrap::wrap;
+use crate::tui::dialogs::search::Phase;
+use crate::tui::input::keys::{Action, ListAction};
+use crate::tui::model::layout::{result_rows, search as regions, visible_results};
+use crate::tui::model::room::room_title;
+use crate::tui::model::state::State;
+use crate::tui::text::sanitize::{truncate, width};
+use crate::tui::text::search_highlight::{highlight, query_words};
+use crate::tui::text::wrap::wrap;
 
 /// Example queries, and what they find.
 const EXAMPLES: [(&str, &str); 7] = [
@@ -107,7 +107,7 @@ fn result_lines(state: &State, area: Rect) -> Vec<Line<'static>> {
         Phase::Done => sentence("nothing was found", theme.quiet()),
         Phase::Idle => {
             let line = |(typed, finds): &(&str, &str)| {
-                let typed = crate::tui::sanitize::pad(typed, EXAMPLE_CELLS.min(cells));
+                let typed = crate::tui::text::sanitize::pad(typed, EXAMPLE_CELLS.min(cells));
                 let finds = truncate(finds, cells.saturating_sub(EXAMPLE_CELLS));
                 Line::from(vec![
                     Span::styled(typed, theme.accent()),

@@ -3,12 +3,12 @@
 use ratatui::text::{Line, Span};
 
 use crate::protocol::Ts;
-use crate::tui::event::OutboxEntry;
-use crate::tui::keys::{Action, MessageAction};
-use crate::tui::sanitize::{sanitize_text, truncate, width};
-use crate::tui::selection::{SelectedMessage, chosen};
-use crate::tui::state::State;
-use crate::tui::timeline::Post;
+use crate::tui::input::keys::{Action, MessageAction};
+use crate::tui::model::event::OutboxEntry;
+use crate::tui::model::state::State;
+use crate::tui::model::timeline::Post;
+use crate::tui::reading::selection::{SelectedMessage, chosen};
+use crate::tui::text::sanitize::{sanitize_text, truncate, width};
 
 /// The label of the key that leaves the selection.
 const LEAVE_LABEL: &str = "back";

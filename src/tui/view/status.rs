@@ -6,9 +6,9 @@ use ratatui::layout::Rect;
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
-use crate::tui::flash::{self, SIGN_CELLS};
-use crate::tui::sanitize::{sanitize_text, truncate, width};
-use crate::tui::state::{ConnectionState, State};
+use crate::tui::dialogs::flash::{self, SIGN_CELLS};
+use crate::tui::model::state::{ConnectionState, State};
+use crate::tui::text::sanitize::{sanitize_text, truncate, width};
 
 const SEPARATOR: &str = " · ";
 

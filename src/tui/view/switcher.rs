@@ -9,11 +9,11 @@ use unicode_segmentation::UnicodeSegmentation;
 
 use super::picker;
 use super::rooms::unread_label;
-use crate::tui::keys::{Action, ListAction};
-use crate::tui::layout::switcher;
-use crate::tui::sanitize::{truncate, width};
-use crate::tui::state::State;
-use crate::tui::switcher::{Switcher, SwitcherEntry};
+use crate::tui::dialogs::switcher::{Switcher, SwitcherEntry};
+use crate::tui::input::keys::{Action, ListAction};
+use crate::tui::model::layout::switcher;
+use crate::tui::model::state::State;
+use crate::tui::text::sanitize::{truncate, width};
 
 /// The minimum width of the names in cells, so that the descriptions to their right are aligned.
 const LABEL_CELLS: usize = 22;

@@ -13,15 +13,15 @@ use serde_json::json;
 use tokio::time::Instant;
 
 use super::{HookNotice, Incident};
+use crate::gateway::switchboard::BrowserSession;
+use crate::lock::lock;
 use crate::protocol::limits::TEXT_CHARS_MAX;
 use crate::protocol::outgoing_text::messages;
 use crate::protocol::server::Sent;
 use crate::protocol::{ErrorCode, ServerFrame};
 use crate::web::app::App;
 use crate::web::http_error::HttpError;
-use crate::web::lock::lock;
 use crate::web::send::{error_to_result, open_session, request, sign_in_briefly};
-use crate::web::switchboard::BrowserSession;
 use crate::web::trusted_proxies::Caller;
 
 /// Headers in which tools send a unique id for each request. A retry has the same id.

@@ -8,8 +8,8 @@ use tokio_util::task::TaskTracker;
 
 use super::fact_sync;
 use super::known_nodes::KnownNodes;
+use crate::lock::lock;
 use crate::node::clock::OWN_LOG_AHEAD_US;
-use crate::node::lock::lock;
 use crate::node::replicator::NodeHandle;
 use crate::node::store::Clock;
 use crate::protocol::{Origin, Seq, VersionVector};

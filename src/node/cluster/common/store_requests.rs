@@ -6,7 +6,7 @@ use std::time::Instant;
 
 use super::fact_sync;
 use super::soft_sync::{SOFT_ROWS_MAX, SoftProgress};
-use crate::node::lock::lock;
+use crate::lock::lock;
 use crate::node::replicator::NodeHandle;
 use crate::protocol::Origin;
 use crate::protocol::peer::PeerFrame;

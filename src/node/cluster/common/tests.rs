@@ -6,10 +6,10 @@ use std::time::Duration;
 
 use super::alarms::{CLOCK_OFFSET_ALARM_US, REFUSED_ALARM};
 use super::known_nodes::KnownNodes;
-use crate::node::account_changes::lacks_facts;
 use crate::node::cluster::links::PingStats;
 use crate::node::cluster::replication::LinkId;
 use crate::node::replicator::{Later, Replicator, Typist};
+use crate::node::shared::account_changes::lacks_facts;
 use crate::node::store::{Committed, WriteReceipt};
 use crate::protocol::peer::{Hello, Incarnation, PEER_PROTOCOL};
 use crate::protocol::presence::PresenceChanges;

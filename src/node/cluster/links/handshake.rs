@@ -13,8 +13,8 @@ use super::LinksState;
 use super::dial::PeerIdentity;
 use super::link::READ_BYTES;
 use super::table::LinkInfo;
+use crate::lock::lock;
 use crate::node::cluster::replication::LinkId;
-use crate::node::lock::lock;
 use crate::protocol::Origin;
 use crate::protocol::peer::{
     Hello, PEER_PROTOCOL, PEER_PROTOCOL_WITH_FACTS, PeerBuffer, PeerFrame, PeerFrameError,

@@ -37,10 +37,10 @@ use super::replication::LinkId;
 pub use crate::deprecated_aliases::node::cluster_links::*;
 pub use crate::deprecated_aliases::shared_type_names::links::*;
 pub use crate::deprecated_aliases::signatures::links::*;
+use crate::lock::lock;
 use crate::node::clock::NodeClock;
-use crate::node::lock::lock;
-use crate::node::metrics::PeerPortRefusals;
-use crate::node::warning_limiter::Warnings;
+use crate::node::monitoring::metrics::PeerPortRefusals;
+use crate::node::support::warning_limiter::Warnings;
 use crate::protocol::peer::{
     Hello, Incarnation, PEER_PROTOCOL, PEER_PROTOCOL_WITH_FACTS, PeerFrame, PeerFrameError,
 };

@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::sync::Mutex;
 
-use crate::node::lock::lock;
+use crate::lock::lock;
 use crate::protocol::Ts;
 
 /// Number of pings to remember. The ping with the shortest round trip gives the best estimate of the other side's

@@ -6,8 +6,8 @@ use std::sync::Mutex;
 
 use tokio::sync::oneshot;
 
+use crate::lock::lock;
 use crate::node::cluster::replication::Acknowledged;
-use crate::node::lock::lock;
 use crate::protocol::{Origin, Seq};
 
 /// Holds the last acknowledged event of each log, and the tasks that wait to acknowledge a client's write.

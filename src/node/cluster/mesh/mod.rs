@@ -29,14 +29,14 @@ use super::common::seen_nodes::SeenNodes;
 use super::links::{
     EVENTS_MAX, LinkSettings, Links, OwnNode, PeerTls, SEARCHED_PORTS, Timing, bind_listener,
 };
+use crate::lock::lock;
 use crate::node::clock::NodeClock;
 use crate::node::config::{Config, PeerPort};
-use crate::node::critical_task;
-use crate::node::lock::lock;
 use crate::node::replicator::{
     COPIES_WAIT_MAX, Engine, EngineError, Later, NodeHandle, Replicator, Typist,
 };
 use crate::node::store::{BeforeCommit, Clock, Committed, WriteReceipt};
+use crate::node::support::critical_task;
 use crate::protocol::accounts::UnconfirmedNode;
 use crate::protocol::presence::PresenceChanges;
 use crate::protocol::public_url::PublicUrl;

@@ -5,10 +5,10 @@ use std::sync::Arc;
 
 use super::driver::{Driver, LinkedPeer};
 use super::input::MeshInput;
+use crate::lock::lock;
 use crate::node::cluster::common::fact_sync::{FACTS_READ, facts_frame};
 use crate::node::cluster::common::store_requests::{answer, store_soft_page};
 use crate::node::cluster::replication::{LinkId, Moment};
-use crate::node::lock::lock;
 use crate::node::replicator::Typist;
 use crate::protocol::peer::PeerFrame;
 use crate::protocol::presence::{PresenceChanges, PresencePlace, PresenceSnapshot};

@@ -11,9 +11,9 @@ use serde::{Deserialize, Serialize};
 
 use tokio_util::sync::CancellationToken;
 
+use crate::lock::lock;
 use crate::node::cluster::common::json_file::{read_file, write_file};
 use crate::node::cluster::common::known_nodes::KnownNodes;
-use crate::node::lock::lock;
 use crate::protocol::Origin;
 use crate::protocol::peer::Hello;
 

@@ -10,7 +10,7 @@ use async_nats::{Client, ConnectErrorKind, ConnectOptions, ServerAddr, Subscribe
 use super::cipher::Cipher;
 use super::connection_log::ConnectionLog;
 use super::server::{NatsCredentials, NatsServer};
-use crate::node::lock::lock;
+use crate::lock::lock;
 use crate::node::replicator::EngineError;
 use crate::protocol::cluster_secret::Secret;
 

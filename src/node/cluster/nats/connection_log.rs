@@ -4,7 +4,7 @@ use std::sync::Mutex;
 
 use async_nats::{ClientError, Event};
 
-use crate::node::lock::lock;
+use crate::lock::lock;
 
 /// Maximum different reasons that are logged during one outage.
 const REASONS_MAX: usize = 8;

@@ -10,8 +10,8 @@ use std::sync::Mutex;
 
 use tokio::sync::Notify;
 
+use crate::lock::lock;
 use crate::node::cluster::replication::LinkId;
-use crate::node::lock::lock;
 use crate::node::replicator::COPIES_WAIT_MAX;
 use crate::protocol::{Origin, Seq, VersionVector};
 

@@ -10,9 +10,9 @@ use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore, oneshot};
 
 use super::batch::EventBatch;
 use super::parts::EngineParts;
+use crate::lock::lock;
 use crate::node::cluster::replication::limits::{HANDED_BYTES_MAX, PULLS_MAX};
-use crate::node::critical_task;
-use crate::node::lock::lock;
+use crate::node::support::critical_task;
 use crate::protocol::{Event, Origin, Seq};
 use follower::LogFollower;
 pub use follower::PULL_EVENTS_MAX;

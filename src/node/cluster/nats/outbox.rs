@@ -7,8 +7,8 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
 
 use super::broker::Broker;
 use super::{packet, subjects};
+use crate::lock::lock;
 use crate::node::cluster::replication::LinkId;
-use crate::node::lock::lock;
 use crate::protocol::peer::PeerFrame;
 
 /// Maximum packets in the queue.

@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use super::limits::COPIES_WAIT;
 use super::peer::Peer;
 use super::{LinkId, Moment};
-use crate::node::injected_faults::{InjectedFault, is_injected};
+use crate::node::support::injected_faults::{InjectedFault, is_injected};
 use crate::protocol::{Origin, Seq};
 
 /// Decides when enough nodes have an event of this node, so that the node may acknowledge the event to the client.

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use super::Moment;
 use super::limits::{HANDED_BYTES_MAX, HANDED_TIMEOUT, REFUSED_PAUSE, REFUSED_PAUSE_MAX};
-use crate::node::injected_faults::{InjectedFault, is_injected};
+use crate::node::support::injected_faults::{InjectedFault, is_injected};
 use crate::protocol::peer::event_bytes_max;
 use crate::protocol::{Event, Origin, Seq};
 

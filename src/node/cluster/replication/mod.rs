@@ -33,7 +33,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::node::injected_faults::{InjectedFault, is_injected};
+use crate::node::support::injected_faults::{InjectedFault, is_injected};
 use crate::protocol::peer::{PeerFrame, Piece, event_bytes_max};
 use crate::protocol::{Event, Origin, Seq, VersionVector};
 use ack_decisions::CopyTracker;

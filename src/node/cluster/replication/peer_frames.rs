@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use super::limits::{BATCH_EVENTS_MAX, READS_MAX, SEQ_END};
 use super::{Effect, LinkId, Moment, Replication, confirm_stored, ingest_effect, send_all};
-use crate::node::injected_faults::{InjectedFault, is_injected};
+use crate::node::support::injected_faults::{InjectedFault, is_injected};
 use crate::protocol::limits::PEER_ORIGINS_MAX;
 use crate::protocol::peer::{PeerFrame, Piece};
 use crate::protocol::{Event, Origin, Seq, VersionVector};

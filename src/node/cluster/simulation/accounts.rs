@@ -12,14 +12,14 @@ use std::time::Duration;
 
 use tokio::sync::oneshot;
 
-use crate::node::account_changes::lacks_facts;
-use crate::node::account_store::{AccountStore, DecideError, FactLog};
+use crate::lock::lock;
+use crate::node::accounts::account_store::{AccountStore, DecideError, FactLog};
 use crate::node::cluster::common::fact_sync::{self, FACTS_READ};
 use crate::node::cluster::common::known_nodes::KnownNodes;
 use crate::node::cluster::common::soft_sync::BeatTimer;
 use crate::node::cluster::replication::{LinkId, Moment};
-use crate::node::lock::lock;
 use crate::node::replicator::{Later, Replicator, Typist};
+use crate::node::shared::account_changes::lacks_facts;
 use crate::node::store::{Clock, Committed, ManualClock, StoreError, WriteReceipt};
 use crate::protocol::accounts::UnconfirmedNode;
 use crate::protocol::fact::{Author, Change, Fact};

@@ -5,7 +5,7 @@
 use std::sync::Arc;
 
 use super::world::World;
-use crate::node::account_store::AccountStore;
+use crate::node::accounts::account_store::AccountStore;
 use crate::protocol::fact::{Author, Change, Fact, Rank, RoomRole};
 use crate::protocol::{RoomName, Ts, Uid, VersionVector};
 

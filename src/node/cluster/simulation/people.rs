@@ -2,7 +2,7 @@
 //! Each decision is submitted to one node, and is allowed by the ranks that this node has stored.
 
 use super::Rng;
-use crate::node::facts::{Account, Accounts, DeviceSignIn};
+use crate::node::accounts::facts::{Account, Accounts, DeviceSignIn};
 use crate::protocol::accounts::Access;
 use crate::protocol::fact::{
     Author, Change, PasswordHash, Rank, RoomRole, TicketId, TicketPurpose,

@@ -3,13 +3,13 @@
 //! user's name. A claimed guest account is called a former user.
 
 use super::{AccountOutcome, forbidden};
+use crate::node::accounts::facts::Accounts;
+use crate::node::accounts::tokens::TokenUser;
 use crate::node::dispatch::RequestContext;
 use crate::node::dispatch::login::check_device;
-use crate::node::facts::Accounts;
-use crate::node::names::Stay;
+use crate::node::online::names::Stay;
 use crate::node::session::Identity;
 use crate::node::shared::Shared;
-use crate::node::tokens::TokenUser;
 use crate::protocol::accounts::SessionToken;
 use crate::protocol::fact::{Author, Change};
 use crate::protocol::{Refusal, Uid};

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use super::tickets;
 use super::{AccountOutcome, Actor, find_person, forbidden};
-use crate::node::facts::Accounts;
+use crate::node::accounts::facts::Accounts;
 use crate::node::shared::Shared;
 use crate::protocol::accounts::{AccountAnswer, NewTicket, UserRef};
 use crate::protocol::control::{ControlAnswer, ImportCounts, ImportedPersonInfo};

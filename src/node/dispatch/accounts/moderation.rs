@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::{AccountOutcome, Actor, find_person, find_user, forbidden, tickets};
-use crate::node::facts::{Accounts, DeviceSignIn};
+use crate::node::accounts::facts::{Accounts, DeviceSignIn};
 use crate::node::shared::Shared;
 use crate::protocol::accounts::{
     Access, AccountAnswer, NewTicket, PersonInfo, UnconfirmedNode, UserRef,

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::{AccountOutcome, Actor, find_person, find_user, forbidden};
-use crate::node::facts::Accounts;
+use crate::node::accounts::facts::Accounts;
 use crate::node::shared::Shared;
 use crate::protocol::accounts::UserRef;
 use crate::protocol::fact::{Author, Change, Rank};

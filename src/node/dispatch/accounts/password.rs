@@ -2,9 +2,9 @@
 
 use std::net::IpAddr;
 
+use crate::node::accounts::facts::NotReplaced;
 use crate::node::dispatch::login::session_frame;
 use crate::node::dispatch::{RequestContext, RequestError};
-use crate::node::facts::NotReplaced;
 use crate::node::session::{Answer, NodeSession, User};
 use crate::node::shared::Shared;
 use crate::protocol::fact::{Author, Change, PasswordHash};

@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use super::former_user::returns_as_guest;
 use super::{AccountOutcome, Actor, find_user, forbidden};
-use crate::node::facts::{Accounts, Ticket};
-use crate::node::names::new_uid;
+use crate::node::accounts::facts::{Accounts, Ticket};
+use crate::node::online::names::new_uid;
 use crate::node::session::VerifiedUser;
 use crate::node::shared::Shared;
 use crate::protocol::accounts::{AccountAnswer, NewTicket, TicketCode, TicketInfo};

@@ -11,11 +11,11 @@ use super::index_file::{IndexError, first_id_at};
 use super::indexer::TERM_CHARS_MIN;
 use super::query::{Query, Term};
 use super::words::{self, words};
-use crate::node::store::current_message::{MESSAGE_COLUMNS, MESSAGE_JOINS, read_message};
 use crate::node::store::error::StoreError;
-use crate::node::store::interner::{Oid, Rid};
-use crate::node::store::pages::{Page, sort};
-use crate::node::store::reader::Reader;
+use crate::node::store::reading::current_message::{MESSAGE_COLUMNS, MESSAGE_JOINS, read_message};
+use crate::node::store::reading::pages::{Page, sort};
+use crate::node::store::reading::reader::Reader;
+use crate::node::store::tables::interner::{Oid, Rid};
 use crate::protocol::server::Message;
 
 /// Maximum number of words to which a prefix such as `dep*` is expanded (`deploy OR depth OR …`). For an expanded

@@ -11,10 +11,10 @@ use std::time::Duration;
 
 use rusqlite::{Connection, ErrorCode, OpenFlags, OptionalExtension};
 
+use crate::node::store::disk::wal::preallocate_wal_index;
 use crate::node::store::error::StoreError;
-use crate::node::store::interner::{Oid, Rid};
-use crate::node::store::reader::Reader;
-use crate::node::store::wal::preallocate_wal_index;
+use crate::node::store::reading::reader::Reader;
+use crate::node::store::tables::interner::{Oid, Rid};
 use crate::protocol::RoomKey;
 
 /// The name of the index's file in the data folder.

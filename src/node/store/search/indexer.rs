@@ -9,11 +9,11 @@ use rusqlite::{Connection, OptionalExtension, Transaction, TransactionBehavior};
 
 use super::index_file::{self, IDS_PER_TS, IndexError, first_id_at};
 use super::words::{self, words};
-use crate::node::store::current_message::MESSAGE_JOINS;
 use crate::node::store::error::StoreError;
-use crate::node::store::event_rows::{StoredPosition, kind};
-use crate::node::store::interner::{Oid, Rid, all_oids};
-use crate::node::store::reader::Reader;
+use crate::node::store::reading::current_message::MESSAGE_JOINS;
+use crate::node::store::reading::reader::Reader;
+use crate::node::store::tables::event_rows::{StoredPosition, kind};
+use crate::node::store::tables::interner::{Oid, Rid, all_oids};
 use crate::protocol::limits::QUERY_PREFIX_CHARS_MIN;
 use crate::protocol::{MessageId, Origin, RoomKey, Seq, UserName, VersionVector};
 

@@ -30,11 +30,11 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
 pub use query::Query;
 
 use super::error::StoreError;
-use super::pages::Page;
-use super::reader::Reader;
-use super::schema;
-use super::writer::SharedState;
-use crate::node::lock::lock;
+use super::reading::pages::Page;
+use super::reading::reader::Reader;
+use super::tables::schema;
+use super::writing::writer::SharedState;
+use crate::lock::lock;
 use crate::protocol::server::Message;
 use crate::protocol::{RoomKey, Uid, VersionVector};
 use index_file::IndexError;

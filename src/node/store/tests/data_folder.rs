@@ -5,8 +5,8 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::PathBuf;
 
 use super::*;
-use crate::node::store::data_folder::LOG_FILE;
-use crate::node::store::schema::EXPIRY_VERSION;
+use crate::node::store::disk::data_folder::LOG_FILE;
+use crate::node::store::tables::schema::EXPIRY_VERSION;
 use crate::protocol::fact::{Author, Fact};
 
 fn open_error(dir: &Path) -> StoreError {

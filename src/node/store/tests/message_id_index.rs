@@ -2,7 +2,7 @@
 //! table `identity` has the positions of older messages, and a cache has those of the newest ones.
 
 use super::*;
-use crate::node::store::data_folder::LOG_FILE;
+use crate::node::store::disk::data_folder::LOG_FILE;
 use crate::node::store::simulated::{SimulatedDisk, SimulatedStore};
 
 /// Starts a store that flushes cached message positions to the table `identity` as soon as it has a few. It writes one
@@ -290,7 +290,7 @@ async fn the_number_of_events_reread_at_a_start_stays_bounded() {
         ..
     } = node;
     let drain = tokio::spawn(async move { while commits.next().await.is_some() {} });
-    let conn = schema::open_reader(&dir.path().join(LOG_FILE)).unwrap();
+    let conn = crate::node::store::tables::schema::open_reader(&dir.path().join(LOG_FILE)).unwrap();
     let behind = || -> i64 {
         let sql = "SELECT sum((SELECT max(seq) FROM events e WHERE e.oid = o.oid) - identified)
                    FROM origins o WHERE EXISTS (SELECT 1 FROM events e WHERE e.oid = o.oid)";

@@ -4,7 +4,9 @@
 use rusqlite::StatementStatus;
 
 use super::*;
-use crate::node::store::{data_folder::LOG_FILE, pages, schema};
+use crate::node::store::disk::data_folder::LOG_FILE;
+use crate::node::store::reading::pages;
+use crate::node::store::tables::schema;
 
 const LONG_ROOM_MESSAGES: usize = 20_000;
 
@@ -135,16 +137,16 @@ const ALLOWED_SCANS: &[&str] = &["SCAN o", "SCAN origins", "CONSTANT ROW", "SCAN
 /// Returns the SQL statements in the store's source files.
 fn all_statements() -> impl Iterator<Item = String> {
     let sources = [
-        include_str!("../message_id_index.rs"),
-        include_str!("../interner.rs"),
-        include_str!("../log.rs"),
-        include_str!("../merge.rs"),
-        include_str!("../missed_events.rs"),
-        include_str!("../reader.rs"),
-        include_str!("../registers.rs"),
-        include_str!("../missed_messages.rs"),
-        include_str!("../soft_state.rs"),
-        include_str!("../current_message.rs"),
+        include_str!("../tables/message_id_index.rs"),
+        include_str!("../tables/interner.rs"),
+        include_str!("../writing/log.rs"),
+        include_str!("../writing/merge.rs"),
+        include_str!("../reading/missed_events.rs"),
+        include_str!("../reading/reader.rs"),
+        include_str!("../writing/registers.rs"),
+        include_str!("../reading/missed_messages.rs"),
+        include_str!("../soft/soft_state.rs"),
+        include_str!("../reading/current_message.rs"),
     ];
     sources.into_iter().flat_map(statements)
 }
@@ -162,13 +164,13 @@ fn statements(source: &str) -> Vec<String> {
         .map(|text| {
             text.replace(
                 "{MESSAGE_COLUMNS}",
-                crate::node::store::current_message::MESSAGE_COLUMNS,
+                crate::node::store::reading::current_message::MESSAGE_COLUMNS,
             )
             .replace(
                 "{MESSAGE_JOINS}",
-                crate::node::store::current_message::MESSAGE_JOINS,
+                crate::node::store::reading::current_message::MESSAGE_JOINS,
             )
-            .replace("{}", crate::node::store::event_rows::EVENT_COLUMNS)
+            .replace("{}", crate::node::store::tables::event_rows::EVENT_COLUMNS)
         })
         .collect()
 }

@@ -7,15 +7,15 @@ use ratatui::text::{Line, Span};
 
 use crate::protocol::Ts;
 use crate::protocol::stats::{NodeFigures, PeerFigures};
-use crate::tui::flash;
+use crate::tui::dialogs::flash;
+use crate::tui::model::state::State;
 use crate::tui::monitor::alarms::alarms;
 use crate::tui::monitor::cluster::{Cluster, MonitoredNode, NodeState, SAMPLES_MAX, Sample};
 use crate::tui::monitor::columns::link_state;
 use crate::tui::monitor::report::down_state;
 use crate::tui::monitor::{Detail, format};
-use crate::tui::sanitize::{pad, truncate, width};
-use crate::tui::state::State;
-use crate::tui::theme::Theme;
+use crate::tui::text::sanitize::{pad, truncate, width};
+use crate::tui::text::theme::Theme;
 
 /// The width of the column of titles, in cells.
 const TITLE_CELLS: usize = 16;

@@ -10,17 +10,17 @@ use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Clear, Widget};
 
-use crate::tui::flash;
-use crate::tui::keys::{Action, MonitorAction};
-use crate::tui::layout::split_rows;
+use crate::tui::dialogs::flash;
+use crate::tui::input::keys::{Action, MonitorAction};
+use crate::tui::model::layout::split_rows;
+use crate::tui::model::room::total_attention;
+use crate::tui::model::state::{ConnectionState, State};
 use crate::tui::monitor::alarms::{Alarm, Level, alarms};
 use crate::tui::monitor::cluster::NodeState;
 use crate::tui::monitor::{List, Monitor, NOT_ADMIN_TEXT, format};
-use crate::tui::room::total_attention;
-use crate::tui::sanitize::{truncate, width};
-use crate::tui::state::{ConnectionState, State};
-use crate::tui::theme::Theme;
-use crate::tui::wrap::wrap;
+use crate::tui::text::sanitize::{truncate, width};
+use crate::tui::text::theme::Theme;
+use crate::tui::text::wrap::wrap;
 
 /// If no update comes for this many microseconds, the pane marks its data as stale.
 const STALE_AFTER_US: i64 = 3_500_000;

@@ -4,11 +4,11 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
+use crate::tui::model::state::State;
 use crate::tui::monitor::cluster::{Cluster, SAMPLES_MAX, Sample, Totals};
 use crate::tui::monitor::format;
-use crate::tui::sanitize::{pad, width};
-use crate::tui::state::State;
-use crate::tui::theme::Theme;
+use crate::tui::text::sanitize::{pad, width};
+use crate::tui::text::theme::Theme;
 
 /// Maximum number of cells of a sparkline.
 pub const SPARK_CELLS_MAX: usize = 150;

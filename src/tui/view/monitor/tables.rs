@@ -8,14 +8,14 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
 use super::has_focus;
+use crate::tui::model::state::State;
 use crate::tui::monitor::cluster::MonitoredNode;
 use crate::tui::monitor::columns::{self, Column, LINKS, NODES, ROOMS};
 use crate::tui::monitor::events::{ClusterEvent, Severity};
 use crate::tui::monitor::report::down_state;
 use crate::tui::monitor::{List, Table, format};
-use crate::tui::sanitize::{pad, sanitize_text, truncate, width};
-use crate::tui::state::State;
-use crate::tui::theme::Theme;
+use crate::tui::text::sanitize::{pad, sanitize_text, truncate, width};
+use crate::tui::text::theme::Theme;
 
 /// Maximum number of cells that the first column takes.
 const NAME_CELLS_MAX: usize = 40;

@@ -4,10 +4,10 @@
 use std::sync::atomic::Ordering;
 
 use super::{Driver, encode};
+use crate::lock::lock;
 use crate::node::cluster::common::fact_sync;
 use crate::node::cluster::common::soft_sync::beat;
 use crate::node::cluster::replication::{LinkId, Moment};
-use crate::node::lock::lock;
 use crate::protocol::VersionVector;
 
 impl Driver {

@@ -2,10 +2,10 @@
 //! their hashes.
 
 use super::Driver;
+use crate::lock::lock;
 use crate::node::cluster::mesh::input::MeshInput;
 use crate::node::cluster::replication::LinkId;
 use crate::node::cluster::replication::limits::BATCH_BYTES_MAX;
-use crate::node::lock::lock;
 use crate::protocol::peer::Piece;
 use crate::protocol::{Origin, Seq};
 use crate::spawn::SpawnBoxed;

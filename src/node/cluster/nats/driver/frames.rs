@@ -5,6 +5,7 @@ use std::sync::Arc;
 use tokio::sync::mpsc;
 
 use super::{Delivery, NatsDriver};
+use crate::lock::lock;
 use crate::node::cluster::common::fact_sync::{self, FACTS_READ, facts_frame};
 use crate::node::cluster::common::soft_sync::beat;
 use crate::node::cluster::common::store_requests::answer;
@@ -12,7 +13,6 @@ use crate::node::cluster::nats::intake::PULL_EVENTS_MAX;
 use crate::node::cluster::nats::parts::EngineParts;
 use crate::node::cluster::replication::LinkId;
 use crate::node::cluster::replication::limits::{BATCH_BYTES_MAX, SEQ_END};
-use crate::node::lock::lock;
 use crate::node::replicator::Typist;
 use crate::protocol::limits::PEER_ORIGINS_MAX;
 use crate::protocol::peer::PeerFrame;

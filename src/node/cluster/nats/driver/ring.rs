@@ -8,11 +8,11 @@
 use std::sync::Arc;
 
 use super::{Delivery, NatsDriver, STORE_JOBS_MAX};
+use crate::lock::lock;
 use crate::node::cluster::common::soft_sync::{SOFT_ROWS_MAX, beat};
 use crate::node::cluster::common::store_requests::store_soft_page;
 use crate::node::cluster::replication::LinkId;
 use crate::node::cluster::replication::limits::PIECE_EVENTS;
-use crate::node::lock::lock;
 use crate::protocol::peer::{PeerFrame, Piece};
 use crate::protocol::soft::{SoftPage, SoftRow};
 

@@ -8,10 +8,10 @@ use tokio::sync::{Notify, oneshot};
 use tokio::time::{sleep, timeout};
 
 use super::{FollowedLog, Intake};
+use crate::lock::lock;
 use crate::node::cluster::nats::batch::EventBatch;
 use crate::node::cluster::nats::parts::EngineParts;
 use crate::node::cluster::replication::limits::{BATCH_EVENTS_MAX, REFUSED_PAUSE};
-use crate::node::lock::lock;
 use crate::protocol::peer::PeerFrame;
 use crate::protocol::{Event, Origin, Seq, VersionVector};
 

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use super::World;
-use crate::node::account_store::AccountStore;
+use crate::node::accounts::account_store::AccountStore;
 use crate::node::cluster::simulation::Rng;
 use crate::node::cluster::simulation::fact_oracle::FactOracle;
 use crate::node::cluster::simulation::people::{

@@ -1,0 +1,65 @@
+//! The order of the modules within the large parts, which keeps their imports free of cycles.
+
+use super::imports::{module_of, used_paths};
+use super::{code_without_comments, source_files};
+
+/// Folders, each with its modules from the bottom to the top. A module may use only those before it.
+const LAYERS: &[(&str, &str)] = &[
+    (
+        "node",
+        "support config store clock accounts online monitoring rooms shared stats replicator session dispatch jobs transport cluster start",
+    ),
+    (
+        "node::accounts",
+        "admin facts tokens account_store failed_sign_ins sign_in_pauses first_passwords passwords",
+    ),
+    ("node::online", "presence names people"),
+    ("node::monitoring", "busy_rooms linked_bridges metrics"),
+    (
+        "node::jobs",
+        "retention import forwarding publish housekeeping unused_rooms",
+    ),
+    (
+        "node::transport",
+        "client_socket output control_socket text_mode replay bridge connection accept",
+    ),
+];
+
+#[test]
+fn modules_use_only_modules_in_lower_layers() {
+    let mut upward = Vec::new();
+    for file in source_files() {
+        let module = module_of(&file);
+        let is_test = |name: &String| name.ends_with("tests") || name == "test_support";
+        if module.iter().any(is_test) {
+            continue;
+        }
+        let code = code_without_comments(&file);
+        let code = code.split("#[cfg(test)]\nmod tests {").next().unwrap();
+        for used in used_paths(&module, code) {
+            for (folder, layers) in LAYERS {
+                let heights = [&module, &used].map(|path| height(path, folder, layers));
+                if matches!(heights, [Some(own), Some(other)] if other > own) {
+                    upward.push(format!("{} uses {}", file.display(), used.join("::")));
+                }
+            }
+        }
+    }
+    assert!(upward.is_empty(), "imports from above: {upward:#?}");
+}
+
+/// Returns the layer of the module of `folder` in which `path` lies, if it lies in one.
+fn height(path: &[String], folder: &str, layers: &str) -> Option<usize> {
+    let folder: Vec<String> = folder.split("::").map(String::from).collect();
+    let name = path.strip_prefix(&folder[..])?.first()?;
+    // A type that the folder itself exports is in no layer.
+    name.starts_with(char::is_lowercase).then(|| {
+        let at = layers.split_whitespace().position(|layer| layer == name);
+        at.unwrap_or_else(|| {
+            panic!(
+                "{} has no layer: name the module's own path, or add it to LAYERS",
+                path.join("::")
+            )
+        })
+    })
+}

@@ -1,0 +1,291 @@
+//! Architecture rules that the compiler does not check: which part may use which other part or library. Compiled for
+//! tests only.
+
+mod imports;
+mod layers;
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+/// The parts of the library, each with the other parts that it may use. A part may use only parts that come earlier in
+/// this list, so that there are no cycles.
+const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
+    ("protocol", &[]),
+    ("private_file", &[]),
+    ("text_file", &[]),
+    ("lock", &[]),
+    ("listen", &[]),
+    ("dial", &[]),
+    ("spawn", &[]),
+    ("nearest_word", &[]),
+    ("markup", &["protocol"]),
+    ("starttls", &["protocol"]),
+    ("client", &["dial", "starttls", "protocol"]),
+    (
+        "gateway",
+        &["lock", "dial", "starttls", "client", "protocol"],
+    ),
+    (
+        "node",
+        &[
+            "lock", "dial", "spawn", "markup", "starttls", "listen", "protocol",
+        ],
+    ),
+    (
+        "tui",
+        &[
+            "private_file",
+            "text_file",
+            "nearest_word",
+            "markup",
+            "client",
+            "protocol",
+        ],
+    ),
+    (
+        "web",
+        &[
+            "text_file",
+            "dial",
+            "spawn",
+            "starttls",
+            "listen",
+            "lock",
+            "gateway",
+            "client",
+            "protocol",
+        ],
+    ),
+    (
+        "cli",
+        &[
+            "private_file",
+            "text_file",
+            "dial",
+            "nearest_word",
+            "markup",
+            "node",
+            "tui",
+            "web",
+            "client",
+            "protocol",
+        ],
+    ),
+    ("bin", &["cli", "node", "tui", "web", "client", "protocol"]),
+];
+
+/// Libraries, and the only folders or files that may use them.
+const LIBRARY_FOLDERS: &[(&str, &[&str])] = &[
+    ("rusqlite::", &["src/node/store/"]),
+    ("axum::", &["src/web/"]),
+    (
+        "tungstenite::",
+        &["src/web/ws.rs", "src/client/bridge_stream.rs"],
+    ),
+    ("ratatui::", &["src/tui/"]),
+    ("crossterm::", &["src/tui/"]),
+    ("async_nats::", &["src/node/cluster/nats/"]),
+    ("chitchat::", &["src/node/cluster/mesh/legacy_gossip.rs"]),
+];
+
+/// Modules that the replication code in `src/node/cluster` must not use directly. It must go through the interface in
+/// `node::replicator` instead.
+const HIDDEN_FROM_ENGINES: &[&str] = &[
+    "node::replicator::node_handle",
+    "node::online::people",
+    "node::online::presence",
+    "node::people",
+    "node::presence",
+    "node::shared",
+    "node::stats",
+];
+
+/// The only file in `src/node` that may use the `cluster` module without being part of it. The file contains
+/// `Node::start`, which picks `cluster` as the default replication engine.
+const DEFAULT_ENGINE_FILE: &str = "src/node/mod.rs";
+
+/// Names that must not occur in `src/protocol`, because that module does no I/O and reads no clock.
+const BANNED_IN_PROTOCOL: &[&str] = &[
+    "tokio::",
+    "std::net::Tcp",
+    "std::fs",
+    "SystemTime::now",
+    "Instant::now",
+];
+
+/// Test files that are exempt from the ban on file I/O in `src/protocol`, because they check that files in the
+/// repository match the code.
+const PROTOCOL_FILE_TESTS: &[&str] = &[
+    "src/protocol/docs_tests.rs",
+    "src/protocol/golden_tests.rs",
+    "src/protocol/typescript.rs",
+];
+
+#[test]
+fn every_path_named_in_the_developer_pages_exists() {
+    for page in ["ARCHITECTURE.md", "DEVELOPING.md"] {
+        let text = fs::read_to_string(repository_root().join(page)).unwrap();
+        let is_path = |code: &&str| {
+            let folders = ["src/", "web/src/", "tests/", "docs/"];
+            folders.iter().any(|folder| code.starts_with(folder)) && !code.contains(['*', ' '])
+        };
+        for path in text.split('`').filter(is_path) {
+            assert!(repository_root().join(path).exists(), "{page} names {path}");
+        }
+    }
+}
+
+#[test]
+fn each_part_uses_only_the_parts_allowed_for_it() {
+    for file in source_files() {
+        let text = code_without_comments(&file);
+        let Some((_, allowed)) = ALLOWED_DEPENDENCIES
+            .iter()
+            .find(|(part, _)| is_in_part(&file, part))
+        else {
+            continue;
+        };
+        let own = file
+            .components()
+            .nth(1)
+            .unwrap()
+            .as_os_str()
+            .to_string_lossy()
+            .into_owned();
+        for (other, _) in ALLOWED_DEPENDENCIES {
+            let named = text.contains(&format!("crate::{other}::"))
+                || text.contains(&format!("chat::{other}::"));
+            let ok = own.trim_end_matches(".rs") == *other || allowed.contains(other);
+            assert!(
+                !named || ok,
+                "{} uses {other}, which does not stand below it",
+                file.display()
+            );
+        }
+    }
+}
+
+#[test]
+fn each_library_is_used_only_in_its_allowed_folders() {
+    for file in source_files() {
+        let text = code_without_comments(&file);
+        let path = file.to_string_lossy().into_owned();
+        for (library, folders) in LIBRARY_FOLDERS {
+            let ok = folders.iter().any(|folder| path.starts_with(folder));
+            assert!(ok || !text.contains(library), "{path} names {library}");
+        }
+        if path.starts_with("src/protocol/") && !PROTOCOL_FILE_TESTS.contains(&path.as_str()) {
+            for banned in BANNED_IN_PROTOCOL {
+                assert!(!text.contains(banned), "{path} names {banned}");
+            }
+        }
+    }
+}
+
+#[test]
+fn live_code_only_re_exports_the_deprecated_aliases() {
+    for file in source_files() {
+        let text = code_without_comments(&file);
+        let mut lines = text
+            .lines()
+            .filter(|line| line.contains("deprecated_aliases::"));
+        let is_re_export = |line: &str| line.starts_with("pub use crate::deprecated_aliases::");
+        assert!(
+            is_in_part(&file, "deprecated_aliases") || lines.all(is_re_export),
+            "{} uses a deprecated alias",
+            file.display()
+        );
+    }
+}
+
+#[test]
+fn the_node_and_the_mesh_meet_only_at_the_engine_interface() {
+    for file in source_files() {
+        let (text, path) = (
+            code_without_comments(&file),
+            file.to_string_lossy().into_owned(),
+        );
+        if path.starts_with("src/node/cluster/") {
+            for hidden in HIDDEN_FROM_ENGINES {
+                assert!(!text.contains(hidden), "{path} names {hidden}");
+            }
+        } else if path.starts_with("src/node/") && path != DEFAULT_ENGINE_FILE {
+            assert!(!text.contains("cluster::"), "{path} names the mesh");
+        }
+    }
+}
+
+#[test]
+fn no_source_file_is_longer_than_the_line_limit() {
+    for file in source_files() {
+        let lines = fs::read_to_string(repository_root().join(&file))
+            .unwrap()
+            .lines()
+            .count();
+        assert!(
+            lines <= LINES_MAX,
+            "{} has {lines} lines: split it by topic",
+            file.display()
+        );
+    }
+}
+
+#[test]
+fn no_folder_is_a_heap_of_files() {
+    let files = source_files();
+    for folder in files.iter().filter_map(|file| file.parent()) {
+        let loose = files
+            .iter()
+            .filter(|file| file.parent() == Some(folder))
+            .count();
+        assert!(
+            loose <= FILES_MAX || FLAT_FOLDERS.iter().any(|flat| folder == Path::new(flat)),
+            "{} has {loose} files: group them by topic",
+            folder.display()
+        );
+    }
+}
+
+/// Maximum files directly in one folder.
+const FILES_MAX: usize = 25;
+
+/// Folders that may have more files: a list of public modules, and a list of tests.
+const FLAT_FOLDERS: &[&str] = &["src/protocol", "src/tui/tests"];
+
+/// Maximum lines of a source file, including its tests.
+const LINES_MAX: usize = 600;
+
+fn repository_root() -> &'static Path {
+    Path::new(env!("CARGO_MANIFEST_DIR"))
+}
+
+fn is_in_part(file: &Path, part: &str) -> bool {
+    file.starts_with(format!("src/{part}")) || file == Path::new(&format!("src/{part}.rs"))
+}
+
+/// Returns the file without its comments, because comments may name modules that the code must not use.
+fn code_without_comments(file: &Path) -> String {
+    let text = fs::read_to_string(repository_root().join(file)).unwrap();
+    let code = text
+        .lines()
+        .map(|line| line.split("//").next().unwrap_or_default());
+    code.collect::<Vec<_>>().join("\n")
+}
+
+/// Returns all Rust files under `src` except these tests, relative to the repository's root.
+fn source_files() -> Vec<PathBuf> {
+    let mut found = Vec::new();
+    let mut folders = vec![repository_root().join("src")];
+    while let Some(folder) = folders.pop() {
+        for entry in fs::read_dir(folder).unwrap() {
+            let path = entry.unwrap().path();
+            if path.is_dir() && !path.ends_with("architecture_tests") {
+                folders.push(path);
+            } else if path.extension().is_some_and(|e| e == "rs") {
+                found.push(path.strip_prefix(repository_root()).unwrap().to_owned());
+            }
+        }
+    }
+    found.sort();
+    found
+}

@@ -1,0 +1,104 @@
+//! `chat backup` saves all data of a node in one file, and `chat restore` creates a node's data folder from it.
+
+use std::fs::OpenOptions;
+use std::io::{IsTerminal, Write};
+use std::os::unix::fs::OpenOptionsExt;
+use std::path::Path;
+
+use super::service_restore;
+use crate::cli::args::{Backup, Restore};
+use crate::cli::discovery::local_nodes;
+use crate::cli::process::exit_error::{ExitError, failure, usage_error};
+use crate::cli::settings::{dirs, secret};
+use crate::node::store::backup;
+use crate::protocol::cluster_secret::Secret;
+
+pub(crate) fn save(args: &Backup) -> Result<(), ExitError> {
+    let data = local_nodes::node_data(args.data.as_ref())?;
+    let secret = match args.without_secret {
+        true => None,
+        false => Some(find_secret(&data, args.secret_file.as_deref())?),
+    };
+    let shows_progress = std::io::stderr().is_terminal();
+    let mut progress = |part: f64| {
+        if shows_progress {
+            let _ = write!(std::io::stderr(), "\r{:3.0} %", part * 100.0);
+        }
+    };
+    let bytes = secret.as_ref().map(Secret::as_bytes);
+    let saved = backup::save(&data, &args.file, bytes, &mut progress);
+    if shows_progress {
+        let _ = write!(std::io::stderr(), "\r     \r");
+    }
+    let (node, file) = (saved.map_err(failure)?, args.file.display());
+    match secret {
+        Some(_) => {
+            println!("{node} is saved in {file}, with the cluster's secret: keep it private")
+        }
+        None => println!("{node} is saved in {file}, without the cluster's secret"),
+    }
+    Ok(())
+}
+
+/// Finds the secret that the node with this data folder shares with the other nodes of its cluster.
+///
+/// # Errors
+/// When no secret is found, or the secret that is found belongs to another cluster.
+fn find_secret(data: &Path, file: Option<&Path>) -> Result<Secret, ExitError> {
+    let cluster = local_nodes::saved_cluster(data);
+    let is_right = |secret: &Secret| {
+        let cluster = cluster.as_ref();
+        cluster.is_none_or(|cluster| *cluster == secret.fingerprint())
+    };
+    let mut secret = secret::find_existing(file)?.filter(is_right);
+    if secret.is_none() && file.is_none() && data.starts_with(dirs::SERVICE_DIR) {
+        secret = secret::find_existing(Some(Path::new(dirs::SERVICE_SECRET)))?.filter(is_right);
+    }
+    secret.ok_or_else(|| {
+        usage_error(
+            "the node's secret is not here: name its file with --secret-file, or leave it out with --without-secret",
+        )
+    })
+}
+
+pub(crate) fn restore(args: &Restore) -> Result<(), ExitError> {
+    let info = backup::check(&args.file).map_err(failure)?;
+    let folder = match &args.data {
+        Some(data) => data.clone(),
+        None if service_restore::is_for_service() => {
+            return service_restore::restore(&args.file, &info);
+        }
+        None => dirs::node_dir(None, &info.node)?,
+    };
+    backup::restore(&args.file, &folder).map_err(failure)?;
+    let mut command = format!("chat-node --name {}", info.node);
+    if args.data.is_some() {
+        command += &format!(" --data {}", folder.display());
+    }
+    if let Some(secret) = &info.secret {
+        // The secret file that the OS user's other nodes share stays as it is: they may belong to another cluster.
+        let file = folder.join("secret");
+        write_secret(&file, secret)?;
+        command += &format!(" --secret-file {}", file.display());
+    }
+    println!(
+        "{} is in {} again; start it with: {command}",
+        info.node,
+        folder.display()
+    );
+    Ok(())
+}
+
+/// Writes the cluster's secret into a new file, which only its owner may read.
+pub(super) fn write_secret(path: &Path, secret: &[u8]) -> Result<(), ExitError> {
+    let written = OpenOptions::new()
+        .write(true)
+        .create_new(true)
+        .mode(0o600)
+        .open(path)
+        .and_then(|mut file| {
+            file.write_all(secret)?;
+            file.sync_all()
+        });
+    written.map_err(|error| failure(format!("{}: {error}", path.display())))
+}

@@ -1,0 +1,69 @@
+//! A connection to the control socket in the data folder of a node that runs on this machine.
+
+use std::path::PathBuf;
+
+use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
+use tokio::net::UnixStream;
+
+use crate::cli::discovery::local_nodes;
+use crate::cli::process::exit_error::{ExitError, failure};
+use crate::node::CONTROL_SOCKET;
+use crate::protocol::accounts::AccountRequest;
+use crate::protocol::control::{ControlAnswer, ControlRequest};
+use crate::protocol::{ClientFrame, Request, ServerFrame};
+
+pub(super) struct ControlClient(BufReader<UnixStream>);
+
+impl ControlClient {
+    /// Connects to the node with the data folder `data`, or by default to a running node on this machine. The node closes
+    /// a connection that is silent for a minute.
+    pub(crate) async fn connect(data: Option<&PathBuf>) -> Result<ControlClient, ExitError> {
+        let folder = local_nodes::node_data(data)?;
+        let stream = UnixStream::connect(folder.join(CONTROL_SOCKET)).await;
+        let stream = stream.map_err(|_| {
+            failure(format!(
+                "no node runs with the data folder {}",
+                folder.display()
+            ))
+        })?;
+        Ok(ControlClient(BufReader::new(stream)))
+    }
+
+    /// Sends a request of the client protocol, and returns the answer, which may be an `error` frame.
+    pub(super) async fn ask_about_people(
+        &mut self,
+        request: AccountRequest,
+    ) -> Result<ServerFrame, ExitError> {
+        let request = Request {
+            frame: ClientFrame::Account(request),
+            re: None,
+        };
+        ServerFrame::decode(&self.exchange(&request.encode()).await?).map_err(failure)
+    }
+
+    /// Sends a request, and returns the answer. A refusal becomes an error.
+    pub(crate) async fn ask(
+        &mut self,
+        request: &ControlRequest,
+    ) -> Result<ControlAnswer, ExitError> {
+        let mut line = serde_json::to_vec(request).map_err(failure)?;
+        line.push(b'\n');
+        match serde_json::from_str(&self.exchange(&line).await?) {
+            Ok(ControlAnswer::Refused { message }) => Err(failure(message)),
+            Ok(answer) => Ok(answer),
+            Err(_) => Err(failure(
+                "the node has an older version: restart it with this one",
+            )),
+        }
+    }
+
+    async fn exchange(&mut self, request: &[u8]) -> Result<String, ExitError> {
+        let lost = || failure("the node has closed the connection");
+        self.0.write_all(request).await.map_err(|_| lost())?;
+        let mut line = String::new();
+        match self.0.read_line(&mut line).await {
+            Ok(1..) => Ok(line),
+            Ok(0) | Err(_) => Err(lost()),
+        }
+    }
+}

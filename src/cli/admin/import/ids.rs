@@ -1,0 +1,64 @@
+//! Derives ids from the source alone, so that a node recognizes what it has imported before. Any change here, or in the
+//! parts that the readers pass, makes a repeated import store everything twice.
+
+use std::collections::HashMap;
+
+use crate::node::online::names::new_uid;
+use crate::protocol::{Nonce, Uid};
+
+/// 96 bits make a collision unlikely even among billions of messages.
+const NONCE_HEX_DIGITS: usize = 24;
+
+/// Makes nonces for a source without message ids, in which two messages can look the same.
+#[derive(Default)]
+pub(super) struct Occurrences(HashMap<Nonce, usize>);
+
+impl Occurrences {
+    /// Returns a nonce that depends on `parts` and on how often they have occurred before.
+    pub(super) fn next_nonce(&mut self, parts: &[&str]) -> Nonce {
+        let content = nonce(parts);
+        let count = self.0.entry(content.clone()).or_default();
+        *count += 1;
+        nonce(&[content.as_str(), &count.to_string()])
+    }
+}
+
+/// Returns the id of a person or a room.
+pub(super) fn uid(parts: &[&str]) -> Uid {
+    let hash = hash(parts);
+    new_uid(std::array::from_fn(|at| hash.as_bytes()[at]))
+}
+
+pub(super) fn nonce(parts: &[&str]) -> Nonce {
+    Nonce::parse(&hash(parts).to_hex()[..NONCE_HEX_DIGITS]).expect("hex digits are a nonce")
+}
+
+fn hash(parts: &[&str]) -> blake3::Hash {
+    let mut hasher = blake3::Hasher::new();
+    for part in parts {
+        // The length keeps `["ab", "c"]` apart from `["a", "bc"]`.
+        hasher.update(&(part.len() as u64).to_le_bytes());
+        hasher.update(part.as_bytes());
+    }
+    hasher.finalize()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_borders_between_parts_count() {
+        assert_ne!(uid(&["ab", "c"]), uid(&["a", "bc"]));
+    }
+
+    #[test]
+    fn a_repeated_message_gets_another_nonce_that_is_the_same_in_each_run() {
+        let run = || {
+            let mut occurrences = Occurrences::default();
+            [(); 2].map(|()| occurrences.next_nonce(&["ok"]))
+        };
+        assert_ne!(run()[0], run()[1]);
+        assert_eq!(run(), run());
+    }
+}

@@ -1,0 +1,101 @@
+use serde_json::Value;
+
+use super::*;
+use crate::cli::admin::import::history::ImportedHistory;
+use crate::cli::admin::import::test_support::{folder_with, transcript};
+
+fn import(lines: &[Value]) -> Result<ImportedHistory, ReadError> {
+    let version = json!({"type": "version", "version": 1});
+    let text: String = [version]
+        .iter()
+        .chain(lines)
+        .map(|line| format!("{line}\n"))
+        .collect();
+    let mut archive = Archive::default();
+    read(
+        folder_with(&[("export/import.jsonl", text)]).path(),
+        &mut archive,
+    )?;
+    Ok(archive.into_history())
+}
+
+fn channel(team: &str, name: &str, kind: &str) -> Value {
+    json!({"type": "channel", "channel": {"team": team, "name": name, "type": kind}})
+}
+
+fn post(team: &str, channel: &str, text: &str) -> Value {
+    let post = json!({"team": team, "channel": channel, "user": "ann", "message": text, "create_at": 5, "edit_at": 0});
+    json!({"type": "post", "post": post})
+}
+
+#[test]
+fn a_thread_comes_with_its_reactions_edits_and_file_names() {
+    let mut root = post("eng", "ops", "done :tada: `:tada:`");
+    root["post"]["edit_at"] = json!(9);
+    root["post"]["reactions"] = json!([{"user": "bob", "emoji_name": "+1", "create_at": 6}]);
+    root["post"]["replies"] = json!([{"user": "bob", "message": "log", "create_at": 7, "reactions": null,
+        "attachments": [{"path": "2024/x/run.log"}]}]);
+    let mut joined = post("eng", "ops", "ann joined");
+    joined["post"]["type"] = json!("system_join_channel");
+    let history = import(&[channel("eng", "ops", "O"), root, joined]).unwrap();
+    assert_eq!(
+        transcript(&history),
+        [
+            "ops ann: done 🎉 `:tada:`",
+            "ops bob reacts: 👍",
+            "ops bob replies: log\nfile: `run.log`",
+            "ops ann edits: done 🎉 `:tada:`",
+        ]
+    );
+    assert_eq!(history.events[0].ts, Ts(5000));
+}
+
+#[test]
+fn teams_private_channels_and_conversations_stay_apart() {
+    let teams = json!([{"name": "eng", "channels": [{"name": "leads"}]}]);
+    let direct = json!({"channel_members": ["bob", "ann"], "user": "ann", "message": "psst", "create_at": 6});
+    let history = import(&[
+        channel("eng", "news", "O"),
+        channel("sales", "news", "O"),
+        channel("eng", "leads", "P"),
+        channel("eng", "both", "P"),
+        channel("eng", "both", "O"),
+        json!({"type": "user", "user": {"username": "bob", "teams": teams}}),
+        post("eng", "news", "one"),
+        post("sales", "news", "two"),
+        post("eng", "leads", "three"),
+        post("eng", "both", "secret"),
+        post("eng", "unlisted", "secret"),
+        json!({"type": "direct_post", "direct_post": direct}),
+    ])
+    .unwrap();
+    assert_eq!(
+        transcript(&history),
+        [
+            "eng-news ann: one",
+            "sales-news ann: two",
+            "&leads[bob] ann: three",
+            "@[ann,bob] ann: psst"
+        ]
+    );
+    assert_eq!(history.skipped[&Skipped::UnlistedMessages], 2);
+}
+
+#[test]
+fn a_post_keeps_its_id_after_an_edit() {
+    let nonce = |text| {
+        let history = import(&[channel("eng", "ops", "O"), post("eng", "ops", text)]).unwrap();
+        history.events[0].nonce.clone()
+    };
+    assert_eq!(nonce("teh"), nonce("the"));
+}
+
+#[test]
+fn an_error_names_the_line() {
+    let damaged = json!({"type": "post", "post": {"user": "ann"}});
+    let error = import(&[damaged]).err().unwrap().to_string();
+    assert!(
+        error.contains("import.jsonl, line 2") && error.contains("create_at"),
+        "{error}"
+    );
+}

@@ -1,0 +1,117 @@
+//! Reports that no node answers, and asks for an address before the terminal UI starts.
+
+use std::io::{BufRead, Write};
+
+use crate::cli::process::exit_error::{ExitError, failure};
+use crate::cli::settings::value_parsers;
+use crate::client::query;
+use crate::protocol::text::clean;
+
+/// Asks for an address until a node answers there, and returns that address. If the user just presses Enter, returns
+/// the last address typed, so that the client keeps trying it. If the user has typed no address, returns `None`, and
+/// the client keeps trying its original nodes. `why` lists these nodes with their connection errors. `is_usual` is true
+/// if they are the default nodes of `chat up`.
+///
+/// # Errors
+/// At the end of the input (EOF).
+pub(super) async fn prompt(
+    input: &mut impl BufRead,
+    is_usual: bool,
+    why: &[(String, String)],
+) -> Result<Option<String>, ExitError> {
+    println!("{}", unreachable_message(why));
+    println!("{}", next_step(is_usual));
+    let mut typed_last = None;
+    loop {
+        let there = typed_last.as_ref();
+        let there = there.map_or(String::new(), |address| format!(" {address}"));
+        print!("Address (host:port), or Enter to go on trying{there}: ");
+        std::io::stdout().flush().map_err(failure)?;
+        let mut line = String::new();
+        if input.read_line(&mut line).map_err(failure)? == 0 {
+            println!();
+            return Err(unreachable_error(why));
+        }
+        let typed = line.trim();
+        if typed.is_empty() {
+            return Ok(typed_last);
+        }
+        match value_parsers::address(typed) {
+            Err(wrong) => println!("{}", clean(&wrong, false)),
+            Ok(address) => match query::greeting(&address).await {
+                Ok(_) => return Ok(Some(address)),
+                Err(error) => {
+                    println!(
+                        "{}",
+                        unreachable_message(&[(address.clone(), error.to_string())])
+                    );
+                    typed_last = Some(address);
+                }
+            },
+        }
+    }
+}
+
+fn next_step(is_usual: bool) -> &'static str {
+    if is_usual {
+        "Start one here with `chat up` in another terminal, or say where there is one."
+    } else {
+        "Check the address, and that a node is running there; or say where there is one."
+    }
+}
+
+/// Returns one line that names the unreachable nodes, the reason and what to do.
+pub(crate) fn unreachable_error(why: &[(String, String)]) -> ExitError {
+    failure(format!(
+        "{}; start one with `chat up`, or name one with --node ADDR:PORT",
+        unreachable_message(why)
+    ))
+}
+
+/// Returns a text that names the unreachable nodes and the reason.
+fn unreachable_message(why: &[(String, String)]) -> String {
+    let all_say = why.first().map_or("nobody is there", |(_, why)| why);
+    let alike = why.iter().all(|(_, other)| other == all_say);
+    let said = if alike {
+        let addresses: Vec<&str> = why.iter().map(|(address, _)| address.as_str()).collect();
+        format!("{}: {all_say}", addresses.join(", "))
+    } else {
+        let said: Vec<String> = why
+            .iter()
+            .map(|(address, why)| format!("{address}: {why}"))
+            .collect();
+        said.join("; ")
+    };
+    clean(&format!("no node answers at {said}"), false)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_error_lists_the_unreachable_nodes_and_suggests_what_to_do() {
+        let refused = |address: &str| (address.to_owned(), "connection refused".to_owned());
+        let line = unreachable_message(&[refused("a:1"), refused("b:2")]);
+        assert_eq!(line, "no node answers at a:1, b:2: connection refused");
+        let other = ("b:2".to_owned(), "there is no such host".to_owned());
+        let line = unreachable_message(&[refused("a:1"), other]);
+        assert!(line.ends_with("a:1: connection refused; b:2: there is no such host"));
+        let ExitError::Failed(line) = unreachable_error(&[refused("a:1")]) else {
+            panic!("it is no failure");
+        };
+        assert!(
+            line.contains("`chat up`") && line.contains("--node"),
+            "{line}"
+        );
+    }
+
+    #[tokio::test]
+    async fn the_address_prompt_fails_without_input_and_enter_retries_the_last_address() {
+        let why = [("127.0.0.1:1".to_owned(), "connection refused".to_owned())];
+        assert!(prompt(&mut &b""[..], true, &why).await.is_err());
+        let waits = prompt(&mut &b"127.0.0.1:1\n\n"[..], true, &why).await;
+        let typed = Some("127.0.0.1:1".to_owned());
+        assert_eq!(waits.unwrap(), typed);
+    }
+}

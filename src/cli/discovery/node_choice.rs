@@ -1,0 +1,286 @@
+//! Chooses the nodes that a client connects to: the nodes given with `--node`, else those of the last session, else
+//! this machine's nodes on any port. If none of them answers, the client tries the other nodes of their cluster.
+//!
+//! Nodes of different clusters may run on one machine. So if a node that the client has found by searching rejects the
+//! user's token, the client disconnects from it. The client of a first-time user has no token, and stays connected.
+
+use std::collections::BTreeSet;
+use std::io;
+use std::path::PathBuf;
+use std::time::Duration;
+
+use futures_util::StreamExt;
+use futures_util::stream::FuturesOrdered;
+use tokio::time::timeout;
+
+use super::known_nodes::{self, SavedNodes};
+use super::local_nodes::{self, LocalNode};
+use super::{address_prompt, identity, node_keys, token_issuers};
+use crate::cli::process::exit_error::{ExitError, print_notice};
+use crate::cli::settings::{dirs, value_parsers};
+use crate::client::{Found, KnownKeys, Seek, query};
+use crate::text_file;
+use crate::web::config::NODES_DEFAULT;
+
+/// To find out which nodes are running, a program waits at most this long for their greetings. If no greeting arrives
+/// in time, the terminal UI starts anyway and shows that it is waiting for a node.
+const GREETING_TIMEOUT: Duration = Duration::from_millis(300);
+
+/// A client remembers the data folders of at most this many nodes on this machine. By its folder, the client recognizes
+/// a node even if the node's port has changed.
+const FOLDERS_MAX: usize = 64;
+
+/// The nodes that a client tries first, and the search for more if none of them answers. The search saves the addresses
+/// for later starts. Once the client has reached a node, the search returns only nodes of that node's cluster.
+#[derive(Debug, Default)]
+pub(crate) struct NodeSearch {
+    pub(crate) start_nodes: Vec<String>,
+    /// True if the user chose the nodes, as with `--node`. The client then does not try this machine's nodes.
+    is_explicit: bool,
+    /// True if the cluster that the client reaches becomes the default for programs started without an address.
+    is_default: bool,
+    /// Whether the search also returns the admin tokens of the OS user's nodes.
+    pub(crate) admin: bool,
+    reached: Option<String>,
+    /// The cluster fingerprints and the data folders of the local nodes that the client has connected to. A local node
+    /// belongs to the client's cluster if its fingerprint or its data folder is listed here. The data folder serves for
+    /// nodes of earlier versions: they register no fingerprint, and their port may change.
+    clusters: BTreeSet<String>,
+    data_folders: BTreeSet<PathBuf>,
+}
+
+/// Chooses the nodes that a client tries first.
+pub(crate) async fn choose_nodes(named: &[String]) -> NodeSearch {
+    let start_nodes = if !named.is_empty() {
+        named.to_vec()
+    } else if let Some(node) = SavedNodes::read().default_nodes().first() {
+        vec![node.clone()]
+    } else {
+        find_local_nodes().await
+    };
+    NodeSearch {
+        start_nodes,
+        is_explicit: !named.is_empty(),
+        is_default: named.is_empty(),
+        ..NodeSearch::default()
+    }
+}
+
+/// Returns two lists of nodes for a web bridge: the nodes to try first, and the fallbacks. A node of the wrong cluster
+/// does no harm here, because it refuses a bridge that lacks its cluster's secret.
+pub(crate) fn bridge_nodes(named: &[String]) -> (Vec<String>, Vec<String>) {
+    let first = if named.is_empty() {
+        default_nodes()
+    } else {
+        named.to_vec()
+    };
+    let others = SavedNodes::read()
+        .with_cluster_nodes(&first)
+        .split_off(first.len());
+    (first, others)
+}
+
+/// Chooses the nodes to try first if the user has no default cluster: nodes on this machine, or else a node of the
+/// cluster that the user's programs have found last.
+async fn find_local_nodes() -> Vec<String> {
+    if first_reachable(&default_nodes()).await.is_ok() {
+        return default_nodes();
+    }
+    let running = local_nodes::registered_nodes()
+        .into_iter()
+        .map(|running| running.address);
+    let candidates: Vec<String> = running.chain(legacy_address()).collect();
+    if let Ok(address) = first_reachable(&candidates).await {
+        warn_other_cluster(&address).await;
+        return vec![address];
+    }
+    match SavedNodes::read().latest_nodes().first() {
+        Some(node) => vec![node.clone()],
+        None => default_nodes(),
+    }
+}
+
+fn default_nodes() -> Vec<String> {
+    NODES_DEFAULT.map(str::to_owned).to_vec()
+}
+
+/// Reads the node address from the file `address`, which earlier versions wrote at their first start.
+fn legacy_address() -> Option<String> {
+    let file = dirs::state_dir().ok()?.join("address");
+    let text = text_file::read(&file).ok()?;
+    value_parsers::address(text.trim()).ok()
+}
+
+/// Warns when nodes of two clusters run on this machine, because the user may want the other cluster.
+async fn warn_other_cluster(chosen: &str) {
+    let running = local_nodes::registered_nodes();
+    let own = running.iter().find(|node| node.address == chosen);
+    let Some(own) = own.and_then(|node| node.cluster.clone()) else {
+        return;
+    };
+    let is_another = |cluster: &Option<String>| cluster.as_ref().is_some_and(|of| *of != own);
+    let others = running.iter().filter(|node| is_another(&node.cluster));
+    let others: Vec<String> = others.map(|node| node.address.clone()).collect();
+    if let Ok(other) = first_reachable(&others).await {
+        let line = format!(
+            "using the system at {chosen}; another one runs at {other}: choose with --node"
+        );
+        print_notice("chat", &line);
+    }
+}
+
+impl NodeSearch {
+    /// Returns the start nodes and all known nodes of the same cluster.
+    pub(crate) fn cluster_nodes(&self) -> Vec<String> {
+        let known = SavedNodes::read();
+        let mut nodes = known.with_cluster_nodes(&self.start_nodes);
+        let usual = known.default_fingerprint().filter(|_| !self.is_explicit);
+        for running in local_nodes::registered_nodes() {
+            let is_same = usual.is_some() && running.cluster.as_deref() == usual;
+            if is_same && !nodes.contains(&running.address) {
+                nodes.push(running.address);
+            }
+        }
+        nodes
+    }
+
+    /// Returns all nodes to try, in order.
+    pub(crate) fn all_nodes(&self) -> Vec<String> {
+        let mut all = self.start_nodes.clone();
+        for node in self.nodes() {
+            if !all.contains(&node) {
+                all.push(node);
+            }
+        }
+        all
+    }
+
+    /// Asks the person at the terminal for an address if no node answers.
+    ///
+    /// # Errors
+    /// When the person gives no address.
+    pub(crate) async fn prompt_if_unreachable(&mut self) -> Result<(), ExitError> {
+        let all = self.all_nodes();
+        let why = match first_reachable(&all).await {
+            Err(why) if why.len() == all.len() => why,
+            // A node has answered, or may still answer.
+            Ok(_) | Err(_) => return Ok(()),
+        };
+        let is_usual = all == default_nodes();
+        let typed = address_prompt::prompt(&mut std::io::stdin().lock(), is_usual, &why).await?;
+        if let Some(address) = typed {
+            // Treats the typed address like one from `--node`, so the client does not try this machine's nodes, which
+            // may belong to another cluster.
+            self.start_nodes = vec![address];
+            (self.is_explicit, self.is_default) = (true, true);
+        }
+        Ok(())
+    }
+
+    fn nodes(&self) -> Vec<String> {
+        let known = SavedNodes::read();
+        let begun_at: &[String] = match &self.reached {
+            Some(reached) => std::slice::from_ref(reached),
+            None => &self.start_nodes,
+        };
+        let mut nodes = known.with_cluster_nodes(begun_at);
+        if self.is_explicit {
+            return nodes;
+        }
+        let running = local_nodes::registered_nodes();
+        if self.reached.is_some() {
+            let same = running
+                .into_iter()
+                .filter(|running| self.is_same_cluster(running));
+            nodes.extend(same.map(|running| running.address));
+            return nodes;
+        }
+        // Adds this machine's nodes, except those whose fingerprint differs from the default cluster's.
+        let usual = known.default_fingerprint();
+        let is_other = |running: &LocalNode| {
+            let differs = |cluster: &String| usual.is_some_and(|usual| usual != cluster);
+            running.cluster.as_ref().is_some_and(differs)
+        };
+        let (others, same): (Vec<_>, Vec<_>) = running.into_iter().partition(is_other);
+        nodes.extend(default_nodes());
+        nodes.extend(same.into_iter().map(|running| running.address));
+        nodes.extend(legacy_address());
+        nodes.retain(|node| !others.iter().any(|other| other.address == *node));
+        nodes
+    }
+
+    /// Returns whether the node belongs to the cluster that the client has reached.
+    fn is_same_cluster(&self, running: &LocalNode) -> bool {
+        let known = |cluster| self.clusters.contains(cluster);
+        self.data_folders.contains(&running.data) || running.cluster.as_ref().is_some_and(known)
+    }
+}
+
+impl Seek for NodeSearch {
+    fn reached(&mut self, address: &str) {
+        let is_new = self.reached.as_deref() != Some(address);
+        self.reached = Some(address.to_owned());
+        let here = address.replacen("localhost:", "127.0.0.1:", 1);
+        let mut running = local_nodes::registered_nodes().into_iter();
+        let running = running.find(|running| running.address == here);
+        let cluster = running.as_ref().and_then(|running| running.cluster.clone());
+        if self.is_default && is_new {
+            known_nodes::save_default(address, cluster.as_deref());
+        }
+        if let Some(running) = running.filter(|_| self.data_folders.len() < FOLDERS_MAX) {
+            self.data_folders.insert(running.data);
+            self.clusters.extend(cluster);
+        }
+    }
+
+    fn learnt(&mut self, nodes: &[String]) {
+        known_nodes::save_nodes(nodes);
+    }
+
+    fn keys(&mut self, read: &mut dyn FnMut(&mut KnownKeys)) -> io::Result<()> {
+        node_keys::change(read)
+    }
+
+    fn token_issued(&mut self, token: &str, chat: &str) {
+        if !chat.is_empty() {
+            token_issuers::save(&identity::token_user(token), chat);
+        }
+    }
+
+    fn may_show_token(&self, token: &str, chat: &str) -> bool {
+        let issuer = token_issuers::find(&identity::token_user(token));
+        issuer.is_none_or(|issuer| issuer == chat)
+    }
+
+    fn seek(&mut self) -> Found {
+        Found {
+            nodes: self.nodes(),
+            admin: self
+                .admin
+                .then(local_nodes::admin_tokens)
+                .unwrap_or_default(),
+        }
+    }
+}
+
+/// Tries all addresses at the same time, and returns the first one in the list where a node answers.
+///
+/// # Errors
+/// If no node answers. The list has each address with the reason, except those whose attempt was still under way after
+/// [`GREETING_TIMEOUT`].
+async fn first_reachable(addresses: &[String]) -> Result<String, Vec<(String, String)>> {
+    let attempts = addresses.iter().map(|address| async move {
+        let answer = timeout(GREETING_TIMEOUT, query::greeting(address)).await;
+        (address.clone(), answer)
+    });
+    let mut attempts: FuturesOrdered<_> = attempts.collect();
+    let mut why = Vec::new();
+    while let Some((address, answer)) = attempts.next().await {
+        match answer {
+            Ok(Ok(_)) => return Ok(address),
+            Ok(Err(error)) => why.push((address, error.to_string())),
+            Err(_) => {}
+        }
+    }
+    Err(why)
+}

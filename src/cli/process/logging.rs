@@ -1,0 +1,40 @@
+//! The diagnostic log that the programs write to standard error.
+
+use std::io::{self, Write};
+
+use tracing_subscriber::EnvFilter;
+
+use super::moved_modules::with_current_paths;
+use crate::protocol::text::clean;
+
+/// Sends the diagnostic log to standard error. Each entry is one line without control characters.
+pub(crate) fn start_log(filter: &str) {
+    let filter = with_current_paths(filter);
+    // The library for NATS logs each attempt to connect. The node says what matters itself. A filter that names the
+    // library comes later, and wins.
+    let filter = EnvFilter::try_new(format!("async_nats=off,{filter}")).unwrap_or_default();
+    let log = tracing_subscriber::fmt()
+        .with_env_filter(filter)
+        .with_ansi(false)
+        .with_writer(|| CleanStderr);
+    // Fails only in a test that runs two programs in one process, where the log is already set up.
+    let _ = log.try_init();
+}
+
+/// Writes to standard error, without control characters. Log entries contain names and texts from other people, which
+/// could otherwise change what the terminal shows.
+struct CleanStderr;
+
+impl Write for CleanStderr {
+    /// Writes one log entry; the logger passes each entry in a single call. Ignores write errors, because the logger
+    /// would report them on standard error, and would panic if standard error is closed.
+    fn write(&mut self, entry: &[u8]) -> io::Result<usize> {
+        let text = String::from_utf8_lossy(entry);
+        let _ = writeln!(io::stderr(), "{}", clean(text.trim_end(), false));
+        Ok(entry.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}

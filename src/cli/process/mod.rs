@@ -1,0 +1,10 @@
+//! A program's process: its log, its signals, its notices and its exit code.
+
+pub mod exit_error;
+pub(super) mod how_to_run;
+pub(super) mod logging;
+mod moved_modules;
+pub(super) mod port_check;
+pub(super) mod ready_notice;
+pub(super) mod service_notice;
+pub(super) mod stop_signal;

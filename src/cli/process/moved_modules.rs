@@ -1,0 +1,155 @@
+//! Keeps the meaning of released log filters. A filter such as `chat::node::bridge=debug` names a module by its path,
+//! and some modules have moved since version 0.2.0.
+
+/// The released path and today's path of each moved module that writes to the log.
+const MOVED: &[(&str, &str)] = &[
+    (
+        "chat::cli::known_nodes",
+        "chat::cli::discovery::known_nodes",
+    ),
+    (
+        "chat::cli::local_nodes",
+        "chat::cli::discovery::local_nodes",
+    ),
+    (
+        "chat::cli::token_issuers",
+        "chat::cli::discovery::token_issuers",
+    ),
+    (
+        "chat::cli::service_notice",
+        "chat::cli::process::service_notice",
+    ),
+    ("chat::cli::node", "chat::cli::programs::node"),
+    ("chat::cli::tls", "chat::cli::programs::tls"),
+    ("chat::cli::secret", "chat::cli::settings::secret"),
+    ("chat::node::forwarding", "chat::node::jobs::forwarding"),
+    ("chat::node::retention", "chat::node::jobs::retention"),
+    ("chat::node::unused_rooms", "chat::node::jobs::unused_rooms"),
+    (
+        "chat::node::critical_task",
+        "chat::node::support::critical_task",
+    ),
+    ("chat::node::accept", "chat::node::transport::accept"),
+    ("chat::node::bridge", "chat::node::transport::bridge"),
+    (
+        "chat::node::connection",
+        "chat::node::transport::connection",
+    ),
+    (
+        "chat::node::control_socket",
+        "chat::node::transport::control_socket",
+    ),
+    ("chat::node::replay", "chat::node::transport::replay"),
+    (
+        "chat::node::store::data_folder",
+        "chat::node::store::disk::data_folder",
+    ),
+    (
+        "chat::node::store::high_water_mark",
+        "chat::node::store::disk::high_water_mark",
+    ),
+    ("chat::node::store::wal", "chat::node::store::disk::wal"),
+    ("chat::node::store::log", "chat::node::store::writing::log"),
+    (
+        "chat::node::store::writer",
+        "chat::node::store::writing::writer",
+    ),
+    ("chat::web::link", "chat::gateway::link"),
+    ("chat::web::nodes", "chat::gateway::nodes"),
+    ("chat::web::switchboard", "chat::gateway::switchboard"),
+];
+
+/// Returns the filter with further directives for the moved modules that it names.
+pub(super) fn with_current_paths(filter: &str) -> String {
+    let mut directives: Vec<(&str, &str)> = filter.split(',').map(split_directive).collect();
+    // Of two directives for one path, the later wins. That has to be the one that was more specific.
+    directives.sort_by_key(|(path, _)| path.len());
+    let mut current = filter.to_owned();
+    for (path, rest) in &directives {
+        for moved in current_paths(path) {
+            if directives.iter().all(|(named, _)| *named != moved) {
+                current += &format!(",{moved}{rest}");
+            }
+        }
+    }
+    current
+}
+
+/// Splits `path[span]=level` after the path.
+fn split_directive(directive: &str) -> (&str, &str) {
+    directive.split_at(directive.find(['[', '=']).unwrap_or(directive.len()))
+}
+
+/// Returns today's paths of the modules that `path` matched, and matches no longer. A path matches by its prefix.
+fn current_paths(path: &str) -> impl Iterator<Item = String> {
+    MOVED.iter().filter_map(
+        move |(released, current)| match path.strip_prefix(released) {
+            Some(below) => Some(format!("{current}{below}")),
+            None => (released.starts_with(path) && !current.starts_with(path))
+                .then(|| (*current).to_owned()),
+        },
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use std::path::Path;
+
+    use tracing::Level;
+    use tracing_subscriber::filter::Targets;
+
+    use super::*;
+
+    fn logs(filter: &str, module: &str) -> bool {
+        let targets: Targets = with_current_paths(filter).parse().unwrap();
+        targets.would_enable(module, &Level::DEBUG)
+    }
+
+    #[test]
+    fn a_released_filter_selects_the_same_modules() {
+        let bridge_link = "chat::node::transport::bridge::link";
+        assert!(logs("warn,chat::node::bridge=debug", bridge_link));
+        assert!(logs("warn,chat::node::bridge::link=debug", bridge_link));
+        assert!(!logs(
+            "warn,chat::node::bridge::sessions=debug",
+            bridge_link
+        ));
+        assert!(!logs("debug,chat::node::bridge=off", bridge_link));
+        assert!(logs("warn,chat::web=debug", "chat::gateway::link"));
+    }
+
+    #[test]
+    fn the_more_specific_directive_wins_in_any_order() {
+        for filter in [
+            "chat::web::link=off,chat::web=debug",
+            "chat::web=debug,chat::web::link=off",
+            "chat::gateway::link=off,chat::web=debug",
+        ] {
+            assert!(!logs(filter, "chat::gateway::link"), "{filter}");
+            assert!(logs(filter, "chat::gateway::nodes"), "{filter}");
+        }
+    }
+
+    #[test]
+    fn a_filter_that_names_no_moved_module_stays_as_it_is() {
+        for filter in [
+            "info",
+            "warn,chat=debug",
+            "chat::node=trace,async_nats=info",
+        ] {
+            assert_eq!(with_current_paths(filter), filter);
+        }
+    }
+
+    #[test]
+    fn every_current_path_is_a_module() {
+        let sources = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
+        for (_, current) in MOVED {
+            let path = sources.join(current.replace("chat::", "").replace("::", "/"));
+            assert!(
+                path.is_dir() || path.with_extension("rs").is_file(),
+                "{current}"
+            );
+        }
+    }
+}

@@ -1,0 +1,138 @@
+//! Checks for taken ports before anything starts, and tells the user what to do about them.
+
+use std::io;
+use std::net::{SocketAddr, TcpListener, UdpSocket};
+use std::time::Duration;
+
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::TcpStream;
+use tokio::time::timeout;
+
+use super::exit_error::{ExitError, failure};
+use crate::client::query;
+use crate::dial::dialable_address;
+use crate::protocol::text::clean;
+
+/// If the port for browsers is taken, the program sends a request to that port to find out whether a web bridge runs
+/// there. It waits at most this long for the response.
+const PROBE_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// Maximum number of response bytes to read when probing a port that another program has taken.
+const RESPONSE_BYTES_MAX: u64 = 16 * 1024;
+
+/// The service that uses a port.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Service {
+    Clients,
+    Peers,
+    Browsers,
+}
+
+/// An address to listen on, and the option that changes it, such as `--listen`.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct PortRequest {
+    pub address: SocketAddr,
+    pub option: &'static str,
+    pub service: Service,
+}
+
+/// Checks that all addresses are free by binding and releasing them. If another program takes a port after this check,
+/// the server's own bind reports the error later.
+///
+/// # Errors
+/// For the first address that is not free. The error has the line to show to the user.
+pub(crate) async fn check_free(wanted: &[PortRequest]) -> Result<(), ExitError> {
+    for wanted in wanted {
+        match try_bind(wanted) {
+            Ok(()) => {}
+            Err(error) if error.kind() == io::ErrorKind::AddrInUse => {
+                return Err(port_taken_error(*wanted).await);
+            }
+            Err(error) => {
+                return Err(failure(bind_error(wanted, &error)));
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Explains why nothing can listen on the address, and what to do about it.
+fn bind_error(wanted: &PortRequest, error: &io::Error) -> String {
+    let PortRequest {
+        address, option, ..
+    } = wanted;
+    let (ip, port) = (address.ip(), address.port());
+    match error.kind() {
+        io::ErrorKind::AddrNotAvailable => format!(
+            "{option} {address}: {ip} is no address of this machine; `ip -brief address` lists those, and 0.0.0.0 \
+             stands for all"
+        ),
+        io::ErrorKind::PermissionDenied => format!(
+            "{option} {address}: ports below 1024 are not for everybody; choose another, or allow this program to \
+             use {port}: sudo setcap cap_net_bind_service=+ep {}",
+            std::env::current_exe().unwrap_or_default().display()
+        ),
+        _ => format!("cannot listen on {address}: {error}; choose another address with {option}"),
+    }
+}
+
+/// Binds the TCP port for a moment, to see whether it is free. For a peer port, also binds the UDP port with the same
+/// number, because nodes of earlier versions contact the node over UDP.
+fn try_bind(wanted: &PortRequest) -> io::Result<()> {
+    TcpListener::bind(wanted.address)?;
+    match wanted.service {
+        Service::Peers => UdpSocket::bind(wanted.address).map(drop),
+        Service::Clients | Service::Browsers => Ok(()),
+    }
+}
+
+async fn port_taken_error(wanted: PortRequest) -> ExitError {
+    let PortRequest {
+        address,
+        option,
+        service,
+    } = wanted;
+    let port = address.port();
+    let who = match service {
+        Service::Clients => describe_node(address).await,
+        Service::Browsers => describe_bridge(address).await,
+        Service::Peers => None,
+    };
+    let who = who.unwrap_or_else(|| "another program listens there; stop it".to_owned());
+    let with = if option.starts_with("--") {
+        "with "
+    } else {
+        ""
+    };
+    failure(format!(
+        "port {port} is taken ({address}): {who}, or choose another {with}{option}"
+    ))
+}
+
+async fn describe_node(address: SocketAddr) -> Option<String> {
+    let connect = query::greeting(&address.to_string()).await.ok()?;
+    let node = clean(&connect.node, false);
+    Some(format!(
+        "the chat node {node} runs there already; join it with `chat-tui --node {address}`"
+    ))
+}
+
+async fn describe_bridge(address: SocketAddr) -> Option<String> {
+    let ask = async {
+        let mut stream = TcpStream::connect(address).await.ok()?;
+        let request =
+            format!("GET /health HTTP/1.1\r\nHost: {address}\r\nConnection: close\r\n\r\n");
+        stream.write_all(request.as_bytes()).await.ok()?;
+        let mut answer = Vec::new();
+        stream
+            .take(RESPONSE_BYTES_MAX)
+            .read_to_end(&mut answer)
+            .await
+            .ok()?;
+        Some(String::from_utf8_lossy(&answer).into_owned())
+    };
+    let answer = timeout(PROBE_TIMEOUT, ask).await.ok()??;
+    let is_ours = answer.contains("\"status\"") && answer.contains("\"nodes\"");
+    let page = dialable_address(address);
+    is_ours.then(|| format!("a chat bridge runs there already; open http://{page}"))
+}

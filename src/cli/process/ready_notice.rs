@@ -1,0 +1,95 @@
+//! Tells the parent process that a program is ready: on the file descriptor `--ready-fd`, and through systemd.
+
+use std::fs::File;
+use std::io::{self, Write};
+use std::net::SocketAddr;
+use std::os::fd::FromRawFd;
+
+use serde::Serialize;
+
+use super::exit_error::{ExitError, failure, usage_error};
+use super::service_notice;
+use crate::cli::args::Ready;
+
+/// The addresses at which a program serves.
+#[derive(Debug, Default, Serialize)]
+pub(crate) struct ServingInfo {
+    pub program: &'static str,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub nodes: Vec<ServingNode>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub web: Option<SocketAddr>,
+    /// The address of a node's `/metrics`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub metrics: Option<SocketAddr>,
+}
+
+#[derive(Debug, Serialize)]
+pub(crate) struct ServingNode {
+    pub name: String,
+    pub listen: SocketAddr,
+    pub peer: Option<SocketAddr>,
+}
+
+/// The receiver of the notice that the program is ready.
+#[derive(Debug)]
+pub(crate) enum ReadyNotifier {
+    Disabled,
+    Stdout,
+    Stderr,
+    File(File),
+}
+
+impl Ready {
+    /// Takes ownership of the file descriptor `--ready-fd`. Call this before the program opens any file, so that an
+    /// open descriptor with this number can only be one that the parent process has passed.
+    ///
+    /// # Errors
+    /// When the descriptor is not open.
+    #[expect(
+        unsafe_code,
+        reason = "a descriptor that is handed down has no other way in"
+    )]
+    pub(crate) fn open_notifier(&self) -> Result<ReadyNotifier, ExitError> {
+        match self.ready_fd {
+            None => Ok(ReadyNotifier::Disabled),
+            Some(1) => Ok(ReadyNotifier::Stdout),
+            Some(2) => Ok(ReadyNotifier::Stderr),
+            Some(number) => {
+                if std::fs::symlink_metadata(format!("/proc/self/fd/{number}")).is_err() {
+                    return Err(usage_error(format!(
+                        "--ready-fd {number}: no such file descriptor is open"
+                    )));
+                }
+                // SAFETY: the check above found the descriptor open, and the parent process passed it for this use,
+                // so nothing else in this process owns it.
+                let file = unsafe { File::from_raw_fd(number.cast_signed()) };
+                Ok(ReadyNotifier::File(file))
+            }
+        }
+    }
+}
+
+impl ReadyNotifier {
+    /// Writes the addresses at which the program serves, closes the descriptor, and tells systemd.
+    ///
+    /// # Errors
+    /// When the write fails. A reader that has closed its end is no error.
+    pub(crate) fn notify(self, serving: &ServingInfo) -> Result<(), ExitError> {
+        service_notice::ready(serving);
+        let mut line = serde_json::to_vec(serving).map_err(failure)?;
+        line.push(b'\n');
+        let written = match self {
+            ReadyNotifier::Disabled => Ok(()),
+            ReadyNotifier::Stdout => io::stdout().write_all(&line),
+            ReadyNotifier::Stderr => io::stderr().write_all(&line),
+            ReadyNotifier::File(mut file) => file.write_all(&line),
+        };
+        match written {
+            Err(error) if error.kind() != io::ErrorKind::BrokenPipe => Err(usage_error(format!(
+                "--ready-fd cannot be written to: {error}"
+            ))),
+            Ok(()) | Err(_) => Ok(()),
+        }
+    }
+}

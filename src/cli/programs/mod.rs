@@ -1,0 +1,8 @@
+//! Starts the programs that keep running: nodes, the web bridge, the terminal client, or `chat up`.
+
+pub(super) mod monitor_output;
+pub(super) mod node;
+pub(super) mod tls;
+pub(super) mod tui;
+pub(super) mod up;
+pub(super) mod web;

@@ -1,0 +1,111 @@
+//! `chat up`: runs nodes and a web bridge (a server for browsers) in one process, and prints how to connect.
+
+use std::fmt::Write as _;
+use std::io::Write as _;
+
+use super::{node, tls};
+use crate::cli::args::Up;
+use crate::cli::process::exit_error::{ExitError, failure};
+use crate::cli::process::how_to_run;
+use crate::cli::process::port_check::{self, PortRequest, Service};
+use crate::cli::process::ready_notice::{ReadyNotifier, ServingInfo};
+use crate::cli::process::stop_signal;
+use crate::cli::settings::secret;
+use crate::node::Node;
+use crate::web::{Bridge, Config};
+
+pub(crate) async fn run(args: &Up, ready: ReadyNotifier) -> Result<(), ExitError> {
+    let secret = secret::find(None, None)?;
+    let tls = tls::load_certificate(&args.https)?;
+    let configs = node::configs_for_ports(&args.ports, args.data.as_deref(), &secret)?;
+    if args.check_config {
+        return crate::cli::report_valid_config();
+    }
+    let web = (!args.no_web).then_some(args.web);
+    let mut wanted: Vec<PortRequest> = configs
+        .iter()
+        .map(|config| node::client_port_request(config, "--ports"))
+        .collect();
+    wanted.extend(web.map(|address| PortRequest {
+        address,
+        option: "--web",
+        service: Service::Browsers,
+    }));
+    port_check::check_free(&wanted).await?;
+    let stop = stop_signal::stop_signal()?;
+    tls::reload_on_hangup(tls.as_ref(), &stop)?;
+    let nodes = node::start_nodes(configs, &[]).await?;
+    let bridge = match web {
+        Some(listen) => {
+            let config = Config {
+                listen,
+                nodes: nodes.iter().map(|node| node.listen.to_string()).collect(),
+                origins: args.reached.origins(),
+                secret,
+                tls,
+            };
+            match Bridge::start_with(config, args.reached.options()).await {
+                Ok(bridge) => {
+                    args.reached.announce(&bridge);
+                    Some(bridge)
+                }
+                Err(error) => {
+                    node::stop_all(nodes).await;
+                    return Err(failure(error));
+                }
+            }
+        }
+        None => None,
+    };
+    let way = connection_guide(&nodes, bridge.as_ref());
+    // Ignores errors, because standard output may be closed.
+    let _ = std::io::stdout().write_all(way.as_bytes());
+    ready.notify(&ServingInfo {
+        program: "chat",
+        nodes: node::serving_nodes(&nodes),
+        web: bridge.as_ref().map(|bridge| bridge.address),
+        metrics: None,
+    })?;
+    stop.cancelled().await;
+    if let Some(bridge) = bridge {
+        bridge.stop().await;
+    }
+    node::stop_all(nodes).await;
+    Ok(())
+}
+
+fn connection_guide(nodes: &[Node], bridge: Option<&Bridge>) -> String {
+    let mut text = String::from("The chat is up.\n\n");
+    let row = |what: &str, how: &str| format!("  {what:<10} {how}\n");
+    if let Some(bridge) = bridge {
+        text += &row("browser", &bridge.url());
+    }
+    let usual = nodes
+        .iter()
+        .all(|node| node.listen.port() == 9001 || node.listen.port() == 9002);
+    let (mut options, mut first) = (String::new(), String::new());
+    for node in nodes {
+        if !usual {
+            let _ = write!(options, " --node {}", node.listen);
+        }
+        if first.is_empty() {
+            first = format!(" --node {}", node.listen);
+        }
+        let (host, port) = (node.listen.ip(), node.listen.port());
+        text += &row(&node.name, &format!("telnet {host} {port}"));
+    }
+    let option = if usual { "" } else { first.as_str() };
+    let chat = how_to_run::chat_command();
+    let tui = if chat == "chat" {
+        "chat-tui".to_owned()
+    } else {
+        format!("{chat} tui")
+    };
+    text += &row("terminal", &format!("{tui}{options}"));
+    text += &row(
+        "scripts",
+        &format!("df -h | {chat} send{option} --room ops -"),
+    );
+    text += "\nCtrl-C stops it; all messages are kept.\n";
+    text
+}

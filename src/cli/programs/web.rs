@@ -1,0 +1,67 @@
+//! `chat-web`: runs the web bridge between browsers and nodes, but no node.
+
+use tokio::sync::watch;
+
+use super::tls;
+use crate::cli::args::Web as Args;
+use crate::cli::discovery::{known_nodes, node_choice};
+use crate::cli::process::exit_error::{ExitError, failure};
+use crate::cli::process::port_check::{self, PortRequest, Service};
+use crate::cli::process::ready_notice::{ReadyNotifier, ServingInfo};
+use crate::cli::process::stop_signal;
+use crate::cli::settings::secret;
+use crate::dial::is_loopback;
+use crate::web::{Bridge, BridgeOptions, Config};
+
+pub(crate) async fn run(args: &Args, ready: ReadyNotifier) -> Result<(), ExitError> {
+    let (nodes, others) = node_choice::bridge_nodes(&args.node);
+    let far = args.node.iter().find(|address| !is_loopback(address));
+    let far = far.map(|address| format!("--node {address}"));
+    let secret = secret::find(args.secret_file.as_deref(), far.as_deref())?;
+    let tls = tls::load_certificate(&args.https)?;
+    if args.check_config {
+        return crate::cli::report_valid_config();
+    }
+    port_check::check_free(&[PortRequest {
+        address: args.listen,
+        option: "--listen",
+        service: Service::Browsers,
+    }])
+    .await?;
+    let stop = stop_signal::stop_signal()?;
+    tls::reload_on_hangup(tls.as_ref(), &stop)?;
+    let config = Config {
+        listen: args.listen,
+        nodes,
+        origins: args.reached.origins(),
+        secret,
+        tls,
+    };
+    let options = BridgeOptions {
+        other_nodes: Some(others),
+        ..args.reached.options()
+    };
+    let bridge = Bridge::start_with(config, options).await.map_err(failure)?;
+    args.reached.announce(&bridge);
+    ready.notify(&ServingInfo {
+        program: "chat-web",
+        nodes: Vec::new(),
+        web: Some(bridge.address),
+        metrics: None,
+    })?;
+    tokio::select! {
+        () = stop.cancelled() => {}
+        () = save_cluster_nodes(bridge.cluster()) => {}
+    }
+    bridge.stop().await;
+    Ok(())
+}
+
+/// Saves the cluster's nodes for later starts whenever they change. Never returns.
+async fn save_cluster_nodes(mut cluster: watch::Receiver<Vec<String>>) {
+    while cluster.changed().await.is_ok() {
+        let nodes = cluster.borrow_and_update().clone();
+        known_nodes::save_nodes(&nodes);
+    }
+    std::future::pending().await
+}

@@ -1,0 +1,163 @@
+//! `chat export`: writes the messages of rooms to standard output, to read them or to take them to another chat.
+
+use std::io::{self, BufWriter, ErrorKind, Write};
+use std::time::Duration;
+
+use tokio::time::sleep;
+
+use super::export_format::ExportWriter;
+use super::script_client::{ScriptClient, SignIn};
+use crate::cli::args::Export;
+use crate::cli::process::exit_error::{ExitError, failure, print_notice};
+use crate::client::Command;
+use crate::protocol::limits::HISTORY_MAX;
+use crate::protocol::server::{History, RoomInfo};
+use crate::protocol::{ClientFrame, HistoryRange, RoomRef, ServerFrame, Ts};
+
+const PROGRAM: &str = "chat export";
+
+/// The delay before retrying a request that a node cannot answer yet, unless the node specifies a delay.
+const RETRY_DELAY: Duration = Duration::from_secs(1);
+
+pub(crate) async fn run(args: &Export) -> Result<(), ExitError> {
+    let mut script = ScriptClient::connect(PROGRAM, &args.person, SignIn::Brief).await?;
+    let rooms = choose_rooms(&mut script, args).await?;
+    let mut writer = ExportWriter::new(args.format, BufWriter::new(io::stdout().lock()));
+    let written = write_rooms(&mut script, &rooms, args.since, &mut writer).await;
+    script.client.close().await;
+    match written {
+        // The program that reads the output has closed the pipe, as `head` does. This is no error.
+        Err(ExportError::Output(error)) if error.kind() == ErrorKind::BrokenPipe => Ok(()),
+        Err(ExportError::Output(error)) => Err(failure(format!("cannot write: {error}"))),
+        Err(ExportError::Chat(error)) => Err(error),
+        Ok(messages) => {
+            let rooms = rooms.len();
+            print_notice(PROGRAM, &format!("rooms: {rooms}, messages: {messages}"));
+            Ok(())
+        }
+    }
+}
+
+enum ExportError {
+    Chat(ExitError),
+    Output(io::Error),
+}
+
+impl From<ExitError> for ExportError {
+    fn from(error: ExitError) -> ExportError {
+        ExportError::Chat(error)
+    }
+}
+
+impl From<io::Error> for ExportError {
+    fn from(error: io::Error) -> ExportError {
+        ExportError::Output(error)
+    }
+}
+
+/// Returns the rooms named on the command line. The default is all rooms that the user can read, except direct
+/// conversations.
+async fn choose_rooms(
+    script: &mut ScriptClient,
+    args: &Export,
+) -> Result<Vec<RoomInfo>, ExitError> {
+    let list = match ask_patiently(script, ClientFrame::Rooms).await? {
+        ServerFrame::Rooms(list) => list.rooms,
+        other => return Err(refusal(other)),
+    };
+    if args.room.is_empty() {
+        let is_direct = |room: &RoomInfo| room.room.starts_with('@');
+        return Ok(list.into_iter().filter(|room| !is_direct(room)).collect());
+    }
+    let mut chosen = Vec::new();
+    for room in &args.room {
+        match list.iter().find(|info| info.room == room.to_string()) {
+            Some(info) => chosen.push(info.clone()),
+            None => {
+                let meant = script.suggest_room(room).await;
+                return Err(failure(format!("there is no room {room}{meant}")));
+            }
+        }
+    }
+    Ok(chosen)
+}
+
+/// Writes all messages of the rooms from `since` on, and returns their number.
+async fn write_rooms<W: Write>(
+    script: &mut ScriptClient,
+    rooms: &[RoomInfo],
+    since: Option<Ts>,
+    writer: &mut ExportWriter<W>,
+) -> Result<usize, ExportError> {
+    writer.begin()?;
+    let mut count = 0;
+    for info in rooms {
+        writer.begin_room(info)?;
+        let Ok(room) = RoomRef::parse(&info.room) else {
+            continue;
+        };
+        if !room.is_direct() {
+            let joined = script.client.join(room.clone(), Some(1));
+            joined.map_err(failure)?;
+        }
+        // The bound `after` is exclusive and `since` is inclusive, so `after` starts one microsecond earlier.
+        let mut after = Ts(since.map_or(0, |since| since.0 - 1));
+        loop {
+            let page = load_page(script, &room, after).await?;
+            for message in &page.messages {
+                writer.message(message)?;
+            }
+            count += page.messages.len();
+            match page.messages.last() {
+                Some(last) if page.more => after = last.ts,
+                _ => break,
+            }
+        }
+        // Leaves the room, because a session can be in only a limited number of rooms.
+        let leave = Command::Leave { room };
+        script.client.command(leave).map_err(failure)?;
+    }
+    writer.end()?;
+    Ok(count)
+}
+
+/// Returns a page of the room's history: the oldest messages after the time `after`.
+async fn load_page(
+    script: &mut ScriptClient,
+    room: &RoomRef,
+    after: Ts,
+) -> Result<History, ExitError> {
+    let question = ClientFrame::History {
+        room: room.clone(),
+        range: HistoryRange::After(after),
+        limit: Some(HISTORY_MAX),
+    };
+    match ask_patiently(script, question).await? {
+        ServerFrame::History(page) => Ok(page),
+        other => Err(refusal(other)),
+    }
+}
+
+/// Sends a request, and repeats it while the node answers with a temporary error.
+async fn ask_patiently(
+    script: &mut ScriptClient,
+    question: ClientFrame,
+) -> Result<ServerFrame, ExitError> {
+    loop {
+        match script.ask(question.clone()).await? {
+            ServerFrame::Error(error) if error.code.is_passing() => {
+                let wait = error.retry_after_ms.map(Duration::from_millis);
+                sleep(wait.unwrap_or(RETRY_DELAY)).await;
+            }
+            answer => return Ok(answer),
+        }
+    }
+}
+
+/// Returns the error for an answer that is not the requested one.
+fn refusal(answer: ServerFrame) -> ExitError {
+    match answer {
+        ServerFrame::Error(error) => failure(error.message),
+        _ => failure("the node has answered with something else"),
+    }
+}

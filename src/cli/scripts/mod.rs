@@ -1,0 +1,13 @@
+//! The commands that are clients of a node: `chat send`, `tail`, `status` and `export`.
+
+pub(super) mod export;
+pub(super) mod export_format;
+pub(super) mod export_markdown;
+pub(super) mod message_format;
+pub(super) mod script_client;
+pub(super) mod send;
+pub(super) mod status;
+pub(super) mod status_wait;
+pub(super) mod stdin;
+pub(super) mod tail;
+pub(super) mod tail_dedup;

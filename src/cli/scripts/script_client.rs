@@ -1,0 +1,296 @@
+//! The client that `chat send`, `chat tail` and the other commands for scripts share. If the user's name is taken, the
+//! client accepts the free name that the node suggests. It reports every error in one line.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use tokio::sync::mpsc;
+use tokio::time::timeout;
+use tokio_util::sync::CancellationToken;
+
+use crate::cli::args::Person;
+use crate::cli::discovery::identity::{SavedIdentity, TokenStored};
+use crate::cli::discovery::{address_prompt, local_nodes, node_choice};
+use crate::cli::process::exit_error::{ExitError, failure, print_notice, usage_error};
+use crate::cli::process::stop_signal;
+use crate::client::{Client, ClientEvent, Handle, Options};
+use crate::nearest_word::nearest;
+use crate::protocol::accounts::APP_TOKEN_PREFIX;
+use crate::protocol::server::{Role, RoomList, Session};
+use crate::protocol::{
+    ClientFrame, ErrorCode, FIRST_ROOM, HistoryRange, Re, RoomRef, ServerFrame, UserName,
+};
+use crate::tui::monitor::{NOT_ADMIN_TEXT, UPDATE_INTERVAL_MS};
+
+/// How long to wait for the list of rooms, in which the client looks for a room with a similar name.
+const LIST_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// Says how a command signs in, and whether other users see it.
+#[derive(Debug, PartialEq)]
+pub(crate) enum SignIn {
+    /// As a user who appears in the user lists of rooms.
+    Listed,
+    /// As a user whom others do not see join or leave, for a short command.
+    Brief,
+    /// Like `Brief`, but as an app: a script with its own name, and with its token in this file.
+    App(PathBuf),
+    /// Like `Listed`, with the rights of an administrator on the OS user's nodes. It accepts any name.
+    Admin,
+    /// Like `Brief`, with the rights of an administrator. It does not matter which user the session has.
+    UnseenAdmin,
+}
+
+impl SignIn {
+    /// Returns whether the session may have any user name, because the command only reads or an app token determines
+    /// the name.
+    fn accepts_any_name(&self) -> bool {
+        !matches!(self, SignIn::Listed | SignIn::Brief)
+    }
+}
+
+/// The connection to a node for a command that scripts use, such as `chat send`.
+pub(crate) struct ScriptClient {
+    pub client: Handle,
+    pub stop: CancellationToken,
+    sign_in: SignIn,
+    events: mpsc::Receiver<ClientEvent>,
+    /// The failed connection attempts before the first session: each address with its error.
+    unreachable: Vec<(String, String)>,
+    /// The address to which the client is connecting.
+    current_address: String,
+    identity: SavedIdentity,
+    program: &'static str,
+    was_online: bool,
+}
+
+impl ScriptClient {
+    /// Starts to connect as `person`. Must be called within a Tokio runtime.
+    ///
+    /// # Errors
+    /// If an app's file contains no token, or if signals cannot be received.
+    pub(crate) async fn connect(
+        program: &'static str,
+        person: &Person,
+        sign_in: SignIn,
+    ) -> Result<ScriptClient, ExitError> {
+        let mut search = node_choice::choose_nodes(&person.node).await;
+        let identity = match &sign_in {
+            SignIn::App(token_file) => SavedIdentity::of_app(read_app_token(token_file)?),
+            _ => SavedIdentity::find(person.name.clone(), &search.cluster_nodes()),
+        };
+        let admin = match sign_in {
+            SignIn::Admin | SignIn::UnseenAdmin => local_nodes::admin_tokens(),
+            SignIn::Listed | SignIn::Brief | SignIn::App(_) => BTreeMap::new(),
+        };
+        search.admin = !admin.is_empty();
+        let options = Options {
+            nodes: search.start_nodes.clone(),
+            name: identity.name.clone(),
+            token: identity.token.clone(),
+            take_suggestion: true,
+            // A client with admin tokens stays at this machine's nodes, because only these accept the tokens.
+            stays_here: search.admin,
+            admin,
+        };
+        let stop = stop_signal::stop_signal()?;
+        let (client, events) = match sign_in {
+            SignIn::Listed | SignIn::Admin => Client::connect_seeking(options, Box::new(search)),
+            SignIn::Brief | SignIn::App(_) | SignIn::UnseenAdmin => {
+                Client::connect_briefly(options, Box::new(search))
+            }
+        };
+        Ok(ScriptClient {
+            client,
+            stop,
+            sign_in,
+            events,
+            unreachable: Vec::new(),
+            current_address: String::new(),
+            identity,
+            program,
+            was_online: false,
+        })
+    }
+
+    /// Waits for the next event. Turns events after which the command cannot continue into errors.
+    ///
+    /// # Errors
+    /// When no node answers at the start, the name, a room or an administrator's rights are refused, or a signal
+    /// arrives.
+    pub(crate) async fn next_event(&mut self) -> Result<ClientEvent, ExitError> {
+        let event = tokio::select! {
+            event = self.events.recv() => event,
+            () = self.stop.cancelled() => return Err(failure("interrupted")),
+        };
+        let event = event.ok_or_else(|| failure("the connection has ended"))?;
+        match &event {
+            ClientEvent::Connecting { node, .. } => self.current_address.clone_from(node),
+            ClientEvent::Online { session, .. } => {
+                self.was_online = true;
+                self.save_session(session);
+                let needs_admin = matches!(self.sign_in, SignIn::Admin | SignIn::UnseenAdmin);
+                if needs_admin && session.role != Role::Admin {
+                    return Err(failure(format!("{}: {NOT_ADMIN_TEXT}", session.node)));
+                }
+            }
+            ClientEvent::Offline { reason, retry_in } if !self.was_online => {
+                let why = (std::mem::take(&mut self.current_address), reason.clone());
+                self.unreachable.push(why);
+                if !retry_in.is_zero() {
+                    return Err(address_prompt::unreachable_error(&self.unreachable));
+                }
+            }
+            ClientEvent::NameRefused { error, .. } if self.sign_in.accepts_any_name() => {
+                return Err(failure(&error.message));
+            }
+            ClientEvent::NameRefused { error, .. } if error.code == ErrorCode::BadPassword => {
+                return Err(failure(format!(
+                    "{}; give the --name of somebody who has signed in here with chat-tui. chat send and chat tail also \
+                     take a token: chat app NAME --room ROOM makes one for --token-file",
+                    error.message
+                )));
+            }
+            ClientEvent::NameRefused { name, error } => {
+                return Err(failure(format!(
+                    "the name {name} is refused: {}; choose another with --name",
+                    error.message
+                )));
+            }
+            ClientEvent::Closed { reason } => {
+                return Err(failure(format!(
+                    "the node has closed the connection: {reason}"
+                )));
+            }
+            ClientEvent::JoinRefused { room, error } => {
+                return Err(failure(format!(
+                    "the room {room} cannot be joined: {}",
+                    error.message
+                )));
+            }
+            ClientEvent::Offline { .. }
+            | ClientEvent::Frame(_)
+            | ClientEvent::CaughtUp { .. }
+            | ClientEvent::Sent(_)
+            | ClientEvent::Done { .. }
+            | ClientEvent::PutOff { .. }
+            | ClientEvent::Failed { .. }
+            | ClientEvent::Unanswered { .. } => {}
+        }
+        Ok(event)
+    }
+
+    /// Sends a request, and returns its answer, which may be an `error`. Sends it again after the connection has
+    /// broken. Drops the events that arrive meanwhile.
+    ///
+    /// # Errors
+    /// As [`next_event`](ScriptClient::next_event).
+    pub(crate) async fn ask(&mut self, question: ClientFrame) -> Result<ServerFrame, ExitError> {
+        let mut asked = Some(self.client.ask(question.clone()).map_err(failure)?);
+        loop {
+            match self.next_event().await? {
+                ClientEvent::Unanswered { re } if asked == Some(re) => asked = None,
+                ClientEvent::Online { .. } if asked.is_none() => {
+                    asked = Some(self.client.ask(question.clone()).map_err(failure)?);
+                }
+                ClientEvent::Frame(frame) if is_answer(frame.re(), asked) => return Ok(*frame),
+                _ => {}
+            }
+        }
+    }
+
+    /// Asks the node to send the stats of all nodes once a second, and returns the id of the request.
+    pub(crate) fn request_stats(&self) -> Result<i64, ExitError> {
+        let question = ClientFrame::Stats {
+            every: Some(UPDATE_INTERVAL_MS),
+            node: Some("*".to_owned()),
+        };
+        self.client.ask(question).map_err(failure)
+    }
+
+    /// Returns whether the room exists. Does not join the room, because joining a missing room would create it.
+    pub(super) async fn room_exists(&mut self, room: &RoomRef) -> Result<bool, ExitError> {
+        let question = ClientFrame::History {
+            room: room.clone(),
+            range: HistoryRange::Newest,
+            limit: Some(1),
+        };
+        let answer = self.ask(question).await?;
+        Ok(!matches!(answer, ServerFrame::Error(error) if error.code == ErrorCode::NoSuchRoom))
+    }
+
+    /// Tells the user that this program has created the room, because the user may have misspelt the name.
+    pub(super) async fn report_new_room(&mut self, room: &RoomRef) {
+        // The default room needs no notice, because its name cannot be a typo.
+        if room.to_string() == FIRST_ROOM {
+            return;
+        }
+        let meant = self.suggest_room(room).await;
+        print_notice(self.program, &format!("{room} is a new room{meant}"));
+    }
+
+    /// Returns `; did you mean NAME?` if a room with a similar name exists, else an empty string. Drops the events that
+    /// arrive while it waits for the list of rooms.
+    pub(super) async fn suggest_room(&mut self, room: &RoomRef) -> String {
+        let similar = self.similar_room(room).await;
+        similar.map_or(String::new(), |name| format!("; did you mean {name}?"))
+    }
+
+    async fn similar_room(&mut self, room: &RoomRef) -> Option<String> {
+        let answer = timeout(LIST_TIMEOUT, self.ask(ClientFrame::Rooms)).await;
+        let Ok(Ok(ServerFrame::Rooms(RoomList { rooms, .. }))) = answer else {
+            return None;
+        };
+        let typed = room.to_string();
+        let others = rooms.iter().map(|info| info.room.as_str());
+        let others = others.filter(|name| *name != typed && !name.starts_with('@'));
+        nearest(&typed, others).map(str::to_owned)
+    }
+
+    /// Saves the session's token, and reports the user's name if it differs from the requested one.
+    fn save_session(&mut self, session: &Session) {
+        let asked = &self.identity.name;
+        let is_asked = |user: UserName| user.key() == asked.key();
+        if !self.sign_in.accepts_any_name() && !UserName::parse(&session.user).is_ok_and(is_asked) {
+            let line = format!("the name {asked} is taken: you are {}", session.user);
+            print_notice(self.program, &line);
+        }
+        match self.identity.store_token(&session.token) {
+            _ if self.sign_in == SignIn::UnseenAdmin => {}
+            Ok(TokenStored::InPlace) => {}
+            Ok(TokenStored::Separately(file)) => {
+                let line = format!(
+                    "the token in {} is not accepted here: you are another user in this system",
+                    file.display()
+                );
+                print_notice(self.program, &line);
+            }
+            Err(error) => {
+                let line = format!(
+                    "cannot keep the session's token, the next call is another user: {error}"
+                );
+                print_notice(self.program, &line);
+            }
+        }
+    }
+}
+
+/// Returns whether `re` is the id of the request that waits for its answer.
+pub(super) fn is_answer(re: Option<&Re>, asked: Option<i64>) -> bool {
+    matches!((re, asked), (Some(Re::Number(number)), Some(asked)) if *number == asked)
+}
+
+/// Reads an app's token from the file given with `--token-file`. An app is a script that has its own name and token.
+fn read_app_token(file: &Path) -> Result<String, ExitError> {
+    let place = format!("--token-file {}", file.display());
+    let text = std::fs::read_to_string(file)
+        .map_err(|error| usage_error(format!("{place}: cannot be read: {error}")))?;
+    let token = text.trim();
+    if token.starts_with(APP_TOKEN_PREFIX) {
+        return Ok(token.to_owned());
+    }
+    Err(usage_error(format!(
+        "{place}: the file holds no token of an app, which begins with {APP_TOKEN_PREFIX}; \
+         chat app NAME --room ROOM makes one"
+    )))
+}

@@ -1,0 +1,164 @@
+//! `chat send`: sends a text from the command line or standard input.
+
+use std::io::IsTerminal;
+use std::time::Duration;
+
+use tokio::time::{Instant, timeout, timeout_at};
+
+use super::script_client::{ScriptClient, SignIn};
+use super::stdin;
+use crate::cli::args::Send;
+use crate::cli::process::exit_error::{ExitError, failure, print_notice};
+use crate::client::ClientEvent;
+use crate::protocol::accounts::AccountAnswer;
+use crate::protocol::outgoing_text::{messages, verbatim};
+use crate::protocol::printed::printed;
+use crate::protocol::{ClientFrame, Nonce, ServerFrame, account_text};
+
+const PROGRAM: &str = "chat send";
+
+/// The program gives up if no node has stored the message within this time, which includes any failover to other nodes.
+const SEND_TIMEOUT: Duration = Duration::from_secs(30);
+
+pub(crate) async fn run(args: &Send) -> Result<(), ExitError> {
+    let texts = messages(&read_markdown(args)?);
+    if texts.is_empty() {
+        return Err(failure("there is nothing to send: the text is empty"));
+    }
+    let sign_in = args.token_file.clone().map_or(SignIn::Brief, SignIn::App);
+    let mut script = ScriptClient::connect(PROGRAM, &args.person, sign_in).await?;
+    let mut is_new = false;
+    if !args.room.is_direct() {
+        let asked = timeout(SEND_TIMEOUT, script.room_exists(&args.room)).await;
+        let lost = || failure("no node answers any more; nothing was sent");
+        is_new = !asked.map_err(|_| lost())??;
+        script
+            .client
+            .join(args.room.clone(), Some(1))
+            .map_err(failure)?;
+    }
+    let mut course = SendProgress::default();
+    for text in texts {
+        let send = ClientFrame::Send {
+            room: args.room.clone(),
+            text,
+            nonce: None,
+            reply_to: None,
+            after: None,
+        };
+        let nonce = script.client.write(send).map_err(failure)?;
+        let stored = wait_until_stored(&mut script, &nonce, &mut course);
+        let in_time = timeout_at(Instant::now() + SEND_TIMEOUT, stored).await;
+        in_time.map_err(|_| timeout_error(&course))??;
+    }
+    if is_new {
+        script.report_new_room(&args.room).await;
+    }
+    script.client.close().await;
+    Ok(())
+}
+
+/// Returns the Markdown to send. By default, text that the user typed is taken as Markdown, and piped input is
+/// converted so that it looks as in a terminal.
+fn read_markdown(args: &Send) -> Result<String, ExitError> {
+    let from_input = args.text.as_deref().is_none_or(|text| text == "-");
+    let by_hand = from_input && std::io::stdin().is_terminal();
+    if by_hand {
+        print_notice(PROGRAM, "type the message, and end it with Ctrl-D");
+    }
+    let text = match &args.text {
+        Some(text) if !from_input => text.clone(),
+        Some(_) | None => stdin::read(args.encoding)?,
+    };
+    let is_markdown = if from_input {
+        args.markdown || by_hand
+    } else {
+        !args.plain
+    };
+    Ok(if is_markdown {
+        printed(&text).into_owned()
+    } else {
+        verbatim(&text)
+    })
+}
+
+/// The errors so far. The program reports them if the time runs out.
+#[derive(Debug, Default)]
+struct SendProgress {
+    /// Why a node refused a message, in the node's words.
+    last_error: Option<String>,
+    /// Why the connection was lost.
+    disconnect_reason: Option<String>,
+}
+
+async fn wait_until_stored(
+    script: &mut ScriptClient,
+    nonce: &Nonce,
+    course: &mut SendProgress,
+) -> Result<(), ExitError> {
+    loop {
+        match script.next_event().await? {
+            ClientEvent::Sent(sent) if sent.nonce == *nonce => return Ok(()),
+            ClientEvent::PutOff { error, .. } => course.last_error = Some(error.message),
+            ClientEvent::Frame(frame) => report_successor(&frame),
+            ClientEvent::Offline { reason, .. } => course.disconnect_reason = Some(reason),
+            ClientEvent::Online { .. } => course.disconnect_reason = None,
+            ClientEvent::Failed {
+                nonce: failed_nonce,
+                error,
+            } if failed_nonce == *nonce => {
+                return Err(failure(format!("not sent: {}", error.message)));
+            }
+            _ => {}
+        }
+    }
+}
+
+/// Prints the recipient's new name if the message was addressed to a guest who has since moved to another account. The
+/// recipient still gets the message.
+fn report_successor(frame: &ServerFrame) {
+    if let ServerFrame::Account(answer @ AccountAnswer::Successor { .. }) = frame {
+        for line in account_text::lines(answer, |_| String::new()) {
+            print_notice(PROGRAM, &line);
+        }
+    }
+}
+
+/// Returns the error for a message that was not acknowledged in time. If a node has refused the message, the error
+/// quotes that refusal, which is more informative than a connection error.
+fn timeout_error(course: &SendProgress) -> ExitError {
+    let reason = course
+        .last_error
+        .as_ref()
+        .or(course.disconnect_reason.as_ref());
+    let reason = reason.map_or_else(String::new, |reason| format!(" ({reason})"));
+    failure(format!(
+        "no node has acknowledged the message within {} s{reason}; it may have been stored",
+        SEND_TIMEOUT.as_secs()
+    ))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn when_chat_send_times_out_the_error_gives_the_last_known_reason() {
+        let full = || Some("the disk is full".to_owned());
+        let reset = || Some("connection reset".to_owned());
+        for (refused, lost, why) in [
+            (None, None, "within 30 s; it may"),
+            (None, reset(), "within 30 s (connection reset); it may"),
+            (full(), reset(), "within 30 s (the disk is full); it may"),
+        ] {
+            let course = SendProgress {
+                last_error: refused,
+                disconnect_reason: lost,
+            };
+            let ExitError::Failed(line) = timeout_error(&course) else {
+                panic!("it has failed");
+            };
+            assert!(line.contains(why), "{line}");
+        }
+    }
+}

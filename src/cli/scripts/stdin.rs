@@ -1,0 +1,149 @@
+//! Reads the standard input of `chat send`: text in any encoding.
+
+use std::io::Read;
+
+use encoding_rs::{Encoding, UTF_8};
+
+use crate::cli::process::exit_error::{ExitError, failure};
+use crate::text_file;
+
+/// Maximum number of bytes read from standard input. This is enough for 100 messages of the maximum length, 4,000
+/// letters each.
+const BYTES_MAX: u64 = 400_000;
+
+/// Reads all of standard input. `encoding` is the encoding that the user named, if any.
+///
+/// # Errors
+/// When the input cannot be read, is too long, or has an unknown encoding.
+pub(crate) fn read(encoding: Option<&'static Encoding>) -> Result<String, ExitError> {
+    let mut bytes = Vec::new();
+    let mut input = std::io::stdin().take(BYTES_MAX + 1);
+    let read = input.read_to_end(&mut bytes);
+    read.map_err(|error| failure(format!("standard input cannot be read: {error}")))?;
+    if bytes.len() as u64 > BYTES_MAX {
+        return Err(failure(format!(
+            "standard input has more than {BYTES_MAX} bytes: nothing was sent"
+        )));
+    }
+    decode(&bytes, encoding, locale_encoding()).map_err(failure)
+}
+
+/// Decodes the bytes with the encoding from `--encoding`. Without that option, decodes them as UTF-8 or UTF-16 if they
+/// look like either, and otherwise with the locale's encoding.
+fn decode(
+    bytes: &[u8],
+    named: Option<&'static Encoding>,
+    of_locale: Option<&'static Encoding>,
+) -> Result<String, String> {
+    if let Some(encoding) = named {
+        return decode_as(bytes, encoding).ok_or_else(|| {
+            format!(
+                "standard input is not {}: nothing was sent",
+                encoding.name()
+            )
+        });
+    }
+    if let Ok(text) = text_file::decode(bytes) {
+        return Ok(text);
+    }
+    let text = of_locale.and_then(|encoding| decode_as(bytes, encoding));
+    text.ok_or_else(|| encoding_error(bytes))
+}
+
+fn decode_as(bytes: &[u8], encoding: &'static Encoding) -> Option<String> {
+    let (text, has_errors) = encoding.decode_with_bom_removal(bytes);
+    (!has_errors).then(|| text.into_owned())
+}
+
+fn encoding_error(bytes: &[u8]) -> String {
+    let place = std::str::from_utf8(bytes).map_or_else(|error| error.valid_up_to(), str::len);
+    let byte = bytes.get(place).copied().unwrap_or_default();
+    let line = bytes[..place].iter().filter(|b| **b == b'\n').count() + 1;
+    format!(
+        "standard input is not UTF-8: byte {} is {byte:#04x}, in line {line}; nothing was sent. Name its encoding, \
+         such as --encoding windows-1252",
+        place + 1
+    )
+}
+
+/// Returns the encoding that the locale names (`de_DE.ISO-8859-1`), if it is not UTF-8.
+fn locale_encoding() -> Option<&'static Encoding> {
+    let variables = ["LC_ALL", "LC_CTYPE", "LANG"].into_iter();
+    let mut set = variables.filter_map(|name| std::env::var(name).ok());
+    parse_locale(&set.find(|value| !value.is_empty())?)
+}
+
+fn parse_locale(locale: &str) -> Option<&'static Encoding> {
+    let (_, charset) = locale.split_once('.')?;
+    let charset = charset.split('@').next()?.to_ascii_lowercase();
+    // `for_label` knows `euc-jp` and `koi8-r`, but locales write `eucJP` and `KOI8R`.
+    let usual = charset.replace("euc", "euc-").replace("koi8", "koi8-");
+    let usual = usual.replace("--", "-");
+    let encoding = Encoding::for_label(charset.as_bytes())
+        .or_else(|| Encoding::for_label(usual.as_bytes()))?;
+    (encoding != UTF_8).then_some(encoding)
+}
+
+/// Returns the encoding for a WHATWG label, such as `windows-1252`.
+pub(crate) fn parse_encoding(name: &str) -> Result<&'static Encoding, String> {
+    Encoding::for_label(name.as_bytes()).ok_or_else(|| {
+        "no encoding has that name; there are utf-8, utf-16le, windows-1252, iso-8859-15, shift_jis, gb18030, and \
+         others that web pages use"
+            .to_owned()
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn utf8_and_utf16_input_is_detected_automatically() {
+        let utf16 =
+            |text: &str| -> Vec<u8> { text.encode_utf16().flat_map(u16::to_le_bytes).collect() };
+        for bytes in [
+            b"K\xc3\xb6ln".to_vec(),
+            b"\xef\xbb\xbfK\xc3\xb6ln".to_vec(),
+            utf16("\u{feff}Köln"),
+            utf16("Köln"),
+        ] {
+            let latin = parse_encoding("latin1").ok();
+            assert_eq!(decode(&bytes, None, latin).unwrap(), "Köln");
+        }
+    }
+
+    #[test]
+    fn other_encodings_need_a_matching_locale_or_the_encoding_option() {
+        let bytes = b"up\nK\xf6ln";
+        assert_eq!(
+            decode(bytes, None, parse_locale("de_DE.ISO-8859-1")).unwrap(),
+            "up\nKöln"
+        );
+        assert_eq!(
+            decode(bytes, parse_encoding("latin1").ok(), None).unwrap(),
+            "up\nKöln"
+        );
+        let refused = decode(bytes, None, parse_locale("de_DE.UTF-8")).unwrap_err();
+        for word in ["byte 5 is 0xf6", "line 2", "--encoding"] {
+            assert!(refused.contains(word), "{refused}");
+        }
+        let refused = decode(bytes, parse_encoding("utf-8").ok(), None).unwrap_err();
+        assert!(refused.contains("is not UTF-8"), "{refused}");
+        assert!(parse_encoding("no-such").is_err());
+    }
+
+    #[test]
+    fn locale_names_of_the_c_library_give_the_right_text_encoding() {
+        for (locale, name) in [
+            ("ja_JP.eucJP", Some("EUC-JP")),
+            ("ru_RU.KOI8-R", Some("KOI8-R")),
+            ("ja_JP.SJIS", Some("Shift_JIS")),
+            ("de_DE.iso885915@euro", Some("ISO-8859-15")),
+            ("de_DE", None),
+            ("C", None),
+            ("en_US.utf8", None),
+        ] {
+            assert_eq!(parse_locale(locale).map(Encoding::name), name, "{locale}");
+        }
+    }
+}

@@ -1,0 +1,311 @@
+//! `chat tail`: prints a room's newest messages, and with `--follow` all later ones.
+
+use std::fs::File;
+use std::io::{ErrorKind, Write};
+use std::os::fd::AsFd;
+use std::time::{Duration, Instant};
+
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+
+use super::message_format::{self, Transcript};
+use super::script_client::{ScriptClient, SignIn, is_answer};
+use super::tail_dedup::TailDedup;
+use crate::cli::args::Tail;
+use crate::cli::process::exit_error::{ExitError, failure, print_notice};
+use crate::cli::process::ready_notice::{ReadyNotifier, ServingInfo};
+use crate::client::ClientEvent;
+use crate::protocol::accounts::AccountAnswer;
+use crate::protocol::limits::HISTORY_MAX;
+use crate::protocol::server::Message;
+use crate::protocol::{ClientFrame, HistoryRange, RoomRef, ServerFrame};
+use crate::tui::runtime::LocalZone;
+
+const PROGRAM: &str = "chat tail";
+
+/// How often the outage is reported again while no node answers.
+const OUTAGE_REPEAT: Duration = Duration::from_secs(60);
+
+pub(crate) async fn run(args: &Tail, ready: ReadyNotifier) -> Result<(), ExitError> {
+    let sign_in = match &args.token_file {
+        Some(file) => SignIn::App(file.clone()),
+        None if args.follow => SignIn::Listed,
+        None => SignIn::Brief,
+    };
+    let mut script = ScriptClient::connect(PROGRAM, &args.person, sign_in).await?;
+    // Checks first whether the room exists, because joining would create a missing room.
+    if !args.room.is_direct() && !script.room_exists(&args.room).await? {
+        if !args.follow {
+            let meant = script.suggest_room(&args.room).await;
+            return Err(failure(format!("there is no room {}{meant}", args.room)));
+        }
+        script.report_new_room(&args.room).await;
+    }
+    let limit = args.lines.clamp(1, HISTORY_MAX);
+    script
+        .client
+        .join(args.room.clone(), Some(limit))
+        .map_err(failure)?;
+    let mut roll = TailDedup::default();
+    let mut name = args.room.clone();
+    let (backlog, live) = load_backlog(&mut script, args.lines, &mut name, &mut roll).await?;
+    let mut output = TailPrinter::new(args.json);
+    let mut reader_gone = !output.print(&roll.unprinted(backlog))?;
+    if args.follow {
+        ready.notify(&ServingInfo {
+            program: PROGRAM,
+            ..ServingInfo::default()
+        })?;
+        for message in live {
+            let messages = roll.take_live(message);
+            reader_gone |= !output.print(&messages)?;
+        }
+        let mut outage = Outage::default();
+        while !reader_gone && !script.stop.is_cancelled() {
+            let messages = next_messages(&mut script, &mut name, &mut roll, &mut outage).await?;
+            reader_gone = !output.print(&messages)?;
+        }
+    }
+    script.client.close().await;
+    Ok(())
+}
+
+/// Limits the reports of an outage to one per [`OUTAGE_REPEAT`], because connection attempts fail several times a
+/// second.
+#[derive(Debug, Default)]
+struct Outage {
+    reported_at: Option<Instant>,
+}
+
+impl Outage {
+    /// Records a lost connection or a failed attempt to connect. Returns the line to print, or `None` if the outage was
+    /// reported recently.
+    fn report(&mut self, now: Instant, reason: &str) -> Option<String> {
+        let line = match self.reported_at {
+            None => format!("the node is lost ({reason}); trying to reach one"),
+            Some(told) if now >= told + OUTAGE_REPEAT => {
+                format!("no node answers yet ({reason}); still trying")
+            }
+            Some(_) => return None,
+        };
+        self.reported_at = Some(now);
+        Some(line)
+    }
+
+    fn clear(&mut self) {
+        self.reported_at = None;
+    }
+}
+
+/// Returns the last `lines` messages in chronological order, and the live messages that arrived while these were
+/// loading. Updates `name` from the node's answer, because the room has a new name if it has become private.
+async fn load_backlog(
+    script: &mut ScriptClient,
+    lines: usize,
+    name: &mut RoomRef,
+    roll: &mut TailDedup,
+) -> Result<(Vec<Message>, Vec<Message>), ExitError> {
+    let (mut backlog, mut live): (Option<Vec<Message>>, Vec<Message>) = (None, Vec::new());
+    let (mut more, mut asked) = (true, None);
+    loop {
+        if let Some(messages) = &mut backlog {
+            let missing = lines.saturating_sub(messages.len());
+            if missing == 0 || !more {
+                messages.drain(..messages.len().saturating_sub(lines));
+                return Ok((std::mem::take(messages), live));
+            }
+            if let (None, Some(oldest)) = (asked, messages.first()) {
+                let before = HistoryRange::Before(oldest.ts);
+                let question = history_request(name, before, missing.min(HISTORY_MAX));
+                asked = Some(script.client.ask(question).map_err(failure)?);
+            }
+        }
+        match script.next_event().await? {
+            ClientEvent::Unanswered { re } if asked == Some(re) => asked = None,
+            ClientEvent::Frame(frame) => match (*frame, &mut backlog) {
+                // This is always the room to print, because the script joins no other room.
+                (ServerFrame::Room(room), None) => {
+                    *name = RoomRef::parse(&room.room).unwrap_or_else(|_| name.clone());
+                    roll.start_at(room.since);
+                    more = room.more;
+                    backlog = Some(room.messages);
+                }
+                // The client requests the `history` of a direct conversation instead of joining it, so there is no
+                // `room` answer.
+                (ServerFrame::History(page), None) if is_tailed_room(name, &page.room) => {
+                    roll.start_at(page.since.unwrap_or_default());
+                    more = page.more;
+                    backlog = Some(page.messages);
+                }
+                (ServerFrame::History(mut page), Some(messages)) => {
+                    if is_answer(page.re.as_ref(), asked) {
+                        asked = None;
+                        more = page.more && !page.messages.is_empty();
+                        page.messages.append(messages);
+                        *messages = page.messages;
+                    } else if is_tailed_room(name, &page.room) {
+                        live.append(&mut page.messages);
+                    }
+                }
+                // This frame answers the repeated `join` after a reconnect, so its messages are newer than those in the
+                // backlog.
+                (ServerFrame::Room(mut room), Some(_)) if is_tailed_room(name, &room.room) => {
+                    live.append(&mut room.messages);
+                }
+                (ServerFrame::NewMessage(message), _) if is_tailed_room(name, &message.room) => {
+                    live.push(message);
+                }
+                _ => {}
+            },
+            _ => {}
+        }
+    }
+}
+
+/// Waits for the next event, and returns the messages to print.
+async fn next_messages(
+    script: &mut ScriptClient,
+    name: &mut RoomRef,
+    roll: &mut TailDedup,
+    outage: &mut Outage,
+) -> Result<Vec<Message>, ExitError> {
+    let event = match script.next_event().await {
+        Ok(event) => event,
+        // Ctrl-C is the normal way to end `--follow`.
+        Err(_) if script.stop.is_cancelled() => return Ok(Vec::new()),
+        Err(stop) => return Err(stop),
+    };
+    Ok(match event {
+        ClientEvent::Frame(frame) => match *frame {
+            ServerFrame::NewMessage(m) if is_tailed_room(name, &m.room) => roll.take_live(m),
+            ServerFrame::Room(room) if is_tailed_room(name, &room.room) => roll.take_rejoin(*room),
+            ServerFrame::History(page) if is_tailed_room(name, &page.room) => roll.take_page(page),
+            ServerFrame::MessageUpdate(update) if is_tailed_room(name, &update.room) => {
+                roll.take_update(&update);
+                Vec::new()
+            }
+            ServerFrame::Gap(gap) if is_tailed_room(name, &gap.room) => {
+                roll.take_gap(&gap);
+                Vec::new()
+            }
+            ServerFrame::Account(AccountAnswer::Expelled { room, now })
+                if is_tailed_room(name, &room) =>
+            {
+                match now.map(|now| RoomRef::parse(&now)) {
+                    Some(Ok(now)) => *name = now,
+                    _ => return Err(failure(format!("you are not in {room} any more"))),
+                }
+                Vec::new()
+            }
+            _ => Vec::new(),
+        },
+        ClientEvent::Offline { reason, .. } => {
+            if let Some(line) = outage.report(Instant::now(), &reason) {
+                print_notice(PROGRAM, &line);
+            }
+            Vec::new()
+        }
+        ClientEvent::Online {
+            session, address, ..
+        } => {
+            outage.clear();
+            print_notice(
+                PROGRAM,
+                &format!("going on at {} ({address})", session.node),
+            );
+            Vec::new()
+        }
+        _ => Vec::new(),
+    })
+}
+
+/// Prints messages to standard output.
+struct TailPrinter {
+    /// Formats the messages as lines for people. `None` if the output is JSON.
+    transcript: Option<Transcript>,
+    local_zone: LocalZone,
+    zone: TimeZone,
+}
+
+impl TailPrinter {
+    fn new(json: bool) -> TailPrinter {
+        let out = std::io::stdout().as_fd().try_clone_to_owned();
+        let out = out.and_then(|out| File::from(out).metadata());
+        let transcript = Transcript::new(out.is_ok_and(|out| out.is_file()));
+        TailPrinter {
+            transcript: (!json).then_some(transcript),
+            local_zone: LocalZone::new(),
+            zone: TimeZone::UTC,
+        }
+    }
+
+    /// Prints messages. Returns false when the reader has closed the pipe, as `head` does.
+    fn print(&mut self, messages: &[Message]) -> Result<bool, ExitError> {
+        if messages.is_empty() {
+            return Ok(true);
+        }
+        let text: String = match &mut self.transcript {
+            Some(transcript) => {
+                if let Some(zone) = self.local_zone.take_change() {
+                    self.zone = zone;
+                }
+                let now = Timestamp::now().to_zoned(self.zone.clone());
+                let lines = messages.iter();
+                lines
+                    .map(|message| transcript.format_message(message, &now))
+                    .collect()
+            }
+            None => messages.iter().map(message_format::json_line).collect(),
+        };
+        let mut out = std::io::stdout().lock();
+        match out.write_all(text.as_bytes()).and_then(|()| out.flush()) {
+            Ok(()) => Ok(true),
+            Err(error) if error.kind() == ErrorKind::BrokenPipe => Ok(false),
+            Err(error) => Err(failure(format!(
+                "standard output cannot be written: {error}"
+            ))),
+        }
+    }
+}
+
+fn history_request(room: &RoomRef, range: HistoryRange, limit: usize) -> ClientFrame {
+    ClientFrame::History {
+        room: room.clone(),
+        range,
+        limit: Some(limit),
+    }
+}
+
+/// Returns whether a frame belongs to the printed room. User names are compared as the nodes compare them, for example
+/// without regard to capital letters.
+fn is_tailed_room(name: &RoomRef, room: &str) -> bool {
+    match (name, RoomRef::parse(room)) {
+        (RoomRef::Direct(ours), Ok(RoomRef::Direct(theirs))) => ours.key() == theirs.key(),
+        (ours, Ok(theirs)) => *ours == theirs,
+        (_, Err(_)) => false,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_outage_is_reported_at_once_and_then_once_a_minute() {
+        let mut outage = Outage::default();
+        let start = Instant::now();
+        let told: Vec<String> = (0..130)
+            .filter_map(|second| outage.report(start + Duration::from_secs(second), "refused"))
+            .collect();
+        assert_eq!(
+            told,
+            [
+                "the node is lost (refused); trying to reach one",
+                "no node answers yet (refused); still trying",
+                "no node answers yet (refused); still trying",
+            ]
+        );
+        outage.clear();
+        assert!(outage.report(start, "closed").is_some(), "another one");
+    }
+}

@@ -1,0 +1,456 @@
+//! Merges the settings of a program: a command line option overrides an environment variable, which overrides the
+//! configuration file, which overrides the default.
+//!
+//! Each of these sources is a layer. The values of all layers become one command line, and clap parses it. So every
+//! layer has the same names, formats and checks. If values of two layers conflict, only the overriding layer's value is
+//! used.
+
+use std::ffi::{OsStr, OsString};
+use std::os::unix::ffi::OsStrExt;
+use std::path::PathBuf;
+
+use clap::builder::ValueParser;
+use clap::error::{ContextKind, ContextValue, ErrorKind};
+use clap::parser::ValueSource;
+use clap::{Arg, ArgMatches, Command, Parser};
+
+use super::address::QUOTES;
+use super::option_values::escape_invisible;
+use super::secret::SECRET_VARIABLE;
+use super::usage_hints::CommandLine;
+use super::{config_file, dirs, option_values};
+use crate::cli::Program;
+use crate::cli::process::exit_error::{ExitError, print_notice, usage_error};
+
+/// Options of the terminal client that people rarely change: `--help` omits them, the man page has them.
+const HIDDEN_IN_HELP: [&str; 3] = ["keys", "plain", "no_joins"];
+
+/// The sources of the settings of one program.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct ConfigLayers {
+    pub program: Program,
+}
+
+/// The source of a value. Each source overrides the sources below it in this list.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Layer {
+    Option,
+    Variable,
+    File,
+}
+
+/// An option and its values from one source: the command line, the environment or the configuration file.
+#[derive(Debug)]
+struct LayerValue<'a> {
+    arg: &'a Arg,
+    layer: Layer,
+    /// The values as they would follow the option on a command line; for a flag, `true` or `false`.
+    values: Vec<OsString>,
+}
+
+impl ConfigLayers {
+    /// Reads the options of `P` from `arguments`, the environment variables and the configuration file. `arguments`
+    /// begins with the program's name.
+    ///
+    /// # Errors
+    /// When any of them cannot be read, and for `--help` and `--version`.
+    pub(crate) fn read<P: Parser>(&self, arguments: &[OsString]) -> Result<P, ExitError> {
+        let bare = P::command();
+        let part = arguments.get(1).and_then(|part| part.to_str());
+        let part = part.filter(|part| bare.find_subcommand(part).is_some());
+        let line = CommandLine {
+            program: self.program,
+            subcommand: part,
+            arguments,
+        };
+        let usage = |error| explain_clap_error(line, error);
+        let typed = self.parse_arguments(&bare, arguments).map_err(usage)?;
+        let (command, matches) = match typed.subcommand() {
+            Some((name, inner)) => (bare.find_subcommand(name).unwrap_or(&bare), inner),
+            None => (&bare, &typed),
+        };
+        // A command without `--config`, such as `chat man`, takes its options from the arguments alone.
+        if !command.get_arguments().any(|arg| arg.get_id() == "config") {
+            return P::try_parse_from(arguments).map_err(usage);
+        }
+        let mut given = Vec::new();
+        self.add_layer(&mut given, command, from_arguments(command, matches))?;
+        self.add_layer(&mut given, command, self.read_variables(command)?)?;
+        let named = values_of(&given, "config").first().map(PathBuf::from);
+        if let Some(path) = config_file::locate(named, dirs::config_file()) {
+            let settings = config_file::read_settings(&path, self.program)?;
+            let settings = settings.into_iter().filter_map(|setting| {
+                let mut options = command.get_arguments();
+                let arg = options.find(|arg| arg.get_long() == Some(setting.key.as_str()))?;
+                let values = setting.values.into_iter().map(OsString::from).collect();
+                Some(LayerValue {
+                    arg,
+                    layer: Layer::File,
+                    values,
+                })
+            });
+            self.add_layer(&mut given, command, settings.collect())?;
+            if !values_of(&given, "check_config").is_empty() {
+                config_file::check_all(&path)?;
+            }
+        }
+        let whole = merged_arguments(arguments.first(), part, &given);
+        P::try_parse_from(whole).map_err(|error| match self.value_error(&error, &given) {
+            Some(stop) => stop,
+            None => {
+                // Parses the user's command line again by itself, so that the error does not mention options from the
+                // environment or the configuration file.
+                let own = bare.clone().try_get_matches_from(arguments).err();
+                let own = own.filter(|own| own.kind() == error.kind());
+                usage(own.unwrap_or(error))
+            }
+        })
+    }
+
+    /// Parses only the command line, without the environment variables and the configuration file. Each value stays as
+    /// the user typed it.
+    fn parse_arguments(
+        &self,
+        bare: &Command,
+        arguments: &[OsString],
+    ) -> Result<ArgMatches, clap::Error> {
+        let as_typed = |arg: Arg| {
+            let arg = arg.required(false);
+            if arg.get_action().takes_values() {
+                arg.value_parser(ValueParser::os_string())
+            } else {
+                arg
+            }
+        };
+        let loose = map_args(bare.clone(), &as_typed);
+        let error = match loose.clone().try_get_matches_from(arguments) {
+            Ok(matches) => return Ok(matches),
+            Err(error) => error,
+        };
+        match error.kind() {
+            // An environment variable or the configuration file may provide the missing option.
+            ErrorKind::MissingRequiredArgument => {
+                loose.ignore_errors(true).try_get_matches_from(arguments)
+            }
+            ErrorKind::DisplayHelp | ErrorKind::DisplayHelpOnMissingArgumentOrSubcommand => {
+                let told = self.short_help(self.with_variables(bare.clone()));
+                Err(told.try_get_matches_from(arguments).err().unwrap_or(error))
+            }
+            // The parser above treats all options as optional, so its usage text is wrong. Parses again with the
+            // original definition, to get an error that shows which options are required.
+            kind => {
+                let own = bare.clone().try_get_matches_from(arguments).err();
+                Err(own.filter(|own| own.kind() == kind).unwrap_or(error))
+            }
+        }
+    }
+
+    /// Reads the program's environment variables.
+    fn read_variables<'a>(&self, command: &'a Command) -> Result<Vec<LayerValue<'a>>, ExitError> {
+        let mut given = Vec::new();
+        for arg in command.get_arguments() {
+            let Some(variable) = arg.get_long().map(|long| self.variable_name(long)) else {
+                continue;
+            };
+            // An empty variable counts as unset, because `NAME= command` is how people unset one for a single command.
+            let value = std::env::var_os(&variable).filter(|value| !value.is_empty());
+            let Some(mut value) = value else {
+                continue;
+            };
+            if !option_values::is_path(arg) {
+                // The value may come from a file with Windows line ends, or may still have its quotes.
+                let Some(text) = value.to_str() else {
+                    return Err(usage_error(format!("${variable} is not UTF-8")));
+                };
+                let text = text.trim().trim_matches(QUOTES);
+                if text.is_empty() {
+                    continue;
+                }
+                value = OsString::from(text);
+            }
+            if option_values::is_flag(arg) {
+                value = parse_flag(&value, &variable)?;
+            }
+            let values = vec![value];
+            given.push(LayerValue {
+                arg,
+                layer: Layer::Variable,
+                values,
+            });
+        }
+        Ok(given)
+    }
+
+    /// Adds the values of a lower-priority source to `given`. Skips each option that a higher-priority source has set,
+    /// or that conflicts with an option of such a source.
+    fn add_layer<'a>(
+        &self,
+        given: &mut Vec<LayerValue<'a>>,
+        command: &Command,
+        weaker: Vec<LayerValue<'a>>,
+    ) -> Result<(), ExitError> {
+        // Adds the flags first, so that a flag wins over a conflicting option of the same source. For example,
+        // `no-web = true` in the file wins over an address in `web`.
+        let (flags, others): (Vec<_>, Vec<_>) = weaker
+            .into_iter()
+            .partition(|new| option_values::is_flag(new.arg));
+        for mut new in flags.into_iter().chain(others) {
+            let is_beaten = new.layer != Layer::Option
+                && given.iter().any(|other| {
+                    other.arg.get_id() == new.arg.get_id()
+                        || (other.is_active()
+                            && new.is_active()
+                            && are_exclusive(command, other.arg, new.arg))
+                });
+            if !is_beaten && !is_overridden_by_secret(&new) {
+                new.values = self.normalized(&new)?;
+                given.push(new);
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the values in the form that clap expects: lists are split into items, and `~` in paths is replaced.
+    fn normalized(&self, new: &LayerValue<'_>) -> Result<Vec<OsString>, ExitError> {
+        if option_values::is_path(new.arg) {
+            let expand = |written: &OsString| {
+                let place = self.source_name(new);
+                let (path, told) = option_values::expand_path(written).map_err(|why| {
+                    usage_error(format!("{place} {}: {why}", escape_invisible(written)))
+                })?;
+                if let Some(line) = told {
+                    print_notice(self.program.name(), &format!("{place} {line}"));
+                }
+                Ok(path)
+            };
+            return new.values.iter().map(expand).collect();
+        }
+        let texts: Option<Vec<&str>> = new.values.iter().map(|value| value.to_str()).collect();
+        let items = texts.and_then(|texts| option_values::split_list(new.arg, &texts));
+        let items = items.map(|items| items.into_iter().map(OsString::from).collect());
+        Ok(items.unwrap_or_else(|| new.values.clone()))
+    }
+
+    /// Names the option, environment variable or configuration key that set a value, for use in error messages.
+    fn source_name(&self, given: &LayerValue<'_>) -> String {
+        let long = given.arg.get_long().unwrap_or_default();
+        match given.layer {
+            Layer::Option => format!("--{long}"),
+            Layer::Variable => self.variable_name(long),
+            Layer::File => format!("\"{long}\" in [{}]", self.program.table()),
+        }
+    }
+
+    /// Returns the name of the environment variable for an option.
+    fn variable_name(&self, long: &str) -> String {
+        let name = format!("{}_{long}", self.program.name());
+        name.to_uppercase().replace('-', "_")
+    }
+
+    /// Returns the message if `error` is about an invalid value, else `None`. If the value came from an environment
+    /// variable, the message names the variable instead of the option, which the user did not type.
+    fn value_error(&self, error: &clap::Error, given: &[LayerValue<'_>]) -> Option<ExitError> {
+        let said = |kind| match error.get(kind) {
+            Some(ContextValue::String(text)) => Some(text.clone()),
+            Some(_) | None => None,
+        };
+        if error.kind() != ErrorKind::ValueValidation {
+            return None;
+        }
+        let option = said(ContextKind::InvalidArg)?;
+        let value = said(ContextKind::InvalidValue)?;
+        let of_variable = given.iter().find_map(|given| {
+            let long = given.arg.get_long()?;
+            let is_this = option.split([' ', '=']).next() == Some(&format!("--{long}"));
+            (is_this && given.layer == Layer::Variable).then(|| self.variable_name(long))
+        });
+        let may_show = !option.starts_with("--nats");
+        let place = of_variable.unwrap_or(option);
+        if !may_show {
+            // The URL of a NATS server can contain a password.
+            let why = config_file::error_reason(error);
+            return Some(usage_error(format!("invalid value for '{place}': {why}")));
+        }
+        let (value, why) = (
+            escape_invisible(OsStr::new(&value)),
+            config_file::error_reason(error),
+        );
+        Some(usage_error(format!(
+            "invalid value '{value}' for '{place}': {why}"
+        )))
+    }
+
+    /// Adds to each option the name of its environment variable, so that the help and the man page show it.
+    pub(crate) fn with_variables(&self, bare: Command) -> Command {
+        let with_variable = |arg: Arg| match arg.get_long().map(|long| self.variable_name(long)) {
+            Some(variable) => arg.env(variable).hide_env_values(true),
+            None => arg,
+        };
+        map_args(bare, &with_variable)
+    }
+
+    /// Shortens the terminal client's help to one screen. Hides each option's environment variable, because a note at
+    /// the end of the help explains the variables.
+    fn short_help(&self, command: Command) -> Command {
+        if self.program != Program::Tui {
+            return command;
+        }
+        let command = command.mut_args(|arg| {
+            let is_setting = HIDDEN_IN_HELP.contains(&arg.get_id().as_str());
+            let hidden = is_setting || arg.is_hide_set();
+            arg.hide_env(true).hide(hidden)
+        });
+        let command = command.mut_arg("config", |arg| {
+            arg.help("Settings [default: ~/.config/chat/config.toml]")
+        });
+        command.mut_arg("log", |arg| {
+            arg.help("Log to standard error, `info` say [default: off]")
+        })
+    }
+}
+
+impl LayerValue<'_> {
+    /// Returns false only for a flag that is set to false. Such a flag conflicts with no other option.
+    fn is_active(&self) -> bool {
+        !option_values::is_flag(self.arg) || self.values[0] == "true"
+    }
+}
+
+/// Returns clap's error with a hint. Control characters in the typed text are escaped for the terminal.
+fn explain_clap_error(typed: CommandLine<'_>, mut error: clap::Error) -> ExitError {
+    typed.add_hint(&mut error);
+    let typed = [
+        ContextKind::InvalidArg,
+        ContextKind::InvalidValue,
+        ContextKind::InvalidSubcommand,
+    ];
+    for kind in typed {
+        if let Some(ContextValue::String(text)) = error.get(kind) {
+            let text = escape_invisible(OsStr::new(text));
+            error.insert(kind, ContextValue::String(text));
+        }
+    }
+    ExitError::Usage(Box::new(error))
+}
+
+/// Returns the options that the user gave on the command line.
+fn from_arguments<'a>(command: &'a Command, matches: &ArgMatches) -> Vec<LayerValue<'a>> {
+    let typed = command.get_arguments().filter(|arg| {
+        matches.value_source(arg.get_id().as_str()) == Some(ValueSource::CommandLine)
+    });
+    typed
+        .map(|arg| {
+            let values = if arg.get_action().takes_values() {
+                let values = matches.get_raw(arg.get_id().as_str());
+                values.into_iter().flatten().map(OsStr::to_owned).collect()
+            } else {
+                vec![OsString::from("true")]
+            };
+            LayerValue {
+                arg,
+                layer: Layer::Option,
+                values,
+            }
+        })
+        .collect()
+}
+
+/// Returns one command line with the values of all sources.
+fn merged_arguments(
+    program: Option<&OsString>,
+    part: Option<&str>,
+    given: &[LayerValue<'_>],
+) -> Vec<OsString> {
+    let mut line: Vec<OsString> = program.cloned().into_iter().collect();
+    line.extend(part.map(OsString::from));
+    let mut positional = vec![OsString::from("--")];
+    for given in given {
+        match given.arg.get_long() {
+            Some(long) if given.arg.get_action().takes_values() => {
+                line.extend(given.values.iter().map(|value| {
+                    let mut option = OsString::from(format!("--{long}="));
+                    option.push(value);
+                    option
+                }));
+            }
+            Some(long) if given.is_active() => line.push(OsString::from(format!("--{long}"))),
+            Some(_) => {}
+            None => positional.extend(given.values.iter().cloned()),
+        }
+    }
+    if positional.len() > 1 {
+        line.append(&mut positional);
+    }
+    line
+}
+
+/// Returns true if `new` is the `secret-file` setting from the configuration file, and `$CHAT_SECRET_KEY` overrides it.
+fn is_overridden_by_secret(new: &LayerValue<'_>) -> bool {
+    new.layer == Layer::File
+        && new.arg.get_id() == "secret_file"
+        && std::env::var_os(SECRET_VARIABLE).is_some_and(|secret| !secret.is_empty())
+}
+
+fn values_of<'a>(given: &'a [LayerValue<'_>], id: &str) -> &'a [OsString] {
+    let found = given
+        .iter()
+        .find(|given| given.arg.get_id() == id && given.is_active());
+    found.map_or(&[], |given| &given.values)
+}
+
+fn are_exclusive(command: &Command, one: &Arg, other: &Arg) -> bool {
+    let names = |one: &Arg, other: &Arg| {
+        let excluded = command.get_arg_conflicts_with(one);
+        excluded.iter().any(|arg| arg.get_id() == other.get_id())
+    };
+    names(one, other) || names(other, one)
+}
+
+/// Converts the value of a flag's environment variable to the text `true` or `false`.
+fn parse_flag(value: &OsStr, variable: &str) -> Result<OsString, ExitError> {
+    let lower = value.as_bytes().to_ascii_lowercase();
+    match lower.as_slice() {
+        b"true" | b"yes" | b"on" | b"1" | b"t" | b"y" => Ok(OsString::from("true")),
+        b"false" | b"no" | b"off" | b"0" | b"f" | b"n" => Ok(OsString::from("false")),
+        _ => Err(usage_error(format!(
+            "invalid value '{}' for '{variable}': it is true or false",
+            escape_invisible(value)
+        ))),
+    }
+}
+
+/// Returns the subcommands of a program, or the program itself if it has none. The program's table in the configuration
+/// file can set the options of these commands.
+pub(super) fn subcommands(command: &Command) -> Vec<&Command> {
+    let parts: Vec<&Command> = command.get_subcommands().collect();
+    if parts.is_empty() {
+        vec![command]
+    } else {
+        parts
+    }
+}
+
+fn map_args(command: Command, change: &impl Fn(Arg) -> Arg) -> Command {
+    let mut command = command.mut_args(change);
+    let names = command
+        .get_subcommands()
+        .map(|part| part.get_name().to_owned());
+    for name in names.collect::<Vec<_>>() {
+        command = command.mut_subcommand(name, |part| part.mut_args(change));
+    }
+    command
+}
+
+/// Adds the default command: `chat` alone means `chat up`.
+pub(crate) fn with_default_command(mut arguments: Vec<OsString>) -> Vec<OsString> {
+    let stands_alone = ["-h", "--help", "-V", "--version"];
+    let first = arguments.get(1).and_then(|first| first.to_str());
+    let is_option = first.is_some_and(|first| first.starts_with('-'));
+    if arguments.len() <= 1 || (is_option && !first.is_some_and(|f| stands_alone.contains(&f))) {
+        arguments.insert(arguments.len().min(1), OsString::from("up"));
+    }
+    arguments
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,164 @@
+//! Finds the cluster's secret: either one that the user provides, or a generated one that all programs of an OS user
+//! share.
+
+use std::io;
+use std::os::unix::fs::PermissionsExt;
+use std::path::Path;
+
+use super::dirs;
+use crate::cli::process::exit_error::{ExitError, failure, usage_error};
+use crate::private_file;
+use crate::protocol::cluster_secret::{SECRET_BYTES_MIN, Secret};
+use crate::text_file;
+
+pub const SECRET_VARIABLE: &str = "CHAT_SECRET_KEY";
+
+/// Takes the secret from `file`, else from `$CHAT_SECRET_KEY`, else uses the generated secret that the OS user's
+/// programs share. `far` is the first command line option that points to another machine, such as
+/// `--node 10.0.0.5:9001`. If there is such an option, the generated secret is not used, because the other machine does
+/// not have it.
+///
+/// # Errors
+/// When the secret is too short, cannot be read or created, or is missing although other machines take part.
+pub(crate) fn find(file: Option<&Path>, far: Option<&str>) -> Result<Secret, ExitError> {
+    if let Some(path) = file {
+        return read(path);
+    }
+    if let Some(given) = std::env::var_os(SECRET_VARIABLE).filter(|value| !value.is_empty()) {
+        let variable = format!("${SECRET_VARIABLE}");
+        return parse(given.as_encoded_bytes(), &variable).map_err(usage_error);
+    }
+    match far {
+        Some(address) => Err(usage_error(format!(
+            "{address} is not on this machine, so the cluster needs a secret: set ${SECRET_VARIABLE} \
+             or --secret-file, the same on all machines"
+        ))),
+        None => shared_secret(),
+    }
+}
+
+/// Finds the secret in `file`, in `$CHAT_SECRET_KEY`, or in the file that the OS user's programs share. Returns `None`
+/// if there is none.
+///
+/// # Errors
+/// When the secret is too short or cannot be read.
+pub(crate) fn find_existing(file: Option<&Path>) -> Result<Option<Secret>, ExitError> {
+    let is_given =
+        file.is_some() || std::env::var_os(SECRET_VARIABLE).is_some_and(|v| !v.is_empty());
+    let is_generated = || dirs::data_dir().is_ok_and(|data| data.join("secret").exists());
+    match is_given || is_generated() {
+        true => find(file, None).map(Some),
+        false => Ok(None),
+    }
+}
+
+fn read(path: &Path) -> Result<Secret, ExitError> {
+    let place = format!("--secret-file {}", path.display());
+    let bytes = std::fs::read(path)
+        .map_err(|error| usage_error(format!("{place}: cannot be read: {error}")))?;
+    let secret = parse(&bytes, &place).map_err(usage_error)?;
+    warn_if_others_may_read(path);
+    Ok(secret)
+}
+
+/// Parses a secret. For text, neither the encoding (UTF-8 or UTF-16) nor the line ending affects the result. Binary
+/// content is used unchanged.
+fn parse(bytes: &[u8], place: &str) -> Result<Secret, String> {
+    let text = text_file::decode(bytes).ok();
+    let is_typed = |text: &String| !text.contains(|c: char| c.is_control() && !c.is_whitespace());
+    let saved = text.filter(is_typed);
+    let secret = Secret::new(saved.as_ref().map_or(bytes, String::as_bytes)).ok_or_else(|| {
+        let has = saved
+            .as_ref()
+            .map_or(bytes, String::as_bytes)
+            .trim_ascii()
+            .len();
+        format!(
+            "{place}: a secret has {SECRET_BYTES_MIN} bytes or more, and this one has {has}; \
+             `openssl rand -hex 32` makes one"
+        )
+    })?;
+    if Secret::new(bytes).is_some_and(|by_bytes| by_bytes != secret) {
+        tracing::warn!(
+            "{place} is saved as Windows saves text, which earlier versions of chat took for part of the secret: \
+             they do not connect to this one"
+        );
+    }
+    Ok(secret)
+}
+
+fn warn_if_others_may_read(path: &Path) {
+    let mode = std::fs::metadata(path).map_or(0, |file| file.permissions().mode());
+    if mode & 0o077 != 0 {
+        let path = path.display();
+        tracing::warn!("other users may read the secret: chmod 600 {path}");
+    }
+}
+
+/// Returns the secret from the file beside the nodes' data folders, and creates the file if it is missing.
+fn shared_secret() -> Result<Secret, ExitError> {
+    let path = dirs::data_dir()
+        .map_err(|_| {
+            usage_error(format!(
+                "there is no home folder to keep the cluster's secret in: set ${SECRET_VARIABLE}; \
+                 `openssl rand -hex 32` makes one"
+            ))
+        })?
+        .join("secret");
+    let bytes = match std::fs::read(&path) {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => random_secret()
+            .and_then(|new| private_file::create_or_read(&path, &new))
+            .map(String::into_bytes),
+        read => read,
+    };
+    let bytes = bytes.map_err(|error| {
+        failure(format!(
+            "the secret {} cannot be read or made: {error}; set ${SECRET_VARIABLE} instead",
+            path.display()
+        ))
+    })?;
+    parse(&bytes, &path.display().to_string()).map_err(failure)
+}
+
+/// Returns 32 random bytes in hexadecimal.
+fn random_secret() -> io::Result<String> {
+    let mut bytes = [0u8; 32];
+    getrandom::fill(&mut bytes).map_err(io::Error::other)?;
+    Ok(bytes
+        .iter()
+        .map(|byte| format!("{byte:02x}"))
+        .collect::<String>()
+        + "\n")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_secret_reads_the_same_from_utf8_and_utf16_files() {
+        let text = "3TJyMFMsVEZOBdrZwuboXZmklf8un2UrdFbZ69NDlT4=";
+        let utf16 = format!("\u{feff}{text}\r\n");
+        let utf16: Vec<u8> = utf16.encode_utf16().flat_map(u16::to_le_bytes).collect();
+        // Earlier versions use exactly these bytes as the secret, and nodes of all versions must have the same secret.
+        let expected = Secret::new(text.as_bytes()).unwrap();
+        for saved in [
+            text.as_bytes(),
+            format!("{text}\n").as_bytes(),
+            format!("\u{feff}{text}\r\n").as_bytes(),
+            &utf16,
+        ] {
+            assert!(parse(saved, "").unwrap() == expected, "{saved:?}");
+        }
+    }
+
+    #[test]
+    fn a_binary_secret_is_used_unchanged_and_a_short_one_is_refused() {
+        let raw: Vec<u8> = (0..40).map(|n| 0x80 | n).collect();
+        assert!(parse(&raw, "").unwrap() == Secret::new(&raw).unwrap());
+        let short = parse(b"short\n", "--secret-file s").unwrap_err();
+        assert!(
+            short.starts_with("--secret-file s: a secret has 32 bytes or more, and this one has 5")
+        );
+    }
+}

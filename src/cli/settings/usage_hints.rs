@@ -1,0 +1,168 @@
+//! Adds hints to errors about the command line: what to type instead.
+
+use std::ffi::OsString;
+
+use clap::error::{ContextKind, ContextValue, ErrorKind};
+
+use super::config_layers::subcommands;
+use crate::cli::Program;
+use crate::nearest_word::nearest;
+
+/// Option names that users may know from other software, each with the equivalent option of this project.
+const OPTION_SYNONYMS: &[(&[&str], &str)] = &[
+    (&["port", "bind", "address", "addr", "host", "p"], "listen"),
+    (
+        &["server", "url", "connect", "node", "host", "port", "p"],
+        "node",
+    ),
+    (&["seed", "peers", "cluster", "node"], "join"),
+    (
+        &["user", "username", "nick", "nickname", "login", "u"],
+        "name",
+    ),
+    (&["channel", "to", "r", "c"], "room"),
+    (&["secret", "key", "secret-key", "password"], "secret-file"),
+    (&["dir", "data-dir", "folder", "path", "store"], "data"),
+    (&["settings", "config-file", "conf"], "config"),
+    (&["verbose", "debug", "v", "log-level", "loglevel"], "log"),
+    (&["cert", "certificate", "tls", "https", "ssl"], "tls-cert"),
+    (&["replicas", "replication"], "copies"),
+    (&["count", "limit"], "lines"),
+    (&["colour", "color", "colors", "dark", "light"], "theme"),
+];
+
+/// A command line that could not be parsed.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct CommandLine<'a> {
+    pub program: Program,
+    /// The subcommand of `chat`.
+    pub subcommand: Option<&'a str>,
+    pub arguments: &'a [OsString],
+}
+
+impl CommandLine<'_> {
+    /// Adds a hint to the error. It replaces clap's suggestion, which is only an option with a similar name.
+    pub(super) fn add_hint(&self, error: &mut clap::Error) {
+        let said = |kind| match error.get(kind) {
+            Some(ContextValue::String(text)) => text.clone(),
+            Some(ContextValue::Strings(texts)) => texts.join(" "),
+            _ => String::new(),
+        };
+        let arg = said(ContextKind::InvalidArg);
+        let tip = match error.kind() {
+            ErrorKind::InvalidSubcommand => {
+                if error.get(ContextKind::SuggestedSubcommand).is_some() {
+                    return;
+                }
+                Some(suggest_command(&said(ContextKind::InvalidSubcommand)))
+            }
+            ErrorKind::UnknownArgument if arg.starts_with('-') => self.suggest_option(&arg),
+            ErrorKind::UnknownArgument => self.unexpected_word(&arg),
+            ErrorKind::MissingRequiredArgument if arg.contains("--room") => {
+                let command = self.subcommand.unwrap_or("send");
+                Some(format!("name the room: chat {command} --room ops"))
+            }
+            ErrorKind::InvalidValue if arg.starts_with("--room") => {
+                Some("a shell takes # for a comment: write the room without it, --room ops".to_owned())
+            }
+            ErrorKind::ArgumentConflict if self.program == Program::Node => Some(
+                "a PORT stands for a name and both addresses: leave it out, and write --listen 127.0.0.1:PORT"
+                    .to_owned(),
+            ),
+            _ => None,
+        };
+        let Some(tip) = tip else {
+            return;
+        };
+        if error.remove(ContextKind::SuggestedArg).is_some() {
+            // Removes clap's usage line too, because it contains the option that clap suggested.
+            error.remove(ContextKind::Usage);
+        }
+        error.insert(
+            ContextKind::Suggested,
+            ContextValue::StyledStrs(vec![tip.into()]),
+        );
+    }
+
+    /// Returns a hint for an unexpected word.
+    fn unexpected_word(&self, word: &str) -> Option<String> {
+        match (self.program, self.subcommand) {
+            (Program::Chat, Some("send")) => {
+                // Looks for a misspelt option first. clap may parse such an option as the message text, and then report
+                // the option's value as the unexpected word.
+                let options = self
+                    .arguments
+                    .iter()
+                    .filter_map(|argument| argument.to_str());
+                let mut options = options.filter(|argument| argument.starts_with("--"));
+                let meant = options.find_map(|option| self.suggest_option(option));
+                Some(
+                    meant.unwrap_or(
+                        "put a text of several words in quotes: 'backup done'".to_owned(),
+                    ),
+                )
+            }
+            (Program::Chat, Some("tail")) => Some(format!("write --room {word}")),
+            (Program::Chat, Some("status")) => Some(format!("write --node {word}")),
+            (Program::Chat, Some("up")) => Some(format!("write --ports {word}")),
+            (Program::Web, _) => Some(format!(
+                "write --listen {word} for browsers, --node {word} for a node"
+            )),
+            _ => None,
+        }
+    }
+
+    /// Returns a hint with the intended option: one with the same meaning, one with a similar name, or an option of
+    /// another program.
+    fn suggest_option(&self, typed: &str) -> Option<String> {
+        let name = typed.trim_start_matches('-');
+        let name = name.split('=').next().unwrap_or_default().to_lowercase();
+        let options = self.program.options();
+        let own = self
+            .subcommand
+            .and_then(|part| options.find_subcommand(part));
+        let own = own.unwrap_or(&options);
+        if has_option(own, &name) {
+            return None;
+        }
+        let mut known = OPTION_SYNONYMS
+            .iter()
+            .filter(|(others, _)| others.contains(&name.as_str()));
+        if let Some((_, long)) = known.find(|(_, long)| has_option(own, long)) {
+            return Some(format!("here it is --{long}"));
+        }
+        let longs = own.get_arguments().filter_map(clap::Arg::get_long);
+        if let Some(near) = nearest(&name, longs) {
+            return Some(format!("there is --{near}"));
+        }
+        let others = [Program::Tui, Program::Node, Program::Web, Program::Chat];
+        others.into_iter().find_map(|other| {
+            let options = other.options();
+            let part = subcommands(&options)
+                .into_iter()
+                .find(|part| has_option(part, &name))?;
+            let command = match other {
+                Program::Chat => format!("chat {}", part.get_name()),
+                _ => other.name().to_owned(),
+            };
+            Some(format!("`{command}` has --{name}"))
+        })
+    }
+}
+
+fn has_option(command: &clap::Command, long: &str) -> bool {
+    let mut options = command.get_arguments();
+    options.any(|arg| arg.get_long() == Some(long))
+}
+
+/// Returns a hint for an unknown subcommand.
+fn suggest_command(word: &str) -> String {
+    if word.bytes().all(|byte| byte.is_ascii_digit()) {
+        format!("`chat tui {word}` talks to the node on that port, `chat node {word}` starts one")
+    } else if word.contains([':', '.']) {
+        format!("`chat tui {word}` talks to that node")
+    } else {
+        "`chat` alone starts everything, `chat tui` opens it, `chat send --room ROOM TEXT` sends a message"
+            .to_owned()
+    }
+}

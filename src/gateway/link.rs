@@ -1,0 +1,358 @@
+//! The link to a node: finds a reachable node, proves that the web bridge knows the cluster's secret, transfers the
+//! frames of all browsers, and fails over to another node when the linked node is lost.
+//!
+//! A killed node resets the connection, which the web bridge notices at once. A silent node counts as lost after five
+//! seconds.
+
+use std::io;
+use std::time::{Duration, Instant};
+
+use tokio::io::{AsyncBufReadExt, AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, BufReader};
+use tokio::time::{MissedTickBehavior, interval, timeout};
+
+use super::Gateway;
+use super::announcements::Announcements;
+use super::switchboard::{LinkState, LinkTerms, NO_NODE_FRAME, Switchboard};
+use crate::dial;
+use crate::protocol::ServerFrame;
+use crate::protocol::accounts::Access;
+use crate::protocol::bridge::handshake::{ACCESS_MARK, ROOMS_MARK, TLS_MARK};
+use crate::protocol::bridge::{
+    Auth, BridgeHello, BridgeReady, Challenge, LINK_LINE_BYTES_MAX, LINK_PING_EVERY_MS,
+    LINK_SILENCE_MAX_MS, LinkNonce,
+};
+use crate::protocol::cluster_secret::Secret;
+use crate::protocol::server::Connect;
+use crate::starttls::{self, cluster_fingerprint};
+
+/// How long a node may take to accept the link and prove that it knows the secret. After this time, the web bridge
+/// tries the next node.
+const OPEN_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// The delay before the web bridge tries all nodes again, if none accepted the link. It doubles after each failed
+/// round, up to the maximum.
+const RETRY_DELAY_MIN: Duration = Duration::from_millis(50);
+const RETRY_DELAY_MAX: Duration = Duration::from_secs(1);
+
+/// How often the web bridge checks for requests that have waited too long for a node.
+const TICK: Duration = Duration::from_millis(250);
+
+/// Maximum number of bytes of one read from the node.
+const READ_BYTES: usize = 64 * 1024;
+
+/// Maximum number of bytes of a line in the handshake, including the node's greeting.
+const HANDSHAKE_LINE_BYTES_MAX: u64 = 4096;
+
+/// Why the web bridge could not link to an address.
+#[derive(Debug, thiserror::Error)]
+enum OpenError {
+    #[error("cannot be reached: {0}")]
+    Unreachable(#[from] io::Error),
+    #[error("took too long to answer")]
+    TimedOut,
+    #[error("is not a node of this bridge's cluster: the secrets differ")]
+    Refused,
+    #[error("does not speak this bridge's protocol")]
+    NotANode,
+}
+
+/// The two halves of a connection, with or without TLS.
+type Reader = BufReader<Box<dyn AsyncRead + Send + Unpin>>;
+type Writer = Box<dyn AsyncWrite + Send + Unpin>;
+
+/// A connection to a node on which both sides have proved that they know the cluster's secret.
+struct OpenLink {
+    reader: Reader,
+    writer: Writer,
+    node: String,
+    terms: LinkTerms,
+    announcements: Announcements,
+}
+
+/// Keeps the bridge linked to a node. Never returns.
+pub async fn run(gateway: &Gateway, secret: &Secret) {
+    tokio::join!(tick(&gateway.switchboard), keep_linked(gateway, secret));
+}
+
+async fn tick(switchboard: &Switchboard) {
+    let mut ticks = interval(TICK);
+    ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    loop {
+        ticks.tick().await;
+        switchboard.lock().tick(Instant::now());
+    }
+}
+
+async fn keep_linked(gateway: &Gateway, secret: &Secret) {
+    let switchboard = &*gateway.switchboard;
+    let mut lost = None;
+    let mut delay = RETRY_DELAY_MIN;
+    // The last logged reason why there is no link, so that the web bridge does not log the same reason again.
+    let mut told = None;
+    loop {
+        let addresses = gateway.nodes.starting_after(lost.as_deref());
+        let (address, open) = match first_reachable(gateway, &addresses, secret).await {
+            Ok(found) => found,
+            Err(error) => {
+                report_down(switchboard, &error, &mut told);
+                tokio::time::sleep(delay).await;
+                delay = (delay * 2).min(RETRY_DELAY_MAX);
+                continue;
+            }
+        };
+        delay = RETRY_DELAY_MIN;
+        told = None;
+        let node = open.node.clone();
+        tracing::info!(node, address, "linked to a node");
+        switchboard.lock().link_up(Instant::now(), open.terms);
+        switchboard.link.send_replace(LinkState::Up {
+            node,
+            address: address.clone(),
+            secure: open.terms.accepts_secure,
+        });
+        let ended = tokio::select! {
+            ended = read(switchboard, open.reader) => ended,
+            ended = write(switchboard, open.writer, open.announcements) => ended,
+            () = switchboard.change_node.notified() => {
+                Err(io::Error::other("it cannot write to its disk, and another node can"))
+            }
+        };
+        switchboard.lock().link_lost(Instant::now());
+        switchboard.link.send_replace(LinkState::Down);
+        if let Err(error) = ended {
+            tracing::warn!(%error, address, "the link to the node is lost");
+        }
+        lost = Some(address);
+    }
+}
+
+/// Tries the addresses in turn. If all fail, it returns the most useful error: a node's refusal, if there was one.
+async fn first_reachable(
+    gateway: &Gateway,
+    addresses: &[String],
+    secret: &Secret,
+) -> Result<(String, OpenLink), OpenError> {
+    let mut worst = OpenError::TimedOut;
+    for address in addresses {
+        match timeout(OPEN_TIMEOUT, open(gateway, address, secret))
+            .await
+            .unwrap_or(Err(OpenError::TimedOut))
+        {
+            Ok(open) => return Ok((address.clone(), open)),
+            Err(error) => {
+                tracing::debug!(address, "a node {error}");
+                if !matches!(worst, OpenError::Refused) {
+                    worst = error;
+                }
+            }
+        }
+    }
+    Err(worst)
+}
+
+/// Records that no node accepted the link, and logs the reason if it changed. When an outage begins, it also tells the
+/// browsers.
+fn report_down(switchboard: &Switchboard, error: &OpenError, told: &mut Option<LinkState>) {
+    let refused = matches!(error, OpenError::Refused);
+    let now = if refused {
+        LinkState::Refused
+    } else {
+        LinkState::Down
+    };
+    switchboard.link.send_replace(now.clone());
+    let news = told.as_ref() != Some(&now);
+    if told.replace(now).is_none() {
+        let core = switchboard.lock();
+        core.outboxes()
+            .for_each(|outbox| outbox.push_droppable(NO_NODE_FRAME.into()));
+    }
+    if news && refused {
+        tracing::error!("a node {error}; give both the same --secret-file");
+    } else if news {
+        tracing::warn!("no node can be reached");
+    }
+}
+
+async fn open(gateway: &Gateway, address: &str, secret: &Secret) -> Result<OpenLink, OpenError> {
+    let NodeConnection {
+        mut reader,
+        mut writer,
+        is_private,
+        is_closed,
+    } = connect(address, secret).await?;
+    let mut random = [0; 16];
+    getrandom::fill(&mut random).map_err(io::Error::other)?;
+    // Guards against a TLS downgrade. If the node is on another machine and no offer of TLS has arrived, the web bridge
+    // adds `TLS_MARK` to its name. A node that did offer TLS then knows that an attacker has removed the offer. A local
+    // connection never gets `TLS_MARK`, even if the local port is a tunnel to another machine.
+    let mark = if is_private { "" } else { TLS_MARK };
+    let name = format!("web-{}{ROOMS_MARK}{ACCESS_MARK}{mark}", std::process::id());
+    let hello = BridgeHello::new(&name, LinkNonce::new(random));
+    write_json(&mut writer, &hello).await?;
+    let challenge: Challenge = read_json(&mut reader).await?;
+    write_json(&mut writer, &Auth::new(secret, &hello, &challenge)).await?;
+    let ready: BridgeReady = read_json(&mut reader).await?;
+    if !ready.proves(secret, &hello, &challenge) {
+        return Err(OpenError::Refused);
+    }
+    Ok(OpenLink {
+        reader,
+        writer,
+        announcements: Announcements::new(gateway, &ready),
+        node: ready.node,
+        terms: LinkTerms {
+            has_stats: ready.figures,
+            accepts_secure: ready.secure && is_private,
+            is_closed,
+        },
+    })
+}
+
+/// A connection to a node, before the handshake in which both sides prove that they know the cluster's secret.
+struct NodeConnection {
+    reader: Reader,
+    writer: Writer,
+    /// Whether the connection uses TLS or stays within this machine, so that nobody can eavesdrop on it.
+    is_private: bool,
+    /// Whether the chat is closed, so that no new guests can join.
+    is_closed: bool,
+}
+
+/// Connects to a node, and upgrades to TLS if the node offers it and is on another machine.
+async fn connect(address: &str, secret: &Secret) -> Result<NodeConnection, OpenError> {
+    let mut stream = dial::connect(address).await?;
+    stream.set_nodelay(true)?;
+    let is_local = starttls::is_local(&stream);
+    let greeting = parse_greeting(&starttls::read_greeting(&mut stream).await?)?;
+    if is_local || greeting.tls.is_none() {
+        let (reader, writer) = stream.into_split();
+        return Ok(NodeConnection {
+            reader: BufReader::with_capacity(READ_BYTES, Box::new(reader) as Box<_>),
+            writer: Box::new(writer),
+            is_private: is_local,
+            is_closed: greeting.access == Access::Closed,
+        });
+    }
+    let (stream, shown) = starttls::secure(stream).await?;
+    if shown.fingerprint != cluster_fingerprint(secret).map_err(io::Error::other)? {
+        return Err(OpenError::Refused);
+    }
+    let (reader, writer) = tokio::io::split(stream);
+    let mut reader: Reader = BufReader::with_capacity(READ_BYTES, Box::new(reader));
+    let greeting = parse_greeting(read_handshake_line(&mut reader).await?.as_bytes())?;
+    Ok(NodeConnection {
+        reader,
+        writer: Box::new(writer),
+        is_private: true,
+        is_closed: greeting.access == Access::Closed,
+    })
+}
+
+fn parse_greeting(line: &[u8]) -> Result<Connect, OpenError> {
+    match std::str::from_utf8(line).map(ServerFrame::decode) {
+        Ok(Ok(ServerFrame::Connect(greeting))) => Ok(greeting),
+        _ => Err(OpenError::NotANode),
+    }
+}
+
+async fn write_json(to: &mut Writer, line: &impl serde::Serialize) -> io::Result<()> {
+    let mut bytes = serde_json::to_vec(line).map_err(io::Error::other)?;
+    bytes.push(b'\n');
+    write_all(to, &bytes).await
+}
+
+/// Writes the bytes and flushes them. Without the flush, some could stay in the TLS buffer.
+async fn write_all(to: &mut Writer, bytes: &[u8]) -> io::Result<()> {
+    to.write_all(bytes).await?;
+    to.flush().await
+}
+
+async fn read_json<T: serde::de::DeserializeOwned>(from: &mut Reader) -> Result<T, OpenError> {
+    let line = read_handshake_line(from).await?;
+    serde_json::from_str(&line).map_err(|_| match ServerFrame::decode(&line) {
+        Ok(ServerFrame::Error(_)) => OpenError::Refused,
+        _ => OpenError::NotANode,
+    })
+}
+
+async fn read_handshake_line(from: &mut Reader) -> io::Result<String> {
+    let mut line = String::new();
+    let read = from
+        .take(HANDSHAKE_LINE_BYTES_MAX)
+        .read_line(&mut line)
+        .await?;
+    if read == 0 {
+        return Err(io::ErrorKind::UnexpectedEof.into());
+    }
+    Ok(line)
+}
+
+async fn read(switchboard: &Switchboard, mut from: Reader) -> io::Result<()> {
+    let silence_max = Duration::from_millis(LINK_SILENCE_MAX_MS);
+    let mut part: Vec<u8> = Vec::new();
+    loop {
+        let silent = || io::Error::new(io::ErrorKind::TimedOut, "the node has stopped answering");
+        let bytes = timeout(silence_max, from.fill_buf())
+            .await
+            .map_err(|_| silent())??;
+        if bytes.is_empty() {
+            return Err(io::ErrorKind::UnexpectedEof.into());
+        }
+        let taken = bytes.len();
+        let whole = bytes
+            .iter()
+            .rposition(|b| *b == b'\n')
+            .map_or(0, |at| at + 1);
+        if whole > 0 {
+            part.extend_from_slice(&bytes[..whole]);
+            deliver_lines(switchboard, &part)?;
+            part.clear();
+        }
+        part.extend_from_slice(&bytes[whole..]);
+        from.consume(taken);
+        if part.len() > LINK_LINE_BYTES_MAX {
+            return Err(io::Error::other("the node's line is too long"));
+        }
+        part.shrink_to(READ_BYTES);
+    }
+}
+
+/// Passes lines from the node to the switchboard, which distributes them to the browsers. Locks the switchboard only
+/// once for all lines.
+fn deliver_lines(switchboard: &Switchboard, lines: &[u8]) -> io::Result<()> {
+    let text = std::str::from_utf8(lines).map_err(io::Error::other)?;
+    let mut core = switchboard.lock();
+    for line in text.lines() {
+        if core.receive_line(line).is_err() {
+            tracing::warn!("the node said something that this bridge does not know");
+        }
+    }
+    Ok(())
+}
+
+async fn write(
+    switchboard: &Switchboard,
+    mut to: Writer,
+    mut announcements: Announcements,
+) -> io::Result<()> {
+    let mut pings = interval(Duration::from_millis(LINK_PING_EVERY_MS));
+    pings.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let mut number = 0u32;
+    loop {
+        // The loop runs at least once per ping interval, so the node soon learns when the web bridge has renewed its
+        // certificate.
+        let mut output = announcements.take_lines();
+        output.append(&mut switchboard.lock().take_output());
+        if !output.is_empty() {
+            write_all(&mut to, &output).await?;
+            continue;
+        }
+        tokio::select! {
+            () = switchboard.output_ready.notified() => {}
+            _ = pings.tick() => {
+                number = number.wrapping_add(1);
+                switchboard.lock().ping(number);
+            }
+        }
+    }
+}

@@ -1,0 +1,199 @@
+//! The cluster's nodes: those from the configuration, and others that the linked node reports. One configured address
+//! is therefore enough for the web bridge to fail over when the linked node is lost.
+
+use std::net::SocketAddr;
+use std::time::Duration;
+
+use tokio::sync::watch;
+use tokio::time::{sleep, timeout};
+
+use super::Gateway;
+use super::switchboard::LinkState;
+use crate::client::query;
+use crate::dial::is_loopback;
+use crate::protocol::stats::Stats;
+
+/// How often the web bridge asks the linked node for other nodes.
+const DISCOVERY_INTERVAL: Duration = Duration::from_secs(2);
+
+/// How long the web bridge waits after a change of its link before it asks for other nodes again. The link may change
+/// several times while a cluster starts.
+const SETTLE_DELAY: Duration = Duration::from_millis(100);
+
+/// Maximum number of discovered nodes.
+const DISCOVERED_MAX: usize = 32;
+
+/// The addresses of the nodes to which the web bridge can link.
+#[derive(Debug)]
+pub struct Nodes {
+    configured: Vec<String>,
+    discovered: watch::Sender<Vec<String>>,
+    cluster: watch::Sender<Vec<String>>,
+}
+
+impl Nodes {
+    /// Creates the list. `others` are nodes that the web bridge discovered in earlier runs.
+    pub fn new(named: &[String], others: Vec<String>) -> Nodes {
+        let nodes = Nodes {
+            configured: named.to_vec(),
+            discovered: watch::Sender::new(Vec::new()),
+            cluster: watch::Sender::new(Vec::new()),
+        };
+        nodes.set_discovered(others);
+        nodes
+    }
+
+    /// Returns all addresses, the configured ones first.
+    pub fn all(&self) -> Vec<String> {
+        let others = self.discovered.borrow();
+        self.configured.iter().chain(&*others).cloned().collect()
+    }
+
+    /// Returns all addresses, starting with the one after `lost`, because the lost node is probably still down.
+    pub fn starting_after(&self, lost: Option<&str>) -> Vec<String> {
+        let mut all = self.all();
+        let at = all
+            .iter()
+            .position(|address| Some(address.as_str()) == lost);
+        all.rotate_left(at.map_or(0, |at| at + 1));
+        all
+    }
+
+    pub fn subscribe_discovered(&self) -> watch::Receiver<Vec<String>> {
+        self.discovered.subscribe()
+    }
+
+    /// Subscribes to the addresses of the cluster's nodes: the linked node, and the peers that it reported with a
+    /// usable address. The list leaves out a configured node that belongs to another cluster.
+    pub fn subscribe_cluster(&self) -> watch::Receiver<Vec<String>> {
+        self.cluster.subscribe()
+    }
+
+    /// Updates the address lists from a node's stats (`told`). `from` is that node's address. `known` maps node names
+    /// to addresses that the web bridge has already reached. A known address replaces the reported one, so that no node
+    /// is listed under two addresses.
+    fn update_from_stats(&self, from: &str, told: &Stats, known: &[(String, String)]) {
+        let is_here = is_loopback(from);
+        let others = told.nodes.iter().filter_map(|node| {
+            if node.name == told.node {
+                return None;
+            }
+            let known = known.iter().find(|(name, _)| *name == node.name);
+            if let Some((_, address)) = known {
+                return Some(address.clone());
+            }
+            let address: SocketAddr = node.address.parse().ok()?;
+            let can_be_reached = address.port() != 0
+                && !address.ip().is_unspecified()
+                && (is_here || !address.ip().is_loopback());
+            can_be_reached.then(|| node.address.clone())
+        });
+        let cluster: Vec<String> = std::iter::once(from.to_owned()).chain(others).collect();
+        self.set_discovered(cluster.clone());
+        self.cluster.send_if_modified(|old| {
+            let is_new = *old != cluster;
+            *old = cluster;
+            is_new
+        });
+    }
+
+    fn set_discovered(&self, told: Vec<String>) {
+        let mut others: Vec<String> = Vec::new();
+        for address in told {
+            let is_known = self.configured.contains(&address) || others.contains(&address);
+            if !is_known && others.len() < DISCOVERED_MAX {
+                others.push(address);
+            }
+        }
+        others.sort();
+        self.discovered.send_if_modified(|old| {
+            let is_new = *old != others;
+            *old = others;
+            is_new
+        });
+    }
+}
+
+/// Asks the linked node for other nodes. `reached` lists the names and addresses of the nodes that are known to be up.
+/// Never returns.
+pub async fn discover_nodes(gateway: &Gateway, reached: impl Fn() -> Vec<(String, String)>) {
+    let mut link = gateway.switchboard.link.subscribe();
+    loop {
+        let linked = match &*link.borrow_and_update() {
+            LinkState::Up { address, .. } => Some(address.clone()),
+            LinkState::Down | LinkState::Refused => None,
+        };
+        if let Some(address) = linked {
+            match query::stats(&address).await {
+                Ok(told) => gateway.nodes.update_from_stats(&address, &told, &reached()),
+                Err(error) => {
+                    tracing::debug!(%error, "the node does not say which others there are")
+                }
+            }
+        }
+        // Asks again after a while, because a node that has just started may not know all others yet.
+        let _ = timeout(DISCOVERY_INTERVAL, link.changed()).await;
+        sleep(SETTLE_DELAY).await;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::protocol::stats::NodeInfo;
+
+    fn told(by: &str, nodes: &[(&str, &str)]) -> Stats {
+        let node = |(name, address): &(&str, &str)| NodeInfo {
+            name: (*name).to_owned(),
+            address: (*address).to_owned(),
+            up: true,
+            rtt_us: None,
+            down_s: None,
+        };
+        Stats {
+            re: None,
+            node: by.to_owned(),
+            server: String::new(),
+            uptime_s: 1,
+            nodes: nodes.iter().map(node).collect(),
+            without_tls: Vec::new(),
+            figures: Vec::new(),
+        }
+    }
+
+    #[test]
+    fn the_bridge_learns_only_node_addresses_that_it_can_reach() {
+        let named = ["node-1.example:9001".to_owned()];
+        let nodes = Nodes::new(&named, vec!["10.0.0.9:9001".to_owned(), named[0].clone()]);
+        assert_eq!(nodes.all(), ["node-1.example:9001", "10.0.0.9:9001"]);
+        let all = [
+            ("n1", "10.0.0.1:9001"),
+            ("n2", "10.0.0.2:9001"),
+            ("n3", "127.0.0.1:9001"),
+            ("n4", "0.0.0.0:9001"),
+            ("n5", "what"),
+        ];
+        nodes.update_from_stats(&named[0], &told("n1", &all), &[]);
+        assert_eq!(nodes.all(), ["node-1.example:9001", "10.0.0.2:9001"]);
+        // n2 reports n1's IP address, but the web bridge already has n1 under its host name.
+        let known = [("n1".to_owned(), named[0].clone())];
+        nodes.update_from_stats("10.0.0.2:9001", &told("n2", &all), &known);
+        assert_eq!(nodes.all(), ["node-1.example:9001", "10.0.0.2:9001"]);
+        let here = Nodes::new(&["127.0.0.1:9001".to_owned()], Vec::new());
+        let both = [("n1", "127.0.0.1:9001"), ("n2", "127.0.0.1:9002")];
+        here.update_from_stats("127.0.0.1:9001", &told("n1", &both), &[]);
+        assert_eq!(here.all(), ["127.0.0.1:9001", "127.0.0.1:9002"]);
+    }
+
+    #[test]
+    fn after_losing_a_node_the_bridge_tries_the_next_one_first() {
+        let nodes = Nodes::new(
+            &["a:1".to_owned(), "b:2".to_owned()],
+            vec!["c:3".to_owned()],
+        );
+        assert_eq!(nodes.starting_after(None), ["a:1", "b:2", "c:3"]);
+        assert_eq!(nodes.starting_after(Some("b:2")), ["c:3", "a:1", "b:2"]);
+        assert_eq!(nodes.starting_after(Some("c:3")), ["a:1", "b:2", "c:3"]);
+        assert_eq!(nodes.starting_after(Some("gone:4")), ["a:1", "b:2", "c:3"]);
+    }
+}

@@ -1,0 +1,531 @@
+//! The logic of the switchboard, which connects the browsers' sessions with the node. It decides which sessions get
+//! each frame from the node, what is resent when the node is lost, and how requests are answered without a node. It has
+//! no sockets and no clock of its own.
+//!
+//! Invariant: a browser gets every event, or a `gap` frame if the web bridge has dropped events because it is slow. It
+//! gets an event twice only if a change of nodes is disturbed; section 10 of `docs/PROTOCOL.md` says when.
+
+use std::collections::{BTreeMap, HashMap, HashSet};
+use std::net::IpAddr;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use super::RequestError;
+use super::cluster_stats::StatsRequests;
+use super::frame_edit::{self, add_field};
+use super::node_lines::is_private;
+use super::outbox::{BrowserOutbox, Frame, encode_frame};
+use super::session::{DirectReplay, ForwardedRequest, RelayedSession, ReplyTarget, RequestKind};
+use crate::gateway::browser_name::BrowserName;
+use crate::protocol::bridge::{Handle, LINK_SESSIONS_MAX, SessionId, ToNode};
+use crate::protocol::decode::{before_user_join, decode};
+use crate::protocol::server::{CloseReason, ErrorFrame, Pong};
+use crate::protocol::{
+    ClientFrame, ErrorCode, Refusal, RoomName, ServerFrame, Ts, Uid, VersionVector,
+};
+
+/// How long a request waits for a node before the web bridge answers `unavailable`. Failing over to another node takes
+/// less than a second, and the restart of a crashed node a little more.
+pub const REQUEST_TIMEOUT: Duration = Duration::from_secs(4);
+
+/// The retry delay in an `unavailable` error, in milliseconds.
+const UNAVAILABLE_RETRY_MS: u64 = 1_000;
+
+/// Maximum number of bytes that wait to be written to the node. Beyond that, no more requests are accepted.
+const OUTPUT_BYTES_MAX: usize = 8 * 1024 * 1024;
+
+/// The sessions and rooms of all browsers that use the web bridge, and the bytes that wait to be sent to the node.
+#[derive(Debug)]
+pub struct Core {
+    /// Sessions are boxed to save memory, because a hash table reserves space for up to twice as many entries as it
+    /// holds.
+    pub(super) sessions: HashMap<SessionId, Box<RelayedSession>>,
+    pub(super) rooms: HashMap<RoomName, BridgeRoom>,
+    /// The rooms by their handles, the numbers that the node uses for them on the current link.
+    pub(super) handles: HashMap<Handle, LinkedRoom>,
+    link: NodeLink,
+    /// Whether the web bridge may mark browsers' sessions as secure on the current link. The node accepts passwords
+    /// only from secure sessions.
+    accepts_secure: bool,
+    clock: fn() -> Ts,
+    output: Vec<u8>,
+    /// Whether the chat is closed, so that no new guests can join.
+    pub(super) is_closed: bool,
+    last_id: SessionId,
+    last_request_id: i64,
+    /// `None` unless a node is linked that can send the stats of all nodes.
+    pub(super) stats_requests: Option<StatsRequests>,
+    pub counts: TrafficCounters,
+}
+
+/// Counts the traffic between the browsers and the node, for `GET /metrics`.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct TrafficCounters {
+    /// Frames from browsers.
+    pub requests: u64,
+    /// Frames put into browsers' outboxes.
+    pub frames: u64,
+    /// Lines from the node that were meant for all sessions in a room.
+    pub room_lines: u64,
+    /// Events dropped because an outbox was full.
+    pub dropped_events: u64,
+    /// How often the web bridge has linked to a node and reopened its sessions there.
+    pub node_changes: u64,
+}
+
+#[derive(Debug)]
+enum NodeLink {
+    Down { since: Instant },
+    Up,
+}
+
+/// The properties of a link to a node, which the web bridge learns in the link's handshake.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct LinkTerms {
+    /// Whether the node can send the stats of all nodes.
+    pub has_stats: bool,
+    /// Whether the web bridge may mark browsers' sessions as secure on this link. The node accepts passwords only from
+    /// secure sessions. False if the node is too old to support this flag, or if the link itself could be eavesdropped
+    /// on.
+    pub accepts_secure: bool,
+    /// Whether the chat is closed, so that no new guests can join.
+    pub is_closed: bool,
+}
+
+/// A room with at least one session of the web bridge.
+#[derive(Debug, Default)]
+pub(super) struct BridgeRoom {
+    pub(super) members: HashSet<SessionId>,
+    /// The version vector that says which events of the room the members have received.
+    pub(super) held: VersionVector,
+    /// The separate version vectors of members that have just joined. These members have the answer to their `join`,
+    /// but not yet all events that the other members have.
+    pub(super) member_held: HashMap<SessionId, VersionVector>,
+}
+
+/// A room that the node delivers on the current link.
+#[derive(Debug)]
+pub(super) struct LinkedRoom {
+    pub(super) name: RoomName,
+    /// The sessions that the node counts as being in the room. The node keeps the handle until the last has left.
+    /// Unlike the room's `members`, this set still has closed sessions, and lacks those that have not been resumed.
+    pub(super) entered: HashSet<SessionId>,
+}
+
+impl Core {
+    /// Creates a switchboard without a link to a node. While there is no link, it answers `ping` itself, with the time
+    /// that `clock` returns.
+    pub fn new(now: Instant, clock: fn() -> Ts) -> Core {
+        Core {
+            sessions: HashMap::new(),
+            rooms: HashMap::new(),
+            handles: HashMap::new(),
+            link: NodeLink::Down { since: now },
+            accepts_secure: false,
+            clock,
+            output: Vec::new(),
+            is_closed: false,
+            last_id: 0,
+            last_request_id: 0,
+            stats_requests: None,
+            counts: TrafficCounters::default(),
+        }
+    }
+
+    /// Opens a browser's session. `browser` is for the user's list of devices. Returns `None` if the web bridge already
+    /// has the maximum number of sessions.
+    pub fn open(
+        &mut self,
+        address: IpAddr,
+        secure: bool,
+        browser: Option<BrowserName>,
+        outbox: Arc<BrowserOutbox>,
+    ) -> Option<SessionId> {
+        if self.sessions.len() >= LINK_SESSIONS_MAX {
+            return None;
+        }
+        self.last_id = self.last_id.checked_add(1)?;
+        let id = self.last_id;
+        let session = Box::new(RelayedSession::new(address, secure, browser, outbox));
+        self.sessions.insert(id, session);
+        if self.is_linked() {
+            self.write_line(&ToNode::Open {
+                id,
+                address,
+                secure: secure && self.accepts_secure,
+            });
+        }
+        Some(id)
+    }
+
+    /// Returns whether the chat is closed, so that no new guests can join. The node has reported this.
+    pub fn is_closed(&self) -> bool {
+        self.is_closed
+    }
+
+    pub fn close(&mut self, id: SessionId) {
+        if self.sessions.contains_key(&id) && self.is_linked() {
+            self.write_line(&ToNode::Gone { id });
+        }
+        self.remove_session(id);
+    }
+
+    /// Forwards a browser's frame. `nonce` is added if the frame needs one and has none.
+    ///
+    /// # Errors
+    /// When the frame was not accepted. The browser then gets no answer to it.
+    pub fn request(
+        &mut self,
+        now: Instant,
+        id: SessionId,
+        text: &str,
+        nonce: &str,
+        reply: ReplyTarget,
+    ) -> Result<(), RequestError> {
+        let output_full = self.output.len() >= OUTPUT_BYTES_MAX;
+        let Some(session) = self.sessions.get_mut(&id) else {
+            return Err(RequestError::Ended);
+        };
+        if !session.can_request() || output_full {
+            return Err(RequestError::Busy);
+        }
+        self.counts.requests += 1;
+        let request = match decode(text) {
+            Ok(request) => request,
+            Err((re, refusal)) => {
+                let nobody = session.user.is_none() && session.in_flight.is_empty();
+                let refusal = if nobody {
+                    before_user_join(text, refusal)
+                } else {
+                    refusal
+                };
+                let frame = ServerFrame::Error(ErrorFrame::new(re, refusal));
+                self.counts.frames += 1;
+                deliver_answer(session, reply, encode_frame(&frame));
+                return Ok(());
+            }
+        };
+        let nonce = request.frame.is_write().then_some(nonce);
+        self.last_request_id += 1;
+        let mark = self.last_request_id;
+        let mut marked =
+            frame_edit::tag_request(text, mark, nonce).expect("decode has found it an object");
+        // If the client has not described its device, the bridge names the browser.
+        if let ClientFrame::UserJoin { .. } = &request.frame
+            && let Some(browser) = session.browser
+        {
+            marked.json = add_field(&marked.json, "device", &format!("\"{browser}\""));
+        }
+        let asks = RequestKind::of(&request.frame);
+        session.add_request(ForwardedRequest {
+            request_id: mark,
+            client_re: marked.client_re,
+            kind: asks.clone(),
+            json: marked.json.clone().into(),
+            started_at: now,
+            reply,
+        });
+        if matches!(self.link, NodeLink::Up) {
+            self.write_line(&ToNode::Frame {
+                id,
+                json: &marked.json,
+            });
+        } else {
+            self.answer_offline(id, &asks);
+        }
+        Ok(())
+    }
+
+    /// Handles a new link: reopens every session on the node, and repeats unanswered requests.
+    pub fn link_up(&mut self, now: Instant, terms: LinkTerms) {
+        self.link = NodeLink::Up;
+        self.accepts_secure = terms.accepts_secure;
+        self.is_closed = terms.is_closed;
+        self.stats_requests = terms.has_stats.then(StatsRequests::default);
+        self.output.clear();
+        let mut ids: Vec<SessionId> = self.sessions.keys().copied().collect();
+        ids.sort_unstable();
+        self.counts.node_changes += u64::from(!ids.is_empty());
+        // All sessions of a user share one replay of the direct conversations, so all must be open before it begins.
+        let mut by_user: BTreeMap<Option<Uid>, Vec<SessionId>> = BTreeMap::new();
+        for id in &ids {
+            let user = self.sessions[id].user.as_ref();
+            by_user
+                .entry(user.map(|user| user.uid.clone()))
+                .or_default()
+                .push(*id);
+        }
+        for sessions in by_user.values() {
+            sessions.iter().for_each(|id| self.reopen(now, *id));
+            sessions.iter().for_each(|id| self.resume_direct(*id));
+        }
+        self.resume_rooms();
+        // Resends the requests last, so that the node handles a resent `join` only after `resume_rooms` has restored
+        // the room's existing members.
+        for id in ids {
+            self.resend_requests(id);
+        }
+    }
+
+    pub fn link_lost(&mut self, now: Instant) {
+        self.link = NodeLink::Down { since: now };
+        self.output.clear();
+        self.handles.clear();
+        self.stats_requests = None;
+        self.rooms.retain(|_, room| !room.members.is_empty());
+        let mut pinged = Vec::new();
+        let mut leaving = Vec::new();
+        for (id, session) in &mut self.sessions {
+            session.in_flight.retain(|asked| {
+                !matches!(asked.kind, RequestKind::Reopen | RequestKind::Unanswered)
+            });
+            let asks = |what| session.in_flight.iter().any(|asked| asked.kind == what);
+            if asks(RequestKind::Quit) {
+                leaving.push(*id);
+            } else if asks(RequestKind::Ping) {
+                pinged.push(*id);
+            }
+        }
+        for id in leaving {
+            self.answer_offline(id, &RequestKind::Quit);
+        }
+        for id in pinged {
+            self.answer_offline(id, &RequestKind::Ping);
+        }
+    }
+
+    /// Answers requests with `unavailable` if they have waited too long for a node.
+    pub fn tick(&mut self, now: Instant) {
+        let NodeLink::Down { since } = self.link else {
+            return;
+        };
+        if now.duration_since(since) < REQUEST_TIMEOUT {
+            return;
+        }
+        let late =
+            |asked: &ForwardedRequest| now.duration_since(asked.started_at) >= REQUEST_TIMEOUT;
+        for session in self.sessions.values_mut() {
+            while session.in_flight.front().is_some_and(late) {
+                let Some(asked) = session.in_flight.pop_front() else {
+                    break;
+                };
+                let frame = with_re(&unavailable_frame(), asked.client_re.as_deref());
+                self.counts.frames += 1;
+                deliver_answer(session, asked.reply, frame);
+                session.outbox.notify_answered();
+            }
+        }
+    }
+
+    pub fn ping(&mut self, number: u32) {
+        if self.is_linked() {
+            self.write_line(&ToNode::Ping { number });
+        }
+    }
+
+    /// Returns the output for the node, and clears it.
+    pub fn take_output(&mut self) -> Vec<u8> {
+        std::mem::take(&mut self.output)
+    }
+
+    pub fn is_linked(&self) -> bool {
+        matches!(self.link, NodeLink::Up)
+    }
+
+    /// Returns whether a user has signed in to the session.
+    pub fn has_user(&self, id: SessionId) -> bool {
+        let session = self.sessions.get(&id);
+        session.is_some_and(|session| session.user.is_some())
+    }
+
+    pub fn session_count(&self) -> usize {
+        self.sessions.len()
+    }
+
+    /// Returns how many rooms have sessions of this web bridge. Private rooms do not count, because metrics must not
+    /// reveal them.
+    pub fn room_count(&self) -> usize {
+        let names = self.rooms.keys();
+        names.filter(|name| !is_private(name)).count()
+    }
+
+    pub fn outboxes(&self) -> impl Iterator<Item = &Arc<BrowserOutbox>> {
+        self.sessions.values().map(|session| &session.outbox)
+    }
+
+    pub(super) fn write_line(&mut self, line: &ToNode<'_>) {
+        line.write(&mut self.output);
+    }
+
+    /// Handles requests that need no node: `ping` and `quit`.
+    fn answer_offline(&mut self, id: SessionId, asks: &RequestKind) {
+        let Some(session) = self.sessions.get_mut(&id) else {
+            return;
+        };
+        if *asks == RequestKind::Quit {
+            session.outbox.end(CloseReason::Quit, "you have left");
+            self.remove_session(id);
+        } else if *asks == RequestKind::Ping {
+            let time = (self.clock)();
+            let pong = encode_frame(&ServerFrame::Pong(Pong {
+                re: None,
+                time,
+                stores: None,
+            }));
+            let (pings, others) = std::mem::take(&mut session.in_flight)
+                .into_iter()
+                .partition::<Vec<_>, _>(|asked| asked.kind == RequestKind::Ping);
+            session.in_flight = others.into();
+            for ping in pings {
+                self.counts.frames += 1;
+                let pong = with_re(&pong, ping.client_re.as_deref());
+                deliver_answer(session, ping.reply, pong);
+            }
+            session.outbox.notify_answered();
+        }
+    }
+
+    fn reopen(&mut self, now: Instant, id: SessionId) {
+        let Some(session) = self.sessions.get_mut(&id) else {
+            return;
+        };
+        let mut lines = Vec::new();
+        let frame = |json: &str, lines: &mut Vec<u8>| ToNode::Frame { id, json }.write(lines);
+        ToNode::Open {
+            id,
+            address: session.address,
+            secure: session.secure && self.accepts_secure,
+        }
+        .write(&mut lines);
+        if let Some(user) = &session.user {
+            self.last_request_id += 1;
+            let token = serde_json::to_string(&user.token).expect("a text always becomes JSON");
+            let mark = self.last_request_id;
+            let brief = if user.brief { r#","brief":true"# } else { "" };
+            frame(
+                &format!(r#"{{"type":"user_join","re":{mark},"token":{token}{brief}}}"#),
+                &mut lines,
+            );
+            session.in_flight.push_front(ForwardedRequest {
+                request_id: mark,
+                client_re: None,
+                kind: RequestKind::Reopen,
+                json: Box::default(),
+                started_at: now,
+                reply: ReplyTarget::Discard,
+            });
+        }
+        self.output.append(&mut lines);
+    }
+
+    /// Tells a newly linked node which events of direct conversations a signed-in session has received.
+    fn resume_direct(&mut self, id: SessionId) {
+        if let Some(session) = self
+            .sessions
+            .get_mut(&id)
+            .filter(|session| session.user.is_some())
+        {
+            session.direct_replay = DirectReplay::Requested;
+            let held = session.direct_held.clone();
+            self.write_line(&ToNode::ResumeDirect { id, held });
+        }
+    }
+
+    /// Tells a newly linked node which sessions are in which rooms, and which events they have received. Members of a
+    /// room that have received the same events share one `ToNode::Resume` line.
+    fn resume_rooms(&mut self) {
+        for (name, room) in &self.rooms {
+            let joining = |id: &&SessionId| {
+                let session = self.sessions.get(id);
+                session.is_none_or(|session| session.is_joining(name))
+            };
+            let level = |id: &&SessionId| !room.member_held.contains_key(id);
+            let mut ids: Vec<SessionId> = room.members.iter().filter(level).copied().collect();
+            ids.retain(|id| !joining(&id));
+            ids.sort_unstable();
+            let groups = std::iter::once((ids, &room.held));
+            // A member that has just joined may lag behind the rest of the room, so each such member gets a separate
+            // `Resume` line.
+            let own = room.member_held.iter().filter(|(id, _)| !joining(id));
+            for (ids, held) in groups.chain(own.map(|(id, held)| (vec![*id], held))) {
+                if !ids.is_empty() {
+                    let (room, held) = (name.clone(), held.clone());
+                    ToNode::Resume { ids, room, held }.write(&mut self.output);
+                }
+            }
+        }
+    }
+
+    /// Restores the session's state on the node, and repeats its unanswered requests.
+    fn resend_requests(&mut self, id: SessionId) {
+        let Some(session) = self.sessions.get(&id) else {
+            return;
+        };
+        let mut say = |json: &str| ToNode::Frame { id, json }.write(&mut self.output);
+        if session.away {
+            // The request id 0 matches no request of a browser, so the web bridge drops the node's answer.
+            say(r#"{"type":"away","on":true,"re":0}"#);
+        }
+        if let Some(stats) = &session.stats {
+            say(&stats.json);
+        }
+        for asked in session
+            .in_flight
+            .iter()
+            .filter(|a| a.kind != RequestKind::Reopen)
+        {
+            say(&asked.json);
+        }
+    }
+
+    pub(super) fn remove_session(&mut self, id: SessionId) {
+        let Some(session) = self.sessions.remove(&id) else {
+            return;
+        };
+        for room in &session.rooms {
+            self.leave_room(room, id);
+        }
+    }
+
+    fn leave_room(&mut self, name: &RoomName, id: SessionId) {
+        if let Some(room) = self.rooms.get_mut(name) {
+            room.remove_member(id);
+            // While the web bridge is linked to a node, the empty room stays until the node confirms that the session
+            // has left. Lines of the room may still arrive until then.
+            if room.members.is_empty() && !matches!(self.link, NodeLink::Up) {
+                self.rooms.remove(name);
+            }
+        }
+    }
+}
+
+pub(super) fn deliver_answer(session: &RelayedSession, reply: ReplyTarget, frame: Frame) {
+    match reply {
+        ReplyTarget::Outbox => session.outbox.push_required(frame),
+        // The answer is dropped if the HTTP request has ended.
+        ReplyTarget::HttpRequest(caller) => drop(caller.send(frame)),
+        ReplyTarget::Discard => {}
+    }
+}
+
+/// Adds the client's request id as `re` to an answer that comes from the web bridge itself.
+fn with_re(frame: &str, client_re: Option<&str>) -> Frame {
+    match client_re {
+        None => frame.into(),
+        Some(re) => add_field(frame, "re", re).into(),
+    }
+}
+
+/// The frame for all sessions when no node can be reached. It is not an `error` frame, because clients could mistake an
+/// `error` for the answer to a request.
+pub const NO_NODE_FRAME: &str = r#"{"type":"no_node"}"#;
+
+/// Returns the answer to requests while no node is up.
+pub fn unavailable_frame() -> Frame {
+    let message = "no node can be reached; send again with the same nonce";
+    let refusal = Refusal {
+        retry_after_ms: Some(UNAVAILABLE_RETRY_MS),
+        ..Refusal::new(ErrorCode::Unavailable, message)
+    };
+    encode_frame(&ServerFrame::Error(ErrorFrame::new(None, refusal)))
+}

@@ -1,0 +1,180 @@
+//! Multiplexes all sessions of the web bridge over one link to a node.
+//!
+//! [`core`] has the logic, without sockets. This module adds the lock, the waiting, and the session handles, which
+//! close a session when they are dropped. The lock is never held across an `.await`.
+
+mod cluster_stats;
+pub mod core;
+mod frame_edit;
+mod node_lines;
+pub mod outbox;
+mod session;
+#[cfg(test)]
+mod tests;
+
+use std::net::IpAddr;
+use std::sync::{Arc, Mutex, MutexGuard};
+use std::time::{Duration, Instant};
+
+use tokio::sync::{Notify, oneshot, watch};
+use tokio::time::timeout;
+use ulid::Ulid;
+
+use self::core::Core;
+use self::outbox::{BrowserOutbox, Frame};
+use self::session::ReplyTarget;
+use crate::gateway::browser_name::BrowserName;
+use crate::lock::lock;
+use crate::protocol::Ts;
+use crate::protocol::bridge::SessionId;
+use crate::protocol::server::CloseReason;
+use crate::protocol::stats::Stats;
+
+pub use self::core::{LinkTerms, NO_NODE_FRAME, unavailable_frame};
+pub use self::frame_edit::{add_field, without_token};
+
+/// How long a request for stats may take. The linked node waits up to a second for the other nodes.
+const STATS_TIMEOUT: Duration = Duration::from_secs(3);
+
+/// Connects the sessions of all browsers with the one link to a node. All tasks of the web bridge share this value.
+#[derive(Debug)]
+pub struct Switchboard {
+    core: Mutex<Core>,
+    /// Notified when there is output for the node.
+    pub output_ready: Notify,
+    pub link: watch::Sender<LinkState>,
+    /// Notified when the linked node cannot write to its disk, and another node can.
+    pub change_node: Notify,
+}
+
+/// The state of the link to a node.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum LinkState {
+    /// No node can be reached.
+    Down,
+    /// Nodes can be reached, but reject this web bridge, because its secret differs from the cluster's.
+    Refused,
+    Up {
+        /// The node's name.
+        node: String,
+        /// The address (`host:port`) that the web bridge dialed.
+        address: String,
+        /// Whether browsers may send passwords over the link.
+        secure: bool,
+    },
+}
+
+/// A browser's session. Dropping it closes the session.
+#[derive(Debug)]
+pub struct BrowserSession {
+    switchboard: Arc<Switchboard>,
+    id: SessionId,
+    pub outbox: Arc<BrowserOutbox>,
+}
+
+/// Why a request got no answer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RequestError {
+    /// Too many requests of the session are waiting.
+    Busy,
+    /// The session has ended.
+    Ended,
+}
+
+impl Switchboard {
+    pub fn new() -> Switchboard {
+        Switchboard {
+            core: Mutex::new(Core::new(Instant::now(), now)),
+            output_ready: Notify::new(),
+            link: watch::Sender::new(LinkState::Down),
+            change_node: Notify::new(),
+        }
+    }
+
+    /// Opens a browser's session. Returns `None` if the web bridge already has the maximum number of sessions.
+    pub fn open(
+        self: &Arc<Self>,
+        address: IpAddr,
+        secure: bool,
+        browser: Option<BrowserName>,
+    ) -> Option<BrowserSession> {
+        let outbox = Arc::new(BrowserOutbox::default());
+        let id = self
+            .lock()
+            .open(address, secure, browser, Arc::clone(&outbox))?;
+        self.output_ready.notify_one();
+        Some(BrowserSession {
+            switchboard: Arc::clone(self),
+            id,
+            outbox,
+        })
+    }
+
+    /// Locks the switchboard's logic.
+    pub fn lock(&self) -> MutexGuard<'_, Core> {
+        lock(&self.core)
+    }
+
+    /// Tells every browser that the web bridge is stopping.
+    pub fn end_all(&self) {
+        for outbox in self.lock().outboxes() {
+            outbox.end(CloseReason::ShuttingDown, "the bridge is being stopped");
+        }
+    }
+
+    /// Returns the stats of all nodes, or `None` if no node responds.
+    pub async fn cluster_stats(&self) -> Option<Arc<Stats>> {
+        let mut response = self.lock().request_stats(Instant::now())?;
+        self.output_ready.notify_one();
+        let arrived = timeout(STATS_TIMEOUT, response.wait_for(Option::is_some));
+        let (_, stats) = arrived.await.ok()?.ok()?.clone()?;
+        Some(stats)
+    }
+}
+
+impl BrowserSession {
+    pub fn id(&self) -> SessionId {
+        self.id
+    }
+
+    /// Forwards a browser's frame. The answer arrives in the outbox. After `Busy`, [`BrowserOutbox::changed`] signals
+    /// when to try again.
+    pub fn request(&self, text: &str) -> Result<(), RequestError> {
+        self.forward(text, ReplyTarget::Outbox)
+    }
+
+    /// Forwards a frame and waits for its answer. The switchboard always answers in the end, if necessary with
+    /// `unavailable`. The caller sets its own timeout.
+    pub async fn ask(&self, text: &str) -> Result<Frame, RequestError> {
+        let (reply, answer) = oneshot::channel();
+        self.forward(text, ReplyTarget::HttpRequest(reply))?;
+        answer.await.map_err(|_| RequestError::Ended)
+    }
+
+    /// Forwards a frame, and drops its answer.
+    pub fn send_unanswered(&self, text: &str) -> Result<(), RequestError> {
+        self.forward(text, ReplyTarget::Discard)
+    }
+
+    fn forward(&self, text: &str, reply: ReplyTarget) -> Result<(), RequestError> {
+        let (switchboard, nonce) = (&self.switchboard, Ulid::generate().to_string());
+        let taken = switchboard
+            .lock()
+            .request(Instant::now(), self.id, text, &nonce, reply);
+        switchboard.output_ready.notify_one();
+        taken
+    }
+}
+
+impl Drop for BrowserSession {
+    fn drop(&mut self) {
+        self.switchboard.lock().close(self.id);
+        self.outbox.close();
+        self.switchboard.output_ready.notify_one();
+    }
+}
+
+/// Returns the time of the system clock.
+pub fn now() -> Ts {
+    Ts(jiff::Timestamp::now().as_microsecond())
+}

@@ -1,0 +1,32 @@
+//! The Markdown of messages, and the rule for mentions. The rules match the web client's, so that a message looks the
+//! same in the terminal and in the browser. Text without markup stays as it was typed, line breaks included.
+//!
+//! Invariant: the parser reads each line once for each level of nesting, and the number of levels is bounded, so the
+//! time is linear in the length of the text.
+
+mod blocks;
+mod extract;
+mod inline;
+mod links;
+mod mention_match;
+#[cfg(test)]
+mod tests;
+#[cfg(test)]
+mod verbatim_tests;
+
+pub use blocks::{Block, ListItem, parse_blocks};
+pub use extract::{link_addresses, prose};
+pub use inline::{Inline, Link, Mark};
+pub use mention_match::{mentions_in, name_prefix};
+
+use crate::protocol::limits::TEXT_CHARS_MAX;
+
+/// Maximum number of bytes of a text to parse. A longer text violates the protocol's limit, and is shown unparsed.
+const BYTES_MAX: usize = TEXT_CHARS_MAX * 4;
+
+/// Returns true if a text can be shown without parsing, as most texts can. This check is quick but not exact: it may
+/// also return false for a text without markup.
+pub fn is_plain(text: &str) -> bool {
+    text.len() > BYTES_MAX
+        || (!text.contains('\t') && inline::is_plain(text) && !blocks::may_have_blocks(text))
+}

@@ -1,0 +1,86 @@
+//! Periodic work: sends presence updates to clients, renames users who have lost a name conflict, updates last-seen
+//! times and statistics, removes unused channels (the ring buffers of rooms and users), and adjusts the node's clock to
+//! the clocks of other nodes.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use tokio::time::MissedTickBehavior;
+
+use crate::node::online::presence::Notice;
+use crate::node::shared::Shared;
+
+/// The interval of the periodic work. Large rooms get a presence update at every second tick.
+const TICK: Duration = Duration::from_millis(500);
+
+/// Ticks between two updates of the message rates (1 second).
+const TICKS_RATES: u64 = 2;
+
+/// Ticks between two sweeps that drop channels (ring buffers) that have no readers (10 seconds).
+const TICKS_SWEEP: u64 = 20;
+
+/// Ticks between two updates of the users' last-seen times (5 seconds).
+const TICKS_LAST_SEEN: u64 = 10;
+
+/// Ticks between two updates of the devices' last-seen times (2 minutes). Every node stores each update, so the
+/// interval is multiplied by the thousands of users online.
+const TICKS_DEVICES: u64 = 240;
+
+/// Ticks between two sweeps that drop long-absent users from memory (1 hour).
+const TICKS_FORGET: u64 = 7_200;
+
+/// Does the periodic work until the node stops.
+pub async fn run(shared: Arc<Shared>) {
+    let mut interval = tokio::time::interval(TICK);
+    interval.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let mut devices_due = TICKS_DEVICES;
+    for tick in 1u64.. {
+        tokio::select! {
+            () = shared.stop.cancelled() => return,
+            _ = interval.tick() => {}
+        }
+        // Adjusts the node's clock to the clocks of this machine and of the other nodes. The mesh (the replication
+        // between nodes) makes the same call, but a standalone node has no mesh.
+        shared.clock.keep();
+        update_people(&shared, tick % TICKS_LAST_SEEN == 0);
+        if tick % TICKS_RATES == 0 {
+            shared.metrics.tick(Instant::now());
+        }
+        if tick % TICKS_SWEEP == 0 {
+            shared.hub.sweep();
+        }
+        if tick == devices_due {
+            devices_due += TICKS_DEVICES * shared.people().presence.thousands_online();
+            shared.update_devices_seen();
+        }
+        if tick % TICKS_FORGET == 0 {
+            let now = shared.now();
+            let mut people = shared.people();
+            let people = &mut *people;
+            // Frees the former names of members once their 90-day reservation has expired.
+            shared
+                .accounts
+                .look(|accounts| people.names.reserve(accounts, now));
+            people.names.forget(&people.presence, now);
+        }
+    }
+}
+
+/// Sends presence updates to clients, and renames users who have lost a name conflict. If `seen` is true, also updates
+/// the last-seen time of online users.
+fn update_people(shared: &Arc<Shared>, seen: bool) {
+    let (now, steady) = (shared.now(), shared.steady());
+    let records = shared.change_people(|people| {
+        let mut notices: Vec<Notice> = people.presence.tick(steady);
+        let mut records = people.names.settle(&people.presence, now);
+        for record in &records {
+            let (to, claimed_at) = (record.name.clone(), record.claimed_at);
+            notices.extend(people.presence.rename(&record.uid, to, claimed_at));
+        }
+        if seen {
+            records.extend(people.names.seen(&people.presence, now));
+        }
+        (records, notices)
+    });
+    shared.remember(records);
+}

@@ -1,0 +1,8 @@
+//! Work that belongs to no connection: publishing commits, periodic cleanup, retention, outgoing webhooks and imports.
+
+pub(super) mod forwarding;
+pub(super) mod housekeeping;
+pub(super) mod import;
+pub(crate) mod publish;
+pub(super) mod retention;
+pub(super) mod unused_rooms;

@@ -1,0 +1,90 @@
+//! The web bridges (servers for browsers) that are linked with a node: their statistics, and the URL of the web page
+//! that they serve.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex};
+
+use crate::lock::lock;
+use crate::protocol::Ts;
+use crate::protocol::public_url::PublicUrl;
+use crate::protocol::stats::BridgeFigures;
+
+/// The web bridges (servers for browsers) that are linked with this node. Clones share one list.
+#[derive(Clone, Debug, Default)]
+pub struct LinkedBridges(Arc<Mutex<BridgeList>>);
+
+#[derive(Debug, Default)]
+struct BridgeList {
+    last_number: u64,
+    bridges: BTreeMap<u64, ListedBridge>,
+}
+
+#[derive(Debug)]
+struct ListedBridge {
+    figures: BridgeFigures,
+    public_url: Option<PublicUrl>,
+}
+
+/// One web bridge's entry in the list; dropping it removes the entry.
+#[derive(Debug)]
+pub struct LinkedBridge {
+    list: LinkedBridges,
+    number: u64,
+}
+
+impl LinkedBridges {
+    pub fn add(&self, name: &str, address: &str) -> LinkedBridge {
+        let mut list = lock(&self.0);
+        list.last_number += 1;
+        let number = list.last_number;
+        let figures = BridgeFigures {
+            name: name.to_owned(),
+            address: address.to_owned(),
+            certificate_expires: None,
+        };
+        let bridge = ListedBridge {
+            figures,
+            public_url: None,
+        };
+        list.bridges.insert(number, bridge);
+        LinkedBridge {
+            list: self.clone(),
+            number,
+        }
+    }
+
+    /// Returns the statistics of all linked bridges, in the order in which they were linked.
+    pub fn figures(&self) -> Vec<BridgeFigures> {
+        let list = lock(&self.0);
+        let figures = list.bridges.values().map(|bridge| bridge.figures.clone());
+        figures.collect()
+    }
+
+    /// Returns the URL at which people open the chat's web page, or `None` if no linked bridge has announced one.
+    pub fn public_url(&self) -> Option<PublicUrl> {
+        let list = lock(&self.0);
+        let bridges = list.bridges.values();
+        PublicUrl::choose(bridges.filter_map(|bridge| bridge.public_url.clone()))
+    }
+}
+
+impl LinkedBridge {
+    pub fn set_certificate_expiry(&self, at: Ts) {
+        if let Some(bridge) = lock(&self.list.0).bridges.get_mut(&self.number) {
+            bridge.figures.certificate_expires = Some(at);
+        }
+    }
+
+    /// Records the URL at which people open the web bridge's page.
+    pub fn set_public_url(&self, url: PublicUrl) {
+        if let Some(bridge) = lock(&self.list.0).bridges.get_mut(&self.number) {
+            bridge.public_url = Some(url);
+        }
+    }
+}
+
+impl Drop for LinkedBridge {
+    fn drop(&mut self) {
+        lock(&self.list.0).bridges.remove(&self.number);
+    }
+}

@@ -1,0 +1,10 @@
+//! The interface between a node and the engine that links it with other nodes; [`Engine`] describes the contract.
+
+pub(super) mod engine;
+pub(super) mod node_handle;
+
+pub use self::engine::{Engine, EngineError};
+pub use self::node_handle::NodeHandle;
+#[expect(deprecated, reason = "for engines that were written against it")]
+pub use super::shared::replicator_trait::Together;
+pub use super::shared::replicator_trait::{Alone, COPIES_WAIT_MAX, Later, Replicator, Typist};

@@ -1,0 +1,425 @@
+//! The interface through which an engine uses the node. The engine replicates between nodes: it reads this node's data
+//! through the handle, and passes in what the other nodes send.
+//!
+//! An engine must access the node only through this interface. The built-in engine, the mesh, follows this rule too.
+//! [`engine`](super::engine) describes the duties of an engine.
+//!
+//! Node names are not unique, so these functions identify another node by an [`Origin`], the id of its log. The engine
+//! passes the origin that the other node had at first contact. All nodes must use the same origin for a given node.
+
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+use std::sync::Arc;
+
+use crate::node::clock::NodeClock;
+use crate::node::config::Config;
+use crate::node::monitoring::metrics::PeerPortRefusals;
+use crate::node::online::presence::Heard;
+use crate::node::rooms::ChannelKey;
+use crate::node::shared::replicator_trait::Typist;
+use crate::node::shared::{SERVER, Shared, Tuning};
+use crate::node::stats::own_figures;
+use crate::node::store::{BeforeCommit, Ingested, Reader, StoreError};
+use crate::protocol::fact::Fact;
+use crate::protocol::peer::Incarnation;
+use crate::protocol::presence::{PresenceChanges, PresencePlace, PresenceSnapshot};
+use crate::protocol::public_url::PublicUrl;
+use crate::protocol::soft::{OWN_ROOMS, SoftPage, SoftRow};
+use crate::protocol::stats::NodeFigures;
+use crate::protocol::{Event, Origin, RoomKey, Seq, Ts, Uid, VersionVector};
+
+/// The replication engine's handle to the node. Clones are cheap and refer to the same node; each of them keeps the
+/// node's memory alive.
+///
+/// Functions that are not `async` return at once. The functions about users and typing lock the node's list of users.
+/// Never call them from within [`Replicator::presence`](crate::node::shared::replicator_trait::Replicator::presence), because the
+/// node holds that lock there.
+#[derive(Clone)]
+pub struct NodeHandle {
+    shared: Arc<Shared>,
+    incarnation: Incarnation,
+}
+
+/// Functions about the node itself.
+impl NodeHandle {
+    pub(crate) fn new(shared: &Arc<Shared>, incarnation: Incarnation) -> NodeHandle {
+        NodeHandle {
+            shared: Arc::clone(shared),
+            incarnation,
+        }
+    }
+
+    /// Returns the node's name. Two nodes may have the same one.
+    pub fn name(&self) -> &str {
+        &self.shared.config.name
+    }
+
+    /// Returns the origin, which is the id of the log that this node writes. The origin changes when the running node
+    /// starts a new log, either automatically or through [`NodeHandle::begin_new_origin`]. The other nodes then treat
+    /// it as a different node.
+    pub fn origin(&self) -> Origin {
+        self.shared.store.origin()
+    }
+
+    /// Returns a random number that is different after each start of the node, so that other nodes notice a restart.
+    pub fn incarnation(&self) -> Incarnation {
+        self.incarnation
+    }
+
+    /// Returns the address on which the node listens for clients.
+    pub fn client_address(&self) -> SocketAddr {
+        self.shared.listen
+    }
+
+    /// Returns the public URL of the chat's web page, or `None` if none of this node's web bridges has announced one.
+    /// The engine should pass the URL on to the other nodes.
+    pub fn public_url(&self) -> Option<PublicUrl> {
+        self.shared.metrics.bridges.public_url()
+    }
+
+    /// Returns the name and version of the node's software.
+    pub fn server(&self) -> &'static str {
+        SERVER
+    }
+
+    /// Returns the options with which the node was started.
+    pub fn config(&self) -> &Config {
+        &self.shared.config
+    }
+
+    pub fn tuning(&self) -> &Tuning {
+        &self.shared.tuning
+    }
+
+    /// Returns how many nodes, this one included, must have an event on their disks before it is
+    /// acknowledged.
+    pub fn copies_wanted(&self) -> u32 {
+        self.shared.config.copies
+    }
+
+    /// Returns the node's clock. The engine must regularly measure each reachable node's clock offset: that node's
+    /// uncorrected time ([`NodeClock::own`]) minus this node's. It must pass the offsets to
+    /// [`NodeClock::record_offset`], and then call [`NodeClock::keep`]. Otherwise messages get wrong timestamps if this
+    /// machine's clock is wrong.
+    pub fn clock(&self) -> &Arc<NodeClock> {
+        &self.shared.clock
+    }
+
+    /// Returns the counters for what the engine has rejected: connections and frames that did not come from a node of
+    /// this cluster.
+    pub fn refusals(&self) -> &PeerPortRefusals {
+        &self.shared.metrics.peer_port
+    }
+
+    /// Counts events that this node had missed and that the engine fetched for it.
+    pub fn note_merged(&self, events: u64) {
+        self.shared.metrics.merged.inc_by(events);
+    }
+
+    /// Returns the node's statistics. The engine sends them to another node when an administrator on that node asks for
+    /// them.
+    pub fn figures(&self) -> NodeFigures {
+        own_figures(&self.shared)
+    }
+}
+
+/// Functions about the log of events.
+impl NodeHandle {
+    /// Returns the highest sequence number (`seq`) of the events that this node has stored from each node's log.
+    pub fn held(&self) -> VersionVector {
+        self.shared.store.held()
+    }
+
+    /// Returns the entry of [`NodeHandle::held`] for one log, without copying the others.
+    pub fn last_seq(&self, origin: &Origin) -> Seq {
+        self.shared.store.last_seq(origin)
+    }
+
+    /// Stores events of other nodes, and shows them to clients. The node accepts the events of each log only in order
+    /// and without gaps. It skips events that it already has, and events after a gap. For a gap, the result names the
+    /// log, and the caller (the mesh, or another engine) must fetch the missing events. The result also contains the
+    /// highest committed `seq` of each log. All events up to that `seq` are on this node's disk, so the engine may
+    /// acknowledge them to the other nodes.
+    ///
+    /// If the result has `own_ahead`, another node has events of this node's own log that this node lacks: call
+    /// [`NodeHandle::begin_new_origin`].
+    ///
+    /// # Errors
+    /// `Unavailable` (the disk is full, for example: try again), `Closed`. In both cases none of
+    /// the events is stored.
+    pub async fn ingest(&self, events: Vec<Arc<Event>>) -> Result<Ingested, StoreError> {
+        // One of the facts that have arrived before may take somebody out of the room of these events.
+        let unstored = self.shared.accounts.unstored();
+        if !unstored.is_empty() {
+            self.take_facts(unstored).await?;
+        }
+        self.shared.store.ingest(events).await
+    }
+
+    /// Queues events of other nodes for the store, and does not wait until they are on the disk. The store's thread
+    /// calls `tell` with the result, so `tell` must not block. If the store closes first, it drops `tell` without
+    /// calling it.
+    ///
+    /// # Errors
+    /// Returns the events if the store's queue is full, or the store is closed.
+    pub fn ingest_and_tell(
+        &self,
+        events: Vec<Arc<Event>>,
+        tell: impl FnOnce(Result<Ingested, StoreError>) + Send + 'static,
+    ) -> Result<(), Vec<Arc<Event>>> {
+        self.shared.store.ingest_and_tell(events, tell)
+    }
+
+    /// Returns the events of the log `origin` after `seq`, in order, to be sent to another node. Returns at most
+    /// `limit` events and at most `bytes` bytes of encoded data, but the first event is returned even if it is larger.
+    ///
+    /// # Errors
+    /// `Unavailable`, `Damaged`, `Closed`.
+    pub async fn events_after(
+        &self,
+        origin: &Origin,
+        seq: Seq,
+        limit: usize,
+        bytes: usize,
+    ) -> Result<Vec<Arc<Event>>, StoreError> {
+        let origin = origin.clone();
+        let read = move |reader: &Reader| reader.events_after(&origin, seq, limit, bytes);
+        self.shared.store.read(read).await
+    }
+
+    /// Returns a hash of the events in the log `origin` with `after < seq <= up_to`. The hash is the same on all nodes,
+    /// unless the data on a disk is corrupted.
+    ///
+    /// # Errors
+    /// `Unavailable`, `Damaged`, `Closed`: the log cannot be read.
+    pub async fn hash(
+        &self,
+        origin: &Origin,
+        after: Seq,
+        up_to: Seq,
+    ) -> Result<String, StoreError> {
+        let origin = origin.clone();
+        let read = move |reader: &Reader| reader.hash(&origin, after, up_to);
+        self.shared.store.read(read).await
+    }
+
+    #[expect(deprecated, reason = "for engines that were written against it")]
+    #[deprecated(note = "answers are written as they come; holding it does nothing")]
+    pub fn answer_together(&self) -> crate::node::shared::replicator_trait::Together {
+        crate::node::shared::replicator_trait::Together
+    }
+
+    /// Registers the callback `early`, which gets each event that this node creates while the local disk is still
+    /// writing it. Other nodes can then write the event in parallel. Call this at most once, and only if the engine
+    /// sends events before their commit.
+    pub fn hand_out_early(&self, early: impl BeforeCommit) {
+        self.shared.store.set_before_commit(early);
+    }
+
+    /// Returns the time of the last event in the log that the node writes; 0 if there is none.
+    pub fn last_written(&self) -> Ts {
+        self.shared.store.last_written()
+    }
+
+    /// Makes the node start a new log. Call it when another node has events of this node's own log that this node
+    /// lacks, for example because the disk was restored from a backup. Otherwise new events would reuse the sequence
+    /// numbers of the lost ones.
+    ///
+    /// # Errors
+    /// `Unavailable`, `Closed`.
+    pub async fn begin_new_origin(&self) -> Result<Origin, StoreError> {
+        self.shared.store.begin_new_origin().await
+    }
+}
+
+/// Functions with which the nodes exchange who is online and who is typing.
+impl NodeHandle {
+    /// Returns the sequence number of this node's latest batch of presence changes (users coming online or going
+    /// offline). The engine sends the number to the other nodes every few seconds. They pass it to
+    /// [`NodeHandle::heard`], which detects missed batches.
+    pub fn place(&self) -> PresencePlace {
+        self.shared.people().presence.our_place()
+    }
+
+    /// Returns a snapshot of the users who are online on this node, for a peer that has missed presence changes. A
+    /// large snapshot is split into parts, which must arrive in order and with no other presence data between them.
+    pub fn everybody_here(&self) -> Vec<PresenceSnapshot> {
+        self.shared.people().presence.our_snapshot()
+    }
+
+    /// Records that the node `other` is alive. `place` is the sequence number of that node's latest batch of presence
+    /// changes, if known. Returns whether this node has missed a batch; the engine must then request a snapshot of the
+    /// online users from `other` and pass it to [`NodeHandle::everybody_there`]. A node's users go offline if the
+    /// engine calls no presence function for that node for ten seconds.
+    pub fn heard(&self, other: &Origin, place: Option<PresencePlace>) -> bool {
+        let now = self.shared.steady();
+        let mut people = self.shared.people();
+        people.presence.heard(other.as_str(), place, now)
+    }
+
+    /// Receives one part of a snapshot of another node's online users. Once the last part has arrived, the snapshot
+    /// replaces the previous list of that node's users.
+    pub fn everybody_there(&self, other: &Origin, part: PresenceSnapshot) {
+        let now = self.shared.steady();
+        self.shared.change_people(|people| {
+            let notices = people.presence.snapshot(other.as_str(), part, now);
+            ((), notices)
+        });
+    }
+
+    /// Applies a batch of presence changes that the node `other` passed to its
+    /// [`Replicator::presence`](crate::node::shared::replicator_trait::Replicator::presence). Batches must arrive in order; a
+    /// repeated one is skipped. Returns whether an earlier batch was missed; the engine must then request a snapshot of
+    /// that node's online users and pass it to [`NodeHandle::everybody_there`].
+    #[must_use = "users who were missed are missing until they are asked for"]
+    pub fn came_and_went(&self, other: &Origin, changes: PresenceChanges) -> bool {
+        let now = self.shared.steady();
+        self.shared.change_people(|people| {
+            let heard = people.presence.change(other.as_str(), changes, now);
+            let Heard {
+                notices,
+                ask_snapshot,
+            } = heard;
+            (ask_snapshot, notices)
+        })
+    }
+
+    /// Records that `other` cannot be reached any more, or has stopped. Its users go offline after ten seconds, unless
+    /// the node responds again in that time, or they sign in on another node.
+    pub fn lost(&self, other: &Origin) {
+        let now = self.shared.steady();
+        self.shared.people().presence.lost(other.as_str(), now);
+    }
+
+    /// Shows that a user on another node is typing, or has stopped. The engine should drop such a
+    /// report if it arrives late.
+    pub fn show_typing(&self, typist: &Typist) {
+        self.shared.show_typing(typist);
+    }
+}
+
+/// Functions about soft rows: rooms, users and read markers. Nodes can merge these rows in any
+/// order and repeatedly.
+impl NodeHandle {
+    /// Returns the revision of this node's soft rows (rooms, users, read markers), which grows with each change. The
+    /// engine sends it to the other nodes, which request the rows changed since the last revision that they saw. If
+    /// this node has started a new log, for example after its disk was restored, the revision may be lower than before.
+    /// The other nodes must then request all rows.
+    pub fn soft_rev(&self) -> u64 {
+        *self.shared.store.soft_rev().borrow()
+    }
+
+    /// Returns the soft rows (rooms, users, read markers) that have changed after revision `rev`, at most `limit`.
+    /// Changes that came from other nodes also increase the revision.
+    ///
+    /// # Errors
+    /// `Unavailable`, `Damaged`, `Closed`: the store cannot be read.
+    pub async fn soft_since(&self, rev: u64, limit: usize) -> Result<SoftPage, StoreError> {
+        let read = move |reader: &Reader| reader.soft_since(rev, limit);
+        self.shared.store.read(read).await
+    }
+
+    /// Stores another node's soft rows (rooms, users, read markers), and notifies this node's clients of the changes.
+    ///
+    /// # Errors
+    /// `Unavailable`, `Closed`. In both cases none of the rows is stored, and the engine must
+    /// request them again.
+    pub async fn take_soft(&self, rows: Vec<SoftRow>) -> Result<(), StoreError> {
+        let news = self.shared.store.merge_soft(rows).await?;
+        let now = self.shared.now();
+        let mut read: BTreeMap<(&Uid, &RoomKey), VersionVector> = BTreeMap::new();
+        for row in &news {
+            match row {
+                SoftRow::Device(device) if device.is_new(now) => {
+                    self.shared.announce_device(device);
+                }
+                SoftRow::Room { .. } | SoftRow::Device(_) => {}
+                SoftRow::User(user) => self.shared.merge_user(user),
+                SoftRow::Read {
+                    uid,
+                    room: RoomKey::Room(room),
+                    origin,
+                    seq,
+                } if *origin == *OWN_ROOMS => {
+                    if seq % 2 == 1 {
+                        self.shared.show_joined(uid, room, None);
+                    }
+                }
+                SoftRow::Read {
+                    uid,
+                    room,
+                    origin,
+                    seq,
+                } => read.entry((uid, room)).or_default().advance(origin, *seq),
+            }
+        }
+        for ((uid, room), since) in read {
+            self.show_read(uid, room, since).await;
+        }
+        if !news.is_empty() {
+            self.shared.replicator().soft_changed();
+        }
+        Ok(())
+    }
+
+    /// Tells a user's sessions on this node that the entries `changed` of a read marker have moved on another node.
+    async fn show_read(&self, uid: &Uid, room: &RoomKey, changed: VersionVector) {
+        let shared = &self.shared;
+        if shared
+            .hub
+            .find(&ChannelKey::Personal(uid.clone()))
+            .is_none()
+        {
+            return;
+        }
+        let logs = shared.held_logs(Arc::new(shared.store.held()));
+        if logs.are_few() {
+            return shared.show_read(uid, room, changed, None);
+        }
+        let (user, key) = (uid.clone(), room.clone());
+        let read = move |reader: &Reader| {
+            reader.marker_to_show(&key, reader.read_marker(&user, &key)?, &logs)
+        };
+        shared.show_read(
+            uid,
+            room,
+            shared.store.read(read).await.unwrap_or(changed),
+            None,
+        );
+    }
+}
+
+/// Functions about facts: decisions about people, such as a new password, a rank or a removal. Every node must have all
+/// facts.
+impl NodeHandle {
+    /// Returns the highest sequence number of the facts (decisions about people) that this node has from each node's
+    /// log. The engine sends this to the other nodes when a link opens, and again after each change.
+    pub fn facts_held(&self) -> VersionVector {
+        self.shared.accounts.held()
+    }
+
+    /// Returns a number that grows with each change of the facts (decisions about people) on this node.
+    pub fn facts_revision(&self) -> u64 {
+        self.shared.accounts.revision()
+    }
+
+    /// Returns at most `limit` facts (decisions about people) for a node that has only the facts in `held`, in the
+    /// order in which that node can apply them.
+    pub fn facts_missing_from(&self, held: &VersionVector, limit: usize) -> Vec<Arc<Fact>> {
+        self.shared.accounts.missing_from(held, limit)
+    }
+
+    /// Stores another node's facts (decisions about people). Returns whether any of them was new. Skips a fact that
+    /// depends on an earlier fact which this node lacks.
+    ///
+    /// # Errors
+    /// `Unavailable`, `Closed`. In both cases none of the facts is stored, and the engine must request them again.
+    pub async fn take_facts(&self, facts: Vec<Arc<Fact>>) -> Result<bool, StoreError> {
+        let new = self.shared.accounts.take(&self.shared.store, facts).await?;
+        if !new.is_empty() {
+            self.shared.apply_facts(&new);
+            self.shared.replicator().soft_changed();
+        }
+        Ok(!new.is_empty())
+    }
+}

@@ -1,0 +1,423 @@
+//! Applies new facts to this node. A fact is a stored decision about people, such as a new password or a removal.
+//! Applying a fact reserves names, and ends the sessions of devices that are signed out.
+
+use std::cmp::Reverse;
+use std::collections::HashSet;
+use std::net::IpAddr;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use super::Shared;
+use super::replicator_trait::Replicator;
+use crate::lock::lock;
+use crate::node::accounts::account_store::DecideError;
+use crate::node::accounts::facts::Accounts;
+use crate::node::rooms::ChannelKey;
+use crate::protocol::accounts::{Access, AccountAnswer};
+use crate::protocol::fact::{Author, Change, Fact, Rank, RoomRole};
+use crate::protocol::limits::ROOM_USERS_LISTED;
+use crate::protocol::presence::UserRecord;
+use crate::protocol::server::UserListUpdate;
+use crate::protocol::{
+    ErrorCode, NameKey, Refusal, RoomKey, RoomName, ServerFrame, Uid, UserName, VersionVector,
+};
+use crate::spawn::SpawnBoxed;
+
+/// A node that has just started waits this long for a link to another node. If no link comes up, it lets people sign in
+/// anyway, although other nodes may have newer decisions about people, such as a removal.
+const ALONE_WAIT: Duration = Duration::from_secs(5);
+
+/// When a guest moves to another account, that account inherits the guest's direct conversations. The account's devices
+/// open at most this many of them.
+const CONVERSATIONS_OPENED: usize = 50;
+
+/// When a guest moves to another account, that account can read the guest's direct conversations only once the guest is
+/// offline. The node waits at most this long for that, and checks every `GUEST_LEAVES_POLL`.
+const GUEST_LEAVES_WITHIN: Duration = Duration::from_secs(30);
+const GUEST_LEAVES_POLL: Duration = Duration::from_millis(250);
+
+/// How often a starting node checks whether it has caught up with the other nodes' facts (decisions about people).
+const CATCH_UP_POLL: Duration = Duration::from_millis(10);
+
+impl Shared {
+    /// Checks that all nodes run a version that can store facts (decisions about people, such as a removal).
+    ///
+    /// # Errors
+    /// `unavailable`, if some nodes cannot. The message names these nodes, which must be upgraded first.
+    pub fn check_facts_possible(&self) -> Result<(), Refusal> {
+        let old = self.replicator().nodes_without_facts();
+        if old.is_empty() {
+            return Ok(());
+        }
+        let message = format!(
+            "this is possible once all nodes have this version; still to be upgraded: {}",
+            old.join(", ")
+        );
+        Err(Refusal::new(ErrorCode::Unavailable, message))
+    }
+
+    /// Makes a decision about people, such as a removal: stores it as a fact, and applies it to this node. The
+    /// operation completes even if the client that requested it disconnects.
+    ///
+    /// # Errors
+    /// `unavailable`, `forbidden`, `rate_limited`. After these errors, nothing has changed.
+    pub async fn decide(
+        &self,
+        by: Author,
+        why: &str,
+        changes: Vec<Change>,
+    ) -> Result<Arc<Fact>, Refusal> {
+        let stopping = || Refusal::new(ErrorCode::Unavailable, "the node is stopping");
+        let (shared, why) = (self.to_arc().ok_or_else(stopping)?, why.to_owned());
+        let deciding = self.tasks.spawn_boxed(async move {
+            let (store, now) = (&shared.store, shared.now());
+            let made = shared.accounts.decide(store, now, by, &why, changes);
+            let fact = made.await.map_err(refusal)?;
+            shared.apply_facts(std::slice::from_ref(&fact));
+            shared.replicator().soft_changed();
+            Ok(fact)
+        });
+        deciding.await.unwrap_or_else(|_| Err(stopping()))
+    }
+
+    /// Applies new facts (decisions about people) to this node's user names and sessions. The facts are already on
+    /// disk.
+    pub fn apply_facts(&self, facts: &[Arc<Fact>]) {
+        let changes = facts.iter().flat_map(|fact| &fact.changes);
+        let users: HashSet<&Uid> = changes.filter_map(Change::uid).collect();
+        let now = self.now();
+        let records = self.change_people(|people| {
+            self.accounts
+                .look(|accounts| people.names.reserve(accounts, now));
+            let (mut records, mut notices) = (Vec::new(), Vec::new());
+            for uid in &users {
+                if let Some(record) = people.names.take_reserved_name(uid, now) {
+                    let (name, claimed_at) = (record.name.clone(), record.claimed_at);
+                    notices.extend(people.presence.rename(uid, name, claimed_at));
+                    records.push(record);
+                }
+            }
+            (records, notices)
+        });
+        self.remember_from_anywhere(records);
+        for fact in facts {
+            for change in &fact.changes {
+                self.notify_of_change(fact, change);
+                if let Some((uid, device)) = change.replaced_lost_password() {
+                    self.announce_lost_password(uid, device);
+                }
+            }
+        }
+        self.announce_members(facts);
+        self.announce_retention(facts);
+        let concerns_others = |change: &Change| {
+            matches!(
+                change,
+                Change::Access { .. } | Change::RoomClosed { .. } | Change::Removed { .. }
+            )
+        };
+        let mut changes = facts.iter().flat_map(|fact| &fact.changes);
+        if changes.any(concerns_others) {
+            // Wakes all connections to recheck their sessions, because these decisions affect more users than they
+            // name. Closing the chat to strangers signs out guests. Making a room private expels non-members. Removing
+            // a person signs out the apps through which that person could still read.
+            self.hub.wake_all();
+        }
+        for uid in users {
+            // Wakes the user's connections, which then check whether their sessions may continue.
+            if let Some(channel) = self.hub.find(&ChannelKey::Personal(uid.clone())) {
+                channel.wake_subscribers();
+            }
+        }
+    }
+
+    /// If the members of a private room have changed, sends the new member list to everybody in the room. Skips large
+    /// rooms, whose clients request the list when they need it.
+    fn announce_members(&self, facts: &[Arc<Fact>]) {
+        let rooms: HashSet<RoomName> = self.accounts.look(|accounts| {
+            let changes = facts.iter().flat_map(|fact| &fact.changes);
+            let rooms = changes.flat_map(|change| match change {
+                Change::RoomRole { room, .. } => vec![room.clone()],
+                // If the removed person managed a room, another member may become its manager.
+                Change::Removed { uid, .. } => accounts.rooms.rooms_of(uid).cloned().collect(),
+                _ => Vec::new(),
+            });
+            rooms.collect()
+        });
+        for name in &rooms {
+            let room = RoomKey::Room(name.clone());
+            let members = self.members_of(&room);
+            if members
+                .as_ref()
+                .is_none_or(|members| members.len() > ROOM_USERS_LISTED)
+            {
+                continue;
+            }
+            let total = self.people().presence.total(name);
+            for (key, view) in self.channels_of(&room) {
+                let frame = ServerFrame::UserListUpdate(UserListUpdate {
+                    re: None,
+                    room: view.label,
+                    total,
+                    joined: Vec::new(),
+                    left: Vec::new(),
+                    users: None,
+                    members: members.clone(),
+                });
+                self.hub.say(&key, &frame, None);
+            }
+        }
+    }
+
+    /// Tells a user about a decision that concerns them, for example that they have a new rank.
+    fn notify_of_change(&self, fact: &Fact, change: &Change) {
+        let (uid, answer) = match change {
+            Change::Access {
+                access: Access::Closed,
+                kept,
+            } => return kept.iter().for_each(|uid| self.ask_for_password(uid)),
+            Change::Rank { uid, .. } => {
+                let rank = self.accounts.look(|accounts| accounts.rank(uid));
+                (uid, AccountAnswer::Rank { rank })
+            }
+            Change::Muted { uid, room, until } => {
+                let (now, asked) = (self.now(), room.as_ref());
+                let current = |accounts: &Accounts| accounts.muted_until(uid, asked, now);
+                let current = self.accounts.look(current);
+                if until.0 > 0 && current.is_none() {
+                    // Sends no notice, because the mute has no effect: either it expired before this node received it,
+                    // or the moderator had already lost the right to mute.
+                    return;
+                }
+                let label = |room: &RoomName| self.room_label(&RoomKey::Room(room.clone()), uid);
+                let notice = AccountAnswer::Muted {
+                    room: asked.map(label),
+                    until: current,
+                    why: fact.why.clone(),
+                };
+                (uid, notice)
+            }
+            Change::RoomRole {
+                uid, room, role, ..
+            } => {
+                let (Author::Self_ { uid: by } | Author::Rank { uid: by, .. }) = &fact.by else {
+                    return;
+                };
+                let is_new = self.accounts.look(|accounts| {
+                    let member = accounts.rooms.get(room).and_then(|room| room.member(uid));
+                    member.is_some_and(|member| member.since == fact.ts)
+                });
+                let manager = !is_new && *role == RoomRole::Manager;
+                // Sends no invitation to a user who is in an open room when it becomes private. That user learns the
+                // room's new name from an `expelled` frame.
+                let is_closed = |change: &Change| matches!(change, Change::RoomClosed { .. });
+                if fact.changes.iter().any(is_closed)
+                    && self
+                        .people()
+                        .presence
+                        .rooms_of(uid)
+                        .any(|open| open == room)
+                {
+                    return;
+                }
+                if !(is_new || manager) || by == uid {
+                    return;
+                }
+                let room = self.room_label(&RoomKey::Room(room.clone()), uid);
+                let by = self.people().name(by).map(ToString::to_string);
+                let by = by.unwrap_or_default();
+                (uid, AccountAnswer::Invited { room, by, manager })
+            }
+            Change::Successor {
+                uid: guest,
+                successor: Some(user),
+                ..
+            } => return self.open_conversations_of(guest, user),
+            _ => return,
+        };
+        self.notify_user(uid, answer, None);
+    }
+
+    /// Handles a person's move from the account `guest` to the account `user`, which may now read the guest's direct
+    /// conversations. Tells all devices of `user` to open the most recent of these conversations.
+    fn open_conversations_of(&self, guest: &Uid, user: &Uid) {
+        let Some(shared) = self.to_arc() else { return };
+        let (guest, user) = (guest.clone(), user.clone());
+        self.tasks.spawn_boxed(async move {
+            // Waits until the guest account is offline, because the new account may not read its conversations before
+            // that.
+            let started = Instant::now();
+            while shared.people().presence.is_here(&guest) {
+                if started.elapsed() > GUEST_LEAVES_WITHIN || shared.stop.is_cancelled() {
+                    return;
+                }
+                tokio::time::sleep(GUEST_LEAVES_POLL).await;
+            }
+            let read = shared.store.read(move |reader| reader.directs(&guest));
+            let mut conversations = read.await.unwrap_or_default();
+            conversations.sort_by_key(|conversation| Reverse(conversation.last));
+            let labels: Vec<String> = {
+                let people = shared.people();
+                let rooms = conversations.iter().map(|conversation| &conversation.room);
+                let partners = rooms.filter_map(|room| people.partner(room, &user));
+                let partners = partners.filter(|partner| **partner != user);
+                let label = |partner| people.direct_label(&RoomKey::direct(&user, partner), &user);
+                partners.take(CONVERSATIONS_OPENED).map(label).collect()
+            };
+            for room in labels {
+                shared.notify_user(&user, AccountAnswer::Joined { room }, None);
+            }
+        });
+    }
+
+    /// Tells a guest that they now need a password to sign in on another device. Called for each guest who is allowed
+    /// to stay when the chat is closed to strangers.
+    fn ask_for_password(&self, guest: &Uid) {
+        let rank = self.accounts.look(|accounts| accounts.rank(guest));
+        if rank == Rank::Guest {
+            self.notify_user(guest, AccountAnswer::Kept, None);
+        }
+    }
+
+    /// Checks that a user can take a name.
+    ///
+    /// # Errors
+    /// `name_taken`, which suggests a free name.
+    pub fn check_name_free(&self, uid: &Uid, name: &UserName) -> Result<(), Refusal> {
+        let (people, now) = (self.people(), self.now());
+        people.names.check_free(uid, name, &people.presence, now)
+    }
+
+    /// Stores the name of a new user who has no session yet, such as an app (a script with its own token).
+    pub fn learn_of(&self, user: UserRecord) {
+        self.people().names.merge(&user, self.now());
+        self.remember_from_anywhere(vec![user]);
+    }
+
+    /// Merges another node's record of a user into this node's records. If the record renames a user who is online
+    /// here, announces the new name.
+    pub fn merge_user(&self, user: &UserRecord) {
+        let now = self.now();
+        self.change_people(|people| {
+            let merged = people.names.merge(user, now);
+            let shown = people.presence.face(&user.uid).map(|face| &face.name);
+            let renamed = merged.filter(|merged| Some(&merged.name) != shown);
+            let notices = renamed.map_or_else(Vec::new, |merged| {
+                let (name, claimed_at) = (merged.name, merged.claimed_at);
+                people.presence.rename(&merged.uid, name, claimed_at)
+            });
+            ((), notices)
+        });
+    }
+
+    /// Gives a guest (a user without a password) another name.
+    pub fn rename_guest(&self, uid: &Uid, name: UserName) {
+        let now = self.now();
+        let records = self.change_people(|people| {
+            // First creates the guest's name record from the list of online users. This node may lack that record if
+            // the guest has just signed in on another node.
+            if let Some(face) = people.presence.face(uid) {
+                let known = UserRecord {
+                    uid: uid.clone(),
+                    name: face.name.clone(),
+                    claimed_at: face.named_at,
+                    last_seen: now,
+                };
+                people.names.merge(&known, now);
+            }
+            let record = people.names.rename(uid, name, now);
+            let renamed = record.iter().flat_map(|record| {
+                let (name, claimed_at) = (record.name.clone(), record.claimed_at);
+                people.presence.rename(uid, name, claimed_at)
+            });
+            let notices = renamed.collect();
+            (record.into_iter().collect(), notices)
+        });
+        self.remember_from_anywhere(records);
+    }
+
+    /// Waits until this node has the decisions about people (facts) that other nodes made while it was down, and then
+    /// lets people sign in. If no other node can be reached, stops waiting after five seconds.
+    pub async fn catch_up_on_accounts(&self) {
+        let started = Instant::now();
+        while lacks_facts(self.replicator(), &self.accounts.held(), started.elapsed()) {
+            tokio::time::sleep(CATCH_UP_POLL).await;
+        }
+        self.accounts.set_current();
+    }
+
+    /// Counts an attempt to sign in with a password.
+    ///
+    /// # Errors
+    /// `rate_limited`, after too many wrong passwords for this name.
+    pub fn begin_sign_in(&self, name: &NameKey) -> Result<(), Refusal> {
+        let now = self.steady();
+        lock(&self.failed_sign_ins).begin(name, now)
+    }
+
+    /// Records that the password was right. The earlier wrong passwords for this name then no longer count.
+    pub fn end_sign_in(&self, name: &NameKey) {
+        lock(&self.failed_sign_ins).clear(name);
+    }
+
+    /// Records that the node was too busy to check the password, so that the attempt does not count as a wrong one.
+    pub fn cancel_sign_in(&self, name: &NameKey) {
+        lock(&self.failed_sign_ins).cancel(name);
+    }
+
+    /// Throttles guessing: waits if this address has just sent a wrong sign-in code or password. Call this before
+    /// checking each code or password.
+    ///
+    /// # Errors
+    /// `rate_limited`, if too many attempts from this address are already waiting.
+    pub async fn wait_for_sign_in(&self, address: IpAddr) -> Result<(), Refusal> {
+        let wait = lock(&self.sign_in_pauses).begin(address, self.steady())?;
+        if !wait.is_zero() {
+            tokio::time::sleep(wait).await;
+        }
+        Ok(())
+    }
+
+    /// Rate-limits new members per IP address. Call this when a guest sets a first password, and so becomes a member.
+    ///
+    /// # Errors
+    /// `rate_limited`, if too many guests from this address have done so in the last day.
+    pub fn count_first_password(&self, address: IpAddr) -> Result<(), Refusal> {
+        lock(&self.first_passwords).count(address, self.steady())
+    }
+
+    /// Delays the next sign-in attempts from this address. Call this after a wrong code or password.
+    pub fn pause_sign_ins(&self, address: IpAddr) {
+        lock(&self.sign_in_pauses).start(address, self.steady());
+    }
+}
+
+/// Returns whether other nodes may have facts (decisions about people) that this node lacks. While this is true, nobody
+/// can sign in here. `held` is the version vector of this node's facts, and `uptime` is the time since its start.
+pub fn lacks_facts(replicator: &dyn Replicator, held: &VersionVector, uptime: Duration) -> bool {
+    match replicator.has_facts_of_peers(held) {
+        Some(has_all) => !has_all,
+        None => uptime < ALONE_WAIT && expects_facts(replicator, held),
+    }
+}
+
+/// Estimates whether another node has facts (decisions about people) that this node lacks. Call this only while no
+/// linked node has said which facts it has.
+fn expects_facts(replicator: &dyn Replicator, held: &VersionVector) -> bool {
+    if held.is_empty() {
+        // This node has no facts: either it is new, or none exist yet. A linked node can have facts only if all nodes
+        // run a version that supports them, because no node stores a fact before that.
+        let is_linked = replicator.nodes().iter().any(|node| node.up);
+        return is_linked && replicator.nodes_without_facts().is_empty();
+    }
+    !replicator.nodes().is_empty() || !replicator.nodes_missing_facts(held).is_empty()
+}
+
+fn refusal(error: DecideError) -> Refusal {
+    let code = match error {
+        DecideError::AuthorRemoved => ErrorCode::Forbidden,
+        DecideError::TooMany => ErrorCode::RateLimited,
+        DecideError::Store(error) => return Refusal::from(error),
+    };
+    Refusal::new(code, error.to_string())
+}

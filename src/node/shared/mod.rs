@@ -1,0 +1,584 @@
+//! The state that all parts of one node share. The node creates it once, at the start, and passes it around
+//! in an [`Arc`].
+
+pub(super) mod account_changes;
+pub(super) mod replicator_trait;
+mod retention;
+mod room_access;
+mod short_vectors;
+
+use std::collections::{HashMap, HashSet};
+use std::net::{IpAddr, SocketAddr};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, OnceLock, Weak};
+use std::time::{Duration, Instant};
+
+use tokio_util::sync::CancellationToken;
+use tokio_util::task::TaskTracker;
+
+use self::replicator_trait::{Alone, Replicator, Typist};
+use super::accounts::account_store::AccountStore;
+use super::accounts::admin::AdminToken;
+use super::accounts::failed_sign_ins::FailedSignIns;
+use super::accounts::first_passwords::FirstPasswords;
+use super::accounts::passwords::Passwords;
+use super::accounts::sign_in_pauses::SignInPauses;
+use super::accounts::tokens::Tokens;
+use super::clock::NodeClock;
+use super::config::Config;
+use super::monitoring::metrics::Metrics;
+use super::online::people::People;
+use super::online::presence::{NODE_SILENT_US_MAX, Notice, SessionId};
+use super::rooms::{ChannelKey, Except, Hub};
+use super::store::{Clock, SoftRow, Store, StoreError, WriteReceipt};
+use super::support::warning_limiter::Warnings;
+use crate::listen::VANISHED_AFTER;
+use crate::lock::lock;
+use crate::protocol::accounts::AccountAnswer;
+use crate::protocol::fact::Rank;
+use crate::protocol::presence::UserRecord;
+use crate::protocol::public_url::PublicUrl;
+use crate::protocol::server::Typing;
+use crate::protocol::soft::DeviceRecord;
+use crate::protocol::{RoomKey, RoomName, ServerFrame, Ts, Uid, VersionVector};
+use crate::spawn::SpawnBoxed;
+use crate::starttls::ClusterKey;
+
+/// The name and version of this program, as the node sends them to clients.
+pub const SERVER: &str = concat!("chat/", env!("CARGO_PKG_VERSION"));
+
+/// A client that comes from another node may have seen events that this node lacks. Its request waits at most this long
+/// for them to arrive.
+const CATCH_UP_MAX: Duration = Duration::from_millis(300);
+
+/// How long changed records of users wait in memory, so that several can be stored in one transaction.
+const SAVE_DELAY: Duration = Duration::from_millis(20);
+
+/// After a request has timed out waiting for missing events, other requests skip the wait for the same events for this
+/// long.
+const CATCH_UP_RETRY_AFTER: Duration = Duration::from_secs(10);
+
+/// Pause between two checks while a request waits for missing events.
+const CATCH_UP_POLL: Duration = Duration::from_millis(5);
+
+/// Limits that cannot be configured; tests shorten them.
+#[derive(Clone, Copy, Debug)]
+pub struct Tuning {
+    /// How long a client may take after connecting to send its first request, `user_join`.
+    pub hello: Duration,
+    /// How long a person at `telnet` may take to type a name.
+    pub text_hello: Duration,
+    /// Maximum connections from one IP address. Applies to loopback addresses only if `loopback_limited` is set.
+    pub connections_per_address: usize,
+    pub loopback_limited: bool,
+    /// A connection ends after this time without any sign of life from the client's machine.
+    pub vanished_after: Duration,
+    /// How often the node compares a part of its logs with the other nodes' copies, to detect disk corruption; `None`
+    /// for the default.
+    pub compare_every: Option<Duration>,
+    /// If another node is silent for this long, its users count as offline.
+    pub node_silent: Duration,
+    /// How long the node keeps a room that has no users and no events.
+    pub unused_room: Duration,
+    /// Artificial error of the machine's wall clock, in microseconds; for tests.
+    pub clock_error_us: i64,
+    /// Whether this node also takes over outgoing webhooks whose URL has a loopback address; for tests.
+    pub shares_loopback: bool,
+}
+
+impl Default for Tuning {
+    fn default() -> Tuning {
+        Tuning {
+            hello: Duration::from_secs(30),
+            text_hello: Duration::from_secs(120),
+            connections_per_address: 64,
+            loopback_limited: false,
+            vanished_after: VANISHED_AFTER,
+            compare_every: None,
+            node_silent: Duration::from_micros(NODE_SILENT_US_MAX.unsigned_abs()),
+            unused_room: Duration::from_secs(3600),
+            clock_error_us: 0,
+            shares_loopback: false,
+        }
+    }
+}
+
+/// The type of `Shared.marked`. It was a filter of the users who have read markers, and now lets everybody pass.
+#[doc(hidden)]
+pub struct Marked;
+
+impl Marked {
+    pub fn note(&self, _rows: &[SoftRow]) {}
+
+    pub fn may_have(&self, _: &Uid) -> bool {
+        true
+    }
+}
+
+pub struct Shared {
+    pub config: Config,
+    pub tuning: Tuning,
+    /// The address on which the node listens for clients. If the configuration names port 0, this contains the port
+    /// that the system has chosen.
+    pub listen: SocketAddr,
+    pub store: Store,
+    pub hub: Hub,
+    pub tokens: Tokens,
+    #[doc(hidden)]
+    pub marked: Marked,
+    pub admin: AdminToken,
+    /// The key with which the node serves TLS on its client port.
+    pub tls: ClusterKey,
+    pub metrics: Metrics,
+    /// Limits how often the node logs a warning about an IP address that claims to be a web bridge but lacks the
+    /// cluster's secret.
+    pub bridge_warnings: Warnings,
+    pub started: Instant,
+    /// The node's clock, which the store uses too.
+    pub clock: Arc<NodeClock>,
+    /// Cancelled when the node stops: connections end, and nothing more is accepted.
+    pub stop: CancellationToken,
+    /// Mirrors `stop.is_cancelled()`, but is faster to check.
+    stopping: AtomicBool,
+    /// Connections, including those of web bridges; each ends soon after `stop`.
+    pub connections: TaskTracker,
+    /// Short tasks, which continue even if the connection that has started them ends.
+    pub tasks: TaskTracker,
+    people: Mutex<People>,
+    pub accounts: AccountStore,
+    pub passwords: Passwords,
+    pub(super) failed_sign_ins: Mutex<FailedSignIns>,
+    pub(super) sign_in_pauses: Mutex<SignInPauses>,
+    pub(super) first_passwords: Mutex<FirstPasswords>,
+    /// Held while somebody uses a ticket (an invitation or a one-time code) or creates an app (a program with a token).
+    /// Otherwise two concurrent requests could both redeem a single-use ticket, or create two apps with the same name.
+    pub redeeming: tokio::sync::Mutex<()>,
+    /// When a request last timed out waiting for missing events, and the version vector of these events. For ten
+    /// seconds after that, no other request waits for the same events.
+    catch_up_failed: Mutex<Option<(Instant, VersionVector)>>,
+    next_session: AtomicU64,
+    /// Records of users and devices that are about to be stored.
+    unsaved_rows: Mutex<Vec<SoftRow>>,
+    /// For each open session of a member (a user with a password), the member's device. The node regularly updates the
+    /// last-seen times of these devices.
+    open_devices: Mutex<HashMap<SessionId, DeviceRecord>>,
+    /// A weak reference to `self`, from which `&self` methods get an `Arc` for the tasks that they spawn.
+    weak_self: Weak<Shared>,
+    replicator: OnceLock<Arc<dyn Replicator>>,
+}
+
+/// The arguments of [`Shared::new`].
+pub struct Parts {
+    pub config: Config,
+    pub tuning: Tuning,
+    pub listen: SocketAddr,
+    pub store: Store,
+    pub hub: Hub,
+    pub people: People,
+    pub accounts: AccountStore,
+    pub admin: AdminToken,
+    pub tls: ClusterKey,
+    pub clock: Arc<NodeClock>,
+}
+
+impl Shared {
+    pub fn new(parts: Parts) -> Arc<Shared> {
+        let Parts {
+            config,
+            tuning,
+            listen,
+            store,
+            hub,
+            people,
+            accounts,
+            admin,
+            tls,
+            clock,
+        } = parts;
+        Arc::new_cyclic(|me| Shared {
+            weak_self: me.clone(),
+            tokens: Tokens::new(&config.secret),
+            marked: Marked,
+            metrics: Metrics::new(&config.name),
+            bridge_warnings: Warnings::default(),
+            config,
+            tuning,
+            listen,
+            store,
+            hub,
+            admin,
+            tls,
+            started: Instant::now(),
+            clock,
+            stop: CancellationToken::new(),
+            stopping: AtomicBool::new(false),
+            connections: TaskTracker::new(),
+            tasks: TaskTracker::new(),
+            people: Mutex::new(people),
+            accounts,
+            passwords: Passwords::default(),
+            failed_sign_ins: Mutex::default(),
+            sign_in_pauses: Mutex::default(),
+            first_passwords: Mutex::default(),
+            redeeming: tokio::sync::Mutex::default(),
+            catch_up_failed: Mutex::new(None),
+            next_session: AtomicU64::new(1),
+            unsaved_rows: Mutex::default(),
+            open_devices: Mutex::default(),
+            replicator: OnceLock::new(),
+        })
+    }
+
+    /// Returns the wall-clock time, adjusted so that it is almost the same on all nodes. Use it for timestamps that
+    /// nodes compare.
+    pub fn now(&self) -> Ts {
+        self.clock.now()
+    }
+
+    /// Returns a monotonic time. Use it for durations on this node.
+    pub fn steady(&self) -> Ts {
+        self.clock.steady()
+    }
+
+    /// Begins to stop the node: cancels `stop`, and wakes the connections so that they end.
+    pub fn begin_stop(&self) {
+        self.stopping.store(true, Ordering::SeqCst);
+        self.stop.cancel();
+        self.hub.wake_all();
+        self.hub.delivery.stop_links();
+    }
+
+    pub fn is_stopping(&self) -> bool {
+        self.stopping.load(Ordering::SeqCst)
+    }
+
+    /// Returns a session id that is unique until the node restarts.
+    pub fn new_session_id(&self) -> SessionId {
+        SessionId(self.next_session.fetch_add(1, Ordering::Relaxed))
+    }
+
+    /// Returns how many open connections this IP address may have.
+    pub fn connections_max(&self, address: IpAddr) -> usize {
+        let loopback = address.to_canonical().is_loopback() && !self.tuning.loopback_limited;
+        if self.config.rate == 0 || loopback {
+            usize::MAX
+        } else {
+            self.tuning.connections_per_address
+        }
+    }
+
+    /// Returns the replicator, which sends this node's data to the other nodes.
+    pub fn replicator(&self) -> &dyn Replicator {
+        self.replicator
+            .get()
+            .map_or(&Alone, |replicator| &**replicator)
+    }
+
+    /// Waits briefly until this node has caught up with `since`, the version vector of a client that may have been on
+    /// another node before. Does not wait if no peer is reachable. Without the wait, the response could omit an edit of
+    /// a message that this node does not have yet. The client would still record the edit as received, so no node would
+    /// send it again.
+    pub async fn reach(&self, since: &VersionVector) {
+        let reached = || self.store.held().includes(since);
+        let in_vain = |(at, vain): &(Instant, VersionVector)| {
+            at.elapsed() < CATCH_UP_RETRY_AFTER && vain.includes(since)
+        };
+        if reached()
+            || lock(&self.catch_up_failed).as_ref().is_some_and(in_vain)
+            || !self.replicator().nodes().iter().any(|node| node.up)
+        {
+            return;
+        }
+        let wait = async {
+            while !reached() {
+                tokio::time::sleep(CATCH_UP_POLL).await;
+            }
+        };
+        // The client may have received events that were lost with a broken disk. Those events will never arrive, so
+        // after the timeout the node responds without them. For a while, later requests do not wait for them either.
+        if tokio::time::timeout(CATCH_UP_MAX, wait).await.is_err() {
+            *lock(&self.catch_up_failed) = Some((Instant::now(), since.clone()));
+        }
+    }
+
+    /// Returns how many nodes have the event on their disks. First waits until `config.copies` nodes have it, or until
+    /// no more copies can be expected.
+    pub async fn copies(&self, placed: &WriteReceipt) -> u32 {
+        if self.config.copies <= 1 {
+            return 1;
+        }
+        self.replicator().copies(placed).await
+    }
+
+    /// Returns the public URL of the chat's web page, or `None` if no web bridge has announced one.
+    pub fn public_url(&self) -> Option<PublicUrl> {
+        let own = self.metrics.bridges.public_url();
+        PublicUrl::choose(own.into_iter().chain(self.replicator().public_urls()))
+    }
+
+    /// Sets the replicator, which sends this node's data to the other nodes. Call it once, before
+    /// the node serves clients.
+    pub fn set_replicator(&self, replicator: Arc<dyn Replicator>) {
+        if self.replicator.set(replicator).is_err() {
+            tracing::error!("a node has one replicator; the second one is not used");
+        }
+    }
+
+    /// Locks the online users and their names. Hold the lock only for a moment, and take it before any lock of the hub
+    /// (which owns the rooms' ring buffers), never after it.
+    pub fn people(&self) -> std::sync::MutexGuard<'_, People> {
+        lock(&self.people)
+    }
+
+    /// Runs `change` under the lock on `People`, and sends the resulting presence updates to clients and peers. They
+    /// are sent under the same lock, so that they stay in order.
+    pub fn change_people<T>(&self, change: impl FnOnce(&mut People) -> (T, Vec<Notice>)) -> T {
+        self.change_people_and(change, |_, result| result)
+    }
+
+    /// Changes the online users, and then calls `look` under the same lock, so that `look` sees no later change.
+    pub fn change_people_then<T>(
+        &self,
+        change: impl FnOnce(&mut People) -> Vec<Notice>,
+        look: impl FnOnce(&People) -> T,
+    ) -> T {
+        self.change_people_and(|people| ((), change(people)), |people, ()| look(people))
+    }
+
+    fn change_people_and<T, U>(
+        &self,
+        change: impl FnOnce(&mut People) -> (T, Vec<Notice>),
+        look: impl FnOnce(&People, T) -> U,
+    ) -> U {
+        let mut people = self.people();
+        let (result, notices) = change(&mut people);
+        for notice in &notices {
+            self.send_notice(notice);
+        }
+        // A stopping node stops sending presence changes, and does not advance its batch number either. So its users do
+        // not appear to go offline while they reconnect to another node.
+        while !self.stop.is_cancelled()
+            && let Some(changes) = people.presence.take_changes()
+        {
+            self.replicator().presence(changes);
+        }
+        look(&people, result)
+    }
+
+    fn send_notice(&self, notice: &Notice) {
+        for room in notice.rooms() {
+            for (key, view) in self.channels_of(&RoomKey::Room(room.clone())) {
+                let except = notice.except().cloned().map(Except::User);
+                let frame = notice.to_frame(view.label);
+                self.hub.say(&key, &frame, except);
+            }
+        }
+        if let Notice::Renamed { uid, .. } = notice {
+            // The `Renamed` frame has no room field, so an empty room name is passed.
+            let frame = notice.to_frame(String::new());
+            self.hub
+                .say(&ChannelKey::Personal(uid.clone()), &frame, None);
+            if let Some(shared) = self.weak_self.upgrade() {
+                let telling = notify_partners(shared, uid.clone(), frame);
+                self.tasks.spawn_boxed(telling);
+            }
+        }
+    }
+
+    /// Sends a typing notice to this node's sessions that read the room.
+    pub fn show_typing(&self, typist: &Typist) {
+        for (key, view) in self.channels_of(&typist.room) {
+            let frame = ServerFrame::Typing(Typing {
+                room: view.label,
+                user: typist.name.as_str().to_owned(),
+                uid: typist.uid.clone(),
+                on: typist.on,
+            });
+            self.hub
+                .say(&key, &frame, Some(Except::User(typist.uid.clone())));
+        }
+    }
+
+    /// Stores records of users and sends them to the other nodes, in the background. Records that come at almost the
+    /// same time share one transaction. If a crash loses a record, the node gets it again from the user's token or from
+    /// another node.
+    pub fn remember(self: &Arc<Self>, users: Vec<UserRecord>) {
+        self.save_soon(users.into_iter().map(SoftRow::User).collect());
+    }
+
+    /// Records that a session on this device has opened. The node keeps a list of devices only for members (users with
+    /// a password).
+    pub fn device_opened(self: &Arc<Self>, session: SessionId, device: DeviceRecord) {
+        let rank = self.accounts.look(|accounts| accounts.rank(&device.uid));
+        if rank > Rank::Guest {
+            lock(&self.open_devices).insert(session, device.clone());
+            self.save_soon(vec![SoftRow::Device(device)]);
+        }
+    }
+
+    /// Records that a session has ended. `device` is `None` if the user's device was signed out, and so is no longer in
+    /// the list of devices.
+    pub fn device_closed(self: &Arc<Self>, session: SessionId, device: Option<DeviceRecord>) {
+        let was_listed = lock(&self.open_devices).remove(&session).is_some();
+        let device = device.filter(|_| was_listed);
+        self.save_soon(device.into_iter().map(SoftRow::Device).collect());
+    }
+
+    /// Returns whether a device has a session on this node. `signed_in_at` identifies the device.
+    pub fn is_device_online(&self, uid: &Uid, signed_in_at: Ts) -> bool {
+        let open = lock(&self.open_devices);
+        open.values()
+            .any(|device| device.uid == *uid && device.signed_in_at == signed_in_at)
+    }
+
+    /// Updates the last-seen time of the devices that have open sessions.
+    pub fn update_devices_seen(self: &Arc<Self>) {
+        let last_seen = self.now();
+        let devices: Vec<DeviceRecord> = lock(&self.open_devices).values().cloned().collect();
+        let seen = |device| {
+            SoftRow::Device(DeviceRecord {
+                last_seen,
+                ..device
+            })
+        };
+        self.save_soon(devices.into_iter().map(seen).collect());
+    }
+
+    /// Sends a notice about the user's account or rooms to the user's sessions on this node, except the session
+    /// `except`.
+    pub fn notify_user(&self, uid: &Uid, notice: AccountAnswer, except: Option<SessionId>) {
+        let frame = ServerFrame::Account(notice);
+        let key = ChannelKey::Personal(uid.clone());
+        self.hub.say(&key, &frame, except.map(Except::Session));
+    }
+
+    /// Tells the user's sessions on this node that another device has signed in.
+    pub fn announce_device(&self, device: &DeviceRecord) {
+        let notice = AccountAnswer::SignedIn {
+            device: device.name.clone(),
+            address: device.address.clone(),
+        };
+        self.notify_user(&device.uid, notice, None);
+    }
+
+    /// Tells the user's sessions on this node that a lost password was replaced on `device`, so that the user can undo
+    /// the replacement.
+    pub fn announce_lost_password(&self, uid: &Uid, device: Ts) {
+        let now = self.now();
+        let replacement = self
+            .accounts
+            .look(|accounts| accounts.replacement(uid, now));
+        let Some(replacement) = replacement.filter(|current| current.device == device) else {
+            return;
+        };
+        let is_on_device = |open: &DeviceRecord| open.uid == *uid && open.signed_in_at == device;
+        let session = {
+            let open = lock(&self.open_devices);
+            let mut open = open.iter();
+            open.find(|(_, open)| is_on_device(open)).map(|(id, _)| *id)
+        };
+        let until = replacement.until;
+        self.notify_user(uid, AccountAnswer::PasswordReplaced { until }, session);
+    }
+
+    fn save_soon(self: &Arc<Self>, rows: Vec<SoftRow>) {
+        if rows.is_empty() {
+            return;
+        }
+        let mut waiting = lock(&self.unsaved_rows);
+        let first = waiting.is_empty();
+        waiting.extend(rows);
+        drop(waiting);
+        if first {
+            let shared = Arc::clone(self);
+            self.tasks.spawn_boxed(async move {
+                tokio::time::sleep(SAVE_DELAY).await;
+                let rows = std::mem::take(&mut *lock(&shared.unsaved_rows));
+                shared.remember_rows(rows).await;
+            });
+        }
+    }
+
+    /// Returns an `Arc` of this value, which a new task can keep; `None` if the value is already being dropped.
+    pub fn to_arc(&self) -> Option<Arc<Shared>> {
+        self.weak_self.upgrade()
+    }
+
+    /// Stores records of users in the background, like [`Shared::remember`], but needs no [`Arc`].
+    pub fn remember_from_anywhere(&self, users: Vec<UserRecord>) {
+        if let Some(shared) = self.to_arc() {
+            shared.remember(users);
+        }
+    }
+
+    /// Returns whether the room exists, whoever may see it.
+    pub(super) async fn room_exists(&self, room: &RoomName) -> Result<bool, StoreError> {
+        let room = RoomKey::Room(room.clone());
+        self.store
+            .read(move |reader| reader.room_exists(&room))
+            .await
+    }
+
+    /// Stores soft rows (rooms, users, read markers), and returns those that changed something. Logs an error instead
+    /// of returning it, because nothing depends on the rows being stored at once.
+    pub async fn remember_rows(&self, rows: Vec<SoftRow>) -> Vec<SoftRow> {
+        self.store_rows(rows).await.unwrap_or_else(|error| {
+            self.metrics.faults.inc();
+            tracing::warn!(%error, "cannot store what is known of users and rooms");
+            Vec::new()
+        })
+    }
+
+    /// Stores soft rows (rooms, users, read markers), and returns those that changed something.
+    ///
+    /// # Errors
+    /// `Unavailable`, `Closed`.
+    pub async fn store_rows(&self, rows: Vec<SoftRow>) -> Result<Vec<SoftRow>, StoreError> {
+        let news = self.store.merge_soft(rows).await?;
+        if !news.is_empty() {
+            self.replicator().soft_written(&news);
+            self.replicator().soft_changed();
+        }
+        Ok(news)
+    }
+
+    /// Tells the user's sessions on this node that the user has joined a room. Skips `except`, the session that joined.
+    pub fn show_joined(&self, uid: &Uid, room: &RoomName, except: Option<SessionId>) {
+        let channel = self.visible_channel(room, uid);
+        if let Some(room) = channel.and_then(|channel| channel.room_label()) {
+            self.notify_user(uid, AccountAnswer::Joined { room }, except);
+        }
+    }
+
+    /// Tells the user's sessions on this node that a read marker has moved. Skips the session that moved it.
+    pub fn show_read(
+        &self,
+        uid: &Uid,
+        room: &RoomKey,
+        since: VersionVector,
+        except: Option<SessionId>,
+    ) {
+        let room = self.room_label(room, uid);
+        let frame = ServerFrame::Read(crate::protocol::server::ReadMoved { room, since });
+        let key = ChannelKey::Personal(uid.clone());
+        self.hub.say(&key, &frame, except.map(Except::Session));
+    }
+}
+
+/// Sends `frame` to every other user who has a direct conversation with `uid`.
+async fn notify_partners(shared: Arc<Shared>, uid: Uid, frame: ServerFrame) {
+    let asked = uid.clone();
+    let rooms = shared.store.read(move |reader| reader.directs(&asked));
+    let Ok(rooms) = rooms.await else { return };
+    let channels = rooms
+        .iter()
+        .flat_map(|room| shared.channels_of(&room.room))
+        .map(|(key, _)| key);
+    // The set removes duplicates: one user can read several conversations with `uid`, because users also read the
+    // conversations of their former guest accounts.
+    let readers: HashSet<ChannelKey> = channels.collect();
+    let own = ChannelKey::Personal(uid);
+    for key in readers.iter().filter(|key| **key != own) {
+        shared.hub.say(key, &frame, None);
+    }
+}

@@ -1,0 +1,91 @@
+//! The limits on how long messages are kept: which are in force, and telling the people in a room about them.
+
+use std::sync::Arc;
+
+use super::Shared;
+use crate::node::accounts::facts::RetentionLimit;
+use crate::protocol::accounts::AccountAnswer;
+use crate::protocol::fact::{Change, Fact};
+use crate::protocol::{RoomKey, RoomName, ServerFrame, Ts, VersionVector};
+
+/// A new limit waits until all nodes know it, because a node that is cut off may have demoted its author or set a longer
+/// limit. After this many microseconds, the limit applies anyway.
+const CONFIRMATION_MAX_US: i64 = 7 * 24 * 3600 * 1_000_000;
+
+impl Shared {
+    /// Returns the number of days after which the room's messages are deleted.
+    pub(crate) fn retention_days(&self, room: &RoomName) -> Option<u32> {
+        self.accounts
+            .look(|accounts| accounts.retention.of(Some(room)).map(|limit| limit.days))
+    }
+
+    /// Returns the frame that states the limit of a room, or of the whole chat. `label` is the room's name as the
+    /// receiver sees it.
+    pub(crate) fn retention_answer(
+        &self,
+        room: Option<&RoomName>,
+        label: Option<String>,
+    ) -> AccountAnswer {
+        let limit = self
+            .accounts
+            .look(|accounts| accounts.retention.of(room).cloned());
+        AccountAnswer::Retention {
+            re: None,
+            room: label,
+            days: limit.as_ref().map_or(0, |limit| limit.days),
+            from: limit
+                .map(|limit| limit.begins())
+                .filter(|begins| *begins > self.now()),
+        }
+    }
+
+    /// If the facts change limits, tells the people in the rooms that they concern.
+    pub(super) fn announce_retention(&self, facts: &[Arc<Fact>]) {
+        let changes = facts.iter().flat_map(|fact| &fact.changes);
+        let changed = changes.filter_map(|change| match change {
+            Change::Retention { room, .. } => Some(room.as_ref()),
+            _ => None,
+        });
+        let changed: Vec<Option<&RoomName>> = changed.collect();
+        if changed.is_empty() {
+            return;
+        }
+        for key in self.hub.keys() {
+            if key.room().is_some() && (changed.contains(&None) || changed.contains(&key.room())) {
+                let notice = self.retention_answer(key.room(), key.room_label());
+                self.hub.say(&key, &ServerFrame::Account(notice), None);
+            }
+        }
+    }
+
+    /// Returns the limits that are in force, each as its room and the time before which messages have expired. `None`
+    /// stands for all rooms and conversations.
+    pub(crate) fn retention_cutoffs(&self) -> Vec<(Option<RoomKey>, Ts)> {
+        let limits: Vec<(Option<RoomKey>, RetentionLimit)> = self.accounts.look(|accounts| {
+            let limits = accounts.retention.all();
+            limits
+                .map(|(room, limit)| (room.cloned().map(RoomKey::Room), limit.clone()))
+                .collect()
+        });
+        let now = self.now();
+        let in_force = limits.into_iter();
+        let in_force = in_force.filter(|(_, limit)| self.is_in_force(limit, now));
+        in_force
+            .map(|(room, limit)| (room, limit.cutoff(now)))
+            .collect()
+    }
+
+    fn is_in_force(&self, limit: &RetentionLimit, now: Ts) -> bool {
+        let Fact {
+            origin, seq, ts, ..
+        } = &*limit.fact;
+        let is_confirmed = || {
+            let fact: VersionVector = [(origin.clone(), *seq)].into_iter().collect();
+            let lacks_their_facts =
+                self.replicator().has_facts_of_peers(&self.accounts.held()) == Some(false);
+            self.replicator().nodes_missing_facts(&fact).is_empty() && !lacks_their_facts
+        };
+        limit.at_once
+            || (now >= limit.begins() && (now.0 - ts.0 > CONFIRMATION_MAX_US || is_confirmed()))
+    }
+}

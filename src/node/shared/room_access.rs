@@ -1,0 +1,225 @@
+//! Decides who may see which room, and under which name. All code that shows something about a room to a user must ask
+//! this module first.
+//!
+//! An open room has the same name for everybody. A private room has a label for each member, the name under which this
+//! member sees it; for anybody else, the room does not exist. A direct conversation appears to each of its two users
+//! under the other user's name.
+
+use super::Shared;
+use crate::node::accounts::facts::PrivateRoomMember;
+use crate::node::online::people::{People, RoomView};
+use crate::node::rooms::ChannelKey;
+use crate::protocol::server::MemberInfo;
+use crate::protocol::{ErrorCode, Refusal, RoomKey, RoomName, RoomRef, Uid};
+
+impl Shared {
+    pub fn may_see(&self, room: &RoomKey, uid: &Uid) -> bool {
+        match room {
+            RoomKey::Room(name) => self.accounts.look(|accounts| accounts.may_see(name, uid)),
+            RoomKey::Direct(..) => self.people().partner(room, uid).is_some(),
+        }
+    }
+
+    pub fn is_private(&self, room: &RoomName) -> bool {
+        self.accounts
+            .look(|accounts| accounts.rooms.is_private(room))
+    }
+
+    /// Resolves `room`, the name in a user's request, to the key under which the log stores the room.
+    ///
+    /// # Errors
+    /// `no_such_user`, if the other user of a direct conversation is unknown. `no_such_room`, if the user is not a
+    /// member of the private room. The answer does not show whether the private room exists.
+    pub fn find_room(&self, room: &RoomRef, uid: &Uid) -> Result<RoomKey, Refusal> {
+        let partner = match room {
+            RoomRef::Room(name) => {
+                let key = RoomKey::Room(name.clone());
+                return match self.may_see(&key, uid) {
+                    true => Ok(key),
+                    false => Err(no_such_room(&format!("there is no room {name}"))),
+                };
+            }
+            RoomRef::Private(label) => {
+                let found = self.accounts.look(|accounts| {
+                    let found = accounts.find_private_room(label, uid)?;
+                    accounts.may_see(found, uid).then(|| found.clone())
+                });
+                let message = format!("you are not in a private room {room}");
+                return found
+                    .map(RoomKey::Room)
+                    .ok_or_else(|| no_such_room(&message));
+            }
+            RoomRef::Direct(name) => {
+                let people = self.people();
+                people.names.resolve(name, &people.presence)
+            }
+            RoomRef::DirectUid(other) => self.people().name(other).map(|_| other.clone()),
+        };
+        let partner = partner.ok_or_else(|| {
+            let name = room.to_string();
+            let name = name.trim_start_matches(['@', '=']);
+            let message = format!("there is no user {name}; /who lists the users of a room");
+            Refusal::new(ErrorCode::NoSuchUser, message)
+        })?;
+        Ok(RoomKey::direct(uid, &partner))
+    }
+
+    /// Returns the name under which a client of the user can request the room; `None` if the user may not see the room.
+    pub fn room_ref(&self, room: &RoomName, uid: &Uid) -> Option<RoomRef> {
+        Some(match self.visible_channel(room, uid)? {
+            // A room that was created private is requested by its label, the name that this member sees. A room that
+            // was made private later is still requested by its original name.
+            ChannelKey::Private(private) if room.is_of_private_room() => {
+                RoomRef::Private(private.label.clone())
+            }
+            _ => RoomRef::Room(room.clone()),
+        })
+    }
+
+    /// Returns the members of a private room, including offline ones; `None` for an open room.
+    pub fn members_of(&self, room: &RoomKey) -> Option<Vec<MemberInfo>> {
+        let RoomKey::Room(name) = room else {
+            return None;
+        };
+        let people = self.people();
+        self.accounts.look(|accounts| {
+            let members = accounts.rooms.get(name)?.members();
+            let members = members.filter(|(uid, _)| !accounts.is_removed(uid));
+            let info = |(uid, member): (&Uid, &PrivateRoomMember)| MemberInfo {
+                name: people
+                    .name(uid)
+                    .map(ToString::to_string)
+                    .unwrap_or_default(),
+                uid: uid.clone(),
+                manager: member.is_manager,
+            };
+            Some(members.map(info).collect())
+        })
+    }
+
+    /// Checks that the user is not muted, either in this room or in the whole chat.
+    ///
+    /// # Errors
+    /// `forbidden`, with the remaining duration of the mute.
+    pub fn check_not_muted(&self, uid: &Uid, room: Option<&RoomName>) -> Result<(), Refusal> {
+        let now = self.now();
+        let until = self
+            .accounts
+            .look(|accounts| accounts.muted_until(uid, room, now));
+        let Some(until) = until else {
+            return Ok(());
+        };
+        let left_ms = (until.0 - now.0) / 1000;
+        let minutes = left_ms / 60_000 + 1;
+        let message =
+            format!("you are muted for {minutes} more minutes: you can read, but not write");
+        Err(Refusal {
+            retry_after_ms: u64::try_from(left_ms).ok(),
+            ..Refusal::new(ErrorCode::Forbidden, message)
+        })
+    }
+
+    /// Returns the room's name as the user sees it.
+    pub fn room_label(&self, room: &RoomKey, uid: &Uid) -> String {
+        match room {
+            RoomKey::Room(name) => self.channel_of(name, uid).room_label().unwrap_or_default(),
+            RoomKey::Direct(..) => self.people().direct_label(room, uid),
+        }
+    }
+
+    /// Returns the room's name as the user sees it. Use this if you already hold the lock on [`People`], because
+    /// [`Shared::room_label`] would deadlock.
+    pub fn room_label_with(&self, people: &People, room: &RoomKey, uid: &Uid) -> String {
+        match room {
+            RoomKey::Room(name) => self.channel_of(name, uid).room_label().unwrap_or_default(),
+            RoomKey::Direct(..) => people.direct_label(room, uid),
+        }
+    }
+
+    /// Returns the key of the channel (ring buffer) from which this user's sessions read the room. A private room has a
+    /// separate channel for each name under which its members see it.
+    pub fn channel_of(&self, room: &RoomName, uid: &Uid) -> ChannelKey {
+        let label = self.accounts.look(|accounts| {
+            accounts.rooms.is_private(room).then_some(())?;
+            let label = accounts.private_label(room, uid);
+            Some(label.unwrap_or(room).clone())
+        });
+        match label {
+            None => ChannelKey::Room(room.clone()),
+            Some(label) => ChannelKey::private(room.clone(), label),
+        }
+    }
+
+    /// Returns the channel (ring buffer) from which the user may read the room; `None` if the user may not see the
+    /// room.
+    pub fn visible_channel(&self, room: &RoomName, uid: &Uid) -> Option<ChannelKey> {
+        let may_see = self.may_see(&RoomKey::Room(room.clone()), uid);
+        may_see.then(|| self.channel_of(room, uid))
+    }
+
+    /// Returns this user's view of the room, which determines the room name and the message authors to show. The user
+    /// must have the right to read the room.
+    pub fn view(&self, room: &RoomKey, uid: &Uid) -> RoomView {
+        match room {
+            RoomKey::Room(_) => RoomView::named(self.room_label(room, uid)),
+            RoomKey::Direct(..) => self.people().direct_view(room, uid),
+        }
+    }
+
+    /// Returns the view of the room (its name and message authors) for the readers of the channel `key`.
+    pub fn view_in(&self, key: &ChannelKey, room: &RoomKey) -> RoomView {
+        match key {
+            ChannelKey::Personal(uid) => self.view(room, uid),
+            ChannelKey::Room(_) | ChannelKey::Private(_) => {
+                RoomView::named(key.room_label().unwrap_or_default())
+            }
+        }
+    }
+
+    /// Returns all channels (ring buffers) that carry the room's events, each with its readers' view of the room. If a
+    /// participant of a direct conversation is a guest who has moved to another account, the new account's channel is
+    /// included too.
+    pub fn channels_of(&self, room: &RoomKey) -> Vec<(ChannelKey, RoomView)> {
+        let (one, other) = match room {
+            RoomKey::Room(name) => return self.room_channels(name),
+            RoomKey::Direct(one, other) => (one, other),
+        };
+        // Holds the lock on `People` until the list is complete. Otherwise somebody could sign in with a former guest
+        // account meanwhile, and change who may read the conversation.
+        let people = self.people();
+        let mut users = vec![one.clone()];
+        users.extend((one != other).then(|| other.clone()));
+        users.extend(people.successors_in(room));
+        let with_view = |uid: Uid| {
+            let view = people.direct_view(room, &uid);
+            (ChannelKey::Personal(uid), view)
+        };
+        users.into_iter().map(with_view).collect()
+    }
+
+    /// Returns the room's channels (ring buffers). An open room has one. A private room has one for each name under
+    /// which its members see it.
+    fn room_channels(&self, name: &RoomName) -> Vec<(ChannelKey, RoomView)> {
+        let keys = self
+            .accounts
+            .look(|accounts| match accounts.rooms.get(name) {
+                None if accounts.rooms.is_private(name) => Vec::new(),
+                None => vec![ChannelKey::Room(name.clone())],
+                Some(private) => {
+                    let labels = private.labels().into_iter();
+                    let channel =
+                        |label: &RoomName| ChannelKey::private(name.clone(), label.clone());
+                    labels.map(channel).collect()
+                }
+            });
+        let with_view = |key: ChannelKey| {
+            let view = RoomView::named(key.room_label().unwrap_or_default());
+            (key, view)
+        };
+        keys.into_iter().map(with_view).collect()
+    }
+}
+
+fn no_such_room(message: &str) -> Refusal {
+    Refusal::new(ErrorCode::NoSuchRoom, message)
+}

@@ -1,0 +1,28 @@
+//! Gives the rest of the node the store's [`Retirement`]. Whatever takes a version vector from a client or a bridge
+//! expands it, and whatever gives them one shortens it.
+
+use std::sync::Arc;
+
+use super::Shared;
+use crate::node::store::{HeldLogs, Retirement};
+use crate::protocol::VersionVector;
+
+impl Shared {
+    pub(crate) fn retirement(&self) -> Retirement {
+        // Facts and the entry for retired logs came in the same release.
+        let is_allowed = || self.replicator().nodes_without_facts().is_empty();
+        self.store.retirement(self.now(), is_allowed)
+    }
+
+    pub(crate) fn held_logs(&self, held: Arc<VersionVector>) -> HeldLogs {
+        HeldLogs {
+            held,
+            retirement: self.retirement(),
+        }
+    }
+
+    /// Returns the number of entries in the `since` of a client that is up to date.
+    pub(crate) fn since_entries(&self) -> usize {
+        self.retirement().shorten(&self.hub.published()).len()
+    }
+}

@@ -1,0 +1,7 @@
+//! The store's files: the data folder, the write-ahead log, backups, and noticing that a log has lost data.
+
+pub mod backup;
+pub(super) mod data_folder;
+pub(super) mod high_water_mark;
+pub(super) mod origin;
+pub(super) mod wal;

@@ -1,0 +1,10 @@
+//! Queries on a snapshot of the log: pages of history, and what a client has missed.
+
+pub(super) mod current_message;
+pub(super) mod dump;
+pub(super) mod missed_events;
+pub(super) mod missed_messages;
+pub(super) mod pages;
+pub(super) mod reader;
+pub(super) mod reader_pool;
+pub(super) mod slow_reader_replay;

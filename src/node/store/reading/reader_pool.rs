@@ -1,0 +1,85 @@
+//! A small pool of connections for reading. Reads never wait for writes.
+
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex};
+
+use tokio::sync::{Semaphore, oneshot};
+
+use super::reader::Reader;
+use crate::lock::lock;
+use crate::node::store::error::StoreError;
+use crate::node::store::tables::schema;
+
+/// Maximum number of concurrent reads. A higher limit would not help: reads are short, and all use the same disk.
+const READERS_MAX: usize = 4;
+
+#[derive(Debug)]
+pub(crate) struct ReaderPool {
+    path: PathBuf,
+    permits: Arc<Semaphore>,
+    idle: Mutex<Vec<Reader>>,
+}
+
+impl ReaderPool {
+    pub(in crate::node::store) fn new(path: &Path) -> ReaderPool {
+        ReaderPool {
+            path: path.to_owned(),
+            permits: Arc::new(Semaphore::new(READERS_MAX)),
+            idle: Mutex::new(Vec::new()),
+        }
+    }
+
+    /// Runs `work` on a snapshot of the log, on a thread for blocking work.
+    pub(in crate::node::store) async fn read<T: Send + 'static>(
+        self: &Arc<ReaderPool>,
+        work: impl FnOnce(&Reader) -> Result<T, StoreError> + Send + 'static,
+    ) -> Result<T, StoreError> {
+        let permit = self.permits.clone().acquire_owned().await;
+        let permit = permit.map_err(|_| StoreError::Closed)?;
+        let pool = self.clone();
+        let (answer, answered) = oneshot::channel();
+        // With the closure's type hidden, the compiler makes one copy of tokio's task for all kinds of reads.
+        let job: Box<dyn FnOnce() + Send> = Box::new(move || {
+            let _permit = permit;
+            let _ = answer.send(pool.run(work));
+        });
+        tokio::task::spawn_blocking(job);
+        let ended = |_| {
+            Err(StoreError::Unavailable(
+                "a read ended without an answer".to_owned(),
+            ))
+        };
+        answered.await.unwrap_or_else(ended)
+    }
+
+    /// Runs `work` on a snapshot of the log, on the calling thread, and blocks this thread.
+    pub(in crate::node::store) fn read_blocking<T>(
+        &self,
+        work: impl FnOnce(&Reader) -> Result<T, StoreError>,
+    ) -> Result<T, StoreError> {
+        if self.permits.is_closed() {
+            return Err(StoreError::Closed);
+        }
+        self.run(work)
+    }
+
+    fn run<T>(&self, work: impl FnOnce(&Reader) -> Result<T, StoreError>) -> Result<T, StoreError> {
+        let idle = lock(&self.idle).pop();
+        let reader = match idle {
+            Some(reader) => reader,
+            None => Reader::new(schema::open_reader(&self.path)?),
+        };
+        let done = reader.in_snapshot(work);
+        // A reader that failed may be in any state, so the next read opens a new one.
+        if done.is_ok() && !self.permits.is_closed() {
+            lock(&self.idle).push(reader);
+        }
+        done
+    }
+
+    /// Rejects further reads and closes idle connections.
+    pub(in crate::node::store) fn close(&self) {
+        self.permits.close();
+        lock(&self.idle).clear();
+    }
+}

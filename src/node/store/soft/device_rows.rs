@@ -1,0 +1,146 @@
+//! The table of the devices on which members (users with a password) have signed in. It is a part of the soft state,
+//! which nodes exchange outside the log. The store creates the table when it stores the first device. This avoids
+//! raising the log's format version, which would keep earlier versions of this program from opening the file.
+
+use rusqlite::{Connection, OptionalExtension, Row};
+
+use crate::node::store::error::StoreError;
+use crate::node::store::reading::reader::Reader;
+use crate::node::store::writing::log::Log;
+use crate::protocol::soft::{DeviceRecord, SoftRow};
+use crate::protocol::{Ts, Uid};
+
+/// Maximum devices stored per user; the most recently seen are kept. Without a limit, a script that keeps signing in
+/// with a password would fill the table.
+pub const DEVICES_MAX: i64 = 100;
+
+/// Adds the column `exposed` if an earlier version of this program has created the table without it.
+pub(crate) fn add_missing_column(conn: &Connection) -> Result<(), StoreError> {
+    let mut select = conn.prepare(
+        "SELECT EXISTS (SELECT 1 FROM pragma_table_info('soft_devices') WHERE name = 'exposed')",
+    )?;
+    let has_column: bool = select.query_row([], |row| row.get(0))?;
+    if has_devices(conn)? && !has_column {
+        conn.execute_batch(
+            "ALTER TABLE soft_devices ADD COLUMN exposed INTEGER NOT NULL DEFAULT 0",
+        )?;
+    }
+    Ok(())
+}
+
+/// Returns the highest revision (`rev`) in the table of devices, or 0 if there are no devices. The revision grows with
+/// every write.
+pub(crate) fn greatest_rev(conn: &Connection) -> Result<i64, StoreError> {
+    if !has_devices(conn)? {
+        return Ok(0);
+    }
+    let select = "SELECT coalesce(max(rev), 0) FROM soft_devices";
+    Ok(conn.query_row(select, [], |row| row.get(0))?)
+}
+
+impl Log {
+    pub(super) fn merge_device(
+        &mut self,
+        device: DeviceRecord,
+    ) -> Result<Option<SoftRow>, StoreError> {
+        if !has_devices(&self.conn)? {
+            self.conn.execute_batch(
+                "CREATE TABLE soft_devices (uid TEXT NOT NULL, signed_in_at INTEGER NOT NULL,
+                   last_seen INTEGER NOT NULL, address TEXT NOT NULL, name TEXT NOT NULL,
+                   rev INTEGER NOT NULL UNIQUE, exposed INTEGER NOT NULL DEFAULT 0,
+                   PRIMARY KEY (uid, signed_in_at)) WITHOUT ROWID",
+            )?;
+        }
+        let known = self
+            .conn
+            .prepare_cached(
+                "SELECT uid, signed_in_at, last_seen, address, name, exposed FROM soft_devices
+                 WHERE uid = ?1 AND signed_in_at = ?2",
+            )?
+            .query_row((device.uid.as_str(), device.signed_in_at.0), |row| {
+                Ok(read_device(row))
+            })
+            .optional()?
+            .transpose()?;
+        let merged = match known.clone() {
+            Some(known) => known.merge(device),
+            None => device,
+        };
+        if known.as_ref() == Some(&merged) {
+            return Ok(None);
+        }
+        let rev = self.next_rev();
+        self.conn
+            .prepare_cached(
+                "INSERT OR REPLACE INTO soft_devices VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)",
+            )?
+            .execute((
+                merged.uid.as_str(),
+                merged.signed_in_at.0,
+                merged.last_seen.0,
+                &merged.address,
+                &merged.name,
+                rev,
+                merged.exposed,
+            ))?;
+        self.conn
+            .prepare_cached(
+                "DELETE FROM soft_devices WHERE uid = ?1 AND last_seen <
+                   (SELECT last_seen FROM soft_devices WHERE uid = ?1
+                    ORDER BY last_seen DESC LIMIT 1 OFFSET ?2)",
+            )?
+            .execute((merged.uid.as_str(), DEVICES_MAX - 1))?;
+        Ok(Some(SoftRow::Device(merged)))
+    }
+}
+
+impl Reader {
+    /// Returns all devices on which the user has signed in, the most recently seen device first.
+    pub fn devices(&self, uid: &Uid) -> Result<Vec<DeviceRecord>, StoreError> {
+        if !has_devices(self.conn())? {
+            return Ok(Vec::new());
+        }
+        let mut select = self.conn().prepare_cached(
+            "SELECT uid, signed_in_at, last_seen, address, name, exposed FROM soft_devices
+             WHERE uid = ?1",
+        )?;
+        let found = select.query_and_then([uid.as_str()], read_device)?;
+        let mut found: Vec<DeviceRecord> = found.collect::<Result<_, _>>()?;
+        found.sort_by_key(|device| std::cmp::Reverse(device.last_seen));
+        Ok(found)
+    }
+
+    pub(super) fn soft_devices_since(
+        &self,
+        rev: u64,
+        limit: usize,
+    ) -> Result<Vec<(u64, SoftRow)>, StoreError> {
+        if !has_devices(self.conn())? {
+            return Ok(Vec::new());
+        }
+        let select =
+            "SELECT uid, signed_in_at, last_seen, address, name, exposed, rev FROM soft_devices
+                      WHERE rev > ?1 ORDER BY rev LIMIT ?2";
+        self.rows_since(select, rev, limit, |row| {
+            read_device(row).map(SoftRow::Device)
+        })
+    }
+}
+
+fn has_devices(conn: &Connection) -> Result<bool, StoreError> {
+    let mut select = conn.prepare_cached(
+        "SELECT EXISTS (SELECT 1 FROM sqlite_schema WHERE name = 'soft_devices')",
+    )?;
+    Ok(select.query_row([], |row| row.get(0))?)
+}
+
+fn read_device(row: &Row<'_>) -> Result<DeviceRecord, StoreError> {
+    Ok(DeviceRecord {
+        uid: Uid::parse(&row.get::<_, String>(0)?).map_err(StoreError::damaged("a user's id"))?,
+        signed_in_at: Ts(row.get(1)?),
+        last_seen: Ts(row.get(2)?),
+        address: row.get(3)?,
+        name: row.get(4)?,
+        exposed: row.get(5)?,
+    })
+}

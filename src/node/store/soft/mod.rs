@@ -1,0 +1,6 @@
+//! The tables of soft state: rooms, names, read markers and devices.
+
+pub(super) mod device_rows;
+pub(super) mod read_markers;
+pub(super) mod removed_rooms;
+pub(super) mod soft_state;

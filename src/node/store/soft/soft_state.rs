@@ -1,0 +1,262 @@
+//! Soft state, which nodes exchange beside the log: which rooms exist, who has which name, how far each user has read,
+//! and on which devices members have signed in.
+//!
+//! A row can be merged with other nodes' versions of it in any order and any number of times, with the same result. A
+//! changed row gets the store's next revision number, `rev`, so that a peer can request all changes since its last
+//! request. A store that was restored from a backup reuses some revision numbers, but it also gets a new *origin* (its
+//! unique name). A peer that sees the new origin requests all rows of that store again, from `rev` 0.
+
+use rusqlite::{Connection, OptionalExtension, Row};
+
+use super::device_rows;
+use crate::node::store::error::StoreError;
+use crate::node::store::reading::reader::Reader;
+use crate::node::store::writing::log::Log;
+use crate::protocol::presence::UserRecord;
+use crate::protocol::retired::{RETIRED, RetiredEntry};
+use crate::protocol::soft::{OWN_ROOMS, SoftPage, SoftRow};
+use crate::protocol::{NameKey, Origin, RoomKey, RoomName, Seq, Ts, Uid, UserName, VersionVector};
+
+/// Returns the highest revision number (`rev`) in the soft state: rooms, names, read markers and devices.
+pub(crate) fn greatest_rev(conn: &Connection) -> Result<i64, StoreError> {
+    let of_devices = device_rows::greatest_rev(conn)?;
+    let rev = conn.query_row(
+        "SELECT max(
+           coalesce((SELECT max(rev) FROM soft_rooms), 0),
+           coalesce((SELECT max(rev) FROM soft_users), 0),
+           coalesce((SELECT max(rev) FROM soft_reads), 0))",
+        [],
+        |row| row.get::<_, i64>(0),
+    )?;
+    Ok(rev.max(of_devices))
+}
+
+impl Log {
+    /// Merges rows of soft state (rooms, names, read markers, devices) from this node or a peer. Returns the rows that
+    /// changed, in their new state.
+    pub(crate) fn merge_soft(&mut self, rows: Vec<SoftRow>) -> Result<Vec<SoftRow>, StoreError> {
+        let mut news = Vec::new();
+        for row in rows {
+            let changed = match row {
+                SoftRow::Room { room } => self.merge_room(room)?,
+                SoftRow::User(user) => self.merge_user(user)?,
+                SoftRow::Device(device) => self.merge_device(device)?,
+                SoftRow::Read {
+                    uid,
+                    room,
+                    origin,
+                    seq,
+                } => self.merge_read(uid, room, origin, seq)?,
+            };
+            news.extend(changed);
+        }
+        Ok(news)
+    }
+
+    pub(super) fn next_rev(&mut self) -> i64 {
+        self.soft_rev += 1;
+        self.soft_rev
+    }
+
+    fn merge_room(&mut self, room: RoomName) -> Result<Option<SoftRow>, StoreError> {
+        let rid = self.rid_or_new(&RoomKey::Room(room.clone()))?;
+        let rev = self.soft_rev + 1;
+        let new = self
+            .conn
+            .prepare_cached("INSERT OR IGNORE INTO soft_rooms (rid, rev) VALUES (?1, ?2)")?
+            .execute((rid, rev))?;
+        if new == 0 {
+            return Ok(None);
+        }
+        self.soft_rev = rev;
+        Ok(Some(SoftRow::Room { room }))
+    }
+
+    fn merge_user(&mut self, said: UserRecord) -> Result<Option<SoftRow>, StoreError> {
+        let known = user(&self.conn, &said.uid)?;
+        let merged = match &known {
+            None => said,
+            Some(known) => {
+                let last_seen = known.last_seen.max(said.last_seen);
+                let later = (said.claimed_at, &said.name) > (known.claimed_at, &known.name);
+                let claim = if later { said } else { known.clone() };
+                UserRecord { last_seen, ..claim }
+            }
+        };
+        if known.as_ref() == Some(&merged) {
+            return Ok(None);
+        }
+        let rev = self.next_rev();
+        self.conn
+            .prepare_cached(
+                "INSERT OR REPLACE INTO soft_users (uid, name, key, claimed_at, last_seen, rev)
+                 VALUES (?1, ?2, ?3, ?4, ?5, ?6)",
+            )?
+            .execute((
+                merged.uid.as_str(),
+                merged.name.stored(),
+                merged.name.key().as_str(),
+                merged.claimed_at.0,
+                merged.last_seen.0,
+                rev,
+            ))?;
+        Ok(Some(SoftRow::User(merged)))
+    }
+
+    fn merge_read(
+        &mut self,
+        uid: Uid,
+        room: RoomKey,
+        origin: Origin,
+        seq: Seq,
+    ) -> Result<Option<SoftRow>, StoreError> {
+        let rid = self.rid_or_new(&room)?;
+        let oid = self.interner.oid_or_new(&self.conn, &origin)?;
+        let rev = self.soft_rev + 1;
+        let changed = self
+            .conn
+            .prepare_cached(
+                "INSERT INTO soft_reads (uid, rid, oid, seq, rev) VALUES (?1, ?2, ?3, ?4, ?5)
+                 ON CONFLICT (uid, rid, oid)
+                 DO UPDATE SET seq = excluded.seq, rev = excluded.rev WHERE excluded.seq > seq",
+            )?
+            .execute((uid.as_str(), rid, oid, seq as i64, rev))?;
+        if changed == 0 {
+            return Ok(None);
+        }
+        self.soft_rev = rev;
+        if origin == *RETIRED {
+            self.delete_retired_rows(&uid, rid, RetiredEntry::from_seq(seq))?;
+        }
+        Ok(Some(SoftRow::Read {
+            uid,
+            room,
+            origin,
+            seq,
+        }))
+    }
+}
+
+impl Reader {
+    /// Returns at most `limit` rows of soft state (rooms, names, read markers, devices) that changed after revision
+    /// `rev`.
+    pub fn soft_since(&self, rev: u64, limit: usize) -> Result<SoftPage, StoreError> {
+        let rooms = "SELECT rid, rev FROM soft_rooms WHERE rev > ?1 ORDER BY rev LIMIT ?2";
+        let users = "SELECT uid, name, claimed_at, last_seen, rev FROM soft_users
+                     WHERE rev > ?1 ORDER BY rev LIMIT ?2";
+        let reads =
+            "SELECT uid, rid, oid, seq, rev FROM soft_reads WHERE rev > ?1 ORDER BY rev LIMIT ?2";
+        let mut found = self.rows_since(rooms, rev, limit, |row| self.read_room_row(row))?;
+        found.extend(self.rows_since(users, rev, limit, |row| read_user(row).map(SoftRow::User))?);
+        found.extend(self.rows_since(reads, rev, limit, |row| self.read_marker_row(row))?);
+        found.extend(self.soft_devices_since(rev, limit)?);
+        found.sort_unstable_by_key(|(rev, _)| *rev);
+        let more = found.len() > limit;
+        found.truncate(limit);
+        Ok(SoftPage {
+            rev: found.last().map_or(rev, |(rev, _)| *rev),
+            rows: found.into_iter().map(|(_, row)| row).collect(),
+            more,
+        })
+    }
+
+    /// Returns the user's name, and when the user was last online; `None` if this node does not know the user.
+    pub fn user(&self, uid: &Uid) -> Result<Option<UserRecord>, StoreError> {
+        user(self.conn(), uid)
+    }
+
+    /// Returns all users whose name has this key, the most recently seen user first. Names that look the same have the
+    /// same key.
+    pub fn users_named(&self, key: &NameKey) -> Result<Vec<UserRecord>, StoreError> {
+        let mut select = self.conn().prepare_cached(
+            "SELECT uid, name, claimed_at, last_seen FROM soft_users WHERE key = ?1",
+        )?;
+        let found = select.query_and_then([key.as_str()], read_user)?;
+        let mut found: Vec<UserRecord> = found.collect::<Result<_, _>>()?;
+        found.sort_by_key(|user| std::cmp::Reverse(user.last_seen));
+        Ok(found)
+    }
+
+    /// Returns how far the user has read in the room.
+    pub fn read_marker(&self, uid: &Uid, room: &RoomKey) -> Result<VersionVector, StoreError> {
+        Ok(self.read_marker_and_own(uid, room)?.0)
+    }
+
+    /// Returns the user's read marker in the room, and the counter of [`SoftRow::own_room`]. The counter becomes odd
+    /// when the user first joins the room, and even when the user leaves it. While it is odd, every device of the user
+    /// opens the room automatically.
+    pub fn read_marker_and_own(
+        &self,
+        uid: &Uid,
+        room: &RoomKey,
+    ) -> Result<(VersionVector, Seq), StoreError> {
+        let Some(rid) = self.rid(room)? else {
+            return Ok((VersionVector::new(), 0));
+        };
+        let mut select = self
+            .conn()
+            .prepare_cached("SELECT oid, seq FROM soft_reads WHERE uid = ?1 AND rid = ?2")?;
+        let mut rows = select.query((uid.as_str(), rid))?;
+        let (mut marker, mut own) = (VersionVector::new(), 0);
+        while let Some(row) = rows.next()? {
+            let (origin, seq) = (self.origin(row.get(0)?)?, row.get::<_, i64>(1)? as Seq);
+            match origin == *OWN_ROOMS {
+                true => own = seq,
+                false => marker.advance(&origin, seq),
+            }
+        }
+        Ok((marker, own))
+    }
+
+    /// Runs `select`, a query for the rows of one table that changed after `rev`. Returns each row with its revision,
+    /// and one row beyond `limit` if there are more.
+    pub(super) fn rows_since(
+        &self,
+        select: &str,
+        rev: u64,
+        limit: usize,
+        read: impl Fn(&Row<'_>) -> Result<SoftRow, StoreError>,
+    ) -> Result<Vec<(u64, SoftRow)>, StoreError> {
+        let mut select = self.conn().prepare_cached(select)?;
+        let rows = select.query_and_then((rev as i64, limit as i64 + 1), |row| {
+            Ok((row.get::<_, i64>("rev")? as u64, read(row)?))
+        })?;
+        rows.collect()
+    }
+
+    fn read_room_row(&self, row: &Row<'_>) -> Result<SoftRow, StoreError> {
+        match self.room(row.get(0)?)? {
+            RoomKey::Room(room) => Ok(SoftRow::Room { room }),
+            RoomKey::Direct(..) => Err(StoreError::Damaged(
+                "a conversation among the rooms".to_owned(),
+            )),
+        }
+    }
+
+    fn read_marker_row(&self, row: &Row<'_>) -> Result<SoftRow, StoreError> {
+        Ok(SoftRow::Read {
+            uid: Uid::parse(&row.get::<_, String>(0)?)
+                .map_err(StoreError::damaged("a user's id"))?,
+            room: self.room(row.get(1)?)?,
+            origin: self.origin(row.get(2)?)?,
+            seq: row.get::<_, i64>(3)? as Seq,
+        })
+    }
+}
+
+fn user(conn: &Connection, uid: &Uid) -> Result<Option<UserRecord>, StoreError> {
+    let mut select = conn
+        .prepare_cached("SELECT uid, name, claimed_at, last_seen FROM soft_users WHERE uid = ?1")?;
+    let found = select.query_row([uid.as_str()], |row| Ok(read_user(row)));
+    found.optional()?.transpose()
+}
+
+fn read_user(row: &Row<'_>) -> Result<UserRecord, StoreError> {
+    Ok(UserRecord {
+        uid: Uid::parse(&row.get::<_, String>(0)?).map_err(StoreError::damaged("a user's id"))?,
+        name: UserName::from_stored(&row.get::<_, String>(1)?)
+            .map_err(StoreError::damaged("a user's name"))?,
+        claimed_at: Ts(row.get(2)?),
+        last_seen: Ts(row.get(3)?),
+    })
+}

@@ -1,0 +1,7 @@
+//! The SQLite tables of events and facts, and the conversion of their rows.
+
+pub(super) mod event_rows;
+pub(super) mod fact_rows;
+pub(super) mod interner;
+pub(super) mod message_id_index;
+pub(super) mod schema;

@@ -1,0 +1,251 @@
+//! Applies events from any node to the tables. The same events in any order produce the same state.
+//!
+//! An update is an edit, a deletion, a reaction or a topic. Events are ordered by `(ts, origin)`: by time, with the id
+//! of the source log as the tie-breaker. These rules apply:
+//!
+//! - If several nodes accepted the same message or update, only the copy with the smallest `(ts, origin)` has an
+//!   effect.
+//! - Of the edits of a message, the one with the greatest `(ts, origin)` wins. The same holds for the reactions of one
+//!   user with one emoji, and for the topics of a room.
+//! - A deletion is final.
+//! - Updates may arrive before their message. The store keeps them, and applies them when the message arrives.
+//! - Only the author may edit or delete a message. The message's id names the author, so the store can check this even
+//!   if it does not have the message yet.
+
+use rusqlite::{Connection, OptionalExtension};
+
+use super::commit::{Outcome, UpdateKind};
+use super::registers::message_changes;
+use crate::node::store::error::StoreError;
+use crate::node::store::reading::current_message;
+use crate::node::store::tables::event_rows::{self, StoredPosition, topic_target};
+use crate::node::store::tables::interner::{Interner, Rid};
+use crate::node::store::tables::message_id_index::{MessagePosition, MessagePositions};
+use crate::node::store::tables::schema::{EXPIRY_VERSION, raise_version};
+use crate::node::support::injected_faults::{InjectedFault, is_injected};
+use crate::protocol::limits::LATE_AFTER_US;
+use crate::protocol::{Body, Event, Ts};
+
+/// The writer's database connection with its caches, within the open transaction.
+#[derive(Clone, Copy)]
+pub(super) struct Merge<'a> {
+    pub(crate) conn: &'a Connection,
+    pub(crate) interner: &'a Interner,
+    pub(crate) message_positions: &'a MessagePositions,
+    /// The node's current time, to decide whether a message arrives late.
+    pub(crate) now: Ts,
+}
+
+impl Merge<'_> {
+    /// Appends the event to the log and applies it. `before` is set only if the event duplicates a stored message,
+    /// which happens when several nodes accepted it. It is then the position of the stored copy.
+    pub(super) fn append(
+        &self,
+        event: &Event,
+        place: StoredPosition,
+        rid: Rid,
+        before: Option<MessagePosition>,
+    ) -> Result<Outcome, StoreError> {
+        event_rows::insert_event(self.conn, event, place, rid)?;
+        self.message_positions.record_event(place);
+        let outcome = match &event.body {
+            body if body.is_tombstone() => {
+                raise_version(self.conn, EXPIRY_VERSION)?;
+                Outcome::Hidden
+            }
+            Body::Message { .. } => self.merge_message(event, place, rid, before)?,
+            Body::Edit { .. } | Body::Delete { .. } if is_forged(event) => Outcome::Hidden,
+            Body::Edit { .. } | Body::Delete { .. } | Body::React { .. } | Body::Topic { .. } => {
+                self.merge_update(event, place, rid)?
+            }
+        };
+        Ok(match event.origin.is_of_import() {
+            true => Outcome::Hidden,
+            false => outcome,
+        })
+    }
+
+    fn merge_message(
+        &self,
+        event: &Event,
+        place: StoredPosition,
+        rid: Rid,
+        before: Option<MessagePosition>,
+    ) -> Result<Outcome, StoreError> {
+        let (uid, nonce) = (event.uid.as_str(), event.nonce.as_str());
+        if let Some(standing) = before {
+            let is_earlier = place.is_before(standing.position, self.conn, self.interner)?;
+            if is_earlier == is_injected(InjectedFault::MergesByMaximum) {
+                return Ok(Outcome::Hidden);
+            }
+            remove_from_timeline(self.conn, standing.rid, standing.position)?;
+        }
+        let late = !event.origin.is_of_import() && self.is_late(rid, place.ts)?;
+        self.message_positions.insert(
+            uid,
+            nonce,
+            MessagePosition {
+                rid,
+                position: place,
+            },
+        );
+        self.conn
+            .prepare_cached(
+                "INSERT INTO timeline (rid, ts, oid, seq, late) VALUES (?1, ?2, ?3, ?4, ?5)",
+            )?
+            .execute((rid, place.ts, place.oid, place.seq, late))?;
+        let view = match (
+            message_changes(self.conn, uid, nonce)?,
+            current_message::new_message(event, late),
+        ) {
+            (None, Some(fresh)) => fresh,
+            (Some(_), _) | (None, None) => {
+                current_message::message_at(self.conn, self.interner, place)?
+            }
+        };
+        Ok(match before {
+            None => Outcome::Message(view),
+            Some(_) if is_injected(InjectedFault::HidesMoves) => Outcome::Hidden,
+            Some(_) => Outcome::Moved(view),
+        })
+    }
+
+    fn message_position(
+        &self,
+        uid: &str,
+        nonce: &str,
+    ) -> Result<Option<MessagePosition>, StoreError> {
+        self.message_positions.position(self.conn, uid, nonce)
+    }
+
+    /// Returns whether clients should mark a message as late: it arrives more than 5 s after its time `ts`, and
+    /// the room already has newer messages.
+    fn is_late(&self, rid: Rid, ts: i64) -> Result<bool, StoreError> {
+        if self.now.0 - ts <= LATE_AFTER_US {
+            return Ok(false);
+        }
+        Ok(newest_time(self.conn, rid)?.is_some_and(|newest| newest.0 > ts))
+    }
+
+    fn merge_update(
+        &self,
+        event: &Event,
+        place: StoredPosition,
+        rid: Rid,
+    ) -> Result<Outcome, StoreError> {
+        let target = match event.message_id() {
+            Some(id) => id.as_str().to_owned(),
+            None => topic_target(&event.room),
+        };
+        if is_injected(InjectedFault::DropsEarlyUpdates)
+            && let Some(id) = event.message_id()
+            && self
+                .message_position(id.uid().as_str(), id.nonce().as_str())?
+                .is_none()
+        {
+            return Ok(Outcome::Hidden);
+        }
+        let before = update_position(self.conn, event.uid.as_str(), event.nonce.as_str())?;
+        if let Some((standing, _)) = &before
+            && !place.is_before(*standing, self.conn, self.interner)?
+        {
+            return Ok(Outcome::Hidden);
+        }
+        self.conn
+            .prepare_cached(
+                "INSERT OR REPLACE INTO updates (uid, nonce, ts, oid, seq, target)
+                 VALUES (?1, ?2, ?3, ?4, ?5, ?6)",
+            )?
+            .execute((
+                event.uid.as_str(),
+                event.nonce.as_str(),
+                place.ts,
+                place.oid,
+                place.seq,
+                &target,
+            ))?;
+        if let Some((_, target_before)) = &before {
+            // The log already had a later copy of this update. The update now moves to the earlier position, where it
+            // may lose against another update. So the store recomputes the state of the message or topic.
+            self.rebuild(target_before)?;
+        }
+        let counts = self.apply_update(event, place, rid)?;
+        let moved = before.is_some() && !matches!(event.body, Body::Topic { .. });
+        self.outcome(event, place, counts || moved)
+    }
+
+    /// Returns the visible effect of an update. `counts` is false if another update overrides this one.
+    fn outcome(
+        &self,
+        event: &Event,
+        place: StoredPosition,
+        counts: bool,
+    ) -> Result<Outcome, StoreError> {
+        let kind = match &event.body {
+            Body::Edit { .. } => UpdateKind::Edit,
+            Body::Delete { .. } => UpdateKind::Delete,
+            Body::React { .. } => UpdateKind::Reactions,
+            Body::Topic { .. } if counts => return Ok(Outcome::Topic),
+            Body::Topic { .. } | Body::Message { .. } => return Ok(Outcome::Hidden),
+        };
+        let Some(id) = event.message_id().filter(|_| counts) else {
+            return Ok(Outcome::Hidden);
+        };
+        let Some(standing) = self.message_position(id.uid().as_str(), id.nonce().as_str())? else {
+            let room = event.room.to_string();
+            let early =
+                current_message::orphan_update(self.conn, self.interner, room, &id, (kind, place))?;
+            return Ok(early.map_or(Outcome::Hidden, Outcome::Early));
+        };
+        let view = current_message::message_at(self.conn, self.interner, standing.position)?;
+        if view.deleted && kind != UpdateKind::Delete {
+            return Ok(Outcome::Hidden);
+        }
+        Ok(Outcome::Updated { kind, view })
+    }
+}
+
+pub(super) fn remove_from_timeline(
+    conn: &Connection,
+    rid: Rid,
+    place: StoredPosition,
+) -> Result<(), StoreError> {
+    conn.prepare_cached(
+        "DELETE FROM timeline WHERE rid = ?1 AND ts = ?2 AND oid = ?3 AND seq = ?4",
+    )?
+    .execute((rid, place.ts, place.oid, place.seq))?;
+    Ok(())
+}
+
+/// Returns the time of the room's newest message.
+pub(crate) fn newest_time(conn: &Connection, rid: Rid) -> Result<Option<Ts>, StoreError> {
+    let newest = conn
+        .prepare_cached("SELECT ts FROM timeline WHERE rid = ?1 ORDER BY ts DESC LIMIT 1")?
+        .query_row([rid], |row| row.get(0).map(Ts));
+    Ok(newest.optional()?)
+}
+
+/// Returns whether the event edits or deletes another user's message. Only a faulty node sends such an event.
+/// It is stored, but changes nothing.
+pub(super) fn is_forged(event: &Event) -> bool {
+    match &event.body {
+        Body::Edit { id, .. } | Body::Delete { id } => id.uid() != event.uid,
+        Body::Message { .. } | Body::React { .. } | Body::Topic { .. } => false,
+    }
+}
+
+/// Looks up an update by its author and nonce, and returns its position and its target. The target is a message id, or
+/// `/<room>` if the update sets a topic.
+pub(crate) fn update_position(
+    conn: &Connection,
+    uid: &str,
+    nonce: &str,
+) -> Result<Option<(StoredPosition, String)>, StoreError> {
+    let found = conn
+        .prepare_cached("SELECT ts, oid, seq, target FROM updates WHERE uid = ?1 AND nonce = ?2")?
+        .query_row((uid, nonce), |row| {
+            Ok((StoredPosition::read(row, 0)?, row.get(3)?))
+        })
+        .optional()?;
+    Ok(found)
+}

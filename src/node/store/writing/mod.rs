@@ -1,0 +1,11 @@
+//! The writer's thread: it gives events their positions, applies them to the tables, and commits them.
+
+#[doc(hidden)]
+pub mod by_hand;
+pub mod clock;
+pub(super) mod commit;
+pub(super) mod expiry;
+pub(super) mod log;
+pub(super) mod merge;
+pub(super) mod registers;
+pub(super) mod writer;

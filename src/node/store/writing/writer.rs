@@ -1,0 +1,369 @@
+//! The only thread that writes to the log. It batches the queued requests into one transaction. After the commit, it
+//! passes the events in order to the task that publishes them to users, and then answers the requests.
+
+use std::path::Path;
+use std::sync::atomic::{AtomicI64, AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, OnceLock};
+use std::time::Instant;
+
+use tokio::sync::{mpsc, oneshot, watch};
+
+use super::commit::{BeforeCommit, Committed, Ingested, NewEvent, WriteReceipt};
+use super::expiry::Expired;
+use super::log::{Appended, Log};
+use crate::lock::lock;
+use crate::node::store::day_index::DayIndex;
+use crate::node::store::disk::data_folder::FolderLock;
+use crate::node::store::disk::wal::Checkpointer;
+use crate::node::store::error::StoreError;
+use crate::node::store::retirement::{INDEXED_FROM_LOGS, SharedDayIndex};
+use crate::node::store::stats::Counters;
+use crate::protocol::fact::Fact;
+use crate::protocol::soft::SoftRow;
+use crate::protocol::{Event, Origin, RoomKey, Ts, VersionVector};
+
+/// Capacity of the writer's request queue. The writer usually works through a full queue in less than 100 ms.
+pub(crate) const QUEUE_MAX: usize = 8 * 1024;
+
+/// The writer adds no further request to a transaction that has this many events. It never splits a request, so
+/// a transaction can be larger.
+const BATCH_EVENTS_MAX: usize = 1024;
+
+/// Maximum number of committed transactions that are queued for the task that publishes their events to users. If this
+/// queue is full, the writer blocks.
+pub(crate) const COMMITS_WAITING_MAX: usize = 64;
+
+type ReplySender<T> = oneshot::Sender<Result<T, StoreError>>;
+
+/// Receives the result of a request. The writer's thread calls this function, so the function must not block.
+pub(super) type ReplyCallback<T> = Box<dyn FnOnce(Result<T, StoreError>) + Send>;
+
+pub(crate) enum WriteRequest {
+    Submit(NewEvent, Instant, ReplySender<WriteReceipt>),
+    SubmitAll(
+        Vec<NewEvent>,
+        Instant,
+        ReplySender<Vec<Result<WriteReceipt, StoreError>>>,
+    ),
+    Ingest(Vec<Arc<Event>>, Instant, ReplyCallback<Ingested>),
+    MergeSoft(Vec<SoftRow>, ReplySender<Vec<SoftRow>>),
+    /// Facts (decisions about accounts, ranks and removed users), and whether this node has made them.
+    StoreFacts(Vec<Arc<Fact>>, bool, ReplySender<bool>),
+    BeginNewOrigin(ReplySender<Origin>),
+    /// Deletes messages before this time, in one room or in all.
+    Expire(Option<RoomKey>, Ts, ReplySender<Expired>),
+    /// Ends the writer's thread, which answers after it has closed the log.
+    Close(oneshot::Sender<()>),
+    #[cfg(test)]
+    LimitPages(Option<i64>, ReplySender<()>),
+}
+
+impl WriteRequest {
+    /// Returns the approximate number of events that the request writes.
+    fn event_count(&self) -> usize {
+        match self {
+            WriteRequest::SubmitAll(new_events, ..) => new_events.len(),
+            WriteRequest::Ingest(events, ..) => events.len(),
+            WriteRequest::MergeSoft(rows, _) => rows.len(),
+            WriteRequest::StoreFacts(facts, ..) => facts.len(),
+            // An expiry is much work, so no further request joins its transaction.
+            WriteRequest::Expire(..) => BATCH_EVENTS_MAX,
+            WriteRequest::Submit(..) | WriteRequest::BeginNewOrigin(_) | WriteRequest::Close(_) => {
+                1
+            }
+            #[cfg(test)]
+            WriteRequest::LimitPages(..) => 1,
+        }
+    }
+}
+
+/// The state that the writer's thread shares with all threads that use the store.
+pub(crate) struct SharedState {
+    /// Sends this node's events to other nodes before they are committed here, so that all disks write at the same
+    /// time.
+    pub(crate) before_commit: OnceLock<Box<dyn BeforeCommit>>,
+    pub(crate) held: Mutex<VersionVector>,
+    pub(crate) day_index: SharedDayIndex,
+    pub(crate) origin: Mutex<Origin>,
+    pub(crate) soft_rev: watch::Sender<u64>,
+    pub(crate) counters: Counters,
+    /// Number of events in the log.
+    pub(crate) events: AtomicU64,
+    /// The time in microseconds of the last event that this node wrote under its current origin, or 0 if there is no
+    /// such event.
+    pub(crate) last_written: AtomicI64,
+}
+
+pub(crate) struct Writer {
+    pub(crate) log: Log,
+    pub(crate) requests: mpsc::Receiver<WriteRequest>,
+    pub(crate) commits: mpsc::Sender<Vec<Committed>>,
+    pub(crate) shared: Arc<SharedState>,
+    pub(crate) checkpoints: Checkpointer,
+    pub(crate) lock: FolderLock,
+}
+
+/// Answers one request after the transaction was committed or has failed.
+type CommitCallback = Box<dyn FnOnce(Result<(), StoreError>) + Send>;
+
+/// A transaction in progress.
+#[derive(Default)]
+struct Batch {
+    /// The events that the transaction has appended so far.
+    events: Vec<Committed>,
+    callbacks: Vec<CommitCallback>,
+    received: Vec<Instant>,
+    /// The first error that makes the whole transaction fail. The writer then rolls the transaction back, and answers
+    /// all its requests with an error.
+    error: Option<StoreError>,
+    close: Option<oneshot::Sender<()>>,
+}
+
+impl Writer {
+    /// Runs until the store is closed or all its handles are dropped.
+    pub(crate) fn run(mut self) {
+        let mut closed = None;
+        while closed.is_none() {
+            let Some(first) = self.requests.blocking_recv() else {
+                break;
+            };
+            closed = self.run_transaction(first);
+        }
+        self.requests.close();
+        if let Err(error) = self.log.flush_all() {
+            tracing::warn!(%error, "the store closes with work left for its next start");
+        }
+        let Writer {
+            log,
+            requests,
+            checkpoints,
+            lock,
+            commits,
+            shared: _,
+        } = self;
+        drop((requests, checkpoints, log, commits));
+        drop(lock);
+        if let Some(closed) = closed {
+            let _ = closed.send(());
+        }
+    }
+
+    pub(super) fn run_transaction(&mut self, first: WriteRequest) -> Option<oneshot::Sender<()>> {
+        let mut batch = Batch {
+            error: self.log.begin().err(),
+            ..Batch::default()
+        };
+        let mut weight = first.event_count();
+        self.execute(first, &mut batch);
+        while weight < BATCH_EVENTS_MAX && batch.close.is_none() {
+            let Ok(request) = self.requests.try_recv() else {
+                break;
+            };
+            weight += request.event_count();
+            self.execute(request, &mut batch);
+        }
+        let outcome = match batch.error.take() {
+            None => self.log.flush_positions().and_then(|()| {
+                self.replicate_early(&batch.events);
+                self.log.commit()
+            }),
+            Some(fault) => Err(fault),
+        };
+        let written = batch.events.len();
+        match &outcome {
+            Ok(()) => self.send_commits(batch.events, &batch.received),
+            Err(error) => {
+                tracing::error!(%error, "the store could not write; nothing was acknowledged");
+                self.log.roll_back();
+                self.shared.counters.record_failure();
+            }
+        }
+        for answer in batch.callbacks {
+            answer(outcome.clone());
+        }
+        if outcome.is_ok() {
+            self.checkpoints
+                .after_commit(&self.log.conn, written as u64);
+        }
+        batch.close
+    }
+
+    /// Passes this node's new events to the peers before the commit, so that the peers' disks write at the same time as
+    /// the local disk. If the commit fails, the peers still have these events, so this node must never reuse their
+    /// `(origin, seq)` for other events.
+    fn replicate_early(&mut self, events: &[Committed]) {
+        let Some(early) = self
+            .shared
+            .before_commit
+            .get()
+            .filter(|early| early.is_wanted())
+        else {
+            return;
+        };
+        let own = events.iter().filter(|item| item.local);
+        let own: Vec<Arc<Event>> = own.map(|item| item.event.clone()).collect();
+        if !own.is_empty() {
+            self.log.reserve_positions();
+            early.written(own);
+        }
+    }
+
+    /// Updates the state that other threads read, and then passes the events to the publishing task. This order ensures
+    /// that the store's version vector (`held`) already covers an event when users receive it.
+    fn send_commits(&mut self, committed: Vec<Committed>, received: &[Instant]) {
+        let written = committed.len() as u64;
+        {
+            let mut held = lock(&self.shared.held);
+            for item in &committed {
+                held.advance(&item.event.origin, item.event.seq);
+            }
+        }
+        self.shared.update_day_index(&self.log, &committed);
+        *lock(&self.shared.origin) = self.log.origin().clone();
+        let last = self.log.last_written().0;
+        self.shared.last_written.store(last, Ordering::Release);
+        let rev = self.log.soft_rev as u64;
+        self.shared.soft_rev.send_if_modified(|shown| {
+            let changed = *shown != rev;
+            *shown = rev;
+            changed
+        });
+        self.shared.events.fetch_add(written, Ordering::Relaxed);
+        self.shared.counters.record_commit(received, written);
+        if !committed.is_empty() {
+            // Sending fails only if the node is shutting down and nobody reads the committed events any more. The
+            // writer then continues to store events.
+            let _ = self.commits.blocking_send(committed);
+        }
+    }
+
+    fn execute(&mut self, request: WriteRequest, batch: &mut Batch) {
+        let log = &mut self.log;
+        match request {
+            WriteRequest::Submit(event, at, reply) => {
+                batch.received.push(at);
+                batch.run(reply, |events| submit(log, event, at, events));
+            }
+            WriteRequest::SubmitAll(new_events, at, reply) => {
+                batch.received.push(at);
+                batch.run(reply, |events| {
+                    let each = new_events
+                        .into_iter()
+                        .map(|event| submit(log, event, at, events));
+                    each.collect::<Result<Vec<_>, _>>().map(Ok)
+                });
+            }
+            WriteRequest::Ingest(events, at, tell) => {
+                batch.received.push(at);
+                batch.run_with_callback(tell, |committed| {
+                    let mut appended = Vec::with_capacity(events.len());
+                    let report = log.ingest(events, &mut appended)?;
+                    committed.extend(
+                        appended
+                            .into_iter()
+                            .map(|event| committed_event(event, false, at)),
+                    );
+                    Ok(Ok(report))
+                });
+            }
+            WriteRequest::MergeSoft(rows, reply) => {
+                batch.run(reply, |_| log.merge_soft(rows).map(Ok))
+            }
+            WriteRequest::StoreFacts(facts, is_own, reply) => {
+                batch.run(reply, |_| log.store_facts(&facts, is_own).map(Ok));
+            }
+            WriteRequest::BeginNewOrigin(reply) => {
+                batch.run(reply, |_| log.begin_new_origin().map(Ok))
+            }
+            WriteRequest::Expire(room, cutoff, reply) => {
+                batch.run(reply, |_| log.expire(room.as_ref(), cutoff).map(Ok));
+            }
+            WriteRequest::Close(reply) => batch.close = Some(reply),
+            #[cfg(test)]
+            WriteRequest::LimitPages(more, reply) => {
+                batch.run(reply, |_| log.limit_pages(more).map(Ok));
+            }
+        }
+    }
+}
+
+impl SharedState {
+    /// Adds committed events to the index of days. Reads the index from the log once there are enough origins for one.
+    pub(crate) fn update_day_index(&self, log: &Log, committed: &[Committed]) {
+        if let Some(index) = &mut *lock(&self.day_index) {
+            return committed.iter().for_each(|item| index.add(&item.event));
+        }
+        if lock(&self.held).len() > INDEXED_FROM_LOGS {
+            let held = lock(&self.held).clone();
+            match DayIndex::load(&log.conn, &held) {
+                Ok(index) => *lock(&self.day_index) = Some(index),
+                Err(error) => tracing::warn!(%error, "the store cannot read the days of its logs"),
+            }
+        }
+    }
+}
+
+impl Batch {
+    /// Runs one request within the transaction, unless the transaction has already failed. The requester gets the
+    /// answer after the commit. If `work` returns `Err(_)`, the whole transaction fails. If it returns `Ok(Err(_))`,
+    /// only this request fails.
+    fn run<T: Send + 'static>(
+        &mut self,
+        reply: ReplySender<T>,
+        work: impl FnOnce(&mut Vec<Committed>) -> Result<Result<T, StoreError>, StoreError>,
+    ) {
+        let tell = |answer| {
+            let _ = reply.send(answer);
+        };
+        self.run_with_callback(tell, work);
+    }
+
+    fn run_with_callback<T: Send + 'static>(
+        &mut self,
+        tell: impl FnOnce(Result<T, StoreError>) + Send + 'static,
+        work: impl FnOnce(&mut Vec<Committed>) -> Result<Result<T, StoreError>, StoreError>,
+    ) {
+        let value = match &self.error {
+            Some(fault) => Err(fault.clone()),
+            None => work(&mut self.events).unwrap_or_else(|fault| {
+                self.error = Some(fault.clone());
+                Err(fault)
+            }),
+        };
+        self.callbacks
+            .push(Box::new(move |outcome| tell(outcome.and(value))));
+    }
+}
+
+fn submit(
+    log: &mut Log,
+    event: NewEvent,
+    received_at: Instant,
+    events: &mut Vec<Committed>,
+) -> Result<Result<WriteReceipt, StoreError>, StoreError> {
+    match log.submit(event)? {
+        Ok((placed, appended)) => {
+            events.extend(appended.map(|event| committed_event(event, true, received_at)));
+            Ok(Ok(placed))
+        }
+        Err(refusal) => Ok(Err(refusal)),
+    }
+}
+
+fn committed_event((event, outcome): Appended, local: bool, received_at: Instant) -> Committed {
+    Committed {
+        event,
+        outcome,
+        local,
+        received_at,
+    }
+}
+
+pub(crate) fn spawn(writer: Writer, path: &Path) -> Result<(), StoreError> {
+    let name = "store-writer".to_owned();
+    std::thread::Builder::new()
+        .name(name)
+        .spawn(move || writer.run())
+        .map(|_| ())
+        .map_err(StoreError::not_writable(path))
+}

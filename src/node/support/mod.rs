@@ -1,0 +1,6 @@
+//! Small tools for all parts of the node. They know nothing about the chat.
+
+pub(super) mod critical_task;
+pub(super) mod injected_faults;
+pub(super) mod latencies;
+pub(super) mod warning_limiter;

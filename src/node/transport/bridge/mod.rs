@@ -1,0 +1,47 @@
+//! The node's side of the link to a web bridge (`chat-web`, which serves browsers): one connection that carries the
+//! sessions of many browsers.
+//!
+//! Each session has its own user, rights and limits, as if its browser had connected directly. But the link subscribes
+//! to a room only once, however many of its sessions are in the room. Each frame for the room crosses the link once,
+//! with a list of the sessions that must not get it.
+//!
+//! The node opens sessions only after the web bridge has proved that it knows the cluster's secret.
+//!
+//! Reading order: [`handshake`] (the proof), [`link`] (the event loop of one socket), [`sessions`]
+//! (what a web bridge sends about its sessions), [`channels`] (the channels and their readers),
+//! [`resume`] (sessions that come from another node), [`wake_queue`] (the sessions that may have a
+//! response).
+
+mod channels;
+mod handshake;
+mod link;
+mod responses;
+mod resume;
+mod sessions;
+mod wake_queue;
+
+use std::sync::Arc;
+
+use super::client_socket::ClientSocket;
+use crate::node::shared::Shared;
+use crate::protocol::bridge::BridgeHello;
+
+pub use crate::deprecated_aliases::signatures::bridge::*;
+
+/// Serves a connection whose first line was a web bridge's `hello`, until either side ends it or the node
+/// stops.
+pub async fn serve(shared: Arc<Shared>, mut socket: ClientSocket, hello: BridgeHello) {
+    match handshake::authenticate(&shared, &mut socket, &hello).await {
+        Ok(input) => link::run(shared, socket, input, &hello.name).await,
+        Err(error) => {
+            let from = socket
+                .tcp()
+                .peer_addr()
+                .map(|address| address.ip().to_string());
+            let from = from.unwrap_or_else(|_| "an address that is gone".to_owned());
+            if shared.bridge_warnings.should_warn(&from) {
+                tracing::warn!(from, %error, "a connection that would be a bridge is refused");
+            }
+        }
+    }
+}

@@ -1,0 +1,138 @@
+//! Passes the client's lines to the session, and writes frames in the client's format: JSON or, in
+//! text mode, plain text.
+
+use jiff::tz::TimeZone;
+
+use super::{Connection, ConnectionPhase, Mode};
+use crate::node::dispatch;
+use crate::node::shared::Shared;
+use crate::node::transport::text_mode::TextMode;
+use crate::protocol::bridge::BridgeHello;
+use crate::protocol::line::{Line, TIMING_MARK_ANSWER, is_http_request};
+use crate::protocol::{Refusal, ServerFrame};
+
+impl Connection {
+    /// Takes the client's lines one by one, and passes them to the session or to text mode. Stops when no complete line
+    /// is left, or when too many responses or too much output wait for the client.
+    pub(super) fn process_lines(&mut self) {
+        while self.accepts_lines() {
+            if let Mode::Text(text) = &mut self.mode {
+                if let Some(request) = text.next_request() {
+                    let handling = dispatch::handle_request(&mut self.session, request);
+                    self.responses.push(handling);
+                    continue;
+                }
+                if text.is_waiting() {
+                    return;
+                }
+                text.set_now(self.shared.now());
+                if let Some(line) = text.next_held() {
+                    text.typed(&line, self.output.buffer());
+                    continue;
+                }
+            }
+            let line = self.input.next();
+            for _ in 0..self.input.take_timing_marks() {
+                self.output.buffer().extend(TIMING_MARK_ANSWER);
+            }
+            self.output
+                .buffer()
+                .extend(self.input.take_option_answers());
+            match line {
+                Some(Line::Text(line)) => self.handle_line(&line),
+                Some(Line::Skipped(refusal)) => self.handle_skipped(refusal),
+                None => return,
+            }
+        }
+    }
+
+    fn accepts_lines(&self) -> bool {
+        let takes = match self.phase {
+            ConnectionPhase::Open
+            | ConnectionPhase::Finishing { stopping: false }
+            | ConnectionPhase::ClientGone => true,
+            ConnectionPhase::Finishing { stopping: true }
+            | ConnectionPhase::Bridge(_)
+            | ConnectionPhase::Closing
+            | ConnectionPhase::Broken => false,
+        };
+        takes && self.responses.has_room() && self.has_capacity()
+    }
+
+    /// Returns whether [`Connection::process_lines`] has something to process.
+    pub(super) fn has_line_ready(&self) -> bool {
+        let is_there = match &self.mode {
+            Mode::Text(text) => {
+                text.has_requests()
+                    || (!text.is_waiting() && (self.input.has_unhandled() || text.has_held()))
+            }
+            Mode::Json | Mode::Unknown => self.input.has_unhandled(),
+        };
+        is_there && self.accepts_lines()
+    }
+
+    fn handle_line(&mut self, line: &str) {
+        if is_http_request(line) {
+            // An HTTP request means that a hostile web page has made a browser connect here, so the
+            // node must not execute the lines that follow.
+            self.phase = ConnectionPhase::Broken;
+            return;
+        }
+        if matches!(self.mode, Mode::Unknown)
+            && let Some(hello) = BridgeHello::read(line)
+        {
+            self.phase = ConnectionPhase::Bridge(Box::new(hello));
+            return;
+        }
+        if matches!(self.mode, Mode::Unknown) {
+            self.mode = Mode::detect(line, &self.shared);
+            if matches!(self.mode, Mode::Text(_)) {
+                self.session.begin_text_mode();
+            }
+        }
+        match &mut self.mode {
+            Mode::Text(text) => text.typed(line, self.output.buffer()),
+            Mode::Json | Mode::Unknown => {
+                let handling = dispatch::handle_line(&mut self.session, line);
+                self.responses.push(handling);
+            }
+        }
+    }
+
+    fn handle_skipped(&mut self, refusal: Refusal) {
+        let handling = match &mut self.mode {
+            Mode::Text(text) => {
+                text.skipped(&refusal, self.output.buffer());
+                return;
+            }
+            Mode::Json | Mode::Unknown => dispatch::handle_skipped(&mut self.session, refusal),
+        };
+        self.responses.push(handling);
+    }
+}
+
+impl Mode {
+    /// Detects the client's format from its first line.
+    fn detect(line: &str, shared: &Shared) -> Mode {
+        if line.trim_start().starts_with('{') {
+            return Mode::Json;
+        }
+        Mode::Text(Box::new(TextMode::new(TimeZone::system(), shared.now())))
+    }
+
+    /// Appends a frame in the client's format.
+    pub(super) fn write_frame(&mut self, frame: &ServerFrame, output: &mut Vec<u8>) {
+        match self {
+            Mode::Text(text) => text.frame(frame, output),
+            Mode::Json | Mode::Unknown => frame.encode_into(output),
+        }
+    }
+
+    /// Appends a frame that is already encoded, in the client's format.
+    pub(super) fn write_line(&mut self, line: &[u8], output: &mut Vec<u8>) {
+        match self {
+            Mode::Text(text) => text.frame_line(line, output),
+            Mode::Json | Mode::Unknown => output.extend_from_slice(line),
+        }
+    }
+}

@@ -1,0 +1,152 @@
+//! A client's connection: one task, one socket, one session.
+//!
+//! The connection only moves bytes: the [`NodeSession`](crate::node::session::NodeSession) interprets the client's lines, and
+//! the rooms supply the frames that the client gets. Empty buffers are freed, so an idle client costs only a task and a
+//! socket.
+//!
+//! Back-pressure: while the socket does not accept the pending output, the connection takes no more frames from the
+//! rooms and reads no request. It also reads no request while too many of the session's writes are on their way to the
+//! disk.
+//!
+//! Reading order: [`run_loop`], [`client_lines`] (input), [`delivery`] (output), [`deadlines`],
+//! [`closing`].
+
+mod client_lines;
+mod closing;
+mod deadlines;
+mod delivery;
+mod input;
+mod run_loop;
+
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::Duration;
+
+use tokio::net::TcpStream;
+use tokio::time::Instant;
+
+use self::deadlines::JoinDeadline;
+use self::input::InputBuffer;
+pub(crate) use self::run_loop::greeting;
+use super::bridge;
+use super::client_socket::ClientSocket;
+use super::output::Output;
+use super::replay::LogReplay;
+use super::text_mode::TextMode;
+use crate::listen::CountedConnection;
+use crate::node::rooms::Subscriptions;
+use crate::node::session::{AnswerQueue, NodeSession, StatsEvery};
+use crate::node::shared::Shared;
+use crate::protocol::bridge::BridgeHello;
+
+/// When this many bytes wait for the socket, the connection takes no more frames from the rooms. A higher limit would
+/// gain nothing, because a socket accepts no more bytes than this in one call.
+pub const OUTPUT_BYTES_HIGH: usize = 64 * 1024;
+
+/// Longest time that a closing connection waits for the client to read the final lines.
+const FINAL_WRITE_MAX: Duration = Duration::from_secs(3);
+
+/// How long the connection discards further input after it has written the final lines. Closing a
+/// socket with unread input would reset the connection, and the final lines would be lost.
+const LINGER: Duration = Duration::from_millis(300);
+
+struct Connection {
+    shared: Arc<Shared>,
+    socket: ClientSocket,
+    input: InputBuffer,
+    output: Output,
+    mode: Mode,
+    session: NodeSession,
+    responses: AnswerQueue,
+    subscriptions: Subscriptions,
+    /// Reads missed events of a room from the store. A slow connection misses events because a room's ring buffer keeps
+    /// only the newest ones.
+    replay: Option<LogReplay>,
+    /// The client's request for periodic `stats` frames, with the time at which the next frame is due.
+    repeated_stats: Option<(StatsEvery, Instant)>,
+    /// The time at which the store received the newest event in `output`. Once `output` is written to the socket, the
+    /// time since then is recorded as the delivery latency.
+    newest_received_at: Option<std::time::Instant>,
+    /// The time by which the client must have signed in; `None` once it has done so.
+    join_deadline: Option<JoinDeadline>,
+    phase: ConnectionPhase,
+}
+
+/// The format that the client uses. The connection detects it from the client's first line.
+enum Mode {
+    Unknown,
+    Json,
+    Text(Box<TextMode>),
+}
+
+/// The phases of a connection, from open to closed.
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum ConnectionPhase {
+    Open,
+    /// Reads nothing more from the socket, but still answers requests. If the client has closed its side, the
+    /// connection first handles the lines that it has already received. If the node is shutting down (`stopping`), the
+    /// connection drops the unhandled lines, and answers only the requests that are already running.
+    Finishing {
+        stopping: bool,
+    },
+    /// The client is a web bridge, which serves many browsers over one socket. The connection writes its remaining
+    /// output and hands the socket over to [`bridge`].
+    Bridge(Box<BridgeHello>),
+    /// The client is gone, and nobody reads the output. The connection still executes the lines that the client had
+    /// sent, because a script may write them and exit at once.
+    ClientGone,
+    /// The connection only writes its remaining output.
+    Closing,
+    /// The connection is broken, and nothing can be sent.
+    Broken,
+}
+
+/// Serves a connection until either side ends it or the node stops. `counted` is a guard: until it is dropped, this
+/// connection counts towards the limit on connections per address.
+// This is not an `async fn`, because such a function's future would also reserve memory for the arguments.
+pub fn run(
+    shared: Arc<Shared>,
+    stream: TcpStream,
+    address: SocketAddr,
+    counted: CountedConnection,
+) -> impl Future<Output = ()> + Send {
+    let connected = shared.metrics.connected();
+    let mut connection = Connection::new(shared, stream, address);
+    async move {
+        connection.greet();
+        while connection.step().await {}
+        // Boxed, because this future is needed only briefly and would enlarge the task of every idle connection.
+        Box::pin(finish(connection)).await;
+        drop((connected, counted));
+    }
+}
+
+/// Writes the final lines and closes the connection, or hands the socket over to a web bridge's link.
+async fn finish(mut connection: Connection) {
+    if let ConnectionPhase::Bridge(hello) = connection.phase.clone() {
+        let shared = Arc::clone(&connection.shared);
+        if let Some(socket) = connection.into_bridge().await {
+            bridge::serve(shared, socket, *hello).await;
+        }
+    } else {
+        connection.shutdown().await;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Returns the size of a function's future in bytes.
+    fn future_size<F: Future>(
+        _: impl Fn(Arc<Shared>, TcpStream, SocketAddr, CountedConnection) -> F,
+    ) -> usize {
+        size_of::<F>()
+    }
+
+    #[test]
+    fn an_idle_connection_takes_little_memory() {
+        // With this limit, ten thousand idle connections take about 20 MB of memory, plus the memory of their sockets.
+        assert!(future_size(run) <= 1536, "{} bytes", future_size(run));
+    }
+}

@@ -1,0 +1,360 @@
+//! The connection's event loop: does all work that is ready, then waits for the next event.
+
+use std::future::{self, poll_fn};
+use std::io;
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::task::Poll;
+
+use tokio::net::TcpStream;
+use tokio::time::{sleep_until, timeout};
+
+use super::deadlines::JoinDeadline;
+use super::input::InputBuffer;
+use super::{Connection, ConnectionPhase, Mode, OUTPUT_BYTES_HIGH};
+use crate::node::accounts::facts::SignedOut;
+use crate::node::dispatch;
+use crate::node::rooms::{Drained, Subscriptions};
+use crate::node::session::{Answer, AnswerQueue, Effect, LostRoom, NodeSession, signed_out_answer};
+use crate::node::shared::{SERVER, Shared};
+use crate::node::transport::client_socket::{ClientSocket, ReceiveOutcome};
+use crate::node::transport::output::Output;
+use crate::node::transport::replay::{LogReplay, ReplayPage};
+use crate::node::transport::text_mode::HINT;
+use crate::protocol::ServerFrame;
+use crate::protocol::limits::{Limits, PROTOCOL_VERSION};
+use crate::protocol::server::{CloseReason, Connect};
+
+/// The event that woke the loop.
+enum Wakeup {
+    Stop,
+    Response(Answer),
+    Page(ReplayPage),
+    Rooms,
+    Writable,
+    Readable,
+    Accounts,
+    Deadline,
+    /// [`Connection::deliver_while_listening`] has found work that only a whole round of the loop does.
+    OtherWork,
+}
+
+/// Returns the `connect` frame, without what depends on the connection.
+pub(crate) fn greeting(shared: &Shared) -> Connect {
+    Connect {
+        protocol: PROTOCOL_VERSION,
+        server: SERVER.to_owned(),
+        node: shared.config.name.clone(),
+        time: shared.now(),
+        limits: Limits::CURRENT,
+        secure: false,
+        access: shared.accounts.look(|accounts| accounts.access()),
+        tls: None,
+        hint: Some(HINT.to_owned()),
+    }
+}
+
+impl Connection {
+    pub(super) fn new(shared: Arc<Shared>, stream: TcpStream, address: SocketAddr) -> Connection {
+        Connection {
+            session: NodeSession::for_client(
+                &shared,
+                address.ip(),
+                address.ip().to_canonical().is_loopback(),
+            ),
+            join_deadline: Some(JoinDeadline::within(shared.tuning.hello)),
+            shared,
+            socket: ClientSocket::new(stream),
+            input: InputBuffer::default(),
+            output: Output::default(),
+            mode: Mode::Unknown,
+            responses: AnswerQueue::default(),
+            subscriptions: Subscriptions::default(),
+            replay: None,
+            repeated_stats: None,
+            newest_received_at: None,
+            phase: ConnectionPhase::Open,
+        }
+    }
+
+    /// Writes the `connect` frame. The server speaks first in this protocol.
+    pub(super) fn greet(&mut self) {
+        self.output.push(&ServerFrame::Connect(Connect {
+            secure: self.session.is_secure(),
+            tls: (!self.socket.is_tls()).then(|| self.shared.tls.fingerprint.clone()),
+            ..greeting(&self.shared)
+        }));
+    }
+
+    /// Runs one round of the loop. Returns false when the loop must end, because only the remaining output is left to
+    /// write.
+    pub(super) async fn step(&mut self) -> bool {
+        if self.shared.is_stopping() {
+            self.stop_reading();
+        }
+        let revision = self.shared.accounts.revision();
+        match self.session.check_accounts() {
+            Ok(lost) => lost.into_iter().for_each(|room| self.leave_lost_room(room)),
+            Err(why) => {
+                self.end_signed_out(why);
+                return false;
+            }
+        }
+        self.process_lines();
+        let drained = self.fill_output();
+        self.flush();
+        self.advance_phase();
+        match self.phase {
+            ConnectionPhase::Bridge(_) | ConnectionPhase::Closing | ConnectionPhase::Broken => {
+                return false;
+            }
+            ConnectionPhase::Open
+            | ConnectionPhase::Finishing { .. }
+            | ConnectionPhase::ClientGone => {}
+        }
+        if (drained == Drained::Full && self.has_capacity()) || self.has_line_ready() {
+            // More lines are pending. Lets other tasks run before the next round.
+            tokio::task::yield_now().await;
+            return true;
+        }
+        if self.shared.accounts.revision() != revision {
+            // The accounts have changed during this round, and `fill_output` may have consumed the wake-up for that.
+            return true;
+        }
+        let wakeup = match self.only_listens() {
+            true => self.deliver_while_listening().await,
+            false => self.wait().await,
+        };
+        match wakeup {
+            Wakeup::Response(answer) => self.send_ready_responses(answer),
+            Wakeup::Page(page) => self.send_page(page),
+            Wakeup::Rooms
+            | Wakeup::Writable
+            | Wakeup::Accounts
+            | Wakeup::Stop
+            | Wakeup::OtherWork => {}
+            Wakeup::Readable => self.receive(),
+            Wakeup::Deadline => self.handle_deadline(),
+        }
+        if self.input.begins_tls() && !self.socket.is_tls() {
+            // Boxed, so that a connection without TLS needs no memory for this future.
+            return Box::pin(self.start_tls()).await;
+        }
+        true
+    }
+
+    /// Does the TLS handshake that the client has begun, and greets the client again inside TLS. Returns false if the
+    /// handshake fails.
+    async fn start_tls(&mut self) -> bool {
+        let config = Arc::clone(&self.shared.tls.server);
+        let (stop, time) = (self.shared.stop.clone(), self.shared.tuning.hello);
+        let handshake = async {
+            // The client may have begun the handshake before it got the whole plain-text greeting. The rest of the
+            // greeting must go out before the node's first TLS bytes.
+            self.write_remaining().await;
+            let received = self.input.unhandled_mut();
+            self.socket.start_tls(config, received).await
+        };
+        let outcome = tokio::select! {
+            () = stop.cancelled() => Err(io::Error::other("the node is stopping")),
+            done = timeout(time, handshake) => done.unwrap_or_else(|late| Err(late.into())),
+        };
+        if let Err(error) = outcome {
+            tracing::debug!(%error, "a client's TLS handshake has failed");
+            self.phase = ConnectionPhase::Broken;
+            return false;
+        }
+        self.session.set_secure();
+        self.greet();
+        true
+    }
+
+    /// Returns whether only the client's next line or one of its channels can give this connection work.
+    fn only_listens(&self) -> bool {
+        // In text mode, a frame can cause a request.
+        matches!(self.mode, Mode::Json)
+            // A session that reads no channel must watch the accounts and the shutdown itself.
+            && self.session.hears_of_stop()
+            && self.join_deadline.is_none()
+            && self.repeated_stats.is_none()
+            && self.responses.is_empty()
+            && !self.input.has_unhandled()
+            && self.is_open_and_up_to_date()
+    }
+
+    fn is_open_and_up_to_date(&self) -> bool {
+        self.phase == ConnectionPhase::Open && self.output.is_empty() && self.replay.is_none()
+    }
+
+    /// Returns whether the node stops or the accounts have changed. [`Connection::step`] must handle both before the
+    /// client gets another frame.
+    fn must_check_session(&self) -> bool {
+        self.shared.is_stopping() || self.session.has_unchecked_accounts()
+    }
+
+    /// Calls `fill_output` and `flush` whenever a channel has new frames, until the client sends something or the rest
+    /// of [`Connection::step`] has work. Most connections are here most of the time. Leaving out the rest of `step` saves
+    /// processor time in a large room.
+    async fn deliver_while_listening(&mut self) -> Wakeup {
+        poll_fn(|context| {
+            self.subscriptions.register_waker(context.waker());
+            if self.must_check_session() {
+                return Poll::Ready(Wakeup::OtherWork);
+            }
+            let is_done = self.fill_output() == Drained::Empty;
+            self.flush();
+            // Checks the session again, because `fill_output` may have consumed the wake-up for a change.
+            if !is_done || !self.is_open_and_up_to_date() || self.must_check_session() {
+                return Poll::Ready(Wakeup::OtherWork);
+            }
+            let readable = self.socket.tcp().poll_read_ready(context);
+            readable.map(|_| Wakeup::Readable)
+        })
+        .await
+    }
+
+    async fn wait(&mut self) -> Wakeup {
+        // At shutdown, the node wakes this task through the rooms' channels. That wake-up is lost if the task was just
+        // reading from the channels, so check for the shutdown before waiting.
+        if self.shared.is_stopping()
+            && matches!(
+                self.phase,
+                ConnectionPhase::Open | ConnectionPhase::ClientGone
+            )
+        {
+            return Wakeup::Stop;
+        }
+        let room = self.has_capacity();
+        let open = self.phase == ConnectionPhase::Open;
+        let reads = open && room && self.responses.has_room() && !self.input.has_unhandled();
+        let deadline = self.next_deadline();
+        let time = async {
+            match deadline {
+                Some(deadline) => sleep_until(deadline).await,
+                None => future::pending().await,
+            }
+        };
+        let (stream, gone) = (self.socket.tcp(), self.phase == ConnectionPhase::ClientGone);
+        tokio::select! {
+            biased;
+            answer = self.responses.next(), if room => Wakeup::Response(answer),
+            () = self.subscriptions.woken(), if room && !gone => Wakeup::Rooms,
+            page = next_page(&mut self.replay), if room => Wakeup::Page(page),
+            _ = poll_fn(|context| stream.poll_write_ready(context)), if !self.output.is_empty() => Wakeup::Writable,
+            _ = poll_fn(|context| stream.poll_read_ready(context)), if reads => Wakeup::Readable,
+            // The `stop` branch is enabled only where it is needed, because polling it would double the cost of each
+            // wait. A connection that waits for room frames does not need it: at shutdown, the `subscriptions.woken()`
+            // branch wakes that connection.
+            () = self.shared.stop.cancelled(), if (!self.session.hears_of_stop() || !room) && !self.shared.is_stopping() => Wakeup::Stop,
+            () = self.session.accounts_changed(), if self.session.waits_for_accounts() => Wakeup::Accounts,
+            () = time => Wakeup::Deadline,
+        }
+    }
+
+    pub(super) fn has_capacity(&self) -> bool {
+        self.output.len() < OUTPUT_BYTES_HIGH
+    }
+
+    /// Stops reading, because the node stops. Earlier requests still get their responses.
+    fn stop_reading(&mut self) {
+        match self.phase {
+            ConnectionPhase::Open => {
+                self.input.clear();
+                self.phase = ConnectionPhase::Finishing { stopping: true };
+            }
+            ConnectionPhase::ClientGone => self.phase = ConnectionPhase::Broken,
+            ConnectionPhase::Finishing { .. }
+            | ConnectionPhase::Bridge(_)
+            | ConnectionPhase::Closing
+            | ConnectionPhase::Broken => {}
+        }
+    }
+
+    /// Ends the connection once it has stopped reading and has answered all requests.
+    fn advance_phase(&mut self) {
+        let stopping = match self.phase {
+            ConnectionPhase::Finishing { stopping } => stopping,
+            ConnectionPhase::ClientGone => false,
+            ConnectionPhase::Open
+            | ConnectionPhase::Bridge(_)
+            | ConnectionPhase::Closing
+            | ConnectionPhase::Broken => return,
+        };
+        if self.input.has_unhandled() {
+            return;
+        }
+        if let Mode::Text(text) = &mut self.mode
+            && !stopping
+        {
+            if text.has_more() {
+                return;
+            }
+            // After a refused name, text mode waits for another line, because a script may send its message right after
+            // the name. This client can send nothing more, so the wait ends now.
+            text.pause_is_over(self.output.buffer());
+        }
+        if self.phase == ConnectionPhase::ClientGone {
+            // The client is gone, so the responses do not matter. But the connection must still wait for a running
+            // `Handling::Alone` request, because that request may not have reached the store yet.
+            if self.responses.has_room() && !self.input.receive_last(&mut self.socket) {
+                self.phase = ConnectionPhase::Broken;
+            }
+        } else if self.responses.is_empty() {
+            self.phase = ConnectionPhase::Closing;
+            if stopping {
+                let reason = CloseReason::ShuttingDown;
+                let message = "the node is shutting down; another one may be up";
+                self.send_response(Answer::close(reason, message));
+            }
+        }
+    }
+
+    /// Ends the session, because its device was signed out. Drops the frames that are queued in the output, so that the
+    /// client does not get them.
+    fn end_signed_out(&mut self, why: SignedOut) {
+        self.output.drop_whole_lines(self.socket.encrypted());
+        self.phase = ConnectionPhase::Closing;
+        self.send_response(signed_out_answer(why));
+    }
+
+    /// Takes the session out of a room that its user may not see any more. Drops that room's queued frames from the
+    /// output.
+    fn leave_lost_room(&mut self, lost: LostRoom) {
+        if let (Some(user), Some(room)) = (self.session.user(), lost.channel.room()) {
+            dispatch::leave_room(&self.shared, user, room);
+        }
+        let encrypted = self.socket.encrypted();
+        match (&self.mode, lost.channel.room_label()) {
+            // The user can still read this room under its new name, so the room's queued frames stay in the output.
+            _ if lost.has_new_name() => {}
+            (Mode::Json, Some(label)) => self.output.drop_lines_about(&label, encrypted),
+            // In text mode, a line does not always name its room, so all queued lines are dropped.
+            _ => self.output.drop_whole_lines(encrypted),
+        }
+        let answer = Answer::frame(lost.frame).and(Effect::Leave(lost.channel));
+        self.send_response(answer);
+    }
+
+    fn receive(&mut self) {
+        match self.input.receive(&mut self.socket) {
+            Ok(ReceiveOutcome::Open) => {}
+            Ok(ReceiveOutcome::Closed) => {
+                self.phase = ConnectionPhase::Finishing { stopping: false }
+            }
+            Err(error) => {
+                tracing::debug!(%error, "a connection broke");
+                self.mark_disconnected();
+            }
+        }
+    }
+}
+
+async fn next_page(replaying: &mut Option<LogReplay>) -> ReplayPage {
+    match replaying {
+        Some(replaying) => replaying.next().await,
+        None => future::pending().await,
+    }
+}
+
+#[cfg(test)]
+mod tests;

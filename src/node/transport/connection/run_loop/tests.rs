@@ -1,0 +1,122 @@
+//! Tests that a user who loses access to a room or to the account does not get the frames that were already queued for
+//! the connection, and when a connection may leave out parts of its loop.
+
+use std::net::SocketAddr;
+use std::sync::Arc;
+
+use futures_util::FutureExt;
+use tokio::io::AsyncReadExt;
+use tokio::net::{TcpListener, TcpStream};
+
+use crate::node::Node;
+use crate::node::accounts::facts::SignedOut;
+use crate::node::dispatch::tests::{EXPEL, JOIN, ask, room_of_two};
+use crate::node::rooms::{ChannelKey, RingLine};
+use crate::node::session::NodeSession;
+use crate::node::transport::connection::{Connection, Mode};
+use crate::protocol::RoomName;
+
+const WAITING: &str = concat!(
+    r#"{"type":"new_message","room":"&leads","text":"a secret"}"#,
+    "\n",
+    r#"{"type":"new_message","room":"lobby","text":"lunch?"}"#,
+    "\n"
+);
+
+/// Returns a client's socket, and the node's connection for it, in which `session` has just signed in.
+async fn connect(node: &Node, session: NodeSession) -> (TcpStream, Connection) {
+    let listener = TcpListener::bind(SocketAddr::from(([127, 0, 0, 1], 0)))
+        .await
+        .unwrap();
+    let client = TcpStream::connect(listener.local_addr().unwrap());
+    let (client, accepted) = tokio::join!(client, listener.accept());
+    let (accepted, address) = accepted.unwrap();
+    accepted.writable().await.unwrap();
+    let mut connection = Connection::new(Arc::clone(&node.shared), accepted, address);
+    connection.session = session;
+    connection.mode = Mode::Json;
+    (client.unwrap(), connection)
+}
+
+#[tokio::test]
+async fn lines_that_wait_for_a_slow_client_are_dropped_with_the_room_and_with_the_account() {
+    let folder = tempfile::tempdir().unwrap();
+    let (node, mut alice, mut bob) = room_of_two(folder.path()).await;
+    ask(&mut bob, JOIN).await;
+    let (client, mut connection) = connect(&node, bob).await;
+    let output = |connection: &mut Connection| {
+        String::from_utf8(connection.output.buffer().to_vec()).unwrap()
+    };
+    connection
+        .output
+        .buffer()
+        .extend_from_slice(WAITING.as_bytes());
+    ask(&mut alice, EXPEL).await;
+    for lost in connection.session.check_accounts().unwrap() {
+        connection.leave_lost_room(lost);
+    }
+    let left = output(&mut connection);
+    assert!(
+        !left.contains("a secret") && left.contains("lunch?"),
+        "{left}"
+    );
+    assert!(left.contains("expelled"), "{left}");
+
+    connection.end_signed_out(SignedOut::Removed);
+    let left = output(&mut connection);
+    assert!(
+        !left.contains("lunch?") && left.contains("disconnect"),
+        "{left}"
+    );
+    drop((connection, client, alice));
+    node.stop().await;
+}
+
+#[tokio::test]
+async fn a_client_that_only_listens_gets_no_frame_between_a_change_of_the_accounts_and_its_check() {
+    let folder = tempfile::tempdir().unwrap();
+    let (node, mut alice, bob) = room_of_two(folder.path()).await;
+    let (mut client, mut connection) = connect(&node, bob).await;
+    connection.session.check_accounts().unwrap();
+    let lobby = ChannelKey::Room(RoomName::parse("lobby").unwrap());
+    let start = node.shared.hub.enter(&lobby);
+    let channel = Arc::clone(&start.channel);
+    connection.subscriptions.enter(start);
+    // Tokio takes a new socket for readable until a read finds nothing.
+    connection.receive();
+
+    channel.push_passing(RingLine::passing(b"before\n".to_vec(), None));
+    assert!(
+        connection
+            .deliver_while_listening()
+            .now_or_never()
+            .is_none()
+    );
+    ask(&mut alice, EXPEL).await;
+    channel.push_passing(RingLine::passing(b"after\n".to_vec(), None));
+    assert!(
+        connection
+            .deliver_while_listening()
+            .now_or_never()
+            .is_some()
+    );
+
+    drop((connection, alice));
+    let mut received = String::new();
+    client.read_to_string(&mut received).await.unwrap();
+    assert_eq!(received, "before\n");
+    node.stop().await;
+}
+
+#[tokio::test]
+async fn the_sign_in_deadline_is_cleared_before_a_client_counts_as_only_listening() {
+    let folder = tempfile::tempdir().unwrap();
+    let (node, alice, bob) = room_of_two(folder.path()).await;
+    let (client, mut connection) = connect(&node, bob).await;
+    // A deadline that stayed would fire after `quit`, and replace the responses to the last requests with an error.
+    assert!(!connection.only_listens());
+    assert_eq!(connection.next_deadline(), None);
+    assert!(connection.only_listens());
+    drop((connection, client, alice));
+    node.stop().await;
+}

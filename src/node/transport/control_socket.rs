@@ -1,0 +1,188 @@
+//! A Unix socket in the data folder, with which the person who runs the node manages users, for example with the
+//! command `chat owner`. Requests on this socket need no password, because only the folder's owner can open it.
+//!
+//! A client sends requests as lines of JSON, and gets one line as the answer to each: either requests about people from
+//! the client protocol, or those of [`crate::protocol::control`].
+
+use std::io;
+use std::os::unix::fs::PermissionsExt;
+use std::path::Path;
+use std::sync::Arc;
+use std::time::Duration;
+
+use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
+use tokio::net::{UnixListener, UnixStream};
+use tokio::time::{sleep, timeout};
+
+use crate::node::dispatch::{self, Actor, administrate};
+use crate::node::jobs::forwarding::{self, Problems};
+use crate::node::jobs::import::ImportState;
+use crate::node::shared::Shared;
+use crate::protocol::accounts::UserRef;
+use crate::protocol::control::{ControlAnswer, ControlRequest, REQUEST_BYTES_MAX};
+use crate::protocol::decode::decode;
+use crate::protocol::server::ErrorFrame;
+use crate::protocol::{ClientFrame, ErrorCode, Refusal, ServerFrame};
+use crate::spawn::SpawnBoxed;
+
+/// The name of the socket's file in the node's data folder.
+pub const FILE_NAME: &str = "control.sock";
+
+/// Maximum time for a client to send a request and get the answer.
+const REQUEST_MAX: Duration = Duration::from_secs(60);
+
+/// Pause after a failed `accept`, for example because the process has no file descriptor left.
+const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
+
+/// Opens the socket in the data folder. Replaces a socket file that an earlier run has left behind.
+///
+/// # Errors
+/// The system's error, for example if the folder's path is too long for a socket.
+pub fn bind(folder: &Path) -> io::Result<UnixListener> {
+    let path = folder.join(FILE_NAME);
+    if let Err(error) = std::fs::remove_file(&path)
+        && error.kind() != io::ErrorKind::NotFound
+    {
+        return Err(error);
+    }
+    let listener = UnixListener::bind(&path)?;
+    std::fs::set_permissions(&path, std::fs::Permissions::from_mode(0o600))?;
+    Ok(listener)
+}
+
+/// Answers requests until the node stops.
+pub async fn run(shared: Arc<Shared>, listener: UnixListener, problems: Problems) {
+    loop {
+        let accepted = tokio::select! {
+            () = shared.stop.cancelled() => return,
+            accepted = listener.accept() => accepted,
+        };
+        let Ok((stream, _)) = accepted else {
+            sleep(ACCEPT_PAUSE).await;
+            continue;
+        };
+        if is_own_user(&stream) {
+            let connection = ControlConnection {
+                shared: Arc::clone(&shared),
+                problems: problems.clone(),
+                import: ImportState::default(),
+            };
+            shared.tasks.spawn_boxed(async move {
+                if let Err(error) = connection.serve(stream).await {
+                    tracing::debug!(%error, "a request on the control socket got no answer");
+                }
+            });
+        }
+    }
+}
+
+/// Returns whether the client runs as the same OS user as the node, or as root. The socket file's permissions alone are
+/// not enough: [`bind`] can set them only after it has created the socket, which leaves a brief window for other OS
+/// users.
+fn is_own_user(stream: &UnixStream) -> bool {
+    let own = nix::unistd::geteuid().as_raw();
+    stream
+        .peer_cred()
+        .is_ok_and(|client| client.uid() == own || client.uid() == 0)
+}
+
+struct ControlConnection {
+    shared: Arc<Shared>,
+    problems: Problems,
+    import: ImportState,
+}
+
+impl ControlConnection {
+    /// Answers requests until the client closes the connection or the node stops.
+    async fn serve(mut self, stream: UnixStream) -> io::Result<()> {
+        let (reader, mut writer) = stream.into_split();
+        let mut reader = BufReader::new(reader);
+        loop {
+            let mut line = String::new();
+            let mut limited = (&mut reader).take(REQUEST_BYTES_MAX as u64);
+            let reading = timeout(REQUEST_MAX, limited.read_line(&mut line));
+            let read = self.shared.stop.run_until_cancelled(reading).await;
+            if read.unwrap_or(Ok(Ok(0)))?? == 0 {
+                return Ok(());
+            }
+            let answering = async { writer.write_all(&self.answer(&line).await?).await };
+            timeout(REQUEST_MAX, answering).await??;
+        }
+    }
+
+    async fn answer(&mut self, line: &str) -> io::Result<Vec<u8>> {
+        if !line.starts_with(r#"{"control":"#) {
+            return Ok(answer_about_people(&self.shared, line).await.encode());
+        }
+        let answer = match serde_json::from_str(line) {
+            Ok(request) => self
+                .execute(request)
+                .await
+                .map_err(|refusal| refusal.message),
+            Err(error) => Err(format!(
+                "the node cannot read the request; has it the same version? {error}"
+            )),
+        };
+        let answer = answer.unwrap_or_else(|message| ControlAnswer::Refused { message });
+        let mut bytes = serde_json::to_vec(&answer)?;
+        bytes.push(b'\n');
+        Ok(bytes)
+    }
+
+    async fn execute(&mut self, request: ControlRequest) -> Result<ControlAnswer, Refusal> {
+        let shared = &self.shared;
+        let caught_up = shared.stop.run_until_cancelled(shared.accounts.current());
+        caught_up
+            .await
+            .ok_or_else(|| Refusal::new(ErrorCode::Unavailable, "the node is stopping"))?;
+        Ok(match request {
+            ControlRequest::ImportPeople { people, dry_run } => {
+                ControlAnswer::Imported(dispatch::import_people(shared, people, dry_run).await?)
+            }
+            ControlRequest::ImportEvents { events, dry_run } => {
+                ControlAnswer::Imported(self.import.store(shared, events, dry_run).await?)
+            }
+            ControlRequest::ImportedPeople => ControlAnswer::ImportedPeople {
+                people: dispatch::imported_people(shared),
+            },
+            ControlRequest::Claim { person, by } => {
+                let by = by.as_deref().map(UserRef::parse).transpose()?;
+                dispatch::claim(shared, &UserRef::parse(&person)?, by.as_ref()).await?
+            }
+            ControlRequest::Forward {
+                name,
+                room,
+                url,
+                word,
+                allow,
+            } => ControlAnswer::Forwarding {
+                secret: forwarding::create(shared, name, room, url, word, allow).await?,
+            },
+            ControlRequest::EndForward { name } => {
+                forwarding::end(shared, name).await?;
+                ControlAnswer::Done
+            }
+            ControlRequest::Forwards => ControlAnswer::Forwards {
+                forwards: forwarding::list(shared, &self.problems),
+            },
+        })
+    }
+}
+
+async fn answer_about_people(shared: &Arc<Shared>, line: &str) -> ServerFrame {
+    let request = match decode(line) {
+        Ok(request) => request,
+        Err((re, refusal)) => return ServerFrame::Error(ErrorFrame::new(re, refusal)),
+    };
+    let outcome = match request.frame {
+        ClientFrame::Account(asked) => administrate(shared, &Actor::at_machine(), asked).await,
+        _ => {
+            let message = "this socket takes requests about people only";
+            Err(Refusal::new(ErrorCode::UnknownType, message))
+        }
+    };
+    match outcome {
+        Ok(outcome) => outcome.into_frame(request.re),
+        Err(refusal) => ServerFrame::Error(ErrorFrame::new(request.re, refusal)),
+    }
+}

@@ -1,0 +1,199 @@
+//! Switching from a guest account (one without a password) to another account by means of a sign-in code. If both
+//! accounts belong to the same person, the guest account's direct conversations move to the new account, and the person
+//! can switch back for 30 days.
+
+use std::io;
+use std::path::Path;
+
+use serde::{Deserialize, Serialize};
+
+use crate::client::Command;
+use crate::private_file;
+use crate::protocol::accounts::{AccountRequest, SessionToken, TicketInfo};
+use crate::protocol::server::{ErrorFrame, Session};
+use crate::protocol::{ClientFrame, Ts, UserName};
+use crate::text_file;
+use crate::tui::model::event::Effect;
+use crate::tui::model::room::TuiRoom;
+use crate::tui::model::state::{PendingRequest, State};
+
+/// How long the user can switch back to a guest account, in microseconds (30 days). Nodes reject a guest's session
+/// token that has not been used for this long.
+const KEPT_US: i64 = 30 * 24 * 3600 * 1_000_000;
+
+/// The suffix in `/code CODE apart`. It says that the code's account and the current guest account belong to different
+/// people, so the direct conversations stay with the guest account.
+const APART: &str = " apart";
+
+/// The guest account that the user has left for another account, with the token for switching back.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FormerUser {
+    name: UserName,
+    token: SessionToken,
+    /// When the user left this guest account. 30 days later, nodes no longer accept the token.
+    left_at: Ts,
+}
+
+/// The state of a switch from a guest account to another account, or back.
+#[derive(Clone, Debug, Default)]
+pub struct FormerUsers {
+    /// The session token of the current account. When a guest switches to another account, the token is copied to
+    /// `leaving`.
+    token: Option<SessionToken>,
+    /// The guest account that the user is leaving, while a sign-in with a code is in progress.
+    leaving: Option<FormerUser>,
+    /// The guest account to which the user can switch back.
+    saved: Option<FormerUser>,
+    /// The name of the guest account, while a switch back to it is in progress.
+    returning: Option<UserName>,
+    /// Whether the connection was lost before the node answered the request to move the guest account's direct
+    /// conversations. If so, the client repeats the request.
+    must_repeat: bool,
+}
+
+impl FormerUsers {
+    /// Loads the guest account to which the user can switch back, if an earlier run of the program has saved one.
+    pub fn load(path: &Path) -> FormerUsers {
+        let text = text_file::read(path).unwrap_or_default();
+        FormerUsers {
+            saved: serde_json::from_str(&text).ok(),
+            ..FormerUsers::default()
+        }
+    }
+}
+
+/// Saves the guest account to which the user can switch back, or removes the file if `guest` is `None`.
+///
+/// # Errors
+/// If the file cannot be written.
+pub fn save(path: &Path, guest: Option<&FormerUser>) -> io::Result<()> {
+    match guest {
+        Some(guest) => private_file::replace(path, &serde_json::to_string(guest)?),
+        None if path.exists() => std::fs::remove_file(path),
+        None => Ok(()),
+    }
+}
+
+/// Splits the arguments of `/code` into the code and a flag. The flag is true unless the arguments end with `apart`,
+/// and means that the current account and the code's account belong to the same person.
+pub fn split_arguments(arguments: &str) -> (&str, bool) {
+    match arguments.strip_suffix(APART) {
+        Some(code) => (code.trim_end(), false),
+        None => (arguments, true),
+    }
+}
+
+/// Remembers the current guest account, so that its direct conversations can move to the next account. Remembers
+/// nothing unless the user is a guest and `is_same_person` is true. Call this before signing in with a code.
+pub fn leave(state: &mut State, is_same_person: bool) {
+    state.former.leaving = None;
+    if let (Some(me), Some(token)) = (&state.me, &state.former.token)
+        && let (false, true, Ok(name)) = (me.member, is_same_person, UserName::parse(&me.name))
+    {
+        state.former.leaving = Some(FormerUser {
+            name,
+            token: token.clone(),
+            left_at: state.now,
+        });
+    }
+}
+
+/// Cancels the pending switch from the guest account to another account, because the node has refused the code.
+pub fn stay(state: &mut State) {
+    state.former.leaving = None;
+}
+
+/// Returns a hint for a guest who is about to use a sign-in code: what happens to the guest's direct conversations.
+pub fn explain(state: &State, ticket: &TicketInfo) -> Option<String> {
+    let me = state.me.as_ref().filter(|me| !me.member)?;
+    let user = ticket.user.as_ref().filter(|user| **user != me.name)?;
+    let has_conversations = state.rooms.iter().any(TuiRoom::is_direct);
+    (ticket.ticket.is_none() && has_conversations).then(|| {
+        format!(
+            "your direct conversations as {} come along, and /former takes you back; if {user} is somebody else, type \
+             /code CODE apart",
+            me.name
+        )
+    })
+}
+
+/// Handles a new session. If a guest has just switched accounts with a code, tells the node that both accounts belong
+/// to the same person. Call this before updating `state.me`, because the function compares the new session with the
+/// previous user.
+pub fn session_opened(state: &mut State, session: &Session) -> Vec<Effect> {
+    let is_other = state.me.as_ref().is_some_and(|me| me.uid != session.uid);
+    state.former.token = Some(SessionToken(session.token.clone()));
+    if let Some(guest) = state.former.returning.take() {
+        if !is_other {
+            let text =
+                format!("you are not signed in as {guest}: the chat may have forgotten them");
+            state.flash_news(text);
+            return Vec::new();
+        }
+        state.former.saved = None;
+        return vec![Effect::KeepFormerUser(None)];
+    }
+    let must_repeat = std::mem::take(&mut state.former.must_repeat) && !is_other;
+    if let Some(guest) = state.former.leaving.take().filter(|_| is_other) {
+        state.former.saved = Some(guest.clone());
+        return vec![
+            request_conversations(state, &guest),
+            Effect::KeepFormerUser(Some(guest)),
+        ];
+    }
+    match state.former.saved.clone().filter(|_| must_repeat) {
+        Some(guest) => vec![request_conversations(state, &guest)],
+        None => Vec::new(),
+    }
+}
+
+fn request_conversations(state: &mut State, guest: &FormerUser) -> Effect {
+    let token = guest.token.clone();
+    let request = ClientFrame::Account(AccountRequest::FormerUser { token });
+    state.send_request(PendingRequest::FormerUser, request)
+}
+
+/// Handles the loss of the connection while the request to move the guest account's direct conversations is unanswered.
+/// The client repeats the request when it is connected again.
+pub fn connection_lost(state: &mut State) {
+    state.former.must_repeat = true;
+}
+
+/// Tells the user that the guest account's direct conversations have moved to the new account.
+pub fn accepted(state: &mut State) {
+    if let (Some(guest), Some(me)) = (&state.former.saved, &state.me) {
+        let (guest, me) = (&guest.name, &me.name);
+        let text =
+            format!("you are {me} now, with the conversations of {guest}; /former takes you back");
+        state.flash_news(text);
+    }
+}
+
+/// Tells the user that the node has refused to move the direct conversations that the user had as a guest.
+pub fn refused(state: &mut State, error: &ErrorFrame) {
+    if let (Some(guest), Some(me)) = (&state.former.saved, &state.me) {
+        // The refusal is news only to somebody who has conversations to lose.
+        let text = match state.rooms.iter().any(TuiRoom::is_direct) {
+            true => format!(
+                "you are {} now, without your earlier conversations as {}: {}",
+                me.name, guest.name, error.message
+            ),
+            false => format!("you are {} now", me.name),
+        };
+        state.flash_news(text);
+    }
+}
+
+/// Signs in again as the guest that the user was before signing in with a code.
+///
+/// # Errors
+/// If the user has not left a guest account in the last 30 days, or if there is no connection.
+pub fn sign_in_again(state: &mut State) -> Result<Vec<Effect>, String> {
+    state.check_online()?;
+    let guest = state.former.saved.clone();
+    let guest = guest.filter(|guest| guest.left_at.is_within(KEPT_US, state.now));
+    let FormerUser { name, token, .. } =
+        guest.ok_or("you were nobody else here in the last 30 days")?;
+    state.former.returning = Some(name.clone());
+    Ok(vec![Effect::Net(Command::SignInAgain { name, token })])
+}

@@ -1,0 +1,358 @@
+//! The prompt for a password: to sign in as a member, or to choose a new password. The screen shows a dot for each
+//! character. The client does not write the text into the input history, a draft or a file.
+
+use crate::client::Command;
+use crate::protocol::accounts::{AccountRequest, TicketCode};
+use crate::protocol::error::ErrorCode;
+use crate::protocol::password::{PASSWORD_CHARS_MIN, Password};
+use crate::protocol::server::{ErrorFrame, Session};
+use crate::protocol::{ClientFrame, UserName};
+use crate::tui::commands;
+use crate::tui::input::keys::{Action, TextEdit};
+use crate::tui::model::event::Effect;
+use crate::tui::model::state::{Overlay, PendingRequest, State};
+use crate::tui::text::sanitize::{sanitize_text, truncate};
+
+/// Maximum number of characters of a typed password.
+const CHARS_MAX: usize = 200;
+
+const NOT_SECURE: &str = "others could read a password on the way to this node; \
+    choose it on the node's own machine or on the page, if that is https";
+
+#[derive(Clone, Debug)]
+pub struct PasswordPrompt {
+    pub purpose: PasswordPurpose,
+    /// The reason for the prompt, or what was wrong with the last password.
+    pub why: String,
+    typed: String,
+    /// Whether the user has chosen to show the password instead of dots.
+    is_readable: bool,
+    /// False if the prompt has appeared unexpectedly, so that the user may still be typing a message. The prompt then
+    /// ignores all characters until Enter, so that the message does not become a password.
+    is_ready: bool,
+}
+
+/// The purpose of the typed password.
+#[derive(Clone, Debug, PartialEq)]
+pub enum PasswordPurpose {
+    /// To sign in as the member (a user with a password) who has this name. `free` is a similar, unused name to suggest
+    /// in case the user is not that member.
+    SignIn { name: UserName, free: UserName },
+    /// To set the first password of a new user, who joins with an invitation code (`ticket`).
+    Ticket { ticket: TicketCode, name: UserName },
+    /// To change the password: the member types the current one first.
+    Current,
+    /// A new password. `old` is the current one, if there is one.
+    New { old: Option<Password> },
+}
+
+impl PasswordPrompt {
+    fn new(purpose: PasswordPurpose, why: impl Into<String>) -> Box<PasswordPrompt> {
+        Box::new(PasswordPrompt {
+            purpose,
+            why: why.into(),
+            typed: String::new(),
+            is_readable: false,
+            is_ready: true,
+        })
+    }
+
+    /// Returns the password as the screen shows it, as dots or as text, fitted to `columns`.
+    pub fn shown(&self, columns: usize) -> String {
+        match self.is_readable {
+            true => truncate(&sanitize_text(&self.typed, false), columns),
+            false => "•".repeat(self.chars().min(columns)),
+        }
+    }
+
+    fn chars(&self) -> usize {
+        self.typed.chars().count()
+    }
+
+    pub fn insert(&mut self, text: &str) {
+        let room = CHARS_MAX.saturating_sub(self.chars());
+        let line = text.lines().next().unwrap_or_default();
+        self.typed.extend(line.chars().take(room));
+    }
+
+    pub fn backspace(&mut self) {
+        self.typed.pop();
+    }
+
+    pub fn clear(&mut self) {
+        self.typed.clear();
+    }
+}
+
+/// Asks for a password after a node has refused a user name. Returns false if no password can resolve the refusal; the
+/// caller must then ask for another name.
+pub fn ask_after_refusal(state: &mut State, name: &UserName, error: &ErrorFrame) -> bool {
+    let suggested = error.suggestion.as_deref().map(UserName::parse);
+    let free = suggested.and_then(Result::ok);
+    if error.code == ErrorCode::BadToken {
+        state.ticket = None;
+    }
+    let purpose = match (&state.ticket, error.code) {
+        (Some(ticket), ErrorCode::BadPassword) => PasswordPurpose::Ticket {
+            ticket: ticket.clone(),
+            name: name.clone(),
+        },
+        (None, ErrorCode::BadPassword) => PasswordPurpose::SignIn {
+            free: free.unwrap_or_else(|| name.clone()),
+            name: name.clone(),
+        },
+        (None, _) if error.member => PasswordPurpose::SignIn {
+            free: free.unwrap_or_else(|| name.numbered(2)),
+            name: name.clone(),
+        },
+        _ => return false,
+    };
+    if !state.is_secure {
+        let free = match &purpose {
+            PasswordPurpose::SignIn { free, .. } => free.clone(),
+            _ => name.clone(),
+        };
+        state.ask_name(free.as_str(), format!("{}: {NOT_SECURE}", error.message));
+        return true;
+    }
+    // If the user was signed out from another device, the prompt may interrupt the typing of a message. In that case
+    // the prompt ignores characters until Enter.
+    let is_ready = error.code != ErrorCode::BadToken || state.me.is_none();
+    let why = match error.code {
+        _ if !is_ready => format!("{}. Press Enter, and type your password.", error.message),
+        ErrorCode::NameTaken => {
+            format!("{name} belongs to somebody with a password. If that is you, sign in.")
+        }
+        _ if state.ticket.is_none() => {
+            format!(
+                "{}. This is for the password of {name}; Ctrl+C is for another name. A code works too: /code CODE",
+                error.message
+            )
+        }
+        _ => error.message.clone(),
+    };
+    let mut prompt = PasswordPrompt::new(purpose, why);
+    prompt.is_ready = is_ready;
+    state.overlay = Overlay::Password(prompt);
+    true
+}
+
+/// Returns the code in a line like `/code K7QF2M4Z`, or in a link with a code. The user can type such a line into the
+/// name prompt or the sign-in password prompt.
+pub fn typed_code(line: &str) -> Option<&str> {
+    let line = line.trim();
+    if line.contains("#code=") {
+        return Some(line);
+    }
+    let (command, code) = line.split_once(char::is_whitespace)?;
+    (command == "/code").then_some(code.trim())
+}
+
+/// Signs in with this code. With a code from another device, the user signs in as the user of that device. An
+/// invitation code creates a new user called `name`.
+pub fn use_code(state: &mut State, code: &str, name: UserName) -> Vec<Effect> {
+    match TicketCode::parse(code) {
+        Ok(ticket) => {
+            state.overlay = Overlay::None;
+            state.ticket = Some(ticket.clone());
+            vec![Effect::Net(Command::UseTicket {
+                ticket,
+                name,
+                password: None,
+            })]
+        }
+        Err(refusal) => {
+            match &mut state.overlay {
+                Overlay::Password(prompt) => prompt.why = refusal.message,
+                Overlay::Name { why, .. } => *why = refusal.message,
+                _ => {}
+            }
+            Vec::new()
+        }
+    }
+}
+
+/// Uses a one-time code that was passed to the program at startup. If this device is already signed in, the user must
+/// confirm first, as with `/code CODE`.
+pub fn use_code_at_start(state: &mut State, ticket: TicketCode, name: UserName) -> Vec<Effect> {
+    if state.is_new_device {
+        return use_code(state, ticket.as_str(), name);
+    }
+    state.code_at_start = Some(ticket);
+    Vec::new()
+}
+
+/// If a one-time code was passed to the program at startup, asks the node what the code is for.
+pub fn look_up_code_at_start(state: &mut State) -> Vec<Effect> {
+    let Some(ticket) = state.code_at_start.take() else {
+        return Vec::new();
+    };
+    commands::run(state, &format!("code {}", ticket.as_str())).unwrap_or_default()
+}
+
+/// Asks the user for a new password. A user who already has a password must type the current one first.
+///
+/// # Errors
+/// The reason why the user cannot choose a password now.
+pub fn ask_for_new(state: &mut State) -> Result<(), String> {
+    state.check_online()?;
+    if !state.is_secure {
+        return Err(NOT_SECURE.to_owned());
+    }
+    let is_member = state.me.as_ref().is_some_and(|me| me.member);
+    state.overlay = Overlay::Password(match is_member {
+        true => PasswordPrompt::new(
+            PasswordPurpose::Current,
+            "Your current password, to change it. If you have lost it, press Enter.",
+        ),
+        false => PasswordPrompt::new(
+            PasswordPurpose::New { old: None },
+            format!(
+                "With a password, your name stays yours, and you can sign in on other devices. Those that are signed in \
+                 already will ask for it. It has {PASSWORD_CHARS_MIN} characters at least; Tab shows them."
+            ),
+        ),
+    });
+    Ok(())
+}
+
+/// Handles a key in the prompt. `is_taken` is true for a key that is bound to `ListAction::Take`, such as Enter; that
+/// key submits the password.
+pub fn press(
+    state: &mut State,
+    action: Option<Action>,
+    typed: Option<char>,
+    is_taken: bool,
+) -> Vec<Effect> {
+    let Overlay::Password(prompt) = &mut state.overlay else {
+        return Vec::new();
+    };
+    match (action, typed) {
+        _ if !prompt.is_ready && (is_taken || action == Some(Action::Send)) => {
+            prompt.is_ready = true;
+        }
+        (None, Some(_)) if !prompt.is_ready => {}
+        (Some(Action::Send), _) => return submit(state),
+        _ if is_taken => return submit(state),
+        (Some(Action::Cancel), _) => return cancel(state),
+        (Some(Action::Interrupt), _) if prompt.typed.is_empty() => return cancel(state),
+        (Some(Action::Interrupt), _) => prompt.clear(),
+        (Some(Action::Quit), _) => return vec![Effect::Quit],
+        (Some(Action::Complete), _) => prompt.is_readable = !prompt.is_readable,
+        (Some(Action::Edit(TextEdit::Backspace)), _) => prompt.backspace(),
+        (Some(Action::Edit(TextEdit::DeleteWordBack | TextEdit::KillToStart)), _) => prompt.clear(),
+        (Some(_), _) => {}
+        (None, Some(c)) => prompt.insert(c.encode_utf8(&mut [0; 4])),
+        (None, None) => {}
+    }
+    Vec::new()
+}
+
+/// Closes the prompt. If the user cancels a sign-in and has no other session to return to, opens the name prompt.
+fn cancel(state: &mut State) -> Vec<Effect> {
+    let overlay = std::mem::take(&mut state.overlay);
+    if let Overlay::Password(prompt) = overlay
+        && let PasswordPurpose::SignIn { name, .. } | PasswordPurpose::Ticket { name, .. } =
+            &prompt.purpose
+    {
+        // Somebody who has been signed in can go back to that user, and gives up the code.
+        if state.me.is_some() {
+            state.ticket = None;
+        }
+        let present = state.me.as_ref().map(|me| UserName::parse(&me.name));
+        let present = present.and_then(Result::ok);
+        let present = present.filter(|present| present != name);
+        if present.is_some() && state.is_online() {
+            return Vec::new();
+        }
+        let name = match &prompt.purpose {
+            _ if let Some(present) = &present => present,
+            PasswordPurpose::SignIn { free, .. } => free,
+            _ => name,
+        };
+        let why = "Another name, or a code: /code CODE";
+        state.ask_name(name.as_str(), why);
+    }
+    Vec::new()
+}
+
+fn submit(state: &mut State) -> Vec<Effect> {
+    let Overlay::Password(prompt) = &mut state.overlay else {
+        return Vec::new();
+    };
+    if prompt.typed.is_empty() {
+        if prompt.purpose == PasswordPurpose::Current {
+            let why = "The new password. Your other devices stay signed in.";
+            *prompt = PasswordPrompt::new(PasswordPurpose::New { old: None }, why);
+        }
+        return Vec::new();
+    }
+    let typed = std::mem::take(&mut prompt.typed);
+    if let (Some(code), PasswordPurpose::SignIn { name, .. }) =
+        (typed_code(&typed), &prompt.purpose)
+    {
+        let name = name.clone();
+        return use_code(state, code, name);
+    }
+    let password = match Password::parse(&typed) {
+        Ok(password) => password,
+        Err(refusal) => {
+            prompt.why = refusal.message;
+            return Vec::new();
+        }
+    };
+    match &prompt.purpose {
+        PasswordPurpose::SignIn { name, .. } => {
+            let name = name.clone();
+            state.overlay = Overlay::None;
+            vec![Effect::Net(Command::SignIn { name, password })]
+        }
+        PasswordPurpose::Ticket { ticket, name } => {
+            let (ticket, name) = (ticket.clone(), name.clone());
+            state.overlay = Overlay::None;
+            vec![Effect::Net(Command::UseTicket {
+                ticket,
+                name,
+                password: Some(password),
+            })]
+        }
+        PasswordPurpose::Current => {
+            let old = Some(password);
+            let why = "The new password. It signs out your other devices.";
+            *prompt = PasswordPrompt::new(PasswordPurpose::New { old }, why);
+            Vec::new()
+        }
+        PasswordPurpose::New { old } => {
+            let (new, old) = (password, old.clone());
+            state.overlay = Overlay::None;
+            state.chosen_password = Some(new.clone());
+            vec![state.send_request(
+                PendingRequest::Password,
+                ClientFrame::Account(AccountRequest::Password { new, old }),
+            )]
+        }
+    }
+}
+
+/// Handles the node's confirmation that it has stored the new password.
+pub fn stored(state: &mut State, session: &Session) {
+    if let Some(me) = &mut state.me {
+        me.member = !session.guest;
+    }
+    state.show_flash(format!(
+        "{} is yours now: sign in with this password on your other devices",
+        session.user
+    ));
+}
+
+/// Asks for a new password again, because the node has refused the one that the user has just chosen.
+pub fn refused(state: &mut State, error: &ErrorFrame) {
+    match ask_for_new(state) {
+        Ok(()) => {
+            if let Overlay::Password(prompt) = &mut state.overlay {
+                prompt.why.clone_from(&error.message);
+            }
+        }
+        Err(why) => state.flash_error(why),
+    }
+}

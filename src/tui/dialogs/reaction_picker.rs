@@ -1,0 +1,230 @@
+//! The reaction picker. A digit chooses one of the first entries, and typing a name finds any emoji.
+
+use crossterm::event::KeyEvent;
+use ratatui::layout::{Position, Rect};
+
+use crate::protocol::MessageId;
+use crate::tui::input::keys::{Action, typed};
+use crate::tui::input::picker::{Picker, PickerAction};
+use crate::tui::model::event::Effect;
+use crate::tui::model::layout::{PickerParts, reaction_picker};
+use crate::tui::model::state::{Overlay, State};
+use crate::tui::reading::navigation;
+use crate::tui::reading::selection::{self, MessageTarget};
+use crate::tui::text::emoji;
+use crate::tui::writing::sending;
+
+/// Maximum number of emoji to list. The user finds others by typing more of the name.
+const FOUND_MAX: usize = 40;
+
+#[derive(Clone, Debug)]
+pub struct ReactionPicker {
+    /// The message to react to.
+    id: MessageId,
+    pub list: Picker<ReactionOption>,
+}
+
+/// An emoji to react with.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ReactionOption {
+    pub emoji: String,
+    /// The name without colons, or an empty string if the emoji has none.
+    pub name: String,
+    /// The number of users who have reacted with this emoji.
+    pub count: usize,
+    /// Whether the signed-in user has reacted with this emoji. If the user chooses the emoji again, the reaction is
+    /// removed.
+    pub mine: bool,
+}
+
+/// Opens the picker for a message in the shown room.
+pub fn open(state: &mut State, id: MessageId) {
+    let list = Picker::default();
+    let mut over = Box::new(ReactionPicker { id, list });
+    over.find(state);
+    state.overlay = Overlay::Reactions(over);
+}
+
+pub fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
+    let in_sight = visible_entries(state);
+    let Overlay::Reactions(over) = &mut state.overlay else {
+        return Vec::new();
+    };
+    let number = typed(key).and_then(|c| over.numbered(c));
+    let pressed = match (state.keys.action(key), number) {
+        (Some(Action::Complete), _) => PickerAction::Accept,
+        (None, Some(at)) => {
+            over.list.at = at;
+            PickerAction::Accept
+        }
+        _ => over.list.press(&state.keys, key, in_sight),
+    };
+    perform(state, pressed)
+}
+
+pub fn paste(state: &mut State, text: &str) -> Vec<Effect> {
+    let Overlay::Reactions(over) = &mut state.overlay else {
+        return Vec::new();
+    };
+    let pressed = over.list.insert(text);
+    perform(state, pressed)
+}
+
+pub fn click(state: &mut State, at: Position) -> Vec<Effect> {
+    let parts = parts(state);
+    let Overlay::Reactions(over) = &mut state.overlay else {
+        return Vec::new();
+    };
+    let pressed = over.list.click(at, &parts, 1);
+    perform(state, pressed)
+}
+
+fn perform(state: &mut State, pressed: PickerAction) -> Vec<Effect> {
+    match pressed {
+        PickerAction::Accept => return accept(state),
+        PickerAction::Close => state.overlay = Overlay::None,
+        PickerAction::Move(by) => go(state, by),
+        PickerAction::Typed => {
+            find(state);
+            return accept_typed_name(state);
+        }
+        PickerAction::Program(effect) => return vec![effect],
+        PickerAction::Nothing => {}
+    }
+    Vec::new()
+}
+
+/// Moves the selection in the list by this many entries; negative is up.
+pub fn go(state: &mut State, by: isize) {
+    let in_sight = visible_entries(state);
+    if let Overlay::Reactions(over) = &mut state.overlay {
+        over.list.move_by(by, in_sight);
+    }
+}
+
+fn visible_entries(state: &State) -> usize {
+    usize::from(parts(state).list.height)
+}
+
+/// Returns the picker's layout: in the area of the messages, next to the message to react to.
+pub fn parts(state: &State) -> PickerParts {
+    let within = navigation::screen_regions(state).messages;
+    let Overlay::Reactions(over) = &state.overlay else {
+        return reaction_picker(Rect::default(), 0, (0, 0));
+    };
+    let target = Some(MessageTarget::Post(over.id.clone()));
+    let rows = selection::rows(state);
+    let first = rows.iter().position(|seen| *seen == target);
+    let last = rows.iter().rposition(|seen| *seen == target);
+    let row = |at: Option<usize>| u16::try_from(at.unwrap_or(0)).unwrap_or(0);
+    reaction_picker(within, over.list.found.len(), (row(first), row(last)))
+}
+
+impl ReactionPicker {
+    /// Returns whether a digit key picks the entry with that number. Once the user has begun to type a name, digits are
+    /// part of the name.
+    pub fn are_numbered(&self) -> bool {
+        self.list.input.is_empty()
+    }
+
+    /// Returns the index of the entry that this digit key picks. Returns `None` once the user has begun to type a name.
+    fn numbered(&self, digit: char) -> Option<usize> {
+        let at = digit.to_digit(10)?.checked_sub(1)? as usize;
+        (self.are_numbered() && at < self.list.found.len()).then_some(at)
+    }
+
+    /// Lists emoji that match the input. Without input, lists the quick reactions and the message's existing reactions.
+    fn find(&mut self, state: &State) {
+        let typed = self.list.input.text();
+        let message = state
+            .room()
+            .and_then(|room| room.timeline.message(&self.id));
+        let there = message.map(|message| &message.reactions);
+        let me = state.me.as_ref().map(|me| &me.name);
+        let offer = |emoji: &str, name: &str| {
+            let names = there.and_then(|there| there.get(emoji));
+            ReactionOption {
+                emoji: emoji.to_owned(),
+                name: name.to_owned(),
+                count: names.map_or(0, Vec::len),
+                mine: names.zip(me).is_some_and(|(names, me)| names.contains(me)),
+            }
+        };
+        let named = |emoji: &str| offer(emoji, emoji::name_of(emoji).unwrap_or_default());
+        if typed.is_empty() {
+            let at_hand = emoji::QUICK_REACTIONS.iter().copied();
+            let others = there.into_iter().flatten().map(|(emoji, _)| emoji.as_str());
+            let others = others.filter(|emoji| !emoji::QUICK_REACTIONS.contains(emoji));
+            let found = at_hand.chain(others).take(FOUND_MAX).map(named);
+            return self.list.set_items(found.collect());
+        }
+        let name = typed.trim().trim_matches(':');
+        let found = if name.is_ascii() {
+            let found = emoji::find(name, FOUND_MAX);
+            found
+                .iter()
+                .map(|(emoji, name)| offer(emoji, name))
+                .collect()
+        } else {
+            // The user has typed the emoji itself, not its name.
+            emoji::parse(name)
+                .iter()
+                .map(|emoji| named(emoji))
+                .collect()
+        };
+        self.list.set_items(found);
+    }
+}
+
+/// Updates the list for the current input.
+fn find(state: &mut State) {
+    let mut overlay = std::mem::take(&mut state.overlay);
+    if let Overlay::Reactions(over) = &mut overlay {
+        over.find(state);
+    }
+    state.overlay = overlay;
+}
+
+/// Accepts an emoji as soon as the user has typed its name between two colons.
+fn accept_typed_name(state: &mut State) -> Vec<Effect> {
+    let Overlay::Reactions(over) = &mut state.overlay else {
+        return Vec::new();
+    };
+    let typed = over.list.input.text();
+    let name = typed
+        .strip_prefix(':')
+        .and_then(|typed| typed.strip_suffix(':'));
+    let Some(emoji) = name.and_then(emoji::by_name) else {
+        return Vec::new();
+    };
+    match over
+        .list
+        .found
+        .iter()
+        .position(|offer| offer.emoji == emoji)
+    {
+        Some(at) => {
+            over.list.at = at;
+            accept(state)
+        }
+        None => Vec::new(),
+    }
+}
+
+/// Reacts with the selected emoji, or removes the user's reaction if there is one already. Then returns to the
+/// composer.
+fn accept(state: &mut State) -> Vec<Effect> {
+    let Overlay::Reactions(over) = &state.overlay else {
+        return Vec::new();
+    };
+    let Some(offer) = over.list.chosen() else {
+        return Vec::new();
+    };
+    let (id, emoji) = (over.id.clone(), offer.emoji.clone());
+    state.overlay = Overlay::None;
+    // React first, because ending the selection may unload this message from the timeline.
+    let done = sending::react(state, id, emoji);
+    let mut effects = selection::leave(state);
+    effects.extend(state.flash_if_failed(done));
+    effects
+}

@@ -1,0 +1,224 @@
+//! Message search: an input line with the results below it, the newest first. Scrolling down loads older ones. The
+//! results stay after the search closes, so that the user can return to them.
+
+use std::collections::HashSet;
+
+use crossterm::event::KeyEvent;
+use ratatui::layout::Position;
+
+pub use crate::deprecated_aliases::tui::search::*;
+use crate::protocol::dates::in_microseconds;
+use crate::protocol::error::ErrorCode;
+use crate::protocol::server::{ErrorFrame, Message, Results};
+use crate::protocol::{ClientFrame, Ts};
+use crate::tui::input::keys::Action;
+use crate::tui::input::picker::{Picker, PickerAction};
+use crate::tui::model::event::Effect;
+use crate::tui::model::layout;
+use crate::tui::model::state::{Overlay, PendingRequest, State};
+use crate::tui::monitor;
+use crate::tui::reading::jump;
+
+/// The number of results that the client requests at once.
+const PAGE_SIZE: usize = 30;
+
+/// Maximum number of results in the list. A user who has scrolled this far is more likely to refine the query than to
+/// read on.
+const FOUND_MAX: usize = 1000;
+
+/// The number of results to keep loaded below the selected one, so that the user can scroll down without waiting.
+const PREFETCH_RESULTS: usize = 5;
+
+#[derive(Clone, Debug, Default)]
+pub struct Search {
+    pub list: Picker<Message>,
+    /// The query of the current results.
+    pub query: String,
+    pub phase: Phase,
+    /// Whether older results exist.
+    pub more: bool,
+    /// Whether results may be missing, because the node is still building its search index.
+    pub partial: bool,
+    /// The id of the latest request. Responses to earlier ones are ignored.
+    request_id: u32,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub enum Phase {
+    #[default]
+    Idle,
+    Asked,
+    Done,
+    /// The reason why the search failed.
+    Failed(String),
+}
+
+/// Opens the search and searches for `words`. If `words` is empty, shows the last query and its results again.
+pub fn open(state: &mut State, words: &str) -> Vec<Effect> {
+    state.overlay = Overlay::Search;
+    if words.trim().is_empty() {
+        return Vec::new();
+    }
+    state.search.list.input.reset();
+    state.search.list.insert(words);
+    start_search(state)
+}
+
+pub fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
+    let list = &mut state.search.list;
+    let pressed = match state.keys.action(key) {
+        Some(Action::Search) => PickerAction::Close,
+        Some(Action::Interrupt) if !list.input.is_empty() => {
+            list.input.reset();
+            PickerAction::Typed
+        }
+        _ => list.press(&state.keys, key, layout::visible_results(state.size)),
+    };
+    perform(state, pressed)
+}
+
+pub fn click(state: &mut State, at: Position) -> Vec<Effect> {
+    let (parts, rows) = (layout::search(state.size), layout::result_rows(state.size));
+    match state.search.list.click(at, &parts, rows) {
+        PickerAction::Accept => open_selected(state),
+        pressed => perform(state, pressed),
+    }
+}
+
+fn perform(state: &mut State, pressed: PickerAction) -> Vec<Effect> {
+    match pressed {
+        PickerAction::Accept => return accept(state),
+        PickerAction::Close => state.overlay = Overlay::None,
+        PickerAction::Move(by) => return go(state, by),
+        PickerAction::Program(effect) => return vec![effect],
+        PickerAction::Typed | PickerAction::Nothing => {}
+    }
+    Vec::new()
+}
+
+/// Moves the selection, and requests older results before the user reaches the end of the list.
+pub fn go(state: &mut State, by: isize) -> Vec<Effect> {
+    let in_sight = layout::visible_results(state.size);
+    let search = &mut state.search;
+    search.list.move_by(by, in_sight);
+    let found = &search.list.found;
+    let near_end = search.list.at + PREFETCH_RESULTS.max(in_sight) >= found.len();
+    let wants = by > 0 && near_end && search.more && search.phase != Phase::Asked;
+    match found.last() {
+        Some(last) if wants && found.len() < FOUND_MAX => {
+            let before = last.ts;
+            request_page(state, Some(before))
+        }
+        Some(_) | None => Vec::new(),
+    }
+}
+
+/// Searches for the typed words. If the list already has the results for these words, opens the selected result
+/// instead.
+fn accept(state: &mut State) -> Vec<Effect> {
+    let search = &state.search;
+    let typed = search.list.input.text();
+    let is_new = typed.trim() != search.query;
+    if !is_new && search.phase == Phase::Asked && search.list.found.is_empty() {
+        // The response to this search has not arrived yet, so do not search again.
+        return Vec::new();
+    }
+    if is_new || search.list.found.is_empty() {
+        return start_search(state);
+    }
+    open_selected(state)
+}
+
+fn open_selected(state: &mut State) -> Vec<Effect> {
+    let Some(message) = state.search.list.chosen() else {
+        return Vec::new();
+    };
+    let (room, id) = (message.room.clone(), message.id.clone());
+    state.overlay = Overlay::None;
+    if state.monitor.open {
+        monitor::toggle(state);
+    }
+    jump::to(state, &room, &id)
+}
+
+fn start_search(state: &mut State) -> Vec<Effect> {
+    let search = &mut state.search;
+    search.query = search.list.input.text().trim().to_owned();
+    search.list.set_items(Vec::new());
+    (search.more, search.partial) = (false, false);
+    search.phase = Phase::Idle;
+    if search.query.is_empty() {
+        return Vec::new();
+    }
+    request_page(state, None)
+}
+
+fn request_page(state: &mut State, before: Option<Ts>) -> Vec<Effect> {
+    let online = state.is_online();
+    let search = &mut state.search;
+    search.request_id = search.request_id.wrapping_add(1);
+    if !online {
+        let why = "there is no connection at the moment: search again when it is back";
+        search.phase = Phase::Failed(why.to_owned());
+        return Vec::new();
+    }
+    search.phase = Phase::Asked;
+    let about = PendingRequest::Search {
+        serial: search.request_id,
+    };
+    let frame = ClientFrame::Search {
+        query: in_microseconds(&search.query, &state.zone, state.now),
+        room: None,
+        before,
+        limit: Some(PAGE_SIZE),
+    };
+    vec![state.send_request(about, frame)]
+}
+
+/// Adds the node's results to the list, unless they answer an earlier request.
+pub fn apply_results(state: &mut State, serial: u32, results: Results) {
+    let search = &mut state.search;
+    if serial != search.request_id {
+        return;
+    }
+    let known: HashSet<_> = search
+        .list
+        .found
+        .iter()
+        .map(|found| found.id.clone())
+        .collect();
+    let before = search.list.found.len();
+    let fresh = results.messages.into_iter();
+    let fresh = fresh.filter(|message| !known.contains(&message.id) && message.text.is_some());
+    search.list.found.extend(fresh);
+    // If a response adds no result, request no older ones, even if the node says that there are more. Otherwise the
+    // client could repeat the same request without end.
+    search.more = results.more && search.list.found.len() > before;
+    search.partial = results.indexed == Some(false);
+    search.phase = Phase::Done;
+}
+
+pub fn refused(state: &mut State, serial: u32, error: &ErrorFrame) {
+    if serial == state.search.request_id {
+        let why = match error.code {
+            ErrorCode::UnknownType => "this node cannot search yet",
+            ErrorCode::RateLimited => "too many searches at once: try again in a moment",
+            ErrorCode::Unavailable | ErrorCode::Internal => {
+                "searching does not work at the moment: try again later"
+            }
+            _ => {
+                let message = error.message.strip_prefix("field \"query\": ");
+                message.unwrap_or(&error.message)
+            }
+        };
+        state.search.phase = Phase::Failed(why.to_owned());
+    }
+}
+
+/// Tells the user that the connection was lost before the node answered the search.
+pub fn lost(state: &mut State, serial: u32) {
+    if serial == state.search.request_id {
+        let why = "no answer came: try again";
+        state.search.phase = Phase::Failed(why.to_owned());
+    }
+}

@@ -1,0 +1,7 @@
+//! Key bindings, and the fields and lists in which the user types and chooses.
+
+pub mod composer;
+pub(super) mod input_history;
+pub mod keymap;
+pub mod keys;
+pub(crate) mod picker;

@@ -1,0 +1,312 @@
+//! A room or direct conversation as the signed-in user sees it.
+
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+
+use super::timeline::{HistoryEdge, ItemPosition, Timeline};
+pub use crate::deprecated_aliases::shared_type_names::room::*;
+pub use crate::deprecated_aliases::tui::room::*;
+use crate::protocol::names::PRIVATE_PREFIX;
+use crate::protocol::server::{MemberInfo, UserInfo};
+use crate::protocol::{MessageId, Origin, RoomRef, Seq, Ts, Uid, VersionVector};
+use crate::tui::input::composer::Composer;
+use crate::tui::reading::unread::UnreadSet;
+use crate::tui::text::sanitize::sanitize_text;
+use crate::tui::writing::drafts::Draft;
+
+/// A typing notice expires after this many microseconds.
+pub const TYPING_ENDS_US: i64 = 6_000_000;
+
+#[derive(Clone, Debug)]
+pub struct TuiRoom {
+    /// The name that the nodes use for the room, such as `lobby` or `@bob`.
+    pub name: String,
+    /// The other user of a direct conversation, as soon as the client knows their id. `None` for a room.
+    pub with: Option<Uid>,
+    /// Whether the user has opened this conversation by typing the other user's name. If the next room list shows that
+    /// the name used to belong to somebody else, the client warns the user.
+    pub is_begun: bool,
+    /// In a direct conversation, the last known name of the other user.
+    pub called: Option<String>,
+    pub topic: String,
+    /// The number of days after which the room's messages are deleted. `None` if they are kept for good.
+    pub retention: Option<u32>,
+    /// Whether the user has changed a limit with `/retain` in this room, and the room's notice about it has not arrived
+    /// yet. That notice adds no note, because the answer to the command does.
+    pub awaits_retention_notice: bool,
+    pub membership: Membership,
+    /// Whether the messages in the next response to a `join` replace all loaded messages. If false, the response has
+    /// only the messages that the client has missed, and the client adds them to the loaded ones.
+    pub fresh: bool,
+    /// Whether the client has received everything that it missed, so that only new messages follow.
+    pub caught_up: bool,
+    /// Whether messages are missing between the loaded history and the newest live messages. Until they are loaded,
+    /// showing the room does not mark it as read.
+    pub holes: bool,
+    pub people: OnlinePeople,
+    /// The members of a private room, as soon as the client knows them.
+    pub members: Option<Vec<MemberInfo>>,
+    /// Members whom the timeline has announced with "is a member now", and who have not come online since. The timeline
+    /// omits their first join notice, which would be redundant.
+    pub announced_members: BTreeSet<Uid>,
+    pub timeline: Timeline,
+    /// Whether the loaded messages must be fetched again.
+    pub again: Refresh,
+    /// Where the user has scrolled to.
+    pub position: ScrollPosition,
+    /// The number of messages that arrived while the user was scrolled up.
+    pub new_below: u32,
+    /// The number of unread messages, as far as the client knows.
+    pub unread: u32,
+    /// Those of the unread messages that the client has received.
+    pub(crate) unread_set: UnreadSet,
+    /// The number of mentions of the signed-in user that have not been on the screen yet.
+    pub mentions: u32,
+    /// The number of mentions that the user has not seen, although the user has read newer messages. `unread` does not
+    /// include them.
+    pub passed_mentions: u32,
+    /// Whether the user has muted the room: then only mentions count as unread.
+    pub muted: bool,
+    /// The node's last unread count includes all messages up to this time. If such a message reaches the client late,
+    /// the client does not count it a second time.
+    pub counted_to: Ts,
+    /// The first unread message at the time when the user opened the room. The timeline shows a line with the word
+    /// "new" above it.
+    pub first_unread: Option<ItemPosition>,
+    /// The number of unread messages that are older than the loaded ones. The client knows only their number.
+    pub unread_back: u32,
+    /// A copy of the read marker (how far the user has read) from the moment when the client looked for `first_unread`.
+    /// It still tells which messages were unread at that moment, after `read` has advanced.
+    pub read_before: VersionVector,
+    /// The message to which the user has jumped, for example from a search result. The timeline shows a marker beside
+    /// it.
+    pub found: Option<MessageId>,
+    /// The read marker: how far this user has read the room.
+    pub read: VersionVector,
+    /// Whether the client still has to send the read marker to a node, because the marker has moved or the last attempt
+    /// failed.
+    pub read_lost: bool,
+    /// How far this client has received the room's messages and changes. When the user sees the newest message, the
+    /// read marker moves to this point.
+    pub held: VersionVector,
+    /// The typing users, each with the time when the notice expires.
+    pub typing: BTreeMap<Uid, (String, Ts)>,
+    pub composer: Composer,
+    /// The composer's content as it was last saved.
+    pub draft: Option<Draft>,
+    /// The room from which the user opened this conversation. The client returns there if the node reports that the
+    /// other user does not exist.
+    pub way_back: Option<String>,
+    /// When this client last sent a typing notice. The client uses this time to throttle the notices.
+    pub typing_sent: Option<Ts>,
+    #[deprecated = "stays empty: use `State.unsent`"]
+    pub pending: Vec<Pending>,
+}
+
+/// Whether this client is in the room.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Membership {
+    /// The client waits for the response to its `join`, or for a connection.
+    Joining,
+    Joined,
+    /// The node does not let the user into the room. A note in the room gives the reason.
+    Refused,
+}
+
+/// Whether the client has to request the loaded messages again because it has switched nodes. The previous node may
+/// have had different reactions and edits, and the nodes' version vectors do not reveal such a difference.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub enum Refresh {
+    #[default]
+    NotNeeded,
+    /// The messages older than this time are stale, and are refetched when the room is shown. `None` stands for all
+    /// messages.
+    Due(Option<Ts>),
+    /// The client has requested a page of the messages before this time.
+    Asked {
+        before: Ts,
+        /// Messages that have changed since the request. The response may hold stale copies of them.
+        changed: HashSet<MessageId>,
+    },
+}
+
+/// The people online in the room.
+#[derive(Clone, Debug, Default)]
+pub struct OnlinePeople {
+    pub list: HashMap<Uid, UserInfo>,
+    /// The number of people online. In a large room, `list` holds only some of them.
+    pub total: u32,
+}
+
+/// The visible part of the history.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub enum ScrollPosition {
+    /// The newest message is at the bottom. When a message arrives, the others move up.
+    #[default]
+    Newest,
+    /// The view is pinned, even if messages arrive or load. `top` is the first visible item (a message or a note), and
+    /// `row` is the index of that item's first visible row.
+    At { top: ItemPosition, row: usize },
+}
+
+impl TuiRoom {
+    pub fn new(name: &str) -> TuiRoom {
+        let mut timeline = Timeline::default();
+        timeline.reset(HistoryEdge::More, HistoryEdge::End);
+        TuiRoom {
+            name: name.to_owned(),
+            with: None,
+            is_begun: false,
+            called: None,
+            topic: String::new(),
+            retention: None,
+            awaits_retention_notice: false,
+            membership: Membership::Joining,
+            fresh: !name.starts_with('@'),
+            caught_up: name.starts_with('@'),
+            holes: false,
+            people: OnlinePeople::default(),
+            members: None,
+            announced_members: BTreeSet::new(),
+            timeline,
+            again: Refresh::NotNeeded,
+            position: ScrollPosition::Newest,
+            new_below: 0,
+            unread: 0,
+            unread_set: UnreadSet::new(),
+            counted_to: Ts(0),
+            mentions: 0,
+            passed_mentions: 0,
+            muted: false,
+            first_unread: None,
+            unread_back: 0,
+            read_before: VersionVector::new(),
+            found: None,
+            read: VersionVector::new(),
+            read_lost: false,
+            held: VersionVector::new(),
+            typing: BTreeMap::new(),
+            composer: Composer::default(),
+            draft: None,
+            way_back: None,
+            typing_sent: None,
+            #[allow(deprecated)]
+            pending: Vec::new(),
+        }
+    }
+
+    pub fn is_direct(&self) -> bool {
+        self.name.starts_with('@')
+    }
+
+    /// Returns the number of unread messages. A mention that the user has not seen counts too, even if the user has
+    /// read newer messages.
+    pub fn all_unread(&self) -> u32 {
+        self.unread.saturating_add(self.passed_mentions)
+    }
+
+    /// Returns the unread count that the client shows for this room. In a muted room, only mentions count.
+    pub fn attention_count(&self) -> u32 {
+        if self.muted {
+            self.personal_unread()
+        } else {
+            self.all_unread()
+        }
+    }
+
+    /// Returns the number of unread messages that are addressed to the user: mentions in a room, and all messages in a
+    /// direct conversation.
+    pub fn personal_unread(&self) -> u32 {
+        if self.is_direct() {
+            self.unread
+        } else {
+            self.mentions
+        }
+    }
+
+    /// Returns the name for the screen, with `#` before a room's name and `@` before a person's. The result is one line
+    /// without control characters.
+    pub fn title(&self) -> String {
+        let title = match &self.called {
+            _ if !self.is_direct() => room_title(&self.name),
+            // Another user has this name now, so the title says that it is a former name.
+            Some(called) if self.name.starts_with("@=") => former_title(called),
+            Some(_) | None => self.name.clone(),
+        };
+        sanitize_text(&title, false)
+    }
+
+    /// Returns the room reference for requests. For a direct conversation, the reference uses the other user's id if
+    /// that is known, so that messages cannot reach somebody who has taken over the name.
+    pub fn to_room_ref(&self) -> Option<RoomRef> {
+        let uid = self.with.clone().map(RoomRef::DirectUid);
+        uid.or_else(|| RoomRef::parse(&self.name).ok())
+    }
+
+    /// Returns whether the client still waits for the first messages of the room.
+    pub fn is_loading(&self) -> bool {
+        self.membership != Membership::Refused
+            && self.timeline.older != HistoryEdge::End
+            && self.timeline.messages_newest_first().next().is_none()
+    }
+
+    pub fn mark_received(&mut self, origin: &Origin, seq: Seq) {
+        self.held.advance(origin, seq);
+    }
+
+    /// Returns the item (a message or a note) at the top of the view, or `None` if the view is at the newest message.
+    pub fn top_item(&self) -> Option<&ItemPosition> {
+        match &self.position {
+            ScrollPosition::Newest => None,
+            ScrollPosition::At { top, .. } => Some(top),
+        }
+    }
+
+    /// Returns the names of the users who are typing.
+    pub fn typing_names(&self, now: Ts) -> Vec<&str> {
+        let current = self.typing.values().filter(|(_, until)| now < *until);
+        current.map(|(name, _)| name.as_str()).collect()
+    }
+}
+
+/// Returns the title of a room or a direct conversation: `#ops`, `&leads` or `@bob`.
+pub fn room_title(name: &str) -> String {
+    match name.starts_with(['@', PRIVATE_PREFIX]) {
+        true => name.to_owned(),
+        false => format!("#{name}"),
+    }
+}
+
+/// Returns the title of a conversation with somebody whose name another user has since taken.
+pub fn former_title(name: &str) -> String {
+    format!("@{name} (former)")
+}
+
+/// Returns the sum of all rooms' unread counts, and how many of these messages are mentions or direct messages.
+pub fn total_attention(rooms: &[TuiRoom]) -> (u32, u32) {
+    rooms.iter().fold((0, 0), |(calling, urgent), room| {
+        let urgent = u32::saturating_add(urgent, room.personal_unread());
+        (calling.saturating_add(room.attention_count()), urgent)
+    })
+}
+
+impl OnlinePeople {
+    pub fn replace(&mut self, users: Vec<UserInfo>, total: u32) {
+        self.list = users.into_iter().map(|u| (u.uid.clone(), u)).collect();
+        self.total = total;
+    }
+
+    pub fn put(&mut self, user: UserInfo) {
+        self.list.insert(user.uid.clone(), user);
+    }
+
+    pub fn remove(&mut self, uid: &Uid) {
+        self.list.remove(uid);
+    }
+
+    /// Returns the listed people sorted by name, with those who are away last.
+    pub fn sorted(&self) -> Vec<&UserInfo> {
+        let mut people: Vec<&UserInfo> = self.list.values().collect();
+        people.sort_by_cached_key(|user| (user.away, user.name.to_lowercase(), user.uid.clone()));
+        people
+    }
+}

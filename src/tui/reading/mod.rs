@@ -1,0 +1,12 @@
+//! Handlers for reading: scrolling, jumping, selecting, and what is unread.
+
+pub mod attention;
+pub(super) mod first_unread;
+pub(super) mod jump;
+pub(super) mod navigation;
+pub(super) mod read_marker;
+pub(super) mod reader;
+pub(super) mod refresh;
+pub mod selection;
+pub(super) mod unread;
+pub(super) mod unseen_mentions;

@@ -1,0 +1,128 @@
+//! The read marker: how far the user has read a room. The client moves the marker when the user sees new messages, and
+//! sends it to the node.
+
+use super::unread;
+use crate::protocol::ClientFrame;
+use crate::protocol::retired::RetiredEntry;
+use crate::tui::model::event::Effect;
+use crate::tui::model::room::{ScrollPosition, TuiRoom};
+use crate::tui::model::state::{Overlay, RoomRequest, State};
+
+/// The shortest interval, in microseconds, between two read markers that the client sends while new messages arrive in
+/// the shown room.
+const MARKER_INTERVAL_US: i64 = 1_000_000;
+
+/// Returns whether the user sees the newest messages of the room.
+pub fn is_reading(state: &State, at: usize) -> bool {
+    let room = state.rooms.get(at);
+    is_looking(state, at) && room.is_some_and(|room| room.position == ScrollPosition::Newest)
+}
+
+/// Returns whether the user sees any messages of the room.
+fn is_looking(state: &State, at: usize) -> bool {
+    let is_covered = match state.overlay {
+        Overlay::None | Overlay::Reactions(_) => state.monitor.open,
+        Overlay::Help { .. }
+        | Overlay::LostRoom { .. }
+        | Overlay::Link(_)
+        | Overlay::Name { .. }
+        | Overlay::Password(_)
+        | Overlay::Switcher(_)
+        | Overlay::Search => true,
+    };
+    state.focused && !state.has_slept && !is_covered && state.active == at
+}
+
+/// Marks the visible messages as read. If the newest message is visible, also tells the node how far the user has read,
+/// but at most once per `MARKER_INTERVAL_US`.
+pub fn mark_read(state: &mut State) -> Vec<Effect> {
+    let at = state.active;
+    if is_looking(state, at) {
+        unread::mark_seen(state, is_reading(state, at));
+    }
+    if !is_reading(state, at) {
+        return Vec::new();
+    }
+    let sent = state.read_sent;
+    if sent.is_some_and(|sent| sent.is_within(MARKER_INTERVAL_US, state.now)) {
+        return Vec::new();
+    }
+    move_marker(state).into_iter().collect()
+}
+
+/// Marks the shown room as read before something hides it, so that even a short look at the room counts.
+pub fn mark_before_hiding(state: &mut State) -> Option<Effect> {
+    if is_reading(state, state.active) {
+        move_marker(state)
+    } else {
+        None
+    }
+}
+
+/// Marks every received message of the shown room as read.
+fn move_marker(state: &mut State) -> Option<Effect> {
+    let (online, at) = (state.is_online(), state.active);
+    let room = state.room_mut()?;
+    if room.holes || (room.read.includes(&room.held) && !room.read_lost) {
+        return None;
+    }
+    room.read.merge(&room.held);
+    room.read_lost = true;
+    if !online || !room.caught_up {
+        return None;
+    }
+    state.read_sent = Some(state.now);
+    send_marker(state, at)
+}
+
+/// Resends the read markers of direct conversations after a reconnect. If the client has switched nodes (`another` is
+/// true), resends all of them. Otherwise resends only those that the node had not confirmed.
+pub fn resend_markers(state: &mut State, another: bool) -> Vec<Effect> {
+    let untold = |room: &TuiRoom| room.read_lost || (another && !room.read.is_empty());
+    let rooms = state.rooms.iter().enumerate();
+    let untold = rooms.filter(|(_, room)| room.is_direct() && untold(room));
+    let untold: Vec<usize> = untold.map(|(at, _)| at).collect();
+    let told = untold.into_iter().map(|at| send_marker(state, at));
+    let mut told: Vec<Effect> = told.flatten().collect();
+    let closed = std::mem::take(&mut state.read_and_closed).into_iter();
+    told.extend(closed.map(|frame| state.send_frame(frame)));
+    told
+}
+
+pub fn send_marker(state: &mut State, at: usize) -> Option<Effect> {
+    let room = state.rooms.get_mut(at)?;
+    let frame = marker_frame(room)?;
+    room.read_lost = false;
+    let about = RoomRequest::Read.in_room(&room.name);
+    Some(state.send_request(about, frame))
+}
+
+/// Before a conversation closes, tells the node how far the user has read it. Otherwise the node would still count its
+/// messages as unread, and the client would open the conversation again.
+pub fn before_closing(state: &mut State, at: usize) -> Option<Effect> {
+    let shown = (at == state.active)
+        .then(|| mark_before_hiding(state))
+        .flatten();
+    let room = &state.rooms[at];
+    if !room.is_direct() || !room.read_lost {
+        return shown;
+    }
+    if state.is_online() {
+        return send_marker(state, at);
+    }
+    let frame = marker_frame(room)?;
+    state.read_and_closed.push(frame);
+    None
+}
+
+fn marker_frame(room: &TuiRoom) -> Option<ClientFrame> {
+    // The marker keeps the entries of retired logs, to look old messages up. The node does not need them again.
+    let since = match RetiredEntry::of(&room.held) {
+        Some(_) => room.read.restricted_to(&room.held),
+        None => room.read.clone(),
+    };
+    Some(ClientFrame::Read {
+        room: room.to_room_ref()?,
+        since,
+    })
+}

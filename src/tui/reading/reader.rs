@@ -1,0 +1,139 @@
+//! Scrolls the shown room. Only this module changes a room's `position`, `found` and `new_below`, and the state's
+//! `destination`. [`scrolling`](crate::tui::rows::scrolling) computes the positions.
+//!
+//! Invariant: unless the view is at the newest message, the same row stays at the top, whatever arrives below or loads
+//! above.
+
+use super::navigation::{message_rows, prefetch, timeline_view};
+use super::selection::MessageTarget;
+use crate::protocol::MessageId;
+use crate::tui::model::event::Effect;
+use crate::tui::model::room::{ScrollPosition, TuiRoom};
+use crate::tui::model::state::{Destination, State};
+use crate::tui::model::timeline::ItemPosition;
+use crate::tui::rows::scrolling::position_at;
+use crate::tui::rows::timeline_view::TimelineView;
+
+impl TuiRoom {
+    pub fn to_newest(&mut self) {
+        self.position = ScrollPosition::Newest;
+        self.new_below = 0;
+        self.found = None;
+    }
+}
+
+/// Scrolls to the newest message, and requests it if it is not loaded.
+pub fn to_newest(state: &mut State) -> Vec<Effect> {
+    stop_seeking(state);
+    let Some(room) = state.room_mut() else {
+        return Vec::new();
+    };
+    room.to_newest();
+    room.timeline.reset_skipped();
+    prefetch(state)
+}
+
+/// Scrolls through the room's messages by this many rows; negative is up.
+pub fn scroll(state: &mut State, rows: isize) {
+    if rows != 0
+        && let Some(room) = state.room_mut()
+    {
+        room.timeline.reset_skipped();
+    }
+    move_view(state, |view| match rows {
+        ..0 => Some(view.scrolled_up(rows.unsigned_abs())),
+        0.. => Some(view.scrolled_down(rows.unsigned_abs())),
+    });
+}
+
+/// If the newest message is visible, makes the view follow new messages again.
+pub fn snap_to_newest(state: &mut State) {
+    scroll(state, 0);
+}
+
+/// Scrolls this message or notice as near to the top of the view as the end of the room allows.
+pub fn scroll_to(state: &mut State, place: &ItemPosition) {
+    move_view(state, |view| Some(view.clamp_to_end(position_at(place, 0))));
+}
+
+/// Puts this message or notice at the top of the view, even if that leaves empty rows at the bottom.
+pub fn put_at_top(room: &mut TuiRoom, place: &ItemPosition) {
+    room.position = position_at(place, 0);
+}
+
+/// Scrolls only as far as necessary to show this message.
+pub fn scroll_into_view(state: &mut State, target: &MessageTarget) {
+    move_view(state, |view| view.position_to_show(target));
+}
+
+/// Stops the view from following new messages. Returns the new position, if it has changed.
+pub fn pin(state: &mut State) -> Option<ScrollPosition> {
+    move_view(state, |view| view.pinned_position())
+}
+
+/// Scrolls to a message to which the user has jumped, with some rows above it for context, and marks the message.
+pub fn show_found(state: &mut State, id: &MessageId, place: &ItemPosition) {
+    let at = state.active;
+    put_at_top(&mut state.rooms[at], place);
+    let above = isize::try_from(message_rows(state) / 3).unwrap_or(0);
+    scroll(state, -above);
+    // Set the mark last, because scrolling to the newest message clears it, and the code above may scroll that far.
+    state.rooms[at].found = Some(id.clone());
+}
+
+pub fn forget_found(room: &mut TuiRoom) {
+    room.found = None;
+}
+
+/// Counts a new message if the user has scrolled up.
+pub fn count_new_message(room: &mut TuiRoom) {
+    if room.position != ScrollPosition::Newest {
+        room.new_below += 1;
+    }
+}
+
+/// Returns the height in rows of the item (a message or a note) at the top of the view.
+pub fn rows_at_top(state: &State) -> Option<usize> {
+    let view = timeline_view(state)?;
+    Some(view.height_at(view.room.top_item()?)).filter(|rows| *rows > 0)
+}
+
+/// Keeps the visible text from shifting after older messages have loaded. If the message now above the top item is from
+/// the same day, the top item loses its date heading, so this function adjusts the scroll position by the lost rows.
+/// The parameter `before` is the item's height in rows before the load.
+pub fn keep_top_row(state: &mut State, before: Option<usize>) {
+    if let (Some(before), Some(after)) = (before, rows_at_top(state))
+        && before > after
+    {
+        scroll(state, -isize::try_from(before - after).unwrap_or(0));
+    }
+}
+
+/// Remembers where to scroll as soon as the requested messages have loaded.
+pub fn seek(state: &mut State, destination: Destination) {
+    state.destination = Some(destination);
+}
+
+/// Returns whether the user still waits for this destination in the room at index `at`.
+pub fn is_seeking(state: &State, at: usize, destination: &Destination) -> bool {
+    at == state.active && state.destination.as_ref() == Some(destination)
+}
+
+/// Forgets the destination, so that the view does not move when a page of history arrives.
+pub fn stop_seeking(state: &mut State) {
+    state.destination = None;
+}
+
+/// Moves the view of the shown room to the position that `compute` returns, if any. Returns that position.
+fn move_view(
+    state: &mut State,
+    compute: impl FnOnce(&TimelineView<'_>) -> Option<ScrollPosition>,
+) -> Option<ScrollPosition> {
+    let position = compute(&timeline_view(state)?)?;
+    let room = state.room_mut()?;
+    match position {
+        ScrollPosition::Newest => room.to_newest(),
+        ScrollPosition::At { .. } => room.position = position.clone(),
+    }
+    Some(position)
+}

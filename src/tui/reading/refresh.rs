@@ -1,0 +1,95 @@
+//! Refetches the loaded messages after the client has switched to another node.
+//!
+//! The previous node may have applied reactions and edits in another order, or may have missed some that the new node
+//! has. The new node does not send these changes by itself, because the client's version vector (`since`) says that the
+//! client already has them. So the client requests the messages again. The refresh is silent: it counts nothing as
+//! unread and keeps the scroll position.
+
+use super::unread;
+use crate::protocol::limits::HISTORY_MAX;
+use crate::protocol::server::{History, MessageUpdate};
+use crate::protocol::{ClientFrame, HistoryRange, Ts};
+use crate::tui::model::event::Effect;
+use crate::tui::model::room::{Membership, Refresh, TuiRoom};
+use crate::tui::model::state::{RoomRequest, State};
+
+/// Makes the client request the loaded messages of all rooms again. They came from the previous node, whose edits and
+/// reactions may differ from those of the current node.
+pub fn mark_stale(state: &mut State) {
+    for room in &mut state.rooms {
+        room.again = Refresh::Due(None);
+    }
+}
+
+/// Requests the next page of the refresh, which refetches the shown room's loaded messages. The pages go from the
+/// newest messages to the oldest.
+pub fn request_page(state: &mut State) -> Vec<Effect> {
+    let online = state.is_online();
+    let Some(room) = state.room_mut() else {
+        return Vec::new();
+    };
+    let (Refresh::Due(before), Some(reference)) = (&room.again, room.to_room_ref()) else {
+        return Vec::new();
+    };
+    let is_in = room.is_direct() || room.membership == Membership::Joined;
+    if !online || !is_in || !room.caught_up {
+        return Vec::new();
+    }
+    let end = Ts(room.timeline.newest_ts().map_or(0, |newest| newest.0 + 1));
+    let before = before.map_or(end, |before| before.min(end));
+    let limit = messages_before(room, before).min(HISTORY_MAX);
+    if limit == 0 {
+        room.again = Refresh::NotNeeded;
+        return Vec::new();
+    }
+    room.again = Refresh::Asked {
+        before,
+        changed: Default::default(),
+    };
+    let about = RoomRequest::Refresh.in_room(&room.name);
+    let frame = ClientFrame::History {
+        room: reference,
+        range: HistoryRange::Before(before),
+        limit: Some(limit),
+    };
+    vec![state.send_request(about, frame)]
+}
+
+/// Records that a message has changed while a refresh request is in flight, because the response may hold a stale copy
+/// of that message.
+pub fn message_changed(room: &mut TuiRoom, update: &MessageUpdate) {
+    if let Refresh::Asked { changed, .. } = &mut room.again {
+        changed.insert(update.id.clone());
+    }
+}
+
+/// Replaces loaded messages with those in `page`, which the client has requested because they may have changed.
+pub fn apply_page(room: &mut TuiRoom, page: History) {
+    let Refresh::Asked { before, changed } = std::mem::take(&mut room.again) else {
+        return;
+    };
+    let oldest = page.messages.first().map(|message| message.ts);
+    for message in page.messages {
+        if !changed.contains(&message.id) {
+            let id = message.id.clone();
+            room.timeline.refresh(message);
+            unread::uncount_removed(room, &id);
+        }
+    }
+    // Next, request the messages before this page. Stop if there are none, or if this page made no progress: it is
+    // empty, or no older than the previous page.
+    room.again = match oldest {
+        Some(oldest) if page.more && oldest < before => Refresh::Due(Some(oldest)),
+        Some(_) | None => Refresh::NotNeeded,
+    };
+}
+
+/// Abandons the refresh, because the node has refused a page request. The messages stay as they are.
+pub fn page_refused(room: &mut TuiRoom) {
+    room.again = Refresh::NotNeeded;
+}
+
+fn messages_before(room: &TuiRoom, before: Ts) -> usize {
+    let messages = room.timeline.messages_newest_first();
+    messages.filter(|message| message.ts < before).count()
+}

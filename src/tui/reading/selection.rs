@@ -1,0 +1,216 @@
+//! The selected message, on which single keys perform actions.
+//!
+//! Invariant: the selection is a message, not a row. The message stays selected and visible while other messages arrive
+//! below it or load above it, and while its own text changes.
+
+use crossterm::event::KeyEvent;
+
+use super::{navigation, reader};
+pub use crate::deprecated_aliases::tui::selection::*;
+use crate::protocol::{MessageId, Ts};
+use crate::tui::input::keys::{Action, MessageAction, typed};
+use crate::tui::model::event::Effect;
+use crate::tui::model::room::ScrollPosition;
+use crate::tui::model::state::State;
+use crate::tui::update::actions::{interrupt_twice, perform};
+use crate::tui::writing::{message_actions, outbox};
+
+mod targets;
+
+pub use self::targets::{MessageTarget, SelectedMessage};
+use self::targets::{find_selected, is_above, is_selectable, step_from};
+
+/// The shortest time, in microseconds, between two checks that the selected message is still visible. The limit keeps a
+/// flood of messages cheap. It applies only to checks after incoming messages and clock ticks.
+const CHECK_INTERVAL_US: i64 = 200_000;
+
+const LEAVE: Action = Action::Deed(MessageAction::Leave);
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Selection {
+    pub target: MessageTarget,
+    /// When the client last checked that the message is visible, so that it does not check again at every clock tick.
+    checked_at: Ts,
+    /// Whether the user has pressed the delete key once. Pressed again, it deletes the message.
+    pub deleting: bool,
+    /// The position at which the view was pinned for the selection, so that new messages do not scroll it. If the
+    /// position is unchanged when the selection ends, the view follows new messages again.
+    held_position: Option<ScrollPosition>,
+}
+
+/// Selects the newest visible message.
+pub fn begin(state: &mut State) {
+    let mut targets = rows(state).into_iter().flatten().rev();
+    let Some(target) = targets.find(|target| is_selectable(state, target)) else {
+        return state.show_flash("there is no message in sight");
+    };
+    choose(state, target);
+}
+
+/// Selects the clicked message; a click outside all messages ends the selection.
+pub fn click(state: &mut State, row: usize) -> Vec<Effect> {
+    let clicked = rows(state).into_iter().nth(row).flatten();
+    match clicked.filter(|target| is_selectable(state, target)) {
+        Some(target) => choose(state, target),
+        None => return leave(state),
+    }
+    Vec::new()
+}
+
+/// Returns the message of each row in the message area, or `None` for a row without one.
+pub fn rows(state: &State) -> Vec<Option<MessageTarget>> {
+    navigation::timeline_view(state).map_or(Vec::new(), |view| view.visible_targets())
+}
+
+/// Ends the selection, so that key presses go to the composer again. If the view followed new messages before the
+/// selection, and the user has not scrolled since, the view follows new messages again.
+pub fn leave(state: &mut State) -> Vec<Effect> {
+    let Some(selection) = state.selection.take() else {
+        return Vec::new();
+    };
+    let position = state.room().map(|room| &room.position);
+    if selection.held_position.as_ref() == position {
+        return reader::to_newest(state);
+    }
+    reader::snap_to_newest(state);
+    Vec::new()
+}
+
+/// Keeps the selected message visible and the view in place. The client calls this after each event. `frequent` is true
+/// for events such as clock ticks and incoming messages. For these, the check is skipped if the view is pinned and the
+/// last check was less than `CHECK_INTERVAL_US` ago.
+pub fn keep_visible(state: &mut State, frequent: bool) {
+    let Some(mut selection) = state.selection.take() else {
+        return;
+    };
+    let me = state.me.as_ref().map(|me| me.uid.clone());
+    if let (MessageTarget::Pending(nonce), Some(me)) = (&selection.target, me)
+        && outbox::find(state, nonce).is_none()
+    {
+        selection.target = MessageTarget::Post(MessageId::new(&me, nonce));
+    }
+    if find_selected(state, &selection.target).is_none() {
+        return;
+    }
+    let room = state.room();
+    let is_held = room.is_some_and(|room| room.position != ScrollPosition::Newest);
+    let just_looked = selection.checked_at.is_within(CHECK_INTERVAL_US, state.now);
+    if !just_looked {
+        selection.checked_at = state.now;
+    }
+    state.selection = Some(selection.clone());
+    if is_held && frequent && just_looked {
+        return;
+    }
+    reader::snap_to_newest(state);
+    if let Some(held) = reader::pin(state) {
+        selection.held_position = Some(held);
+    }
+    reader::scroll_into_view(state, &selection.target);
+    state.selection = Some(selection);
+}
+
+/// Returns the selected message in the shown room.
+pub fn chosen(state: &State) -> Option<SelectedMessage<'_>> {
+    find_selected(state, &state.selection.as_ref()?.target)
+}
+
+/// Handles a key while a message is selected.
+pub fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
+    let action = state.keys.message_action(key);
+    let Some(selection) = &mut state.selection else {
+        return Vec::new();
+    };
+    let sure = std::mem::take(&mut selection.deleting);
+    let outcome = match action {
+        Some(Action::Deed(MessageAction::Delete)) if sure => message_actions::delete(state),
+        // While a deletion waits for confirmation, any other key only cancels it.
+        _ if sure => Ok(Vec::new()),
+        Some(Action::Deed(message_action)) => message_actions::perform(state, message_action),
+        Some(Action::Cancel | Action::Select) => Ok(leave(state)),
+        Some(Action::Interrupt) => {
+            let mut effects = leave(state);
+            effects.extend(interrupt_twice(state));
+            Ok(effects)
+        }
+        Some(Action::Newest | Action::NewestOrEnd) => {
+            message_actions::perform(state, MessageAction::Last)
+        }
+        Some(action) => {
+            let effects = perform(state, action);
+            follow(state);
+            Ok(effects)
+        }
+        None => match (typed(key), state.keys.first(LEAVE)) {
+            (Some(c), Some(back)) => Err(format!(
+                "{c} does nothing here: {back} goes back to writing"
+            )),
+            (None, _) | (_, None) => Ok(Vec::new()),
+        },
+    };
+    state.flash_if_failed(outcome)
+}
+
+/// Selects the nearest visible message if scrolling has moved the selected one out of view.
+pub fn follow(state: &mut State) {
+    if let (Some(selection), Some(view)) = (&state.selection, navigation::timeline_view(state))
+        && view.position_to_show(&selection.target).is_some()
+        && let Some(first) = visible_edge(state, true)
+        && let Some(nearest) = visible_edge(state, is_above(state, &selection.target, &first))
+    {
+        choose(state, nearest);
+    }
+}
+
+/// Moves the selection by this many messages, or as far as possible.
+pub(crate) fn move_by(state: &mut State, up: bool, by: usize) {
+    if let Some(selection) = &state.selection
+        && let Some(target) = step_from(state, &selection.target, up, by)
+    {
+        choose(state, target);
+    }
+}
+
+/// Selects the first or last visible message. If that message is already selected, scrolls by a page first.
+pub(crate) fn move_page(state: &mut State, up: bool) {
+    let other_edge = |state: &State| {
+        let chosen = state.selection.as_ref().map(|selection| &selection.target);
+        visible_edge(state, up).filter(|edge| Some(edge) != chosen)
+    };
+    if let Some(edge) = other_edge(state) {
+        return choose(state, edge);
+    }
+    let rows = navigation::page_rows(state);
+    reader::scroll(state, if up { -rows } else { rows });
+    match other_edge(state) {
+        Some(edge) => choose(state, edge),
+        // No other message is fully visible, because the next one is taller than the screen.
+        None => move_by(state, up, 1),
+    }
+}
+
+/// Returns the first or last selectable message that is fully visible or fills the whole view.
+fn visible_edge(state: &State, first: bool) -> Option<MessageTarget> {
+    let targets = navigation::timeline_view(state)?
+        .fully_visible()
+        .into_iter();
+    let mut targets = targets.filter(|target| is_selectable(state, target));
+    if first {
+        targets.next()
+    } else {
+        targets.next_back()
+    }
+}
+
+pub(crate) fn choose(state: &mut State, target: MessageTarget) {
+    let held = state
+        .selection
+        .take()
+        .and_then(|before| before.held_position);
+    state.selection = Some(Selection {
+        target,
+        checked_at: Ts(0),
+        deleting: false,
+        held_position: held,
+    });
+}

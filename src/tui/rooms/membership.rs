@@ -1,0 +1,151 @@
+//! Joining, leaving and closing rooms, and opening conversations.
+
+use super::conversation;
+use crate::client::Command;
+use crate::protocol::{RoomRef, UserName};
+use crate::tui::model::event::Effect;
+use crate::tui::model::room::{Membership, TuiRoom};
+use crate::tui::model::state::State;
+use crate::tui::reading::{navigation, read_marker};
+use crate::tui::writing::{drafts, outbox};
+
+/// The number of messages to load with a joined room: more than a screenful, but quick to load.
+const JOIN_MESSAGES: usize = 100;
+
+/// At the start of the client, opens these rooms and conversations, and shows one of them.
+pub fn open_initial(state: &mut State, rooms: &[RoomRef], shown: Option<&RoomRef>) -> Vec<Effect> {
+    let mut effects = Vec::new();
+    for reference in rooms {
+        let at = state.open(&reference.to_string());
+        if !reference.is_direct() {
+            effects.push(join(&mut state.rooms[at], reference));
+        }
+    }
+    if let Some(shown) = shown {
+        let name = shown.to_string();
+        state.active = match shown {
+            // Fall back to the first room if the user has left the saved room in the meantime.
+            RoomRef::Room(_) | RoomRef::Private(_) => state.index_of(&name).unwrap_or(0),
+            RoomRef::Direct(_) | RoomRef::DirectUid(_) => state.open(&name),
+        };
+    }
+    drafts::open_conversations(state);
+    effects.extend(outbox::open_rooms(state));
+    effects
+}
+
+/// Shows a room, and joins it if the client is not in it yet.
+pub fn enter(state: &mut State, room: &RoomRef) -> Vec<Effect> {
+    let name = room.to_string();
+    let known = state.index_of(&name);
+    let at = state.open(&name);
+    let mut effects = navigation::show_room(state, at);
+    let refused = state.rooms[at].membership == Membership::Refused;
+    if known.is_none() || refused {
+        effects.push(join(&mut state.rooms[at], room));
+        effects.push(state.save_rooms());
+    }
+    effects
+}
+
+/// Requests to join the rooms that the node has refused, because the user has signed in as somebody else.
+pub fn retry_refused(state: &mut State) -> Vec<Effect> {
+    let is_refused = |room: &&mut TuiRoom| room.membership == Membership::Refused;
+    let retry = |room: &mut TuiRoom| {
+        let name = RoomRef::parse(&room.name).ok()?;
+        Some(join(room, &name))
+    };
+    let refused = state.rooms.iter_mut().filter(is_refused);
+    refused.filter_map(retry).collect()
+}
+
+/// Requests to join the room and to get its newest messages.
+pub fn join(room: &mut TuiRoom, name: &RoomRef) -> Effect {
+    room.membership = Membership::Joining;
+    room.fresh = true;
+    Effect::Net(Command::Join {
+        room: name.clone(),
+        limit: Some(JOIN_MESSAGES),
+    })
+}
+
+/// Returns an error if closing the room would lose text in the composer, or a message or change that no node has
+/// acknowledged.
+pub fn check_closable(state: &State, at: usize) -> Result<(), String> {
+    let left = &state.rooms[at];
+    if !left.composer.is_idle() {
+        let title = left.title();
+        return Err(format!(
+            "your draft in {title} would be lost: send or clear it first"
+        ));
+    }
+    let here = state.unsent.iter().filter(|own| own.room == left.name);
+    let (failed, waiting): (Vec<_>, Vec<_>) = here.partition(|own| own.failed.is_some());
+    let messages = waiting.iter().filter(|own| own.is_message()).count();
+    let lost = match messages {
+        0 if !waiting.is_empty() => "a change here is not sent yet, and would be lost".to_owned(),
+        0 if !failed.is_empty() => {
+            "what was refused here would be lost: /resend or /discard it first".to_owned()
+        }
+        0 => return Ok(()),
+        1 => "a message here is not sent yet, and would be lost".to_owned(),
+        n => format!("{n} messages here are not sent yet, and would be lost"),
+    };
+    Err(lost)
+}
+
+/// Shows the conversation with this user.
+pub fn open_conversation(state: &mut State, name: &UserName) -> Vec<Effect> {
+    let user = state.user_called(name).cloned();
+    let open = state.rooms.len();
+    // If the other user is listed in one of the open rooms, use the name as spelled there, so that `bob` and `Bob` lead
+    // to the same conversation.
+    let effects = conversation::show(state, |state| match user {
+        Some(user) => conversation::open_with(state, &user),
+        None => {
+            let label = format!("@{name}");
+            conversation::find_by_label(state, &label).unwrap_or_else(|| state.open(&label))
+        }
+    });
+    if let Some(begun) = state.rooms.get_mut(open) {
+        // The name may have belonged to another user before. The room list reveals an earlier conversation with such a
+        // previous owner, so request the list in order to show a warning.
+        begun.is_begun = true;
+        state.lists_rooms = true;
+    }
+    effects
+}
+
+/// Removes the room from the list. If it was the shown room, shows the room named in `back` instead, or else a
+/// neighbour in the list.
+pub fn close(state: &mut State, at: usize, back: Option<&str>) -> (TuiRoom, Vec<Effect>) {
+    let mut effects: Vec<Effect> = read_marker::before_closing(state, at).into_iter().collect();
+    let room = state.rooms.remove(at);
+    state.drop_room_requests(&room.name);
+    state.unsent.retain(|own| own.room != room.name);
+    if let (true, Some(newest)) = (room.is_direct(), room.timeline.newest_ts()) {
+        state.closed_conversations.insert(room.name.clone(), newest);
+    }
+    match at.cmp(&state.active) {
+        std::cmp::Ordering::Less => state.active -= 1,
+        std::cmp::Ordering::Equal => {
+            let back = back.and_then(|back| state.index_of(back));
+            state.active = back.unwrap_or_else(|| next_active(&state.rooms, at));
+            state.selection = None;
+            effects.extend(navigation::show_room(state, state.active));
+        }
+        std::cmp::Ordering::Greater => {}
+    }
+    (room, effects)
+}
+
+/// Returns the room to show after closing the room at index `gone`: the next room, or else the previous one. Chooses a
+/// direct conversation only if no room is left: the user has not asked to see a conversation, and showing it would mark
+/// it as read.
+fn next_active(rooms: &[TuiRoom], gone: usize) -> usize {
+    let is_room = |at: &usize| !rooms[*at].is_direct();
+    let next = (gone..rooms.len()).find(is_room);
+    let before = || (0..gone).rev().find(is_room);
+    let last = rooms.len().saturating_sub(1);
+    next.or_else(before).unwrap_or(gone.min(last))
+}

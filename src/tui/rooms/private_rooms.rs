@@ -1,0 +1,154 @@
+//! Handles what nodes report about private rooms: the user was added to one, or has lost access to a room.
+
+use super::{conversation, membership};
+use crate::client::Command;
+use crate::protocol::account_text::manager_text;
+use crate::protocol::accounts::{AccountRequest, UserRef};
+use crate::protocol::{ClientFrame, RoomRef};
+use crate::tui::model::event::Effect;
+use crate::tui::model::room::room_title;
+use crate::tui::model::state::{Overlay, RoomRequest, State};
+use crate::tui::reading::navigation;
+use crate::tui::text::sanitize::sanitize_text;
+
+/// Enters the private room that the user has just created with `/create`, and shows it. Adds the people whose names the
+/// user has typed after the room's name.
+pub fn created(state: &mut State, room: &str, people: Vec<UserRef>) -> Vec<Effect> {
+    let Ok(room) = RoomRef::parse(room) else {
+        return Vec::new();
+    };
+    let mut effects = membership::enter(state, &room);
+    for user in people {
+        let request = AccountRequest::Member {
+            room: room.clone(),
+            user,
+            on: true,
+            manager: false,
+        };
+        let asked = RoomRequest::AddMember.in_room(room.to_string());
+        effects.push(state.send_request(asked, ClientFrame::Account(request)));
+    }
+    effects
+}
+
+/// Opens a room to which somebody has added the user, but keeps showing the current room. If `is_manager` is true, the
+/// user was already in the room and has been made a manager; the function then only shows a notice.
+pub fn invited(state: &mut State, room: &str, by: &str, is_manager: bool) -> Vec<Effect> {
+    let Ok(reference) = RoomRef::parse(room) else {
+        return Vec::new();
+    };
+    let by = sanitize_text(by, false);
+    if is_manager {
+        state.flash_news(manager_text(room, &by));
+        return Vec::new();
+    }
+    let text = format!("{by} has added you to {room}");
+    state.flash_news(text.clone());
+    let effects = open_behind(state, &reference);
+    // The flash disappears after a few seconds, so also add its text to the room as a note.
+    state.add_note(room, text);
+    effects
+}
+
+/// Opens a room that the user has joined on another device, but keeps showing the current room. `room` may also be a
+/// direct conversation that has moved to this account from the user's guest account on another device.
+pub fn joined_elsewhere(state: &mut State, room: &str) -> Vec<Effect> {
+    if let Some(name) = room.strip_prefix('@') {
+        if !state.ignored.contains(name) {
+            conversation::open(state, room, None);
+        }
+        return Vec::new();
+    }
+    match RoomRef::parse(room) {
+        Ok(reference) if state.index_of(room).is_none() => open_behind(state, &reference),
+        Ok(_) | Err(_) => Vec::new(),
+    }
+}
+
+/// Opens and joins a room in the background, without switching to it.
+pub fn open_behind(state: &mut State, room: &RoomRef) -> Vec<Effect> {
+    let at = state.open(&room.to_string());
+    vec![
+        membership::join(&mut state.rooms[at], room),
+        state.save_rooms(),
+    ]
+}
+
+/// Moves a room within the room list, and returns its new index. The caller uses this to keep a renamed room at its old
+/// position.
+fn move_room(state: &mut State, from: usize, to: usize) -> usize {
+    let shown = state.room().map(|room| room.name.clone());
+    let to = to.min(state.rooms.len() - 1);
+    let room = state.rooms.remove(from);
+    state.rooms.insert(to, room);
+    if let Some(at) = shown.and_then(|name| state.index_of(&name)) {
+        state.active = at;
+    }
+    to
+}
+
+/// Closes all private rooms and drops their messages, because an administrator has removed the user from the chat.
+pub fn forget_all(state: &mut State) -> Vec<Effect> {
+    let names = state.rooms.iter().map(|room| room.name.clone());
+    let private: Vec<String> = names.filter(|name| name.starts_with('&')).collect();
+    let effects = private.iter().flat_map(|name| expelled(state, name, None));
+    effects.collect()
+}
+
+/// Closes a room that the user may not see any more, and drops its loaded messages. If a public room has become private
+/// and the user is one of its members, the parameter `now` holds the room's new name. The client then opens the room
+/// under that name and keeps the user's draft.
+pub fn expelled(state: &mut State, room: &str, now: Option<&str>) -> Vec<Effect> {
+    let Some(at) = state.index_of(room) else {
+        return Vec::new();
+    };
+    let was_shown = at == state.active;
+    if let Some(now) = now {
+        // Closing the room would drop its unsent messages. If the node refuses them, the user can send them again.
+        for own in state.unsent.iter_mut().filter(|own| own.room == room) {
+            now.clone_into(&mut own.room);
+        }
+    }
+    let (left, mut effects) = membership::close(state, at, None);
+    // Without `Command::Leave`, the network client would join the room again on the next connection.
+    effects.extend(
+        left.to_room_ref()
+            .map(|room| Effect::Net(Command::Leave { room })),
+    );
+    let title = room_title(room);
+    match now.and_then(|now| RoomRef::parse(now).ok()) {
+        None if was_shown && matches!(state.overlay, Overlay::None) && !state.monitor.open => {
+            let now = state.room().map_or(String::new(), |room| {
+                format!(" This is {} now.", room.title())
+            });
+            let draft = left.composer.text();
+            let has_draft = !draft.trim().is_empty();
+            let kept = match has_draft {
+                true => " To see what you were writing there, press Up in an empty line.",
+                false => "",
+            };
+            if has_draft {
+                state.sent_lines.push(draft);
+            }
+            let text = format!("you are not in {title} any more.{kept}{now}");
+            let typed = false;
+            state.overlay = Overlay::LostRoom { text, typed };
+        }
+        None => state.flash_news(format!("you are not in {title} any more")),
+        Some(now) => {
+            effects.extend(open_behind(state, &now));
+            if let Some(new) = state.index_of(&now.to_string()) {
+                let at = move_room(state, new, at);
+                if state.rooms[at].composer.is_idle() {
+                    state.rooms[at].composer = left.composer;
+                }
+                if was_shown {
+                    effects.extend(navigation::show_room(state, at));
+                }
+            }
+            state.flash_news(format!("{title} is private now: {now}"));
+        }
+    }
+    effects.extend([state.save_outbox(), state.save_rooms()]);
+    effects
+}

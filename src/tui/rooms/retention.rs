@@ -1,0 +1,55 @@
+//! Handles what nodes report about how long messages are kept: the answer to `/retain`, and the notice that a room's
+//! limit has changed.
+
+use crate::protocol::accounts::AccountAnswer;
+use crate::tui::model::state::{PendingRequest, RoomRequest, State};
+use crate::tui::text::sanitize::sanitize_text;
+use crate::tui::update::responses::account_lines;
+
+/// Handles a `retention` frame. Ignores all other frames.
+pub fn handle_frame(state: &mut State, frame: &AccountAnswer) {
+    let AccountAnswer::Retention {
+        re,
+        room,
+        days,
+        from,
+    } = frame
+    else {
+        return;
+    };
+    let text = sanitize_text(&account_lines(state, frame).concat(), false);
+    if let (None, Some(room)) = (re, room) {
+        limit_changed(state, room, *days, text);
+    } else if let Some(PendingRequest::In {
+        room: typed_in,
+        about: RoomRequest::Retention { days: requested },
+    }) = state.take_request(re.as_ref())
+    {
+        let hint = match (requested, from, room) {
+            (Some(requested), ..) if requested != *days => {
+                "\nthe limit of the whole chat is shorter, and applies here too"
+            }
+            (Some(_), Some(_), Some(_)) => "\nto keep them, type /retain forever before then",
+            (Some(_), Some(_), None) => {
+                "\nto keep them, type /retain forever everywhere before then"
+            }
+            (None, ..) | (_, None, _) => "",
+        };
+        state.add_note(&typed_in, format!("{text}{hint}"));
+    }
+}
+
+/// Stores a room's new limit, and adds `text` to the room as a note.
+fn limit_changed(state: &mut State, room: &str, days: u32, text: String) {
+    let now = state.now;
+    let Some(room) = state.find(room) else {
+        return;
+    };
+    let limit = (days > 0).then_some(days);
+    let is_own = std::mem::take(&mut room.awaits_retention_notice);
+    // A new limit for the whole chat also sends a notice to rooms that keep their own, shorter limit.
+    if room.retention != limit && !is_own {
+        room.timeline.add_note(now, text, false);
+    }
+    room.retention = limit;
+}

@@ -1,0 +1,56 @@
+//! Handles a direct conversation with a user name that does not exist: closes the conversation, and moves the unsent
+//! text to the composer of the room that was shown before.
+
+use super::membership;
+use crate::private_file::OnDisk;
+use crate::tui::input::composer::Composer;
+use crate::tui::model::event::{Effect, OutboxEntry};
+use crate::tui::model::state::State;
+use crate::tui::writing::outbox;
+
+/// Closes a direct conversation after the node has reported that the recipient does not exist. Moves the unsent text to
+/// the composer of the previously shown room. Returns `None` and does nothing if that composer is not empty, or if the
+/// conversation has other messages or a draft.
+pub fn close_conversation(state: &mut State, room: &str) -> Option<Vec<Effect>> {
+    let at = state.index_of(room)?;
+    let closing = &state.rooms[at];
+    // The client has the other user's id, so that user exists, whatever the node's error says.
+    if closing.with.is_some() {
+        return None;
+    }
+    let name = closing.name.strip_prefix('@')?.to_owned();
+    let way_back = closing.way_back.clone();
+    let waiting: Vec<&OutboxEntry> = outbox::messages_in(state, room).collect();
+    let text = match &waiting[..] {
+        [] => None,
+        [one] if one.failed.is_some() => Some(one.text().to_owned()),
+        _ => return None,
+    };
+    let was_said = closing.timeline.messages_newest_first().next().is_some();
+    if was_said || !closing.composer.is_idle() {
+        return None;
+    }
+    let back = way_back.as_deref().and_then(|back| state.find(back));
+    let line = match back {
+        Some(room) => Some(&room.composer),
+        None => (state.rooms.len() == 1).then_some(&state.roomless),
+    };
+    if text.is_some() && !line.is_some_and(Composer::is_idle) {
+        return None;
+    }
+    let (_, mut effects) = membership::close(state, at, way_back.as_deref());
+    let word = format!("there is no user {name}: /who lists who is in a room");
+    if let Some(text) = text {
+        let back = way_back.as_deref().and_then(|back| state.index_of(back));
+        let line = match back {
+            Some(back) => &mut state.rooms[back].composer,
+            None => &mut state.roomless,
+        };
+        line.insert(&format!("/msg {name} {text}"));
+        state.flash_error(word);
+    } else {
+        state.flash_news(word);
+    }
+    effects.extend([Effect::KeepDrafts(OnDisk::Now), state.save_outbox()]);
+    Some(effects)
+}

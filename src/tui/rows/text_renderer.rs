@@ -1,0 +1,228 @@
+//! Renders a message's Markdown text as styled rows. Code blocks have no left or right border, so that selecting them
+//! with the mouse copies only the code.
+
+use std::borrow::Cow;
+
+use ratatui::style::{Modifier, Style};
+use ratatui::text::{Line, Span};
+
+use crate::markup::name_prefix;
+use crate::tui::model::state::Me;
+use crate::tui::text::markup::{BlockBody, StyledText, TextBlock, TextKind, TextStyle, TokenKind};
+use crate::tui::text::sanitize::{truncate, width};
+use crate::tui::text::theme::Theme;
+use crate::tui::text::wrap::{wrap, wrap_anywhere};
+
+/// The horizontal rules above and below a code block are at least this many cells wide, unless the row is narrower.
+const RULE_CELLS_MIN: usize = 16;
+
+/// Renders the texts of messages as rows, with the settings in these fields.
+#[derive(Clone, Copy)]
+pub struct TextRenderer<'a> {
+    pub theme: Theme,
+    /// The style of text without markup.
+    pub base: Style,
+    /// The signed-in user. Mentions of this user are highlighted. `None` turns this highlighting off.
+    pub me: Option<&'a Me>,
+    /// Returns whether a room with this name exists. Only then is `#name` highlighted in a text.
+    pub is_room: &'a dyn Fn(&str) -> bool,
+    /// The width of a row in cells.
+    pub cells: usize,
+}
+
+impl TextRenderer<'_> {
+    /// Renders the blocks of a text as rows. `tail` has labels such as "(edited)", which follow the text.
+    pub fn rows(&self, parts: &[TextBlock], tail: &[(&str, Style)]) -> Vec<Line<'static>> {
+        let mut rows = Vec::new();
+        for (at, part) in parts.iter().enumerate() {
+            let last = at + 1 == parts.len();
+            let before_max = self.cells / 2;
+            let first = truncate(&part.first_prefix, before_max);
+            let further = truncate(&part.next_prefix, before_max);
+            let cells = self.cells - width(&first).max(width(&further));
+            let lines = match &part.body {
+                BlockBody::Text(pieces) => {
+                    let mut styled = self.styled(pieces, part.quoted);
+                    if last {
+                        styled.extend(tail.iter().map(|(text, style)| ((*text).into(), *style)));
+                    }
+                    wrap(&borrowed(&styled), cells)
+                }
+                BlockBody::Code { language, lines } => self.code_block(language, lines, cells),
+            };
+            for (row, mut line) in lines.into_iter().enumerate() {
+                let before = if row == 0 { &first } else { &further };
+                if !before.is_empty() {
+                    let span = Span::styled(before.clone(), self.theme.quiet());
+                    line.spans.insert(0, span);
+                }
+                rows.push(line);
+            }
+            if last && !tail.is_empty() && matches!(part.body, BlockBody::Code { .. }) {
+                self.close_code_block(tail, &mut rows);
+            }
+        }
+        rows
+    }
+
+    /// Appends the labels in `tail`, such as "(edited)", to the horizontal rule below a code block. Shortens the rule
+    /// if the row is too narrow for both. If nothing of the rule would remain, puts the labels on a new row instead.
+    fn close_code_block(&self, tail: &[(&str, Style)], rows: &mut Vec<Line<'static>>) {
+        let wanted = tail.iter().map(|(text, _)| width(text)).sum::<usize>();
+        if let Some(line) = rows.last_mut() {
+            let over = (width_of(line) + wanted).saturating_sub(self.cells);
+            let rule = line.spans.last_mut();
+            if let Some(rule) = rule.filter(|rule| rule.content.chars().count() > over) {
+                let left = rule.content.chars().count() - over;
+                rule.content = rule.content.chars().take(left).collect::<String>().into();
+                let spans = tail
+                    .iter()
+                    .map(|(text, style)| Span::styled((*text).to_owned(), *style));
+                line.spans.extend(spans);
+                return;
+            }
+        }
+        let mut tail = tail.to_vec();
+        tail[0].0 = tail[0].0.trim_start();
+        rows.extend(wrap(&tail, self.cells));
+    }
+
+    /// Renders a text without markup. `tail` has labels such as "(edited)", which follow the text.
+    pub fn plain_rows(&self, text: &str, tail: &[(&str, Style)]) -> Vec<Line<'static>> {
+        let mut styled = Vec::new();
+        self.push_mentions(text, self.base, &mut styled);
+        styled.extend(tail.iter().map(|(text, style)| ((*text).into(), *style)));
+        wrap(&borrowed(&styled), self.cells)
+    }
+
+    fn styled<'p>(&self, pieces: &'p [StyledText], quoted: bool) -> Vec<(Cow<'p, str>, Style)> {
+        let mut styled = Vec::new();
+        let base = if quoted {
+            self.base.patch(self.theme.quiet())
+        } else {
+            self.base
+        };
+        for StyledText { text, style: look } in pieces {
+            let style = self.style(text, *look, base);
+            match look.kind {
+                // Without colours, inline code needs backticks to differ from normal text.
+                TextKind::Code if !self.theme.colour => {
+                    styled.push((Cow::Owned(format!("`{text}`")), style));
+                }
+                TextKind::Text => self.push_mentions(text, style, &mut styled),
+                TextKind::Mention => {
+                    // `text` begins with a mention, such as `@ann`. In languages without spaces between words, `text`
+                    // may continue after the name, as in `@annさん`. That remainder gets the style of normal text. If the
+                    // mention names the signed-in user, `push_mentions` highlights it.
+                    let is_me = self.me.is_some_and(|me| !me.mentions_in(text).is_empty());
+                    let name = if is_me { "" } else { name_prefix(text) };
+                    let rest = self.style(
+                        text,
+                        TextStyle {
+                            kind: TextKind::Text,
+                            ..*look
+                        },
+                        base,
+                    );
+                    if !name.is_empty() {
+                        styled.push((name.into(), style));
+                    }
+                    self.push_mentions(&text[name.len()..], rest, &mut styled);
+                }
+                TextKind::Code
+                | TextKind::Link
+                | TextKind::Address
+                | TextKind::Warning
+                | TextKind::Room => {
+                    styled.push((text.into(), style));
+                }
+            }
+        }
+        styled
+    }
+
+    fn style(&self, text: &str, look: TextStyle, base: Style) -> Style {
+        let theme = self.theme;
+        let mut style = match look.kind {
+            TextKind::Text => base,
+            TextKind::Code => base.patch(theme.inline_code()),
+            TextKind::Link => base.patch(theme.link()),
+            TextKind::Address => theme.quiet(),
+            TextKind::Warning => theme.warning(),
+            TextKind::Mention => base.patch(theme.strong()),
+            TextKind::Room if (self.is_room)(text.trim_start_matches('#')) => {
+                base.patch(theme.strong())
+            }
+            TextKind::Room => base,
+        };
+        if look.strong {
+            style = style.add_modifier(Modifier::BOLD);
+        }
+        if look.emphasis {
+            style = style.add_modifier(Modifier::ITALIC);
+        }
+        if look.strike {
+            // Dim the text too, because not every terminal supports strikethrough.
+            style = style.add_modifier(Modifier::CROSSED_OUT | Modifier::DIM);
+        }
+        style
+    }
+
+    /// Appends `text` to the list `to` as styled pieces, with the mentions of the signed-in user highlighted.
+    fn push_mentions<'p>(&self, text: &'p str, style: Style, to: &mut Vec<(Cow<'p, str>, Style)>) {
+        let mut from = 0;
+        for call in self.me.map_or(Vec::new(), |me| me.mentions_in(text)) {
+            if call.start > from {
+                to.push((text[from..call.start].into(), style));
+            }
+            from = call.end;
+            to.push((text[call].into(), style.patch(self.theme.own_name())));
+        }
+        if from < text.len() {
+            to.push((text[from..].into(), style));
+        }
+    }
+
+    /// Renders a code block between two horizontal lines.
+    fn code_block(
+        &self,
+        language: &str,
+        lines: &[Vec<(TokenKind, String)>],
+        cells: usize,
+    ) -> Vec<Line<'static>> {
+        let theme = self.theme;
+        let line_cells =
+            |line: &Vec<(TokenKind, String)>| line.iter().map(|(_, text)| width(text)).sum();
+        let longest = lines.iter().map(line_cells).max().unwrap_or(0);
+        let across = longest.max(RULE_CELLS_MIN).min(cells);
+        let name = truncate(language, across.saturating_sub(6));
+        let head = if name.is_empty() {
+            String::new()
+        } else {
+            format!("── {name} ")
+        };
+        let rule = |head: String| {
+            let dashes = "─".repeat(across.saturating_sub(width(&head)));
+            Line::from(Span::styled(head + &dashes, theme.quiet()))
+        };
+        let mut rows = vec![rule(head)];
+        for line in lines {
+            let pieces = line
+                .iter()
+                .map(|(kind, text)| (text.as_str(), theme.code(*kind)));
+            let pieces: Vec<(&str, Style)> = pieces.collect();
+            rows.extend(wrap_anywhere(&pieces, cells));
+        }
+        rows.push(rule(String::new()));
+        rows
+    }
+}
+
+fn width_of(line: &Line<'_>) -> usize {
+    line.spans.iter().map(|span| width(&span.content)).sum()
+}
+
+fn borrowed<'p>(styled: &'p [(Cow<'_, str>, Style)]) -> Vec<(&'p str, Style)> {
+    let pieces = styled.iter().map(|(text, style)| (text.as_ref(), *style));
+    pieces.collect()
+}

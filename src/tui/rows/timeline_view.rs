@@ -1,0 +1,441 @@
+//! Renders the messages and notices of a timeline as rows of styled text.
+
+use ratatui::layout::Rect;
+use ratatui::style::Style;
+use ratatui::text::{Line, Span};
+
+use super::text_renderer::TextRenderer;
+use crate::markup;
+use crate::protocol::names::PRIVATE_PREFIX;
+use crate::protocol::server::Message;
+use crate::protocol::{MessageId, Ts, Uid};
+use crate::tui::input::keys::Action;
+use crate::tui::model::event::OutboxEntry;
+use crate::tui::model::room::TuiRoom;
+use crate::tui::model::state::{Me, State};
+use crate::tui::model::timeline::{Item, ItemPosition, Post};
+use crate::tui::reading::selection::MessageTarget;
+use crate::tui::text::sanitize::{expand_tabs, pad, truncate, width};
+use crate::tui::text::theme::Theme;
+use crate::tui::text::wrap::wrap;
+use crate::tui::writing::changes;
+use crate::tui::writing::outbox;
+
+/// Consecutive messages of one author show the name only once, unless they are at least this many microseconds apart.
+const SAME_AUTHOR_US: i64 = 300_000_000;
+
+/// Maximum number of names to show with a reaction.
+const REACTION_NAMES_MAX: usize = 3;
+
+/// The index of the span with the author's name in a message's row. The time comes first.
+pub const NAME_SPAN: usize = 1;
+
+/// The width of a time such as "12:04 " in cells.
+const TIME_CELLS: usize = 6;
+
+/// A message or notice of the timeline, with the item above it. That item determines whether separators and the
+/// author's name appear.
+#[derive(Clone, Copy)]
+pub struct ItemContext<'a> {
+    pub before: Option<(&'a ItemPosition, &'a Item)>,
+    pub place: &'a ItemPosition,
+    pub item: &'a Item,
+}
+
+/// Renders the messages and notices of a room as rows of text.
+#[derive(Clone, Copy)]
+pub struct TimelineView<'a> {
+    state: &'a State,
+    pub room: &'a TuiRoom,
+    theme: Theme,
+    /// The number of rows that the screen has for messages.
+    pub height: usize,
+    /// The width of a row in cells.
+    cells: usize,
+    name_cells: usize,
+}
+
+impl<'a> TimelineView<'a> {
+    pub fn new(state: &'a State, room: &'a TuiRoom, area: Rect) -> TimelineView<'a> {
+        let cells = usize::from(area.width);
+        let name_cells = match cells {
+            ..30 => 4,
+            30..45 => 8,
+            45..70 => 10,
+            70.. => 14,
+        };
+        TimelineView {
+            state,
+            room,
+            theme: state.theme,
+            height: usize::from(area.height),
+            cells,
+            name_cells,
+        }
+    }
+
+    /// Renders a message or a notice. If `topmost` is true, the author's name always appears.
+    pub fn item_rows(&self, context: ItemContext<'_>, topmost: bool) -> Vec<Line<'static>> {
+        let (before, place) = (context.before, context.place);
+        let mut rows = Vec::new();
+        if before.is_none_or(|(above, _)| self.day(above.ts) != self.day(place.ts)) {
+            rows.push(self.separator(&self.day(place.ts), self.theme.quiet()));
+        }
+        if self.room.first_unread.as_ref() == Some(place) && before.is_some() {
+            rows.push(self.separator("new", self.theme.accent()));
+        }
+        match context.item {
+            Item::Post(post) => {
+                let continued = !topmost
+                    && rows.is_empty()
+                    && before.is_some_and(|(_, above)| is_continuation(above, &post.message));
+                let first = rows.len();
+                self.push_post(post, continued, &mut rows);
+                if let Some(MessageTarget::Post(id)) = self.selected()
+                    && *id == post.message.id
+                {
+                    self.mark_selected(&mut rows[first..]);
+                }
+            }
+            Item::Presence { came, went } => self.push_presence(came, went, &mut rows),
+            Item::Note(note) => {
+                let style = if note.wrong {
+                    self.theme.wrong()
+                } else {
+                    self.theme.quiet()
+                };
+                let sign = if note.wrong { "!" } else { "·" };
+                self.push_sentence(sign, &note.text, style, &mut rows);
+            }
+        }
+        rows
+    }
+
+    /// Returns the user's own messages that no node has acknowledged. They are shown below all other messages.
+    pub fn outbox_messages(&self) -> impl Iterator<Item = &OutboxEntry> {
+        outbox::messages_in(self.state, &self.room.name)
+    }
+
+    /// Renders a message that no node has acknowledged.
+    pub fn outbox_rows(&self, own: &OutboxEntry) -> Vec<Line<'static>> {
+        let theme = self.theme;
+        let (sign, style) = match &own.failed {
+            None => (" … sending".to_owned(), theme.quiet()),
+            Some(reason) => {
+                let again = self.state.keys.first(Action::Resend);
+                let again = again.unwrap_or_else(|| "/resend".to_owned());
+                let sign =
+                    format!(" ✗ not sent: {reason} ({again} sends it again, /discard drops it)");
+                (sign, theme.wrong())
+            }
+        };
+        let mut rows = Vec::new();
+        let me = self.state.me.as_ref().map(|me| (me.name.as_str(), &me.uid));
+        let mut text = self.quote(own.reply_to());
+        text.extend(self.text_rows(own.text(), theme.quiet(), None, &[(&sign, style)]));
+        self.push_body(Some(own.ts), me, text, false, &mut rows);
+        if let Some(MessageTarget::Pending(nonce)) = self.selected()
+            && *nonce == own.nonce
+        {
+            self.mark_selected(&mut rows);
+        }
+        rows
+    }
+
+    fn selected(&self) -> Option<&MessageTarget> {
+        Some(&self.state.selection.as_ref()?.target)
+    }
+
+    /// Highlights the time and the name of the selected message. The text keeps its style.
+    fn mark_selected(&self, rows: &mut [Line<'static>]) {
+        for row in rows {
+            let mut cells = 0;
+            for span in &mut row.spans {
+                if cells < self.indent() {
+                    span.style = span.style.patch(self.theme.chosen());
+                }
+                cells += width(&span.content);
+            }
+        }
+    }
+
+    /// Renders the quote of the message that a reply refers to, as a row above the text.
+    fn quote(&self, answered: Option<&MessageId>) -> Vec<Line<'static>> {
+        let Some(answered) = answered else {
+            return Vec::new();
+        };
+        let quote = match self.room.timeline.post(answered) {
+            Some(Post {
+                message: m,
+                ignored,
+                ..
+            }) if !ignored => {
+                let text = m
+                    .text
+                    .as_deref()
+                    .map(|text| self.state.memo.plain_text(after_leading_quote(text)));
+                let text = text.unwrap_or_else(|| "deleted".to_owned());
+                let words: Vec<&str> = text.split_whitespace().collect();
+                format!("↱ {}: {}", m.from, words.join(" "))
+            }
+            Some(_) | None => "↱ an earlier message".to_owned(),
+        };
+        let quote = truncate(&quote, self.cells.saturating_sub(self.indent()));
+        vec![Line::from(Span::styled(quote, self.theme.quiet()))]
+    }
+
+    fn push_post(&self, post: &Post, continued: bool, rows: &mut Vec<Line<'static>>) {
+        let theme = self.theme;
+        let message = &post.message;
+        let mentioned = self.state.me.as_ref();
+        let mentioned = mentioned.filter(|me| me.is_mentioned_in(message));
+        let text_style = if mentioned.is_some() {
+            theme.accent()
+        } else {
+            theme.plain()
+        };
+        let mut tail = Vec::new();
+        if message.edited.is_some() {
+            tail.push((" (edited)", theme.quiet()));
+        }
+        if message.late {
+            tail.push((" (came late)", theme.warning()));
+        }
+        let under_way = changes::pending_labels(self.state, &message.id);
+        tail.extend(under_way.into_iter().map(|word| (word, theme.warning())));
+        match post.copies {
+            0 => {}
+            1 => tail.push((" ✓", theme.quiet())),
+            2.. => tail.push((" ✓✓", theme.quiet())),
+        }
+        let mut text = self.quote(message.reply_to.as_ref());
+        text.extend(match &message.text {
+            Some(text) => self.text_rows(text, text_style, mentioned, &tail),
+            None => self.text_rows("message deleted", theme.quiet(), None, &tail),
+        });
+        let writer = (!continued).then_some((message.from.as_str(), &message.uid));
+        let found = self.room.found.as_ref() == Some(&message.id);
+        self.push_body(Some(message.ts), writer, text, found, rows);
+        self.push_reactions(message, rows);
+    }
+
+    fn push_reactions(&self, message: &Message, rows: &mut Vec<Line<'static>>) {
+        if message.reactions.is_empty() {
+            return;
+        }
+        let each = message.reactions.iter().filter_map(|(emoji, names)| {
+            let names = names.iter().map(String::as_str);
+            let names = names.filter(|name| !self.state.ignored.contains(name));
+            let names: Vec<&str> = names.collect();
+            let named = names.iter().take(REACTION_NAMES_MAX).copied();
+            let mut shown = format!("{emoji} {}", named.collect::<Vec<_>>().join(", "));
+            if names.len() > REACTION_NAMES_MAX {
+                shown.push_str(&format!(" +{}", names.len() - REACTION_NAMES_MAX));
+            }
+            (!names.is_empty()).then_some(shown)
+        });
+        let all = each.collect::<Vec<_>>().join("  ");
+        if !all.is_empty() {
+            self.push_line(&all, self.theme.quiet(), rows);
+        }
+    }
+
+    fn push_presence(&self, came: &[String], went: &[String], rows: &mut Vec<Line<'static>>) {
+        let named_max = if self.cells < 70 { 2 } else { 4 };
+        // A member of a private room stays a member after closing the client, so "left" would mislead.
+        let (joined, left) = match self.room.name.starts_with(PRIVATE_PREFIX) {
+            true => ("came online", "went offline"),
+            false => ("joined", "left"),
+        };
+        let sides = [(came, joined), (went, left)];
+        let sides = sides.iter().filter(|(names, _)| !names.is_empty());
+        let sides = sides.map(|(names, did)| format!("{} {did}", join_names(names, named_max)));
+        let text = sides.collect::<Vec<_>>().join("; ");
+        self.push_sentence("·", &text, self.theme.quiet(), rows);
+    }
+
+    /// Adds the rows of a notice: `text` in the text column, and the symbol `sign` in the name column.
+    fn push_sentence(&self, sign: &str, text: &str, style: Style, rows: &mut Vec<Line<'static>>) {
+        let gap = TIME_CELLS + self.name_cells - 1;
+        let text_cells = self.cells.saturating_sub(self.indent());
+        for (at, row) in wrap(&[(text, style)], text_cells).into_iter().enumerate() {
+            let head = if at == 0 {
+                format!("{}{sign}{}", " ".repeat(gap), self.bar())
+            } else {
+                format!("{}{}", " ".repeat(gap + 1), self.bar())
+            };
+            rows.push(prepend_spans(
+                vec![Span::styled(head, self.theme.quiet())],
+                row,
+            ));
+        }
+    }
+
+    /// Renders a message's text for the text column. `tail` has labels such as "(edited)", which follow the text.
+    /// Highlights mentions of `me`.
+    fn text_rows(
+        &self,
+        text: &str,
+        base: Style,
+        me: Option<&Me>,
+        tail: &[(&str, Style)],
+    ) -> Vec<Line<'static>> {
+        let dress = TextRenderer {
+            theme: self.theme,
+            base,
+            me,
+            is_room: &|name| self.state.rooms.iter().any(|room| room.name == name),
+            cells: self.cells.saturating_sub(self.indent()).max(2),
+        };
+        if self.state.plain {
+            dress.plain_rows(&expand_tabs(text, &mut 0), tail)
+        } else if markup::is_plain(text) {
+            dress.plain_rows(text, tail)
+        } else {
+            dress.rows(&self.state.memo.parts(text), tail)
+        }
+    }
+
+    /// Adds a text in the text column, and leaves the columns for time and name empty.
+    fn push_line(&self, text: &str, style: Style, rows: &mut Vec<Line<'static>>) {
+        let text_cells = self.cells.saturating_sub(self.indent());
+        self.push_body(None, None, wrap(&[(text, style)], text_cells), false, rows);
+    }
+
+    /// Adds rows with time, name and text. Only the first row shows time and name.
+    fn push_body(
+        &self,
+        ts: Option<Ts>,
+        writer: Option<(&str, &Uid)>,
+        text: Vec<Line<'static>>,
+        found: bool,
+        rows: &mut Vec<Line<'static>>,
+    ) {
+        // The sign `▸` marks the message that the user has jumped to.
+        let (sign, time_style) = if found {
+            ("▸", self.theme.accent())
+        } else {
+            (" ", self.theme.quiet())
+        };
+        for (at, row) in text.into_iter().enumerate() {
+            let time = match ts {
+                Some(ts) if at == 0 => format!("{}{sign}", self.time(ts)),
+                Some(_) | None => " ".repeat(TIME_CELLS),
+            };
+            let (name, style) = match writer {
+                Some((name, uid)) if at == 0 => {
+                    let name = truncate(name, self.name_cells);
+                    let gap = " ".repeat(self.name_cells.saturating_sub(width(&name)));
+                    (gap + &name, self.theme.name(uid))
+                }
+                Some(_) | None => (pad("", self.name_cells), self.theme.plain()),
+            };
+            let head = vec![
+                Span::styled(time, time_style),
+                Span::styled(name, style),
+                Span::styled(self.bar(), self.theme.quiet()),
+            ];
+            rows.push(prepend_spans(head, row));
+        }
+    }
+
+    /// Renders a horizontal line with a word in the middle.
+    fn separator(&self, word: &str, style: Style) -> Line<'static> {
+        let word = truncate(word, self.cells.saturating_sub(4));
+        let dashes = self.cells.saturating_sub(width(&word) + 2);
+        let left = dashes / 2;
+        let text = format!("{} {word} {}", "─".repeat(left), "─".repeat(dashes - left));
+        Line::from(Span::styled(text, style))
+    }
+
+    /// Returns the separator between names and texts.
+    fn bar(&self) -> &'static str {
+        if self.cells < 45 { " " } else { " │ " }
+    }
+
+    /// Returns the number of cells before the texts.
+    fn indent(&self) -> usize {
+        TIME_CELLS + self.name_cells + width(self.bar())
+    }
+
+    fn time(&self, ts: Ts) -> String {
+        self.state.format_time(ts, "%H:%M")
+    }
+
+    fn day(&self, ts: Ts) -> String {
+        self.state.format_time(ts, "%A, %-d %B %Y")
+    }
+}
+
+/// Joins names as in `ana, bo and cy`. A list of more than `named_max + 1` names is cut after `named_max` names, as in
+/// `ana, bo and 2 others`.
+fn join_names(names: &[String], named_max: usize) -> String {
+    match names {
+        [] => String::new(),
+        [one] => one.clone(),
+        [first @ .., last] if names.len() <= named_max + 1 => {
+            format!("{} and {last}", first.join(", "))
+        }
+        many => {
+            let others = many.len() - named_max;
+            format!("{} and {others} others", many[..named_max].join(", "))
+        }
+    }
+}
+
+/// Returns whether the message follows a message of the same author within a short time. Such a message is shown
+/// without the author's name.
+fn is_continuation(above: &Item, message: &Message) -> bool {
+    match above {
+        Item::Post(post) => {
+            !is_me_action(message)
+                && post.message.uid == message.uid
+                && post.message.from == message.from
+                && message.ts.0 - post.message.ts.0 < SAME_AUTHOR_US
+        }
+        Item::Presence { .. } | Item::Note(_) => false,
+    }
+}
+
+/// Returns whether the whole text is in italics, as the command `/me` sends it. Such a message always shows its
+/// author's name.
+fn is_me_action(message: &Message) -> bool {
+    let text = message.text.as_deref().unwrap_or_default();
+    let within = |mark| {
+        let inner = text.strip_prefix(mark)?.strip_suffix(mark)?;
+        (!inner.is_empty() && !inner.contains(mark) && !inner.contains('\n')).then_some(())
+    };
+    within('*').or_else(|| within('_')).is_some()
+}
+
+fn prepend_spans(mut head: Vec<Span<'static>>, row: Line<'static>) -> Line<'static> {
+    head.extend(row.spans);
+    Line::from(head)
+}
+
+/// Returns the text without its leading block quote, because the quoted words are not the author's. If there is nothing
+/// but a quote, returns the whole text.
+fn after_leading_quote(text: &str) -> &str {
+    let mut rest = text;
+    while rest.trim_start().starts_with('>') {
+        rest = rest.split_once('\n').map_or("", |(_, rest)| rest);
+    }
+    if rest.trim().is_empty() { text } else { rest }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_long_list_of_names_is_shortened_to_the_first_few() {
+        let names = |count: usize| -> Vec<String> {
+            let all = ["ana", "bo", "cy", "dan", "eve"];
+            all[..count].iter().map(ToString::to_string).collect()
+        };
+        assert_eq!(join_names(&names(1), 2), "ana");
+        assert_eq!(join_names(&names(2), 2), "ana and bo");
+        assert_eq!(join_names(&names(3), 2), "ana, bo and cy");
+        assert_eq!(join_names(&names(5), 2), "ana, bo and 3 others");
+    }
+}

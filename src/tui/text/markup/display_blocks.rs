@@ -1,0 +1,240 @@
+//! Turns the Markdown of a message into a flat list of blocks, each with the prefixes of its rows, such as `> `. The
+//! view only has to wrap and colour them.
+
+use super::highlight::{TokenKind, Tokens, highlight};
+use crate::markup::{Block, Inline, Link, ListItem, Mark, parse_blocks};
+use crate::tui::text::sanitize::{expand_tabs, sanitize_text};
+
+/// A block of text or code, ready to be shown.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct TextBlock {
+    /// The text before the block's first row, such as `• ` in a list. Each further row begins with `next_prefix`.
+    pub first_prefix: String,
+    pub next_prefix: String,
+    /// Whether the block is part of a quote.
+    pub quoted: bool,
+    pub body: BlockBody,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum BlockBody {
+    Text(Vec<StyledText>),
+    Code { language: String, lines: Tokens },
+}
+
+/// Text in a single style.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct StyledText {
+    pub text: String,
+    pub style: TextStyle,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct TextStyle {
+    pub strong: bool,
+    pub emphasis: bool,
+    pub strike: bool,
+    pub kind: TextKind,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum TextKind {
+    #[default]
+    Text,
+    Code,
+    Link,
+    /// The URL of a link.
+    Address,
+    /// The real host of a link whose label suggests a different destination.
+    Warning,
+    Mention,
+    Room,
+}
+
+/// Parses a text into blocks; returns at least one.
+pub fn parse_parts(text: &str) -> Vec<TextBlock> {
+    let pieces: Vec<String> = text
+        .split('\t')
+        .map(|piece| sanitize_text(piece, true))
+        .collect();
+    let text = pieces.join("\t");
+    let mut parts = Vec::new();
+    let before = Prefix::default();
+    for block in parse_blocks(&text) {
+        before.push(block, &mut parts);
+    }
+    if parts.is_empty() {
+        parts.push(before.part(BlockBody::Text(Vec::new())));
+    }
+    parts
+}
+
+/// Returns a text without its markup, for places with a single line.
+pub fn plain_text(parts: &[TextBlock]) -> String {
+    let parts = parts.iter().map(|part| match &part.body {
+        BlockBody::Text(pieces) => {
+            let shown = pieces
+                .iter()
+                .filter(|piece| piece.style.kind != TextKind::Address);
+            let text: String = shown.map(|piece| piece.text.as_str()).collect();
+            let first = if part.quoted { "" } else { &part.first_prefix };
+            format!("{}{text}", first.trim_start())
+        }
+        BlockBody::Code { lines, .. } => {
+            let line = |line: &Vec<(TokenKind, String)>| -> String {
+                line.iter().map(|(_, text)| text.as_str()).collect()
+            };
+            lines.iter().map(line).collect::<Vec<_>>().join(" ")
+        }
+    });
+    parts.collect::<Vec<_>>().join(" ")
+}
+
+/// The prefixes of the next block's rows, such as `> ` in a quote.
+#[derive(Clone, Default)]
+struct Prefix {
+    first_row: String,
+    next_rows: String,
+    quoted: bool,
+}
+
+impl Prefix {
+    fn part(&self, body: BlockBody) -> TextBlock {
+        TextBlock {
+            first_prefix: self.first_row.clone(),
+            next_prefix: self.next_rows.clone(),
+            quoted: self.quoted,
+            body,
+        }
+    }
+
+    fn push(&self, block: Block, parts: &mut Vec<TextBlock>) {
+        match block {
+            Block::Paragraph(inlines) => {
+                let mut pieces = Vec::new();
+                flatten(inlines, TextStyle::default(), &mut pieces);
+                let mut cells = 0;
+                for piece in &mut pieces {
+                    piece.text = expand_tabs(&piece.text, &mut cells);
+                }
+                parts.push(self.part(BlockBody::Text(pieces)));
+            }
+            Block::Code { language, text } => {
+                let lines = highlight(&language, &expand_tabs(&text, &mut 0));
+                parts.push(self.part(BlockBody::Code { language, lines }));
+            }
+            Block::Quote(blocks) => {
+                let inner = Prefix {
+                    first_row: format!("{}> ", self.first_row),
+                    next_rows: format!("{}> ", self.next_rows),
+                    quoted: true,
+                };
+                inner.push_all(blocks, parts);
+            }
+            Block::List(items) => {
+                let mut before = self.clone();
+                for item in items {
+                    before.item(item, parts);
+                    before.first_row.clone_from(&before.next_rows);
+                }
+            }
+        }
+    }
+
+    fn push_all(&self, blocks: Vec<Block>, parts: &mut Vec<TextBlock>) {
+        let mut before = self.clone();
+        for block in blocks {
+            before.push(block, parts);
+            before.first_row.clone_from(&before.next_rows);
+        }
+    }
+
+    fn item(&self, item: ListItem, parts: &mut Vec<TextBlock>) {
+        let sign = match item.number {
+            Some(number) => format!("{number}. "),
+            None => "• ".to_owned(),
+        };
+        let inner = Prefix {
+            first_row: format!("{}{sign}", self.first_row),
+            next_rows: format!("{}{}", self.next_rows, " ".repeat(sign.chars().count())),
+            quoted: self.quoted,
+        };
+        inner.push_all(item.blocks, parts);
+    }
+}
+
+fn flatten(inlines: Vec<Inline>, look: TextStyle, pieces: &mut Vec<StyledText>) {
+    for inline in inlines {
+        let mut put = |text: String, what: TextKind| {
+            // All text within a link has the style of the link.
+            let what = if what == TextKind::Text {
+                look.kind
+            } else {
+                what
+            };
+            let look = TextStyle { kind: what, ..look };
+            match pieces.last_mut() {
+                Some(last) if last.style == look => last.text.push_str(&text),
+                Some(_) | None => pieces.push(StyledText { text, style: look }),
+            }
+        };
+        match inline {
+            Inline::Text(text) => put(text, TextKind::Text),
+            Inline::Code(text) => put(text, TextKind::Code),
+            Inline::Mention(text) => put(text, TextKind::Mention),
+            Inline::Room(text) => put(text, TextKind::Room),
+            Inline::Marked(mark, inner) => {
+                let mut look = look;
+                match mark {
+                    Mark::Strong => look.strong = true,
+                    Mark::Emphasis => look.emphasis = true,
+                    Mark::Strike => look.strike = true,
+                }
+                flatten(inner, look, pieces);
+            }
+            Inline::Link(link) => link_pieces(link, look, pieces),
+        }
+    }
+}
+
+/// Appends a link's label. If the URL differs from the label, also appends the URL, because a terminal cannot show it
+/// on hover as a browser does.
+fn link_pieces(link: Link, look: TextStyle, pieces: &mut Vec<StyledText>) {
+    let from = pieces.len();
+    let what = TextKind::Link;
+    flatten(link.label, TextStyle { kind: what, ..look }, pieces);
+    let shown: String = pieces[from..]
+        .iter()
+        .map(|piece| piece.text.as_str())
+        .collect();
+    let bare = |text: &str| text.trim().trim_end_matches('/').to_lowercase();
+    let says_all = bare(&shown) == bare(&link.address)
+        || Some(bare(&shown).as_str()) == bare(&link.address).split_once("://").map(|(_, r)| r);
+    let address = |text: String, what: TextKind| StyledText {
+        text,
+        style: TextStyle {
+            kind: what,
+            ..TextStyle::default()
+        },
+    };
+    if !says_all {
+        pieces.push(address(format!(" ({})", link.address), TextKind::Address));
+    }
+    if let Some(host) = link.host
+        && !shows_host(&link.address, &host)
+    {
+        pieces.push(address(format!(" [{host}]"), TextKind::Warning));
+    }
+}
+
+/// Returns whether exactly this host follows the URL's scheme, such as `https://`. If not, the caller shows the host
+/// separately, because readers could be misled about where the link leads.
+fn shows_host(address: &str, host: &str) -> bool {
+    let lower = address.to_lowercase();
+    let from = lower
+        .split_once("://")
+        .or_else(|| lower.split_once(':'))
+        .map_or(lower.as_str(), |(_, rest)| rest);
+    from.strip_prefix(host)
+        .is_some_and(|rest| !rest.starts_with(|c: char| c.is_alphanumeric() || ".@-".contains(c)))
+}

@@ -1,0 +1,13 @@
+//! Prepares the Markdown of messages for the screen: styles, and the colours of code. Each text is parsed once, and not
+//! each time that the client draws the screen ([`cache`]).
+
+pub mod cache;
+mod display_blocks;
+mod highlight;
+#[cfg(test)]
+mod tests;
+
+#[cfg(test)]
+use display_blocks::parse_parts;
+pub use display_blocks::{BlockBody, StyledText, TextBlock, TextKind, TextStyle};
+pub use highlight::TokenKind;

@@ -1,0 +1,9 @@
+//! Text on its way to the screen: sanitizing, wrapping, colours and highlighting.
+
+pub(super) mod emoji;
+pub(super) mod fuzzy;
+pub(crate) mod markup;
+pub mod sanitize;
+pub(super) mod search_highlight;
+pub mod theme;
+pub(super) mod wrap;

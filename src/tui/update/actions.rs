@@ -1,0 +1,150 @@
+//! Performs the actions that keys trigger in the chat, while no dialog is open.
+
+use crate::tui::dialogs::{search, switcher};
+use crate::tui::input::composer::Purpose;
+use crate::tui::input::keys::Action;
+use crate::tui::model::event::Effect;
+use crate::tui::model::room::TuiRoom;
+use crate::tui::model::state::{Overlay, State};
+use crate::tui::monitor;
+use crate::tui::reading::{first_unread, navigation, reader, selection};
+use crate::tui::writing::{completion, outbox, sending};
+
+/// A second Ctrl+C within this many microseconds quits.
+const DOUBLE_INTERRUPT_US: i64 = 2_000_000;
+
+/// Performs an action that a key or the room switcher requests.
+pub(crate) fn perform(state: &mut State, action: Action) -> Vec<Effect> {
+    match action {
+        Action::Send => return sending::submit(state),
+        Action::Resend => return outbox::resend(state, |_| true),
+        Action::EditLast => {
+            let effects = selection::leave(state);
+            sending::begin_edit(state);
+            return effects;
+        }
+        Action::Complete => completion::complete_next(state, false),
+        Action::CompleteBack => completion::complete_next(state, true),
+        Action::Up => line_up(state),
+        Action::Down => line_down(state),
+        Action::PageUp => {
+            reader::scroll(state, -navigation::page_rows(state));
+            navigation::flash_if_cut_off(state);
+        }
+        Action::PageDown => reader::scroll(state, navigation::page_rows(state)),
+        Action::ScrollUp => reader::scroll(state, -1),
+        Action::ScrollDown => reader::scroll(state, 1),
+        Action::Newest => return reader::to_newest(state),
+        Action::NewestOrEnd => return newest_or_end(state),
+        Action::FirstUnread => return first_unread::go(state),
+        Action::Search => return search::open(state, ""),
+        Action::Select => selection::begin(state),
+        Action::PreviousRoom => return navigation::show_adjacent(state, -1),
+        Action::NextRoom => return navigation::show_adjacent(state, 1),
+        Action::ActiveRoom => return navigation::show_next_unread(state),
+        Action::LastRoom => return navigation::show_previous(state),
+        Action::Room(number) => return navigation::show_room(state, usize::from(number) - 1),
+        Action::Monitor => return monitor::toggle(state),
+        Action::Switcher => return switcher::open(state),
+        // Other modules handle these actions, because their keys work only in the monitoring pane, in a list or while a
+        // message is selected.
+        Action::Pane(_) | Action::Choice(_) | Action::Deed(_) => {}
+        Action::Help => state.overlay = Overlay::Help { row: 0 },
+        Action::Redraw => return vec![Effect::Redraw],
+        Action::Cancel => state.composer_mut().leave(),
+        Action::Interrupt => return interrupt(state),
+        Action::Quit => return vec![Effect::Quit],
+        Action::Edit(edit) => state.composer_mut().apply(edit),
+    }
+    Vec::new()
+}
+
+/// Handles the Up key, which normally moves the cursor one line up. In an empty composer, it starts editing the user's
+/// last message. Otherwise, with the cursor on the first line, it recalls the previous entry of the input history,
+/// unless that would discard an unsaved edit of a message.
+fn line_up(state: &mut State) {
+    let last_is_stored = !sending::has_pending(state);
+    let last_own = sending::last_own(state).ok().filter(|_| last_is_stored);
+    let browses = state.sent_lines.is_browsing();
+    let composer = state.composer_mut();
+    if composer.up() {
+        return;
+    }
+    match (&composer.purpose, last_own) {
+        (Purpose::Edit(_), _) if !composer.is_unchanged() => return,
+        (Purpose::New, Some(id)) if composer.is_empty() && !browses => {
+            return sending::edit_in_composer(state, id);
+        }
+        (Purpose::New | Purpose::Edit(_) | Purpose::Reply(_), _) => {}
+    }
+    let waits = !last_is_stored && composer.is_empty() && !browses;
+    let shown = composer.text();
+    let Some(at) = state.sent_lines.previous(&shown) else {
+        return;
+    };
+    if waits {
+        state.show_flash("your last message is not sent yet: this will be another one");
+    }
+    if let Some(line) = state.sent_lines.recall(at) {
+        state.composer_mut().recall(&line);
+    }
+}
+
+fn line_down(state: &mut State) {
+    let composer = state.composer_mut();
+    if composer.down() || matches!(composer.purpose, Purpose::Edit(_)) {
+        return;
+    }
+    let composer = state.composer();
+    if !state.sent_lines.is_browsing() || !(composer.is_empty() || composer.is_recalled()) {
+        return;
+    }
+    match state.sent_lines.forward() {
+        Some(line) => state.composer_mut().recall(&line),
+        None => state.composer_mut().reset(),
+    }
+}
+
+fn newest_or_end(state: &mut State) -> Vec<Effect> {
+    let elsewhere = |room: &TuiRoom| room.top_item().is_some() || room.found.is_some();
+    if state.room().is_some_and(elsewhere) {
+        return reader::to_newest(state);
+    }
+    state.composer_mut().line_end();
+    Vec::new()
+}
+
+/// Handles Ctrl+C. Does only the first of these that applies: cancel an edit, clear the text (undo restores it), cancel
+/// a reply, or quit on the second press.
+fn interrupt(state: &mut State) -> Vec<Effect> {
+    let composer = state.composer_mut();
+    match composer.purpose {
+        Purpose::Edit(_) => composer.leave(),
+        Purpose::New if composer.has_only_stashed_text() => {
+            composer.reset();
+            state.sent_lines.stop_browsing();
+        }
+        Purpose::New | Purpose::Reply(_) if !composer.is_empty() => {
+            composer.set_text("");
+            state.sent_lines.stop_browsing();
+        }
+        Purpose::Reply(_) => composer.leave(),
+        Purpose::New => return interrupt_twice(state),
+    }
+    Vec::new()
+}
+
+pub(crate) fn interrupt_twice(state: &mut State) -> Vec<Effect> {
+    let now = state.now;
+    let again = state
+        .interrupted
+        .is_some_and(|before| before.is_within(DOUBLE_INTERRUPT_US, now));
+    if again {
+        return vec![Effect::Quit];
+    }
+    state.interrupted = Some(now);
+    let key = state.keys.first(Action::Interrupt);
+    let word = format!("{} again quits", key.unwrap_or_default());
+    state.show_flash_for(DOUBLE_INTERRUPT_US, word);
+    Vec::new()
+}

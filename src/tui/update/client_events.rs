@@ -1,0 +1,334 @@
+//! Handles the events from the network client ([`crate::client`]): changes of the connection, and frames from the node.
+//! Each type of frame has its own handler.
+
+use std::sync::Arc;
+
+use super::{incoming, responses, user_activity};
+use crate::client::ClientEvent;
+use crate::protocol::accounts::AccountAnswer;
+use crate::protocol::error::ErrorCode;
+use crate::protocol::server::{ErrorFrame, Role, Room, ServerFrame, Session};
+use crate::protocol::{ClientFrame, RoomRef, Ts, UserName, VersionVector};
+use crate::tui::commands::people;
+use crate::tui::dialogs::former_user;
+use crate::tui::dialogs::{password_prompt, search};
+use crate::tui::model::event::Effect;
+use crate::tui::model::room::Membership;
+use crate::tui::model::state::{ConnectionState, Me, Overlay, PendingRequest, RoomRequest, State};
+use crate::tui::model::timeline::HistoryEdge;
+use crate::tui::monitor;
+use crate::tui::reading::{read_marker, refresh, unread};
+use crate::tui::rooms::{membership, private_rooms, retention};
+use crate::tui::text::sanitize::sanitize_text;
+use crate::tui::writing::{changes, outbox, sending};
+
+pub fn handle(state: &mut State, event: ClientEvent) -> Vec<Effect> {
+    if state.is_for_left_room(&event) {
+        return Vec::new();
+    }
+    match event {
+        ClientEvent::Connecting { node, attempt } => {
+            state.link = ConnectionState::Connecting {
+                address: node,
+                attempt,
+            };
+        }
+        ClientEvent::Online { session, .. } => return connected(state, *session),
+        ClientEvent::NameRefused { name, error } => return name_refused(state, &name, error),
+        ClientEvent::Offline { reason, retry_in } => {
+            let wait_us = i64::try_from(retry_in.as_micros()).unwrap_or(i64::MAX);
+            let retry_at = Ts(state.now.0.saturating_add(wait_us));
+            let reason = match &state.link {
+                // If the client has never been connected, the user may have mistyped the address, so the message shows
+                // the address.
+                ConnectionState::Connecting { address, .. } if state.last_node.is_none() => {
+                    format!("{reason} ({address})")
+                }
+                _ => reason,
+            };
+            disconnected(state, ConnectionState::Offline { reason, retry_at });
+        }
+        ClientEvent::Closed { reason } => disconnected(state, ConnectionState::Closed { reason }),
+        ClientEvent::Frame(frame) => return handle_frame(state, *frame),
+        ClientEvent::CaughtUp { room } => {
+            if let Some(room) = state.find(&room.to_string()) {
+                (room.caught_up, room.holes) = (true, false);
+            }
+        }
+        ClientEvent::Sent(sent) => return sending::sent(state, sent),
+        ClientEvent::Done { nonce, place } => return changes::acknowledged(state, &nonce, place),
+        ClientEvent::PutOff { error, .. } => {
+            // The network client retries the message or change automatically. A rate limit ends soon, so tell the user
+            // only about other errors.
+            if error.code != ErrorCode::RateLimited {
+                state.flash_news(format!("not stored yet: {}", error.message));
+            }
+        }
+        ClientEvent::Failed { nonce, error } => return sending::failed(state, &nonce, error),
+        ClientEvent::JoinRefused { room, error } => return join_refused(state, &room, error),
+        ClientEvent::Unanswered { re } => {
+            if let Some(asked) = state.asked.remove(&re) {
+                responses::request_lost(state, asked);
+            }
+        }
+    }
+    Vec::new()
+}
+
+fn connected(state: &mut State, session: Session) -> Vec<Effect> {
+    let first = state.me.is_none();
+    let former = former_user::session_opened(state, &session);
+    let away = state.me.as_ref().is_some_and(|me| me.away);
+    let renamed = state.me.as_ref().is_some_and(|me| me.name != session.user);
+    let is_other_user = state.me.as_ref().is_some_and(|me| me.uid != session.uid);
+    if is_other_user {
+        forget_previous_user(state);
+    }
+    state.me = Some(Me {
+        name: session.user.clone(),
+        uid: session.uid,
+        away,
+        member: !session.guest,
+        admin: session.role == Role::Admin,
+        words: match &session.former {
+            None => Arc::clone(&state.words),
+            Some(former) => {
+                let words = state.words.iter().chain([former]);
+                words.cloned().collect()
+            }
+        },
+    });
+    if state.last_node.is_some() {
+        refresh::mark_stale(state);
+    }
+    let another = state
+        .last_node
+        .as_ref()
+        .is_some_and(|before| *before != session.node);
+    match state.last_node.replace(session.node.clone()) {
+        Some(before) if before != session.node => {
+            state.flash_news(format!("moved from {before} to {}", session.node));
+        }
+        Some(_) => state.flash_news(format!("connected to {} again", session.node)),
+        None => {}
+    }
+    if first && state.is_new_device && session.guest {
+        let name = &session.user;
+        let text =
+            format!("you are {name} here; if you have a name in this chat already: /nick NAME");
+        state.flash_news(text);
+    }
+    if renamed {
+        state.flash_news(format!("you are {} now", session.user));
+    }
+    state.link = ConnectionState::Online {
+        node: session.node,
+        round_trip_us: None,
+    };
+    state.node_key = session.node_key;
+    state.rank = session.rank;
+    state.ticket = None;
+    if matches!(state.overlay, Overlay::Name { .. } | Overlay::Password(_)) {
+        state.overlay = Overlay::None;
+    }
+    state.pinged = None;
+    // Pending history requests were lost with the old connection. Clear them for direct conversations, so that the
+    // client can repeat them. A room's requests are cleared later, when the client has rejoined that room.
+    let direct = state.rooms.iter_mut().filter(|room| room.is_direct());
+    direct.for_each(incoming::clear_page_requests);
+    // If the user was a guest and has just signed in with a code, `former` holds a request to move the guest account's
+    // direct conversations to the new account. Send it first, so that the responses to the later requests include these
+    // conversations.
+    let mut effects = former;
+    if first {
+        effects.extend(outbox::send_all(state));
+        effects.extend(password_prompt::look_up_code_at_start(state));
+    }
+    // Send the read markers before the request for the room list: the list has unread counts, and the node computes
+    // them from the read markers.
+    effects.extend(read_marker::resend_markers(state, another));
+    effects.push(state.send_request(PendingRequest::Rooms, ClientFrame::Rooms));
+    if is_other_user {
+        effects.extend(membership::retry_refused(state));
+    }
+    for room in &session.rooms {
+        effects.extend(membership::enter(state, room));
+    }
+    if away {
+        effects.push(state.send_request(
+            PendingRequest::Away { on: true },
+            ClientFrame::Away { on: true },
+        ));
+    }
+    effects
+}
+
+/// Clears the read markers and the loaded direct messages, because the new session belongs to another user.
+fn forget_previous_user(state: &mut State) {
+    state.is_new_device = true;
+    for room in &mut state.rooms {
+        (room.read, room.read_lost) = (VersionVector::new(), false);
+        if room.is_direct() {
+            room.timeline.reset(HistoryEdge::More, HistoryEdge::End);
+            room.to_newest();
+        }
+    }
+}
+
+fn disconnected(state: &mut State, link: ConnectionState) {
+    state.link = link;
+    monitor::connection_lost(state);
+    for room in &mut state.rooms {
+        room.typing.clear();
+        room.typing_sent = None;
+        room.caught_up = room.is_direct();
+        if room.membership == Membership::Joined {
+            room.membership = Membership::Joining;
+        }
+    }
+}
+
+fn name_refused(state: &mut State, name: &UserName, error: ErrorFrame) -> Vec<Effect> {
+    state.refused_name = Some(name.clone());
+    let effects = match error.code == ErrorCode::Forbidden && state.me.is_some() {
+        // An administrator has removed the user from the chat, so drop the messages of private rooms.
+        true => private_rooms::forget_all(state),
+        false => Vec::new(),
+    };
+    // The node has refused the saved sign-in. If the user has started the program with a sign-in code or link, try that
+    // instead.
+    if let Some(ticket) = state.code_at_start.take() {
+        return password_prompt::use_code(state, ticket.as_str(), name.clone());
+    }
+    let has_prompt = password_prompt::ask_after_refusal(state, name, &error);
+    if state.ticket.is_none() {
+        former_user::stay(state);
+    }
+    if has_prompt {
+        state.link = ConnectionState::NeedsName;
+        return effects;
+    }
+    let suggested = error.suggestion.as_deref().map(UserName::parse);
+    let name = suggested.and_then(Result::ok).unwrap_or(name.clone());
+    state.ask_name(name.as_str(), error.message);
+    state.link = ConnectionState::NeedsName;
+    effects
+}
+
+/// Handles the node's refusal to let the user into a room. Closes the refused room, and shows the reason in the
+/// previously shown room. If the refused room has messages or unsent text, it stays open and shows the reason itself.
+fn join_refused(state: &mut State, room: &RoomRef, error: ErrorFrame) -> Vec<Effect> {
+    let now = state.now;
+    let Some(at) = state.index_of(&room.to_string()) else {
+        return Vec::new();
+    };
+    let refused = &mut state.rooms[at];
+    refused.membership = Membership::Refused;
+    let why = sanitize_text(&error.message, false);
+    let text = format!("{} cannot be entered: {why}", refused.title());
+    let has_messages = refused.timeline.messages_newest_first().next().is_some();
+    if has_messages || state.rooms.len() == 1 || membership::check_closable(state, at).is_err() {
+        state.rooms[at].timeline.add_note(now, text, true);
+        return Vec::new();
+    }
+    let back = state.shown_before.clone();
+    let (_, mut effects) = membership::close(state, at, back.as_deref());
+    effects.push(state.save_rooms());
+    if let Some(shown) = state.room_mut() {
+        shown.timeline.add_note(now, text, true);
+    }
+    effects
+}
+
+fn account_answer(state: &mut State, answer: &AccountAnswer) -> Vec<Effect> {
+    match answer {
+        AccountAnswer::Invited { room, by, manager } => {
+            return private_rooms::invited(state, room, by, *manager);
+        }
+        AccountAnswer::Joined { room } => return private_rooms::joined_elsewhere(state, room),
+        AccountAnswer::Expelled { room, now } => {
+            return private_rooms::expelled(state, room, now.as_deref());
+        }
+        AccountAnswer::Retention { .. } => {
+            retention::handle_frame(state, answer);
+            return Vec::new();
+        }
+        AccountAnswer::Rank { rank } => state.rank = *rank,
+        _ => {}
+    }
+    if let Some(PendingRequest::LookUpCode(ticket)) = state.take_request(answer.re()) {
+        state.ticket = Some(ticket);
+    }
+    responses::account_answer(state, answer);
+    Vec::new()
+}
+
+/// Handles the response to the creation of a private room, or to a join.
+fn room_answer(state: &mut State, room: Room) -> Vec<Effect> {
+    match state.take_request(room.re.as_ref()) {
+        Some(PendingRequest::CreateRoom(people)) => {
+            private_rooms::created(state, &room.room, people)
+        }
+        Some(PendingRequest::Account) => private_rooms::created(state, &room.room, Vec::new()),
+        Some(_) | None => incoming::room_entered(state, room),
+    }
+}
+
+fn handle_frame(state: &mut State, frame: ServerFrame) -> Vec<Effect> {
+    match frame {
+        ServerFrame::Room(room) => return room_answer(state, *room),
+        ServerFrame::NewMessage(message) => return incoming::new_message(state, message),
+        ServerFrame::MessageUpdate(update) => incoming::message_update(state, &update),
+        ServerFrame::History(history) => return incoming::history_page(state, history),
+        ServerFrame::UserJoin(joined) => user_activity::user_join(state, joined),
+        ServerFrame::UserLeave(left) => user_activity::user_leave(state, left),
+        ServerFrame::UserListUpdate(update) => user_activity::user_list(state, update),
+        ServerFrame::Away(away) => user_activity::away_changed(state, &away),
+        ServerFrame::Renamed(renamed) => user_activity::user_renamed(state, &renamed),
+        ServerFrame::Topic(topic) => user_activity::topic_changed(state, topic),
+        ServerFrame::Typing(typing) => user_activity::user_typing(state, typing),
+        ServerFrame::Read(read) => unread::read_in_other_session(state, &read),
+        ServerFrame::Gap(gap) => {
+            if let Some(room) = state.find(&gap.room) {
+                (room.caught_up, room.holes) = (false, true);
+            }
+        }
+        ServerFrame::Rooms(list) => {
+            let asked = state.take_request(list.re.as_ref());
+            return responses::room_list(state, asked, &list.rooms);
+        }
+        ServerFrame::Ok(done) => {
+            let asked = state.take_request(done.re.as_ref());
+            return responses::acknowledged(state, asked);
+        }
+        ServerFrame::Results(results) => match state.take_request(results.re.as_ref()) {
+            Some(PendingRequest::Search { serial }) => {
+                search::apply_results(state, serial, results)
+            }
+            Some(PendingRequest::In {
+                room,
+                about: RoomRequest::Whois(name),
+            }) => people::show_whois(state, &room, &name, results.messages.first()),
+            Some(_) | None => {}
+        },
+        ServerFrame::Pong(pong) => {
+            let asked = state.take_request(pong.re.as_ref());
+            responses::pong(state, asked);
+        }
+        ServerFrame::Stats(stats) => return monitor::update_stats(state, *stats),
+        ServerFrame::Error(error) => match (state.take_request(error.re.as_ref()), &error.re) {
+            // The client no longer waits for the response to this request, so ignore the error.
+            (None, Some(_)) => {}
+            (asked, _) => return responses::error(state, asked, error),
+        },
+        ServerFrame::Connect(connect) => state.is_secure = connect.secure,
+        ServerFrame::Session(session) => {
+            if state.take_request(session.re.as_ref()) == Some(PendingRequest::Password) {
+                password_prompt::stored(state, &session);
+            }
+        }
+        ServerFrame::Account(answer) => return account_answer(state, &answer),
+        ServerFrame::Sent(_) | ServerFrame::Disconnect(_) => {}
+    }
+    Vec::new()
+}

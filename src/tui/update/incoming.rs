@@ -1,0 +1,262 @@
+//! Adds incoming messages to their rooms: the first messages after a join, live messages, missed messages, and pages of
+//! history.
+
+use super::responses;
+use crate::protocol::server::Room as RoomFrame;
+use crate::protocol::server::{History, Message, MessageUpdate};
+use crate::protocol::{FIRST_ROOM, Ts};
+use crate::tui::model::event::Effect;
+use crate::tui::model::room::{Membership, Refresh, TuiRoom};
+use crate::tui::model::state::{PendingRequest, State};
+use crate::tui::model::timeline::{HistoryEdge, InsertResult};
+use crate::tui::reading::{attention, read_marker, reader, refresh, unread, unseen_mentions};
+use crate::tui::rooms::conversation::OtherUser;
+use crate::tui::rooms::{conversation, room_members};
+use crate::tui::writing::outbox;
+
+/// Handles the response to a join: the room's state with its newest messages, or the messages that this client has
+/// missed.
+pub(super) fn room_entered(state: &mut State, frame: RoomFrame) -> Vec<Effect> {
+    // The user may have closed the room meanwhile. The response must not open it again.
+    let Some(at) = state.index_of(&frame.room) else {
+        return Vec::new();
+    };
+    let room = &mut state.rooms[at];
+    room.membership = Membership::Joined;
+    room.topic = frame.topic;
+    (room.retention, room.awaits_retention_notice) = (frame.retention, false);
+    room.people.replace(frame.users, frame.total);
+    // This client's read marker may be ahead of the node's: the user may have read messages while offline, or the
+    // previously connected node may have failed to replicate the marker.
+    let untold = !frame.read.includes(&room.read);
+    room.read.merge(&frame.read);
+    room.holes = !room.fresh && frame.more;
+    let is_new = room.fresh && frame.created && !frame.private && frame.room != FIRST_ROOM;
+    if std::mem::take(&mut room.fresh) {
+        room.held = frame.since;
+        let older = if frame.more {
+            HistoryEdge::More
+        } else {
+            HistoryEdge::End
+        };
+        room.timeline.reset(older, HistoryEdge::End);
+        room.again = Refresh::NotNeeded;
+        room.to_newest();
+        add_first(state, at, frame.messages);
+        if is_new {
+            // If the user wanted to enter an existing room and misspelt its name, this note makes the typo obvious.
+            let word = format!("#{} is a new room; /remove takes it away again", frame.room);
+            state.rooms[at].timeline.add_note(state.now, word, false);
+        }
+        responses::show_replaced_password(state);
+    } else {
+        room.held.take_answer(&frame.since);
+        // After a history request has failed, the room sends no further ones on the same connection. This is a new
+        // connection, so allow them again.
+        clear_page_requests(room);
+        add_missed(state, at, frame.messages, &frame.updates);
+    }
+    let tells = untold
+        .then(|| read_marker::send_marker(state, at))
+        .flatten();
+    let looks = unread::request_older(state, at);
+    let members = room_members::request(state, &frame.room);
+    tells.into_iter().chain(looks).chain(members).collect()
+}
+
+pub(super) fn clear_page_requests(room: &mut TuiRoom) {
+    if room.timeline.older == HistoryEdge::Requested {
+        room.timeline.older = HistoryEdge::More;
+    }
+    if room.timeline.newer == HistoryEdge::Requested {
+        room.timeline.newer = HistoryEdge::More;
+    }
+}
+
+/// Adds the first messages that the client receives from a room.
+fn add_first(state: &mut State, at: usize, messages: Vec<Message>) {
+    let ids: Vec<_> = messages.iter().map(|message| message.id.clone()).collect();
+    for message in messages {
+        if state.is_me(&message.uid) {
+            outbox::remove(state, &message.nonce);
+        }
+        state.rooms[at].timeline.insert(message);
+    }
+    unread::count_initial(state, at, &ids);
+    state.rooms[at].timeline.trim(None);
+}
+
+fn add_missed(state: &mut State, at: usize, messages: Vec<Message>, updates: &[MessageUpdate]) {
+    for message in messages {
+        let (origin, seq) = (message.origin.clone(), message.seq);
+        add_message(state, at, message, true);
+        // The node also sends old messages that have changed, with their original `seq`. That is harmless here, because
+        // `mark_received` ignores numbers below the highest one so far.
+        state.rooms[at].mark_received(&origin, seq);
+    }
+    for update in updates {
+        state.rooms[at].timeline.update_live(update);
+        unread::uncount_removed(&mut state.rooms[at], &update.id);
+    }
+}
+
+pub(super) fn new_message(state: &mut State, message: Message) -> Vec<Effect> {
+    let direct = message.room.starts_with('@');
+    let closed = state.closed_conversations.get(&message.room);
+    let is_new = closed.is_none_or(|newest| message.ts > *newest);
+    let other = conversation::author(state, &message);
+    // Any message from the other person reopens a closed conversation, even an old message, which may have been
+    // delayed. The user's own message reopens it only if it is newer than the messages that were there at the closing,
+    // because the node's echo of an earlier message may arrive late.
+    let opens = direct && (is_new || other.is_some()) && !state.ignored.contains(&message.from);
+    let at = match other {
+        // This is the user's own message. If it arrives before its acknowledgement, the client may not know the node's
+        // label for the conversation. So find the conversation by the nonce, the id that the client gave the message.
+        None => conversation::room_awaiting(state, &message.nonce)
+            .and_then(|at| conversation::apply_identity(state, at, &message.room, None)),
+        Some(_) => None,
+    };
+    let Some(at) = at
+        .or_else(|| conversation::resolve(state, &message.room, other.as_ref()))
+        .or_else(|| opens.then(|| conversation::open(state, &message.room, other.as_ref())))
+    else {
+        return Vec::new();
+    };
+    let (origin, seq) = (message.origin.clone(), message.seq);
+    // Clone only direct messages and mentions, because no other message causes a notification.
+    let meant = direct || mentions_me(state, &message);
+    let copy = meant.then(|| message.clone());
+    let rings = add_message(state, at, message, false);
+    state.rooms[at].mark_received(&origin, seq);
+    match copy {
+        Some(message) if rings => attention::ring(state, at, &message),
+        Some(_) | None => Vec::new(),
+    }
+}
+
+/// Adds a message to its room, and to the unread count if necessary. Returns true if the message is new to the user,
+/// and is a direct message or mentions the user.
+fn add_message(state: &mut State, at: usize, message: Message, missed: bool) -> bool {
+    let mine = state.is_me(&message.uid);
+    let reading = read_marker::is_reading(state, at);
+    let named = mentions_me(state, &message);
+    let ignored = state.ignored.contains(&message.from);
+    if mine {
+        outbox::remove(state, &message.nonce);
+    }
+    let room = &mut state.rooms[at];
+    room.typing.remove(&message.uid);
+    let place = crate::tui::model::timeline::position_of(&message);
+    let seen = room.read.covers(&message.origin, message.seq);
+    let top = room.top_item().cloned();
+    // A message that is older than all loaded ones is usually not new: the node sends it again because it has changed.
+    // It is new only if it reached the node late.
+    let is_older = |oldest: Ts| message.ts < oldest;
+    let is_repeated = !message.late && room.timeline.oldest_ts().is_some_and(is_older);
+    let counted = missed && message.ts <= room.counted_to;
+    let (id, deleted) = (message.id.clone(), message.deleted);
+    let as_unread = (&message).into();
+    let stood_at = room.timeline.position(&id).cloned();
+    let put = room.timeline.insert_live(message);
+    if stood_at.is_some() && room.first_unread == stood_at {
+        room.first_unread = room.timeline.position(&id).cloned();
+    }
+    room.timeline.trim(top.as_ref());
+    if deleted {
+        // The deleted message may have been unread, so correct the unread count.
+        unread::uncount_removed(room, &id);
+        return false;
+    }
+    if put == InsertResult::Known
+        || (put == InsertResult::Outside && is_repeated)
+        || mine
+        || seen
+        || ignored
+    {
+        return false;
+    }
+    reader::count_new_message(room);
+    if !reading {
+        unread::add(room, id.clone(), as_unread, counted);
+        let all_read_before = room.unread == 1;
+        if (all_read_before || room.first_unread.is_none()) && put == InsertResult::New {
+            room.first_unread = Some(place);
+        }
+    }
+    let is_direct = room.is_direct();
+    if named && (missed || !reading) {
+        // A message that was missed while offline may be above the visible rows, so record its mention as unseen even
+        // if the user is reading the room.
+        unseen_mentions::add(state, at, &id);
+    }
+    named || is_direct
+}
+
+fn mentions_me(state: &State, message: &Message) -> bool {
+    state
+        .me
+        .as_ref()
+        .is_some_and(|me| me.is_mentioned_in(message))
+}
+
+pub(super) fn message_update(state: &mut State, update: &MessageUpdate) {
+    if let Some(at) = conversation::room_of_update(state, update) {
+        let room = &mut state.rooms[at];
+        room.mark_received(&update.origin, update.seq);
+        refresh::message_changed(room, update);
+        room.timeline.update_live(update);
+        unread::uncount_removed(room, &update.id);
+    }
+}
+
+/// Applies a page of history. If its `since` field is set, the page holds messages that the client has missed. Any
+/// other page is the response to a request.
+pub(super) fn history_page(state: &mut State, page: History) -> Vec<Effect> {
+    let asked = state.take_request(page.re.as_ref());
+    let Some(at) = room_of_page(state, asked.as_ref(), &page) else {
+        return Vec::new();
+    };
+    match (&page.since, asked) {
+        (Some(since), _) => {
+            state.rooms[at].held.take_answer(since);
+            add_missed(state, at, page.messages, &page.updates);
+            Vec::new()
+        }
+        (None, Some(PendingRequest::In { about, .. })) => {
+            responses::history_page(state, at, about, page)
+        }
+        (None, _) => Vec::new(),
+    }
+}
+
+/// Returns the room that a page belongs to. For a requested page: the room of the request, even if the node spells its
+/// name differently. For a page of missed messages: the room that the page names. If a direct conversation's name has
+/// passed to a different person, that person's messages open a separate conversation.
+fn room_of_page(
+    state: &mut State,
+    asked: Option<&PendingRequest>,
+    page: &History,
+) -> Option<usize> {
+    let with = page.with.as_ref().map(|with| OtherUser {
+        uid: with.uid.clone(),
+        name: None,
+    });
+    let other = conversation::any_author(state, &page.messages).or(with);
+    if let Some(room) = asked.and_then(PendingRequest::room) {
+        let at = state.index_of(room)?;
+        let told = conversation::apply_identity(state, at, &page.room, other.as_ref());
+        if told.is_none() {
+            clear_page_requests(&mut state.rooms[at]);
+        }
+        return told;
+    }
+    let meant = conversation::resolve(state, &page.room, other.as_ref());
+    meant.or_else(|| {
+        let is_missed = page.since.is_some() && other.is_some();
+        let name = page.room.strip_prefix('@').unwrap_or_default();
+        let is_anothers = is_missed
+            && conversation::find_by_label(state, &page.room).is_some()
+            && !state.ignored.contains(name);
+        is_anothers.then(|| conversation::open(state, &page.room, other.as_ref()))
+    })
+}

@@ -1,0 +1,387 @@
+//! Handles the events of the terminal client, such as keys, clock ticks and messages from the node. Nearly all changes
+//! to the state start here. The runtime ([`super::runtime`]) changes the state directly only when it starts the client,
+//! collects the drafts, or shows that data could not be saved.
+
+pub(super) mod actions;
+pub(super) mod client_events;
+pub(super) mod incoming;
+pub(super) mod mouse;
+pub(super) mod responses;
+pub(super) mod user_activity;
+
+use crossterm::event::{KeyEvent, KeyEventKind};
+
+use self::actions::{interrupt_twice, perform};
+use super::dialogs::{flash, password_prompt, reaction_picker, search, switcher};
+use super::input::composer;
+use super::input::keys::{Action, ListAction, typed};
+use super::model::event::{Effect, TuiEvent};
+use super::model::state::{ConnectionState, Destination, Overlay, PendingRequest, State};
+use super::monitor;
+use super::reading::{
+    attention, navigation, read_marker, reader, refresh, selection, unseen_mentions,
+};
+use super::rooms::conversation;
+use super::view::help;
+use super::writing::completion;
+use super::writing::{message_actions, sending};
+use crate::client::{ClientEvent, Command};
+pub use crate::deprecated_aliases::tui::update::*;
+use crate::private_file::OnDisk;
+use crate::protocol::accounts::TicketCode;
+use crate::protocol::limits::NAME_CHARS_MAX;
+use crate::protocol::server::ServerFrame;
+use crate::protocol::{ClientFrame, Ts, UserName};
+
+/// Microseconds between two measurements of the round trip time to the node.
+const PING_INTERVAL_US: i64 = 5_000_000;
+
+/// If no clock tick comes for this many microseconds, the machine or the program was suspended.
+const ASLEEP_US: i64 = 20_000_000;
+
+/// Changed drafts are saved after this many microseconds, so that they survive a crash.
+const SAVE_DRAFTS_AFTER_US: i64 = 2_000_000;
+
+/// Handles an event: changes the state, and returns the effects for the caller to run, such as requests to the node.
+pub fn update(state: &mut State, event: TuiEvent) -> Vec<Effect> {
+    let is_frequent = is_frequent(&event);
+    if matches!(
+        event,
+        TuiEvent::Key(_) | TuiEvent::Paste(_) | TuiEvent::Mouse(_) | TuiEvent::Focus(true)
+    ) {
+        state.has_slept = false;
+    }
+    let mut effects = match event {
+        TuiEvent::Key(key) if key.kind == KeyEventKind::Release => Vec::new(),
+        TuiEvent::Key(key) => {
+            state.touched.get_or_insert(state.now);
+            let mut effects = before_key(state, &key);
+            effects.extend(press(state, &key));
+            effects
+        }
+        TuiEvent::Paste(text) => {
+            state.touched.get_or_insert(state.now);
+            paste(state, &text)
+        }
+        TuiEvent::Mouse(mouse) => mouse::handle_mouse(state, &mouse),
+        TuiEvent::Resize(columns, rows) => {
+            state.size = (columns, rows);
+            Vec::new()
+        }
+        TuiEvent::Focus(on) => {
+            let marker = read_marker::mark_before_hiding(state);
+            state.focused = on;
+            state.focused_at = on.then_some(state.now);
+            marker.into_iter().collect()
+        }
+        TuiEvent::Net(event) => client_events::handle(state, event),
+        TuiEvent::Copied { chars, arrives } => {
+            message_actions::copied(state, chars, arrives);
+            Vec::new()
+        }
+        TuiEvent::Zone(zone) => {
+            state.zone = zone;
+            Vec::new()
+        }
+        TuiEvent::Tick(now) => tick(state, now),
+    };
+    selection::keep_visible(state, is_frequent);
+    effects.extend(navigation::prefetch(state));
+    effects.extend(refresh::request_page(state));
+    effects.extend(read_marker::mark_read(state));
+    unseen_mentions::update_counts(state);
+    effects.extend(monitor::update_subscription(state));
+    effects.extend(conversation::follow_up(state));
+    effects.extend(attention::title(state));
+    effects
+}
+
+/// Returns whether the event is a clock tick or a new message. These events are so frequent that the client does not
+/// check the position of the selected message after each of them.
+fn is_frequent(event: &TuiEvent) -> bool {
+    match event {
+        TuiEvent::Tick(_) => true,
+        TuiEvent::Net(ClientEvent::Frame(frame)) => matches!(**frame, ServerFrame::NewMessage(_)),
+        _ => false,
+    }
+}
+
+fn tick(state: &mut State, now: Ts) -> Vec<Effect> {
+    state.has_slept |= now.0 - state.now.0 > ASLEEP_US;
+    state.now = now;
+    flash::tick(state);
+    for room in &mut state.rooms {
+        room.typing.retain(|_, (_, until)| now < *until);
+    }
+    let mut effects = attention::catch_up(state);
+    let touched = state.touched;
+    if touched.is_some_and(|touched| !touched.is_within(SAVE_DRAFTS_AFTER_US, now)) {
+        state.touched = None;
+        effects.push(Effect::KeepDrafts(OnDisk::Later));
+    }
+    let ping_due = state
+        .pinged
+        .is_none_or(|pinged| !pinged.is_within(PING_INTERVAL_US, now));
+    if state.is_online() && ping_due {
+        state.pinged = Some(now);
+        effects.push(state.send_request(PendingRequest::Ping { sent: now }, ClientFrame::Ping));
+    }
+    effects
+}
+
+/// Runs before a key is handled. For a key that does not edit the composer: marks the shown room as read, because the
+/// key may hide the room. Also cancels any pending jump to a message, so that the view does not move later. For an
+/// editing key: cancels only a jump to [`Destination::NewestMessage`]. That jump would select a message, and the
+/// following keys would act on the message instead of typing text.
+fn before_key(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
+    let writes = is_writing(state, state.keys.action(key));
+    if !writes || state.destination == Some(Destination::NewestMessage) {
+        reader::stop_seeking(state);
+    }
+    let marker = (!writes).then(|| read_marker::mark_before_hiding(state));
+    marker.flatten().into_iter().collect()
+}
+
+fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
+    state.pressed = Some(state.now);
+    let action = state.keys.action(key);
+    let completed = state.completion.is_some();
+    if !matches!(action, Some(Action::Complete | Action::CompleteBack)) {
+        state.completion = None;
+    }
+    let refused = std::mem::take(&mut state.refused);
+    flash::key_pressed(state, is_writing(state, action));
+    if action != Some(Action::Interrupt) {
+        state.interrupted = None;
+    }
+    if action != Some(Action::Send) {
+        state.to_confirm = None;
+    }
+    match &state.overlay {
+        Overlay::Help { .. } => press_in_help(state, action),
+        Overlay::LostRoom { .. } => press_at_lost_room(state, action),
+        Overlay::Link(_) => press_at_link(state, key, action),
+        Overlay::Name { .. } => press_in_name(state, key, action),
+        Overlay::Password(_) => {
+            let is_taken = state.keys.choice(key) == Some(ListAction::Take);
+            password_prompt::press(state, action, typed(key), is_taken)
+        }
+        Overlay::Switcher(_) => switcher::press(state, key),
+        Overlay::Search => search::press(state, key),
+        Overlay::Reactions(_) => reaction_picker::press(state, key),
+        Overlay::None if state.monitor.open => match monitor::press(state, key) {
+            Some(Action::Cancel) | None => Vec::new(),
+            Some(Action::Interrupt) => interrupt_twice(state),
+            Some(action) => perform(state, action),
+        },
+        Overlay::None if state.selection.is_some() => selection::press(state, key),
+        Overlay::None => match (action, typed(key)) {
+            (Some(action), _) => perform(state, action),
+            (None, Some('/')) if refused.is_some_and(|line| line == state.composer().text()) => {
+                // The composer still holds a failed command. Typing a slash replaces it with a new command.
+                state.composer_mut().set_text("/");
+                Vec::new()
+            }
+            // A completed word already ends with a space, so ignore the space that the user types.
+            (None, Some(' ')) if completed => Vec::new(),
+            (None, Some(c)) => type_char(state, c),
+            (None, None) => Vec::new(),
+        },
+    }
+}
+
+/// Handles a key in the prompt for a user name.
+fn press_in_name(state: &mut State, key: &KeyEvent, action: Option<Action>) -> Vec<Effect> {
+    let is_taken = state.keys.choice(key) == Some(ListAction::Take);
+    let Overlay::Name {
+        input,
+        is_suggestion,
+        ..
+    } = &mut state.overlay
+    else {
+        return Vec::new();
+    };
+    if std::mem::take(is_suggestion) && typed(key).is_some() && action.is_none() {
+        input.set_text("");
+    }
+    match (action, typed(key)) {
+        (Some(Action::Send), _) => return submit_name(state),
+        _ if is_taken => return submit_name(state),
+        (Some(Action::Interrupt | Action::Quit), _) => return vec![Effect::Quit],
+        (Some(action), _) => input.apply_single_line(action),
+        // No name contains a slash, so a typed slash clears the input and begins a command.
+        (None, Some('/')) if !input.text().starts_with('/') => input.set_text("/"),
+        (None, Some(c)) if input.chars() < NAME_CHARS_MAX => {
+            input.insert(c.encode_utf8(&mut [0; 4]));
+        }
+        (None, _) => {}
+    }
+    Vec::new()
+}
+
+/// Returns whether the key edits the composer's text or moves the cursor in it.
+fn is_writing(state: &State, action: Option<Action>) -> bool {
+    let writes = action.is_none_or(|action| action != Action::Send && action.is_writing());
+    writes
+        && matches!(state.overlay, Overlay::None)
+        && state.selection.is_none()
+        && !state.monitor.open
+}
+
+fn press_in_help(state: &mut State, action: Option<Action>) -> Vec<Effect> {
+    let page = navigation::page_rows(state).unsigned_abs();
+    let last = help::last_row(state);
+    let Overlay::Help { row } = &mut state.overlay else {
+        return Vec::new();
+    };
+    match action {
+        Some(Action::PageDown) => *row = (*row + page).min(last),
+        Some(Action::PageUp) => *row = row.saturating_sub(page),
+        Some(Action::Down | Action::ScrollDown) => *row = (*row + 1).min(last),
+        Some(Action::Up | Action::ScrollUp) => *row = row.saturating_sub(1),
+        Some(Action::Quit) => return vec![Effect::Quit],
+        Some(_) | None => state.overlay = Overlay::None,
+    }
+    Vec::new()
+}
+
+fn press_at_lost_room(state: &mut State, action: Option<Action>) -> Vec<Effect> {
+    let Overlay::LostRoom { typed, .. } = &mut state.overlay else {
+        return Vec::new();
+    };
+    match action {
+        Some(Action::Send) if *typed => *typed = false,
+        Some(Action::Send | Action::Cancel | Action::Interrupt) => state.overlay = Overlay::None,
+        Some(Action::Quit) => return vec![Effect::Quit],
+        Some(_) => {}
+        None => *typed = true,
+    }
+    Vec::new()
+}
+
+/// Handles a key in the panel that shows a sign-in or invitation link. Every key closes the panel. A typed character
+/// goes into the composer, because the node's answer may have opened the panel while the user was typing.
+fn press_at_link(state: &mut State, key: &KeyEvent, action: Option<Action>) -> Vec<Effect> {
+    let Overlay::Link(link) = std::mem::take(&mut state.overlay) else {
+        return Vec::new();
+    };
+    match (action, typed(key)) {
+        (Some(Action::Send), _) => vec![Effect::Copy(link.url)],
+        (Some(Action::Quit), _) => vec![Effect::Quit],
+        (None, Some(c)) if is_writing(state, None) => type_char(state, c),
+        _ => Vec::new(),
+    }
+}
+
+/// Submits the typed user name. Instead of a name, the user may have typed a line like `/code K7QF2M4Z` to sign in with
+/// a one-time code.
+fn submit_name(state: &mut State) -> Vec<Effect> {
+    let Overlay::Name { input, why, .. } = &mut state.overlay else {
+        return Vec::new();
+    };
+    let text = input.text();
+    let code = TicketCode::typed_as_name(&text);
+    let code = code.as_ref().map(TicketCode::as_str);
+    if let Some(code) = password_prompt::typed_code(&text).or(code) {
+        let name = state.refused_name.clone();
+        let name = name.unwrap_or_else(|| UserName::parse("guest").expect("a valid name"));
+        return password_prompt::use_code(state, code, name);
+    }
+    if let Some(ticket) = state.ticket.clone()
+        && let Ok(name) = UserName::parse(text.trim())
+    {
+        state.overlay = Overlay::None;
+        return vec![Effect::Net(Command::UseTicket {
+            ticket,
+            name,
+            password: None,
+        })];
+    }
+    // In the composer, `/nick NAME` signs in under another name, so people type that command into the name prompt too.
+    let name = text.trim();
+    let name = name.strip_prefix("/nick ").unwrap_or(name);
+    match UserName::parse(name.trim()) {
+        Ok(name) => {
+            state.overlay = Overlay::None;
+            vec![Effect::Net(Command::Name(name))]
+        }
+        Err(refusal) => {
+            *why = refusal.message;
+            Vec::new()
+        }
+    }
+}
+
+fn type_char(state: &mut State, c: char) -> Vec<Effect> {
+    let effects = insert_text(state, c.encode_utf8(&mut [0; 4]));
+    if c == ':' {
+        completion::complete_emoji(state.composer_mut());
+    }
+    effects
+}
+
+fn insert_text(state: &mut State, text: &str) -> Vec<Effect> {
+    if !state.composer().has_room_for(text) {
+        state.flash_news(format!(
+            "that is too long to write here, {} characters at most; send a file with: chat send ROOM < FILE",
+            composer::CHARS_MAX
+        ));
+        return Vec::new();
+    }
+    state.composer_mut().insert(text);
+    state.sent_lines.stop_browsing();
+    sending::send_typing(state)
+}
+
+fn paste(state: &mut State, text: &str) -> Vec<Effect> {
+    reader::stop_seeking(state);
+    state.completion = None;
+    flash::key_pressed(state, true);
+    match &mut state.overlay {
+        Overlay::Name {
+            input,
+            is_suggestion,
+            ..
+        } => {
+            if std::mem::take(is_suggestion) {
+                input.set_text("");
+            }
+            let line = text.lines().next().unwrap_or_default();
+            if password_prompt::typed_code(line).is_some() {
+                // A link with a code is longer than any name.
+                input.set_text(line.trim());
+            } else {
+                let room = NAME_CHARS_MAX.saturating_sub(input.chars());
+                input.insert(&line.chars().take(room).collect::<String>());
+            }
+            Vec::new()
+        }
+        Overlay::Password(prompt) => {
+            prompt.insert(text);
+            Vec::new()
+        }
+        Overlay::Switcher(_) => switcher::insert_text(state, text),
+        Overlay::Search => {
+            state.search.list.insert(text);
+            Vec::new()
+        }
+        Overlay::Reactions(_) => reaction_picker::paste(state, text),
+        Overlay::LostRoom { .. } => Vec::new(),
+        Overlay::Help { .. } | Overlay::Link(_) | Overlay::None if state.monitor.open => Vec::new(),
+        Overlay::Help { .. } | Overlay::Link(_) | Overlay::None => {
+            state.overlay = Overlay::None;
+            let mut effects = selection::leave(state);
+            effects.extend(insert_text(state, text));
+            effects
+        }
+    }
+}
+
+/// Returns whether the screen changes as time passes, even without other events.
+pub fn changes_with_time(state: &State) -> bool {
+    let writers = state.room().is_some_and(|room| !room.typing.is_empty());
+    flash::is_timed(state)
+        || state.monitor.open
+        || writers
+        || matches!(state.link, ConnectionState::Offline { .. })
+}

@@ -1,0 +1,109 @@
+//! The mouse: wheel and clicks.
+
+use crossterm::event::{MouseButton, MouseEvent, MouseEventKind};
+use ratatui::layout::Position as Cell;
+
+use crate::tui::dialogs::{flash, reaction_picker, search, switcher};
+use crate::tui::model::event::Effect;
+use crate::tui::model::state::{Overlay, State};
+use crate::tui::monitor;
+use crate::tui::reading::{navigation, read_marker, reader, selection};
+use crate::tui::view::help;
+
+/// The rows that one step of the wheel scrolls.
+const WHEEL_ROWS: isize = 3;
+
+/// A click within this many microseconds after the window gains the focus selects no message, because the user only
+/// clicked to focus the window.
+const FOCUS_CLICK_US: i64 = 300_000;
+
+pub(super) fn handle_mouse(state: &mut State, mouse: &MouseEvent) -> Vec<Effect> {
+    let up = match mouse.kind {
+        MouseEventKind::ScrollUp => true,
+        MouseEventKind::ScrollDown => false,
+        MouseEventKind::Down(MouseButton::Left) => return handle_click(state, mouse),
+        MouseEventKind::Down(_)
+        | MouseEventKind::Up(_)
+        | MouseEventKind::Drag(_)
+        | MouseEventKind::Moved
+        | MouseEventKind::ScrollLeft
+        | MouseEventKind::ScrollRight => return Vec::new(),
+    };
+    let last_of_help = help::last_row(state);
+    reader::stop_seeking(state);
+    match (&mut state.overlay, up) {
+        (Overlay::Help { row }, up) => {
+            let by = if up { -WHEEL_ROWS } else { WHEEL_ROWS };
+            *row = row.saturating_add_signed(by).min(last_of_help);
+        }
+        (
+            Overlay::LostRoom { .. }
+            | Overlay::Link(_)
+            | Overlay::Name { .. }
+            | Overlay::Password(_),
+            _,
+        ) => {}
+        (Overlay::Search, up) => return search::go(state, if up { -1 } else { 1 }),
+        (Overlay::Switcher(switcher), _) => {
+            let in_sight = switcher::in_sight(state.size);
+            switcher.list.move_by(if up { -1 } else { 1 }, in_sight);
+        }
+        (Overlay::Reactions(_), _) => reaction_picker::go(state, if up { -1 } else { 1 }),
+        (Overlay::None, _) if state.monitor.open => {
+            monitor::move_by(state, if up { -1 } else { 1 })
+        }
+        (Overlay::None, true) => reader::scroll(state, -WHEEL_ROWS),
+        (Overlay::None, false) => reader::scroll(state, WHEEL_ROWS),
+    }
+    selection::follow(state);
+    Vec::new()
+}
+
+/// Handles a click: shows the clicked room or selects the clicked message.
+fn handle_click(state: &mut State, mouse: &MouseEvent) -> Vec<Effect> {
+    let at = Cell::new(mouse.column, mouse.row);
+    flash::key_pressed(state, false);
+    reader::stop_seeking(state);
+    let mut effects: Vec<Effect> = read_marker::mark_before_hiding(state).into_iter().collect();
+    effects.extend(click_target(state, mouse, at));
+    effects
+}
+
+fn click_target(state: &mut State, mouse: &MouseEvent, at: Cell) -> Vec<Effect> {
+    match &state.overlay {
+        Overlay::Switcher(_) => return switcher::click(state, at),
+        Overlay::Search => return search::click(state, at),
+        Overlay::Reactions(_) => return reaction_picker::click(state, at),
+        Overlay::Help { .. }
+        | Overlay::LostRoom { .. }
+        | Overlay::Link(_)
+        | Overlay::Name { .. }
+        | Overlay::Password(_) => {
+            return Vec::new();
+        }
+        Overlay::None if state.monitor.open => return Vec::new(),
+        Overlay::None => {}
+    }
+    let parts = navigation::screen_regions(state);
+    if parts.rooms.contains(at) {
+        let row = usize::from(mouse.row - parts.rooms.y);
+        let first = crate::tui::view::first_room_in_sight(state, parts.rooms.height);
+        // The first row of the room list is its heading.
+        if row >= 1 && first + row - 1 < state.rooms.len() {
+            return navigation::show_room(state, first + row - 1);
+        }
+    }
+    let comes_back = state
+        .focused_at
+        .is_some_and(|since| since.is_within(FOCUS_CLICK_US, state.now));
+    if parts.messages.contains(at) && !comes_back {
+        return selection::click(state, usize::from(mouse.row - parts.messages.y));
+    }
+    if parts.composer.contains(at) {
+        return selection::leave(state);
+    }
+    if parts.notice.contains(at) && state.room().is_some_and(|room| room.new_below > 0) {
+        return reader::to_newest(state);
+    }
+    Vec::new()
+}

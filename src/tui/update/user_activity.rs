@@ -1,0 +1,165 @@
+//! Activity of other users apart from messages: joining and leaving, typing, going away, new names and topics.
+
+use super::responses;
+use crate::protocol::server::{
+    AwayChanged, MemberInfo, Renamed, TopicChanged, Typing, UserJoined, UserLeft, UserListUpdate,
+};
+use crate::protocol::{Ts, Uid};
+use crate::tui::model::room::TYPING_ENDS_US;
+use crate::tui::model::state::State;
+use crate::tui::rooms::conversation::OtherUser;
+use crate::tui::rooms::{conversation, room_members};
+use crate::tui::text::sanitize::sanitize_text;
+
+/// Returns whether the timeline should show a notice when the user `uid` joins or leaves.
+fn announces_presence(state: &State, uid: &Uid, name: &str) -> bool {
+    !state.hides_joins && !state.is_me(uid) && !state.ignored.contains(name)
+}
+
+pub(super) fn user_join(state: &mut State, joined: UserJoined) {
+    let (now, told) = (
+        state.now,
+        announces_presence(state, &joined.user.uid, &joined.user.name),
+    );
+    if let Some(room) = state.find(&joined.room) {
+        let is_announced = room.announced_members.remove(&joined.user.uid);
+        if told && !is_announced && !room.people.list.contains_key(&joined.user.uid) {
+            let name = sanitize_text(&joined.user.name, false);
+            room.timeline.add_presence(now, &name, true);
+        }
+        room.people.put(joined.user);
+        room.people.total = joined.total;
+    }
+}
+
+pub(super) fn user_leave(state: &mut State, left: UserLeft) {
+    let (now, told) = (state.now, announces_presence(state, &left.uid, &left.user));
+    if let Some(room) = state.find(&left.room) {
+        // If the leaving user was removed from a private room, a note in the room already says so. Add no second
+        // notice.
+        let is_member = |members: &Vec<MemberInfo>| members.iter().any(|one| one.uid == left.uid);
+        if told && room.members.as_ref().is_none_or(is_member) {
+            room.timeline
+                .add_presence(now, &sanitize_text(&left.user, false), false);
+        }
+        room.people.remove(&left.uid);
+        room.people.total = left.total;
+        room.typing.remove(&left.uid);
+    }
+}
+
+pub(super) fn user_list(state: &mut State, update: UserListUpdate) {
+    let asked = state.take_request(update.re.as_ref());
+    if let Some(room) = state.find(&update.room) {
+        match update.users {
+            Some(users) => room.people.replace(users, update.total),
+            None => {
+                update
+                    .joined
+                    .into_iter()
+                    .for_each(|user| room.people.put(user));
+                update.left.iter().for_each(|uid| room.people.remove(uid));
+                room.people.total = update.total;
+            }
+        }
+    }
+    responses::people_list(state, asked, update.members.as_deref());
+    if let Some(members) = update.members {
+        room_members::replace(state, &update.room, members);
+    }
+}
+
+pub(super) fn away_changed(state: &mut State, away: &AwayChanged) {
+    let room = state.find(&away.room);
+    if let Some(user) = room.and_then(|room| room.people.list.get_mut(&away.uid)) {
+        user.away = away.on;
+    }
+}
+
+pub(crate) fn user_renamed(state: &mut State, renamed: &Renamed) {
+    let Renamed { uid, from, to } = renamed;
+    let (now, mine) = (state.now, state.is_me(uid));
+    for room in &mut state.rooms {
+        let members = room.members.iter_mut().flatten();
+        for member in members.filter(|member| member.uid == *uid) {
+            member.name.clone_from(to);
+        }
+        // If the user of this client gets a new name, the node sends this frame twice: to everybody in the room, and to
+        // the user's own devices. Add only one note.
+        if let Some(user) = room.people.list.get_mut(uid)
+            && user.name != *to
+        {
+            user.name.clone_from(to);
+            let (from, to) = (sanitize_text(from, false), sanitize_text(to, false));
+            let text = format!("{from} is called {to} now{}", rename_reason(&from, &to));
+            room.timeline.add_note(now, text, false);
+        }
+    }
+    if mine && let Some(me) = &mut state.me {
+        if me.member {
+            // The former name stays reserved for the user, and other people may still address the user by it. So that
+            // name must still count as a mention.
+            me.words = me.words.iter().chain([from]).cloned().collect();
+        }
+        me.name.clone_from(to);
+        state.flash_news(format!(
+            "you are called {to} now{}",
+            rename_reason(from, to)
+        ));
+    }
+    conversation::user_renamed(state, uid, to);
+}
+
+/// Returns an explanation for a rename such as `bob` to `bob-2`, by which a node resolves a name collision. Returns an
+/// empty string for any other rename.
+fn rename_reason(from: &str, to: &str) -> &'static str {
+    let number = to
+        .strip_prefix(from)
+        .and_then(|rest| rest.strip_prefix('-'));
+    match number {
+        Some(number) if number.parse::<u32>().is_ok() => ": two had the same name",
+        Some(_) | None => "",
+    }
+}
+
+pub(super) fn topic_changed(state: &mut State, topic: TopicChanged) {
+    let now = state.now;
+    if let Some(room) = state.find(&topic.room) {
+        // The user who set the topic receives the change twice: as the response and as the broadcast. Ignore the second
+        // copy.
+        if room.held.covers(&topic.origin, topic.seq) {
+            return;
+        }
+        room.mark_received(&topic.origin, topic.seq);
+        let user = sanitize_text(&topic.user, false);
+        let text = if topic.topic.is_empty() {
+            format!("{user} cleared the topic")
+        } else {
+            format!(
+                "{user} set the topic: {}",
+                sanitize_text(&topic.topic, false)
+            )
+        };
+        room.topic = topic.topic;
+        room.timeline.add_note(now, text, false);
+    }
+}
+
+pub(super) fn user_typing(state: &mut State, typing: Typing) {
+    if state.ignored.contains(&typing.user) {
+        return;
+    }
+    let (until, mine) = (Ts(state.now.0 + TYPING_ENDS_US), state.is_me(&typing.uid));
+    let other = (!mine).then(|| OtherUser {
+        uid: typing.uid.clone(),
+        name: Some(typing.user.clone()),
+    });
+    if let Some(at) = conversation::resolve(state, &typing.room, other.as_ref()) {
+        let room = &mut state.rooms[at];
+        if typing.on && !mine {
+            room.typing.insert(typing.uid, (typing.user, until));
+        } else {
+            room.typing.remove(&typing.uid);
+        }
+    }
+}

@@ -1,0 +1,276 @@
+//! Tab completion: cycles through commands, rooms, names and emoji for the word before the cursor.
+
+use std::collections::HashSet;
+
+use unicode_segmentation::UnicodeSegmentation;
+
+use crate::protocol::text::clean;
+use crate::tui::commands::{self, COMMANDS};
+use crate::tui::input::composer::Composer;
+use crate::tui::model::state::{Candidate, Completion, State};
+use crate::tui::text::emoji;
+
+/// Maximum number of candidates for one word.
+const WORDS_MAX: usize = 50;
+
+/// Replaces the word before the cursor with the next candidate, or with the previous one if `back` is true.
+pub fn complete_next(state: &mut State, back: bool) {
+    let completion = match state.completion.take() {
+        Some(mut going) => {
+            // Undo the insertion of the previous candidate before inserting the next one. That way, a single undo
+            // always restores the typed word, however many candidates the user has seen.
+            state.composer_mut().undo();
+            let count = going.words.len();
+            going.at = (going.at + if back { count - 1 } else { 1 }) % count;
+            going
+        }
+        None => match start(state) {
+            Some(mut first) => {
+                first.at = if back { first.words.len() - 1 } else { 0 };
+                first
+            }
+            None => return,
+        },
+    };
+    let word = &completion.words[completion.at].text;
+    let composer = state.composer_mut();
+    composer.replace_before(completion.chars, word);
+    state.completion = Some(completion);
+}
+
+/// Replaces `:name:` with its emoji once the user types the second colon.
+pub fn complete_emoji(composer: &mut Composer) {
+    let before = composer.before_cursor();
+    let Some(open) = before.strip_suffix(':') else {
+        return;
+    };
+    let Some(name) = strip_sign(last_word(open), ':').filter(|name| name.len() > 1) else {
+        return;
+    };
+    if let Some(emoji) = emoji::by_name(name) {
+        composer.replace_before(name.chars().count() + 2, emoji);
+    }
+}
+
+fn start(state: &State) -> Option<Completion> {
+    let composer = state.composer();
+    let before = composer.before_cursor();
+    let begun = last_word(&before);
+    let rest = &before[..before.len() - begun.len()];
+    let at_start = rest.is_empty() && composer.in_first_line();
+    let (words, typed) = find_candidates(state, begun, rest.trim_end(), at_start);
+    (!words.is_empty()).then(|| Completion {
+        words,
+        at: 0,
+        chars: typed.chars().count(),
+    })
+}
+
+/// Returns the candidates for a partly typed word (`begun`), and the part of that word that a candidate replaces.
+/// `rest` is the text before the word. `at_start` is true if the word is the first in the composer.
+fn find_candidates<'a>(
+    state: &State,
+    begun: &'a str,
+    rest: &str,
+    at_start: bool,
+) -> (Vec<Candidate>, &'a str) {
+    if let Some(name) = begun.strip_prefix('/').filter(|_| at_start) {
+        return (command_candidates(name), begun);
+    }
+    let command = rest.strip_prefix('/').and_then(commands::find);
+    let arguments = match command.map(|command| command.names[0]) {
+        Some("join") => Some(room_candidates(state, begun.trim_start_matches('#'), "")),
+        Some("leave" | "mute") => Some(open_room_candidates(state, begun)),
+        Some("msg") if begun.starts_with('#') => Some(room_candidates(state, &begun[1..], "#")),
+        Some("msg" | "whois" | "ignore") => Some(name_candidates(
+            state,
+            begun.trim_start_matches('@'),
+            "",
+            " ",
+        )),
+        Some("react") => Some(emoji_candidates(begun.trim_start_matches(':'))),
+        Some("retain") => Some(word_candidates(&["forever", "everywhere"], begun)),
+        _ if rest.starts_with("/retain ") => Some(word_candidates(&["everywhere"], begun)),
+        _ => None,
+    };
+    if let Some(arguments) = arguments {
+        return (arguments, begun);
+    }
+    let tail = |name: &str| &begun[begun.len() - name.len() - 1..];
+    if let Some(name) = strip_sign(begun, ':').filter(|name| !name.is_empty()) {
+        return (emoji_candidates(name), tail(name));
+    }
+    if let Some(name) = strip_sign(begun, '#') {
+        return (room_candidates(state, name, "#"), tail(name));
+    }
+    if let Some(name) = strip_sign(begun, '@') {
+        return (name_candidates(state, name, "@", " "), tail(name));
+    }
+    if begun.is_empty() {
+        return (Vec::new(), begun);
+    }
+    let after = if at_start { ": " } else { " " };
+    (name_candidates(state, begun, "", after), begun)
+}
+
+fn last_word(before: &str) -> &str {
+    before
+        .rsplit(char::is_whitespace)
+        .next()
+        .unwrap_or_default()
+}
+
+/// Returns the text after the last `sign` character, if that character begins a word, as the colon does in `(:tada`,
+/// but not in `12:30`.
+fn strip_sign(word: &str, sign: char) -> Option<&str> {
+    let (ahead, name) = word.rsplit_once(sign)?;
+    let begins = ahead
+        .graphemes(true)
+        .next_back()
+        .is_none_or(|before| "([{\"'*_>".contains(before) || emoji::name_of(before).is_some());
+    let part = |c: char| match sign {
+        ':' => c.is_ascii_alphanumeric() || matches!(c, '_' | '+' | '-'),
+        _ => c.is_alphanumeric() || matches!(c, '_' | '.' | '-'),
+    };
+    (begins && name.chars().all(part)).then_some(name)
+}
+
+fn command_candidates(begun: &str) -> Vec<Candidate> {
+    let names = COMMANDS.iter().map(|command| command.names[0]);
+    let fitting = names.filter(|name| starts_with(name, begun));
+    fitting
+        .map(|name| candidate(&format!("/{name}"), " "))
+        .collect()
+}
+
+fn word_candidates(words: &[&str], begun: &str) -> Vec<Candidate> {
+    let fitting = words.iter().filter(|word| starts_with(word, begun));
+    fitting.map(|word| candidate(word, " ")).collect()
+}
+
+fn emoji_candidates(name: &str) -> Vec<Candidate> {
+    let found = if name.is_empty() {
+        emoji::quick_reactions().collect()
+    } else {
+        emoji::find(name, WORDS_MAX)
+    };
+    let words = found.into_iter().map(|(emoji, name)| Candidate {
+        label: format!("{emoji} :{name}:"),
+        ..candidate(emoji, " ")
+    });
+    words.collect()
+}
+
+/// Returns the rooms that the user has joined, then other rooms from the node's list.
+fn room_candidates(state: &State, begun: &str, sign: &str) -> Vec<Candidate> {
+    let open = state.rooms.iter().filter(|room| !room.is_direct());
+    let told = state.known_rooms.iter().map(String::as_str);
+    let names = open.map(|room| room.name.as_str()).chain(told);
+    let words = distinct(names.filter(|name| starts_with(name, begun)));
+    words
+        .map(|name| candidate(&format!("{sign}{name}"), " "))
+        .collect()
+}
+
+/// Returns the rooms and conversations that are open in this client. The names of conversations keep their `@`.
+fn open_room_candidates(state: &State, begun: &str) -> Vec<Candidate> {
+    let begun = begun.trim_start_matches('#');
+    let names = state.rooms.iter().map(|room| room.name.as_str());
+    let fitting = names.filter(|name| starts_with(name, begun));
+    fitting.map(|name| candidate(name, " ")).collect()
+}
+
+/// Returns the matching names: first the authors of messages in the shown room, from the newest message to the oldest,
+/// then the other people in this room, then people in other rooms.
+fn name_candidates(state: &State, begun: &str, sign: &str, after: &str) -> Vec<Candidate> {
+    let Some(room) = state.room() else {
+        return Vec::new();
+    };
+    let writers = room
+        .timeline
+        .messages_newest_first()
+        .map(|message| message.from.as_str());
+    let here = room.people.sorted().into_iter();
+    let elsewhere = state.rooms.iter().flat_map(|room| room.people.sorted());
+    let listed = here.chain(elsewhere).map(|user| user.name.as_str());
+    let me = state.me.as_ref().map(|me| me.name.as_str());
+    let fitting = writers
+        .chain(listed)
+        .filter(|name| starts_with(name, begun) && Some(*name) != me);
+    let words = distinct(fitting);
+    words
+        .map(|name| candidate(&format!("{sign}{name}"), after))
+        .collect()
+}
+
+fn distinct<'a>(names: impl Iterator<Item = &'a str>) -> impl Iterator<Item = &'a str> {
+    let mut seen = HashSet::new();
+    names.filter(move |name| seen.insert(*name)).take(WORDS_MAX)
+}
+
+fn candidate(word: &str, after: &str) -> Candidate {
+    // Remove control characters, as the composer does, so that the label shows exactly what Tab inserts.
+    let word = clean(word, false);
+    Candidate {
+        text: format!("{word}{after}"),
+        label: word,
+        #[allow(deprecated)]
+        tail: 0,
+    }
+}
+
+/// Returns whether `word` starts with `begun`, ignoring case.
+fn starts_with(word: &str, begun: &str) -> bool {
+    let mut letters = word.graphemes(true);
+    begun.graphemes(true).all(|wanted| {
+        letters
+            .next()
+            .is_some_and(|g| g.to_lowercase() == wanted.to_lowercase())
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_completion_sign_counts_only_at_the_start_of_a_word() {
+        for (word, sign, name) in [
+            (":ta", ':', Some("ta")),
+            ("(:ta", ':', Some("ta")),
+            ("#lob", '#', Some("lob")),
+            ("\"@bo", '@', Some("bo")),
+            ("a:ta", ':', None),
+            ("std::io", ':', None),
+            ("12:30", ':', None),
+            ("me@bo", '@', None),
+            ("👩\u{200d}👩\u{200d}👧:ta", ':', Some("ta")),
+            ("é:ta", ':', None),
+            (":a/b", ':', None),
+        ] {
+            assert_eq!(strip_sign(word, sign), name, "{word}");
+        }
+    }
+
+    #[test]
+    fn a_complete_emoji_name_is_replaced_by_the_emoji() {
+        for (typed, left) in [
+            (":tada:", "🎉"),
+            ("so (:+1:", "so (👍"),
+            ("🎉:tada:", "🎉🎉"),
+            (":nosuch:", ":nosuch:"),
+            ("std::io::", "std::io::"),
+            ("at 12:30:", "at 12:30:"),
+            (":x:", ":x:"),
+        ] {
+            let mut composer = Composer::default();
+            composer.insert(typed);
+            complete_emoji(&mut composer);
+            assert_eq!(composer.text(), left);
+            if left != typed {
+                composer.undo();
+                assert_eq!(composer.text(), typed);
+            }
+        }
+    }
+}

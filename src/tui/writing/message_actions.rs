@@ -1,0 +1,202 @@
+//! The actions that single keys perform on the selected message, such as a reply.
+
+use super::{outbox, sending};
+use crate::markup::link_addresses;
+use crate::private_file::OnDisk;
+use crate::protocol::text::clean_to_edit;
+use crate::protocol::{MessageId, Nonce};
+use crate::tui::commands::Outcome;
+use crate::tui::dialogs::reaction_picker;
+use crate::tui::input::keys::MessageAction;
+use crate::tui::model::event::Effect;
+use crate::tui::model::state::{Destination, State};
+use crate::tui::model::timeline::{HistoryEdge, Post};
+use crate::tui::reading::selection::{
+    MessageTarget, SelectedMessage, choose, chosen, leave, move_by, move_page,
+};
+use crate::tui::reading::{jump, reader};
+
+/// Maximum number of bytes to copy: more than a message can have, and no more than terminals accept.
+const COPY_BYTES_MAX: usize = 32 * 1024;
+
+pub fn perform(state: &mut State, message_action: MessageAction) -> Outcome {
+    match message_action {
+        MessageAction::Up => move_by(state, true, 1),
+        MessageAction::Down => move_by(state, false, 1),
+        MessageAction::First => move_by(state, true, usize::MAX),
+        MessageAction::Last => {
+            let room = state.room();
+            let is_cut = room.is_some_and(|room| room.timeline.newer != HistoryEdge::End);
+            if is_cut && state.is_online() {
+                let effects = reader::to_newest(state);
+                reader::seek(state, Destination::NewestMessage);
+                return Ok(effects);
+            }
+            move_by(state, false, usize::MAX);
+        }
+        MessageAction::PageUp => move_page(state, true),
+        MessageAction::PageDown => move_page(state, false),
+        MessageAction::Leave => return Ok(leave(state)),
+        MessageAction::RepliedTo => return go_to_replied(state),
+        MessageAction::Reply => return reply(state),
+        MessageAction::React => {
+            let id = stored_message(state)?.message.id.clone();
+            reaction_picker::open(state, id);
+        }
+        MessageAction::Copy => {
+            let text = message_text(state)?;
+            return Ok(copy(state, &text));
+        }
+        MessageAction::CopyLinks => {
+            let links = link_addresses(&message_text(state)?);
+            if links.is_empty() {
+                return Err("this message has no links".to_owned());
+            }
+            return Ok(copy(state, &links.join("\n")));
+        }
+        MessageAction::Edit => return edit(state),
+        MessageAction::Delete => {
+            deletable_message(state)?;
+            if let Some(selection) = &mut state.selection {
+                selection.deleting = true;
+            }
+        }
+        MessageAction::Resend => {
+            let nonce = failed_message(state)?;
+            let mut effects = outbox::resend(state, |own| own.nonce == nonce);
+            effects.extend(leave(state));
+            return Ok(effects);
+        }
+        MessageAction::Discard => {
+            let nonce = failed_message(state)?;
+            let mut effects = leave(state);
+            effects.extend(outbox::discard(state, |own| own.nonce == nonce));
+            return Ok(effects);
+        }
+    }
+    Ok(Vec::new())
+}
+
+/// Selects the message that the selected one replies to, however old it is.
+fn go_to_replied(state: &mut State) -> Outcome {
+    let post = stored_message(state)?;
+    let answered = post.message.reply_to.clone();
+    let id = answered.ok_or("it is not a reply")?;
+    let room = state.room_mut().ok_or("there is no room")?;
+    if room.timeline.position(&id).is_some() {
+        room.timeline.reveal(&id);
+        choose(state, MessageTarget::Post(id));
+        return Ok(Vec::new());
+    }
+    let name = room.name.clone();
+    Ok(jump::to(state, &name, &id))
+}
+
+fn reply(state: &mut State) -> Outcome {
+    let id = stored_message(state)?.message.id.clone();
+    let effects = leave(state);
+    if let Some(room) = state.room_mut() {
+        room.composer.reply(id);
+    }
+    Ok(effects)
+}
+
+/// Returns the text of the selected message.
+fn message_text(state: &State) -> Result<String, String> {
+    let text = match chosen(state) {
+        Some(SelectedMessage::Post(post)) => post.message.text.clone(),
+        Some(SelectedMessage::Pending(own)) => Some(own.text().to_owned()),
+        None => None,
+    };
+    text.ok_or_else(|| "this message has no text any more".to_owned())
+}
+
+/// Copies the text to the terminal's clipboard and returns to the composer.
+fn copy(state: &mut State, text: &str) -> Vec<Effect> {
+    let text = clean_to_edit(text);
+    let bytes = text.floor_char_boundary(COPY_BYTES_MAX);
+    let mut effects = leave(state);
+    effects.push(Effect::Copy(text[..bytes].to_owned()));
+    effects
+}
+
+/// Tells the user whether the text was copied.
+pub fn copied(state: &mut State, chars: usize, arrives: bool) {
+    state.show_flash(if arrives {
+        format!("copied {chars} characters")
+    } else {
+        "this terminal lets no program copy: hold Shift and select with the mouse".to_owned()
+    });
+}
+
+/// Loads one of the user's messages into the composer: a stored message to edit it, a failed one to send it again.
+fn edit(state: &mut State) -> Outcome {
+    if let Some(SelectedMessage::Pending(own)) = chosen(state) {
+        let (text, reply_to) = (own.text().to_owned(), own.reply_to().cloned());
+        let nonce = failed_message(state)?;
+        if state.room().is_some_and(|room| !room.composer.is_idle()) {
+            return Err("you have begun another text: send or clear it first".to_owned());
+        }
+        let mut effects = leave(state);
+        outbox::remove(state, &nonce);
+        if let Some(room) = state.room_mut() {
+            if let Some(id) = reply_to {
+                room.composer.reply(id);
+            }
+            room.composer.insert(&text);
+        }
+        // The text has moved from the outbox (the unsent messages) into the composer, where it is a draft. Save the
+        // drafts first, so that a crash before the outbox is saved does not lose the text.
+        effects.extend([Effect::KeepDrafts(OnDisk::Now), state.save_outbox()]);
+        return Ok(effects);
+    }
+    let id = own_message(state)?;
+    // Load the text into the composer first, because ending the selection may unload this message from the timeline.
+    sending::edit_in_composer(state, id);
+    Ok(leave(state))
+}
+
+/// Deletes the selected message. The user has already pressed the delete key twice to confirm this.
+pub fn delete(state: &mut State) -> Outcome {
+    let id = deletable_message(state)?;
+    let mut effects = sending::delete(state, id)?;
+    effects.extend(leave(state));
+    Ok(effects)
+}
+
+/// Returns the selected message if the user may try to delete it. For messages of other users, the node makes the final
+/// check: administrators may delete them in public rooms, and managers in private rooms.
+fn deletable_message(state: &State) -> Result<MessageId, String> {
+    match state.may_moderate() {
+        true => Ok(stored_message(state)?.message.id.clone()),
+        false => own_message(state),
+    }
+}
+
+/// Returns the selected message if a node has stored it and nobody has deleted it.
+fn stored_message(state: &State) -> Result<&Post, String> {
+    match chosen(state) {
+        Some(SelectedMessage::Post(post)) if !post.message.deleted => Ok(post),
+        Some(SelectedMessage::Post(_)) | None => Err("it is deleted".to_owned()),
+        Some(SelectedMessage::Pending(_)) => Err("no node has it yet".to_owned()),
+    }
+}
+
+fn own_message(state: &State) -> Result<MessageId, String> {
+    let message = &stored_message(state)?.message;
+    if state.can_edit(message) {
+        Ok(message.id.clone())
+    } else if state.is_me(&message.uid) {
+        Err("you wrote it as a guest, and only the guest can change it".to_owned())
+    } else {
+        Err(format!("it is {}'s, not yours", message.from))
+    }
+}
+
+fn failed_message(state: &State) -> Result<Nonce, String> {
+    match chosen(state) {
+        Some(SelectedMessage::Pending(own)) if own.failed.is_some() => Ok(own.nonce.clone()),
+        Some(SelectedMessage::Pending(_)) => Err("this message is still being sent".to_owned()),
+        Some(SelectedMessage::Post(_)) | None => Err("it is stored".to_owned()),
+    }
+}

@@ -1,0 +1,305 @@
+//! Sending messages, edits and other changes to a node.
+
+use super::changes;
+use super::outbox;
+use crate::private_file::OnDisk;
+use crate::protocol::error::ErrorCode;
+use crate::protocol::outgoing_text::messages;
+use crate::protocol::password::Password;
+use crate::protocol::server::{ErrorFrame, Message, Sent};
+use crate::protocol::{ClientFrame, MessageId, Nonce, Text};
+use crate::tui::commands::{self, Outcome};
+use crate::tui::input::composer::Purpose;
+use crate::tui::input::keys::Action;
+use crate::tui::model::event::{Effect, OutboxChange, OutboxContent};
+use crate::tui::model::room::Membership;
+use crate::tui::model::state::State;
+use crate::tui::model::timeline::HistoryEdge;
+use crate::tui::reading::reader;
+use crate::tui::rooms::conversation;
+use crate::tui::rooms::{room_members, unknown_user};
+
+/// Maximum number of messages into which the client splits a long text, such as a log.
+const PARTS_MAX: usize = 10;
+
+/// While the user keeps typing, the client repeats the typing notice after this many microseconds.
+const TYPING_INTERVAL_US: i64 = 3_000_000;
+
+/// Handles Enter: sends the composer's text or runs its command. If that fails, the text stays in the composer and the
+/// user sees the reason.
+pub fn submit(state: &mut State) -> Vec<Effect> {
+    let room = state.room().map(|room| room.name.clone());
+    let composer = state.composer_mut();
+    let (text, purpose) = (composer.text(), composer.purpose.clone());
+    if text.trim().is_empty() {
+        return Vec::new();
+    }
+    let is_password = |chosen: &Password| chosen.as_str() == text.trim();
+    if state
+        .chosen_password
+        .take()
+        .as_ref()
+        .is_some_and(is_password)
+    {
+        state.composer_mut().reset();
+        state.flash_news("that was your new password: it was not sent, and once was enough");
+        return Vec::new();
+    }
+    let composer = state.composer_mut();
+    if matches!(purpose, Purpose::Edit(_)) && composer.is_unchanged() {
+        composer.leave();
+        return Vec::new();
+    }
+    // Take the text out of the composer first, because a command may leave the room or load another text into the
+    // composer.
+    let previous = composer.take();
+    // Clear the flash (the notice on the bottom line), because it refers to the previous input.
+    state.flash = None;
+    let outcome = match purpose {
+        Purpose::New => send_or_run(state, &text, None),
+        Purpose::Reply(id) => send_or_run(state, &text, Some(id)),
+        Purpose::Edit(id) => edit(state, id, &text),
+    };
+    match outcome {
+        Ok(mut effects) => {
+            let here = room.and_then(|name| state.find(&name));
+            let draft = here.and_then(|room| room.draft.take());
+            effects.extend(draft.map(|_| Effect::KeepDrafts(OnDisk::Later)));
+            if !commands::may_contain_password(&text) {
+                state.sent_lines.push(text);
+            }
+            effects
+        }
+        Err(why) if commands::may_contain_password(&text) => {
+            state.flash_error(why);
+            Vec::new()
+        }
+        Err(why) => {
+            *state.composer_mut() = previous;
+            state.refused = text.starts_with('/').then_some(text);
+            state.flash_error(why);
+            Vec::new()
+        }
+    }
+}
+
+/// Runs a line that starts with a slash as a command. To send a message that starts with a slash, the user types
+/// two slashes.
+fn send_or_run(state: &mut State, text: &str, reply_to: Option<MessageId>) -> Outcome {
+    match text.strip_prefix('/') {
+        None => send(state, text, reply_to),
+        Some(rest) if rest.starts_with('/') => send(state, rest, reply_to),
+        Some(line) => commands::run(state, line),
+    }
+}
+
+/// Parses a text to send. Trims the end, because pasted text usually ends with a newline.
+pub fn parse(text: &str) -> Result<Text, String> {
+    Text::parse(text.trim_end()).map_err(|refusal| refusal.message)
+}
+
+/// Sends `text` to the shown room. A text that is too long for one message becomes several.
+pub fn send(state: &mut State, text: &str, reply_to: Option<MessageId>) -> Outcome {
+    let mut parts = messages(text);
+    if !(1..=PARTS_MAX).contains(&parts.len()) {
+        parts = vec![parse(text)?];
+    }
+    let Some(room) = state.room_mut() else {
+        return Err("there is no room to say this in: /join ROOM enters one".to_owned());
+    };
+    (room.first_unread, room.unread_back) = (None, 0);
+    room.typing_sent = None;
+    let mut effects = reader::to_newest(state);
+    let mut reply_to = reply_to;
+    for text in parts {
+        let reply_to = reply_to.take();
+        let content = OutboxContent::Message { text, reply_to };
+        effects.extend(outbox::submit(state, content)?);
+    }
+    if let Some(hint) = room_members::describe_missing_readers(state, text) {
+        state.flash_news(hint);
+    }
+    Ok(effects)
+}
+
+/// Edits one of the user's messages, unless the text is unchanged.
+pub fn edit(state: &mut State, id: MessageId, text: &str) -> Outcome {
+    let text = parse(text)?;
+    let held = state.room().and_then(|room| room.timeline.message(&id));
+    let held = held.and_then(|message| message.text.as_deref());
+    if changes::pending_text(state, &id).or(held) == Some(text.as_str()) {
+        return Ok(Vec::new());
+    }
+    changes::submit(state, OutboxChange::Edit { id, text })
+}
+
+/// Deletes a message permanently.
+pub fn delete(state: &mut State, id: MessageId) -> Outcome {
+    changes::submit(state, OutboxChange::Delete { id })
+}
+
+/// Adds the user's reaction to a message of the shown room. If the user has already reacted with this emoji, removes
+/// the reaction instead.
+pub fn react(state: &mut State, id: MessageId, emoji: String) -> Outcome {
+    let message = room_message(state, &id).ok_or("there is no such message here")?;
+    let me = state.me.as_ref().map(|me| &me.name);
+    let names = message.reactions.get(&emoji);
+    let stored = names.zip(me).is_some_and(|(names, me)| names.contains(me));
+    let on = !changes::pending_reaction(state, &id, &emoji).unwrap_or(stored);
+    changes::submit(state, OutboxChange::React { id, emoji, on })
+}
+
+fn room_message<'a>(state: &'a State, id: &MessageId) -> Option<&'a Message> {
+    state.room()?.timeline.message(id)
+}
+
+/// Returns the messages of the shown room, the newest first.
+///
+/// # Errors
+/// If the newest messages are not loaded.
+pub fn newest_first(state: &State) -> Result<impl Iterator<Item = &Message>, String> {
+    let room = state.room().ok_or("there is no room")?;
+    if room.is_loading() {
+        let title = room.title();
+        return Err(format!("the messages of {title} are not loaded yet"));
+    }
+    if room.timeline.newer != HistoryEdge::End {
+        let key = state.keys.first(Action::NewestOrEnd);
+        let key = key.unwrap_or_else(|| "the list of keys".to_owned());
+        return Err(format!(
+            "you are reading further back: {key} first, or choose a message"
+        ));
+    }
+    let items = room.timeline.iter().rev();
+    Ok(items.filter_map(|(_, item)| Some(&item.post()?.message)))
+}
+
+/// Checks that a node has acknowledged all of the user's messages in the shown room. Until then, the user cannot edit,
+/// delete or react to the last one.
+///
+/// # Errors
+/// If a message in the shown room has no acknowledgement yet.
+pub fn check_none_pending(state: &State) -> Result<(), String> {
+    if has_pending(state) {
+        return Err("your last message is not sent yet".to_owned());
+    }
+    Ok(())
+}
+
+/// Returns whether the shown room has messages that no node has acknowledged.
+pub fn has_pending(state: &State) -> bool {
+    let room = state.room().map_or("", |room| &room.name);
+    outbox::messages_in(state, room).next().is_some()
+}
+
+/// Returns the user's newest message in the shown room.
+///
+/// # Errors
+/// If there is none, or if the client does not know which one it is.
+pub fn last_own(state: &State) -> Result<MessageId, String> {
+    check_none_pending(state)?;
+    let stays =
+        |message: &Message| !message.deleted && !changes::is_being_deleted(state, &message.id);
+    newest_first(state)?
+        .find(|message| state.can_edit(message) && stays(message))
+        .map(|message| message.id.clone())
+        .ok_or_else(|| "there is no message of yours here".to_owned())
+}
+
+/// Loads the user's last message into the composer to edit it.
+pub fn begin_edit(state: &mut State) {
+    match last_own(state) {
+        Ok(id) => edit_in_composer(state, id),
+        Err(why) => state.show_flash(why),
+    }
+}
+
+/// Loads one of the user's messages into the composer to edit it.
+pub fn edit_in_composer(state: &mut State, id: MessageId) {
+    let under_way = changes::pending_text(state, &id).map(str::to_owned);
+    let Some(room) = state.room_mut() else { return };
+    let message = room.timeline.message(&id);
+    let text = under_way.or_else(|| message.and_then(|message| message.text.clone()));
+    room.composer.edit(id, &text.unwrap_or_default());
+}
+
+/// Handles the acknowledgement of one of the user's messages.
+pub fn sent(state: &mut State, sent: Sent) -> Vec<Effect> {
+    let me = state.me.clone();
+    // Prefer the room in which the user sent the message, because the node may spell its name differently.
+    let at = conversation::room_awaiting(state, &sent.nonce)
+        .and_then(|at| conversation::apply_identity(state, at, &sent.room, None))
+        .or_else(|| conversation::resolve(state, &sent.room, None));
+    let Some(at) = at else {
+        return vec![state.save_outbox()];
+    };
+    let own = outbox::remove(state, &sent.nonce);
+    let room = &mut state.rooms[at];
+    if let (Some(own), Some(me)) = (own, me) {
+        room.timeline.insert_live(Message {
+            room: sent.room.clone(),
+            id: sent.id.clone(),
+            from: me.name,
+            uid: me.uid,
+            ts: sent.ts,
+            origin: sent.origin.clone(),
+            seq: sent.seq,
+            text: Some(own.text().to_owned()),
+            nonce: sent.nonce.clone(),
+            reply_to: own.reply_to().cloned(),
+            edited: None,
+            deleted: false,
+            reactions: std::collections::BTreeMap::new(),
+            late: false,
+        });
+    }
+    room.timeline.set_copies(&sent.id, sent.copies);
+    vec![state.save_outbox()]
+}
+
+/// Handles the node's permanent rejection of an outbox entry. A new message stays in the outbox, marked as failed. An
+/// edit, deletion, reaction or topic change is dropped.
+pub fn failed(state: &mut State, nonce: &Nonce, error: ErrorFrame) -> Vec<Effect> {
+    let mut unsent = state.unsent.iter_mut();
+    let Some(own) = unsent.find(|own| own.nonce == *nonce && own.is_message()) else {
+        return changes::refused(state, nonce, &error);
+    };
+    own.failed = Some(error.message);
+    let room = own.room.clone();
+    let closed = match error.code {
+        ErrorCode::NoSuchUser => unknown_user::close_conversation(state, &room),
+        _ => None,
+    };
+    closed.unwrap_or_else(|| vec![state.save_outbox()])
+}
+
+/// After a change in the composer, tells the others in the room that the user is typing, but at most once per
+/// `TYPING_INTERVAL_US`.
+pub fn send_typing(state: &mut State) -> Vec<Effect> {
+    let (now, online) = (state.now, state.is_online());
+    let Some(room) = state.room_mut() else {
+        return Vec::new();
+    };
+    let (text, writes) = (
+        room.composer.before_cursor(),
+        room.composer.purpose == Purpose::New,
+    );
+    let command = text.starts_with('/') && !text.starts_with("//");
+    let due = room
+        .typing_sent
+        .is_none_or(|sent| now.0 - sent.0 >= TYPING_INTERVAL_US);
+    // Send no typing notice until the node has confirmed that the user has joined the room.
+    let is_in = room.is_direct() || room.membership == Membership::Joined;
+    if !online || !is_in || !writes || command || !due || room.composer.is_empty() {
+        return Vec::new();
+    }
+    let Some(reference) = room.to_room_ref() else {
+        return Vec::new();
+    };
+    room.typing_sent = Some(now);
+    let frame = ClientFrame::Typing {
+        room: reference,
+        on: true,
+    };
+    vec![state.send_frame(frame)]
+}
