@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use serde_json::Value;
 
-use crate::paths::{Library, id, kind, list as values, text};
+use crate::paths::{Library, UNNAMED, id, is_public, kind, list as values, text};
 use crate::signatures::Signatures;
 
 /// Traits that the compiler implements and that stable Rust cannot name.
@@ -101,31 +101,26 @@ impl Lister<'_> {
 
     /// Lists the public fields, and returns what a literal of the struct or variant has to name.
     fn fields(&mut self, path: &str, shape: &Value) -> String {
-        match kind(shape) {
-            ("tuple", fields) => {
-                let public = values(fields).iter().filter(|field| !field.is_null());
-                let public: Vec<Value> = public.cloned().collect();
-                let names = self.members(path, &public, |_| true);
-                match public.len() == values(fields).len() {
-                    true => format!("({names})"),
-                    false => "(..)".to_owned(),
-                }
-            }
-            (_, Value::Null) => String::new(),
-            (_, plain) => {
-                let names = self.members(path, values(&plain["fields"]), |_| true);
-                match plain["has_stripped_fields"] == true {
-                    true => " { .. }".to_owned(),
-                    false => format!(" {{ {names} }}"),
-                }
-            }
+        let (fields, open, close) = match kind(shape) {
+            (_, Value::Null) => return String::new(),
+            ("tuple", fields) => (values(fields), "(", ")"),
+            (_, plain) => (values(&plain["fields"]), " { ", " }"),
+        };
+        let names = self.members(path, fields, |_| true);
+        match fields
+            .iter()
+            .all(|field| is_public(self.library.item(id(field))))
+        {
+            true => format!("{open}{names}{close}"),
+            false => format!("{open}..{close}"),
         }
     }
 
     /// Lists the members of an item, and returns the sorted names of those that `wanted` accepts.
     fn members(&mut self, path: &str, ids: &[Value], wanted: fn(&Value) -> bool) -> String {
         let mut names = BTreeSet::new();
-        for member in ids.iter().map(|member| self.library.item(id(member))) {
+        let members = ids.iter().map(|member| self.library.item(id(member)));
+        for member in members.filter(|member| is_public(member)) {
             let name = text(&member["name"]);
             self.item(&format!("{path}::{name}"), member);
             if wanted(member) {
@@ -143,12 +138,17 @@ impl Lister<'_> {
         if !block["blanket_impl"].is_null() || block["is_negative"] == true {
             return;
         }
+        let named_before = self.signatures.named.clone();
         let name = self.signatures.path(&block["trait"]);
-        if UNSTABLE_TRAITS.contains(&name.as_str()) {
+        // Other programs cannot use a private trait, or a conversion from or to a private type.
+        let implementor = self.signatures.of(&block["for"]);
+        let is_private = name.contains(UNNAMED)
+            || (implementor.contains(UNNAMED) && !implementor.starts_with(path));
+        if is_private || UNSTABLE_TRAITS.contains(&name.as_str()) {
+            self.signatures.named = named_before;
             return;
         }
         let mut line = format!("{path} impl {name}");
-        let implementor = self.signatures.of(&block["for"]);
         if implementor != path {
             line += &format!(" for {implementor}");
         }

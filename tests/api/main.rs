@@ -11,7 +11,7 @@ mod signatures;
 
 use std::collections::BTreeSet;
 use std::path::Path;
-use std::process::Command;
+use std::process::{Command, ExitCode};
 use std::{env, fs};
 
 use anyhow::{Context, Result, bail, ensure};
@@ -19,7 +19,17 @@ use serde_json::Value;
 
 const LIST: &str = "tests/api/public-api.txt";
 
-fn main() -> Result<()> {
+fn main() -> ExitCode {
+    match compare() {
+        Ok(()) => ExitCode::SUCCESS,
+        Err(error) => {
+            eprintln!("{error:#}");
+            ExitCode::FAILURE
+        }
+    }
+}
+
+fn compare() -> Result<()> {
     let listed = fs::read_to_string(LIST).with_context(|| format!("cannot read {LIST}"))?;
     let listed: BTreeSet<String> = listed.lines().map(str::to_owned).collect();
     let public = items::list(&rustdoc_json()?);

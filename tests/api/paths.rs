@@ -4,6 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
 
+/// Stands in place of the path of a type that has no public one.
+pub const UNNAMED: &str = "(unnamed)";
+
 /// The library as rustdoc describes it.
 pub struct Library<'a> {
     json: &'a Value,
@@ -44,7 +47,7 @@ impl<'a> Library<'a> {
         let last = text(path.last().unwrap_or(&self.item(id)["name"]));
         match path.first().map_or("chat", text) {
             "std" | "core" | "alloc" => last.to_owned(),
-            "chat" => format!("(unnamed)::{last}"),
+            "chat" => format!("{UNNAMED}::{last}"),
             other_crate => format!("{other_crate}::{last}"),
         }
     }
@@ -68,6 +71,7 @@ impl<'a> Library<'a> {
         for member in [&inner["items"], &inner["variants"]].map(list).concat() {
             let item = self.item(id(&member));
             match kind(&item["inner"]) {
+                _ if !is_public(item) => {}
                 ("use", import) if import["is_glob"] == true => {
                     if globbed.insert(id(&import["id"])) {
                         from_globs.extend(self.members(id(&import["id"]), globbed));
@@ -89,6 +93,11 @@ pub fn kind(value: &Value) -> (&str, &Value) {
         Some((name, content)) => (name, content),
         None => (text(value), &Value::Null),
     }
+}
+
+/// Returns whether the item has `pub`, or needs none, as the variants of an enum do.
+pub fn is_public(item: &Value) -> bool {
+    matches!(text(&item["visibility"]), "public" | "default")
 }
 
 pub fn id(value: &Value) -> u64 {

@@ -2,6 +2,7 @@
 //! in an [`Arc`].
 
 pub(super) mod account_changes;
+mod marked;
 pub(super) mod replicator_trait;
 mod retention;
 mod room_access;
@@ -103,18 +104,6 @@ impl Default for Tuning {
     }
 }
 
-/// The type of `Shared.marked`. It was a filter of the users who have read markers, and now lets everybody pass.
-#[doc(hidden)]
-pub struct Marked;
-
-impl Marked {
-    pub fn note(&self, _rows: &[SoftRow]) {}
-
-    pub fn may_have(&self, _: &Uid) -> bool {
-        true
-    }
-}
-
 pub struct Shared {
     pub config: Config,
     pub tuning: Tuning,
@@ -125,7 +114,7 @@ pub struct Shared {
     pub hub: Hub,
     pub tokens: Tokens,
     #[doc(hidden)]
-    pub marked: Marked,
+    pub marked: marked::Marked,
     pub admin: AdminToken,
     /// The key with which the node serves TLS on its client port.
     pub tls: ClusterKey,
