@@ -118,7 +118,7 @@ const BANNED_IN_PROTOCOL: &[&str] = &[
 const PROTOCOL_FILE_TESTS: &[&str] = &[
     "src/protocol/docs_tests.rs",
     "src/protocol/golden_tests.rs",
-    "src/protocol/typescript.rs",
+    "src/protocol/typescript/mod.rs",
 ];
 
 #[test]

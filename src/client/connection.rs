@@ -21,11 +21,13 @@ use tokio_util::sync::CancellationToken;
 
 use super::bridge_stream;
 use super::event::{ClientEvent, Command, Effect, Input, Moment, Options, Seek};
+use super::extensions::{AnyCommand, AnyEffect, AnyEvent, AnyInput};
 use super::machine::{Machine, PROBE_TIMEOUT_MS, SILENCE_MS};
 use super::node_stream::{Expectations, NodeStream, Reader, Writer};
 use crate::dial;
 use crate::protocol::limits::SERVER_LINE_BYTES_MAX;
 use crate::protocol::line::{Line, LineBuffer};
+use crate::protocol::requests::{AnyFrame, AnyRequest};
 use crate::protocol::{ClientFrame, Nonce, Request, RoomRef, ServerFrame, Ts};
 use crate::starttls;
 use keys::SeenKeys;
@@ -62,7 +64,7 @@ pub struct Busy;
 /// Sends commands to a client. Dropping the handle ends the client.
 #[derive(Debug)]
 pub struct Handle {
-    commands: mpsc::Sender<Command>,
+    commands: mpsc::Sender<AnyCommand>,
     stop: CancellationToken,
     task: Option<JoinHandle<()>>,
     last_re: AtomicI64,
@@ -71,7 +73,7 @@ pub struct Handle {
 impl Client {
     /// Starts a client that connects and stays connected until its handle is closed or dropped.
     pub fn connect(options: Options) -> (Handle, mpsc::Receiver<ClientEvent>) {
-        Client::start(options, None, false)
+        Client::start(options, None, false, EventSender::Released)
     }
 
     /// Starts a client that also looks for other nodes whenever none of the known ones responds.
@@ -79,7 +81,7 @@ impl Client {
         options: Options,
         seek: Box<dyn Seek>,
     ) -> (Handle, mpsc::Receiver<ClientEvent>) {
-        Client::start(options, Some(seek), false)
+        Client::start(options, Some(seek), false, EventSender::Released)
     }
 
     /// Starts a client for a script that only sends something. Other users do not see the script join, and the node
@@ -88,14 +90,25 @@ impl Client {
         options: Options,
         seek: Box<dyn Seek>,
     ) -> (Handle, mpsc::Receiver<ClientEvent>) {
-        Client::start(options, Some(seek), true)
+        Client::start(options, Some(seek), true, EventSender::Released)
     }
 
-    fn start(
+    /// Starts a client that also reports the frames that came after version 0.2.0. `brief` is as in
+    /// [`Client::connect_briefly`].
+    pub(crate) fn connect_with_extensions(
         options: Options,
         seek: Option<Box<dyn Seek>>,
         brief: bool,
-    ) -> (Handle, mpsc::Receiver<ClientEvent>) {
+    ) -> (Handle, mpsc::Receiver<AnyEvent>) {
+        Client::start(options, seek, brief, EventSender::Any)
+    }
+
+    fn start<E>(
+        options: Options,
+        seek: Option<Box<dyn Seek>>,
+        brief: bool,
+        sender: fn(mpsc::Sender<E>) -> EventSender,
+    ) -> (Handle, mpsc::Receiver<E>) {
         let (commands, commanded) = mpsc::channel(COMMANDS_MAX);
         let (events, told) = mpsc::channel(EVENTS_MAX);
         let stop = CancellationToken::new();
@@ -115,7 +128,7 @@ impl Client {
             keys: SeenKeys::default(),
             is_private: false,
             lines: LineBuffer::new(SERVER_LINE_BYTES_MAX),
-            events,
+            events: sender(events),
         };
         let task = tokio::spawn(client.run(commanded, stop.clone()));
         let handle = Handle {
@@ -134,6 +147,10 @@ impl Handle {
     /// # Errors
     /// If too many commands wait already, or the client has ended.
     pub fn command(&self, command: Command) -> Result<(), Busy> {
+        self.command_any(AnyCommand::Released(command))
+    }
+
+    pub(crate) fn command_any(&self, command: AnyCommand) -> Result<(), Busy> {
         self.commands.try_send(command).map_err(|_| Busy)
     }
 
@@ -153,8 +170,16 @@ impl Handle {
     /// # Errors
     /// If too many commands wait already, or the client has ended.
     pub fn ask(&self, frame: ClientFrame) -> Result<i64, Busy> {
+        self.ask_any(frame.into())
+    }
+
+    pub(crate) fn ask_any(&self, request: AnyRequest) -> Result<i64, Busy> {
         let re = self.last_re.fetch_add(1, Ordering::Relaxed) + 1;
-        self.command(Command::Ask { re, frame }).map(|()| re)
+        let command = match request {
+            AnyRequest::Released(frame) => AnyCommand::Released(Command::Ask { re, frame }),
+            AnyRequest::Extension(request) => AnyCommand::Ask { re, request },
+        };
+        self.command_any(command).map(|()| re)
     }
 
     /// Joins a room and, after a reconnect, joins it again.
@@ -220,7 +245,24 @@ struct ClientTask {
     /// True if the current connection is encrypted or stays on this machine, which rules out eavesdropping.
     is_private: bool,
     lines: LineBuffer,
-    events: mpsc::Sender<ClientEvent>,
+    events: EventSender,
+}
+
+/// The channel to the application. Only this crate's own programs get the frames that came after version 0.2.0.
+enum EventSender {
+    Released(mpsc::Sender<ClientEvent>),
+    Any(mpsc::Sender<AnyEvent>),
+}
+
+impl EventSender {
+    /// Returns false if nobody reads the events any more.
+    async fn send(&self, event: AnyEvent) -> bool {
+        match (self, event) {
+            (EventSender::Any(to), event) => to.send(event).await.is_ok(),
+            (EventSender::Released(to), AnyEvent::Released(event)) => to.send(event).await.is_ok(),
+            (EventSender::Released(_), AnyEvent::Frame(_)) => true,
+        }
+    }
 }
 
 enum SocketState {
@@ -244,7 +286,7 @@ enum ConnectionEvent {
 }
 
 impl ClientTask {
-    async fn run(mut self, mut commands: mpsc::Receiver<Command>, stop: CancellationToken) {
+    async fn run(mut self, mut commands: mpsc::Receiver<AnyCommand>, stop: CancellationToken) {
         self.apply_input(Input::Tick).await;
         while !self.machine.is_closed() {
             let pause = self.time_until_wake();
@@ -253,7 +295,7 @@ impl ClientTask {
                 () = stop.cancelled() => false,
                 brought = self.connection.next_event() => self.handle_connection_event(brought).await,
                 command = commands.recv() => match command {
-                    Some(command) => self.apply_input(Input::Command(command)).await,
+                    Some(command) => self.apply_input(command).await,
                     None => false,
                 },
                 () = tokio::time::sleep(pause) => self.apply_input(Input::Tick).await,
@@ -267,7 +309,7 @@ impl ClientTask {
             let Ok(command) = commands.try_recv() else {
                 break;
             };
-            if !self.apply_input(Input::Command(command)).await {
+            if !self.apply_input(command).await {
                 break;
             }
         }
@@ -320,20 +362,22 @@ impl ClientTask {
         let mut rest = bytes;
         while let Some(line) = self.lines.next(&mut rest) {
             let mut frame = match &line {
-                Line::Text(text) => ServerFrame::decode(text).ok(),
+                Line::Text(text) => AnyFrame::decode(text).ok(),
                 Line::Skipped(_) => None,
             };
             match &mut frame {
-                Some(ServerFrame::Stats(stats)) => self.remember_listed_nodes(stats),
+                Some(AnyFrame::Released(ServerFrame::Stats(stats))) => {
+                    self.remember_listed_nodes(stats)
+                }
                 // The node sets `secure` if the connection is safe from eavesdropping. Without TLS, an attacker could
                 // forge the flag, so the client keeps it only if the connection really is encrypted or local.
-                Some(ServerFrame::Connect(connect)) => {
+                Some(AnyFrame::Released(ServerFrame::Connect(connect))) => {
                     connect.secure &= self.is_private;
                     self.check_token_issuer(connect);
                 }
                 _ => {}
             }
-            let input = frame.map_or(Input::Noise, |frame| Input::Frame(Box::new(frame)));
+            let input = frame.map_or(Input::Noise.into(), AnyInput::from);
             if !self.apply_input(input).await {
                 return false;
             }
@@ -346,26 +390,35 @@ impl ClientTask {
 
     /// Passes one input to the state machine and applies the effects that it returns. Returns false if nobody reads the
     /// client's events any more.
-    async fn apply_input(&mut self, input: Input) -> bool {
-        let mut input = Some(input);
+    async fn apply_input(&mut self, input: impl Into<AnyInput>) -> bool {
+        let mut input = Some(input.into());
         while let Some(next) = input.take() {
-            let effects = self.machine.update(self.now(), next);
+            let effects = self.machine.update_any(self.now(), next);
             if let (Some(seek), Some(nodes)) = (&mut self.discovery, self.machine.take_learnt()) {
                 seek.learnt(&nodes);
             }
             for effect in effects {
+                let effect = match effect {
+                    AnyEffect::Released(effect) => effect,
+                    AnyEffect::Tell(frame) => {
+                        if !self.events.send(AnyEvent::Frame(frame)).await {
+                            return false;
+                        }
+                        continue;
+                    }
+                };
                 match effect {
                     Effect::Dial(address) => match self.expectations(&address) {
                         Ok(expected) => self.connection = SocketState::dial(expected),
                         Err(error) => {
                             self.connection = SocketState::Closed;
-                            input = Some(Input::Lost(describe_io_error(&error)));
+                            input = Some(Input::Lost(describe_io_error(&error)).into());
                         }
                     },
                     Effect::HangUp => self.connection = SocketState::Closed,
                     Effect::Seek => {
                         let found = self.discovery.as_mut().map(|seek| seek.seek());
-                        input = Some(Input::Found(found.unwrap_or_default()));
+                        input = Some(Input::Found(found.unwrap_or_default()).into());
                     }
                     Effect::Tell(event) => {
                         if matches!(event, ClientEvent::Online { .. }) {
@@ -379,14 +432,14 @@ impl ClientTask {
                                 seek.token_issued(token, &self.keys.chat);
                             }
                         }
-                        if self.events.send(event).await.is_err() {
+                        if !self.events.send(AnyEvent::Released(event)).await {
                             return false;
                         }
                     }
                     Effect::Write(line) => {
                         if let Err(error) = self.connection.write(&line).await {
                             self.connection = SocketState::Closed;
-                            input = Some(Input::Lost(describe_io_error(&error)));
+                            input = Some(Input::Lost(describe_io_error(&error)).into());
                         }
                     }
                 }

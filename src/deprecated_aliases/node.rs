@@ -182,9 +182,18 @@ pub mod rooms {
 }
 
 mod session {
-    use crate::node::dispatch::{handle_line, handle_request, handle_skipped};
+    use crate::node::dispatch::{handle_rejected, handle_request, handle_skipped};
     use crate::node::session::{Handling, NodeSession};
+    use crate::protocol::decode::decode;
     use crate::protocol::{Refusal, Request};
+
+    /// Knows only the released requests, because a `Handling` can answer no others.
+    fn handle_line(session: &mut NodeSession, line: &str) -> Handling {
+        match decode(line) {
+            Ok(request) => handle_request(session, request),
+            Err(rejected) => handle_rejected(session, line, rejected),
+        }
+    }
 
     impl NodeSession {
         functions! {

@@ -511,6 +511,7 @@ pub struct UnconfirmedNode {
 pub struct AuditEntry {
     pub ts: Ts,
     /// The name of the user who decided; `null` if the decision was made from a shell on a node's machine.
+    #[cfg_attr(test, ts(type = "string | null", optional = false))]
     pub by: Option<String>,
     /// The decision in the protocol's terms, such as `rank administrator`, `remove` or `access closed`.
     pub did: String,

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize, Serializer};
 use super::accounts::{AccountRequest, TicketCode};
 use super::ids::{MessageId, Nonce, Ts, VersionVector};
 use super::names::{RoomRef, UserName};
+use super::requests::Rate;
 use super::text::Text;
 
 /// The id that a client gives to a request (the field `re`). The response to the request carries the same id.
@@ -283,13 +284,6 @@ impl ClientFrame {
     /// Returns whether the frame writes an event to the log. Nodes have one rate limit for such writes, and another for
     /// all other requests.
     pub fn is_write(&self) -> bool {
-        matches!(
-            self,
-            ClientFrame::Send { .. }
-                | ClientFrame::Edit { .. }
-                | ClientFrame::Delete { .. }
-                | ClientFrame::React { .. }
-                | ClientFrame::Topic { .. }
-        )
+        self.rule().rate == Rate::Write
     }
 }

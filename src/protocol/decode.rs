@@ -10,6 +10,7 @@ use super::error::{ErrorCode, Refusal};
 use super::ids::{MessageId, Nonce, Ts, VersionVector};
 use super::limits::{JSON_DEPTH_MAX, RE_BYTES_MAX};
 use super::names::RoomRef;
+use super::requests::needs_no_user;
 use super::text::{Text, device_name, parse_emoji, parse_topic};
 
 /// A rejected line: its request id, if that could be parsed, and the reason for the rejection.
@@ -74,7 +75,7 @@ struct RawFrame<'a> {
 /// The raw JSON text of one field in the line. A missing field is treated like `null`.
 type Field<'a> = Option<&'a RawValue>;
 
-/// Parses one line.
+/// Parses one line with a request of version 0.2.0.
 ///
 /// # Errors
 /// `bad_json` if the line is not a JSON object or has too many levels, `unknown_type`, `bad_frame` with the
@@ -112,8 +113,8 @@ pub fn before_user_join(line: &str, refusal: Refusal) -> Refusal {
     let flat: Result<RawFrame<'_>, _> = serde_json::from_str(line);
     let kind = flat.and_then(|flat| serde_json::from_str(flat.kind.map_or("null", RawValue::get)));
     match kind {
-        Ok("user_join" | "ping" | "stats" | "quit" | "ticket") | Err(_) => refusal,
-        Ok(_) => Refusal::not_joined(),
+        Ok(name) if !needs_no_user(name) => Refusal::not_joined(),
+        Ok(_) | Err(_) => refusal,
     }
 }
 
@@ -297,7 +298,7 @@ fn vector(field: Field<'_>) -> Result<Option<VersionVector>, Refusal> {
         .transpose()
 }
 
-fn time(name: &str, field: Field<'_>) -> Result<Option<Ts>, Refusal> {
+pub(super) fn time(name: &str, field: Field<'_>) -> Result<Option<Ts>, Refusal> {
     let ts = optional::<i64>(name, field)?;
     match ts {
         Some(us) if us < 0 => Err(Refusal::field(
@@ -323,7 +324,7 @@ fn request_id(field: Field<'_>) -> Result<Option<Re>, Refusal> {
     }
 }
 
-fn required<'a, T: Deserialize<'a>>(name: &str, field: Field<'a>) -> Result<T, Refusal> {
+pub(super) fn required<'a, T: Deserialize<'a>>(name: &str, field: Field<'a>) -> Result<T, Refusal> {
     optional(name, field)?.ok_or_else(|| Refusal::field(name, "is missing"))
 }
 
@@ -340,7 +341,7 @@ fn optional<'a, T: Deserialize<'a>>(name: &str, field: Field<'a>) -> Result<Opti
     })
 }
 
-fn not_json(error: &serde_json::Error) -> Refusal {
+pub(super) fn not_json(error: &serde_json::Error) -> Refusal {
     match error.classify() {
         serde_json::error::Category::Data => Refusal::new(ErrorCode::BadFrame, error.to_string()),
         _ => Refusal::new(ErrorCode::BadJson, format!("not JSON: {error}")),

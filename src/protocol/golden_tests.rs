@@ -1,18 +1,20 @@
 //! Checks the protocol against the recorded lines in `tests/golden/`: parsing a line and writing it back must give the
 //! same fields (for a server's line, the same bytes), and every frame type must have a line.
 //!
-//! If you add a frame type, list its variant in this file and add a recorded line for it. Until then, this file does
-//! not compile and the tests fail. If you have to change an existing line, you have changed the protocol.
+//! A new frame needs a line there and nothing here. If you have to change an existing line, you have changed the
+//! protocol.
 
 use std::collections::BTreeSet;
 
+use ts_rs::TS;
+
 use super::client::{Claim, ClientFrame, HistoryRange};
-use super::decode::decode;
 use super::error::ErrorCode;
+use super::requests::{AnyFrame, AnyRequest, ExtensionBody, RIGHTS};
 use super::server::{CloseReason, Role, ServerFrame};
 
-const CLIENT: &str = include_str!("../../tests/golden/client.jsonl");
-const SERVER: &str = include_str!("../../tests/golden/server.jsonl");
+pub(super) const CLIENT: &str = include_str!("../../tests/golden/client.jsonl");
+pub(super) const SERVER: &str = include_str!("../../tests/golden/server.jsonl");
 
 /// Defines a function that returns the name of a value's enum variant, and a list of all variant names. The macro call
 /// must list every variant, or it does not compile.
@@ -54,6 +56,11 @@ named!(reason, REASONS, CloseReason:
 
 named!(role, ROLES, Role: User, Admin);
 
+/// Returns the type of a recorded line, which is its first field.
+pub(super) fn type_of(line: &str) -> &str {
+    line.split('"').nth(3).unwrap()
+}
+
 /// The enum variants that occurred in the recorded lines.
 #[derive(Default)]
 struct SeenVariants(BTreeSet<&'static str>);
@@ -74,14 +81,20 @@ fn every_client_frame_has_a_golden_line_that_survives_decoding_and_encoding() {
         SeenVariants::default(),
     );
     for line in CLIENT.lines() {
-        let request = decode(line).unwrap_or_else(|rejected| panic!("{line}: {rejected:?}"));
-        let written = String::from_utf8(request.encode()).unwrap();
+        let (re, request) =
+            AnyRequest::decode(line).unwrap_or_else(|rejected| panic!("{line}: {rejected:?}"));
+        let written = String::from_utf8(request.encode(re)).unwrap();
         // The order of fields does not matter.
         let fields = |text: &str| serde_json::from_str::<serde_json::Value>(text).unwrap();
         assert_eq!(fields(&written), fields(line));
         assert!(written.ends_with("}\n"));
-        frames.0.insert(client_frame(&request.frame));
-        match &request.frame {
+        let row = (type_of(line), request.rule().right);
+        assert!(RIGHTS.contains(&row), "{line} has another row in the table");
+        let AnyRequest::Released(frame) = request else {
+            continue;
+        };
+        frames.0.insert(client_frame(&frame));
+        match &frame {
             ClientFrame::UserJoin { claim: said, .. } => claims.0.insert(claim(said)),
             ClientFrame::History { range: said, .. } => ranges.0.insert(range(said)),
             _ => true,
@@ -90,6 +103,8 @@ fn every_client_frame_has_a_golden_line_that_survives_decoding_and_encoding() {
     frames.assert_all(CLIENT_FRAMES);
     claims.assert_all(CLAIMS);
     ranges.assert_all(RANGES);
+    let types = SeenVariants(CLIENT.lines().map(type_of).collect());
+    types.assert_all(&Vec::from_iter(RIGHTS.iter().map(|(name, _)| *name)));
 }
 
 #[test]
@@ -97,9 +112,12 @@ fn every_server_frame_has_a_golden_line_that_survives_decoding_and_encoding() {
     let (mut frames, mut codes) = (SeenVariants::default(), SeenVariants::default());
     let (mut reasons, mut roles) = (SeenVariants::default(), SeenVariants::default());
     for line in SERVER.lines() {
-        let frame = ServerFrame::decode(line).unwrap_or_else(|error| panic!("{line}: {error}"));
+        let frame = AnyFrame::decode(line).unwrap_or_else(|error| panic!("{line}: {error}"));
         let written = String::from_utf8(frame.encode()).unwrap();
         assert_eq!(written, format!("{line}\n"));
+        let AnyFrame::Released(frame) = frame else {
+            continue;
+        };
         frames.0.insert(server_frame(&frame));
         match &frame {
             ServerFrame::Error(error) => codes.0.insert(code(&error.code)),
@@ -112,18 +130,27 @@ fn every_server_frame_has_a_golden_line_that_survives_decoding_and_encoding() {
     codes.assert_all(CODES);
     reasons.assert_all(REASONS);
     roles.assert_all(ROLES);
+    let types = SeenVariants(SERVER.lines().map(type_of).collect());
+    let extensions = ExtensionBody::decl(&ts_rs::Config::new());
+    let names = extensions.split(r#""type": ""#).skip(1);
+    types.assert_all(&Vec::from_iter(
+        names.filter_map(|rest| rest.split('"').next()),
+    ));
 }
 
 #[test]
 fn unknown_fields_in_frames_are_ignored() {
     for line in SERVER.lines() {
         let later = format!("{},\"later\":{{\"x\":[1]}}}}", &line[..line.len() - 1]);
-        let frame = ServerFrame::decode(&later).unwrap_or_else(|error| panic!("{later}: {error}"));
-        assert_eq!(frame, ServerFrame::decode(line).unwrap());
+        let frame = AnyFrame::decode(&later).unwrap_or_else(|error| panic!("{later}: {error}"));
+        assert_eq!(frame, AnyFrame::decode(line).unwrap());
     }
     for line in CLIENT.lines() {
         let later = format!("{},\"later\":{{\"x\":[1]}}}}", &line[..line.len() - 1]);
-        assert_eq!(decode(&later).unwrap(), decode(line).unwrap());
+        assert_eq!(
+            AnyRequest::decode(&later).unwrap(),
+            AnyRequest::decode(line).unwrap()
+        );
     }
 }
 
@@ -131,12 +158,12 @@ fn unknown_fields_in_frames_are_ignored() {
 fn a_line_cut_anywhere_is_refused_and_never_panics() {
     for line in CLIENT.lines() {
         for at in (0..line.len()).filter(|at| line.is_char_boundary(*at)) {
-            assert!(decode(&line[..at]).is_err(), "{}", &line[..at]);
+            assert!(AnyRequest::decode(&line[..at]).is_err(), "{}", &line[..at]);
         }
     }
     for line in SERVER.lines() {
         for at in (0..line.len()).filter(|at| line.is_char_boundary(*at)) {
-            assert!(ServerFrame::decode(&line[..at]).is_err(), "{}", &line[..at]);
+            assert!(AnyFrame::decode(&line[..at]).is_err(), "{}", &line[..at]);
         }
     }
 }

@@ -29,6 +29,8 @@ pub mod peer;
 pub mod presence;
 pub mod printed;
 pub mod public_url;
+pub(crate) mod register;
+pub(crate) mod requests;
 mod response_id;
 pub mod retired;
 pub mod server;

@@ -4,29 +4,13 @@
 //! Soft state is not in the event log, because that log keeps every event and would grow whenever somebody reads a
 //! room.
 
-use std::sync::LazyLock;
-
 use serde::{Deserialize, Serialize};
 
-use super::error::Refusal;
 use super::ids::{Origin, Seq, Ts, Uid};
 use super::names::{RoomKey, RoomName};
 use super::presence::UserRecord;
-
-/// The id of a dummy user, whose read marker in a room stores the room's removal count. The count rises when the room
-/// is removed and when it is created again, so an odd count means that the room is removed. Nodes of older versions
-/// treat the count as an ordinary read marker, so they still replicate it. No real user has this id, because real ids
-/// have 12 characters.
-pub static REMOVALS_READER: LazyLock<Uid> = LazyLock::new(|| constant(Uid::parse("nobody")));
-
-/// A dummy origin (log id) that no node uses. A read marker with this origin is not a reading position: its `seq`
-/// counts how often the room was removed and created again.
-pub static REMOVALS: LazyLock<Origin> = LazyLock::new(|| constant(Origin::parse("removals")));
-
-/// A dummy origin (log id) that no node uses. A read marker with this origin is not a reading position: its `seq` tells
-/// whether the user's devices open the room automatically ([`SoftRow::own_room`]). Older nodes take it for an ordinary
-/// read marker, so they store it and pass it on.
-pub static OWN_ROOMS: LazyLock<Origin> = LazyLock::new(|| constant(Origin::parse("own-rooms")));
+pub use super::register::{OWN_ROOMS, REMOVALS, REMOVALS_READER};
+use super::register::{Register, Switch};
 
 /// A row of soft state: a room, a user, a read marker or a device. All nodes store and exchange these rows, beside the
 /// log of events.
@@ -100,29 +84,15 @@ impl SoftRow {
     /// Returns the row that counts removals of a room. `count` rises with each removal and each new creation, so it is
     /// odd while the room is removed.
     pub fn removals(room: RoomName, count: Seq) -> SoftRow {
-        SoftRow::Read {
-            uid: REMOVALS_READER.clone(),
-            room: RoomKey::Room(room),
-            origin: REMOVALS.clone(),
-            seq: count,
-        }
+        Register::room_removed(RoomKey::Room(room)).row(Switch::from_count(count))
     }
 
     /// Returns the row that says whether the room is one of the user's "own rooms": the joined rooms that every device
     /// of the user opens automatically. `count` becomes odd when the user joins the room for the first time, and even
     /// when the user leaves it.
     pub fn own_room(uid: Uid, room: RoomName, count: Seq) -> SoftRow {
-        SoftRow::Read {
-            uid,
-            room: RoomKey::Room(room),
-            origin: OWN_ROOMS.clone(),
-            seq: count,
-        }
+        Register::own_room(uid, RoomKey::Room(room)).row(Switch::from_count(count))
     }
-}
-
-fn constant<T>(parsed: Result<T, Refusal>) -> T {
-    parsed.expect("a constant of the right form")
 }
 
 /// A page of rows of soft state (rooms, users, read markers and devices), in the order in which they changed on the

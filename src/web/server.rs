@@ -18,6 +18,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::Notify;
 use tokio::time::timeout;
 use tower::ServiceExt;
+use tracing::Instrument;
 
 use super::app::App;
 use super::base_path;
@@ -53,9 +54,12 @@ pub async fn run(app: Arc<App>, listener: TcpListener, router: Router) {
         };
         let (app, router) = (Arc::clone(&app), router.clone());
         let tasks = app.tasks.clone();
+        let span = tracing::debug_span!("connection", %address);
         match app.tls.clone() {
-            None => drop(tasks.spawn_boxed(serve(app, stream, router, counted))),
-            Some(tls) => drop(tasks.spawn_boxed(serve_tls(app, tls, stream, router, counted))),
+            None => drop(tasks.spawn_boxed(serve(app, stream, router, counted).instrument(span))),
+            Some(tls) => drop(
+                tasks.spawn_boxed(serve_tls(app, tls, stream, router, counted).instrument(span)),
+            ),
         }
     })
     .await;

@@ -19,6 +19,7 @@ use tokio_tungstenite::tungstenite::protocol::frame::coding::{CloseCode, Data, O
 use tokio_tungstenite::tungstenite::protocol::frame::{CloseFrame, FrameHeader};
 use tokio_tungstenite::tungstenite::protocol::{Role, WebSocketConfig};
 use tokio_tungstenite::tungstenite::{Error, Message};
+use tracing::Instrument;
 
 use super::app::App;
 use super::http_error::HttpError;
@@ -77,12 +78,14 @@ pub async fn upgrade(
         session.outbox.end(CloseReason::ShuttingDown, message);
     }
     let tasks = app.tasks.clone();
-    tasks.spawn_boxed(async move {
+    let span = tracing::debug_span!(parent: None, "websocket", address = %caller.address, session = session.id());
+    let serving = async move {
         match upgraded.await {
             Ok(upgraded) => serve(&app, TokioIo::new(upgraded), &session, secure).await,
             Err(error) => tracing::debug!(%error, "a connection ended before it was a WebSocket"),
         }
-    });
+    };
+    tasks.spawn_boxed(serving.instrument(span));
     let headers = [
         (header::CONNECTION, HeaderValue::from_static("upgrade")),
         (header::UPGRADE, HeaderValue::from_static("websocket")),

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::support::{Client, TestNode};
+use crate::support::{Client, TestNode, golden_requests};
 
 /// Returns the error response to a line.
 async fn response_to(client: &mut Client, line: &str) -> Value {
@@ -82,18 +82,22 @@ async fn missing_rooms_and_rooms_not_joined_cause_different_errors() {
     let mut alice = node.user_in("alice", "ops").await;
     let mut bob = node.user("bob").await;
     alice.say("ops", "here").await;
-    for frame in [
-        json!({"type": "send", "text": "x"}),
-        json!({"type": "edit", "id": "aaaa.x", "text": "x"}),
-        json!({"type": "delete", "id": "aaaa.x"}),
-        json!({"type": "react", "id": "aaaa.x", "emoji": "x"}),
-        json!({"type": "topic", "topic": "x"}),
-        json!({"type": "history"}),
-        json!({"type": "typing", "on": true}),
-        json!({"type": "read", "since": {}}),
-        json!({"type": "who"}),
-        json!({"type": "leave"}),
-    ] {
+    let needs_no_join = [
+        "join",
+        "remove_room",
+        "search",
+        "create",
+        "member",
+        "access",
+        "mute",
+        "audit",
+        "retention",
+    ];
+    let mut frames = golden_requests();
+    frames.retain(|frame| {
+        frame.get("room").is_some() && !needs_no_join.iter().any(|kind| frame["type"] == *kind)
+    });
+    for frame in frames {
         let with = |room: &str| {
             let mut frame = frame.clone();
             frame["room"] = json!(room);

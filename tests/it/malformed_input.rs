@@ -9,7 +9,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 
-use crate::support::{Client, DEADLINE, TestNode};
+use crate::support::{Client, DEADLINE, TestNode, golden_requests};
 
 /// The number of damaged lines to send, over all connections.
 const LINES: usize = 100_000;
@@ -29,31 +29,25 @@ impl Rng {
     }
 }
 
+/// Returns every request, aimed at the room `den` and its message `id`. Leaves out those that end the session, and
+/// those that make the node wait or hash a password, because thousands of them would take minutes.
 fn valid_frames(id: &Value) -> Vec<String> {
-    [
-        json!({"type": "user_join", "re": 1, "name": "mallory", "token": "a.b", "admin": "x"}),
-        json!({"type": "join", "re": "x", "room": "lobby", "since": {"n1-4f2a": 153}, "limit": 50}),
-        json!({"type": "join", "room": "den"}),
-        json!({"type": "leave", "room": "den"}),
-        json!({"type": "send", "room": "den", "text": "hé 😀\n", "nonce": "5b1c", "reply_to": "aaaa.b", "after": 5}),
-        json!({"type": "edit", "room": "den", "id": id, "text": "x", "nonce": "e"}),
-        json!({"type": "delete", "room": "den", "id": id, "after": 1}),
-        json!({"type": "react", "room": "den", "id": id, "emoji": "👍", "on": true}),
-        json!({"type": "topic", "room": "den", "topic": "deploys"}),
-        json!({"type": "history", "room": "den", "before": 1763, "limit": 100}),
-        json!({"type": "history", "room": "den", "since": {}}),
-        json!({"type": "typing", "room": "den", "on": true}),
-        json!({"type": "read", "room": "den", "since": {"n1-4f2a": 160}}),
-        json!({"type": "search", "query": "x", "room": "den", "before": 1, "limit": 20}),
-        json!({"type": "rooms"}),
-        json!({"type": "who", "room": "@mallory"}),
-        json!({"type": "away", "on": true}),
-        json!({"type": "stats", "every": 1000, "node": "*"}),
-        json!({"type": "ping", "x": [[{"a": [1, 2.5e300, null]}]]}),
-    ]
-    .iter()
-    .map(Value::to_string)
-    .collect()
+    let mut frames = golden_requests();
+    frames.retain(|frame| {
+        let is_slow = ["password", "new", "ticket"]
+            .iter()
+            .any(|field| frame.get(field).is_some());
+        !is_slow && frame["type"] != "quit" && frame["type"] != "sign_out"
+    });
+    for frame in &mut frames {
+        for (field, value) in [("room", &json!("den")), ("id", id)] {
+            if let Some(present) = frame.get_mut(field) {
+                present.clone_from(value);
+            }
+        }
+    }
+    frames.push(json!({"type": "ping", "x": [[{"a": [1, 2.5e300, null]}]]}));
+    frames.iter().map(Value::to_string).collect()
 }
 
 fn damage(chance: &mut Rng, line: &str, other: &str) -> Vec<u8> {

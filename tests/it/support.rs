@@ -352,3 +352,15 @@ pub fn texts(frame: &Value) -> Vec<String> {
         .map(|m| m["text"].as_str().unwrap_or("<deleted>").to_owned())
         .collect()
 }
+
+/// Returns an example of every request, without request ids.
+pub fn golden_requests() -> Vec<Value> {
+    let lines = include_str!("../golden/client.jsonl").lines();
+    let mut requests: Vec<Value> = lines
+        .map(|line| serde_json::from_str(line).unwrap())
+        .collect();
+    for request in &mut requests {
+        request.as_object_mut().unwrap().remove("re");
+    }
+    requests
+}

@@ -11,8 +11,11 @@ use crate::cli::args::Export;
 use crate::cli::process::exit_error::{ExitError, failure, print_notice};
 use crate::client::Command;
 use crate::protocol::limits::HISTORY_MAX;
+use crate::protocol::requests::{
+    AnyFrame, AnyRequest, ExtensionBody, ExtensionFrame, ExtensionRequest,
+};
 use crate::protocol::server::{History, RoomInfo};
-use crate::protocol::{ClientFrame, HistoryRange, RoomRef, ServerFrame, Ts};
+use crate::protocol::{ClientFrame, ErrorCode, HistoryRange, RoomRef, ServerFrame, Ts};
 
 const PROGRAM: &str = "chat export";
 
@@ -61,10 +64,7 @@ async fn choose_rooms(
     script: &mut ScriptClient,
     args: &Export,
 ) -> Result<Vec<RoomInfo>, ExitError> {
-    let list = match ask_patiently(script, ClientFrame::Rooms).await? {
-        ServerFrame::Rooms(list) => list.rooms,
-        other => return Err(refusal(other)),
-    };
+    let list = all_rooms(script).await?;
     if args.room.is_empty() {
         let is_direct = |room: &RoomInfo| room.room.starts_with('@');
         return Ok(list.into_iter().filter(|room| !is_direct(room)).collect());
@@ -80,6 +80,38 @@ async fn choose_rooms(
         }
     }
     Ok(chosen)
+}
+
+/// Returns all rooms and conversations that the user can read.
+async fn all_rooms(script: &mut ScriptClient) -> Result<Vec<RoomInfo>, ExitError> {
+    let (mut all, mut after) = (Vec::new(), None);
+    loop {
+        match ask_patiently(script, ExtensionRequest::ListRooms { after }).await? {
+            AnyFrame::Extension(ExtensionFrame {
+                body: ExtensionBody::RoomsPage { rooms, next },
+                ..
+            }) => {
+                all.extend(rooms);
+                after = next;
+            }
+            AnyFrame::Released(ServerFrame::Error(error))
+                if error.code == ErrorCode::UnknownType =>
+            {
+                return rooms_of_older_node(script).await;
+            }
+            other => return Err(refusal(other)),
+        }
+        if after.is_none() {
+            return Ok(all);
+        }
+    }
+}
+
+async fn rooms_of_older_node(script: &mut ScriptClient) -> Result<Vec<RoomInfo>, ExitError> {
+    match ask_patiently(script, ClientFrame::Rooms).await? {
+        AnyFrame::Released(ServerFrame::Rooms(list)) => Ok(list.rooms),
+        other => Err(refusal(other)),
+    }
 }
 
 /// Writes all messages of the rooms from `since` on, and returns their number.
@@ -133,7 +165,7 @@ async fn load_page(
         limit: Some(HISTORY_MAX),
     };
     match ask_patiently(script, question).await? {
-        ServerFrame::History(page) => Ok(page),
+        AnyFrame::Released(ServerFrame::History(page)) => Ok(page),
         other => Err(refusal(other)),
     }
 }
@@ -141,11 +173,12 @@ async fn load_page(
 /// Sends a request, and repeats it while the node answers with a temporary error.
 async fn ask_patiently(
     script: &mut ScriptClient,
-    question: ClientFrame,
-) -> Result<ServerFrame, ExitError> {
+    question: impl Into<AnyRequest>,
+) -> Result<AnyFrame, ExitError> {
+    let question = question.into();
     loop {
-        match script.ask(question.clone()).await? {
-            ServerFrame::Error(error) if error.code.is_passing() => {
+        match script.ask_any(question.clone()).await? {
+            AnyFrame::Released(ServerFrame::Error(error)) if error.code.is_passing() => {
                 let wait = error.retry_after_ms.map(Duration::from_millis);
                 sleep(wait.unwrap_or(RETRY_DELAY)).await;
             }
@@ -155,9 +188,9 @@ async fn ask_patiently(
 }
 
 /// Returns the error for an answer that is not the requested one.
-fn refusal(answer: ServerFrame) -> ExitError {
+fn refusal(answer: AnyFrame) -> ExitError {
     match answer {
-        ServerFrame::Error(error) => failure(error.message),
+        AnyFrame::Released(ServerFrame::Error(error)) => failure(error.message),
         _ => failure("the node has answered with something else"),
     }
 }

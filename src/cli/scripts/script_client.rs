@@ -14,9 +14,11 @@ use crate::cli::discovery::identity::{SavedIdentity, TokenStored};
 use crate::cli::discovery::{address_prompt, local_nodes, node_choice};
 use crate::cli::process::exit_error::{ExitError, failure, print_notice, usage_error};
 use crate::cli::process::stop_signal;
+use crate::client::extensions::AnyEvent;
 use crate::client::{Client, ClientEvent, Handle, Options};
 use crate::nearest_word::nearest;
 use crate::protocol::accounts::APP_TOKEN_PREFIX;
+use crate::protocol::requests::{AnyFrame, AnyRequest};
 use crate::protocol::server::{Role, RoomList, Session};
 use crate::protocol::{
     ClientFrame, ErrorCode, FIRST_ROOM, HistoryRange, Re, RoomRef, ServerFrame, UserName,
@@ -54,7 +56,7 @@ pub(crate) struct ScriptClient {
     pub client: Handle,
     pub stop: CancellationToken,
     sign_in: SignIn,
-    events: mpsc::Receiver<ClientEvent>,
+    events: mpsc::Receiver<AnyEvent>,
     /// The failed connection attempts before the first session: each address with its error.
     unreachable: Vec<(String, String)>,
     /// The address to which the client is connecting.
@@ -94,12 +96,9 @@ impl ScriptClient {
             admin,
         };
         let stop = stop_signal::stop_signal()?;
-        let (client, events) = match sign_in {
-            SignIn::Listed | SignIn::Admin => Client::connect_seeking(options, Box::new(search)),
-            SignIn::Brief | SignIn::App(_) | SignIn::UnseenAdmin => {
-                Client::connect_briefly(options, Box::new(search))
-            }
-        };
+        let brief = !matches!(sign_in, SignIn::Listed | SignIn::Admin);
+        let (client, events) =
+            Client::connect_with_extensions(options, Some(Box::new(search)), brief);
         Ok(ScriptClient {
             client,
             stop,
@@ -119,12 +118,27 @@ impl ScriptClient {
     /// When no node answers at the start, the name, a room or an administrator's rights are refused, or a signal
     /// arrives.
     pub(crate) async fn next_event(&mut self) -> Result<ClientEvent, ExitError> {
+        loop {
+            if let AnyEvent::Released(event) = self.next_any_event().await? {
+                return Ok(event);
+            }
+        }
+    }
+
+    async fn next_any_event(&mut self) -> Result<AnyEvent, ExitError> {
         let event = tokio::select! {
             event = self.events.recv() => event,
             () = self.stop.cancelled() => return Err(failure("interrupted")),
         };
         let event = event.ok_or_else(|| failure("the connection has ended"))?;
-        match &event {
+        if let AnyEvent::Released(event) = &event {
+            self.note(event)?;
+        }
+        Ok(event)
+    }
+
+    fn note(&mut self, event: &ClientEvent) -> Result<(), ExitError> {
+        match event {
             ClientEvent::Connecting { node, .. } => self.current_address.clone_from(node),
             ClientEvent::Online { session, .. } => {
                 self.was_online = true;
@@ -177,7 +191,7 @@ impl ScriptClient {
             | ClientEvent::Failed { .. }
             | ClientEvent::Unanswered { .. } => {}
         }
-        Ok(event)
+        Ok(())
     }
 
     /// Sends a request, and returns its answer, which may be an `error`. Sends it again after the connection has
@@ -186,15 +200,31 @@ impl ScriptClient {
     /// # Errors
     /// As [`next_event`](ScriptClient::next_event).
     pub(crate) async fn ask(&mut self, question: ClientFrame) -> Result<ServerFrame, ExitError> {
-        let mut asked = Some(self.client.ask(question.clone()).map_err(failure)?);
+        match self.ask_any(question.into()).await? {
+            AnyFrame::Released(frame) => Ok(frame),
+            AnyFrame::Extension(_) => Err(failure("the node has answered with something else")),
+        }
+    }
+
+    /// Like [`ask`](ScriptClient::ask), for a request of either kind.
+    pub(crate) async fn ask_any(&mut self, question: AnyRequest) -> Result<AnyFrame, ExitError> {
+        let mut asked = Some(self.client.ask_any(question.clone()).map_err(failure)?);
         loop {
-            match self.next_event().await? {
-                ClientEvent::Unanswered { re } if asked == Some(re) => asked = None,
-                ClientEvent::Online { .. } if asked.is_none() => {
-                    asked = Some(self.client.ask(question.clone()).map_err(failure)?);
+            let frame = match self.next_any_event().await? {
+                AnyEvent::Frame(frame) => AnyFrame::Extension(*frame),
+                AnyEvent::Released(ClientEvent::Frame(frame)) => AnyFrame::Released(*frame),
+                AnyEvent::Released(ClientEvent::Unanswered { re }) if asked == Some(re) => {
+                    asked = None;
+                    continue;
                 }
-                ClientEvent::Frame(frame) if is_answer(frame.re(), asked) => return Ok(*frame),
-                _ => {}
+                AnyEvent::Released(ClientEvent::Online { .. }) if asked.is_none() => {
+                    asked = Some(self.client.ask_any(question.clone()).map_err(failure)?);
+                    continue;
+                }
+                AnyEvent::Released(_) => continue,
+            };
+            if is_answer(frame.re(), asked) {
+                return Ok(frame);
             }
         }
     }

@@ -122,7 +122,7 @@ impl Machine {
             node: node.clone(),
             attempt: self.nodes.attempt(),
         });
-        self.effects.push(Effect::Dial(node));
+        self.effects.push(Effect::Dial(node).into());
         let since_ms = self.now.ms;
         self.phase = ClientPhase::Dialing { since_ms };
     }
@@ -301,7 +301,7 @@ impl Machine {
 
     /// Closes the connection and reports its pending requests as unanswered.
     pub(super) fn hang_up(&mut self) {
-        self.effects.push(Effect::HangUp);
+        self.effects.push(Effect::HangUp.into());
         let early = std::mem::take(&mut self.queued_requests).into_iter();
         for re in self
             .rooms

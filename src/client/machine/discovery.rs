@@ -35,7 +35,7 @@ impl Machine {
     pub(super) fn retry_dial(&mut self) {
         if self.discovery.is_enabled && self.nodes.is_new_round() {
             self.phase = ClientPhase::FindingNodes;
-            self.effects.push(Effect::Seek);
+            self.effects.push(Effect::Seek.into());
         } else {
             self.dial();
         }

@@ -20,11 +20,13 @@ mod tests;
 use std::collections::BTreeMap;
 
 use super::event::{ClientEvent, Command, Effect, Input, Moment, Options};
+use super::extensions::{AnyEffect, AnyInput};
 use crate::protocol::accounts::TicketCode;
 use crate::protocol::error::ErrorCode;
 use crate::protocol::password::Password;
+use crate::protocol::requests::{AnyRequest, Rate, Relay, RoomUse};
 use crate::protocol::server::ErrorFrame;
-use crate::protocol::{ClientFrame, Nonce, Re, Refusal, Request, RoomRef, Uid, UserName};
+use crate::protocol::{ClientFrame, Nonce, Re, Refusal, RoomRef, Uid, UserName};
 use discovery::DiscoveryState;
 use node_addresses::NodeAddresses;
 use outbox::WriteOutbox;
@@ -68,7 +70,7 @@ pub struct Machine {
     rooms: Rooms,
     outbox: WriteOutbox,
     /// The user's requests about rooms that the client has not yet joined on this connection, oldest first.
-    queued_requests: Vec<(i64, ClientFrame)>,
+    queued_requests: Vec<(i64, AnyRequest)>,
     /// Requests on this connection without a response yet, by id. The state machine's internal requests count down from
     /// -1, and the user's requests count up from 1.
     pending_requests: BTreeMap<i64, SentRequest>,
@@ -79,7 +81,7 @@ pub struct Machine {
     now: Moment,
     rng: Rng,
     /// The effects that the current call of `update` will return.
-    effects: Vec<Effect>,
+    effects: Vec<AnyEffect>,
 }
 
 /// The state of the connection. Times are milliseconds of the monotonic clock.
@@ -176,7 +178,28 @@ impl Machine {
 
     /// Handles one input and returns the effects in order.
     pub fn update(&mut self, now: Moment, input: Input) -> Vec<Effect> {
+        let effects = self.update_any(now, input.into()).into_iter();
+        let released = effects.filter_map(|effect| match effect {
+            AnyEffect::Released(effect) => Some(effect),
+            AnyEffect::Tell(_) => None,
+        });
+        released.collect()
+    }
+
+    /// Like [`Machine::update`], with the requests and frames that came after version 0.2.0.
+    pub(super) fn update_any(&mut self, now: Moment, input: AnyInput) -> Vec<AnyEffect> {
         self.update_clock(now);
+        match input {
+            AnyInput::Released(input) => self.handle_input(input),
+            AnyInput::Ask { re, request } => self.send_user_request(re, request.into()),
+            AnyInput::Frame(frame) => self.handle_extension_frame(frame),
+        }
+        self.check_deadlines();
+        self.write_due();
+        std::mem::take(&mut self.effects)
+    }
+
+    fn handle_input(&mut self, input: Input) {
         match input {
             Input::Dialed => self.dialed(),
             Input::Secured(key) => self.node_key = Some(key),
@@ -190,9 +213,6 @@ impl Machine {
             Input::Command(command) => self.handle_command(command),
             Input::Tick => {}
         }
-        self.check_deadlines();
-        self.write_due();
-        std::mem::take(&mut self.effects)
     }
 
     /// Returns the token with which the client signs in.
@@ -254,7 +274,7 @@ impl Machine {
                 re,
                 frame: ClientFrame::Leave { room },
             } => self.leave_room(room, Some(re)),
-            Command::Ask { re, frame } => self.send_user_request(re, frame),
+            Command::Ask { re, frame } => self.send_user_request(re, frame.into()),
             Command::Retry => {
                 if matches!(self.phase, ClientPhase::Waiting { .. }) {
                     self.retry_dial();
@@ -280,7 +300,7 @@ impl Machine {
         }
     }
 
-    fn send_user_request(&mut self, re: i64, frame: ClientFrame) {
+    fn send_user_request(&mut self, re: i64, frame: AnyRequest) {
         if !self.is_online() {
             return self.emit(ClientEvent::Unanswered { re });
         }
@@ -288,7 +308,7 @@ impl Machine {
             return self.write_request(re, RequestPurpose::UserRequest, frame);
         }
         // Drops a typing notice instead of queueing it, because it would be out of date when the room is joined.
-        if !matches!(frame, ClientFrame::Typing { .. }) {
+        if frame.rule().relay != Relay::Unanswered {
             self.queued_requests.push((re, frame));
         }
     }
@@ -345,7 +365,7 @@ impl Machine {
         let rooms = &self.rooms;
         let is_due = |frame: &_| request_room(frame).is_none_or(|room| rooms.can_write(room));
         let queued = &mut self.queued_requests;
-        let due: Vec<(i64, ClientFrame)> =
+        let due: Vec<(i64, AnyRequest)> =
             queued.extract_if(.., |(_, frame)| is_due(frame)).collect();
         for (re, frame) in due {
             self.write_request(re, RequestPurpose::UserRequest, frame);
@@ -364,16 +384,13 @@ impl Machine {
 
     fn send_request(&mut self, what: RequestPurpose, frame: ClientFrame) {
         self.last_re -= 1;
-        self.write_request(self.last_re, what, frame);
+        self.write_request(self.last_re, what, frame.into());
     }
 
-    fn write_request(&mut self, re: i64, what: RequestPurpose, frame: ClientFrame) {
-        let answered = !matches!(frame, ClientFrame::Typing { .. });
-        let request = Request {
-            re: answered.then_some(Re::Number(re)),
-            frame,
-        };
-        self.effects.push(Effect::Write(request.encode()));
+    fn write_request(&mut self, re: i64, what: RequestPurpose, frame: AnyRequest) {
+        let answered = frame.rule().relay != Relay::Unanswered;
+        let line = frame.encode(answered.then_some(Re::Number(re)));
+        self.effects.push(Effect::Write(line).into());
         if answered {
             let since_ms = self.now.ms;
             self.pending_requests.insert(
@@ -387,7 +404,7 @@ impl Machine {
     }
 
     fn emit(&mut self, event: ClientEvent) {
-        self.effects.push(Effect::Tell(event));
+        self.effects.push(Effect::Tell(event).into());
     }
 
     fn is_online(&self) -> bool {
@@ -395,13 +412,11 @@ impl Machine {
     }
 }
 
-/// Returns the room that the client must have joined before it sends this request, if any.
-fn request_room(question: &ClientFrame) -> Option<&RoomRef> {
-    match question {
-        ClientFrame::History { room, .. }
-        | ClientFrame::Typing { room, .. }
-        | ClientFrame::Read { room, .. }
-        | ClientFrame::Who { room } => Some(room),
+/// Returns the room that the client must have joined before it sends this request, if any. Writes wait in the outbox.
+fn request_room(request: &AnyRequest) -> Option<&RoomRef> {
+    let rule = request.rule();
+    match (rule.room, rule.rate) {
+        (RoomUse::Joined(room), Rate::Other) => Some(room),
         _ => None,
     }
 }

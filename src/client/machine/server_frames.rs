@@ -4,8 +4,10 @@ use super::outbox::RETRY_WRITE_MS;
 use super::rooms::{PartnerStatus, RETRY_JOIN_MS, RoomRequestKind};
 use super::{ClientPhase, Machine, RequestPurpose};
 use crate::client::event::{ClientEvent, room_of};
+use crate::client::extensions::AnyEffect;
 use crate::protocol::accounts::AccountAnswer;
 use crate::protocol::error::ErrorCode;
+use crate::protocol::requests::ExtensionFrame;
 use crate::protocol::server::{Done, ErrorFrame, Place, Sent, ServerFrame, Session, TopicChanged};
 use crate::protocol::{ClientFrame, Nonce, Re, Refusal, RoomRef, Uid, UserName};
 
@@ -51,6 +53,18 @@ impl Machine {
                 _,
             ) => {}
         }
+    }
+
+    /// Reports a frame that came after version 0.2.0. The state machine itself sends no request that such a frame answers.
+    pub(super) fn handle_extension_frame(&mut self, frame: Box<ExtensionFrame>) {
+        if !self.is_online() {
+            return self.handle_unknown_line();
+        }
+        self.note_activity();
+        if let Some(Re::Number(re)) = &frame.re {
+            self.pending_requests.remove(re);
+        }
+        self.effects.push(AnyEffect::Tell(frame));
     }
 
     /// Leaves a node that cannot write to its disk, because such a node shows no new messages, not even those from

@@ -15,10 +15,11 @@ use super::cluster_stats::StatsRequests;
 use super::frame_edit::{self, add_field};
 use super::node_lines::is_private;
 use super::outbox::{BrowserOutbox, Frame, encode_frame};
-use super::session::{DirectReplay, ForwardedRequest, RelayedSession, ReplyTarget, RequestKind};
+use super::session::{DirectReplay, ForwardedRequest, RelayedSession, ReplyTarget};
 use crate::gateway::browser_name::BrowserName;
 use crate::protocol::bridge::{Handle, LINK_SESSIONS_MAX, SessionId, ToNode};
-use crate::protocol::decode::{before_user_join, decode};
+use crate::protocol::decode::before_user_join;
+use crate::protocol::requests::{AnyRequest, Rate, Relay};
 use crate::protocol::server::{CloseReason, ErrorFrame, Pong};
 use crate::protocol::{
     ClientFrame, ErrorCode, Refusal, RoomName, ServerFrame, Ts, Uid, VersionVector,
@@ -190,8 +191,8 @@ impl Core {
             return Err(RequestError::Busy);
         }
         self.counts.requests += 1;
-        let request = match decode(text) {
-            Ok(request) => request,
+        let request = match AnyRequest::decode(text) {
+            Ok((_, request)) => request,
             Err((re, refusal)) => {
                 let nobody = session.user.is_none() && session.in_flight.is_empty();
                 let refusal = if nobody {
@@ -205,18 +206,19 @@ impl Core {
                 return Ok(());
             }
         };
-        let nonce = request.frame.is_write().then_some(nonce);
+        let rule = request.rule();
+        let nonce = (rule.rate == Rate::Write).then_some(nonce);
         self.last_request_id += 1;
         let mark = self.last_request_id;
         let mut marked =
             frame_edit::tag_request(text, mark, nonce).expect("decode has found it an object");
         // If the client has not described its device, the bridge names the browser.
-        if let ClientFrame::UserJoin { .. } = &request.frame
+        if let AnyRequest::Released(ClientFrame::UserJoin { .. }) = &request
             && let Some(browser) = session.browser
         {
             marked.json = add_field(&marked.json, "device", &format!("\"{browser}\""));
         }
-        let asks = RequestKind::of(&request.frame);
+        let asks = rule.relay;
         session.add_request(ForwardedRequest {
             request_id: mark,
             client_re: marked.client_re,
@@ -276,21 +278,21 @@ impl Core {
         let mut pinged = Vec::new();
         let mut leaving = Vec::new();
         for (id, session) in &mut self.sessions {
-            session.in_flight.retain(|asked| {
-                !matches!(asked.kind, RequestKind::Reopen | RequestKind::Unanswered)
-            });
+            session
+                .in_flight
+                .retain(|asked| !matches!(asked.kind, Relay::Reopen | Relay::Unanswered));
             let asks = |what| session.in_flight.iter().any(|asked| asked.kind == what);
-            if asks(RequestKind::Quit) {
+            if asks(Relay::Quit) {
                 leaving.push(*id);
-            } else if asks(RequestKind::Ping) {
+            } else if asks(Relay::Ping) {
                 pinged.push(*id);
             }
         }
         for id in leaving {
-            self.answer_offline(id, &RequestKind::Quit);
+            self.answer_offline(id, &Relay::Quit);
         }
         for id in pinged {
-            self.answer_offline(id, &RequestKind::Ping);
+            self.answer_offline(id, &Relay::Ping);
         }
     }
 
@@ -358,14 +360,14 @@ impl Core {
     }
 
     /// Handles requests that need no node: `ping` and `quit`.
-    fn answer_offline(&mut self, id: SessionId, asks: &RequestKind) {
+    fn answer_offline(&mut self, id: SessionId, asks: &Relay) {
         let Some(session) = self.sessions.get_mut(&id) else {
             return;
         };
-        if *asks == RequestKind::Quit {
+        if *asks == Relay::Quit {
             session.outbox.end(CloseReason::Quit, "you have left");
             self.remove_session(id);
-        } else if *asks == RequestKind::Ping {
+        } else if *asks == Relay::Ping {
             let time = (self.clock)();
             let pong = encode_frame(&ServerFrame::Pong(Pong {
                 re: None,
@@ -374,7 +376,7 @@ impl Core {
             }));
             let (pings, others) = std::mem::take(&mut session.in_flight)
                 .into_iter()
-                .partition::<Vec<_>, _>(|asked| asked.kind == RequestKind::Ping);
+                .partition::<Vec<_>, _>(|asked| asked.kind == Relay::Ping);
             session.in_flight = others.into();
             for ping in pings {
                 self.counts.frames += 1;
@@ -409,7 +411,7 @@ impl Core {
             session.in_flight.push_front(ForwardedRequest {
                 request_id: mark,
                 client_re: None,
-                kind: RequestKind::Reopen,
+                kind: Relay::Reopen,
                 json: Box::default(),
                 started_at: now,
                 reply: ReplyTarget::Discard,
@@ -469,11 +471,7 @@ impl Core {
         if let Some(stats) = &session.stats {
             say(&stats.json);
         }
-        for asked in session
-            .in_flight
-            .iter()
-            .filter(|a| a.kind != RequestKind::Reopen)
-        {
+        for asked in session.in_flight.iter().filter(|a| a.kind != Relay::Reopen) {
             say(&asked.json);
         }
     }

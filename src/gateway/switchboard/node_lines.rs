@@ -10,11 +10,12 @@ use super::core::{BridgeRoom, Core, LinkedRoom, deliver_answer};
 use super::frame_edit;
 use super::outbox::{Frame, encode_frame};
 use super::session::{
-    BrowserUser, DirectReplay, ForwardedRequest, RelayedSession, RequestKind, StatsSubscription,
+    BrowserUser, DirectReplay, ForwardedRequest, RelayedSession, StatsSubscription,
 };
 use crate::protocol::accounts::AccountAnswer;
 use crate::protocol::bridge::{EventPosition, Handle, SessionId, ToBridge};
 use crate::protocol::names::PRIVATE_PREFIX;
+use crate::protocol::requests::Relay;
 use crate::protocol::server::{self, CloseReason, Renamed};
 use crate::protocol::{RoomName, ServerFrame, VersionVector};
 
@@ -269,7 +270,7 @@ impl Core {
             }
             return;
         };
-        if asked.kind == RequestKind::Reopen {
+        if asked.kind == Relay::Reopen {
             self.session_reopened(id, frame);
             return;
         }
@@ -382,7 +383,7 @@ fn record_answer(
     }
     let head: Head<'_> = serde_json::from_str(frame).ok()?;
     match (&asked.kind, head.kind) {
-        (RequestKind::UserJoin { brief }, "session") => {
+        (Relay::UserJoin { brief }, "session") => {
             if let Ok(ServerFrame::Session(server::Session {
                 uid, user, token, ..
             })) = ServerFrame::decode(frame)
@@ -395,12 +396,12 @@ fn record_answer(
                 });
             }
         }
-        (RequestKind::Join(room), "room") => {
+        (Relay::Join(room), "room") => {
             return Some((room.clone(), head.since));
         }
-        (RequestKind::JoinPrivate, "room") => session.entering_held = Some(head.since),
-        (RequestKind::Away(on), "ok") => session.away = *on,
-        (RequestKind::Stats { repeats }, "stats") => {
+        (Relay::JoinPrivate, "room") => session.entering_held = Some(head.since),
+        (Relay::Away(on), "ok") => session.away = *on,
+        (Relay::Stats { repeats }, "stats") => {
             session.stats = repeats.then(|| {
                 Box::new(StatsSubscription {
                     request_id: asked.request_id,

@@ -10,8 +10,8 @@ use tokio::sync::oneshot;
 
 use super::outbox::{BrowserOutbox, Frame};
 use crate::gateway::browser_name::BrowserName;
-use crate::protocol::accounts::AccountRequest;
-use crate::protocol::{ClientFrame, RoomName, RoomRef, Uid, VersionVector};
+use crate::protocol::requests::Relay;
+use crate::protocol::{RoomName, Uid, VersionVector};
 
 /// Maximum number of unanswered requests of one session. At this number, the web bridge reads nothing more from the
 /// WebSocket until a request is answered.
@@ -71,35 +71,10 @@ pub struct ForwardedRequest {
     /// The request id (`re`) that the web bridge gave to the request, in place of the client's.
     pub request_id: i64,
     pub client_re: Option<Box<str>>,
-    pub kind: RequestKind,
+    pub kind: Relay,
     pub json: Box<str>,
     pub started_at: Instant,
     pub reply: ReplyTarget,
-}
-
-/// The kind of a request. A kind has its own variant only if it needs special handling when the answer arrives or the
-/// node is lost.
-#[derive(Clone, Debug, PartialEq)]
-pub enum RequestKind {
-    UserJoin {
-        brief: bool,
-    },
-    /// The web bridge itself reopens the session on another node.
-    Reopen,
-    Join(RoomName),
-    /// The session enters a private room. Unlike `Join`, this has no `RoomName`: the request contains only the name
-    /// that members see, not the room's internal name.
-    JoinPrivate,
-    Away(bool),
-    Stats {
-        repeats: bool,
-    },
-    Ping,
-    Quit,
-    /// A request such as `typing`, which the node answers only if it refuses it.
-    Unanswered,
-    /// Any other request. The web bridge only forwards it and its answer.
-    Other,
 }
 
 /// Where the web bridge delivers the answer to a request.
@@ -156,8 +131,7 @@ impl RelayedSession {
     /// [`IN_FLIGHT_MAX`], first forgets the requests that expect no answer, such as `typing`.
     pub fn add_request(&mut self, asked: ForwardedRequest) {
         if self.in_flight.len() >= IN_FLIGHT_MAX / 2 {
-            self.in_flight
-                .retain(|old| old.kind != RequestKind::Unanswered);
+            self.in_flight.retain(|old| old.kind != Relay::Unanswered);
         }
         self.in_flight.push_back(asked);
     }
@@ -172,7 +146,7 @@ impl RelayedSession {
         let asked = self.in_flight.remove(at);
         let mut before = at;
         self.in_flight.retain(|old| {
-            let goes = before > 0 && old.kind == RequestKind::Unanswered;
+            let goes = before > 0 && old.kind == Relay::Unanswered;
             before = before.saturating_sub(1);
             !goes
         });
@@ -210,53 +184,6 @@ impl RelayedSession {
     pub fn is_joining(&self, room: &RoomName) -> bool {
         self.in_flight
             .iter()
-            .any(|asked| matches!(&asked.kind, RequestKind::Join(joining) if joining == room))
-    }
-}
-
-impl RequestKind {
-    pub fn of(frame: &ClientFrame) -> RequestKind {
-        match frame {
-            ClientFrame::UserJoin { brief, .. } | ClientFrame::UserJoinWithDevice { brief, .. } => {
-                RequestKind::UserJoin { brief: *brief }
-            }
-            // The node answers a new password with a `session` frame, as it answers a `user_join`.
-            ClientFrame::Account(AccountRequest::Password { .. }) => {
-                RequestKind::UserJoin { brief: false }
-            }
-            ClientFrame::Join {
-                room: RoomRef::Room(room),
-                ..
-            } => RequestKind::Join(room.clone()),
-            ClientFrame::Join {
-                room: RoomRef::Private(_),
-                ..
-            }
-            | ClientFrame::Account(AccountRequest::Create { .. }) => RequestKind::JoinPrivate,
-            ClientFrame::Away { on } => RequestKind::Away(*on),
-            ClientFrame::Stats {
-                every: Some(every), ..
-            } => RequestKind::Stats {
-                repeats: *every > 0,
-            },
-            ClientFrame::Ping => RequestKind::Ping,
-            ClientFrame::Quit => RequestKind::Quit,
-            ClientFrame::Typing { .. } => RequestKind::Unanswered,
-            ClientFrame::Join { .. }
-            | ClientFrame::Leave { .. }
-            | ClientFrame::RemoveRoom { .. }
-            | ClientFrame::Send { .. }
-            | ClientFrame::Edit { .. }
-            | ClientFrame::Delete { .. }
-            | ClientFrame::React { .. }
-            | ClientFrame::Topic { .. }
-            | ClientFrame::History { .. }
-            | ClientFrame::Read { .. }
-            | ClientFrame::Search { .. }
-            | ClientFrame::Stats { every: None, .. }
-            | ClientFrame::Rooms
-            | ClientFrame::Who { .. }
-            | ClientFrame::Account(_) => RequestKind::Other,
-        }
+            .any(|asked| matches!(&asked.kind, Relay::Join(joining) if joining == room))
     }
 }

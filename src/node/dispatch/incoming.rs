@@ -1,20 +1,37 @@
 //! Incoming lines of a session: parses them into requests, and enforces the limits.
 
+use super::extensions;
 use super::node_status::stats;
-use crate::node::session::{Answer, Handling, Kind, NodeSession, StatsEvery, Verdict};
-use crate::protocol::decode::{before_user_join, decode};
+use crate::node::session::{
+    Answer, Handling, Kind, NodeSession, PendingReply, StatsEvery, Verdict,
+};
+use crate::protocol::decode::{Rejected, before_user_join};
 use crate::protocol::presence::LeaveReason;
+use crate::protocol::requests::{AnyRequest, Rate, Right, Rule};
 use crate::protocol::server::CloseReason;
-use crate::protocol::{ErrorCode, Re, Refusal, Request, ServerFrame};
+use crate::protocol::{ErrorCode, Re, Refusal, Request, RoomKey, RoomRef, ServerFrame};
 
 /// Parses one line and handles the request in it.
-pub(crate) fn handle_line(session: &mut NodeSession, line: &str) -> Handling {
-    match decode(line) {
-        Ok(taken) => handle_request(session, taken),
-        Err((re, refusal)) if session.is_new() => {
-            refuse_within_limits(session, re, before_user_join(line, refusal))
-        }
-        Err((re, refusal)) => refuse_within_limits(session, re, refusal),
+pub(crate) fn handle_line(session: &mut NodeSession, line: &str) -> PendingReply {
+    PendingReply::Released(match AnyRequest::decode(line) {
+        Ok((re, AnyRequest::Released(frame))) => handle_request(session, Request { re, frame }),
+        Ok((re, AnyRequest::Extension(request))) => match admit(session, &re, &request.rule()) {
+            Ok(()) => return extensions::handle(session, re, request),
+            Err(refused) => refused,
+        },
+        Err(rejected) => handle_rejected(session, line, rejected),
+    })
+}
+
+/// Refuses a line that is no valid request.
+pub(crate) fn handle_rejected(
+    session: &mut NodeSession,
+    line: &str,
+    (re, refusal): Rejected,
+) -> Handling {
+    match session.is_new() {
+        true => refuse_within_limits(session, re, before_user_join(line, refusal)),
+        false => refuse_within_limits(session, re, refusal),
     }
 }
 
@@ -25,15 +42,8 @@ pub(crate) fn handle_skipped(session: &mut NodeSession, refusal: Refusal) -> Han
 
 /// Handles a request that is already parsed.
 pub(crate) fn handle_request(session: &mut NodeSession, request: Request) -> Handling {
-    let kind = if request.frame.is_write() {
-        Kind::Message
-    } else {
-        Kind::Request
-    };
-    match session.check_limit(kind) {
-        Verdict::Pass => {}
-        Verdict::Refuse(refusal) => return refuse(session, request.re, refusal),
-        Verdict::Flood => return end_flood(session),
+    if let Err(refused) = admit(session, &request.re, &request.frame.rule()) {
+        return refused;
     }
     let handling = super::handle(session, request);
     let is_error = |frame: &ServerFrame| matches!(frame, ServerFrame::Error(_));
@@ -54,6 +64,35 @@ pub(crate) fn repeated_stats(session: &NodeSession, every: &StatsEvery) -> Handl
         every.re.clone(),
         every.node.clone(),
     )
+}
+
+/// Checks a request against its row in the table of requests: the rate limit, and the session's rights.
+fn admit(session: &mut NodeSession, re: &Option<Re>, rule: &Rule<'_>) -> Result<(), Handling> {
+    let kind = match rule.rate {
+        Rate::Write => Kind::Message,
+        Rate::Other => Kind::Request,
+    };
+    let checked = match session.check_limit(kind) {
+        Verdict::Pass => check_rights(session, rule),
+        Verdict::Refuse(refusal) => Err(refusal),
+        Verdict::Flood => return Err(end_flood(session)),
+    };
+    checked.map_err(|refusal| refuse(session, re.clone(), refusal))
+}
+
+/// Checks that the session may make this request: an app, for example, may only use the rooms that it was granted.
+fn check_rights(session: &NodeSession, rule: &Rule<'_>) -> Result<(), Refusal> {
+    let Some(user) = session.user() else {
+        return match rule.right {
+            Right::Anybody => Ok(()),
+            _ => Err(Refusal::not_joined()),
+        };
+    };
+    let find = |room: &RoomRef| match session.shared().find_room(room, &user.uid) {
+        Ok(RoomKey::Room(name)) => Some(name),
+        Ok(RoomKey::Direct(..)) | Err(_) => None,
+    };
+    user.rights.check_rule(rule, find)
 }
 
 fn refuse_within_limits(session: &mut NodeSession, re: Option<Re>, refusal: Refusal) -> Handling {

@@ -1,16 +1,19 @@
-//! The handlers of all requests. `incoming` receives the lines, `handle` selects the handler of a request, and the
-//! other modules in this folder contain the handlers by topic.
+//! The handlers of all requests. `incoming` receives the lines, `handle` selects the handler of a released
+//! request and `extensions` that of a newer one. The other modules in this folder contain the handlers by topic.
 //!
 //! A handler gets the session's data as a [`RequestContext`]. It returns a [`Handling`], which
 //! contains the response or a future of it, or a [`RequestError`], which this module turns into the response.
 
 mod accounts;
+mod extensions;
 mod incoming;
 mod login;
 mod node_status;
 mod own_rooms;
+mod pages;
 mod published_changes;
 mod reads;
+mod room_list;
 mod room_removal;
 mod rooms;
 mod search;
@@ -22,7 +25,9 @@ use std::sync::Arc;
 
 use accounts::deleter;
 pub(super) use accounts::{Actor, administrate, claim, import_people, imported_people, random_uid};
-pub(crate) use incoming::{handle_line, handle_request, handle_skipped, repeated_stats};
+pub(crate) use incoming::{
+    handle_line, handle_rejected, handle_request, handle_skipped, repeated_stats,
+};
 pub(super) use login::sign_in;
 pub(super) use rooms::{leave_room, resume};
 
@@ -50,9 +55,6 @@ fn handle(session: &mut NodeSession, request: Request) -> Handling {
     let Some(user) = session.user().cloned() else {
         return handle_without_user(session, re, frame);
     };
-    if let Err(refusal) = check_rights(session.shared(), &user, &frame) {
-        return Handling::refused(re, refusal);
-    }
     let shared = Arc::clone(session.shared());
     let context = RequestContext { shared, user, re };
     let handling = match frame {
@@ -111,7 +113,7 @@ fn handle(session: &mut NodeSession, request: Request) -> Handling {
         ClientFrame::History { room, range, limit } => reads::history(&context, room, range, limit),
         ClientFrame::Typing { room, on } => rooms::typing(&context, room, on),
         ClientFrame::Read { room, since } => reads::move_read_marker(&context, room, since),
-        ClientFrame::Rooms => Ok(context.run_alone(reads::rooms)),
+        ClientFrame::Rooms => Ok(context.run_alone(room_list::rooms)),
         ClientFrame::Who { room } => rooms::who(&context, room),
         ClientFrame::Away { on } => Ok(rooms::away(&context, on)),
         ClientFrame::Search {
@@ -122,15 +124,6 @@ fn handle(session: &mut NodeSession, request: Request) -> Handling {
         } => search::search(&context, &query, room, before, limit),
     };
     handling.unwrap_or_else(|error| context.deny(error))
-}
-
-/// Checks that the session may make this request: an app, for example, may only use the rooms that it was granted.
-fn check_rights(shared: &Shared, user: &User, frame: &ClientFrame) -> Result<(), Refusal> {
-    let find = |room: &RoomRef| match shared.find_room(room, &user.uid) {
-        Ok(RoomKey::Room(name)) => Some(name),
-        Ok(RoomKey::Direct(..)) | Err(_) => None,
-    };
-    user.rights.check(frame, find)
 }
 
 /// Handles the requests that need no user, and refuses all others.

@@ -4,26 +4,28 @@
 use super::RequestContext;
 use crate::node::online::names::Stay;
 use crate::node::session::Rights;
-use crate::node::store::{Reader, SoftRow};
-use crate::protocol::{FIRST_ROOM, RoomKey, RoomName, Seq, VersionVector};
+use crate::node::store::Reader;
+use crate::protocol::register::{Register, Switch};
+use crate::protocol::{FIRST_ROOM, RoomKey, RoomName, VersionVector};
 
 /// On the user's first join, adds the room to the "own rooms" that all of the user's devices open. Later joins do not
 /// count, because devices rejoin their rooms at each start. A join is the first if the read marker `read` is empty and
-/// the [`SoftRow::own_room`] counter `count` is 0.
+/// the room has never been `own`.
 pub(super) async fn add(
     context: &RequestContext,
     room: &RoomName,
     read: &VersionVector,
-    count: Seq,
+    own: Switch,
 ) {
     let (shared, user) = (&context.shared, &context.user);
-    let is_first = count == 0 && read.is_empty();
+    let is_first = own.was_never_on() && read.is_empty();
     // Does not store the row while the cluster has old-version nodes (`check_facts_possible` fails). The row has the
     // format of a read marker, and an old node would send it to clients as one.
     if !is_first || !can_be_own(context, room) || shared.check_facts_possible().is_err() {
         return;
     }
-    let row = SoftRow::own_room(user.uid.clone(), room.clone(), 1);
+    let row =
+        Register::own_room(user.uid.clone(), RoomKey::Room(room.clone())).row(own.turned(true));
     shared.remember_rows(vec![row]).await;
     shared.show_joined(&user.uid, room, Some(user.session));
 }
@@ -34,18 +36,17 @@ pub(super) async fn remove(context: &RequestContext, room: &RoomName) {
         return;
     }
     let (uid, key) = (context.user.uid.clone(), RoomKey::Room(room.clone()));
-    let read = move |reader: &Reader| reader.read_marker_and_own(&uid, &key);
-    let Ok((marker, count)) = context.shared.store.read(read).await else {
+    let register = Register::own_room(uid.clone(), key.clone());
+    let read = move |reader: &Reader| reader.read_marker_and_own_room(&uid, &key);
+    let Ok((marker, own)) = context.shared.store.read(read).await else {
         return;
     };
-    let count = match count {
-        // Older versions did not count joins, so the count can be 0 although a read marker shows that the user has
-        // joined. The 2 stands for that join plus this leave.
-        0 if !marker.is_empty() => 2,
-        joined if joined % 2 == 1 => joined + 1,
-        _ => return,
-    };
-    let row = SoftRow::own_room(context.user.uid.clone(), room.clone(), count);
+    // Older versions did not record joins. There, a read marker shows that the user has joined.
+    let has_joined = own.is_on() || (own.was_never_on() && !marker.is_empty());
+    if !has_joined {
+        return;
+    }
+    let row = register.row(own.turned(true).turned(false));
     context.shared.remember_rows(vec![row]).await;
 }
 

@@ -6,7 +6,7 @@ use super::{RequestContext, RequestError};
 use crate::node::rooms::ChannelKey;
 use crate::node::session::{Answer, Effect, Handling};
 use crate::node::store::{NewEvent, Reader, StoreError};
-use crate::protocol::soft::SoftRow;
+use crate::protocol::register::Register;
 use crate::protocol::{Body, ErrorCode, Refusal, RoomKey, RoomName, RoomRef};
 
 /// Removes the room from the room list, if nobody else is in it and it has no messages.
@@ -35,11 +35,11 @@ async fn remove_room(context: RequestContext, name: RoomName) -> Result<Answer, 
         Ok((
             reader.room_exists(&asked)?,
             reader.has_message(&asked)?,
-            reader.removals(&asked)?,
+            reader.room_removed(&asked)?,
             topic.is_some_and(|topic| !topic.topic.is_empty()),
         ))
     };
-    let (exists, has_message, removals, has_topic) = context.shared.store.read(read).await?;
+    let (exists, has_message, removed, has_topic) = context.shared.store.read(read).await?;
     if !exists && !context.user.is_in(&name) {
         let message = format!("there is no room {name}");
         return Err(Refusal::new(ErrorCode::NoSuchRoom, message).into());
@@ -50,11 +50,9 @@ async fn remove_room(context: RequestContext, name: RoomName) -> Result<Answer, 
     }
     // A room that is created again under this name must start without a topic.
     if has_topic {
-        clear_topic(&context, key).await?;
+        clear_topic(&context, key.clone()).await?;
     }
-    // `removals` grows by one when the room is removed, and by one when it is created again. So it is odd while the
-    // room is removed, and `| 1` makes it odd. If nodes disagree about this counter, the highest value wins.
-    let removed = SoftRow::removals(name.clone(), removals | 1);
+    let removed = Register::room_removed(key).row(removed.turned(true));
     context.shared.store_rows(vec![removed]).await?;
     leave_room(&context.shared, &context.user, &name);
     Ok(Answer::frame(context.ok_frame()).and(Effect::Leave(ChannelKey::Room(name))))

@@ -14,9 +14,10 @@ use crate::node::store::{HeldLogs, Reader, SincePage, SoftRow, StoreError};
 use crate::protocol::limits::{
     HISTORY_DEFAULT, HISTORY_MAX, ROOM_USERS_LISTED, SERVER_LINE_BYTES_MAX, SESSION_ROOMS_MAX,
 };
+use crate::protocol::register::{Register, Switch};
 use crate::protocol::server::{self, MemberInfo, Message, MessageUpdate, UserInfo, UserListUpdate};
 use crate::protocol::{
-    ErrorCode, Refusal, RoomKey, RoomName, RoomRef, Seq, ServerFrame, Uid, VersionVector,
+    ErrorCode, Refusal, RoomKey, RoomName, RoomRef, ServerFrame, Uid, VersionVector,
 };
 
 /// Maximum bytes of one entry in a list of users: a name of 32 four-byte characters, and the JSON around it.
@@ -210,8 +211,9 @@ async fn load_room(
     let _ = PublishedChanges::after(entry).apply_to(&mut room.messages, &entry.cursor.held);
     if !room.known {
         let mut rows = vec![SoftRow::Room { room: name.clone() }];
-        if room.removals > 0 {
-            rows.push(SoftRow::removals(name.clone(), room.removals + 1));
+        if room.removed.is_on() {
+            let register = Register::room_removed(RoomKey::Room(name.clone()));
+            rows.push(register.row(room.removed.turned(false)));
         }
         // Several sessions may store the same new room at once. Only the first write changes the store, and its session
         // counts as the room's creator.
@@ -265,17 +267,15 @@ struct LoadedRoom {
     known: bool,
     /// Whether this session has created the room.
     created: bool,
-    /// How often the room was removed, plus how often it was created again. The number is odd while the room is
-    /// removed.
-    removals: Seq,
+    removed: Switch,
     topic: String,
     messages: Vec<Message>,
     updates: Vec<MessageUpdate>,
     more: bool,
     since: VersionVector,
     read: VersionVector,
-    /// The [`SoftRow::own_room`] counter. It is odd if all of the user's devices open this room automatically.
-    own: Seq,
+    /// Whether all of the user's devices open this room automatically.
+    own: Switch,
 }
 
 fn read_room(
@@ -298,11 +298,11 @@ fn read_room(
             }
         }
     };
-    let (read, own) = reader.read_marker_and_own(uid, room)?;
+    let (read, own) = reader.read_marker_and_own_room(uid, room)?;
     Ok(LoadedRoom {
         known: reader.room_exists(room)?,
         created: false,
-        removals: reader.removals(room)?,
+        removed: reader.room_removed(room)?,
         topic: reader
             .topic(room)?
             .map_or_else(String::new, |topic| topic.topic),

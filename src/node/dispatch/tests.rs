@@ -4,7 +4,7 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::time::Duration;
 
 use super::{handle_line, sign_in};
-use crate::node::session::{Answer, AnswerFuture, Effect, Handling, NodeSession};
+use crate::node::session::{Answer, AnswerFuture, Effect, Handling, NodeSession, PendingReply};
 use crate::node::{Config, Node, Tuning};
 use crate::protocol::ServerFrame;
 use crate::protocol::cluster_secret::Secret;
@@ -27,8 +27,9 @@ async fn start(folder: &std::path::Path) -> Node {
 /// Begins a request. The node does the rest of the work when the answer is awaited.
 fn begin(session: &mut NodeSession, line: &str) -> AnswerFuture {
     match handle_line(session, line) {
-        Handling::Now(answer) => Box::pin(async { answer }),
-        Handling::Stored(answer) | Handling::Alone(answer) => answer,
+        PendingReply::Released(Handling::Now(answer)) => Box::pin(async { answer }),
+        PendingReply::Released(Handling::Stored(answer) | Handling::Alone(answer)) => answer,
+        PendingReply::Extension(_) => panic!("{line} is no released request"),
     }
 }
 

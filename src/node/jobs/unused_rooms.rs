@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use crate::node::shared::Shared;
 use crate::node::store::Reader;
-use crate::protocol::soft::SoftRow;
+use crate::protocol::register::Register;
 use crate::protocol::{RoomKey, RoomName};
 
 /// How many times the node looks for unused rooms in each period of `Tuning::unused_room`. It removes a room that has
@@ -58,13 +58,19 @@ pub async fn run(shared: Arc<Shared>) {
 }
 
 async fn remove_room(shared: &Shared, room: RoomName) {
-    let key = RoomKey::Room(room.clone());
-    let Ok(removals) = shared.store.read(move |reader| reader.removals(&key)).await else {
+    let register = Register::room_removed(RoomKey::Room(room.clone()));
+    let asked = register.clone();
+    let Ok(removed) = shared
+        .store
+        .read(move |reader| reader.register(&asked))
+        .await
+    else {
         return;
     };
     tracing::debug!(%room, "an unused room is removed");
-    let removed = SoftRow::removals(room.clone(), removals | 1);
-    shared.remember_rows(vec![removed]).await;
+    shared
+        .remember_rows(vec![register.row(removed.turned(true))])
+        .await;
 }
 
 #[cfg(test)]

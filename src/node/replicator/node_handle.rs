@@ -24,7 +24,8 @@ use crate::protocol::fact::Fact;
 use crate::protocol::peer::Incarnation;
 use crate::protocol::presence::{PresenceChanges, PresencePlace, PresenceSnapshot};
 use crate::protocol::public_url::PublicUrl;
-use crate::protocol::soft::{OWN_ROOMS, SoftPage, SoftRow};
+use crate::protocol::register::Register;
+use crate::protocol::soft::{SoftPage, SoftRow};
 use crate::protocol::stats::NodeFigures;
 use crate::protocol::{Event, Origin, RoomKey, Seq, Ts, Uid, VersionVector};
 
@@ -329,22 +330,18 @@ impl NodeHandle {
         let now = self.shared.now();
         let mut read: BTreeMap<(&Uid, &RoomKey), VersionVector> = BTreeMap::new();
         for row in &news {
+            if let Some((register, own)) = Register::own_room_in(row) {
+                if let (RoomKey::Room(room), true) = (&register.room, own.is_on()) {
+                    self.shared.show_joined(&register.uid, room, None);
+                }
+                continue;
+            }
             match row {
                 SoftRow::Device(device) if device.is_new(now) => {
                     self.shared.announce_device(device);
                 }
                 SoftRow::Room { .. } | SoftRow::Device(_) => {}
                 SoftRow::User(user) => self.shared.merge_user(user),
-                SoftRow::Read {
-                    uid,
-                    room: RoomKey::Room(room),
-                    origin,
-                    seq,
-                } if *origin == *OWN_ROOMS => {
-                    if seq % 2 == 1 {
-                        self.shared.show_joined(uid, room, None);
-                    }
-                }
                 SoftRow::Read {
                     uid,
                     room,

@@ -8,6 +8,7 @@
 //!
 //! The connection must call [`NodeSession::close`] when the session ends, for whatever reason.
 
+mod answer_queue;
 mod limits;
 mod response;
 mod rights;
@@ -17,11 +18,14 @@ use std::sync::atomic::{AtomicBool, AtomicU8, Ordering};
 use std::sync::{Arc, Mutex};
 
 use smallvec::SmallVec;
+use tracing::Span;
 
+pub use answer_queue::{AnswerQueue, IN_FLIGHT_MAX};
+pub(crate) use answer_queue::{PendingReply, Reply};
 pub use limits::{FLOOD_REFUSALS, FLOOD_WINDOW, Kind, SessionLimits, Verdict};
 pub use response::{
-    Answer, AnswerFuture, AnswerQueue, Effect, Handling, IN_FLIGHT_MAX, Identity, SignIn,
-    StatsEvery, VerifiedUser, signed_out_answer, signed_out_message, too_many_connections,
+    Answer, AnswerFuture, Effect, Handling, Identity, SignIn, StatsEvery, VerifiedUser,
+    signed_out_answer, signed_out_message, too_many_connections,
 };
 
 pub use rights::Rights;
@@ -291,6 +295,13 @@ impl NodeSession {
         });
         let message = "you are not in this private room any more";
         Answer::refused(re, Refusal::new(ErrorCode::NoSuchRoom, message))
+    }
+
+    /// Returns a span that names the session in the lines of the log. It has the highest level, so that warnings and
+    /// errors name the session too.
+    pub(crate) fn span(&self) -> Span {
+        let uid = self.uid().map(Uid::as_str);
+        tracing::error_span!("session", id = self.id.0, address = %self.address, uid)
     }
 
     /// Ends the session. Its user leaves the rooms, and the other users see `reason`.

@@ -1,7 +1,7 @@
 //! Restricts which requests a session may make, independently of the user's rank. Most sessions may make every request.
 //! An app, a program with its own token, may only write to some rooms and perhaps read them.
 
-use crate::protocol::accounts::AccountRequest;
+use crate::protocol::requests::{Right, Rule};
 use crate::protocol::{ClientFrame, ErrorCode, Refusal, RoomName, RoomRef};
 
 /// The requests that a session may make.
@@ -30,7 +30,16 @@ impl Rights {
         frame: &ClientFrame,
         find: impl Fn(&RoomRef) -> Option<RoomName>,
     ) -> Result<(), Refusal> {
-        if needs_no_rights(frame) {
+        self.check_rule(&frame.rule(), find)
+    }
+
+    /// Like [`Rights::check`], for a request's row in the table of requests.
+    pub(crate) fn check_rule(
+        &self,
+        rule: &Rule<'_>,
+        find: impl Fn(&RoomRef) -> Option<RoomName>,
+    ) -> Result<(), Refusal> {
+        if rule.right == Right::Anybody {
             return Ok(());
         }
         match self {
@@ -38,7 +47,7 @@ impl Rights {
             Rights::Figures => Err(forbidden(
                 "this chat is closed, and you see only the figures of its nodes".to_owned(),
             )),
-            Rights::App { rooms, read } => check_app(rooms, *read, frame, find),
+            Rights::App { rooms, read } => check_app(rooms, *read, rule, find),
         }
     }
 
@@ -51,17 +60,13 @@ impl Rights {
 fn check_app(
     rooms: &[RoomName],
     read: bool,
-    frame: &ClientFrame,
+    rule: &Rule<'_>,
     find: impl Fn(&RoomRef) -> Option<RoomName>,
 ) -> Result<(), Refusal> {
-    let room = match frame {
-        ClientFrame::Send { room, .. }
-        | ClientFrame::Edit { room, .. }
-        | ClientFrame::Delete { room, .. }
-        | ClientFrame::Join { room, .. }
-        | ClientFrame::Leave { room } => room,
-        ClientFrame::History { room, .. } if read => room,
-        ClientFrame::History { .. } => {
+    let room = match (rule.right, rule.room.room()) {
+        (Right::AppSends, Some(room)) => room,
+        (Right::AppReads, Some(room)) if read => room,
+        (Right::AppReads, _) => {
             return Err(forbidden("this app may send, but not read".to_owned()));
         }
         _ => {
@@ -80,19 +85,6 @@ fn check_app(
             "this app may not send to {room}; make it again for that room"
         ))),
     }
-}
-
-/// Returns whether every session may make the request, whatever its rights.
-fn needs_no_rights(frame: &ClientFrame) -> bool {
-    matches!(
-        frame,
-        ClientFrame::UserJoin { .. }
-            | ClientFrame::UserJoinWithDevice { .. }
-            | ClientFrame::Ping
-            | ClientFrame::Stats { .. }
-            | ClientFrame::Quit
-            | ClientFrame::Account(AccountRequest::TicketLookup { .. })
-    )
 }
 
 fn forbidden(message: String) -> Refusal {

@@ -187,7 +187,7 @@ impl Shared {
         Arc::new_cyclic(|me| Shared {
             weak_self: me.clone(),
             tokens: Tokens::new(&config.secret),
-            marked: Marked,
+            marked: marked::Marked,
             metrics: Metrics::new(&config.name),
             bridge_warnings: Warnings::default(),
             config,

@@ -1,6 +1,7 @@
 // A malicious server: it serves chat-web's real page with its headers, but sends its own frames over the WebSocket.
 
 import { createHash } from "node:crypto";
+import { readFileSync } from "node:fs";
 import { createServer, request } from "node:http";
 
 const MAGIC = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
@@ -253,7 +254,8 @@ export function hostile_lines() {
   const message = { type: "new_message", room: "lobby", id: "m.x", from: "m", uid: "m", ts: 1e15, origin: "n1-a", seq: 1, nonce: "x", text: "x" };
   const wrong = [undefined, null, 5, -1, 1e308, true, "x", [], [null], {}, { a: {} }];
   const lines = Object.keys(message).flatMap((key) => wrong.map((value) => ({ ...message, id: `m.${key}`, [key]: value })));
-  const odd = ["connect", "session", "room", "ok", "user_join", "user_leave", "user_list_update", "away", "renamed", "rooms", "topic", "retention", "sent", "message_update", "history", "gap", "typing", "read", "results", "pong", "stats", "disconnect", "error"];
+  const golden = readFileSync(new URL("../../golden/server.jsonl", import.meta.url), "utf8");
+  const odd = new Set(golden.trim().split("\n").map((line) => JSON.parse(line).type));
   for (const type of odd) {
     lines.push({ type }, { type, room: "lobby" }, { type, room: null, users: "x", messages: {}, since: [], re: {} });
     lines.push({ type, room: "__proto__", re: "__proto__", user: { name: {}, uid: [] }, total: "many", rooms: [[]] });

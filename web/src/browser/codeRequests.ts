@@ -6,7 +6,6 @@
  * account stays signed in until the person at the browser agrees to switch accounts.
  */
 import type { ClientFrame, Frame, ServerFrame } from "../protocol/frames";
-import "../protocol/accountFrames";
 import { parseFrame } from "../protocol/parseFrame";
 import { serverUrl } from "../transport/address";
 

@@ -11,7 +11,7 @@ import {
 } from "./messages/composer";
 import { finishJump, jumpToMessage } from "./rooms/jump";
 import { openRoom, stepRoom } from "./rooms/rooms";
-import { loadMoreResults, startSearch } from "./search";
+import { loadMoreResults, startSearch } from "./panels/search";
 import { findOrAddRoom } from "./model/state";
 import { MY_UID, ORIGIN, TestClient, wireMessage, wireMessages } from "./testClient";
 import { onDeferredPartFailed, setOverlay } from "./panels/ui";

@@ -4,6 +4,8 @@
  */
 import type {
   ClientFrame as GeneratedClientFrame,
+  ExtensionBody,
+  ExtensionRequest,
   Message,
   MessageUpdate,
   Re,
@@ -14,7 +16,7 @@ import type {
 
 export type { ErrorCode, Limits, RoomInfo } from "./generated";
 /** A frame from the server. The web bridge (the web server) sends `no_node` when it reaches no chat node. */
-export type ServerFrame = GeneratedServerFrame | { type: "no_node" };
+export type ServerFrame = GeneratedServerFrame | (ExtensionBody & { re?: Re }) | { type: "no_node" };
 export type Vector = VersionVector;
 export type UserRef = UserInfo;
 /** A message as the server sends it, with its edits and reactions applied. */
@@ -26,4 +28,4 @@ export type FrameType = ServerFrame["type"];
 export type Frame<T extends FrameType> = Extract<ServerFrame, { type: T }>;
 
 /** A frame to the server. `re` is a request id, which the server echoes in its response. */
-export type ClientFrame = GeneratedClientFrame & { re?: Re };
+export type ClientFrame = (GeneratedClientFrame | ExtensionRequest) & { re?: Re };

@@ -1,7 +1,5 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import "../machine/search";
-import "./accountFrames";
 import { parseFrame } from "./parseFrame";
 
 const golden = readFileSync(new URL("../../../tests/golden/server.jsonl", import.meta.url), "utf8")

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::time::{Instant, sleep, timeout};
+use tracing::Instrument;
 
 use super::LinksState;
 use super::handshake::{self, LinkDirection, LinkError};
@@ -194,7 +195,10 @@ impl AddressBook {
 pub(super) async fn dial_all(shared: Arc<LinksState>) {
     while !shared.stop.is_cancelled() {
         for address in shared.take_due_addresses() {
-            shared.tasks.spawn_boxed(dial(shared.clone(), address));
+            let span = tracing::debug_span!("peer", to = %address);
+            shared
+                .tasks
+                .spawn_boxed(dial(shared.clone(), address).instrument(span));
         }
         tokio::select! {
             () = shared.stop.cancelled() => {}

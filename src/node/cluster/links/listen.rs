@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use tokio::net::TcpListener;
 use tokio::sync::Semaphore;
+use tracing::Instrument;
 
 use super::LinksState;
 use super::handshake::{self, LinkDirection};
@@ -49,7 +50,9 @@ pub(super) async fn accept_all(shared: Arc<LinksState>, listener: TcpListener) {
         match handshakes.clone().try_acquire_owned() {
             Ok(permit) => {
                 let task = accept_link(shared.clone(), socket, from, permit);
-                shared.tasks.spawn_boxed(task);
+                shared
+                    .tasks
+                    .spawn_boxed(task.instrument(tracing::debug_span!("peer", %from)));
             }
             Err(_) => shared.report_refused(&from.ip().to_string(), "too many handshakes at once"),
         }

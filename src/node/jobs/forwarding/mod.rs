@@ -1,8 +1,8 @@
 //! Outgoing webhooks: posts the messages of a room to a URL, signed and in order.
 //!
-//! A webhook is a fact, so all nodes know it, but only one of them posts. The event log is the queue. A read marker
-//! records the last delivery, and the nodes exchange it like any other. So after a restart, or when another node takes
-//! over, posting continues behind that marker. A message can then arrive twice, with the same `webhook-id`.
+//! A webhook is a fact, so all nodes know it, but only one of them posts. The event log is the queue. A register
+//! records the last delivery, and the nodes exchange it. So after a restart, or when another node takes
+//! over, posting continues behind that delivery. A message can then arrive twice, with the same `webhook-id`.
 //!
 //! Reading order: `requests` (the operator's commands), `worker` (the task of one webhook), `post` (one HTTP request),
 //! `destination` (which addresses are allowed).

@@ -10,8 +10,9 @@ use super::destination::WebhookDestination;
 use super::post::{PostError, post};
 use crate::node::rooms::{ChannelKey, Subscriptions};
 use crate::node::shared::Shared;
-use crate::node::store::{Outcome, Replay, SoftRow, StoreError};
+use crate::node::store::{Outcome, Replay, StoreError};
 use crate::protocol::fact::Forward;
+use crate::protocol::register::Register;
 use crate::protocol::server::Message;
 use crate::protocol::{RoomKey, UserName, VersionVector};
 
@@ -26,7 +27,7 @@ const TAKE_OVER_AFTER: Duration = Duration::from_secs(10);
 const TURN_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Time that a starting node gives its peers to report what they have delivered in its absence.
-const MARKER_WAIT: Duration = Duration::from_secs(3);
+const PROGRESS_WAIT: Duration = Duration::from_secs(3);
 
 pub struct Worker {
     shared: Arc<Shared>,
@@ -37,7 +38,7 @@ pub struct Worker {
     done: VersionVector,
     /// The part of `done` that this task has stored, or that the webhook began with.
     saved: VersionVector,
-    /// When this task first skipped a message that the saved marker does not cover yet.
+    /// When this task first skipped a message that the saved progress does not cover yet.
     skipped_at: Option<Instant>,
     /// When the webhook's node was last reachable.
     node_seen: Instant,
@@ -71,7 +72,7 @@ impl Worker {
             Err(error) => return self.report(Some(&error.to_string())),
         };
         if !self.shared.replicator().nodes().is_empty() {
-            sleep(MARKER_WAIT.saturating_sub(self.shared.started.elapsed())).await;
+            sleep(PROGRESS_WAIT.saturating_sub(self.shared.started.elapsed())).await;
         }
         loop {
             if self.shared.is_private(&self.webhook.room) {
@@ -111,7 +112,7 @@ impl Worker {
             .is_some_and(|at| at.elapsed() >= TURN_INTERVAL)
         {
             // Otherwise the skipped messages would be posted after a change of the webhook's word.
-            self.save_marker().await?;
+            self.save_progress().await?;
         }
         // Subscribes before reading the log, so that a later message ends the wait below.
         let entry = self
@@ -156,7 +157,7 @@ impl Worker {
             self.retry_pause = RETRY_MIN;
             self.report(None);
             self.done = since;
-            return self.save_marker().await;
+            return self.save_progress().await;
         }
         self.done = since;
         self.skipped_at.get_or_insert_with(Instant::now);
@@ -165,11 +166,11 @@ impl Worker {
 
     /// Reads the first event that neither this node nor another one has handled.
     async fn read_next(&self, up_to: Arc<VersionVector>) -> Result<Replay, StoreError> {
-        let (id, room) = (self.webhook.id.clone(), self.room());
+        let progress = self.progress();
         let mut done = self.done.clone();
         let read = self.shared.store.read(move |reader| {
-            done.merge(&reader.read_marker(&id, &room)?);
-            reader.replay(&room, &done, 1, &up_to)
+            done.merge(&reader.register(&progress)?);
+            reader.replay(&progress.room, &done, 1, &up_to)
         });
         read.await
     }
@@ -197,18 +198,9 @@ impl Worker {
             .collect()
     }
 
-    async fn save_marker(&mut self) -> Result<(), StoreError> {
-        let moved = self
-            .done
-            .iter()
-            .filter(|(origin, seq)| !self.saved.covers(origin, *seq));
-        let rows = moved.map(|(origin, seq)| SoftRow::Read {
-            uid: self.webhook.id.clone(),
-            room: self.room(),
-            origin: origin.clone(),
-            seq,
-        });
-        self.shared.store_rows(rows.collect()).await?;
+    async fn save_progress(&mut self) -> Result<(), StoreError> {
+        let rows = self.progress().rows(&self.saved, &self.done);
+        self.shared.store_rows(rows).await?;
         self.saved.clone_from(&self.done);
         self.skipped_at = None;
         Ok(())
@@ -232,7 +224,10 @@ impl Worker {
         }
     }
 
-    fn room(&self) -> RoomKey {
-        RoomKey::Room(self.webhook.room.clone())
+    fn progress(&self) -> Register<VersionVector> {
+        Register::webhook_progress(
+            self.webhook.id.clone(),
+            RoomKey::Room(self.webhook.room.clone()),
+        )
     }
 }

@@ -133,7 +133,7 @@ impl Reader {
                      OR EXISTS (SELECT 1 FROM events WHERE rid = ?1)",
             )?
             .query_row([rid], |row| row.get(0))?;
-        Ok(exists && (self.removals(room)? % 2 == 0 || self.has_message_in(rid)?))
+        Ok(exists && (!self.room_removed(room)?.is_on() || self.has_message_in(rid)?))
     }
 
     /// Returns all existing rooms, sorted by name, without direct conversations.

@@ -1,24 +1,26 @@
 //! Removed rooms, and rooms that nobody has used.
 //!
-//! A room's removal count rises by 1 when the room is removed, and by 1 when it is created again. So the count is odd
-//! while the room is removed. The count is not in the event log: nodes replicate it as the read marker of a dummy user
-//! ([`REMOVALS_READER`]), and the greatest count wins. A room with a message exists whatever its count. So if one side
-//! of a network partition removes a room while the other side writes in it, the room comes back.
+//! The register [`Register::room_removed`] says whether a room is removed. A room with a message exists whatever the
+//! register says. So if one side of a network partition removes a room while the other side writes in it, the room
+//! comes back.
 
 use std::collections::HashSet;
 
 use crate::node::store::error::StoreError;
 use crate::node::store::reading::reader::Reader;
 use crate::node::store::tables::interner::Rid;
-use crate::protocol::soft::{REMOVALS, REMOVALS_READER};
+use crate::protocol::register::{REMOVALS_READER, Register, Switch};
 use crate::protocol::{RoomKey, RoomName, Seq};
 
 impl Reader {
     /// Returns the removal count: how often the room was removed, plus how often it was created again. So an odd count
     /// means that the room is removed.
     pub fn removals(&self, room: &RoomKey) -> Result<Seq, StoreError> {
-        let marker = self.read_marker(&REMOVALS_READER, room)?;
-        Ok(marker.get(&REMOVALS))
+        Ok(self.room_removed(room)?.count())
+    }
+
+    pub(crate) fn room_removed(&self, room: &RoomKey) -> Result<Switch, StoreError> {
+        self.register(&Register::room_removed(room.clone()))
     }
 
     /// Returns whether the room has a message that is not deleted.
@@ -48,14 +50,18 @@ impl Reader {
         Ok(unused)
     }
 
-    /// Returns the removed rooms. Removing a room and creating it again each add 1 to its removal count (`seq`), so the
-    /// count is odd while the room is removed. Some removed rooms may still have messages.
+    /// Returns the removed rooms. Some of them may still have messages.
     pub(in crate::node::store) fn removed_rooms(&self) -> Result<HashSet<Rid>, StoreError> {
         let mut select = self
             .conn()
-            .prepare_cached("SELECT rid FROM soft_reads WHERE uid = ?1 AND seq % 2 = 1")?;
-        let rids = select.query_map([REMOVALS_READER.as_str()], |row| row.get(0))?;
-        Ok(rids.collect::<Result<_, _>>()?)
+            .prepare_cached("SELECT rid, seq FROM soft_reads WHERE uid = ?1")?;
+        let rids = select.query_map([REMOVALS_READER.as_str()], |row| {
+            let removed = Switch::from_count(row.get::<_, i64>("seq")? as Seq);
+            removed.is_on().then(|| row.get("rid")).transpose()
+        })?;
+        Ok(rids
+            .filter_map(Result::transpose)
+            .collect::<Result<_, _>>()?)
     }
 
     pub(in crate::node::store) fn has_message_in(&self, rid: Rid) -> Result<bool, StoreError> {

@@ -13,8 +13,9 @@ use crate::node::store::error::StoreError;
 use crate::node::store::reading::reader::Reader;
 use crate::node::store::writing::log::Log;
 use crate::protocol::presence::UserRecord;
+use crate::protocol::register::{self, Register, Switch, Value};
 use crate::protocol::retired::{RETIRED, RetiredEntry};
-use crate::protocol::soft::{OWN_ROOMS, SoftPage, SoftRow};
+use crate::protocol::soft::{SoftPage, SoftRow};
 use crate::protocol::{NameKey, Origin, RoomKey, RoomName, Seq, Ts, Uid, UserName, VersionVector};
 
 /// Returns the highest revision number (`rev`) in the soft state: rooms, names, read markers and devices.
@@ -179,7 +180,7 @@ impl Reader {
 
     /// Returns how far the user has read in the room.
     pub fn read_marker(&self, uid: &Uid, room: &RoomKey) -> Result<VersionVector, StoreError> {
-        Ok(self.read_marker_and_own(uid, room)?.0)
+        Ok(self.read_marker_and_own_room(uid, room)?.0)
     }
 
     /// Returns the user's read marker in the room, and the counter of [`SoftRow::own_room`]. The counter becomes odd
@@ -190,22 +191,39 @@ impl Reader {
         uid: &Uid,
         room: &RoomKey,
     ) -> Result<(VersionVector, Seq), StoreError> {
+        let (marker, own) = self.read_marker_and_own_room(uid, room)?;
+        Ok((marker, own.count()))
+    }
+
+    /// Returns the user's read marker in the room and the value of [`Register::own_room`], with one query.
+    pub(crate) fn read_marker_and_own_room(
+        &self,
+        uid: &Uid,
+        room: &RoomKey,
+    ) -> Result<(VersionVector, Switch), StoreError> {
+        Ok(register::split_marker(&self.marker_rows(uid, room)?))
+    }
+
+    /// Returns the value of a register.
+    pub(crate) fn register<V: Value>(&self, register: &Register<V>) -> Result<V, StoreError> {
+        let rows = self.marker_rows(&register.uid, &register.room)?;
+        Ok(V::from_rows(register, rows))
+    }
+
+    fn marker_rows(&self, uid: &Uid, room: &RoomKey) -> Result<VersionVector, StoreError> {
         let Some(rid) = self.rid(room)? else {
-            return Ok((VersionVector::new(), 0));
+            return Ok(VersionVector::new());
         };
         let mut select = self
             .conn()
             .prepare_cached("SELECT oid, seq FROM soft_reads WHERE uid = ?1 AND rid = ?2")?;
         let mut rows = select.query((uid.as_str(), rid))?;
-        let (mut marker, mut own) = (VersionVector::new(), 0);
+        let mut marker = VersionVector::new();
         while let Some(row) = rows.next()? {
             let (origin, seq) = (self.origin(row.get(0)?)?, row.get::<_, i64>(1)? as Seq);
-            match origin == *OWN_ROOMS {
-                true => own = seq,
-                false => marker.advance(&origin, seq),
-            }
+            marker.advance(&origin, seq);
         }
-        Ok((marker, own))
+        Ok(marker)
     }
 
     /// Runs `select`, a query for the rows of one table that changed after `rev`. Returns each row with its revision,

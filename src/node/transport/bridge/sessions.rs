@@ -13,7 +13,8 @@ use crate::listen::CountedConnection;
 use crate::node::accounts::facts::SignedOut;
 use crate::node::dispatch;
 use crate::node::session::{
-    Answer, AnswerQueue, Effect, LostRoom, NodeSession, signed_out_answer, too_many_connections,
+    Answer, AnswerQueue, Effect, LostRoom, NodeSession, Reply, signed_out_answer,
+    too_many_connections,
 };
 use crate::protocol::accounts::Access;
 use crate::protocol::bridge::{LINK_SESSIONS_MAX, SessionId, ToBridge, ToNode};
@@ -178,6 +179,10 @@ impl BridgeLink {
     /// Sends a session's finished responses and handles its queued frames, as long as the link's output buffer has
     /// space.
     pub(super) fn process_session(&mut self, id: SessionId) {
+        let _span = self
+            .sessions
+            .get(&id)
+            .map(|bridged| bridged.session.span().entered());
         loop {
             let room = self.has_capacity();
             let Some(bridged) = self.sessions.get_mut(&id) else {
@@ -193,9 +198,10 @@ impl BridgeLink {
             }
             match bridged
                 .responses
-                .poll_next(&mut Context::from_waker(&waker))
+                .poll_reply(&mut Context::from_waker(&waker))
             {
-                Poll::Ready(answer) => self.send_response(id, answer),
+                Poll::Ready(Reply::Released(answer)) => self.send_response(id, answer),
+                Poll::Ready(Reply::Extension(frame)) => self.send_line(id, &frame.encode()),
                 Poll::Pending => {
                     if !bridged.responses.has_room() {
                         return;
@@ -203,8 +209,8 @@ impl BridgeLink {
                     let Some(json) = bridged.queued_frames.pop_front() else {
                         return;
                     };
-                    let handling = dispatch::handle_line(&mut bridged.session, &json);
-                    bridged.responses.push(handling);
+                    let reply = dispatch::handle_line(&mut bridged.session, &json);
+                    bridged.responses.push_reply(reply);
                 }
             }
         }
@@ -228,8 +234,11 @@ impl BridgeLink {
     }
 
     pub(super) fn send_frame(&mut self, id: SessionId, frame: &ServerFrame) {
-        let line = frame.encode();
-        let json = std::str::from_utf8(&line).expect("JSON is UTF-8");
+        self.send_line(id, &frame.encode());
+    }
+
+    fn send_line(&mut self, id: SessionId, line: &[u8]) {
+        let json = std::str::from_utf8(line).expect("JSON is UTF-8");
         ToBridge::Direct {
             ids: vec![id],
             place: None,

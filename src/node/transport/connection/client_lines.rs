@@ -93,8 +93,8 @@ impl Connection {
         match &mut self.mode {
             Mode::Text(text) => text.typed(line, self.output.buffer()),
             Mode::Json | Mode::Unknown => {
-                let handling = dispatch::handle_line(&mut self.session, line);
-                self.responses.push(handling);
+                let reply = dispatch::handle_line(&mut self.session, line);
+                self.responses.push_reply(reply);
             }
         }
     }

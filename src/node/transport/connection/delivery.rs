@@ -6,7 +6,7 @@ use tokio::time::Instant;
 use super::{Connection, ConnectionPhase, OUTPUT_BYTES_HIGH};
 use crate::node::dispatch;
 use crate::node::rooms::{ChannelKey, Drained, RingLine};
-use crate::node::session::{Answer, Effect};
+use crate::node::session::{Answer, Effect, Reply};
 use crate::node::transport::output::Output;
 use crate::node::transport::replay::{LogReplay, ReplayPage};
 
@@ -76,13 +76,20 @@ impl Connection {
 
     /// Writes a response, and the following responses that are ready, so that one system call sends
     /// them all.
-    pub(super) fn send_ready_responses(&mut self, first: Answer) {
-        self.send_response(first);
+    pub(super) fn send_ready_responses(&mut self, first: Reply) {
+        self.send_reply(first);
         while self.has_capacity()
             && self.phase != ConnectionPhase::Closing
-            && let Some(answer) = self.responses.next().now_or_never()
+            && let Some(reply) = self.responses.next_reply().now_or_never()
         {
-            self.send_response(answer);
+            self.send_reply(reply);
+        }
+    }
+
+    fn send_reply(&mut self, reply: Reply) {
+        match reply {
+            Reply::Released(answer) => self.send_response(answer),
+            Reply::Extension(frame) => self.mode.write_line(&frame.encode(), self.output.buffer()),
         }
     }
 

@@ -24,6 +24,7 @@ use std::time::Duration;
 
 use tokio::net::TcpStream;
 use tokio::time::Instant;
+use tracing::Instrument;
 
 use self::deadlines::JoinDeadline;
 use self::input::InputBuffer;
@@ -114,9 +115,10 @@ pub fn run(
     let mut connection = Connection::new(shared, stream, address);
     async move {
         connection.greet();
-        while connection.step().await {}
+        connection.serve().await;
         // Boxed, because this future is needed only briefly and would enlarge the task of every idle connection.
-        Box::pin(finish(connection)).await;
+        let span = connection.session.span();
+        Box::pin(finish(connection).instrument(span)).await;
         drop((connected, counted));
     }
 }

@@ -8,6 +8,7 @@ use std::task::Poll;
 
 use tokio::net::TcpStream;
 use tokio::time::{sleep_until, timeout};
+use tracing::Instrument;
 
 use super::deadlines::JoinDeadline;
 use super::input::InputBuffer;
@@ -15,7 +16,9 @@ use super::{Connection, ConnectionPhase, Mode, OUTPUT_BYTES_HIGH};
 use crate::node::accounts::facts::SignedOut;
 use crate::node::dispatch;
 use crate::node::rooms::{Drained, Subscriptions};
-use crate::node::session::{Answer, AnswerQueue, Effect, LostRoom, NodeSession, signed_out_answer};
+use crate::node::session::{
+    Answer, AnswerQueue, Effect, LostRoom, NodeSession, Reply, signed_out_answer,
+};
 use crate::node::shared::{SERVER, Shared};
 use crate::node::transport::client_socket::{ClientSocket, ReceiveOutcome};
 use crate::node::transport::output::Output;
@@ -28,7 +31,7 @@ use crate::protocol::server::{CloseReason, Connect};
 /// The event that woke the loop.
 enum Wakeup {
     Stop,
-    Response(Answer),
+    Response(Reply),
     Page(ReplayPage),
     Rooms,
     Writable,
@@ -37,6 +40,17 @@ enum Wakeup {
     Deadline,
     /// [`Connection::deliver_while_listening`] has found work that only a whole round of the loop does.
     OtherWork,
+}
+
+/// What follows a round of the loop.
+#[derive(Debug, PartialEq, Eq)]
+enum Round {
+    /// More work is pending. Other tasks run first.
+    Again,
+    Wait,
+    /// Only the client's next line or one of its channels can bring work.
+    Listen,
+    End,
 }
 
 /// Returns the `connect` frame, without what depends on the connection.
@@ -86,9 +100,43 @@ impl Connection {
         }));
     }
 
-    /// Runs one round of the loop. Returns false when the loop must end, because only the remaining output is left to
-    /// write.
-    pub(super) async fn step(&mut self) -> bool {
+    /// Runs the loop until only the remaining output is left to write.
+    ///
+    /// The lines of the log name the session by a span. A connection that only listens logs nothing, so it has no span,
+    /// which would cost memory and time for each delivery.
+    pub(super) async fn serve(&mut self) {
+        let mut wakeup = Wakeup::OtherWork;
+        loop {
+            let span = self.session.span();
+            if self.work(wakeup).instrument(span).await == Round::End {
+                return;
+            }
+            wakeup = self.deliver_while_listening().await;
+        }
+    }
+
+    /// Runs rounds of the loop until the client only listens, or the loop must end.
+    async fn work(&mut self, mut wakeup: Wakeup) -> Round {
+        loop {
+            self.handle_wakeup(wakeup);
+            // Boxed, so that a connection without TLS needs no memory for this future.
+            if self.input.begins_tls() && !self.socket.is_tls() && !Box::pin(self.start_tls()).await
+            {
+                return Round::End;
+            }
+            wakeup = match self.step() {
+                Round::Again => {
+                    tokio::task::yield_now().await;
+                    Wakeup::OtherWork
+                }
+                Round::Wait => self.wait().await,
+                last @ (Round::Listen | Round::End) => return last,
+            };
+        }
+    }
+
+    /// Does the work of one round.
+    fn step(&mut self) -> Round {
         if self.shared.is_stopping() {
             self.stop_reading();
         }
@@ -97,7 +145,7 @@ impl Connection {
             Ok(lost) => lost.into_iter().for_each(|room| self.leave_lost_room(room)),
             Err(why) => {
                 self.end_signed_out(why);
-                return false;
+                return Round::End;
             }
         }
         self.process_lines();
@@ -106,25 +154,26 @@ impl Connection {
         self.advance_phase();
         match self.phase {
             ConnectionPhase::Bridge(_) | ConnectionPhase::Closing | ConnectionPhase::Broken => {
-                return false;
+                return Round::End;
             }
             ConnectionPhase::Open
             | ConnectionPhase::Finishing { .. }
             | ConnectionPhase::ClientGone => {}
         }
         if (drained == Drained::Full && self.has_capacity()) || self.has_line_ready() {
-            // More lines are pending. Lets other tasks run before the next round.
-            tokio::task::yield_now().await;
-            return true;
+            return Round::Again;
         }
         if self.shared.accounts.revision() != revision {
             // The accounts have changed during this round, and `fill_output` may have consumed the wake-up for that.
-            return true;
+            return Round::Again;
         }
-        let wakeup = match self.only_listens() {
-            true => self.deliver_while_listening().await,
-            false => self.wait().await,
-        };
+        match self.only_listens() {
+            true => Round::Listen,
+            false => Round::Wait,
+        }
+    }
+
+    fn handle_wakeup(&mut self, wakeup: Wakeup) {
         match wakeup {
             Wakeup::Response(answer) => self.send_ready_responses(answer),
             Wakeup::Page(page) => self.send_page(page),
@@ -136,11 +185,6 @@ impl Connection {
             Wakeup::Readable => self.receive(),
             Wakeup::Deadline => self.handle_deadline(),
         }
-        if self.input.begins_tls() && !self.socket.is_tls() {
-            // Boxed, so that a connection without TLS needs no memory for this future.
-            return Box::pin(self.start_tls()).await;
-        }
-        true
     }
 
     /// Does the TLS handshake that the client has begun, and greets the client again inside TLS. Returns false if the
@@ -237,7 +281,7 @@ impl Connection {
         let (stream, gone) = (self.socket.tcp(), self.phase == ConnectionPhase::ClientGone);
         tokio::select! {
             biased;
-            answer = self.responses.next(), if room => Wakeup::Response(answer),
+            answer = self.responses.next_reply(), if room => Wakeup::Response(answer),
             () = self.subscriptions.woken(), if room && !gone => Wakeup::Rooms,
             page = next_page(&mut self.replay), if room => Wakeup::Page(page),
             _ = poll_fn(|context| stream.poll_write_ready(context)), if !self.output.is_empty() => Wakeup::Writable,

@@ -2,7 +2,6 @@
  * Sends the requests of the dialogs that manage users, for example to invite or remove somebody. The page loads this
  * module on demand.
  */
-import "../../protocol/accountFrames";
 import type { ClientFrame, Frame, ServerFrame } from "../../protocol/frames";
 import type { Run } from "../model/actionTypes";
 import type { UpdateContext } from "../model/updateContext";

@@ -1,7 +1,7 @@
 /** The search panel, beside the room or, on narrow screens, over it. */
 import { createEffect, createSignal, For, on, onCleanup, onMount, Show, type JSX } from "solid-js";
 import { jumpToMessage } from "../../machine/rooms/jump";
-import { loadMoreResults, startSearch } from "../../machine/search";
+import { loadMoreResults, startSearch } from "../../machine/panels/search";
 import { signedName } from "../../machine/model/state";
 import { setOverlay } from "../../machine/panels/ui";
 import type { WireMessage } from "../../protocol/frames";

@@ -1,5 +1,7 @@
-//! Generates the browser's TypeScript types for all frames from the Rust types. The test in this module compares the
-//! generated types with the committed TypeScript file; with `CHAT_BLESS=1` it writes the file instead.
+//! Generates the browser's TypeScript types for all frames, and the checks of a server's frames, from the Rust types.
+//! The test in this module compares the result with the committed TypeScript file; with `CHAT_BLESS=1` it writes the file instead.
+
+mod checks;
 
 use std::any::TypeId;
 use std::collections::{BTreeMap, HashSet};
@@ -8,6 +10,7 @@ use std::path::Path;
 use ts_rs::{Config, TS, TypeVisitor};
 
 use super::client::ClientFrame;
+use super::requests::{ExtensionBody, ExtensionRequest};
 use super::server::ServerFrame;
 
 const PATH: &str = "web/src/protocol/generated.ts";
@@ -18,6 +21,8 @@ struct Declarations<'a> {
     config: &'a Config,
     seen: HashSet<TypeId>,
     by_name: BTreeMap<String, String>,
+    /// The right sides of the declarations, by name.
+    definitions: BTreeMap<String, String>,
 }
 
 impl TypeVisitor for Declarations<'_> {
@@ -32,6 +37,9 @@ impl TypeVisitor for Declarations<'_> {
             let decl = T::decl(self.config).replace(r#""newest""#, "{}");
             let text = format!("{docs}export {decl}\n");
             self.by_name.insert(T::ident(self.config), text);
+            let (_, definition) = decl.split_once(" = ").unwrap();
+            self.definitions
+                .insert(T::ident(self.config), definition.to_owned());
         }
         T::visit_dependencies(self);
         T::visit_generics(self);
@@ -44,12 +52,17 @@ fn generated() -> String {
         config: &config,
         seen: HashSet::new(),
         by_name: BTreeMap::new(),
+        definitions: BTreeMap::new(),
     };
     all.visit::<ServerFrame>();
     all.visit::<ClientFrame>();
+    all.visit::<ExtensionBody>();
+    all.visit::<ExtensionRequest>();
     let head = "// Made from src/protocol by `CHAT_BLESS=1 cargo test --lib typescript`. Not to be edited.\n";
     let body: Vec<String> = all.by_name.into_values().collect();
-    format!("{head}\n{}", body.join("\n"))
+    let imports = "import * as check from \"./checks\";\n";
+    let checks = checks::generate(&all.definitions);
+    format!("{head}\n{imports}\n{}\n{checks}", body.join("\n"))
 }
 
 #[test]

@@ -2,12 +2,9 @@
  * Searches for messages: sends the user's query, and collects the results page by page. A new query replaces the old
  * one. The page loads this code together with the search panel.
  */
-import type { Frame, ServerFrame } from "../protocol/frames";
-import { SEARCH_RESULTS } from "../protocol/limits";
-import { acceptFrames, boolean, messages, optional, re } from "../protocol/parseFrame";
-import type { UpdateContext } from "./model/updateContext";
-
-acceptFrames({ results: { re, messages, more: boolean, indexed: optional(boolean) } });
+import type { Frame, ServerFrame } from "../../protocol/frames";
+import { SEARCH_RESULTS } from "../../protocol/limits";
+import type { UpdateContext } from "../model/updateContext";
 
 /**
  * Starts a search. `query` is what the user typed. `serverQuery` is the same query, but with its dates converted to the

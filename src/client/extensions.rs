@@ -1,0 +1,66 @@
+//! The client's inputs and outputs, widened by the requests and frames that came after version 0.2.0. The public enums
+//! of [`event`](super::event) cannot get variants for them. Other programs see such a frame as [`Input::Noise`].
+
+use super::event::{ClientEvent, Command, Effect, Input};
+use crate::protocol::requests::{AnyFrame, ExtensionFrame, ExtensionRequest};
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum AnyCommand {
+    Released(Command),
+    /// Like [`Command::Ask`].
+    Ask {
+        re: i64,
+        request: ExtensionRequest,
+    },
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum AnyEvent {
+    Released(ClientEvent),
+    /// Like [`ClientEvent::Frame`].
+    Frame(Box<ExtensionFrame>),
+}
+
+#[derive(Debug)]
+pub enum AnyInput {
+    Released(Input),
+    Ask { re: i64, request: ExtensionRequest },
+    Frame(Box<ExtensionFrame>),
+}
+
+#[derive(Debug)]
+pub enum AnyEffect {
+    Released(Effect),
+    /// Like [`Effect::Tell`].
+    Tell(Box<ExtensionFrame>),
+}
+
+impl From<Input> for AnyInput {
+    fn from(input: Input) -> AnyInput {
+        AnyInput::Released(input)
+    }
+}
+
+impl From<AnyCommand> for AnyInput {
+    fn from(command: AnyCommand) -> AnyInput {
+        match command {
+            AnyCommand::Released(command) => Input::Command(command).into(),
+            AnyCommand::Ask { re, request } => AnyInput::Ask { re, request },
+        }
+    }
+}
+
+impl From<AnyFrame> for AnyInput {
+    fn from(frame: AnyFrame) -> AnyInput {
+        match frame {
+            AnyFrame::Released(frame) => Input::Frame(Box::new(frame)).into(),
+            AnyFrame::Extension(frame) => AnyInput::Frame(Box::new(frame)),
+        }
+    }
+}
+
+impl From<Effect> for AnyEffect {
+    fn from(effect: Effect) -> AnyEffect {
+        AnyEffect::Released(effect)
+    }
+}

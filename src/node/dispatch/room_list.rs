@@ -1,0 +1,249 @@
+//! The requests `rooms` and `list_rooms`.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use super::pages::{self, Page};
+use super::{RequestContext, RequestError};
+use crate::node::rooms::ChannelKey;
+use crate::node::session::{Answer, User};
+use crate::node::shared::Shared;
+use crate::node::store::{HeldLogs, Reader, RoomSummary, StoreError};
+use crate::protocol::limits::SERVER_LINE_BYTES_MAX;
+use crate::protocol::requests::ExtensionBody;
+use crate::protocol::server::{RoomInfo, RoomList};
+use crate::protocol::{RoomKey, RoomName, ServerFrame, Uid};
+
+/// The node stops counting a room's unread messages at this number; the list then says "1,000 or
+/// more".
+pub const UNREAD_MAX: u32 = 1_000;
+
+/// The list of rooms counts the unread messages of this many rooms, those with the newest messages. Beyond them, it counts
+/// only in the rooms that concern the user, because each client asks for the list when it connects.
+const COUNTED_ROOMS_MAX: usize = 200;
+
+/// Maximum bytes of a room's entry in the list of rooms, without its names and topic. The list must fit into one line
+/// of the protocol.
+const ROOM_BYTES: usize = 170;
+
+/// A room in the user's list of rooms.
+struct ListedRoom {
+    room: RoomSummary,
+    unread: u32,
+    is_visited: bool,
+    is_own: bool,
+}
+
+/// Answers `rooms`, with as many rooms as fit into one line.
+pub(super) async fn rooms(context: RequestContext) -> Result<Answer, RequestError> {
+    let rooms = truncate_to_line(all_rooms(&context).await?);
+    let re = context.re;
+    Ok(Answer::frame(ServerFrame::Rooms(RoomList { re, rooms })))
+}
+
+/// Answers `list_rooms`.
+pub(super) async fn page(
+    context: &RequestContext,
+    after: Option<String>,
+) -> Result<ExtensionBody, RequestError> {
+    let Page { items, next } = pages::page(all_rooms(context).await?, after, |info| &info.room);
+    Ok(ExtensionBody::RoomsPage { rooms: items, next })
+}
+
+/// Returns all rooms and the user's direct conversations.
+async fn all_rooms(context: &RequestContext) -> Result<Vec<RoomInfo>, RequestError> {
+    let identities = context.shared.people().identities(&context.user.uid);
+    let logs = context
+        .shared
+        .held_logs(Arc::new(context.shared.store.held()));
+    let (shared, user) = (Arc::clone(&context.shared), context.user.clone());
+    let read = context.shared.store.read(move |reader| {
+        let mut rooms = listed_rooms(reader, &shared, &user, &logs)?;
+        let directs = directs(reader, &identities, &logs)?.into_iter();
+        rooms.extend(directs.map(|(room, unread)| ListedRoom {
+            room,
+            unread,
+            is_visited: true,
+            is_own: false,
+        }));
+        Ok(rooms)
+    });
+    let mut found = read.await?;
+    // Somebody may have taken the user out of a private room while the store read the list.
+    let user = &context.user;
+    found.retain(|listed| context.shared.may_see(&listed.room.room, &user.uid));
+    let people = context.shared.people();
+    let info = |ListedRoom {
+                    room,
+                    unread,
+                    is_visited,
+                    is_own,
+                }| RoomInfo {
+        total: online_count(&people, &room.room),
+        joined: room_name(&room.room).is_none_or(|name| user.is_in(name)),
+        room: context
+            .shared
+            .room_label_with(&people, &room.room, &user.uid),
+        topic: room.topic,
+        private: room_name(&room.room).is_none_or(|name| {
+            let channel = context.shared.channel_of(name, &user.uid);
+            matches!(channel, ChannelKey::Private(_))
+        }),
+        last: room.last,
+        unread,
+        visited: is_visited,
+        own: is_own,
+        user: people.former_name(&room.room, &user.uid),
+    };
+    Ok(found.into_iter().map(info).collect())
+}
+
+/// Returns the rooms that the user may see, each with its number of unread messages.
+fn listed_rooms(
+    reader: &Reader,
+    shared: &Shared,
+    user: &User,
+    logs: &HeldLogs,
+) -> Result<Vec<ListedRoom>, StoreError> {
+    let uid = &user.uid;
+    let mut rooms = reader.rooms_and(|room| online_count(&shared.people(), room) > 0)?;
+    rooms.retain(|room| shared.may_see(&room.room, uid));
+    rooms.sort_by_key(|room| Reverse(room.last));
+    let listed = rooms.into_iter().enumerate().map(|(rank, room)| {
+        let (marker, own) = reader.read_marker_and_own_room(uid, &room.room)?;
+        let is_own = own.is_on();
+        let is_visited = is_own || (own.was_never_on() && !marker.is_empty());
+        let concerns_user = |name| user.is_in(name) || shared.is_private(name);
+        let unread = match rank < COUNTED_ROOMS_MAX
+            || is_visited
+            || room_name(&room.room).is_some_and(concerns_user)
+        {
+            true => reader.unread_after_marker(&room.room, uid, &marker, logs, UNREAD_MAX)?,
+            false => 0,
+        };
+        Ok(ListedRoom {
+            room,
+            unread,
+            is_visited,
+            is_own,
+        })
+    });
+    listed.collect()
+}
+
+/// Returns the direct conversations of a user, with the number of unread messages in each. `identities` are the user,
+/// and the guest accounts that the same person used earlier. If several of these accounts talked with the same partner,
+/// the result has one conversation for all of them.
+fn directs(
+    reader: &Reader,
+    identities: &[Uid],
+    logs: &HeldLogs,
+) -> Result<Vec<(RoomSummary, u32)>, StoreError> {
+    let uid = &identities[0];
+    let mut found: BTreeMap<RoomKey, (RoomSummary, u32)> = BTreeMap::new();
+    for identity in identities {
+        for stored in reader.directs(identity)? {
+            let is_own = identity == uid;
+            let partner = stored.room.other_side(identity);
+            let Some(partner) = partner.filter(|partner| is_own || *partner != uid) else {
+                continue;
+            };
+            let shown = RoomKey::direct(uid, partner);
+            let mut marker = reader.read_marker(uid, &shown)?;
+            if !is_own {
+                marker.merge(&reader.read_marker(identity, &stored.room)?);
+            }
+            let unread =
+                reader.unread_after_marker(&stored.room, identity, &marker, logs, UNREAD_MAX)?;
+            let known = found.entry(shown.clone()).or_insert_with(|| {
+                let summary = RoomSummary {
+                    room: shown,
+                    ..stored.clone()
+                };
+                (summary, 0)
+            });
+            known.0.last = known.0.last.max(stored.last);
+            known.1 = (known.1 + unread).min(UNREAD_MAX);
+        }
+    }
+    Ok(found.into_values().collect())
+}
+
+/// Returns as many rooms as fit into one line of the protocol, sorted by name. Prefers the rooms that the session has
+/// joined, then the rooms with the latest messages.
+fn truncate_to_line(mut rooms: Vec<RoomInfo>) -> Vec<RoomInfo> {
+    rooms.sort_by_key(|room| (!room.joined, Reverse(room.last)));
+    let mut bytes = 0;
+    let fit = rooms.iter().take_while(|room| {
+        let user = room.user.as_ref().map_or(0, String::len);
+        bytes += ROOM_BYTES + room.room.len() + user + 6 * room.topic.len();
+        bytes <= SERVER_LINE_BYTES_MAX
+    });
+    let fit = fit.count();
+    rooms.truncate(fit);
+    rooms.sort_by(|one, other| one.room.cmp(&other.room));
+    rooms
+}
+
+fn room_name(room: &RoomKey) -> Option<&RoomName> {
+    match room {
+        RoomKey::Room(name) => Some(name),
+        RoomKey::Direct(..) => None,
+    }
+}
+
+/// Returns the number of online users in the room. For a direct conversation, returns how many of its two users are
+/// online.
+fn online_count(people: &crate::node::online::people::People, room: &RoomKey) -> u32 {
+    match room {
+        RoomKey::Room(name) => people.presence.total(name),
+        RoomKey::Direct(one, other) => {
+            let here = |uid| u32::from(people.presence.is_here(uid));
+            if one == other {
+                here(one)
+            } else {
+                here(one) + here(other)
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::protocol::Ts;
+
+    #[test]
+    fn a_long_room_list_is_shortened_to_joined_and_recent_rooms() {
+        let room = |n: i64| RoomInfo {
+            room: format!("room-{n:06}"),
+            topic: "\u{1f44d}".repeat(20),
+            total: 1_000_000,
+            private: false,
+            joined: n < 5,
+            last: Ts(1_763_800_000_000_000 + n),
+            unread: 1_000,
+            visited: false,
+            own: false,
+            user: None,
+        };
+        let rooms = truncate_to_line((0..10_000).map(room).collect());
+        assert!(rooms.len() < 10_000);
+        let names: Vec<&str> = rooms.iter().map(|room| room.room.as_str()).collect();
+        assert_eq!(
+            names[..5],
+            [
+                "room-000000",
+                "room-000001",
+                "room-000002",
+                "room-000003",
+                "room-000004"
+            ]
+        );
+        assert_eq!(names.last(), Some(&"room-009999"));
+        assert!(names.is_sorted());
+        let frame = ServerFrame::Rooms(RoomList { re: None, rooms });
+        assert!(frame.encode().len() <= SERVER_LINE_BYTES_MAX);
+    }
+}

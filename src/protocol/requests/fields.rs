@@ -1,0 +1,65 @@
+//! Parses the fields of an extension request, with errors that name the field.
+
+use std::collections::BTreeMap;
+
+use serde_json::value::RawValue;
+
+use crate::protocol::accounts::UserRef;
+use crate::protocol::decode::{not_json, required, time};
+use crate::protocol::{MessageId, Refusal, RoomRef, Ts};
+
+/// The fields of a line, with their values still unparsed.
+pub struct Fields<'a>(BTreeMap<String, Option<&'a RawValue>>);
+
+impl<'a> Fields<'a> {
+    pub fn of(line: &'a str) -> Result<Fields<'a>, Refusal> {
+        let fields = serde_json::from_str(line);
+        fields.map(Fields).map_err(|error| not_json(&error))
+    }
+
+    pub fn get<T: Field>(&self, name: &str) -> Result<T, Refusal> {
+        T::parse(name, self.0.get(name).copied().flatten())
+    }
+}
+
+/// A type that a field of an extension request can have.
+pub trait Field: Sized {
+    /// Parses and checks the value, which is `None` if the field is missing or `null`.
+    fn parse(name: &str, value: Option<&RawValue>) -> Result<Self, Refusal>;
+
+    /// Returns whether a request leaves the field out.
+    fn is_absent(&self) -> bool {
+        false
+    }
+}
+
+impl<T: Field> Field for Option<T> {
+    fn parse(name: &str, value: Option<&RawValue>) -> Result<Self, Refusal> {
+        value.map(|_| T::parse(name, value)).transpose()
+    }
+
+    fn is_absent(&self) -> bool {
+        self.is_none()
+    }
+}
+
+/// Implements [`Field`] for each `Type: |name, value| parser`.
+macro_rules! fields {
+    ($($type:ty: |$name:ident, $value:ident| $parse:expr;)*) => {$(
+        impl Field for $type {
+            fn parse($name: &str, $value: Option<&RawValue>) -> Result<Self, Refusal> {
+                $parse
+            }
+        }
+    )*};
+}
+
+fields! {
+    bool: |name, value| required(name, value);
+    u32: |name, value| required(name, value);
+    String: |name, value| required(name, value);
+    Ts: |name, value| time(name, value)?.ok_or_else(|| Refusal::field(name, "is missing"));
+    MessageId: |name, value| MessageId::parse(&required::<String>(name, value)?);
+    RoomRef: |name, value| RoomRef::parse(&required::<String>(name, value)?);
+    UserRef: |name, value| UserRef::parse(&required::<String>(name, value)?);
+}

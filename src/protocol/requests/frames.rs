@@ -1,0 +1,36 @@
+//! The frames that servers have learnt after version 0.2.0. A new frame is a variant of [`ExtensionBody`].
+
+use serde::{Deserialize, Serialize};
+
+use crate::protocol::Re;
+use crate::protocol::server::RoomInfo;
+
+/// The type and the fields of a frame that came after version 0.2.0. Older clients ignore it.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(tag = "type", rename_all = "snake_case")]
+#[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
+pub enum ExtensionBody {
+    /// Answers `list_rooms`, in the order of the names.
+    RoomsPage {
+        rooms: Vec<RoomInfo>,
+        /// The `after` of the next page; absent on the last page.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        next: Option<String>,
+    },
+}
+
+/// A frame that came after version 0.2.0.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct ExtensionFrame {
+    #[serde(flatten)]
+    pub body: ExtensionBody,
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub re: Option<Re>,
+}
+
+impl ExtensionFrame {
+    /// Returns one line of JSON with its line end.
+    pub fn encode(&self) -> Vec<u8> {
+        super::to_line(self)
+    }
+}

@@ -1,0 +1,77 @@
+//! The table of all requests. A new request is a row of `extensions`.
+//!
+//! A row has the request's name and fields, and behind the arrow its [`Right`], its [`Rate`], its room, and the
+//! gateway's [`Relay`]. The type of a field implements [`Field`]. The released requests have their fields in
+//! [`ClientFrame`].
+
+use super::Relay::Forward;
+use super::RoomUse::{Joined, Names, NoRoom};
+use super::fields::{Field, Fields};
+use super::{Rate, Relay, Right, Rule};
+use crate::protocol::ClientFrame::*;
+use crate::protocol::accounts::AccountRequest as A;
+use crate::protocol::{ClientFrame, Refusal, RoomRef};
+
+requests! {
+    released {
+        "user_join"   UserJoin { brief, .. } | UserJoinWithDevice { brief, .. }
+                                                          => Anybody, Other, NoRoom, Relay::UserJoin { brief: *brief };
+        "ping"        Ping                                => Anybody, Other, NoRoom, Relay::Ping;
+        "stats"       Stats { every, .. }                 => Anybody, Other, NoRoom, every.map_or(Forward, stats);
+        "quit"        Quit                                => Anybody, Other, NoRoom, Relay::Quit;
+        "join"        Join { room, .. }                   => AppSends, Other, Names(room), join(room);
+        "leave"       Leave { room }                      => AppSends, Other, Names(room), Forward;
+        "remove_room" RemoveRoom { room }                 => Person, Other, Names(room), Forward;
+        "send"        Send { room, .. }                   => AppSends, Write, Joined(room), Forward;
+        "edit"        Edit { room, .. }                   => AppSends, Write, Joined(room), Forward;
+        "delete"      Delete { room, .. }                 => AppSends, Write, Joined(room), Forward;
+        "react"       React { room, .. }                  => Person, Write, Joined(room), Forward;
+        "topic"       Topic { room, .. }                  => Person, Write, Joined(room), Forward;
+        "history"     History { room, .. }                => AppReads, Other, Joined(room), Forward;
+        "typing"      Typing { room, .. }                 => Person, Other, Joined(room), Relay::Unanswered;
+        "read"        Read { room, .. }                   => Person, Other, Joined(room), Forward;
+        "who"         Who { room }                        => Person, Other, Joined(room), Forward;
+        "search"      Search { .. }                       => Person, Other, NoRoom, Forward;
+        "rooms"       Rooms                               => Person, Other, NoRoom, Forward;
+        "away"        Away { on }                         => Person, Other, NoRoom, Relay::Away(*on);
+        "password"    Account(A::Password { .. })         => Person, Other, NoRoom, Relay::UserJoin { brief: false };
+        "password"    Account(A::UndoPassword { .. })     => Person, Other, NoRoom, Forward;
+        "ticket"      Account(A::TicketLookup { .. })     => Anybody, Other, NoRoom, Forward;
+        "ticket"      Account(A::Ticket(_))               => Person, Other, NoRoom, Forward;
+        "create"      Account(A::Create { room })         => Person, Other, Names(room), Relay::JoinPrivate;
+        "member"      Account(A::Member { room, .. })     => Person, Other, Names(room), Forward;
+        "access"      Account(A::CloseRoom { room, .. })  => Person, Other, Names(room), Forward;
+        "access"      Account(A::Access { .. })           => Person, Other, NoRoom, Forward;
+        "tickets"     Account(A::Tickets { .. })          => Person, Other, NoRoom, Forward;
+        "nick"        Account(A::Nick { .. })             => Person, Other, NoRoom, Forward;
+        "devices"     Account(A::Devices)                 => Person, Other, NoRoom, Forward;
+        "sign_out"    Account(A::SignOut { .. })          => Person, Other, NoRoom, Forward;
+        "former_user" Account(A::FormerUser { .. })       => Person, Other, NoRoom, Forward;
+        "app"         Account(A::App { .. })              => Person, Other, NoRoom, Forward;
+        "people"      Account(A::People)                  => Person, Other, NoRoom, Forward;
+        "rank"        Account(A::Rank { .. })             => Person, Other, NoRoom, Forward;
+        "remove"      Account(A::Remove { .. })           => Person, Other, NoRoom, Forward;
+        "mute"        Account(A::Mute { .. })             => Person, Other, NoRoom, Forward;
+        "forget"      Account(A::Forget { .. })           => Person, Other, NoRoom, Forward;
+        "retention"   Account(A::Retention { .. })        => Person, Other, NoRoom, Forward;
+        "audit"       Account(A::Audit { .. })            => Person, Other, NoRoom, Forward;
+    }
+    extensions {
+        /// Lists the rooms as `rooms` does, but in pages: those whose names follow `after`.
+        "list_rooms" ListRooms { after: Option<String> } => Person, Other, NoRoom, Forward;
+    }
+}
+
+fn join(room: &RoomRef) -> Relay {
+    match room {
+        RoomRef::Room(name) => Relay::Join(name.clone()),
+        RoomRef::Private(_) => Relay::JoinPrivate,
+        _ => Forward,
+    }
+}
+
+fn stats(every_ms: u64) -> Relay {
+    Relay::Stats {
+        repeats: every_ms > 0,
+    }
+}
