@@ -1,4 +1,4 @@
-//! The `chat-node` program runs one or several nodes, the servers of the chat.
+//! The `chat-node` program runs one or several nodes.
 
 use std::process::ExitCode;
 

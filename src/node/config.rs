@@ -11,7 +11,7 @@ pub struct Config {
     /// The node's name, such as `n1`. It consists of letters, digits and `-`. The node's folder has the same name, and
     /// the names of its event logs begin with it.
     pub name: String,
-    /// The address for clients and bridges (servers for browsers). Port 0 picks a free port.
+    /// The address for clients and bridges. Port 0 picks a free port.
     pub listen: SocketAddr,
     /// The address for other nodes; `None` for a node without peers.
     pub peer: Option<PeerPort>,

@@ -1,5 +1,4 @@
-//! Tests that real nodes store facts (decisions about people, such as a removal) on disk, and
-//! exchange them.
+//! Tests that real nodes store facts on disk, and exchange them.
 
 use std::net::SocketAddr;
 use std::path::Path;

@@ -35,7 +35,7 @@ use crate::starttls::{ClusterKey, KeyCreationError};
 /// after this wait, so that their messages get correct timestamps.
 const FIRST_CONTACT_MAX: Duration = Duration::from_millis(500);
 
-/// Maximum soft rows (rooms, users, read markers) that are read from the store at a time.
+/// Maximum soft rows that are read from the store at a time.
 const ROWS_PER_PAGE: usize = 10_000;
 
 /// Why a node does not start: one line for the person who starts it.
@@ -207,7 +207,7 @@ fn open_blocking(
     let mut names = Names::new(load_users(&store)?);
     accounts.look(|accounts| names.reserve(accounts, now));
     let people = People {
-        // Node names are not unique, so nodes identify each other by their origin, the id of their log.
+        // Node names are not unique, so nodes identify each other by their origin.
         presence: Presence::new(store.origin().as_str(), incarnation)
             .with_silence(tuning.node_silent.as_micros() as i64),
         names,

@@ -10,9 +10,9 @@ use crate::protocol::RoomName;
 use crate::protocol::limits::SINCE_ORIGINS_MAX;
 use crate::protocol::stats::{NodeFigures, NodeInfo, Quantiles, RoomFigures, Stats};
 
-/// The node raises an alarm if a client has to name more than this many origins (log ids). The value is half the
-/// maximum number of entries in a client's version vector. Each node has one origin, and gets a new one when its data
-/// is copied or restored from a backup.
+/// The node raises an alarm if a client has to name more than this many origins. The value is half the maximum number
+/// of entries in a client's version vector. Each node has one origin, and gets a new one when its data is copied or
+/// restored from a backup.
 const ORIGINS_ALARM: usize = SINCE_ORIGINS_MAX / 2;
 
 /// Maximum rooms in the list of the busiest ones.
@@ -32,8 +32,8 @@ pub fn for_anyone(shared: &Shared) -> Stats {
     }];
     nodes.extend(shared.replicator().nodes());
     nodes.sort_by(|one, other| one.name.cmp(&other.name));
-    // TLS was added in the same release as facts (accounts, ranks), so the nodes that are too old to store facts are
-    // the nodes without TLS.
+    // TLS was added in the same release as facts, so the nodes that are too old to store facts are the nodes without
+    // TLS.
     let old = shared.replicator().nodes_without_facts();
     let old = nodes.iter().filter(|node| old.contains(&node.name));
     Stats {

@@ -273,7 +273,7 @@ fn ticket_lines(ticket: &TicketInfo, time: impl Fn(Ts) -> String) -> Vec<String>
     lines
 }
 
-/// Describes the effect of a ticket (a sign-in code or an invitation) to the person who is about to use it.
+/// Describes the effect of a ticket to the person who is about to use it.
 fn looked_up_ticket_lines(ticket: &TicketInfo, until: &str) -> Vec<String> {
     let user = ticket.user.as_deref().unwrap_or("somebody");
     let does = match ticket.r#for.as_str() {

@@ -1,5 +1,4 @@
-//! Requests and answers about people: passwords, tickets (codes for signing in, and invitations), ranks, removing
-//! somebody, and closing the chat.
+//! Requests and answers about people: passwords, tickets, ranks, removing somebody, and closing the chat.
 
 use std::fmt;
 
@@ -42,16 +41,16 @@ pub enum AccountRequest {
         #[serde(skip_serializing_if = "Option::is_none")]
         user: Option<UserRef>,
     },
-    /// Creates a ticket: a code for signing in, or an invitation.
+    /// Creates a ticket.
     Ticket(NewTicket),
-    /// Lists the user's tickets (codes for signing in, and invitations) that are still valid. Administrators also get
-    /// all invitations and all password-reset codes.
+    /// Lists the user's tickets that are still valid. Administrators also get all invitations and all password-reset
+    /// codes.
     Tickets {
         /// The id of a ticket to revoke. The answer lists the remaining tickets.
         #[serde(skip_serializing_if = "Option::is_none")]
         revoke: Option<String>,
     },
-    /// Asks what a ticket (a code for signing in, or an invitation) is for, without using it.
+    /// Asks what a ticket is for, without using it.
     #[serde(rename = "ticket")]
     TicketLookup {
         #[cfg_attr(test, ts(type = "string"))]
@@ -75,8 +74,8 @@ pub enum AccountRequest {
         #[cfg_attr(test, ts(type = "string"))]
         token: SessionToken,
     },
-    /// Creates a token for an app (a bot or script), and replaces the app's earlier token. The app may send to `rooms`,
-    /// and may also read them if `read` is set.
+    /// Creates a token for an app, and replaces the app's earlier token. The app may send to `rooms`, and may also read
+    /// them if `read` is set.
     App {
         #[serde(serialize_with = "serialize_name")]
         name: UserName,
@@ -369,7 +368,7 @@ pub enum AccountAnswer {
         #[serde(skip_serializing_if = "Option::is_none", default)]
         undo_until: Option<Ts>,
     },
-    /// An app (a bot or script) and its new token. No later answer contains the token.
+    /// An app and its new token. No later answer contains the token.
     App {
         #[serde(skip_serializing_if = "Option::is_none", default)]
         re: Option<Re>,

@@ -51,7 +51,7 @@ impl Secret {
         self.derive("chat 2026 session token v1")
     }
 
-    /// Returns the key with which nodes hash tickets (sign-in codes and invitations).
+    /// Returns the key with which nodes hash tickets.
     pub fn ticket_key(&self) -> [u8; 32] {
         self.derive("chat 2026 ticket v1")
     }

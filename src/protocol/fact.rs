@@ -95,17 +95,17 @@ pub enum Change {
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         kept: Vec<Uid>,
     },
-    /// A new ticket: a code for signing in, or an invitation. Anybody who knows its secret can use it.
+    /// A new ticket. Anybody who knows its secret can use it.
     Ticket {
         id: TicketId,
         purpose: TicketPurpose,
         expires: Ts,
         uses: u32,
     },
-    /// The ticket (a code for signing in, or an invitation) cannot be used any more.
+    /// The ticket cannot be used any more.
     TicketRevoked { id: TicketId },
-    /// The user has used the ticket (a code or an invitation) to sign in on a device. The `ts` of the enclosing
-    /// [`Fact`] is the time of the sign-in.
+    /// The user has used the ticket to sign in on a device. The `ts` of the enclosing [`Fact`] is the time of the
+    /// sign-in.
     TicketUsed { id: TicketId, uid: Uid },
     /// The user `uid` is an app (bot), which belongs to the author of this decision. `token` is the id of the token
     /// with which the app signs in. If `token` is `None`, the app cannot sign in.
@@ -220,7 +220,7 @@ pub enum RoomRole {
     Manager,
 }
 
-/// The id of a ticket (a code for signing in, or an invitation): a hash of its code, keyed with the cluster's secret.
+/// The id of a ticket: a hash of its code, keyed with the cluster's secret.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct TicketId(pub String);
@@ -230,7 +230,7 @@ pub struct TicketId(pub String);
 #[serde(transparent)]
 pub struct TokenId(pub String);
 
-/// The purpose of a ticket, which is a code for signing in or an invitation.
+/// The purpose of a ticket.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "for", rename_all = "snake_case")]
 pub enum TicketPurpose {

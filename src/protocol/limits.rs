@@ -49,7 +49,7 @@ pub const QUERY_TERMS_MAX: usize = 32;
 /// Least length of a prefix in a search (`de*`), in characters. A shorter prefix would match nearly every message.
 pub const QUERY_PREFIX_CHARS_MIN: usize = 2;
 
-/// Greatest length of a nonce (the id that a client gives to each of its writes), in bytes.
+/// Greatest length of a nonce, in bytes.
 pub const NONCE_BYTES_MAX: usize = 64;
 
 /// Greatest length of `re` (the id that a client gives to a request), in bytes, without its quotes in JSON.

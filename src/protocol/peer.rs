@@ -25,9 +25,8 @@ use super::stats::NodeFigures;
 /// or fields.
 pub const PEER_PROTOCOL: u32 = 1;
 
-/// The protocol version that a node sends in `Hello` once it has stored a fact (a decision about an account or rank).
-/// Nodes that are too old to store facts refuse this version, and report the refusal to their administrator. Newer
-/// nodes accept both versions.
+/// The protocol version that a node sends in `Hello` once it has stored a fact. Nodes that are too old to store facts
+/// refuse this version, and report the refusal to their administrator. Newer nodes accept both versions.
 pub const PEER_PROTOCOL_WITH_FACTS: u32 = 2;
 
 /// Greatest length of a frame in bytes, without its length field. A frame with events is at most half as long.
@@ -58,8 +57,8 @@ pub enum PeerFrame {
     /// seconds. If the sender lacks events, either the receiver pushes them or the sender pulls them.
     Vector {
         held: VersionVector,
-        /// The origins (log ids) of the nodes to which the sender is connected. The sender gets their new events
-        /// directly from those nodes, so the receiver does not forward these events.
+        /// The origins of the nodes to which the sender is connected. The sender gets their new events directly from
+        /// those nodes, so the receiver does not forward these events.
         linked: Vec<Origin>,
     },
     /// New events, which the sender pushes as soon as it has them. The events of each log come in order and without
@@ -84,13 +83,12 @@ pub enum PeerFrame {
     },
     /// A hash over part of a log, from the sender's copy. The receiver compares it with its own copy to find damage.
     Piece(Piece),
-    /// A heartbeat. It carries the sender's latest revision numbers for presence (who is online) and for soft state
-    /// (rooms, users and read markers), so that the receiver notices if it has missed a change.
+    /// A heartbeat. It carries the sender's latest revision numbers for presence and for soft state, so that the
+    /// receiver notices if it has missed a change.
     Beat {
         presence: PresencePlace,
         soft: u64,
-        /// The facts (decisions about accounts and ranks) that the sender has stored: the highest `seq` for each
-        /// origin.
+        /// The facts that the sender has stored: the highest `seq` for each origin.
         #[serde(default, skip_serializing_if = "VersionVector::is_empty")]
         facts: VersionVector,
         /// The public URL of the chat's web page, as reported by the web bridges (`chat-web`) that are connected to the
@@ -98,11 +96,10 @@ pub enum PeerFrame {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         public_url: Option<String>,
     },
-    /// Requests the facts (decisions about accounts and ranks) that the sender lacks. `held` is the version vector of
-    /// the facts that the sender already has.
+    /// Requests the facts that the sender lacks. `held` is the version vector of the facts that the sender already has.
     FactsAsk { held: VersionVector },
-    /// Answers `FactsAsk` with facts (decisions about accounts and ranks). Each fact comes after those that it depends
-    /// on, so the receiver can add them one by one.
+    /// Answers `FactsAsk` with facts. Each fact comes after those that it depends on, so the receiver can add them one
+    /// by one.
     Facts {
         facts: Vec<Arc<Fact>>,
         /// True if the sender has further facts that the receiver lacks. The receiver should then ask again.
@@ -114,8 +111,7 @@ pub enum PeerFrame {
     PresenceAll(PresenceSnapshot),
     /// Reports who came online, left, entered a room or changed their name on the sending node.
     Presence(PresenceChanges),
-    /// Requests the rows of soft state (rooms, users and read markers) that changed on the receiving node after
-    /// revision `since`.
+    /// Requests the rows of soft state that changed on the receiving node after revision `since`.
     SoftAsk { since: u64 },
     /// Answers `SoftAsk` with the rows that have changed.
     Soft(SoftPage),
@@ -222,7 +218,7 @@ pub struct Hello {
     /// them too.
     #[serde(default)]
     pub known: Vec<String>,
-    /// Whether the node's version can store facts (decisions about accounts and ranks).
+    /// Whether the node's version can store facts.
     #[serde(default)]
     pub facts: bool,
 }

@@ -28,8 +28,8 @@ impl PublicUrl {
         self.0.origin().ascii_serialization()
     }
 
-    /// Returns the link that opens the page with this ticket, a code for signing in or an invitation. The ticket is in
-    /// the URL's fragment, so the browser sends it to no server.
+    /// Returns the link that opens the page with this ticket. The ticket is in the URL's fragment, so the browser sends
+    /// it to no server.
     pub fn link_to(&self, ticket: &TicketCode) -> String {
         format!("{self}#code={}", ticket.as_str())
     }

@@ -1,4 +1,4 @@
-//! The configuration of a web bridge, the server between browsers and nodes.
+//! The configuration of a web bridge.
 
 use std::net::SocketAddr;
 use std::time::Duration;

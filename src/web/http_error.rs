@@ -1,5 +1,5 @@
-//! Errors over HTTP. The body is an `error` frame (a JSON object of the chat's protocol), and its error code determines
-//! the HTTP status. Webhook senders, which expect Slack-style responses, get plain text instead.
+//! Errors over HTTP. The body is an `error` frame, and its error code determines the HTTP status. Webhook senders,
+//! which expect Slack-style responses, get plain text instead.
 
 use std::time::Duration;
 

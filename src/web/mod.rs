@@ -3,8 +3,8 @@
 //!
 //! - [`server`] accepts connections, [`tls`] adds https, [`router`] has the routes, [`origin_guard`] checks origins.
 //! - [`trusted_proxies`] finds the client behind a proxy. [`base_path`] removes the proxy's path from requests.
-//! - [`ws`], [`send`] and [`poll`] are the three ways in which browsers and scripts exchange frames (the protocol's
-//!   lines of JSON) with the web bridge.
+//! - [`ws`], [`send`] and [`poll`] are the three ways in which browsers and scripts exchange frames with the web
+//!   bridge.
 //! - `crate::gateway` has the sessions of all browsers, and the link to a node.
 //!
 //! The web bridge stores no messages and no users. It keeps only what it needs to reopen its sessions on another node.

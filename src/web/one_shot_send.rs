@@ -28,8 +28,7 @@ const CACHED_USERS_MAX: usize = 10_000;
 /// The body of a `POST /send` that sends a single message without a session.
 #[derive(Deserialize)]
 struct OneShotSend {
-    /// The sender's name. It is not needed if the request has the token of an app (a bot user), because an app already
-    /// has a name.
+    /// The sender's name. It is not needed if the request has the token of an app, because an app already has a name.
     #[serde(default)]
     name: Option<String>,
     room: String,

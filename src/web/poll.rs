@@ -1,5 +1,4 @@
-//! `GET /poll`: delivers a session's frames (JSON messages of the chat's protocol) to clients without a WebSocket, and
-//! manages their sessions.
+//! `GET /poll`: delivers a session's frames to clients without a WebSocket, and manages their sessions.
 
 use std::collections::HashMap;
 use std::pin::pin;

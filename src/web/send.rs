@@ -1,5 +1,4 @@
-//! `POST /send`: takes frames (JSON messages of the chat's protocol) from clients without a WebSocket, and single
-//! messages from scripts without a session.
+//! `POST /send`: takes frames from clients without a WebSocket, and single messages from scripts without a session.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -270,8 +270,7 @@ fn text_header() -> FrameHeader {
     }
 }
 
-/// Waits until the outbox (the queue of frames for this browser) changes. Returns at once if it already contains
-/// frames.
+/// Waits until the outbox changes. Returns at once if it already contains frames.
 async fn wait_for_frames(outbox: &BrowserOutbox) {
     if !outbox.has_frames() {
         outbox.changed.notified().await;

@@ -58,7 +58,7 @@ impl SavedIdentity {
         }
     }
 
-    /// Returns the identity of an app (a script with its own token). Reads and writes no file.
+    /// Returns the identity of an app. Reads and writes no file.
     pub(crate) fn of_app(token: String) -> SavedIdentity {
         SavedIdentity {
             name: UserName::parse("app").expect("letters are a name"),
@@ -160,8 +160,8 @@ fn decode_payload(token: &str) -> Option<UnverifiedClaims> {
     serde_json::from_slice(&URL_SAFE_NO_PAD.decode(payload).ok()?).ok()
 }
 
-/// Returns the user id in a token. The token of an app (a script) contains no user id, so the function returns a hash
-/// of such a token.
+/// Returns the user id in a token. The token of an app contains no user id, so the function returns a hash of such a
+/// token.
 pub(super) fn token_user(token: &str) -> String {
     let hash = || blake3::hash(token.as_bytes()).to_hex().to_string();
     decode_payload(token).map_or_else(hash, |payload| payload.uid.to_string())

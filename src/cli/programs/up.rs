@@ -1,4 +1,4 @@
-//! `chat up`: runs nodes and a web bridge (a server for browsers) in one process, and prints how to connect.
+//! `chat up`: runs nodes and a web bridge in one process, and prints how to connect.
 
 use std::fmt::Write as _;
 use std::io::Write as _;

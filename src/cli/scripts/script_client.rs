@@ -310,7 +310,7 @@ pub(super) fn is_answer(re: Option<&Re>, asked: Option<i64>) -> bool {
     matches!((re, asked), (Some(Re::Number(number)), Some(asked)) if *number == asked)
 }
 
-/// Reads an app's token from the file given with `--token-file`. An app is a script that has its own name and token.
+/// Reads an app's token from the file given with `--token-file`.
 fn read_app_token(file: &Path) -> Result<String, ExitError> {
     let place = format!("--token-file {}", file.display());
     let text = std::fs::read_to_string(file)

@@ -15,17 +15,17 @@ use crate::node::support::injected_faults::{InjectedFault, is_injected};
 use crate::protocol::fact::{Author, Change, Fact, Rank, RoomRole};
 use crate::protocol::{Origin, Seq, Ts, Uid, VersionVector};
 
-/// Maximum facts (stored decisions) that a user can create about their own account in a day. The limit exists because
-/// every node keeps each fact in memory forever; normal use needs only a few a year.
+/// Maximum facts that a user can create about their own account in a day. The limit exists because every node keeps
+/// each fact in memory forever; normal use needs only a few a year.
 const FACTS_PER_DAY: usize = 100;
 
-/// Maximum facts (stored decisions about people) that all guests together can create in a day. A limit for each single
-/// guest would not help, because a guest could come back under another name.
+/// Maximum facts that all guests together can create in a day. A limit for each single guest would not help, because a
+/// guest could come back under another name.
 const GUEST_FACTS_PER_DAY: usize = 1000;
 
 const DAY_US: i64 = 24 * 3600 * 1_000_000;
 
-/// Why a node does not store a decision about people (a fact).
+/// Why a node does not store a fact.
 #[derive(Debug, thiserror::Error)]
 pub enum DecideError {
     #[error("an administrator has removed you from this chat")]
@@ -41,8 +41,8 @@ pub enum DecideError {
 /// row.
 const ATTEMPTS_MAX: usize = 3;
 
-/// The storage interface through which the account store writes facts (decisions about people). [`Store`] implements
-/// it. The cluster simulation has a second implementation, so that it can control when each write completes.
+/// The storage interface through which the account store writes facts. [`Store`] implements it. The cluster simulation
+/// has a second implementation, so that it can control when each write completes.
 pub trait FactLog: Sync {
     /// Returns the id of the event log that this node currently writes to. Each new fact contains this id.
     fn origin(&self) -> Origin;
@@ -54,7 +54,7 @@ pub trait FactLog: Sync {
         fact: Arc<Fact>,
     ) -> impl Future<Output = Result<bool, StoreError>> + Send;
 
-    /// Stores facts (decisions about people) that other nodes have made.
+    /// Stores facts that other nodes have made.
     fn store_facts(
         &self,
         facts: Vec<Arc<Fact>>,
@@ -92,15 +92,14 @@ pub struct AccountStore {
     /// True once this node has the decisions about people that other nodes made while it was down. Nobody can sign in
     /// before that, because another node may have removed the user meanwhile.
     current: watch::Sender<bool>,
-    /// Locked while facts (decisions about people) are written to the disk. Otherwise two new facts could get the same
-    /// sequence number.
+    /// Locked while facts are written to the disk. Otherwise two new facts could get the same sequence number.
     writing: tokio::sync::Mutex<()>,
     /// The facts that other nodes have sent, and that the disk has not taken yet.
     unstored: Mutex<BTreeMap<(Origin, Seq), Arc<Fact>>>,
 }
 
 impl AccountStore {
-    /// Reads all facts (decisions about people) from the disk, and calculates the accounts from them.
+    /// Reads all facts from the disk, and calculates the accounts from them.
     ///
     /// # Errors
     /// `Unavailable`, `Damaged`, `Closed`.
@@ -109,7 +108,7 @@ impl AccountStore {
         Ok(AccountStore::new(stored))
     }
 
-    /// Calculates the accounts from all facts (decisions about people) on the disk.
+    /// Calculates the accounts from all facts on the disk.
     pub fn new(stored: Vec<Arc<Fact>>) -> AccountStore {
         let accounts = AccountStore::default();
         lock(&accounts.facts).add(stored);
@@ -121,7 +120,7 @@ impl AccountStore {
         look(lock(&self.facts).accounts())
     }
 
-    /// Returns the facts (decisions about people) that are older than `before`, the newest first.
+    /// Returns the facts that are older than `before`, the newest first.
     pub fn facts_before(&self, before: Ts) -> Vec<Arc<Fact>> {
         let facts = lock(&self.facts);
         let earlier = facts.all().iter().rev().filter(|fact| fact.ts < before);
@@ -163,8 +162,7 @@ impl AccountStore {
         }
     }
 
-    /// Adds facts (decisions about people), which are already on the disk, to the accounts in memory. The caller must
-    /// hold the lock `writing`.
+    /// Adds facts, which are already on the disk, to the accounts in memory. The caller must hold the lock `writing`.
     fn add(&self, new: Vec<Arc<Fact>>) {
         // Calculating the accounts from thousands of facts takes milliseconds. This happens on a copy, so that other
         // tasks need not wait for the lock.

@@ -1,5 +1,5 @@
-//! Limits how many guests from one IP address can become members (users with a password) in a day. The limit is
-//! necessary because every node keeps each member, and the member's reserved name, forever.
+//! Limits how many guests from one IP address can become members in a day. The limit is necessary because every node
+//! keeps each member, and the member's reserved name, forever.
 
 use std::collections::HashMap;
 use std::net::IpAddr;

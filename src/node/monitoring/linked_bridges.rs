@@ -1,5 +1,4 @@
-//! The web bridges (servers for browsers) that are linked with a node: their statistics, and the URL of the web page
-//! that they serve.
+//! The web bridges that are linked with a node: their statistics, and the URL of the web page that they serve.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
@@ -9,7 +8,7 @@ use crate::protocol::Ts;
 use crate::protocol::public_url::PublicUrl;
 use crate::protocol::stats::BridgeFigures;
 
-/// The web bridges (servers for browsers) that are linked with this node. Clones share one list.
+/// The web bridges that are linked with this node. Clones share one list.
 #[derive(Clone, Debug, Default)]
 pub struct LinkedBridges(Arc<Mutex<BridgeList>>);
 

@@ -40,7 +40,7 @@ pub struct Metrics {
     pub sessions: Gauge,
     /// Messages that this node has stored, including those of other nodes.
     pub messages: Counter,
-    /// Events (messages, edits, reactions and others) that this node has stored, including those of other nodes.
+    /// Events that this node has stored, including those of other nodes.
     pub events: Counter,
     /// Frames sent to sessions: a message to 50 sessions counts as 50.
     pub deliveries: Counter,

@@ -17,7 +17,7 @@ pub use crate::lock::lock;
 use crate::protocol::names::PRIVATE_PREFIX;
 use crate::protocol::{RoomName, Uid, VersionVector};
 
-/// Identifies a channel, which is the ring buffer of the newest frames for one room or one user.
+/// Identifies a channel.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum ChannelKey {
     /// The frames of a room that is not private. They are the same for all users in the room.

@@ -1,8 +1,7 @@
 //! Delivers committed events to the connections that read each room.
 //!
-//! This module owns the channels (a ring buffer of encoded frames for each room, and one for each user), and the
-//! version vector of the events that were published in them. A version vector contains, for each node's log, the
-//! highest sequence number. Two invariants hold:
+//! This module owns the channels, and the version vector of the events that were published in them. A version vector
+//! contains, for each node's log, the highest sequence number. Two invariants hold:
 //!
 //! - Messages come only from the store, after the commit, so no restart can take back a message that a client has seen.
 //! - A new reader gets every event exactly once. It reads the events that the published version vector covers from the
@@ -31,8 +30,7 @@ pub use crate::deprecated_aliases::shared_type_names::rooms::*;
 pub use crate::lock::lock;
 use crate::protocol::{RoomName, ServerFrame, VersionVector};
 
-/// The channels of this node (a ring buffer of frames for each room and for each user), and the version vector of the
-/// events that were published in them.
+/// The channels of this node, and the version vector of the events that were published in them.
 ///
 /// Order of locks: `published`, `channels`, then the locks inside a channel. No lock is held across an `.await`.
 #[derive(Debug, Default)]
@@ -60,9 +58,8 @@ impl Hub {
         Arc::clone(&lock(&self.published))
     }
 
-    /// Returns the channel (the ring buffer of a room or a user) and the cursor at which a new subscription starts. The
-    /// reader gets the events up to `cursor.held` from the log, and all later ones from the ring buffer. Creates the
-    /// channel if it does not exist.
+    /// Returns the channel and the cursor at which a new subscription starts. The reader gets the events up to
+    /// `cursor.held` from the log, and all later ones from the ring buffer. Creates the channel if it does not exist.
     pub fn enter(&self, key: &ChannelKey) -> SubscriptionStart {
         let published = lock(&self.published);
         let mut channels = lock(&self.channels);
@@ -81,8 +78,7 @@ impl Hub {
         }
     }
 
-    /// Returns the current end of a channel (the ring buffer of a room or a user). A reader that has caught up can
-    /// continue from there.
+    /// Returns the current end of a channel. A reader that has caught up can continue from there.
     pub fn now(&self, channel: &Channel) -> Cursor {
         let published = lock(&self.published);
         Cursor {
@@ -103,7 +99,7 @@ impl Hub {
         lock(&self.channels).keys().cloned().collect()
     }
 
-    /// Removes the channels (ring buffers) that have no readers. Call it every few seconds.
+    /// Removes the channels that have no readers. Call it every few seconds.
     pub fn sweep(&self) {
         let mut channels = lock(&self.channels);
         // The `strong_count` check keeps a channel to which a connection is about to subscribe. Nobody can get a new
@@ -119,8 +115,7 @@ impl Hub {
         }
     }
 
-    /// Returns the channel (the ring buffer of a room or a user), if it exists. A channel without readers is removed
-    /// after some seconds.
+    /// Returns the channel, if it exists. A channel without readers is removed after some seconds.
     pub fn find(&self, key: &ChannelKey) -> Option<Arc<Channel>> {
         lock(&self.channels).get(key).cloned()
     }
@@ -158,8 +153,7 @@ impl Hub {
     }
 }
 
-/// Access to the channels (the ring buffers of rooms and users) while [`Hub::try_publish`] adds the frames of committed
-/// events.
+/// Access to the channels while [`Hub::try_publish`] adds the frames of committed events.
 pub struct Publishing<'a> {
     hub: &'a Hub,
     held: &'a Arc<VersionVector>,
@@ -171,7 +165,7 @@ impl Publishing<'_> {
         lock(&self.hub.channels).contains_key(key)
     }
 
-    /// Adds the frames to the channel (the ring buffer of a room or a user), if it exists.
+    /// Adds the frames to the channel, if it exists.
     pub fn push(&mut self, key: &ChannelKey, lines: Vec<RingLine>) {
         if let Some(channel) = self.hub.find(key) {
             channel.push_stored(lines, self.held);

@@ -15,8 +15,8 @@ use super::channel::{Channel, ChannelKey, Signal};
 use super::ring::{Cursor, Reach, RingLine};
 use crate::protocol::VersionVector;
 
-/// The index of a connection's subscription to a channel (the ring buffer of a room or a user). The index is reused
-/// after the connection has left the channel.
+/// The index of a connection's subscription to a channel. The index is reused after the connection has left the
+/// channel.
 pub type SubscriptionId = usize;
 
 /// The start of a subscription: the channel, and the position from which the connection reads it. The client gets the

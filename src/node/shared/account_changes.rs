@@ -1,5 +1,5 @@
-//! Applies new facts to this node. A fact is a stored decision about people, such as a new password or a removal.
-//! Applying a fact reserves names, and ends the sessions of devices that are signed out.
+//! Applies new facts to this node. Applying a fact reserves names, and ends the sessions of devices that are signed
+//! out.
 
 use std::cmp::Reverse;
 use std::collections::HashSet;
@@ -36,11 +36,11 @@ const CONVERSATIONS_OPENED: usize = 50;
 const GUEST_LEAVES_WITHIN: Duration = Duration::from_secs(30);
 const GUEST_LEAVES_POLL: Duration = Duration::from_millis(250);
 
-/// How often a starting node checks whether it has caught up with the other nodes' facts (decisions about people).
+/// How often a starting node checks whether it has caught up with the other nodes' facts.
 const CATCH_UP_POLL: Duration = Duration::from_millis(10);
 
 impl Shared {
-    /// Checks that all nodes run a version that can store facts (decisions about people, such as a removal).
+    /// Checks that all nodes run a version that can store facts.
     ///
     /// # Errors
     /// `unavailable`, if some nodes cannot. The message names these nodes, which must be upgraded first.
@@ -80,8 +80,7 @@ impl Shared {
         deciding.await.unwrap_or_else(|_| Err(stopping()))
     }
 
-    /// Applies new facts (decisions about people) to this node's user names and sessions. The facts are already on
-    /// disk.
+    /// Applies new facts to this node's user names and sessions. The facts are already on disk.
     pub fn apply_facts(&self, facts: &[Arc<Fact>]) {
         let changes = facts.iter().flat_map(|fact| &fact.changes);
         let users: HashSet<&Uid> = changes.filter_map(Change::uid).collect();
@@ -288,7 +287,7 @@ impl Shared {
         people.names.check_free(uid, name, &people.presence, now)
     }
 
-    /// Stores the name of a new user who has no session yet, such as an app (a script with its own token).
+    /// Stores the name of a new user who has no session yet, such as an app.
     pub fn learn_of(&self, user: UserRecord) {
         self.people().names.merge(&user, self.now());
         self.remember_from_anywhere(vec![user]);
@@ -310,7 +309,7 @@ impl Shared {
         });
     }
 
-    /// Gives a guest (a user without a password) another name.
+    /// Gives a guest another name.
     pub fn rename_guest(&self, uid: &Uid, name: UserName) {
         let now = self.now();
         let records = self.change_people(|people| {
@@ -392,8 +391,8 @@ impl Shared {
     }
 }
 
-/// Returns whether other nodes may have facts (decisions about people) that this node lacks. While this is true, nobody
-/// can sign in here. `held` is the version vector of this node's facts, and `uptime` is the time since its start.
+/// Returns whether other nodes may have facts that this node lacks. While this is true, nobody can sign in here. `held`
+/// is the version vector of this node's facts, and `uptime` is the time since its start.
 pub fn lacks_facts(replicator: &dyn Replicator, held: &VersionVector, uptime: Duration) -> bool {
     match replicator.has_facts_of_peers(held) {
         Some(has_all) => !has_all,
@@ -401,8 +400,8 @@ pub fn lacks_facts(replicator: &dyn Replicator, held: &VersionVector, uptime: Du
     }
 }
 
-/// Estimates whether another node has facts (decisions about people) that this node lacks. Call this only while no
-/// linked node has said which facts it has.
+/// Estimates whether another node has facts that this node lacks. Call this only while no linked node has said which
+/// facts it has.
 fn expects_facts(replicator: &dyn Replicator, held: &VersionVector) -> bool {
     if held.is_empty() {
         // This node has no facts: either it is new, or none exist yet. A linked node can have facts only if all nodes

@@ -139,8 +139,8 @@ pub struct Shared {
     pub(super) failed_sign_ins: Mutex<FailedSignIns>,
     pub(super) sign_in_pauses: Mutex<SignInPauses>,
     pub(super) first_passwords: Mutex<FirstPasswords>,
-    /// Held while somebody uses a ticket (an invitation or a one-time code) or creates an app (a program with a token).
-    /// Otherwise two concurrent requests could both redeem a single-use ticket, or create two apps with the same name.
+    /// Held while somebody uses a ticket or creates an app. Otherwise two concurrent requests could both redeem a
+    /// single-use ticket, or create two apps with the same name.
     pub redeeming: tokio::sync::Mutex<()>,
     /// When a request last timed out waiting for missing events, and the version vector of these events. For ten
     /// seconds after that, no other request waits for the same events.
@@ -148,8 +148,8 @@ pub struct Shared {
     next_session: AtomicU64,
     /// Records of users and devices that are about to be stored.
     unsaved_rows: Mutex<Vec<SoftRow>>,
-    /// For each open session of a member (a user with a password), the member's device. The node regularly updates the
-    /// last-seen times of these devices.
+    /// For each open session of a member, the member's device. The node regularly updates the last-seen times of these
+    /// devices.
     open_devices: Mutex<HashMap<SessionId, DeviceRecord>>,
     /// A weak reference to `self`, from which `&self` methods get an `Arc` for the tasks that they spawn.
     weak_self: Weak<Shared>,
@@ -395,8 +395,7 @@ impl Shared {
         self.save_soon(users.into_iter().map(SoftRow::User).collect());
     }
 
-    /// Records that a session on this device has opened. The node keeps a list of devices only for members (users with
-    /// a password).
+    /// Records that a session on this device has opened. The node keeps a list of devices only for members.
     pub fn device_opened(self: &Arc<Self>, session: SessionId, device: DeviceRecord) {
         let rank = self.accounts.look(|accounts| accounts.rank(&device.uid));
         if rank > Rank::Guest {
@@ -508,8 +507,8 @@ impl Shared {
             .await
     }
 
-    /// Stores soft rows (rooms, users, read markers), and returns those that changed something. Logs an error instead
-    /// of returning it, because nothing depends on the rows being stored at once.
+    /// Stores soft rows, and returns those that changed something. Logs an error instead of returning it, because
+    /// nothing depends on the rows being stored at once.
     pub async fn remember_rows(&self, rows: Vec<SoftRow>) -> Vec<SoftRow> {
         self.store_rows(rows).await.unwrap_or_else(|error| {
             self.metrics.faults.inc();
@@ -518,7 +517,7 @@ impl Shared {
         })
     }
 
-    /// Stores soft rows (rooms, users, read markers), and returns those that changed something.
+    /// Stores soft rows, and returns those that changed something.
     ///
     /// # Errors
     /// `Unavailable`, `Closed`.

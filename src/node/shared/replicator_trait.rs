@@ -91,10 +91,10 @@ pub trait Replicator: Any + Send + Sync {
     /// notice, and need not repeat it. The node holds no lock during the call.
     fn typing(&self, typing: Typist);
 
-    /// Reports that soft rows (rooms, users, read markers) have changed on this node, so that the engine can tell the
-    /// other nodes at once. The replicator may drop the report, because the engine also sends the rows' revision
-    /// (`NodeHandle::soft_rev`) to the other nodes regularly. The node also calls this function when
-    /// `NodeHandle::public_url` has changed. The node holds no lock during the call.
+    /// Reports that soft rows have changed on this node, so that the engine can tell the other nodes at once. The
+    /// replicator may drop the report, because the engine also sends the rows' revision (`NodeHandle::soft_rev`) to the
+    /// other nodes regularly. The node also calls this function when `NodeHandle::public_url` has changed. The node
+    /// holds no lock during the call.
     fn soft_changed(&self) {}
 
     /// Receives the soft rows that this node's own users have changed, just before [`Replicator::soft_changed`]. An
@@ -129,14 +129,14 @@ pub trait Replicator: Any + Send + Sync {
             .collect()
     }
 
-    /// Returns the names of the nodes that were seen in the last 30 days and whose version is too old to store facts
-    /// (accounts, ranks). While there is such a node, nobody can create accounts or change ranks.
+    /// Returns the names of the nodes that were seen in the last 30 days and whose version is too old to store facts.
+    /// While there is such a node, nobody can create accounts or change ranks.
     fn nodes_without_facts(&self) -> Vec<String> {
         Vec::new()
     }
 
-    /// Returns whether this node has all facts (accounts, ranks) that its connected peers have. `held` is the version
-    /// vector of this node's facts. Returns `None` if no linked node has announced its facts yet.
+    /// Returns whether this node has all facts that its connected peers have. `held` is the version vector of this
+    /// node's facts. Returns `None` if no linked node has announced its facts yet.
     fn has_facts_of_peers(&self, _held: &VersionVector) -> Option<bool> {
         None
     }
@@ -147,8 +147,8 @@ pub trait Replicator: Any + Send + Sync {
         false
     }
 
-    /// Returns the nodes that were seen in the last 30 days and have not yet acknowledged all facts (decisions about
-    /// people) in `held`. The caller gets `held` from `NodeHandle::facts_held`.
+    /// Returns the nodes that were seen in the last 30 days and have not yet acknowledged all facts in `held`. The
+    /// caller gets `held` from `NodeHandle::facts_held`.
     fn nodes_missing_facts(&self, _held: &VersionVector) -> Vec<UnconfirmedNode> {
         Vec::new()
     }

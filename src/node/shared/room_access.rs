@@ -67,8 +67,8 @@ impl Shared {
     /// Returns the name under which a client of the user can request the room; `None` if the user may not see the room.
     pub fn room_ref(&self, room: &RoomName, uid: &Uid) -> Option<RoomRef> {
         Some(match self.visible_channel(room, uid)? {
-            // A room that was created private is requested by its label, the name that this member sees. A room that
-            // was made private later is still requested by its original name.
+            // A room that was created private is requested by its label. A room that was made private later is still
+            // requested by its original name.
             ChannelKey::Private(private) if room.is_of_private_room() => {
                 RoomRef::Private(private.label.clone())
             }
@@ -136,8 +136,8 @@ impl Shared {
         }
     }
 
-    /// Returns the key of the channel (ring buffer) from which this user's sessions read the room. A private room has a
-    /// separate channel for each name under which its members see it.
+    /// Returns the key of the channel from which this user's sessions read the room. A private room has a separate
+    /// channel for each name under which its members see it.
     pub fn channel_of(&self, room: &RoomName, uid: &Uid) -> ChannelKey {
         let label = self.accounts.look(|accounts| {
             accounts.rooms.is_private(room).then_some(())?;
@@ -150,8 +150,7 @@ impl Shared {
         }
     }
 
-    /// Returns the channel (ring buffer) from which the user may read the room; `None` if the user may not see the
-    /// room.
+    /// Returns the channel from which the user may read the room; `None` if the user may not see the room.
     pub fn visible_channel(&self, room: &RoomName, uid: &Uid) -> Option<ChannelKey> {
         let may_see = self.may_see(&RoomKey::Room(room.clone()), uid);
         may_see.then(|| self.channel_of(room, uid))
@@ -176,9 +175,8 @@ impl Shared {
         }
     }
 
-    /// Returns all channels (ring buffers) that carry the room's events, each with its readers' view of the room. If a
-    /// participant of a direct conversation is a guest who has moved to another account, the new account's channel is
-    /// included too.
+    /// Returns all channels that carry the room's events, each with its readers' view of the room. If a participant of
+    /// a direct conversation is a guest who has moved to another account, the new account's channel is included too.
     pub fn channels_of(&self, room: &RoomKey) -> Vec<(ChannelKey, RoomView)> {
         let (one, other) = match room {
             RoomKey::Room(name) => return self.room_channels(name),
@@ -197,8 +195,8 @@ impl Shared {
         users.into_iter().map(with_view).collect()
     }
 
-    /// Returns the room's channels (ring buffers). An open room has one. A private room has one for each name under
-    /// which its members see it.
+    /// Returns the room's channels. An open room has one. A private room has one for each name under which its members
+    /// see it.
     fn room_channels(&self, name: &RoomName) -> Vec<(ChannelKey, RoomView)> {
         let keys = self
             .accounts

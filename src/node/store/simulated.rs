@@ -161,8 +161,8 @@ impl SimulatedStore {
         (report, stored.collect())
     }
 
-    /// Stores facts (decisions about accounts, ranks and removed users). `is_own` is true for a fact that this node has
-    /// made. Returns false if the store refuses such a fact, for example because its `seq` is already taken.
+    /// Stores facts. `is_own` is true for a fact that this node has made. Returns false if the store refuses such a
+    /// fact, for example because its `seq` is already taken.
     pub(in crate::node) fn store_facts(&mut self, facts: &[Arc<Fact>], is_own: bool) -> bool {
         self.log.store_facts(facts, is_own).unwrap()
     }

@@ -14,9 +14,7 @@ export function losesBySigningOut({ isMember, outbox, lists }: State): boolean {
   return !isMember || outbox.length + lists.unsent.length > 0;
 }
 
-/**
- * Signs the user out at once. If the user is a member (has a password), the server also revokes this device's token.
- */
+/** Signs the user out at once. If the user is a member, the server also revokes this device's token. */
 export function signOutHere({ state, run }: Chat): void {
   if (state.isMember && state.token !== null) endToken(state.token);
   saveFormerUser(null);

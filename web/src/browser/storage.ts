@@ -1,6 +1,6 @@
 /**
- * Saves the page's settings, drafts and outbox (unsent messages, edits, deletions and reactions) in local storage. If
- * this storage is missing or full, the page still works, but saves nothing for the next visit.
+ * Saves the page's settings, drafts and outbox in local storage. If this storage is missing or full, the page still
+ * works, but saves nothing for the next visit.
  *
  * Each outbox entry has its own key, so that tabs do not overwrite each other's entries. The browser's `storage` event
  * tells each tab what other tabs write.

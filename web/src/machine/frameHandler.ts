@@ -102,10 +102,7 @@ function onConnect(context: UpdateContext, frame: Frame<"connect">): void {
   context.state.connection.isChatClosed = frame.access === "closed";
 }
 
-/**
- * Frames that prove that a chat node is reachable: the web bridge (the web server) sends them only while it reaches a
- * node.
- */
+/** Frames that prove that a chat node is reachable: the web bridge sends them only while it reaches a node. */
 const NODE_FRAMES = new Set<ServerFrame["type"]>([
   "session",
   "room",
@@ -118,7 +115,7 @@ const NODE_FRAMES = new Set<ServerFrame["type"]>([
 
 /**
  * Records whether a chat node is reachable; the page shows "connected" only while one is. Receiving a frame is not
- * proof enough, because the web bridge (the web server) sends some frames even when it reaches no node.
+ * proof enough, because the web bridge sends some frames even when it reaches no node.
  */
 function updateNodeReachable(context: UpdateContext, frame: ServerFrame): void {
   const connection = context.state.connection;

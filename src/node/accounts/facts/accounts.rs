@@ -1,5 +1,4 @@
-//! The accounts: which users have a password, a rank and a reserved name. They are calculated from the facts, which are
-//! stored decisions about people.
+//! The accounts: which users have a password, a rank and a reserved name. They are calculated from the facts.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
@@ -34,7 +33,7 @@ impl FormerName {
     }
 }
 
-/// One user's account, which is calculated from the facts (stored decisions about people).
+/// One user's account, which is calculated from the facts.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Account {
     /// `None` for a guest.
@@ -51,7 +50,7 @@ pub struct Account {
     password_set_at: Ts,
     pub(super) lost_passwords: LostPasswords,
     pub(super) sign_outs: SignOuts,
-    /// Set if the user is an app, which is a program with a token.
+    /// Set if the user is an app.
     pub app: Option<AppAccount>,
 }
 
@@ -91,7 +90,7 @@ pub struct Ticket {
     is_ended: bool,
 }
 
-/// The tickets (sign-in codes and invitations) that a decision invalidates.
+/// The tickets that a decision invalidates.
 #[derive(PartialEq, Eq, Hash)]
 enum TicketEnding<'a> {
     /// The user's tickets for signing in another device or for choosing a new password.
@@ -266,9 +265,9 @@ impl Accounts {
         }
     }
 
-    /// Marks the tickets (sign-in codes and invitations) that a decision has invalidated. For example, a new password
-    /// invalidates the user's earlier tickets, because strangers may have them. A ticket stays valid only if its node
-    /// had already received the decision when it created the ticket.
+    /// Marks the tickets that a decision has invalidated. For example, a new password invalidates the user's earlier
+    /// tickets, because strangers may have them. A ticket stays valid only if its node had already received the
+    /// decision when it created the ticket.
     fn end_tickets(&mut self, decisions: &Decisions) {
         let mut endings: HashMap<TicketEnding<'_>, Vec<&Arc<Fact>>> = HashMap::new();
         for decision in decisions.current.values().chain(&decisions.additions) {
@@ -312,14 +311,13 @@ impl Accounts {
                 .is_some_and(only_writes)
     }
 
-    /// Returns the private room that has this label, which is the name under which the user sees the room. An app sees
-    /// the rooms of the user who made it, under the same labels.
+    /// Returns the private room that has this label. An app sees the rooms of the user who made it, under the same
+    /// labels.
     pub fn find_private_room(&self, label: &RoomName, uid: &Uid) -> Option<&RoomName> {
         self.rooms.find(label, self.maker_of(uid).unwrap_or(uid))
     }
 
-    /// Returns the label of a private room, which is the name under which the user sees the room. An app sees the same
-    /// labels as the user who made it.
+    /// Returns the label of a private room. An app sees the same labels as the user who made it.
     pub fn private_label(&self, room: &RoomName, uid: &Uid) -> Option<&RoomName> {
         self.rooms.label_of(room, self.maker_of(uid).unwrap_or(uid))
     }
@@ -370,13 +368,13 @@ impl Accounts {
         self.access
     }
 
-    /// Returns the ticket (a sign-in code or an invitation) with this id, if it can still be used.
+    /// Returns the ticket with this id, if it can still be used.
     pub fn ticket(&self, id: &TicketId, now: Ts) -> Option<&Ticket> {
         let ticket = self.tickets.get(id)?;
         self.is_valid(ticket, now).then_some(ticket)
     }
 
-    /// Returns all tickets (sign-in codes and invitations) that can still be used.
+    /// Returns all tickets that can still be used.
     pub fn tickets(&self, now: Ts) -> impl Iterator<Item = (&TicketId, &Ticket)> {
         let tickets = self.tickets.iter();
         tickets.filter(move |(_, ticket)| self.is_valid(ticket, now))
@@ -386,8 +384,7 @@ impl Accounts {
         now < ticket.expires && ticket.uses_left > 0 && !ticket.is_ended && self.may_still(ticket)
     }
 
-    /// Returns whether the creator of the ticket (a sign-in code or an invitation) would still be allowed to create it
-    /// now.
+    /// Returns whether the creator of the ticket would still be allowed to create it now.
     fn may_still(&self, ticket: &Ticket) -> bool {
         let Some(by) = &ticket.by else {
             return true;

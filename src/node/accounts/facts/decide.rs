@@ -1,5 +1,5 @@
-//! Calculates the current state, such as each user's rank, from a set of facts (stored decisions about people). The
-//! result depends only on the set, not on the order in which the facts arrived, so all nodes with the same facts agree.
+//! Calculates the current state, such as each user's rank, from a set of facts. The result depends only on the set, not
+//! on the order in which the facts arrived, so all nodes with the same facts agree.
 //!
 //! Each fact lists the facts that its node already had when it created this fact. The comments here say that the fact
 //! *knew* them. Two facts are *concurrent* if neither knew the other.
@@ -39,14 +39,14 @@ pub enum Register {
     Forward(NameKey),
 }
 
-/// One of the changes that a fact (a decision about people) contains, such as a user's new rank.
+/// One of the changes that a fact contains, such as a user's new rank.
 #[derive(Clone, Debug)]
 pub struct Decision {
     pub fact: Arc<Fact>,
     index: usize,
 }
 
-/// The result of all facts (decisions about people) together.
+/// The result of all facts together.
 #[derive(Clone, Debug, Default)]
 pub struct Decisions {
     /// For each register (a value such as one user's rank), the change that counts.
@@ -82,7 +82,7 @@ impl Decision {
     }
 }
 
-/// Calculates the result of the facts (decisions about people), which must be sorted by [`Fact::position`].
+/// Calculates the result of the facts, which must be sorted by [`Fact::position`].
 pub fn decide(facts: &[Arc<Fact>]) -> Decisions {
     let mut counts = vec![true; facts.len()];
     let history = void_decisions_without_rank(facts, &mut counts);
@@ -177,9 +177,9 @@ fn record_ranks(fact: &Arc<Fact>, history: &mut RankHistory) {
     }
 }
 
-/// Voids each fact that uses a ticket (a sign-in code or an invitation) whose creation is void. For example, a demoted
-/// administrator may have created an invitation on a node that had not yet learned of the demotion. A person who used
-/// that invitation does not become a member.
+/// Voids each fact that uses a ticket whose creation is void. For example, a demoted administrator may have created an
+/// invitation on a node that had not yet learned of the demotion. A person who used that invitation does not become a
+/// member.
 fn void_results_of_void_tickets(facts: &[Arc<Fact>], counts: &mut [bool]) {
     let mut void = HashSet::new();
     for (fact, counts) in facts.iter().zip(counts) {

@@ -31,7 +31,7 @@ use crate::protocol::fact::{Author, Change, Fact};
 use crate::protocol::{Origin, Ts, VersionVector};
 use decide::decide;
 
-/// All facts (decisions about people) that this node has, and the accounts that follow from them.
+/// All facts that this node has, and the accounts that follow from them.
 #[derive(Debug, Default)]
 pub struct Facts {
     /// All facts, sorted by [`Fact::position`]. In this order, each fact comes after all facts that it depends on.
@@ -41,7 +41,7 @@ pub struct Facts {
 }
 
 impl Facts {
-    /// Returns the accounts, which are calculated from all facts (decisions about people).
+    /// Returns the accounts, which are calculated from all facts.
     pub fn accounts(&self) -> &Accounts {
         &self.accounts
     }
@@ -56,7 +56,7 @@ impl Facts {
         }
     }
 
-    /// Returns all facts (decisions about people), the oldest first.
+    /// Returns all facts, the oldest first.
     pub fn all(&self) -> &[Arc<Fact>] {
         &self.all
     }
@@ -120,8 +120,8 @@ impl Facts {
         new
     }
 
-    /// Returns the facts (decisions about people) that another node lacks, in an order in which that node can add them.
-    /// `held` is that node's version vector.
+    /// Returns the facts that another node lacks, in an order in which that node can add them. `held` is that node's
+    /// version vector.
     pub fn missing_from(&self, held: &VersionVector) -> impl Iterator<Item = &Arc<Fact>> {
         let is_missing = |fact: &&Arc<Fact>| !held.covers(&fact.origin, fact.seq);
         self.all.iter().filter(is_missing)

@@ -1,5 +1,5 @@
 //! The private rooms, their members, and the labels (names) under which the members see them. All of this is calculated
-//! from facts ([`crate::protocol::fact`]), which are decisions about people.
+//! from facts ([`crate::protocol::fact`]).
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
@@ -12,17 +12,17 @@ use crate::protocol::{RoomName, Ts, Uid};
 #[derive(Debug, Default, PartialEq)]
 pub struct PrivateRooms {
     rooms: HashMap<RoomName, PrivateRoom>,
-    /// For each user, a map from label to private room. A label is the name under which the user sees the room. Labels
-    /// stay in the map after the user has left the room. Otherwise a label could be reused for another room, and the
-    /// user's old drafts and scripts would write to the wrong room.
+    /// For each user, a map from label to private room. Labels stay in the map after the user has left the room.
+    /// Otherwise a label could be reused for another room, and the user's old drafts and scripts would write to the
+    /// wrong room.
     labels: HashMap<Uid, BTreeMap<RoomName, RoomName>>,
 }
 
 #[derive(Debug, Default, PartialEq)]
 pub struct PrivateRoom {
     members: BTreeMap<Uid, PrivateRoomMember>,
-    /// The label (the visible name) that the room's creator chose. New members get it too, unless they already have
-    /// another room with this label.
+    /// The label that the room's creator chose. New members get it too, unless they already have another room with this
+    /// label.
     name: Option<RoomName>,
 }
 
@@ -104,8 +104,7 @@ impl PrivateRooms {
         }
     }
 
-    /// Returns the private room that has this label, which is the name under which the user sees it. Returns `None` if
-    /// the user is not in the room.
+    /// Returns the private room that has this label. Returns `None` if the user is not in the room.
     pub fn find(&self, label: &RoomName, uid: &Uid) -> Option<&RoomName> {
         let room = self.labels.get(uid)?.get(label)?;
         self.may_see(room, uid).then_some(room)
@@ -125,8 +124,8 @@ impl PrivateRooms {
         self.labels.get(uid).into_iter().flat_map(BTreeMap::values)
     }
 
-    /// Returns the label (visible name) under which a new member will see a private room. This is `wanted`, with a
-    /// suffix such as `-2` if the user already has another room with that label.
+    /// Returns the label under which a new member will see a private room. This is `wanted`, with a suffix such as `-2`
+    /// if the user already has another room with that label.
     pub fn free_label(&self, wanted: &RoomName, uid: &Uid) -> RoomName {
         let known = self.labels.get(uid);
         let is_free = |label: &RoomName| known.is_none_or(|known| !known.contains_key(label));
@@ -149,7 +148,7 @@ impl PrivateRoom {
         self.member(uid).is_some_and(|member| member.is_manager)
     }
 
-    /// Returns the label (the visible name) that the room's creator chose.
+    /// Returns the label that the room's creator chose.
     pub fn name(&self) -> Option<&RoomName> {
         self.name.as_ref()
     }
@@ -161,9 +160,8 @@ impl PrivateRoom {
     }
 }
 
-/// Returns each user's private rooms by label (the name under which that user sees the room). During a network
-/// partition, two nodes can give the same label to two rooms of one user. Both rooms then get new labels, so that no
-/// message goes to the wrong room.
+/// Returns each user's private rooms by label. During a network partition, two nodes can give the same label to two
+/// rooms of one user. Both rooms then get new labels, so that no message goes to the wrong room.
 fn assign_labels(decisions: &Decisions) -> HashMap<Uid, BTreeMap<RoomName, RoomName>> {
     let mut wanted: HashMap<&Uid, BTreeMap<&RoomName, Vec<&RoomName>>> = HashMap::new();
     for decision in &decisions.additions {

@@ -25,7 +25,7 @@ pub enum SignedOut {
     /// The user has chosen a new password since the device signed in.
     NewPassword,
     Removed,
-    /// The owner has closed the chat to guests (users without a password), and has not let this guest stay.
+    /// The owner has closed the chat to guests, and has not let this guest stay.
     Closed,
     /// Two devices have used the same one-time code (ticket), on nodes that were cut off from each other. One of them
     /// may be a stranger's, so both are signed out.
@@ -34,7 +34,7 @@ pub enum SignedOut {
     ByUser,
     /// Another device has undone a new password, and this device had chosen that password or signed in with it.
     PasswordUndone,
-    /// The device is an app (a bot or an integration), and its token was revoked or replaced.
+    /// The device is an app, and its token was revoked or replaced.
     AppRevoked,
 }
 

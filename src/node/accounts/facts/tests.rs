@@ -1,5 +1,4 @@
-//! Tests of facts (decisions about people) on nodes that are cut off from each other, have wrong clocks, or were
-//! restored from a backup.
+//! Tests of facts on nodes that are cut off from each other, have wrong clocks, or were restored from a backup.
 
 mod former_users;
 mod lost_passwords;
@@ -15,7 +14,7 @@ use crate::protocol::{Uid, UserName};
 
 const HOUR_US: i64 = 3600 * 1_000_000;
 
-/// A node with its facts, which are decisions about people.
+/// A node with its facts.
 struct Node {
     facts: Facts,
     origin: Origin,
@@ -23,7 +22,7 @@ struct Node {
     clock_error: i64,
 }
 
-/// Some nodes without a network. They exchange their facts (decisions about people) only where a test says so.
+/// Some nodes without a network. They exchange their facts only where a test says so.
 struct Cluster {
     nodes: Vec<Node>,
     now: i64,
@@ -149,7 +148,7 @@ impl Cluster {
         self.accounts(node).check_device(&uid("bob"), device)
     }
 
-    /// Sends the facts (decisions about people) of one node to another.
+    /// Sends the facts of one node to another.
     fn send(&mut self, from: usize, to: usize) {
         let held = self.nodes[to].facts.held().clone();
         let missing: Vec<_> = self.nodes[from]
@@ -489,8 +488,8 @@ fn a_new_password_and_signing_out_end_the_codes_that_somebody_else_may_have_made
     let mut cluster = Cluster::with_people(2);
     let device = |id: &str| ticket(id, TicketPurpose::Device { uid: uid("bob") });
     cluster.own(0, "bob", device("before"));
-    // Node 1 makes this ticket (a one-time code for signing in) without knowing the new password that Bob sets on node
-    // 0 below. The new password must still invalidate the ticket.
+    // Node 1 makes this ticket without knowing the new password that Bob sets on node 0 below. The new password must
+    // still invalidate the ticket.
     cluster.own(1, "bob", device("meanwhile"));
     assert!(is_valid(cluster.accounts(0), "before"));
     cluster.own(0, "bob", account("bob"));

@@ -1,6 +1,6 @@
 //! Decides when to tell the peers that this node's presence or soft rows have changed, and when to request soft rows
-//! from the peers. Soft rows (rooms, names, read markers) are not in the event log: each node merges the other nodes'
-//! versions of a row with its own. This module does no I/O.
+//! from the peers. Soft rows are not in the event log: each node merges the other nodes' versions of a row with its
+//! own. This module does no I/O.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -11,18 +11,18 @@ use crate::protocol::Origin;
 use crate::protocol::peer::PeerFrame;
 
 /// Time between two `Beat` frames when nothing changes. A `Beat` frame tells the peers the latest revisions of this
-/// node's presence and soft rows (rooms, names, read markers).
+/// node's presence and soft rows.
 pub const BEAT_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Shortest time between two `Beat` frames, which tell the peers what has changed on this node. It limits the number of
 /// frames if rooms, names or read markers change constantly.
 pub const BEAT_INTERVAL_MIN: Duration = Duration::from_millis(100);
 
-/// Maximum number of soft rows (rooms, names, read markers) in one response. At 300 bytes for each row, a response is
-/// far smaller than the largest frame.
+/// Maximum number of soft rows in one response. At 300 bytes for each row, a response is far smaller than the largest
+/// frame.
 pub const SOFT_ROWS_MAX: usize = 1000;
 
-/// Time after which an unanswered request for soft rows (rooms, names, read markers) counts as lost.
+/// Time after which an unanswered request for soft rows counts as lost.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Returns the heartbeat frame. It contains the latest revisions of this node's presence, soft rows and account
@@ -37,7 +37,7 @@ pub fn beat(node: &NodeHandle) -> PeerFrame {
     }
 }
 
-/// Tracks, for each peer, up to which revision this node has stored the peer's soft rows (rooms, names, read markers).
+/// Tracks, for each peer, up to which revision this node has stored the peer's soft rows.
 #[derive(Debug, Default)]
 pub struct SoftProgress {
     nodes: BTreeMap<Origin, NodeProgress>,
@@ -45,7 +45,7 @@ pub struct SoftProgress {
 
 #[derive(Debug, Default)]
 struct NodeProgress {
-    /// This node has stored the other node's soft rows (rooms, names, read markers) up to this revision.
+    /// This node has stored the other node's soft rows up to this revision.
     stored_rev: u64,
     request_expires: Option<Moment>,
 }
@@ -78,8 +78,8 @@ impl SoftProgress {
         more.then_some(progress.stored_rev)
     }
 
-    /// Forgets the open request for soft rows (rooms, names, read markers), because the link was lost. The peer's next
-    /// `Beat` frame then causes a new request.
+    /// Forgets the open request for soft rows, because the link was lost. The peer's next `Beat` frame then causes a
+    /// new request.
     pub fn link_lost(&mut self, node: &Origin) {
         if let Some(progress) = self.nodes.get_mut(node) {
             progress.request_expires = None;

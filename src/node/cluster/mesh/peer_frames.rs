@@ -1,5 +1,5 @@
 //! Handles the frames from peers. Frames about events go to the replication core. This module processes all other
-//! frames, for example those about presence, statistics and soft rows (rooms, names, read markers).
+//! frames, for example those about presence, statistics and soft rows.
 
 use std::sync::Arc;
 

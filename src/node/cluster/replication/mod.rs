@@ -2,10 +2,9 @@
 //! uses no sockets, clocks or store: the caller passes in the time and everything that happens, and carries out the
 //! [`Effect`]s that the functions return.
 //!
-//! Each node writes the events of its own clients (messages, edits, reactions and so on) to its own log, and copies the
-//! logs of the other nodes. The name of a log is its *origin*, and `seq` numbers its events. A version vector contains,
-//! for each log, the `seq` of the last event that a node has. Nodes exchange their version vectors when a link opens,
-//! and then every two seconds.
+//! Each node writes the events of its own clients to its own log, and copies the logs of the other nodes. The name of a
+//! log is its *origin*, and `seq` numbers its events. A version vector contains, for each log, the `seq` of the last
+//! event that a node has. Nodes exchange their version vectors when a link opens, and then every two seconds.
 //!
 //! A node pushes a new event to every peer that has all earlier events of the log. A peer that lacks earlier events
 //! requests (pulls) them. A node also forwards the events of other nodes, so that two nodes without a link between them

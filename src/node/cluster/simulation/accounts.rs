@@ -42,7 +42,7 @@ pub struct FactWrite {
 /// Queues the account facts that the account store writes, until the simulated disk takes them.
 #[derive(Clone)]
 pub struct FactWrites {
-    /// The origin (log name) that this node's new facts carry. It changes when the node starts a new log.
+    /// The origin that this node's new facts carry. It changes when the node starts a new log.
     origin: Arc<Mutex<Origin>>,
     queue: Arc<Mutex<VecDeque<FactWrite>>>,
 }

@@ -11,8 +11,7 @@ use crate::protocol::{RoomName, Ts, Uid, UserName};
 
 const PEOPLE: [&str; 7] = ["olga", "dora", "anna", "adam", "bob", "carol", "kim"];
 
-/// How long a ticket (a sign-in code) is valid, in microseconds. The time is so short that tickets expire during the
-/// simulation.
+/// How long a ticket is valid, in microseconds. The time is so short that tickets expire during the simulation.
 const TICKET_US: i64 = 10_000_000;
 
 pub fn uid(name: &str) -> Uid {

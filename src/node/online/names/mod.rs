@@ -1,7 +1,7 @@
 //! The names of the users.
 //!
-//! While a guest (a user without a password) is online on any node, and for ten minutes afterwards, nobody else can
-//! take the guest's name. The name of a member (a user with a password) is always reserved.
+//! While a guest is online on any node, and for ten minutes afterwards, nobody else can take the guest's name. The name
+//! of a member is always reserved.
 //!
 //! This module decides who gets a name and who must take another one. It owns the records of all known users
 //! ([`UserRecord`]), which the nodes store and exchange. It must never read a clock; the callers pass the time.

@@ -1,4 +1,4 @@
-//! Names that are reserved for members (users with a password), and the recent former names of members and guests.
+//! Names that are reserved for members, and the recent former names of members and guests.
 
 use std::collections::HashMap;
 use std::sync::Arc;

@@ -74,8 +74,8 @@ pub struct Presence {
 }
 
 impl Presence {
-    /// Creates the state with no users online. `node` is the origin (the log id) by which the other nodes identify this
-    /// node. `incarnation` is a number that differs after each start of the node.
+    /// Creates the state with no users online. `node` is the origin by which the other nodes identify this node.
+    /// `incarnation` is a number that differs after each start of the node.
     pub fn new(node: impl Into<Arc<str>>, incarnation: u64) -> Presence {
         Presence {
             node: node.into(),

@@ -79,7 +79,7 @@ pub(crate) fn create(dir: &Path) -> Result<(), StoreError> {
 
 /// Returns a fingerprint of the log file: its device, its inode and the boot id. The fingerprint changes if the file is
 /// replaced by a copy or the machine reboots. The file may then lack events that peers have received, for example after
-/// a power cut, so the store switches to a new origin (log id).
+/// a power cut, so the store switches to a new origin.
 ///
 /// # Errors
 /// `NotWritable`, when the file's metadata cannot be read.

@@ -3,8 +3,8 @@
 //! `/dev/shm`, and is lost at a reboot.
 //!
 //! If the log ends before the mark, it has lost events or facts: somebody has restored a backup, or the process was
-//! killed after it sent an event to peers and before it committed the event. The store then switches to a new origin
-//! (log id). Otherwise a new event could reuse the sequence number of a lost event that peers still have.
+//! killed after it sent an event to peers and before it committed the event. The store then switches to a new origin.
+//! Otherwise a new event could reuse the sequence number of a lost event that peers still have.
 //!
 //! The store also checks the identity of the log's file (device, inode and boot), but that check does not detect every
 //! loss. A backup that is copied into the existing file keeps the inode, and a new file may get the inode number of a
@@ -23,8 +23,7 @@ use crate::protocol::{Origin, Seq};
 pub const MARKS: &str = "/dev/shm";
 
 /// When a store opens, it deletes all mark files that have not changed for this long. Otherwise the marks of deleted
-/// stores would stay until a reboot. A store whose mark was deleted switches to a new origin (log id) at its next
-/// start.
+/// stores would stay until a reboot. A store whose mark was deleted switches to a new origin at its next start.
 const MARK_AGE_MAX: Duration = Duration::from_secs(30 * 24 * 60 * 60);
 
 /// Size in bytes of a file with a high-water mark. The text in it is padded with spaces, so that each write replaces
@@ -44,7 +43,7 @@ pub(super) struct SentSeqs {
 pub(crate) struct HighWaterMark {
     path: PathBuf,
     /// `None` if the file cannot be written. The store then cannot tell whether its log has lost events, so it switches
-    /// to a new origin (log id) at every start.
+    /// to a new origin at every start.
     file: Option<File>,
     recorded: Option<SentSeqs>,
 }

@@ -1,5 +1,5 @@
 //! Reads the events that a client has missed in one or more rooms, in order of time. A version vector says which events
-//! the client already has. Events with the same time are sorted by origin (the name of the store that wrote them).
+//! the client already has. Events with the same time are sorted by origin.
 
 use std::cmp::Reverse;
 use std::collections::{BinaryHeap, VecDeque};
@@ -15,7 +15,7 @@ use crate::node::store::writing::merge;
 use crate::protocol::server::MessageUpdate;
 use crate::protocol::{MessageId, Origin, RoomKey, Seq, VersionVector};
 
-/// Number of events that one query reads from one origin (the log of one store).
+/// Number of events that one query reads from one origin.
 const EVENTS_PER_READ: usize = 64;
 
 /// The fields of an event that determine what users see of it.

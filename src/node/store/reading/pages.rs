@@ -163,8 +163,7 @@ pub(crate) fn page_sql(than: &str, order: &str) -> String {
     )
 }
 
-/// Sorts messages by time, and those with the same time by origin (the log of one store). This order is the same on
-/// every node.
+/// Sorts messages by time, and those with the same time by origin. This order is the same on every node.
 pub(crate) fn sort(messages: &mut [Message]) {
     messages.sort_by(|a, b| (a.ts, &a.origin, a.seq).cmp(&(b.ts, &b.origin, b.seq)));
 }

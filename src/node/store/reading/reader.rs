@@ -48,7 +48,7 @@ pub struct Topic {
     pub place: Place,
 }
 
-/// For each origin (the name under which one store numbers its events), the last `seq` that a query may return.
+/// For each origin, the last `seq` that a query may return.
 pub(super) type SeqLimits = HashMap<Oid, i64>;
 
 impl Reader {
@@ -104,8 +104,7 @@ impl Reader {
         Ok(bound)
     }
 
-    /// Returns which events the log contains: for each origin (the name under which one store numbers its events), the
-    /// last `seq`.
+    /// Returns which events the log contains: for each origin, the last `seq`.
     pub fn held(&self) -> Result<VersionVector, StoreError> {
         let mut select = self.conn.prepare_cached(
             "SELECT o.oid, (SELECT max(seq) FROM events e WHERE e.oid = o.oid) FROM origins o",
@@ -381,7 +380,7 @@ impl Reader {
     }
 
     /// Counts the room's events that are in `up_to` and not in `since`, and stops at `max`. The function `count_of`
-    /// counts the events of one origin (the log of one store).
+    /// counts the events of one origin.
     fn count_missed(
         &self,
         room: &RoomKey,

@@ -41,8 +41,7 @@ const READER_CACHE_KIB: i64 = 4 * 1024;
 ///   themselves are only in the log.
 /// - `places`: the event in the log that belongs to each `rowid` of `docs`.
 /// - `terms`: every word that was ever in the index, except short ones, for searches by prefix.
-/// - `progress`: the last indexed event of each origin (the name under which one store numbers its events). These
-///   events also show whether the index belongs to this log.
+/// - `progress`: the last indexed event of each origin. These events also show whether the index belongs to this log.
 /// - `rooms`: the log's numbers for the rooms in `docs`.
 const TABLES: &str = "
 CREATE VIRTUAL TABLE docs USING fts5(
@@ -194,7 +193,7 @@ pub(super) fn remove(path: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// Returns the last indexed `seq` of each origin (the log of one store).
+/// Returns the last indexed `seq` of each origin.
 pub(super) fn progress(conn: &Connection) -> Result<BTreeMap<Oid, i64>, IndexError> {
     let mut select = conn.prepare("SELECT oid, seq FROM progress")?;
     let rows = select.query_map([], |row| Ok((row.get(0)?, row.get(1)?)))?;

@@ -6,9 +6,8 @@ use super::interner::{Interner, Oid, Rid};
 use crate::node::store::error::StoreError;
 use crate::protocol::{Body, Event, MessageId, Nonce, RoomKey, Text, Ts, Uid, UserName};
 
-/// An event's position in the history. `oid` is the local integer id of the event's origin (the log that it came from).
-/// Compare positions with [`StoredPosition::is_before`], because equal times are ordered by the origin's name, not by
-/// `oid`.
+/// An event's position in the history. `oid` is the local integer id of the event's origin. Compare positions with
+/// [`StoredPosition::is_before`], because equal times are ordered by the origin's name, not by `oid`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct StoredPosition {
     pub(crate) ts: i64,

@@ -20,9 +20,8 @@ impl Log {
     /// Stores facts. If `is_own` is false, the facts come from other nodes, and those already stored are skipped.
     ///
     /// If `is_own` is true, `facts` holds a single fact that this node has made. The function stores nothing and
-    /// returns false if the fact's `seq` is already used, or if the store's origin (log id) has changed since the fact
-    /// was made. This is not an error, because an error would also roll back other users' messages in the same
-    /// transaction.
+    /// returns false if the fact's `seq` is already used, or if the store's origin has changed since the fact was made.
+    /// This is not an error, because an error would also roll back other users' messages in the same transaction.
     pub(crate) fn store_facts(
         &mut self,
         facts: &[Arc<Fact>],
@@ -58,7 +57,7 @@ impl Log {
 }
 
 impl Reader {
-    /// Returns all stored facts (decisions about accounts, ranks and removed users), in any order.
+    /// Returns all stored facts, in any order.
     pub fn facts(&self) -> Result<Vec<Arc<Fact>>, StoreError> {
         if !has_facts(self.conn())? {
             return Ok(Vec::new());

@@ -1,5 +1,5 @@
-//! Maps rooms and origins (log ids) to small integer ids, which the tables store instead of the names. An id never
-//! changes its meaning, but is valid only in this database, not on other nodes.
+//! Maps rooms and origins to small integer ids, which the tables store instead of the names. An id never changes its
+//! meaning, but is valid only in this database, not on other nodes.
 
 use std::cell::RefCell;
 use std::collections::HashMap;

@@ -1,15 +1,14 @@
-//! Finds the position of a message by its author and nonce, `(uid, nonce)`. The nonce is the id that the author's
-//! client gave to the message.
+//! Finds the position of a message by its author and nonce, `(uid, nonce)`.
 //!
 //! The table `identity` holds the positions of all messages except the newest ones, which are only in memory. After
 //! some thousands of new events, the next commits write the positions from memory to the table in batches, sorted by
 //! `(uid, nonce)`. This is called a flush. If each commit wrote its positions to the table immediately, it would dirty
 //! one database page per author, and write more than twice as much to disk.
 //!
-//! For each origin (each node's log), the column `origins.identified` holds the `seq` up to which the table is
-//! complete. Only the last batch of a flush raises this value. So the cache can always be rebuilt from the messages
-//! after that `seq`. Each database reader builds its own cache in this way, from its snapshot of the log. If several
-//! nodes accepted the same message, the cache has only the copy that the table `timeline` lists.
+//! For each origin, the column `origins.identified` holds the `seq` up to which the table is complete. Only the last
+//! batch of a flush raises this value. So the cache can always be rebuilt from the messages after that `seq`. Each
+//! database reader builds its own cache in this way, from its snapshot of the log. If several nodes accepted the same
+//! message, the cache has only the copy that the table `timeline` lists.
 
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, HashMap};
@@ -60,10 +59,9 @@ pub(crate) struct MessagePositions {
 struct PositionCache {
     /// The positions that are missing or outdated in the table `identity`, keyed by `uid.nonce`.
     recent: BTreeMap<String, MessagePosition>,
-    /// For each origin (the log of one store), the `seq` up to which the table `identity` has all messages.
+    /// For each origin, the `seq` up to which the table `identity` has all messages.
     flushed: HashMap<Oid, i64>,
-    /// For each origin (the log of one store), the `seq` up to which all messages are in the table `identity` or in
-    /// `recent`.
+    /// For each origin, the `seq` up to which all messages are in the table `identity` or in `recent`.
     seen: HashMap<Oid, i64>,
     /// Number of events whose messages may still be missing in the table `identity`.
     unflushed: usize,

@@ -42,7 +42,7 @@ const READER_CACHE_KIB: i64 = 4 * 1024;
 /// connection parses each statement only once.
 const STATEMENT_CACHE_SIZE: usize = 128;
 
-/// - `meta`: the store's own origin (the name under which it numbers its events), and the identity of the log's file.
+/// - `meta`: the store's own origin, and the identity of the log's file.
 /// - `origins`, `rooms`: a number for each origin (`oid`) and for each room (`rid`). The other tables use these numbers
 ///   instead of names.
 /// - `directs`: the direct conversations of each user.
@@ -50,9 +50,8 @@ const STATEMENT_CACHE_SIZE: usize = 128;
 ///   `target` is `/` followed by the room's name.
 /// - `timeline`: the position (`ts`, `oid`, `seq`) of each message in a room, in order of time. `late` marks messages
 ///   that arrived more than 5 s after their timestamp, when the room already had newer messages.
-/// - `identity`: the position of each message, by the author's id and the nonce, which is the id that the author's
-///   client gave to the message. The newest messages may be missing: those whose `seq` is greater than
-///   `origins.identified` (see the module `message_id_index`).
+/// - `identity`: the position of each message, by the author's id and the nonce. The newest messages may be missing:
+///   those whose `seq` is greater than `origins.identified` (see the module `message_id_index`).
 /// - `updates`: the position of each edit, deletion, reaction and topic, by the user's id and the nonce.
 /// - `changed`: for each message with updates, the position of the latest edit, whether the message is deleted, and the
 ///   position of its last update. A row can exist before the message itself arrives.

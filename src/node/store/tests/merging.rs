@@ -431,8 +431,8 @@ fn logs(acts: &[Action]) -> Vec<Vec<Arc<Event>>> {
         let (seq, nonce) = (log.len() as u64 + 1, act.nonce.to_string());
         let mut event = event(act.node, seq, ts, user(act.by), &nonce, body);
         if act.gap == 3 && act.what < 2 {
-            // Sometimes a client reuses the nonce (client-chosen id) of an earlier write in another room. The store
-            // must treat the two writes as one.
+            // Sometimes a client reuses the nonce of an earlier write in another room. The store must treat the two
+            // writes as one.
             Arc::make_mut(&mut event).room = RoomKey::Room(RoomName::parse("ops").unwrap());
         }
         log.push(event);

@@ -1,5 +1,5 @@
-//! Tests that the store finds a message by its author's id and its nonce, which is the id that the client gave it. The
-//! table `identity` has the positions of older messages, and a cache has those of the newest ones.
+//! Tests that the store finds a message by its author's id and its nonce. The table `identity` has the positions of
+//! older messages, and a cache has those of the newest ones.
 
 use super::*;
 use crate::node::store::disk::data_folder::LOG_FILE;

@@ -1,4 +1,4 @@
-//! Tests of soft state (rooms, names and read markers), which nodes exchange outside the event log.
+//! Tests of soft state, which nodes exchange outside the event log.
 
 use proptest::prelude::*;
 

@@ -23,7 +23,7 @@ use crate::node::support::injected_faults::{InjectedFault, is_injected};
 use crate::protocol::limits::CLOCK_AHEAD_MAX_US;
 use crate::protocol::{self, Body, Event, MessageId, Origin, Seq, Ts, VersionVector};
 
-/// The `seq` and timestamp of the newest stored event of one origin (one node's log).
+/// The `seq` and timestamp of the newest stored event of one origin.
 #[derive(Clone, Copy, Debug, Default)]
 struct LogHead {
     seq: i64,
@@ -45,13 +45,13 @@ pub(crate) struct Log {
     pub(crate) soft_rev: i64,
     /// Whether the last transaction failed. The state in memory must then be loaded from the tables again.
     stale: bool,
-    /// The `seq` of the newest fact that this node has created under its current origin (log id).
+    /// The `seq` of the newest fact that this node has created under its current origin.
     pub(crate) last_fact: Seq,
     /// Records how many of this store's own events and facts other nodes may have received.
     high_water_mark: HighWaterMark,
     /// True from when uncommitted events are sent to peers until their commit succeeds. If it is still true when the
-    /// next transaction begins, the store switches to a new origin (log id). Otherwise new events would reuse the
-    /// sequence numbers of events that peers already have.
+    /// next transaction begins, the store switches to a new origin. Otherwise new events would reuse the sequence
+    /// numbers of events that peers already have.
     is_origin_abandoned: bool,
 }
 
@@ -62,9 +62,9 @@ pub(crate) type Appended = (Arc<Event>, Outcome);
 type Submitted = (WriteReceipt, Option<Appended>);
 
 impl Log {
-    /// Opens the log. The store switches to a new origin (log id) if the log may have lost events or facts. It keeps
-    /// its origin only if two conditions hold: the file's device, inode and boot id (`identity`) are unchanged, and the
-    /// log reaches up to the high-water `mark`.
+    /// Opens the log. The store switches to a new origin if the log may have lost events or facts. It keeps its origin
+    /// only if two conditions hold: the file's device, inode and boot id (`identity`) are unchanged, and the log
+    /// reaches up to the high-water `mark`.
     pub(crate) fn open(
         conn: Connection,
         node: &str,
@@ -110,8 +110,7 @@ impl Log {
     }
 
     /// Writes a batch of cached message positions to the table `identity`, within the open transaction. This write can
-    /// fail, so call it before `reserve_positions`: any failure after that call forces the store to begin a new origin
-    /// (log id).
+    /// fail, so call it before `reserve_positions`: any failure after that call forces the store to begin a new origin.
     pub(crate) fn flush_positions(&self) -> Result<(), StoreError> {
         self.message_positions.flush_some(&self.conn)
     }
@@ -192,9 +191,9 @@ impl Log {
         self.message_positions.load(&self.conn)
     }
 
-    /// Loads the newest event of an origin (one node's log) into `heads`, and advances the clock past its timestamp.
-    /// The clock ignores another node's timestamp that is more than 10 s in the future. In that case the function walks
-    /// back through the origin's events until the clock accepts one.
+    /// Loads the newest event of an origin into `heads`, and advances the clock past its timestamp. The clock ignores
+    /// another node's timestamp that is more than 10 s in the future. In that case the function walks back through the
+    /// origin's events until the clock accepts one.
     fn load_head(&mut self, oid: Oid) -> Result<(), StoreError> {
         let now = self.clock.now();
         let mut select = self
@@ -220,18 +219,18 @@ impl Log {
         Ok(())
     }
 
-    /// Returns the store's current origin, the log id that its own events carry.
+    /// Returns the store's current origin.
     pub(crate) fn origin(&self) -> &Origin {
         &self.own.1
     }
 
-    /// Returns the timestamp of the newest event with this node's current origin (log id), or 0 if there is none.
+    /// Returns the timestamp of the newest event with this node's current origin, or 0 if there is none.
     pub(crate) fn last_written(&self) -> Ts {
         let own = self.heads.get(&self.own.0).copied().unwrap_or_default();
         Ts(own.ts)
     }
 
-    /// Returns the highest stored `seq` of each origin (each node's log).
+    /// Returns the highest stored `seq` of each origin.
     pub(crate) fn held(&self) -> Result<VersionVector, StoreError> {
         let places = self.heads.iter().filter(|(_, head)| head.seq > 0);
         places
@@ -367,8 +366,8 @@ impl Log {
         Ok(outcome)
     }
 
-    /// Stores events from peers. An event is accepted only if its `seq` is the next one for its origin (the log that it
-    /// came from). Skips an event if it is already stored, or if earlier events of its origin are missing.
+    /// Stores events from peers. An event is accepted only if its `seq` is the next one for its origin. Skips an event
+    /// if it is already stored, or if earlier events of its origin are missing.
     pub(crate) fn ingest(
         &mut self,
         events: Vec<Arc<Event>>,
@@ -418,7 +417,7 @@ impl Log {
         Ok(report)
     }
 
-    /// Switches this store to a new origin (log id). The next event gets `seq` 1, and the old events stay.
+    /// Switches this store to a new origin. The next event gets `seq` 1, and the old events stay.
     pub(crate) fn begin_new_origin(&mut self) -> Result<Origin, StoreError> {
         origin::create(&self.conn, &self.interner, &self.node)?;
         // Reloading also resets the hybrid clock. That is intended: if the old origin's last event has a time far in

@@ -47,7 +47,7 @@ pub(crate) enum WriteRequest {
     ),
     Ingest(Vec<Arc<Event>>, Instant, ReplyCallback<Ingested>),
     MergeSoft(Vec<SoftRow>, ReplySender<Vec<SoftRow>>),
-    /// Facts (decisions about accounts, ranks and removed users), and whether this node has made them.
+    /// Facts, and whether this node has made them.
     StoreFacts(Vec<Arc<Fact>>, bool, ReplySender<bool>),
     BeginNewOrigin(ReplySender<Origin>),
     /// Deletes messages before this time, in one room or in all.

@@ -2,9 +2,8 @@
  * The outbox: messages, edits, deletions and reactions that the server has not confirmed yet.
  *
  * The page keeps an entry, even across reloads, until the server has answered it, and resends it on each new
- * connection. Every attempt uses the same nonce (an id that the page generates), so the server stores the entry only
- * once. To keep the entries of a room in order, the page sends the next one only after the server has answered the
- * previous one.
+ * connection. Every attempt uses the same nonce, so the server stores the entry only once. To keep the entries of a
+ * room in order, the page sends the next one only after the server has answered the previous one.
  */
 import type { ClientFrame, ErrorCode, Frame } from "../../protocol/frames";
 import { RESPONSE_TIMEOUT_MS } from "../../protocol/limits";
@@ -97,10 +96,7 @@ function toFrame(entry: OutboxEntry, newestTs: number): ClientFrame {
   }
 }
 
-/**
- * Resends entries that got no answer in time, because the web bridge (the web server) may have lost its connection to
- * the chat node.
- */
+/** Resends entries that got no answer in time, because the web bridge may have lost its connection to the chat node. */
 export function tickOutbox(context: UpdateContext): void {
   for (const entry of context.state.outbox) {
     if (entry.sentAt !== null && context.now - entry.sentAt > RESPONSE_TIMEOUT_MS) entry.sentAt = null;

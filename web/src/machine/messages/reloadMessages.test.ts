@@ -17,7 +17,7 @@ import { inCurrentRoom } from "../model/updateContext";
 
 type HistoryRequest = Extract<ClientFrame, { type: "history" }>;
 
-/** Simulates that the web bridge (the web server) has moved the session to another chat node. */
+/** Simulates that the web bridge has moved the session to another chat node. */
 const moveToOtherNode = (client: TestClient): void => {
   client.takeSent();
   client.receive(sessionFrame(undefined));

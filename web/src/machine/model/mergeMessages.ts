@@ -72,7 +72,7 @@ export function mergeMessages(room: Room, messages: Message[]): void {
 
 /**
  * Finds the timeline's copy of a message by id. An unsent copy does not have the server's id yet, so it is matched by
- * author and nonce. The nonce is the id that the page generated for the message.
+ * author and nonce.
  */
 export function findKnown(timeline: Timeline, message: Message): Message | undefined {
   const item = timeline.byId(message.id);

@@ -84,7 +84,7 @@ export interface Connection {
    * a failed attempt.
    */
   hasReceived: boolean;
-  /** Whether the web bridge (the web server) responds, but reaches no chat node (a server that stores the messages). */
+  /** Whether the web bridge responds, but reaches no chat node. */
   hasNoNode: boolean;
   /** The page regularly checks whether a chat node responds. This is the time of the last check, in milliseconds. */
   nodeCheckedAt: number;

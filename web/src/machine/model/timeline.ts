@@ -194,8 +194,8 @@ interface Position {
 }
 
 /**
- * Compares by time and, if the times are equal, by `origin`, the name of the server's log that holds the message.
- * Origins are ASCII, so JavaScript sorts them in the same order as the server.
+ * Compares by time and, if the times are equal, by `origin`. Origins are ASCII, so JavaScript sorts them in the same
+ * order as the server.
  */
 export function comparePositions(a: Position, b: Position): number {
   if (a.ts !== b.ts) return a.ts < b.ts ? -1 : 1;

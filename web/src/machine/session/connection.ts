@@ -236,7 +236,7 @@ export function tickConnection(context: UpdateContext): void {
 
 /**
  * Checks regularly that a chat node is reachable, because the page shows "connected" only while one is. The check is a
- * `stats` request, which only a node can answer; the web bridge (the web server) sends some other frames by itself.
+ * `stats` request, which only a node can answer; the web bridge sends some other frames by itself.
  */
 function checkNode(context: UpdateContext): void {
   const { connection, pendingRequests } = context.state;

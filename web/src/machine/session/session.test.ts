@@ -19,7 +19,7 @@ const refuse = (client: TestClient, code: ErrorCode, overrides: Partial<Frame<"e
 const open = (client: TestClient) =>
   client.dispatch({ type: "connection_opened", serial: client.state.connection.serial });
 
-/** Returns a client whose user has typed the name of a member, that is, of a user with a password. */
+/** Returns a client whose user has typed the name of a member. */
 function atMembersName(secure = true): TestClient {
   const client = new TestClient();
   client.start();

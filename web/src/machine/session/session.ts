@@ -119,7 +119,7 @@ export function onSessionRefused(
     // it while the chat is closed to guests, and accepts it once the chat reopens.
     if (state.isMember) context.addEffect({ type: "forget_token", token: refusedToken });
     state.token = null;
-    // A guest can sign in again by name. A member (a user with a password) needs the password for this.
+    // A guest can sign in again by name. A member needs the password for this.
     if (!state.isMember) return sendSignIn(context);
     endUser(context, name);
     return askForPassword(state, name, form.notice ?? SIGNED_OUT_NOTICE);

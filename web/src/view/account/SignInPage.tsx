@@ -1,7 +1,4 @@
-/**
- * The sign-in page. It asks for a name. If the name belongs to a member (a user with a password), it also asks for the
- * password.
- */
+/** The sign-in page. It asks for a name. If the name belongs to a member, it also asks for the password. */
 import { createEffect, onMount, Show, type JSX } from "solid-js";
 import { changeName, chooseAnotherName, chooseName } from "../../machine/session/session";
 import { setOverlay } from "../../machine/panels/ui";

@@ -75,7 +75,7 @@ export function ChatAccessDialog(props: { keep: string[] }): JSX.Element {
   );
 }
 
-/** Asks which guests (people without a password) may stay when the owner closes the chat. */
+/** Asks which guests may stay when the owner closes the chat. */
 function CloseForm(props: {
   guests: Answer;
   /** The names of the guests who are selected at first. */

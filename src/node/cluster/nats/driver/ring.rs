@@ -1,9 +1,9 @@
 //! The work that a node does with one neighbour only. The linked nodes form a ring, in the order of their logs' names.
 //! If each node did this work with all others, it would grow with the square of their number.
 //!
-//! A node broadcasts the soft rows (rooms, names, read markers) that its own users change. It also requests all changed
-//! rows from the next node in the ring, so a missed row travels around the ring. And it sends hashes of its logs to the
-//! next node, which compares them with its own.
+//! A node broadcasts the soft rows that its own users change. It also requests all changed rows from the next node in
+//! the ring, so a missed row travels around the ring. And it sends hashes of its logs to the next node, which compares
+//! them with its own.
 
 use std::sync::Arc;
 
