@@ -208,10 +208,10 @@ pub struct Hello {
     /// The node's raw wall clock, without the usual correction to the median of all nodes, so that the nodes can
     /// compare their clocks.
     pub time: Ts,
-    /// The node's program and version; empty from nodes up to commit f7203ad.
+    /// The node's program and version; empty from nodes of version 0.1.0.
     #[serde(default)]
     pub server: String,
-    /// The time at which the node started, by its own clock; 0 from nodes up to commit f7203ad.
+    /// The time at which the node started, by its own clock; 0 from nodes of version 0.1.0.
     #[serde(default)]
     pub started: Ts,
     /// The peer-port addresses of the other nodes to which this node is connected, so that the receiver can connect to

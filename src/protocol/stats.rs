@@ -74,7 +74,7 @@ pub struct NodeFigures {
     pub peers: Vec<PeerFigures>,
     /// Number of connections and frames that the node has rejected on its peer port since it started.
     pub links_refused: u64,
-    /// Always 0 in this version. Only nodes up to commit f7203ad count rejected datagrams here.
+    /// Always 0 in this version. Only nodes of version 0.1.0 count rejected datagrams here.
     pub datagrams_refused: u64,
     /// Human-readable descriptions of problems that need an operator's attention.
     pub alarms: Vec<String>,
@@ -151,8 +151,7 @@ pub struct PeerFigures {
     pub lag_events: u64,
     /// The other node's wall clock minus ours, in microseconds.
     pub clock_offset_us: i64,
-    /// Equal to `up` in this version. In versions up to commit f7203ad, it says whether UDP datagrams from the other
-    /// node arrive.
+    /// Equal to `up` in this version. In version 0.1.0, it says whether UDP datagrams from the other node arrive.
     #[serde(default)]
     pub heard: bool,
     /// The other node's program and version.

@@ -419,7 +419,7 @@ events: number, peers: Array<PeerFigures>,
  */
 links_refused: number, 
 /**
- * Always 0 in this version. Only nodes up to commit f7203ad count rejected datagrams here.
+ * Always 0 in this version. Only nodes of version 0.1.0 count rejected datagrams here.
  */
 datagrams_refused: number, 
 /**
@@ -529,8 +529,7 @@ lag_events: number,
  */
 clock_offset_us: number, 
 /**
- * Equal to `up` in this version. In versions up to commit f7203ad, it says whether UDP datagrams from the other
- * node arrive.
+ * Equal to `up` in this version. In version 0.1.0, it says whether UDP datagrams from the other node arrive.
  */
 heard: boolean, 
 /**

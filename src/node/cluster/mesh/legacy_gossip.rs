@@ -1,6 +1,6 @@
-//! Answers the UDP datagrams of nodes that run an old version. Versions up to commit f7203ad announce themselves by
-//! datagram, and raise an alarm if a linked node sends no datagrams. This node does not read their messages: it tells
-//! each sender once a second that it is alive. When no node runs such a version any more, this file can be deleted.
+//! Answers the UDP datagrams of nodes that run an old version. Nodes of version 0.1.0 announce themselves by datagram,
+//! and raise an alarm if a linked node sends no datagrams. This node does not read their messages: it tells each sender
+//! once a second that it is alive. When no node runs that version any more, this file can be deleted.
 //!
 //! The table lists the fields of a datagram, with their lengths in bytes. An incarnation is a random number that a node
 //! draws at each start.
