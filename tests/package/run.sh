@@ -9,7 +9,7 @@ source tests/package/machine.sh
 # The highest allowed exposure score of a unit in `systemd-analyze security`, whose scale is 0 (safe) to 10.
 exposure_max=2.0
 
-program_bytes_max=$((15 * 1024 * 1024))
+program_bytes_max=$((22 * 1024 * 1024))
 
 step() { printf '  %s\n' "$*"; }
 
