@@ -32,8 +32,7 @@ pub fn for_anyone(shared: &Shared) -> Stats {
     }];
     nodes.extend(shared.replicator().nodes());
     nodes.sort_by(|one, other| one.name.cmp(&other.name));
-    // TLS was added in the same release as facts, so the nodes that are too old to store facts are the nodes without
-    // TLS.
+    // A version has either both TLS and facts or neither, so the nodes without facts are the nodes without TLS.
     let old = shared.replicator().nodes_without_facts();
     let old = nodes.iter().filter(|node| old.contains(&node.name));
     Stats {

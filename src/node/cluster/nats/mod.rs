@@ -12,6 +12,11 @@
 //!
 //! Invariant: NATS stores nothing, and may lose any message. Nodes compare their version vectors, and fetch what is
 //! missing from each other's stores.
+//!
+//! The engine does not use JetStream, because JetStream can lose acknowledged messages in a power cut, even with three
+//! replicas and `sync_interval: always`. In NATS 2.15.1, if all servers lose power 3 to 6 s after a purge or `max_age`
+//! has emptied a stream, all replicas can come back without messages and elect no leader (4 of 12 such power cuts). The
+//! price of a plain bus is that a node gets what it has missed only while another node that has it is up.
 
 mod batch;
 mod broker;
