@@ -23,6 +23,51 @@ const LAYERS: &[(&str, &str)] = &[
         "node::transport",
         "client_socket output control_socket text_mode replay bridge connection accept",
     ),
+    (
+        "tui",
+        "text layout input model tty rows conversation reading rooms writing dialogs commands view monitor controls update runtime",
+    ),
+    (
+        "tui::input",
+        "key keys keymap composer input_history picker",
+    ),
+    (
+        "tui::model",
+        "ignored timeline draft unread room quiet former_user event outcome held_back selection password_prompt reaction_picker search switcher monitor state unsent",
+    ),
+    (
+        "tui::rows",
+        "text_renderer timeline_view viewport scrolling screen",
+    ),
+    (
+        "tui::reading",
+        "visibility paging reader selection unseen_mentions first_unread unread read_marker refresh attention navigation jump",
+    ),
+    (
+        "tui::rooms",
+        "room_members membership private_rooms unknown_user",
+    ),
+    ("tui::writing", "drafts outbox changes sending"),
+    (
+        "tui::dialogs",
+        "former_user password_prompt reaction_picker search switcher",
+    ),
+    (
+        "tui::commands",
+        "support administration messages people private_rooms retention rooms settings",
+    ),
+    (
+        "tui::view",
+        "drawing picker selected_message composer rooms messages people status help link lost_room name_prompt reactions search switcher monitor",
+    ),
+    (
+        "tui::controls",
+        "completion submit message_actions switcher_list actions selection switcher",
+    ),
+    (
+        "tui::update",
+        "responses retention incoming user_activity client_events mouse",
+    ),
 ];
 
 #[test]

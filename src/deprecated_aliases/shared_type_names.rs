@@ -76,5 +76,5 @@ pub mod room {
 }
 
 pub mod switcher {
-    types! { Entry = crate::tui::dialogs::switcher::SwitcherEntry; }
+    types! { Entry = crate::tui::model::switcher::SwitcherEntry; }
 }

@@ -3,7 +3,7 @@
 pub mod root {
     /// The former name of the module `runtime`.
     pub mod edge {
-        pub use crate::tui::{Config, KeptFiles, run};
+        pub use crate::tui::runtime::{Config, KeptFiles, run};
     }
 
     /// The former place of the module `nearest_word`.
@@ -94,8 +94,8 @@ pub mod keys {
 
 pub mod layout {
     // A forwarding function would have to name a type of the drawing library, which only `tui` may do.
-    pub use crate::tui::model::layout::reaction_picker as picker;
-    use crate::tui::model::layout::{PickerParts, result_rows, visible_results};
+    pub use crate::tui::layout::reaction_picker as picker;
+    use crate::tui::layout::{PickerParts, result_rows, visible_results};
 
     types! { Picker = PickerParts; }
     functions! {
@@ -105,7 +105,6 @@ pub mod layout {
 }
 
 pub mod room {
-    pub use crate::deprecated_aliases::tui_fields::{Delivery, Pending};
     use crate::protocol::{Origin, RoomRef, Seq, Ts};
     use crate::tui::model::room::*;
     use crate::tui::model::timeline::ItemPosition;
@@ -142,7 +141,7 @@ pub mod room {
 pub mod search {
     use crate::protocol::server::Results;
     use crate::tui::dialogs::search::{Search, apply_results};
-    use crate::tui::model::layout::visible_results;
+    use crate::tui::layout::visible_results;
     use crate::tui::model::state::State;
 
     functions! { take(state: &mut State, serial: u32, results: Results) = apply_results; }
@@ -166,8 +165,8 @@ pub mod search {
 }
 
 pub mod selection {
+    use crate::tui::controls::selection::{MessageTarget, SelectedMessage, keep_visible};
     use crate::tui::model::state::State;
-    use crate::tui::reading::selection::{MessageTarget, SelectedMessage, keep_visible};
 
     types! {
         Chosen<'a> = SelectedMessage<'a>;
@@ -224,7 +223,7 @@ pub mod state {
 
 pub mod switcher {
     use crate::protocol::server::RoomInfo;
-    use crate::tui::dialogs::switcher::{EntryTarget, Switcher, apply_rooms, in_sight};
+    use crate::tui::controls::switcher::{EntryTarget, Switcher, apply_rooms, in_sight};
     use crate::tui::model::state::State;
 
     types! { Target = EntryTarget; }
@@ -232,7 +231,7 @@ pub mod switcher {
 
     #[deprecated = "use `insert_text`"]
     pub fn paste(state: &mut State, text: &str) {
-        crate::tui::dialogs::switcher::insert_text(state, text);
+        crate::tui::controls::switcher::insert_text(state, text);
     }
 
     impl Switcher {
@@ -258,7 +257,6 @@ mod terminal {
 }
 
 pub mod timeline {
-    pub use crate::deprecated_aliases::tui_fields::Counted;
     use crate::protocol::server::Message;
     use crate::protocol::{MessageId, Ts};
     use crate::tui::model::timeline::*;
@@ -303,13 +301,13 @@ pub mod timeline {
 
 pub mod update {
     use crate::tui::model::state::State;
-    use crate::tui::update::changes_with_time;
+    use crate::tui::update;
 
-    functions! { is_moving(state: &State) -> bool = changes_with_time; }
+    functions! { is_moving(state: &State) -> bool = update::changes_with_time; }
 }
 
 pub mod view {
-    use crate::tui::view::unread_label;
+    use crate::tui::text::unread_label::unread_label;
 
     functions! { counts(unread: u32, urgent: u32, short: bool) -> String = unread_label; }
 }

@@ -1,54 +1,11 @@
-//! The types of former fields of the terminal's state, and the methods that took them. The terminal neither fills nor
-//! reads these fields.
+//! The methods that took former fields of the terminal's state.
 #![allow(deprecated)]
 
 use crate::client::Command;
-use crate::protocol::{MessageId, Nonce, Text, Ts, Uid};
-use crate::tui::model::event::{Effect, OutboxChange};
-use crate::tui::model::room::TuiRoom;
+use crate::protocol::Nonce;
+use crate::tui::model::event::Effect;
+use crate::tui::model::room::{Pending, TuiRoom};
 use crate::tui::model::state::State;
-
-#[doc(hidden)]
-#[derive(Clone, Debug, PartialEq)]
-pub struct Pending {
-    pub uid: Option<Uid>,
-    pub nonce: Nonce,
-    pub text: Text,
-    pub reply_to: Option<MessageId>,
-    pub ts: Ts,
-    pub state: Delivery,
-}
-
-#[doc(hidden)]
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Delivery {
-    Waiting,
-    Failed(String),
-}
-
-#[doc(hidden)]
-#[derive(Clone, Debug, PartialEq)]
-pub struct Changing {
-    pub uid: Option<Uid>,
-    pub room: String,
-    pub nonce: Nonce,
-    pub ts: Ts,
-    pub change: OutboxChange,
-}
-
-#[doc(hidden)]
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Counted {
-    #[default]
-    Not,
-    Unread,
-    Meant,
-}
-
-/// The type of `State.behind`. Programs could not name it.
-#[doc(hidden)]
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Behind;
 
 #[doc(hidden)]
 impl TuiRoom {

@@ -76,14 +76,7 @@ pub mod columns {
     use std::borrow::Borrow;
 
     use crate::tui::monitor::cluster::{Cluster, MonitoredNode};
-    use crate::tui::monitor::columns::{self, Column, LINKS, LinkRow, NODES, ROOMS, RoomRow};
-
-    #[deprecated = "the monitor's tables have a fixed order"]
-    #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-    pub struct Sort {
-        pub column: usize,
-        pub reversed: bool,
-    }
+    use crate::tui::monitor::columns::{self, Column, LINKS, LinkRow, NODES, ROOMS, RoomRow, Sort};
 
     impl Sort {
         pub fn step(&mut self, columns: usize) {

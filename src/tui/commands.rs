@@ -1,10 +1,10 @@
 //! The table of slash commands.
 
-use super::model::event::Effect;
-use super::model::state::{PendingRequest, State};
+use self::support::{reject, split_word};
 pub use crate::deprecated_aliases::shared_type_names::commands::*;
 use crate::nearest_word::nearest;
-use crate::protocol::ClientFrame;
+pub use crate::tui::model::outcome::Outcome;
+use crate::tui::model::state::State;
 
 mod administration;
 mod messages;
@@ -13,6 +13,7 @@ mod private_rooms;
 mod retention;
 mod rooms;
 mod settings;
+mod support;
 
 pub struct SlashCommand {
     /// The names that the user can type after the slash. Help shows only the first one.
@@ -104,9 +105,6 @@ const fn command(
     }
 }
 
-/// The effects of an action, or a text that tells the user why the action failed.
-pub type Outcome = Result<Vec<Effect>, String>;
-
 /// Runs a command. `line` is the typed text without its leading slash.
 pub fn run(state: &mut State, line: &str) -> Outcome {
     let (name, arguments) = split_word(line);
@@ -145,20 +143,4 @@ fn unknown_command(name: &str) -> String {
             format!("there is no command /{name}: /help lists them, // begins a text with a slash")
         }
     }
-}
-
-fn reject(text: impl Into<String>) -> Outcome {
-    Err(text.into())
-}
-
-/// Splits a text into its first word and the trimmed rest.
-fn split_word(text: &str) -> (&str, &str) {
-    let (word, rest) = text.split_once(char::is_whitespace).unwrap_or((text, ""));
-    (word, rest.trim())
-}
-
-/// Sends a request to the node, or returns an error if there is no connection.
-fn send_if_online(state: &mut State, purpose: PendingRequest, frame: ClientFrame) -> Outcome {
-    state.check_online()?;
-    Ok(vec![state.send_request(purpose, frame)])
 }

@@ -2,9 +2,21 @@
 //! [`update`] handles an input and changes the state, [`view`] draws the state, and [`runtime`] connects these modules
 //! to the terminal and the network.
 //!
-//! Parts of `update`: `actions` handles keys, and `mouse` handles the mouse. `client_events` passes the frames from the
-//! node (the chat server) on to `incoming` (messages), `user_activity` (what other users do) and `responses` (responses
-//! to requests). `reader` changes a room's scroll position and the target of a jump.
+//! The modules form layers, and each uses only those before it:
+//!
+//! | layer | owns |
+//! |---|---|
+//! | `text`, [`layout`], `input` | text for the screen, the screen's regions, key bindings and text fields |
+//! | `model` | the state, the events, the effects and the data of each feature |
+//! | `tty`, `rows` | the terminal device; a timeline as rows of the screen |
+//! | `conversation` | which user a direct conversation belongs to |
+//! | `reading`, `rooms`, `writing`, `dialogs` | the handlers, by topic |
+//! | [`commands`] | the slash commands |
+//! | [`view`] | drawing |
+//! | [`monitor`] | the handlers of the monitoring pane |
+//! | `controls` | which handler or command a key calls |
+//! | [`update`] | which handler an event goes to, and the frames from the node |
+//! | [`runtime`] | the clock, the keyboard, the network and the files |
 //!
 //! Invariants: only [`runtime`] reads the clock, keys or sockets. [`view`] does not change the state. Text of other
 //! users reaches the screen only through [`sanitize`]. All keys are in one table ([`keys`]), and all slash commands in
@@ -12,8 +24,11 @@
 //! two tables.
 
 pub mod commands;
+pub(crate) mod controls;
+mod conversation;
 pub(crate) mod dialogs;
 pub(crate) mod input;
+pub mod layout;
 pub(crate) mod model;
 pub mod monitor;
 pub(crate) mod reading;
@@ -32,10 +47,11 @@ pub mod view;
 #[cfg(test)]
 mod tests;
 
-pub use self::dialogs::{reaction_picker, search, switcher};
+pub use self::controls::{selection, switcher};
+pub use self::dialogs::{reaction_picker, search};
 pub use self::input::{composer, keymap, keys};
-pub use self::model::{event, layout, room, state, timeline};
-pub use self::reading::{attention, selection};
+pub use self::model::{event, room, state, timeline};
+pub use self::reading::attention;
 pub use self::text::{sanitize, theme};
 pub use self::tty::terminal;
 pub use crate::deprecated_aliases::tui::root::*;

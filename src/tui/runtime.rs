@@ -1,8 +1,6 @@
 //! The runtime of the terminal client: keyboard, clock, random seed, network and files. It runs the effects that
 //! [`update`] returns, and draws the screen.
 
-pub(super) mod state_files;
-
 use std::collections::{BTreeMap, VecDeque};
 use std::io::Write;
 use std::time::Duration;
@@ -17,27 +15,29 @@ use tokio::sync::mpsc;
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep_until};
 
 use self::state_files::SavedItems;
-use super::dialogs::former_user::{self, FormerUsers};
 use super::dialogs::password_prompt;
 use super::model::event::{Effect, OutboxEntry, TuiEvent};
 use super::model::state::State;
-use super::reading::unseen_mentions::Mention;
 use super::rooms::membership;
 use super::text::sanitize::{Emoji, set_emoji_mode};
 use super::text::theme::Theme;
 use super::tty::aligned_backend::AmbiguousRows;
 use super::tty::keyboard::Keyboard;
 use super::tty::terminal::{self, Guard, Screen, Speaks, TerminalError};
-use super::update::{changes_with_time, update};
-use super::view;
-use super::writing::drafts::Draft;
+use super::{update, view};
 use crate::client::{Client, ClientEvent, Command, Handle, Options};
 use crate::protocol::accounts::TicketCode;
 use crate::protocol::server::Session;
 use crate::protocol::{ServerFrame, Ts};
+use crate::tui::dialogs::former_user;
+use crate::tui::model::draft::Draft;
+use crate::tui::model::former_user::FormerUsers;
+use crate::tui::model::unread::Mention;
 
 mod config;
 mod persistence;
+mod saved_items;
+mod state_files;
 mod zone;
 
 pub use self::config::{Config, KeptFiles};
@@ -227,7 +227,7 @@ impl Runtime {
                         self.handle_event(TuiEvent::Zone(zone));
                         self.needs_draw = true;
                     }
-                    self.needs_draw |= changes_with_time(&self.state);
+                    self.needs_draw |= update::changes_with_time(&self.state);
                     self.handle_event(TuiEvent::Tick(now()));
                 }
                 () = sleep_until(draw_at), if self.needs_draw => {}
@@ -285,7 +285,7 @@ impl Runtime {
     }
 
     fn handle_event(&mut self, event: TuiEvent) {
-        let effects = update(&mut self.state, event);
+        let effects = update::update(&mut self.state, event);
         self.needs_draw |= !effects.is_empty();
         self.run_effects(effects);
     }

@@ -16,13 +16,13 @@ use super::model::state::State;
 use super::text::theme::{Ground, Theme};
 use super::update::update;
 use super::view;
-use super::writing::drafts::Draft;
 use crate::client::{ClientEvent, Command};
 use crate::protocol::fact::Rank;
 use crate::protocol::server::{Message, Role, Room, Sent, ServerFrame, Session, UserInfo};
 use crate::protocol::{
     ClientFrame, HistoryRange, MessageId, Nonce, Origin, Re, RoomRef, Ts, Uid, VersionVector,
 };
+use crate::tui::model::draft::Draft;
 
 /// 22 November 2026, 09:00 UTC.
 pub const MORNING: Ts = Ts(1_795_338_000_000_000);
@@ -213,14 +213,14 @@ impl TestClient {
     /// Returns alice's messages that no node has acknowledged yet, in the room with index `at`.
     pub fn pending_messages(&self, at: usize) -> Vec<OutboxEntry> {
         let room = &self.state.rooms[at].name;
-        let waiting = super::writing::outbox::messages_in(&self.state, room);
+        let waiting = super::model::unsent::messages_in(&self.state, room);
         waiting.cloned().collect()
     }
 
     /// Restores the unsent messages of an earlier run.
     pub fn restore_outbox(&mut self, unsent: &[OutboxEntry]) {
         self.state.unsent = unsent.to_vec();
-        let effects = super::writing::outbox::open_rooms(&mut self.state);
+        let effects = super::rooms::membership::open_outbox_rooms(&mut self.state);
         self.effects.extend(effects);
     }
 
@@ -377,7 +377,7 @@ impl TestClient {
     pub fn message_rows(&self) -> Vec<String> {
         rows_of(
             &self.buffer(),
-            super::reading::navigation::screen_regions(&self.state).messages,
+            super::rows::screen::screen_regions(&self.state).messages,
         )
     }
 }

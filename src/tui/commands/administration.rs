@@ -1,12 +1,13 @@
 //! Commands about people: sign-in codes, invitations, ranks, bans, and access to the chat.
 
-use super::{Outcome, reject, send_if_online, split_word};
+use super::support::{reject, send_if_online, split_word};
 use crate::client::Command;
 use crate::protocol::accounts::{Access, AccountRequest, NewTicket, TicketCode, UserRef};
 use crate::protocol::fact::Rank;
 use crate::protocol::{ClientFrame, Refusal, RoomName, RoomRef, UserName};
 use crate::tui::dialogs::former_user;
 use crate::tui::model::event::Effect;
+use crate::tui::model::outcome::Outcome;
 use crate::tui::model::state::{PendingRequest, State, by_name};
 
 /// Handles `/code` and `/code CODE`. `/code` requests a new code, with which the user can sign in on another device.

@@ -1,12 +1,14 @@
 //! Slash commands that send, change, delete or find messages, such as `/reply` and `/search`.
 
-use super::{Outcome, reject};
+use super::support::reject;
 use crate::protocol::server::Message;
 use crate::protocol::{MessageId, text};
 use crate::tui::model::event::Effect;
+use crate::tui::model::outcome::Outcome;
 use crate::tui::model::state::{State, same_name};
+use crate::tui::model::unsent;
 use crate::tui::text::emoji;
-use crate::tui::writing::{changes, outbox, sending};
+use crate::tui::writing::{outbox, sending};
 
 /// Maximum number of similar emoji to suggest if the typed name is unknown.
 const SUGGESTIONS_MAX: usize = 3;
@@ -95,7 +97,7 @@ pub(super) fn react(state: &mut State, arguments: &str) -> Outcome {
     }
     sending::check_none_pending(state)?;
     let message = sending::newest_first(state)?
-        .find(|message| !message.deleted && !changes::is_being_deleted(state, &message.id))
+        .find(|message| !message.deleted && !unsent::is_being_deleted(state, &message.id))
         .ok_or("there is no message here")?;
     // Other clients may react with any text, not only with emoji. Accept such a text if the message already has it as a
     // reaction.

@@ -1,9 +1,10 @@
 //! The slash commands `/whois`, `/whoami` and `/ignore`.
 
-use super::{Outcome, reject};
+use super::support::reject;
 use crate::protocol::server::Message;
 use crate::protocol::{ClientFrame, UserName};
 use crate::tui::model::event::Effect;
+use crate::tui::model::outcome::Outcome;
 use crate::tui::model::room::{TuiRoom, room_title};
 use crate::tui::model::state::{ConnectionState, RoomRequest, State, by_name, same_name};
 use crate::tui::model::timeline::HistoryEdge;

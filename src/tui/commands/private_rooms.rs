@@ -1,9 +1,10 @@
 //! Commands for private rooms, and the command that forbids a user to write for some time.
 
 use super::administration::{ask, parse_user, parse_users, shown_private_room};
-use super::{Outcome, reject, send_if_online, split_word};
+use super::support::{reject, send_if_online, split_word};
 use crate::protocol::accounts::AccountRequest;
 use crate::protocol::{ClientFrame, RoomRef};
+use crate::tui::model::outcome::Outcome;
 use crate::tui::model::state::{Me, PendingRequest, State, same_name};
 
 /// Creates a private room, and adds the people whose names follow the room's name.

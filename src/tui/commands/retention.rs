@@ -1,8 +1,9 @@
 //! The command `/retain`, which shows or sets how long messages are kept.
 
-use super::{Outcome, reject, send_if_online};
+use super::support::{reject, send_if_online};
 use crate::protocol::ClientFrame;
 use crate::protocol::accounts::AccountRequest;
+use crate::tui::model::outcome::Outcome;
 use crate::tui::model::state::{RoomRequest, State};
 
 const USAGE: &str =

@@ -1,15 +1,17 @@
 //! Slash commands for rooms, such as `/join` and `/topic`, and `/msg`, which opens a direct conversation.
 
-use super::{Outcome, reject, send_if_online, split_word};
+use super::support::{reject, send_if_online, split_word};
 use crate::protocol::names::PRIVATE_PREFIX;
 use crate::protocol::text::parse_topic;
 use crate::protocol::{ClientFrame, RoomName, RoomRef, UserName};
+use crate::tui::conversation;
 use crate::tui::dialogs::switcher;
 use crate::tui::model::event::OutboxChange;
+use crate::tui::model::outcome::Outcome;
 use crate::tui::model::room::{Membership, room_title};
 use crate::tui::model::state::{RoomRequest, State, same_name};
 use crate::tui::reading::navigation;
-use crate::tui::rooms::{conversation, membership};
+use crate::tui::rooms::membership;
 use crate::tui::writing::{changes, sending};
 
 pub(super) fn join(state: &mut State, arguments: &str) -> Outcome {
@@ -96,7 +98,7 @@ pub(super) fn message(state: &mut State, arguments: &str) -> Outcome {
 
 pub(super) fn rooms(state: &mut State, _: &str) -> Outcome {
     let Some(room) = state.room() else {
-        return Ok(switcher::open_with(state, "#"));
+        return Ok(switcher::open_at_rooms(state));
     };
     let purpose = RoomRequest::Rooms.in_room(&room.name);
     send_if_online(state, purpose, ClientFrame::Rooms)

@@ -1,14 +1,16 @@
 //! Commands about the user's own account, the display and the notifications.
 
 use super::administration::ask;
+use super::private_rooms;
 use super::rooms::find_open_room;
-use super::{Outcome, private_rooms, reject, send_if_online};
+use super::support::{reject, send_if_online};
 use crate::protocol::accounts::AccountRequest;
 use crate::protocol::{ClientFrame, RoomRef};
 use crate::tui::dialogs::password_prompt;
 use crate::tui::model::event::Effect;
+use crate::tui::model::outcome::Outcome;
+use crate::tui::model::quiet::Quiet;
 use crate::tui::model::state::{Overlay, PendingRequest, State};
-use crate::tui::reading::attention::Quiet;
 use crate::tui::text::theme::Ground;
 
 pub(super) fn password(state: &mut State, arguments: &str) -> Outcome {

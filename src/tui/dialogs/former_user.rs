@@ -5,15 +5,14 @@
 use std::io;
 use std::path::Path;
 
-use serde::{Deserialize, Serialize};
-
 use crate::client::Command;
 use crate::private_file;
 use crate::protocol::accounts::{AccountRequest, SessionToken, TicketInfo};
 use crate::protocol::server::{ErrorFrame, Session};
-use crate::protocol::{ClientFrame, Ts, UserName};
+use crate::protocol::{ClientFrame, UserName};
 use crate::text_file;
 use crate::tui::model::event::Effect;
+use crate::tui::model::former_user::{FormerUser, FormerUsers};
 use crate::tui::model::room::TuiRoom;
 use crate::tui::model::state::{PendingRequest, State};
 
@@ -24,32 +23,6 @@ const KEPT_US: i64 = 30 * 24 * 3600 * 1_000_000;
 /// The suffix in `/code CODE apart`. It says that the code's account and the current guest account belong to different
 /// people, so the direct conversations stay with the guest account.
 const APART: &str = " apart";
-
-/// The guest account that the user has left for another account, with the token for switching back.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct FormerUser {
-    name: UserName,
-    token: SessionToken,
-    /// When the user left this guest account. 30 days later, nodes no longer accept the token.
-    left_at: Ts,
-}
-
-/// The state of a switch from a guest account to another account, or back.
-#[derive(Clone, Debug, Default)]
-pub struct FormerUsers {
-    /// The session token of the current account. When a guest switches to another account, the token is copied to
-    /// `leaving`.
-    token: Option<SessionToken>,
-    /// The guest account that the user is leaving, while a sign-in with a code is in progress.
-    leaving: Option<FormerUser>,
-    /// The guest account to which the user can switch back.
-    saved: Option<FormerUser>,
-    /// The name of the guest account, while a switch back to it is in progress.
-    returning: Option<UserName>,
-    /// Whether the connection was lost before the node answered the request to move the guest account's direct
-    /// conversations. If so, the client repeats the request.
-    must_repeat: bool,
-}
 
 impl FormerUsers {
     /// Loads the guest account to which the user can switch back, if an earlier run of the program has saved one.

@@ -1,8 +1,7 @@
 //! Handlers for the panels and prompts over the chat.
 
-pub(super) mod flash;
 pub(super) mod former_user;
 pub(super) mod password_prompt;
 pub mod reaction_picker;
 pub mod search;
-pub mod switcher;
+pub(crate) mod switcher;

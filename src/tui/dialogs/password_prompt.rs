@@ -7,82 +7,13 @@ use crate::protocol::error::ErrorCode;
 use crate::protocol::password::{PASSWORD_CHARS_MIN, Password};
 use crate::protocol::server::{ErrorFrame, Session};
 use crate::protocol::{ClientFrame, UserName};
-use crate::tui::commands;
 use crate::tui::input::keys::{Action, TextEdit};
 use crate::tui::model::event::Effect;
+use crate::tui::model::password_prompt::{PasswordPrompt, PasswordPurpose};
 use crate::tui::model::state::{Overlay, PendingRequest, State};
-use crate::tui::text::sanitize::{sanitize_text, truncate};
-
-/// Maximum number of characters of a typed password.
-const CHARS_MAX: usize = 200;
 
 const NOT_SECURE: &str = "others could read a password on the way to this node; \
     choose it on the node's own machine or on the page, if that is https";
-
-#[derive(Clone, Debug)]
-pub struct PasswordPrompt {
-    pub purpose: PasswordPurpose,
-    /// The reason for the prompt, or what was wrong with the last password.
-    pub why: String,
-    typed: String,
-    /// Whether the user has chosen to show the password instead of dots.
-    is_readable: bool,
-    /// False if the prompt has appeared unexpectedly, so that the user may still be typing a message. The prompt then
-    /// ignores all characters until Enter, so that the message does not become a password.
-    is_ready: bool,
-}
-
-/// The purpose of the typed password.
-#[derive(Clone, Debug, PartialEq)]
-pub enum PasswordPurpose {
-    /// To sign in as the member (a user with a password) who has this name. `free` is a similar, unused name to suggest
-    /// in case the user is not that member.
-    SignIn { name: UserName, free: UserName },
-    /// To set the first password of a new user, who joins with an invitation code (`ticket`).
-    Ticket { ticket: TicketCode, name: UserName },
-    /// To change the password: the member types the current one first.
-    Current,
-    /// A new password. `old` is the current one, if there is one.
-    New { old: Option<Password> },
-}
-
-impl PasswordPrompt {
-    fn new(purpose: PasswordPurpose, why: impl Into<String>) -> Box<PasswordPrompt> {
-        Box::new(PasswordPrompt {
-            purpose,
-            why: why.into(),
-            typed: String::new(),
-            is_readable: false,
-            is_ready: true,
-        })
-    }
-
-    /// Returns the password as the screen shows it, as dots or as text, fitted to `columns`.
-    pub fn shown(&self, columns: usize) -> String {
-        match self.is_readable {
-            true => truncate(&sanitize_text(&self.typed, false), columns),
-            false => "•".repeat(self.chars().min(columns)),
-        }
-    }
-
-    fn chars(&self) -> usize {
-        self.typed.chars().count()
-    }
-
-    pub fn insert(&mut self, text: &str) {
-        let room = CHARS_MAX.saturating_sub(self.chars());
-        let line = text.lines().next().unwrap_or_default();
-        self.typed.extend(line.chars().take(room));
-    }
-
-    pub fn backspace(&mut self) {
-        self.typed.pop();
-    }
-
-    pub fn clear(&mut self) {
-        self.typed.clear();
-    }
-}
 
 /// Asks for a password after a node has refused a user name. Returns false if no password can resolve the refusal; the
 /// caller must then ask for another name.
@@ -180,14 +111,6 @@ pub fn use_code_at_start(state: &mut State, ticket: TicketCode, name: UserName) 
     }
     state.code_at_start = Some(ticket);
     Vec::new()
-}
-
-/// If a one-time code was passed to the program at startup, asks the node what the code is for.
-pub fn look_up_code_at_start(state: &mut State) -> Vec<Effect> {
-    let Some(ticket) = state.code_at_start.take() else {
-        return Vec::new();
-    };
-    commands::run(state, &format!("code {}", ticket.as_str())).unwrap_or_default()
 }
 
 /// Asks the user for a new password. A user who already has a password must type the current one first.

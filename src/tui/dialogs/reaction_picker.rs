@@ -6,36 +6,18 @@ use ratatui::layout::{Position, Rect};
 use crate::protocol::MessageId;
 use crate::tui::input::keys::{Action, typed};
 use crate::tui::input::picker::{Picker, PickerAction};
+use crate::tui::layout::{PickerParts, reaction_picker};
 use crate::tui::model::event::Effect;
-use crate::tui::model::layout::{PickerParts, reaction_picker};
+pub use crate::tui::model::reaction_picker::{ReactionOption, ReactionPicker};
+use crate::tui::model::selection::MessageTarget;
 use crate::tui::model::state::{Overlay, State};
-use crate::tui::reading::navigation;
-use crate::tui::reading::selection::{self, MessageTarget};
+use crate::tui::reading::selection;
+use crate::tui::rows::screen;
 use crate::tui::text::emoji;
 use crate::tui::writing::sending;
 
 /// Maximum number of emoji to list. The user finds others by typing more of the name.
 const FOUND_MAX: usize = 40;
-
-#[derive(Clone, Debug)]
-pub struct ReactionPicker {
-    /// The message to react to.
-    id: MessageId,
-    pub list: Picker<ReactionOption>,
-}
-
-/// An emoji to react with.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ReactionOption {
-    pub emoji: String,
-    /// The name without colons, or an empty string if the emoji has none.
-    pub name: String,
-    /// The number of users who have reacted with this emoji.
-    pub count: usize,
-    /// Whether the signed-in user has reacted with this emoji. If the user chooses the emoji again, the reaction is
-    /// removed.
-    pub mine: bool,
-}
 
 /// Opens the picker for a message in the shown room.
 pub fn open(state: &mut State, id: MessageId) {
@@ -88,7 +70,8 @@ fn perform(state: &mut State, pressed: PickerAction) -> Vec<Effect> {
             find(state);
             return accept_typed_name(state);
         }
-        PickerAction::Program(effect) => return vec![effect],
+        PickerAction::Quit => return vec![Effect::Quit],
+        PickerAction::Redraw => return vec![Effect::Redraw],
         PickerAction::Nothing => {}
     }
     Vec::new()
@@ -108,7 +91,7 @@ fn visible_entries(state: &State) -> usize {
 
 /// Returns the picker's layout: in the area of the messages, next to the message to react to.
 pub fn parts(state: &State) -> PickerParts {
-    let within = navigation::screen_regions(state).messages;
+    let within = screen::screen_regions(state).messages;
     let Overlay::Reactions(over) = &state.overlay else {
         return reaction_picker(Rect::default(), 0, (0, 0));
     };

@@ -9,14 +9,14 @@ use ratatui::layout::Position;
 pub use crate::deprecated_aliases::tui::search::*;
 use crate::protocol::dates::in_microseconds;
 use crate::protocol::error::ErrorCode;
-use crate::protocol::server::{ErrorFrame, Message, Results};
+use crate::protocol::server::{ErrorFrame, Results};
 use crate::protocol::{ClientFrame, Ts};
 use crate::tui::input::keys::Action;
-use crate::tui::input::picker::{Picker, PickerAction};
+use crate::tui::input::picker::PickerAction;
+use crate::tui::layout;
 use crate::tui::model::event::Effect;
-use crate::tui::model::layout;
+pub use crate::tui::model::search::{Phase, Search};
 use crate::tui::model::state::{Overlay, PendingRequest, State};
-use crate::tui::monitor;
 use crate::tui::reading::jump;
 
 /// The number of results that the client requests at once.
@@ -28,30 +28,6 @@ const FOUND_MAX: usize = 1000;
 
 /// The number of results to keep loaded below the selected one, so that the user can scroll down without waiting.
 const PREFETCH_RESULTS: usize = 5;
-
-#[derive(Clone, Debug, Default)]
-pub struct Search {
-    pub list: Picker<Message>,
-    /// The query of the current results.
-    pub query: String,
-    pub phase: Phase,
-    /// Whether older results exist.
-    pub more: bool,
-    /// Whether results may be missing, because the node is still building its search index.
-    pub partial: bool,
-    /// The id of the latest request. Responses to earlier ones are ignored.
-    request_id: u32,
-}
-
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub enum Phase {
-    #[default]
-    Idle,
-    Asked,
-    Done,
-    /// The reason why the search failed.
-    Failed(String),
-}
 
 /// Opens the search and searches for `words`. If `words` is empty, shows the last query and its results again.
 pub fn open(state: &mut State, words: &str) -> Vec<Effect> {
@@ -90,7 +66,8 @@ fn perform(state: &mut State, pressed: PickerAction) -> Vec<Effect> {
         PickerAction::Accept => return accept(state),
         PickerAction::Close => state.overlay = Overlay::None,
         PickerAction::Move(by) => return go(state, by),
-        PickerAction::Program(effect) => return vec![effect],
+        PickerAction::Quit => return vec![Effect::Quit],
+        PickerAction::Redraw => return vec![Effect::Redraw],
         PickerAction::Typed | PickerAction::Nothing => {}
     }
     Vec::new()
@@ -135,9 +112,7 @@ fn open_selected(state: &mut State) -> Vec<Effect> {
     };
     let (room, id) = (message.room.clone(), message.id.clone());
     state.overlay = Overlay::None;
-    if state.monitor.open {
-        monitor::toggle(state);
-    }
+    state.monitor.open = false;
     jump::to(state, &room, &id)
 }
 

@@ -1,72 +1,33 @@
-//! The switcher, a panel in which the user finds rooms, people, actions and commands by typing a few letters. The list
-//! below its input line is built from the open rooms, the known people, the node's room list, the key bindings and the
-//! slash commands.
-//!
-//! Typing rebuilds the list, but arriving messages do not, so that the selected entry stays in place.
+//! The part of the switcher that needs no table of commands: the rooms and people that match the typed text.
 
-use crossterm::event::KeyEvent;
-use ratatui::layout::Position;
+use std::cmp::Reverse;
+use std::collections::HashSet;
 
-use self::entries::find_entries;
-pub use crate::deprecated_aliases::shared_type_names::switcher::*;
-pub use crate::deprecated_aliases::tui::switcher::*;
 use crate::protocol::server::RoomInfo;
-use crate::protocol::{ClientFrame, RoomRef, UserName};
-use crate::tui::commands::{self, Outcome};
-use crate::tui::input::keys::Action;
-use crate::tui::input::picker::{Picker, PickerAction};
+use crate::protocol::{ClientFrame, RoomName, UserName};
 use crate::tui::model::event::Effect;
-use crate::tui::model::layout;
-use crate::tui::model::state::{Overlay, PendingRequest, State};
-use crate::tui::monitor;
-use crate::tui::reading::navigation;
-use crate::tui::rooms::{conversation, membership};
-use crate::tui::update::actions::perform;
+use crate::tui::model::room::{TuiRoom, former_title, room_title};
+use crate::tui::model::state::{Overlay, PendingRequest, State, same_name};
+use crate::tui::model::switcher::EntryTarget;
+pub use crate::tui::model::switcher::{Switcher, SwitcherEntry};
+use crate::tui::text::fuzzy::FuzzyQuery;
+use crate::tui::text::sanitize::sanitize_text;
 
-mod entries;
+/// Maximum number of entries that are listed. To find the others, the user types more letters.
+pub const ENTRIES_MAX: usize = 300;
 
-pub use self::entries::{EntryTarget, SwitcherEntry};
-
-#[derive(Clone, Debug, Default)]
-pub struct Switcher {
-    pub list: Picker<SwitcherEntry>,
-    /// The rooms that the node has listed.
-    server_rooms: Vec<RoomInfo>,
-}
-
-impl Switcher {
-    /// Moves the selection. A single step past an end of the list wraps around.
-    fn move_by(&mut self, by: isize, size: (u16, u16)) {
-        let last = self.list.found.len().saturating_sub(1);
-        match (by, self.list.at) {
-            (-1, 0) => self.list.choose(last, in_sight(size)),
-            (1, at) if at == last => self.list.choose(0, in_sight(size)),
-            _ => self.list.move_by(by, in_sight(size)),
-        }
-    }
-
-    /// Lists the entries that match the input.
-    fn find(&mut self, state: &State) {
-        let found = find_entries(state, &self.list.input.text(), &self.server_rooms);
-        self.list.set_items(found);
-    }
-}
-
-/// Returns the number of entries that fit on the screen.
-pub fn in_sight(size: (u16, u16)) -> usize {
-    usize::from(layout::switcher(size).list.height)
-}
-
-/// Opens the switcher and requests the list of rooms.
-pub fn open(state: &mut State) -> Vec<Effect> {
-    open_with(state, "")
-}
-
-/// Opens the switcher with an initial input.
-pub fn open_with(state: &mut State, typed: &str) -> Vec<Effect> {
+/// Opens the switcher with the input `#`, which lists the rooms.
+pub fn open_at_rooms(state: &mut State) -> Vec<Effect> {
     let mut switcher = Box::<Switcher>::default();
-    switcher.list.input.insert(typed);
-    switcher.find(state);
+    switcher.list.input.insert("#");
+    let mut found = find_places(state, "#", &[]);
+    found.truncate(ENTRIES_MAX);
+    switcher.list.set_items(found);
+    show(state, switcher)
+}
+
+/// Shows the switcher and requests the list of rooms.
+pub fn show(state: &mut State, switcher: Box<Switcher>) -> Vec<Effect> {
     state.overlay = Overlay::Switcher(switcher);
     if state.is_online() {
         return vec![state.send_request(PendingRequest::Switcher, ClientFrame::Rooms)];
@@ -74,138 +35,170 @@ pub fn open_with(state: &mut State, typed: &str) -> Vec<Effect> {
     Vec::new()
 }
 
-/// Rebuilds the entries from the node's list of rooms. If the user has moved the selection away from the first row, the
-/// same entry stays selected.
-pub fn apply_rooms(state: &mut State, rooms: &[RoomInfo]) {
-    update_switcher(state, |switcher, state| {
-        switcher.server_rooms = rooms.to_vec();
-        let chosen = switcher.list.chosen().filter(|_| switcher.list.at > 0);
-        let chosen = chosen.map(|entry| entry.target.clone());
-        switcher.find(state);
-        let mut found = switcher.list.found.iter();
-        let at = found.position(|entry| Some(&entry.target) == chosen.as_ref());
-        switcher.list.choose(at.unwrap_or(0), in_sight(state.size));
+/// Returns the rooms and people that match, the best first.
+pub fn find_places(state: &State, wanted: &str, others: &[RoomInfo]) -> Vec<SwitcherEntry> {
+    let mut all = open_rooms(state);
+    all.extend(people(state, others));
+    all.extend(other_rooms(state, others));
+    let mut found = rank_matches(all, &FuzzyQuery::new(wanted));
+    found.extend(unlisted_entry(wanted, &found));
+    found
+}
+
+/// Returns the entries that match, the best first. Among entries with the same score, a shorter label comes first.
+/// Remaining ties keep their order.
+pub fn rank_matches(all: Vec<SwitcherEntry>, query: &FuzzyQuery) -> Vec<SwitcherEntry> {
+    if query.is_empty() {
+        return all;
+    }
+    let fits = all.into_iter().filter_map(|mut entry| {
+        let fit = query.match_name(&entry.label)?;
+        entry.marks = fit.positions;
+        Some((fit.score, entry))
     });
+    let mut fits: Vec<(u32, SwitcherEntry)> = fits.collect();
+    fits.sort_by_key(|(score, entry)| (Reverse(*score), entry.label.chars().count()));
+    fits.into_iter().map(|(_, entry)| entry).collect()
 }
 
-pub fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
-    let Overlay::Switcher(switcher) = &mut state.overlay else {
-        return Vec::new();
-    };
-    let pressed = if state.keys.action(key) == Some(Action::Switcher) {
-        PickerAction::Close
-    } else {
-        let in_sight = in_sight(state.size);
-        switcher.list.press(&state.keys, key, in_sight)
-    };
-    handle_pressed(state, pressed)
-}
-
-pub fn insert_text(state: &mut State, text: &str) -> Vec<Effect> {
-    let Overlay::Switcher(switcher) = &mut state.overlay else {
-        return Vec::new();
-    };
-    let pressed = switcher.list.insert(text);
-    handle_pressed(state, pressed)
-}
-
-pub fn click(state: &mut State, at: Position) -> Vec<Effect> {
-    let Overlay::Switcher(switcher) = &mut state.overlay else {
-        return Vec::new();
-    };
-    let pressed = switcher.list.click(at, &layout::switcher(state.size), 1);
-    handle_pressed(state, pressed)
-}
-
-fn handle_pressed(state: &mut State, pressed: PickerAction) -> Vec<Effect> {
-    match pressed {
-        PickerAction::Accept => return accept(state),
-        PickerAction::Close => state.overlay = Overlay::None,
-        PickerAction::Move(by) => {
-            update_switcher(state, |switcher, state| switcher.move_by(by, state.size))
-        }
-        PickerAction::Typed => update_switcher(state, Switcher::find),
-        PickerAction::Program(effect) => return vec![effect],
-        PickerAction::Nothing => {}
-    }
-    Vec::new()
-}
-
-/// Calls `change` with the switcher and the state. The switcher is a part of the state, so this function takes it out
-/// before the call and puts it back afterwards.
-fn update_switcher(state: &mut State, change: impl FnOnce(&mut Switcher, &State)) {
-    let mut overlay = std::mem::take(&mut state.overlay);
-    if let Overlay::Switcher(switcher) = &mut overlay {
-        change(switcher, state);
-    }
-    state.overlay = overlay;
-}
-
-fn accept(state: &mut State) -> Vec<Effect> {
-    let Overlay::Switcher(switcher) = &mut state.overlay else {
-        return Vec::new();
-    };
-    let Some(entry) = switcher.list.chosen() else {
-        return Vec::new();
-    };
-    let target = entry.target.clone();
-    let line = switcher.list.input.text();
-    if let EntryTarget::Command(name) = target {
-        let arguments = arguments(&line, name);
-        if arguments.is_none() && wants_arguments(name) {
-            switcher.list.input.set_text(&format!("/{name} "));
-            update_switcher(state, Switcher::find);
-            return Vec::new();
-        }
-    }
-    state.overlay = Overlay::None;
-    let outcome = open_target(state, &target, &line);
-    state.flash_if_failed(outcome)
-}
-
-fn open_target(state: &mut State, target: &EntryTarget, line: &str) -> Outcome {
-    let in_pane = matches!(
-        target,
-        EntryTarget::Act(Action::Monitor | Action::Help | Action::Redraw | Action::Quit)
-    );
-    if state.monitor.open && !in_pane {
-        monitor::toggle(state);
-    }
-    match target {
-        EntryTarget::Open(name) => match state.index_of(name) {
-            Some(at) => Ok(navigation::show_room(state, at)),
-            None => Err(format!("you are not in {name} any more")),
+/// Returns the open rooms and conversations, sorted: those with unread mentions or direct messages, then other unread
+/// ones, then the rest. The room on the screen comes last, because the user is already there.
+fn open_rooms(state: &State) -> Vec<SwitcherEntry> {
+    let mut rooms: Vec<(usize, &TuiRoom)> = state.rooms.iter().enumerate().collect();
+    rooms.sort_by_key(|(at, room)| {
+        (
+            *at == state.active,
+            room.personal_unread() == 0,
+            room.attention_count() == 0,
+        )
+    });
+    let entries = rooms.into_iter().map(|(at, room)| SwitcherEntry {
+        note: if at == state.active {
+            "you are here".to_owned()
+        } else {
+            room.topic.clone()
         },
-        EntryTarget::Person(name) => {
-            let name = UserName::parse(name).map_err(|refusal| refusal.message)?;
-            Ok(membership::open_conversation(state, &name))
-        }
-        EntryTarget::Former { room, name } => Ok(conversation::show(state, |state| {
-            let at = conversation::open(state, room, None);
-            state.rooms[at].called = Some(name.clone());
-            at
-        })),
-        EntryTarget::Enter(name) => {
-            let name = RoomRef::parse(name).map_err(|refusal| refusal.message)?;
-            Ok(membership::enter(state, &name))
-        }
-        EntryTarget::Act(action) => Ok(perform(state, *action)),
-        EntryTarget::Command(name) => {
-            let arguments = arguments(line, name).unwrap_or_default();
-            commands::run(state, &format!("{name} {arguments}"))
+        unread: room.attention_count(),
+        urgent: room.personal_unread(),
+        ..entry(EntryTarget::Open(room.name.clone()), &room.title())
+    });
+    entries.collect()
+}
+
+/// Returns the people with whom the user has no open direct conversation. The candidates are the people in the open
+/// rooms and the user's earlier conversation partners.
+fn people(state: &State, others: &[RoomInfo]) -> Vec<SwitcherEntry> {
+    let is_open = |name: &str| {
+        let mut open = state
+            .rooms
+            .iter()
+            .filter_map(|room| room.name.strip_prefix('@'));
+        open.any(|other| same_name(other, name))
+    };
+    let mut seen = HashSet::new();
+    let mut people: Vec<(String, &'static str)> = Vec::new();
+    for user in state
+        .rooms
+        .iter()
+        .flat_map(|room| room.people.list.values())
+    {
+        if !state.is_me(&user.uid) && seen.insert(user.uid.clone()) {
+            people.push((user.name.clone(), if user.away { "away" } else { "" }));
         }
     }
+    let conversations = others.iter().filter(|info| info.user.is_none());
+    let conversations = conversations.filter_map(|info| info.room.strip_prefix('@'));
+    for name in conversations {
+        if !people.iter().any(|(known, _)| same_name(known, name)) {
+            people.push((name.to_owned(), "an earlier conversation"));
+        }
+    }
+    people.retain(|(name, _)| !is_open(name));
+    people.sort_by_cached_key(|(name, note)| (*note, name.to_lowercase()));
+    let entries = people.into_iter().map(|(name, note)| SwitcherEntry {
+        note: note.to_owned(),
+        ..entry(EntryTarget::Person(name.clone()), &format!("@{name}"))
+    });
+    entries.chain(former_conversations(state, others)).collect()
 }
 
-/// Returns the arguments in `line`, if `line` has the form `/COMMAND ARGUMENTS` and COMMAND is `name` or one of its
-/// aliases.
-fn arguments<'a>(line: &'a str, name: &str) -> Option<&'a str> {
-    let (typed, arguments) = line.strip_prefix('/')?.split_once(char::is_whitespace)?;
-    let is_it = commands::find(typed)?.names[0] == name;
-    is_it.then(|| arguments.trim())
+/// Returns earlier conversations with people whose names now belong to somebody else.
+fn former_conversations<'a>(
+    state: &'a State,
+    others: &'a [RoomInfo],
+) -> impl Iterator<Item = SwitcherEntry> + 'a {
+    let closed = others
+        .iter()
+        .filter(|info| state.index_of(&info.room).is_none());
+    closed.filter_map(|info| {
+        let name = info.user.as_ref()?;
+        let target = EntryTarget::Former {
+            room: info.room.clone(),
+            name: name.clone(),
+        };
+        Some(SwitcherEntry {
+            note: "an earlier conversation".to_owned(),
+            ..entry(target, &former_title(name))
+        })
+    })
 }
 
-fn wants_arguments(name: &str) -> bool {
-    commands::find(name)
-        .is_some_and(|command| !command.arguments.is_empty() && !command.arguments.starts_with('['))
+/// Returns the rooms that this user has not joined, those with the most people first.
+fn other_rooms(state: &State, others: &[RoomInfo]) -> Vec<SwitcherEntry> {
+    let mut rooms: Vec<&RoomInfo> = others
+        .iter()
+        .filter(|info| !info.room.starts_with('@') && state.index_of(&info.room).is_none())
+        .collect();
+    rooms.sort_by_key(|info| (Reverse(info.total), info.room.as_str()));
+    let entries = rooms.into_iter().map(|info| {
+        let mut note = format!("{} here", info.total);
+        if !info.topic.is_empty() {
+            note = format!("{note}, {}", info.topic);
+        }
+        SwitcherEntry {
+            note,
+            ..entry(
+                EntryTarget::Enter(info.room.clone()),
+                &room_title(&info.room),
+            )
+        }
+    });
+    entries.collect()
+}
+
+/// Returns an entry for a room or person that the client does not know, so that the user can go there anyway. Returns
+/// `None` if `wanted` is not a valid name, or if `found` already has an entry with that name. A name without the prefix
+/// `#` or `@` gets an entry only if `found` is empty.
+fn unlisted_entry(wanted: &str, found: &[SwitcherEntry]) -> Option<SwitcherEntry> {
+    let wanted = wanted.trim_end();
+    let known = |title: &str| found.iter().any(|entry| entry.label == title);
+    if let Some(name) = wanted.strip_prefix('@') {
+        let name = UserName::parse(name).ok()?.to_string();
+        let title = format!("@{name}");
+        return (!known(&title)).then(|| SwitcherEntry {
+            note: "talk to this person".to_owned(),
+            ..entry(EntryTarget::Person(name), &title)
+        });
+    }
+    if !found.is_empty() && !wanted.starts_with('#') {
+        return None;
+    }
+    let name = RoomName::parse(wanted.trim_start_matches('#')).ok()?;
+    let title = room_title(name.as_str());
+    (!known(&title)).then(|| SwitcherEntry {
+        note: "enter this room, or create it".to_owned(),
+        ..entry(EntryTarget::Enter(name.to_string()), &title)
+    })
+}
+
+pub fn entry(target: EntryTarget, label: &str) -> SwitcherEntry {
+    SwitcherEntry {
+        target,
+        label: sanitize_text(label, false),
+        marks: Vec::new(),
+        note: String::new(),
+        keys: String::new(),
+        unread: 0,
+        urgent: 0,
+    }
 }

@@ -3,7 +3,7 @@
 
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 
-use super::keymap::{Key, alt, ctrl, ctrl_code, plain, shift};
+use super::key::{Key, alt, ctrl, ctrl_code, plain, shift};
 
 pub use crate::deprecated_aliases::tui::keys::*;
 

@@ -2,6 +2,7 @@
 
 pub mod composer;
 pub(super) mod input_history;
+pub(super) mod key;
 pub mod keymap;
 pub mod keys;
 pub(crate) mod picker;

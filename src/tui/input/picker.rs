@@ -7,8 +7,7 @@ use super::composer::Composer;
 use super::keymap::Keymap;
 use super::keys::{Action, ListAction, typed};
 use crate::protocol::limits::QUERY_CHARS_MAX;
-use crate::tui::model::event::Effect;
-use crate::tui::model::layout::PickerParts;
+use crate::tui::layout::PickerParts;
 
 #[derive(Clone, Debug)]
 pub struct Picker<T> {
@@ -32,8 +31,9 @@ pub enum PickerAction {
     Move(isize),
     /// The input has changed.
     Typed,
-    /// The key has a global action, such as quitting, and this is its effect.
-    Program(Effect),
+    /// The key has the global action of this name.
+    Quit,
+    Redraw,
     Nothing,
 }
 
@@ -89,8 +89,8 @@ impl<T> Picker<T> {
             None => {}
         }
         match (keys.action(key), typed(key)) {
-            (Some(Action::Quit), _) => PickerAction::Program(Effect::Quit),
-            (Some(Action::Redraw), _) => PickerAction::Program(Effect::Redraw),
+            (Some(Action::Quit), _) => PickerAction::Quit,
+            (Some(Action::Redraw), _) => PickerAction::Redraw,
             (Some(Action::Cancel | Action::Interrupt), _) => PickerAction::Close,
             (Some(action), _) => self.edit(|input| input.apply_single_line(action)),
             (None, Some(c)) => self.insert(c.encode_utf8(&mut [0; 4])),

@@ -4,13 +4,14 @@ use crossterm::event::{KeyEvent, MouseEvent};
 use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
 
+use super::former_user::FormerUser;
+use super::quiet::Quiet;
 use crate::client::{ClientEvent, Command};
 pub use crate::deprecated_aliases::shared_type_names::event::*;
 pub use crate::deprecated_aliases::tui::event::*;
 use crate::private_file::OnDisk;
-use crate::protocol::{MessageId, Nonce, RoomRef, Text, Ts, Uid, UserName};
-use crate::tui::dialogs::former_user::FormerUser;
-use crate::tui::reading::attention::Quiet;
+use crate::protocol::text::{parse_emoji, parse_topic};
+use crate::protocol::{ClientFrame, MessageId, Nonce, RoomRef, Text, Ts, Uid, UserName};
 
 /// An input of the state machine, `update`. The state machine reads no clock: it learns the time from
 /// [`TuiEvent::Tick`].
@@ -100,6 +101,28 @@ pub struct OutboxEntry {
     pub what: OutboxContent,
 }
 
+impl OutboxEntry {
+    /// Returns whether this entry is a new message. The other entries are changes such as edits, which are shown on the
+    /// affected message instead of as a separate row.
+    pub fn is_message(&self) -> bool {
+        matches!(self.what, OutboxContent::Message { .. })
+    }
+
+    pub fn text(&self) -> &str {
+        match &self.what {
+            OutboxContent::Message { text, .. } => text.as_str(),
+            OutboxContent::Change { .. } => "",
+        }
+    }
+
+    pub fn reply_to(&self) -> Option<&MessageId> {
+        match &self.what {
+            OutboxContent::Message { reply_to, .. } => reply_to.as_ref(),
+            OutboxContent::Change { .. } => None,
+        }
+    }
+}
+
 /// A new message, or a change to an existing message or room.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(untagged)]
@@ -132,4 +155,53 @@ pub enum OutboxChange {
     Topic {
         topic: String,
     },
+}
+
+impl OutboxChange {
+    /// Returns whether the emoji or topic is valid. The change may come from the outbox file, which the user may have
+    /// edited.
+    pub fn is_valid(&self) -> bool {
+        match self {
+            OutboxChange::Edit { .. } | OutboxChange::Delete { .. } => true,
+            OutboxChange::React { emoji, .. } => {
+                parse_emoji(emoji).is_ok_and(|parsed| parsed == *emoji)
+            }
+            OutboxChange::Topic { topic } => {
+                parse_topic(topic).is_ok_and(|parsed| parsed == *topic)
+            }
+        }
+    }
+
+    pub fn frame(self, room: RoomRef, nonce: Option<Nonce>) -> ClientFrame {
+        let after = None;
+        match self {
+            OutboxChange::Edit { id, text } => ClientFrame::Edit {
+                room,
+                id,
+                text,
+                nonce,
+                after,
+            },
+            OutboxChange::Delete { id } => ClientFrame::Delete {
+                room,
+                id,
+                nonce,
+                after,
+            },
+            OutboxChange::React { id, emoji, on } => ClientFrame::React {
+                room,
+                id,
+                emoji,
+                on,
+                nonce,
+                after,
+            },
+            OutboxChange::Topic { topic } => ClientFrame::Topic {
+                room,
+                topic,
+                nonce,
+                after,
+            },
+        }
+    }
 }

@@ -4,7 +4,6 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::room::TuiRoom;
 use crate::protocol::{NameKey, UserName};
 
 /// The ignored names, spelled as the user typed them. Names that look alike, such as `Bob` and `bob`, have the same
@@ -25,12 +24,6 @@ impl IgnoredUsers {
     /// Returns whether `others` contains all names of this list.
     pub fn is_subset(&self, others: &IgnoredUsers) -> bool {
         self.0.keys().all(|name| others.0.contains_key(name))
-    }
-
-    /// Returns whether the room is a conversation with an ignored user.
-    pub fn includes_room(&self, room: &TuiRoom) -> bool {
-        let name = room.name.strip_prefix('@');
-        name.is_some_and(|name| self.contains(room.called.as_deref().unwrap_or(name)))
     }
 
     /// Adds the name, or removes it if present. Returns whether the name is ignored afterwards.

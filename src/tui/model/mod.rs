@@ -1,8 +1,20 @@
-//! The client's data, its inputs and its effects.
+//! The client's data, its inputs and its effects. Nothing here uses a handler.
 
+pub(crate) mod draft;
 pub mod event;
-pub(super) mod ignored;
-pub mod layout;
+pub(crate) mod former_user;
+pub(crate) mod held_back;
+pub(crate) mod ignored;
+pub(crate) mod monitor;
+pub(crate) mod outcome;
+pub(crate) mod password_prompt;
+pub(crate) mod quiet;
+pub(crate) mod reaction_picker;
 pub mod room;
+pub(crate) mod search;
+pub(crate) mod selection;
 pub mod state;
+pub(crate) mod switcher;
 pub mod timeline;
+pub(crate) mod unread;
+pub(crate) mod unsent;

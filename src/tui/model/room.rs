@@ -2,16 +2,17 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
+use super::draft::Draft;
+use super::ignored::IgnoredUsers;
 use super::timeline::{HistoryEdge, ItemPosition, Timeline};
+use super::unread::UnreadSet;
 pub use crate::deprecated_aliases::shared_type_names::room::*;
 pub use crate::deprecated_aliases::tui::room::*;
 use crate::protocol::names::PRIVATE_PREFIX;
 use crate::protocol::server::{MemberInfo, UserInfo};
-use crate::protocol::{MessageId, Origin, RoomRef, Seq, Ts, Uid, VersionVector};
+use crate::protocol::{MessageId, Nonce, Origin, RoomRef, Seq, Text, Ts, Uid, VersionVector};
 use crate::tui::input::composer::Composer;
-use crate::tui::reading::unread::UnreadSet;
 use crate::tui::text::sanitize::sanitize_text;
-use crate::tui::writing::drafts::Draft;
 
 /// A typing notice expires after this many microseconds.
 pub const TYPING_ENDS_US: i64 = 6_000_000;
@@ -261,6 +262,12 @@ impl TuiRoom {
         }
     }
 
+    pub fn to_newest(&mut self) {
+        self.position = ScrollPosition::Newest;
+        self.new_below = 0;
+        self.found = None;
+    }
+
     /// Returns the names of the users who are typing.
     pub fn typing_names(&self, now: Ts) -> Vec<&str> {
         let current = self.typing.values().filter(|(_, until)| now < *until);
@@ -289,6 +296,14 @@ pub fn total_attention(rooms: &[TuiRoom]) -> (u32, u32) {
     })
 }
 
+impl IgnoredUsers {
+    /// Returns whether the room is a conversation with an ignored user.
+    pub fn includes_room(&self, room: &TuiRoom) -> bool {
+        let name = room.name.strip_prefix('@');
+        name.is_some_and(|name| self.contains(room.called.as_deref().unwrap_or(name)))
+    }
+}
+
 impl OnlinePeople {
     pub fn replace(&mut self, users: Vec<UserInfo>, total: u32) {
         self.list = users.into_iter().map(|u| (u.uid.clone(), u)).collect();
@@ -309,4 +324,23 @@ impl OnlinePeople {
         people.sort_by_cached_key(|user| (user.away, user.name.to_lowercase(), user.uid.clone()));
         people
     }
+}
+
+/// The type of the former field `TuiRoom.pending`.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq)]
+pub struct Pending {
+    pub uid: Option<Uid>,
+    pub nonce: Nonce,
+    pub text: Text,
+    pub reply_to: Option<MessageId>,
+    pub ts: Ts,
+    pub state: Delivery,
+}
+
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Delivery {
+    Waiting,
+    Failed(String),
 }

@@ -1,44 +1,49 @@
-//! The state of the terminal client, as plain data. [`crate::tui::update`] changes the state. [`crate::tui::runtime`] changes the
-//! state only when it starts the client, collects the drafts, or shows that data could not be saved.
+//! The state of the terminal client, as plain data. [`crate::tui::update`] changes the state.
+//! [`crate::tui::runtime`] changes the state only when it starts the client, collects the drafts, or shows that data
+//! could not be saved.
 
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
 use jiff::tz::TimeZone;
 
+use super::draft::Draft;
 use super::event::{Effect, OutboxEntry};
+use super::former_user::FormerUsers;
+use super::held_back::HeldBack;
 use super::ignored::IgnoredUsers;
+use super::monitor::Monitor;
+use super::password_prompt::PasswordPrompt;
+use super::quiet::Quiet;
+use super::reaction_picker::ReactionPicker;
 use super::room::TuiRoom;
+use super::search::Search;
+use super::selection::Selection;
+use super::switcher::Switcher;
 use super::timeline::HistoryEdge;
+use super::unread::Mention;
 pub use crate::deprecated_aliases::tui::state::*;
-use crate::deprecated_aliases::tui_fields::{Behind, Changing};
 use crate::protocol::accounts::TicketCode;
 use crate::protocol::fact::Rank;
 use crate::protocol::names::PRIVATE_PREFIX;
 use crate::protocol::password::Password;
 use crate::protocol::server::{Message, UserInfo};
 use crate::protocol::{ClientFrame, MessageId, Ts, Uid, UserName};
-use crate::tui::dialogs::flash::Flash;
-use crate::tui::dialogs::former_user::FormerUsers;
-use crate::tui::dialogs::password_prompt::PasswordPrompt;
-use crate::tui::dialogs::reaction_picker::ReactionPicker;
-use crate::tui::dialogs::search::Search;
-use crate::tui::dialogs::switcher::Switcher;
 use crate::tui::input::composer::Composer;
 use crate::tui::input::input_history::InputHistory;
 use crate::tui::input::keymap::Keymap;
-use crate::tui::monitor::Monitor;
-use crate::tui::reading::attention::{HeldBack, Quiet};
-use crate::tui::reading::selection::Selection;
-use crate::tui::reading::unseen_mentions::Mention;
 use crate::tui::text::markup::cache::MarkupCache;
 use crate::tui::text::theme::Theme;
-use crate::tui::writing::drafts::{self, Draft};
 
+mod drafts;
+pub(crate) mod flash;
+mod former_fields;
 mod me;
 mod nonces;
 mod requests;
 
+use self::flash::Flash;
+use self::former_fields::{Behind, Changing};
 pub use self::me::Me;
 pub use self::nonces::Nonces;
 pub use self::requests::{PendingRequest, RoomRequest};
@@ -415,7 +420,7 @@ impl State {
             room.timeline.ignore(&self.ignored);
             self.rooms.push(room);
             let at = self.rooms.len() - 1;
-            drafts::restore(self, at);
+            self.restore_drafts(at);
             at
         })
     }

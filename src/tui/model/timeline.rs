@@ -61,6 +61,16 @@ pub struct Post {
     pub counted: Counted,
 }
 
+/// The type of the former field `Post.counted`.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Counted {
+    #[default]
+    Not,
+    Unread,
+    Meant,
+}
+
 impl Item {
     pub(crate) fn post(&self) -> Option<&Post> {
         match self {

@@ -1,15 +1,15 @@
 //! Notifications: the window's title, the bell, desktop notifications and quiet hours.
 
-use std::fmt;
-
-use super::read_marker;
+use super::visibility;
 use crate::protocol::Ts;
 use crate::protocol::server::Message;
 use crate::tui::model::event::{DesktopNotification, Effect};
+pub use crate::tui::model::held_back::HeldBack;
+pub use crate::tui::model::quiet::Quiet;
 use crate::tui::model::room::total_attention;
 use crate::tui::model::state::State;
 use crate::tui::text::sanitize::truncate;
-use crate::tui::view;
+use crate::tui::text::unread_label::unread_label;
 
 /// The shortest time between two bells, in microseconds, so that many messages at once ring the bell only once.
 const RING_INTERVAL_US: i64 = 2_000_000;
@@ -21,63 +21,6 @@ const IDLE_US: i64 = 60_000_000;
 /// The largest width in cells of the window's title and of a notification's title.
 const TITLE_CELLS_MAX: usize = 60;
 const BODY_CELLS_MAX: usize = 200;
-
-const DAY_MINUTES: u16 = 24 * 60;
-
-/// The hours of each day, in local time, without bell and notifications.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Quiet {
-    /// `from` and `until` are minutes since midnight; `until` is exclusive.
-    from: u16,
-    until: u16,
-}
-
-impl Quiet {
-    /// Parses hours such as `22:00-07:00` or `22-7`.
-    pub fn parse(text: &str) -> Option<Quiet> {
-        let (from, until) = text.split_once(['-', '–'])?;
-        let (from, until) = (minutes(from)?, minutes(until)?);
-        (from != until).then_some(Quiet { from, until })
-    }
-
-    /// Returns whether the minute of the day is in these hours, which may span midnight.
-    fn contains(self, minute: u16) -> bool {
-        if self.from < self.until {
-            (self.from..self.until).contains(&minute)
-        } else {
-            minute >= self.from || minute < self.until
-        }
-    }
-}
-
-impl fmt::Display for Quiet {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let clock = |minutes: u16| (minutes / 60, minutes % 60);
-        let ((from, past), (until, after)) = (clock(self.from), clock(self.until));
-        write!(f, "{from:02}:{past:02}-{until:02}:{after:02}")
-    }
-}
-
-fn minutes(text: &str) -> Option<u16> {
-    let text = text.trim();
-    let (hours, past) = text.split_once(':').unwrap_or((text, "0"));
-    let digits = |text: &str| {
-        let plain = text.len() <= 2 && text.bytes().all(|b| b.is_ascii_digit());
-        plain.then(|| text.parse::<u16>().ok()).flatten()
-    };
-    let (hours, past) = (digits(hours)?, digits(past)?);
-    (hours < 24 && past < 60).then(|| (hours * 60 + past) % DAY_MINUTES)
-}
-
-/// A notification that waits because the bell rang only a moment ago.
-#[derive(Clone, Debug)]
-pub struct HeldBack {
-    /// The room of the message that the notification shows.
-    room: String,
-    notice: DesktopNotification,
-    /// The number of earlier held-back notifications that this one has replaced. The title shows it as "(and N more)".
-    earlier_count: u32,
-}
 
 /// Notifies the user of a message, except during the quiet hours or while the user reads the message's room.
 pub fn ring(state: &mut State, at: usize, message: &Message) -> Vec<Effect> {
@@ -141,7 +84,7 @@ fn needs_attention(state: &State, at: usize) -> bool {
     let idle = state
         .pressed
         .is_some_and(|pressed| !pressed.is_within(IDLE_US, state.now));
-    (!read_marker::is_reading(state, at) || idle) && !is_quiet(state)
+    (!visibility::is_reading(state, at) || idle) && !is_quiet(state)
 }
 
 fn rang_recently(state: &State) -> bool {
@@ -164,7 +107,7 @@ fn is_quiet(state: &State) -> bool {
 /// unchanged.
 pub fn title(state: &mut State) -> Option<Effect> {
     let (unread, urgent) = total_attention(&state.rooms);
-    let counts = view::unread_label(unread, urgent, false);
+    let counts = unread_label(unread, urgent, false);
     let room = state.room().map(crate::tui::model::room::TuiRoom::title);
     let shown = match (&room, unread) {
         (Some(room), 0) => format!("{room} · chat"),
@@ -177,38 +120,4 @@ pub fn title(state: &mut State) -> Option<Effect> {
     }
     state.title.clone_from(&title);
     Some(Effect::Title(title))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn quiet_hours_may_go_past_midnight() {
-        let night = Quiet::parse("22:00-07:00").unwrap();
-        for (clock, quiet) in [
-            ("21:59", false),
-            ("22:00", true),
-            ("23:59", true),
-            ("00:00", true),
-            ("06:59", true),
-            ("07:00", false),
-            ("12:00", false),
-        ] {
-            assert_eq!(night.contains(minutes(clock).unwrap()), quiet, "{clock}");
-        }
-        let lunch = Quiet::parse("12 – 13:30").unwrap();
-        assert!(lunch.contains(12 * 60) && !lunch.contains(13 * 60 + 30) && !lunch.contains(0));
-        assert_eq!(lunch.to_string(), "12:00-13:30");
-        assert_eq!(Quiet::parse(&night.to_string()), Some(night));
-    }
-
-    #[test]
-    fn invalid_quiet_hours_are_refused() {
-        for text in [
-            "", "22", "22-22", "24-7", "22:60-7", "+2-7", "2:-3", "a-b", "222-7",
-        ] {
-            assert_eq!(Quiet::parse(text), None, "{text}");
-        }
-    }
 }

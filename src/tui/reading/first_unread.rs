@@ -1,48 +1,10 @@
-//! Finds the first unread message of a room, and scrolls to it. The timeline shows a line with the word "new" above
-//! this message.
+//! Finds the first unread message of a room. The timeline shows a line with the word "new" above this message.
 
-use super::{jump, reader, unseen_mentions};
+use super::reader;
 use crate::protocol::server::Message;
-use crate::tui::model::event::Effect;
 use crate::tui::model::room::TuiRoom;
 use crate::tui::model::state::{Destination, Me, State};
 use crate::tui::model::timeline::{HistoryEdge, ItemPosition};
-
-/// Scrolls to the first unread message. If older messages that are not loaded may be unread too, loads them page by
-/// page until the first unread message appears or the user navigates away.
-pub fn go(state: &mut State) -> Vec<Effect> {
-    let Some(place) = state.room().and_then(|room| room.first_unread.clone()) else {
-        return go_to_mention(state);
-    };
-    let at = state.active;
-    let before = state.rooms[at].position.clone();
-    reader::scroll_to(state, &place);
-    let room = &state.rooms[at];
-    if room.position == before && unseen_mentions::in_room(state, &room.name).next().is_some() {
-        // The first unread message is on the screen already, so go on to a mention that the user has not seen.
-        return go_to_mention(state);
-    }
-    if may_begin_before(room, state.me.as_ref(), &place) {
-        reader::put_at_top(&mut state.rooms[at], &place);
-        reader::seek(state, Destination::FirstUnread);
-    }
-    Vec::new()
-}
-
-/// Jumps to the oldest mention in this room that the user has not seen. There may be one even if the user has read the
-/// newest messages, because a mention counts as seen only once it has been on the screen.
-fn go_to_mention(state: &mut State) -> Vec<Effect> {
-    let room = state.room().map(|room| room.name.clone());
-    let room = room.unwrap_or_default();
-    let mention = unseen_mentions::in_room(state, &room).next();
-    match mention.map(|mention| mention.id.clone()) {
-        Some(id) => jump::to(state, &room, &id),
-        None => {
-            state.show_flash("nothing is unread here");
-            Vec::new()
-        }
-    }
-}
 
 /// Finds the first unread message from the room's read marker. For a direct conversation without a read marker, counts
 /// back `count` unread messages from the newest message instead.
@@ -78,7 +40,7 @@ pub fn first(room: &TuiRoom, me: Option<&Me>) -> Option<ItemPosition> {
 }
 
 /// Returns whether there may be unread messages before `first`, the first unread message that is loaded.
-fn may_begin_before(room: &TuiRoom, me: Option<&Me>, first: &ItemPosition) -> bool {
+pub(super) fn may_begin_before(room: &TuiRoom, me: Option<&Me>, first: &ItemPosition) -> bool {
     room.timeline.older != HistoryEdge::End && oldest_countable(room, me).as_ref() == Some(first)
 }
 

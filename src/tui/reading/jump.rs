@@ -1,16 +1,17 @@
 //! Jumping to any message of a room. If the message is not loaded, the client requests a page that ends with it, and
 //! this page replaces the loaded messages.
 
-use super::navigation;
 use super::reader;
-use super::selection::{self, MessageTarget};
+use super::selection;
+use super::{first_unread, navigation, unseen_mentions};
 use crate::protocol::limits::HISTORY_MAX;
 use crate::protocol::server::History;
 use crate::protocol::{ClientFrame, HistoryRange, MessageId};
+use crate::tui::conversation;
 use crate::tui::model::event::Effect;
 use crate::tui::model::room::room_title;
+use crate::tui::model::selection::MessageTarget;
 use crate::tui::model::state::{Destination, RoomRequest, State};
-use crate::tui::rooms::conversation;
 use crate::tui::rows::viewport::AHEAD_ITEMS;
 
 /// Shows the message with this id.
@@ -98,4 +99,40 @@ fn show_if_loaded(state: &mut State, at: usize, id: &MessageId) -> bool {
     }
     reader::show_found(state, id, &place);
     true
+}
+
+/// Scrolls to the first unread message. If older messages that are not loaded may be unread too, loads them page by
+/// page until the first unread message appears or the user navigates away.
+pub fn to_first_unread(state: &mut State) -> Vec<Effect> {
+    let Some(place) = state.room().and_then(|room| room.first_unread.clone()) else {
+        return go_to_mention(state);
+    };
+    let at = state.active;
+    let before = state.rooms[at].position.clone();
+    reader::scroll_to(state, &place);
+    let room = &state.rooms[at];
+    if room.position == before && unseen_mentions::in_room(state, &room.name).next().is_some() {
+        // The first unread message is on the screen already, so go on to a mention that the user has not seen.
+        return go_to_mention(state);
+    }
+    if first_unread::may_begin_before(room, state.me.as_ref(), &place) {
+        reader::put_at_top(&mut state.rooms[at], &place);
+        reader::seek(state, Destination::FirstUnread);
+    }
+    Vec::new()
+}
+
+/// Jumps to the oldest mention in this room that the user has not seen. There may be one even if the user has read the
+/// newest messages, because a mention counts as seen only once it has been on the screen.
+fn go_to_mention(state: &mut State) -> Vec<Effect> {
+    let room = state.room().map(|room| room.name.clone());
+    let room = room.unwrap_or_default();
+    let mention = unseen_mentions::in_room(state, &room).next();
+    match mention.map(|mention| mention.id.clone()) {
+        Some(id) => to(state, &room, &id),
+        None => {
+            state.show_flash("nothing is unread here");
+            Vec::new()
+        }
+    }
 }

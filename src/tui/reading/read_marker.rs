@@ -2,36 +2,16 @@
 //! sends it to the node.
 
 use super::unread;
+use super::visibility::{is_looking, is_reading};
 use crate::protocol::ClientFrame;
 use crate::protocol::retired::RetiredEntry;
 use crate::tui::model::event::Effect;
-use crate::tui::model::room::{ScrollPosition, TuiRoom};
-use crate::tui::model::state::{Overlay, RoomRequest, State};
+use crate::tui::model::room::TuiRoom;
+use crate::tui::model::state::{RoomRequest, State};
 
 /// The shortest interval, in microseconds, between two read markers that the client sends while new messages arrive in
 /// the shown room.
 const MARKER_INTERVAL_US: i64 = 1_000_000;
-
-/// Returns whether the user sees the newest messages of the room.
-pub fn is_reading(state: &State, at: usize) -> bool {
-    let room = state.rooms.get(at);
-    is_looking(state, at) && room.is_some_and(|room| room.position == ScrollPosition::Newest)
-}
-
-/// Returns whether the user sees any messages of the room.
-fn is_looking(state: &State, at: usize) -> bool {
-    let is_covered = match state.overlay {
-        Overlay::None | Overlay::Reactions(_) => state.monitor.open,
-        Overlay::Help { .. }
-        | Overlay::LostRoom { .. }
-        | Overlay::Link(_)
-        | Overlay::Name { .. }
-        | Overlay::Password(_)
-        | Overlay::Switcher(_)
-        | Overlay::Search => true,
-    };
-    state.focused && !state.has_slept && !is_covered && state.active == at
-}
 
 /// Marks the visible messages as read. If the newest message is visible, also tells the node how far the user has read,
 /// but at most once per `MARKER_INTERVAL_US`.

@@ -1,26 +1,20 @@
-//! Scrolls the shown room. Only this module changes a room's `position`, `found` and `new_below`, and the state's
-//! `destination`. [`scrolling`](crate::tui::rows::scrolling) computes the positions.
+//! Scrolls the shown room. Only this module and `TuiRoom::to_newest` change a room's `position`, `found` and
+//! `new_below`, and the state's `destination`.
+//! [`scrolling`](crate::tui::rows::scrolling) computes the positions.
 //!
 //! Invariant: unless the view is at the newest message, the same row stays at the top, whatever arrives below or loads
 //! above.
 
-use super::navigation::{message_rows, prefetch, timeline_view};
-use super::selection::MessageTarget;
+use super::paging::prefetch;
 use crate::protocol::MessageId;
 use crate::tui::model::event::Effect;
 use crate::tui::model::room::{ScrollPosition, TuiRoom};
+use crate::tui::model::selection::MessageTarget;
 use crate::tui::model::state::{Destination, State};
 use crate::tui::model::timeline::ItemPosition;
+use crate::tui::rows::screen::{message_rows, timeline_view};
 use crate::tui::rows::scrolling::position_at;
 use crate::tui::rows::timeline_view::TimelineView;
-
-impl TuiRoom {
-    pub fn to_newest(&mut self) {
-        self.position = ScrollPosition::Newest;
-        self.new_below = 0;
-        self.found = None;
-    }
-}
 
 /// Scrolls to the newest message, and requests it if it is not loaded.
 pub fn to_newest(state: &mut State) -> Vec<Effect> {

@@ -1,42 +1,24 @@
-//! The selected message, on which single keys perform actions.
+//! Selects a message, and keeps it visible.
 //!
 //! Invariant: the selection is a message, not a row. The message stays selected and visible while other messages arrive
 //! below it or load above it, and while its own text changes.
 
-use crossterm::event::KeyEvent;
-
-use super::{navigation, reader};
-pub use crate::deprecated_aliases::tui::selection::*;
+use super::reader;
 use crate::protocol::{MessageId, Ts};
-use crate::tui::input::keys::{Action, MessageAction, typed};
 use crate::tui::model::event::Effect;
 use crate::tui::model::room::ScrollPosition;
+use crate::tui::model::selection::{MessageTarget, SelectedMessage, Selection};
 use crate::tui::model::state::State;
-use crate::tui::update::actions::{interrupt_twice, perform};
-use crate::tui::writing::{message_actions, outbox};
+use crate::tui::model::unsent;
+use crate::tui::rows::screen;
 
 mod targets;
 
-pub use self::targets::{MessageTarget, SelectedMessage};
 use self::targets::{find_selected, is_above, is_selectable, step_from};
 
 /// The shortest time, in microseconds, between two checks that the selected message is still visible. The limit keeps a
 /// flood of messages cheap. It applies only to checks after incoming messages and clock ticks.
 const CHECK_INTERVAL_US: i64 = 200_000;
-
-const LEAVE: Action = Action::Deed(MessageAction::Leave);
-
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Selection {
-    pub target: MessageTarget,
-    /// When the client last checked that the message is visible, so that it does not check again at every clock tick.
-    checked_at: Ts,
-    /// Whether the user has pressed the delete key once. Pressed again, it deletes the message.
-    pub deleting: bool,
-    /// The position at which the view was pinned for the selection, so that new messages do not scroll it. If the
-    /// position is unchanged when the selection ends, the view follows new messages again.
-    held_position: Option<ScrollPosition>,
-}
 
 /// Selects the newest visible message.
 pub fn begin(state: &mut State) {
@@ -59,7 +41,7 @@ pub fn click(state: &mut State, row: usize) -> Vec<Effect> {
 
 /// Returns the message of each row in the message area, or `None` for a row without one.
 pub fn rows(state: &State) -> Vec<Option<MessageTarget>> {
-    navigation::timeline_view(state).map_or(Vec::new(), |view| view.visible_targets())
+    screen::timeline_view(state).map_or(Vec::new(), |view| view.visible_targets())
 }
 
 /// Ends the selection, so that key presses go to the composer again. If the view followed new messages before the
@@ -85,7 +67,7 @@ pub fn keep_visible(state: &mut State, frequent: bool) {
     };
     let me = state.me.as_ref().map(|me| me.uid.clone());
     if let (MessageTarget::Pending(nonce), Some(me)) = (&selection.target, me)
-        && outbox::find(state, nonce).is_none()
+        && unsent::find(state, nonce).is_none()
     {
         selection.target = MessageTarget::Post(MessageId::new(&me, nonce));
     }
@@ -115,45 +97,9 @@ pub fn chosen(state: &State) -> Option<SelectedMessage<'_>> {
     find_selected(state, &state.selection.as_ref()?.target)
 }
 
-/// Handles a key while a message is selected.
-pub fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
-    let action = state.keys.message_action(key);
-    let Some(selection) = &mut state.selection else {
-        return Vec::new();
-    };
-    let sure = std::mem::take(&mut selection.deleting);
-    let outcome = match action {
-        Some(Action::Deed(MessageAction::Delete)) if sure => message_actions::delete(state),
-        // While a deletion waits for confirmation, any other key only cancels it.
-        _ if sure => Ok(Vec::new()),
-        Some(Action::Deed(message_action)) => message_actions::perform(state, message_action),
-        Some(Action::Cancel | Action::Select) => Ok(leave(state)),
-        Some(Action::Interrupt) => {
-            let mut effects = leave(state);
-            effects.extend(interrupt_twice(state));
-            Ok(effects)
-        }
-        Some(Action::Newest | Action::NewestOrEnd) => {
-            message_actions::perform(state, MessageAction::Last)
-        }
-        Some(action) => {
-            let effects = perform(state, action);
-            follow(state);
-            Ok(effects)
-        }
-        None => match (typed(key), state.keys.first(LEAVE)) {
-            (Some(c), Some(back)) => Err(format!(
-                "{c} does nothing here: {back} goes back to writing"
-            )),
-            (None, _) | (_, None) => Ok(Vec::new()),
-        },
-    };
-    state.flash_if_failed(outcome)
-}
-
 /// Selects the nearest visible message if scrolling has moved the selected one out of view.
 pub fn follow(state: &mut State) {
-    if let (Some(selection), Some(view)) = (&state.selection, navigation::timeline_view(state))
+    if let (Some(selection), Some(view)) = (&state.selection, screen::timeline_view(state))
         && view.position_to_show(&selection.target).is_some()
         && let Some(first) = visible_edge(state, true)
         && let Some(nearest) = visible_edge(state, is_above(state, &selection.target, &first))
@@ -180,7 +126,7 @@ pub(crate) fn move_page(state: &mut State, up: bool) {
     if let Some(edge) = other_edge(state) {
         return choose(state, edge);
     }
-    let rows = navigation::page_rows(state);
+    let rows = screen::page_rows(state);
     reader::scroll(state, if up { -rows } else { rows });
     match other_edge(state) {
         Some(edge) => choose(state, edge),
@@ -191,9 +137,7 @@ pub(crate) fn move_page(state: &mut State, up: bool) {
 
 /// Returns the first or last selectable message that is fully visible or fills the whole view.
 fn visible_edge(state: &State, first: bool) -> Option<MessageTarget> {
-    let targets = navigation::timeline_view(state)?
-        .fully_visible()
-        .into_iter();
+    let targets = screen::timeline_view(state)?.fully_visible().into_iter();
     let mut targets = targets.filter(|target| is_selectable(state, target));
     if first {
         targets.next()

@@ -3,46 +3,29 @@
 //! Each room has a count and one set of its unread messages, loaded or not. The set may lack the oldest of them: its
 //! size is limited, and for a conversation a node reports only a number. The user's own messages never count.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::HashSet;
 
-use super::first_unread;
-use super::navigation;
-use super::read_marker;
-use super::selection::MessageTarget;
 use super::unseen_mentions;
+use super::{first_unread, paging, visibility};
 use crate::protocol::server::{Message, ReadMoved, RoomInfo};
-use crate::protocol::{MessageId, Origin, Seq, Ts};
+use crate::protocol::{MessageId, Ts};
 use crate::tui::model::event::Effect;
 use crate::tui::model::ignored::IgnoredUsers;
 use crate::tui::model::room::TuiRoom;
+use crate::tui::model::selection::MessageTarget;
 use crate::tui::model::state::{Me, State};
 use crate::tui::model::timeline::{HistoryEdge, Item, Post, WINDOW_ITEMS_MAX};
+use crate::tui::model::unread::UnreadMessage;
+use crate::tui::rows::screen;
 
 /// Maximum size of a room's set of unread messages. A full set drops its older half, and still has all that are loaded.
 const SET_MAX: usize = 2 * WINDOW_ITEMS_MAX;
-
-pub type UnreadSet = HashMap<MessageId, UnreadMessage>;
-
-/// The parts of an unread message that tell whether a read marker or a node's count includes it.
-#[derive(Clone, Debug)]
-pub struct UnreadMessage {
-    ts: Ts,
-    origin: Origin,
-    seq: Seq,
-}
-
-impl From<&Message> for UnreadMessage {
-    fn from(message: &Message) -> UnreadMessage {
-        let (ts, origin, seq) = (message.ts, message.origin.clone(), message.seq);
-        UnreadMessage { ts, origin, seq }
-    }
-}
 
 /// Applies the node's unread count of a conversation. This count includes all messages up to the time `info.last`, and
 /// the client adds the unread messages that came later.
 pub fn apply_node_count(state: &mut State, at: usize, info: &RoomInfo) {
     let reads_on = state.has_pending_read(&state.rooms[at].name);
-    let (reading, me) = (read_marker::is_reading(state, at), state.me.clone());
+    let (reading, me) = (visibility::is_reading(state, at), state.me.clone());
     let room = &mut state.rooms[at];
     room.counted_to = room.counted_to.max(info.last);
     if reading && info.unread > 0 && room.first_unread.is_none() {
@@ -96,7 +79,7 @@ fn remove_read(room: &mut TuiRoom) -> HashSet<MessageId> {
 /// read marker. If the user has never read the room, no message counts.
 pub fn count_initial(state: &mut State, at: usize, ids: &[MessageId]) {
     let me = state.me.clone();
-    let reading = read_marker::is_reading(state, at);
+    let reading = visibility::is_reading(state, at);
     let room = &mut state.rooms[at];
     let is_unread = |post: &Post| {
         let message = &post.message;
@@ -139,7 +122,7 @@ pub fn request_older(state: &mut State, at: usize) -> Option<Effect> {
         && !timeline.has_skipped_many()
         && !is_read;
     looks
-        .then(|| navigation::request_page(state, at, true))
+        .then(|| paging::request_page(state, at, true))
         .flatten()
 }
 
@@ -184,7 +167,7 @@ pub fn uncount_ignored(room: &mut TuiRoom, me: Option<&Me>, ignored: &IgnoredUse
 pub fn mark_seen(state: &mut State, to_newest: bool) {
     let Some(room) = state.room() else { return };
     if unseen_mentions::in_room(state, &room.name).next().is_some()
-        && let Some(sheet) = navigation::timeline_view(state)
+        && let Some(sheet) = screen::timeline_view(state)
     {
         let seen = sheet.visible_targets().into_iter().flatten();
         let seen: HashSet<MessageTarget> = seen.collect();

@@ -2,34 +2,12 @@
 //! unloads the messages, leaves the room or restarts. Mentions in direct conversations are not tracked, because every
 //! message there is for the user.
 
-use serde::{Deserialize, Serialize};
-
-use crate::protocol::{MessageId, RoomRef};
+use crate::protocol::MessageId;
 use crate::tui::model::state::State;
-use crate::tui::runtime::state_files::SavedItem;
+use crate::tui::model::unread::Mention;
 
 /// Maximum number of mentions to remember. If there are more, the oldest ones are dropped.
 const MENTIONS_MAX: usize = 500;
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Mention {
-    pub id: MessageId,
-    pub room: String,
-    /// Whether the user has skipped this mention and read the room's newest messages. The room's unread count does not
-    /// include a skipped mention.
-    #[serde(default)]
-    pub passed: bool,
-}
-
-impl SavedItem for Mention {
-    fn key(&self) -> &str {
-        self.id.as_str()
-    }
-
-    fn is_valid(&self) -> bool {
-        RoomRef::parse(&self.room).is_ok_and(|room| room.to_string() == self.room)
-    }
-}
 
 pub fn add(state: &mut State, at: usize, id: &MessageId) {
     let room = &state.rooms[at];

@@ -1,13 +1,12 @@
 //! Joining, leaving and closing rooms, and opening conversations.
 
-use super::conversation;
 use crate::client::Command;
 use crate::protocol::{RoomRef, UserName};
+use crate::tui::conversation::{self, OtherUser};
 use crate::tui::model::event::Effect;
 use crate::tui::model::room::{Membership, TuiRoom};
 use crate::tui::model::state::State;
 use crate::tui::reading::{navigation, read_marker};
-use crate::tui::writing::{drafts, outbox};
 
 /// The number of messages to load with a joined room: more than a screenful, but quick to load.
 const JOIN_MESSAGES: usize = 100;
@@ -29,8 +28,8 @@ pub fn open_initial(state: &mut State, rooms: &[RoomRef], shown: Option<&RoomRef
             RoomRef::Direct(_) | RoomRef::DirectUid(_) => state.open(&name),
         };
     }
-    drafts::open_conversations(state);
-    effects.extend(outbox::open_rooms(state));
+    open_drafted_conversations(state);
+    effects.extend(open_outbox_rooms(state));
     effects
 }
 
@@ -100,7 +99,7 @@ pub fn open_conversation(state: &mut State, name: &UserName) -> Vec<Effect> {
     let open = state.rooms.len();
     // If the other user is listed in one of the open rooms, use the name as spelled there, so that `bob` and `Bob` lead
     // to the same conversation.
-    let effects = conversation::show(state, |state| match user {
+    let effects = show_conversation(state, |state| match user {
         Some(user) => conversation::open_with(state, &user),
         None => {
             let label = format!("@{name}");
@@ -148,4 +147,58 @@ fn next_active(rooms: &[TuiRoom], gone: usize) -> usize {
     let before = || (0..gone).rev().find(is_room);
     let last = rooms.len().saturating_sub(1);
     next.or_else(before).unwrap_or(gone.min(last))
+}
+
+/// Calls `opened` to find or create a conversation, and shows that conversation. For a new conversation, remembers the
+/// previously shown room, to which the client returns if the node reports that the other user does not exist.
+pub fn show_conversation(
+    state: &mut State,
+    opened: impl FnOnce(&mut State) -> usize,
+) -> Vec<Effect> {
+    let (count, from) = (
+        state.rooms.len(),
+        state.room().map(|room| room.name.clone()),
+    );
+    let at = opened(state);
+    if state.rooms.len() > count {
+        state.rooms[at].way_back = from;
+    }
+    navigation::show_room(state, at)
+}
+
+/// Opens the direct conversations that have saved drafts, so that the user finds the drafts again.
+pub fn open_drafted_conversations(state: &mut State) {
+    let drafts = state.drafts.iter();
+    let direct = drafts.filter(|draft| draft.room.starts_with('@'));
+    let direct: Vec<_> = direct
+        .map(|draft| (draft.room.clone(), draft.with.clone()))
+        .collect();
+    for (room, with) in direct {
+        let other = with.map(|uid| OtherUser { uid, name: None });
+        conversation::open(state, &room, other.as_ref());
+    }
+}
+
+/// Opens the rooms that have unsent messages or changes from an earlier run.
+pub fn open_outbox_rooms(state: &mut State) -> Vec<Effect> {
+    let mut joins = Vec::new();
+    for mut own in std::mem::take(&mut state.unsent) {
+        let is_open = state.index_of(&own.room).is_some();
+        let at = match own.with.take() {
+            Some(uid) => {
+                let other = OtherUser { uid, name: None };
+                conversation::open(state, &own.room, Some(&other))
+            }
+            None => state.open(&own.room),
+        };
+        let room = &mut state.rooms[at];
+        (own.room, own.with) = (room.name.clone(), room.with.clone());
+        if let (false, Ok(name)) = (is_open, RoomRef::parse(&own.room))
+            && !name.is_direct()
+        {
+            joins.push(join(room, &name));
+        }
+        state.unsent.push(own);
+    }
+    joins
 }

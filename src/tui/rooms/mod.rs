@@ -1,8 +1,6 @@
 //! Handlers for entering and leaving rooms and direct conversations.
 
-pub(super) mod conversation;
 pub(super) mod membership;
 pub(super) mod private_rooms;
-pub(super) mod retention;
 pub(super) mod room_members;
 pub(super) mod unknown_user;

@@ -1,10 +1,11 @@
 //! Handles what nodes report about private rooms: the user was added to one, or has lost access to a room.
 
-use super::{conversation, membership};
+use super::membership;
 use crate::client::Command;
 use crate::protocol::account_text::manager_text;
 use crate::protocol::accounts::{AccountRequest, UserRef};
 use crate::protocol::{ClientFrame, RoomRef};
+use crate::tui::conversation;
 use crate::tui::model::event::Effect;
 use crate::tui::model::room::room_title;
 use crate::tui::model::state::{Overlay, RoomRequest, State};

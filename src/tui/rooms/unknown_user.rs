@@ -6,7 +6,7 @@ use crate::private_file::OnDisk;
 use crate::tui::input::composer::Composer;
 use crate::tui::model::event::{Effect, OutboxEntry};
 use crate::tui::model::state::State;
-use crate::tui::writing::outbox;
+use crate::tui::model::unsent;
 
 /// Closes a direct conversation after the node has reported that the recipient does not exist. Moves the unsent text to
 /// the composer of the previously shown room. Returns `None` and does nothing if that composer is not empty, or if the
@@ -20,7 +20,7 @@ pub fn close_conversation(state: &mut State, room: &str) -> Option<Vec<Effect>> 
     }
     let name = closing.name.strip_prefix('@')?.to_owned();
     let way_back = closing.way_back.clone();
-    let waiting: Vec<&OutboxEntry> = outbox::messages_in(state, room).collect();
+    let waiting: Vec<&OutboxEntry> = unsent::messages_in(state, room).collect();
     let text = match &waiting[..] {
         [] => None,
         [one] if one.failed.is_some() => Some(one.text().to_owned()),

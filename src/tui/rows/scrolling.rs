@@ -5,8 +5,8 @@
 
 use super::timeline_view::{ItemContext, TimelineView};
 use crate::tui::model::room::ScrollPosition;
+use crate::tui::model::selection::MessageTarget;
 use crate::tui::model::timeline::{HistoryEdge, ItemPosition};
-use crate::tui::reading::selection::MessageTarget;
 
 impl TimelineView<'_> {
     /// Returns the scroll position `rows` further up.

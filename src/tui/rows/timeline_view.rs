@@ -12,14 +12,13 @@ use crate::protocol::{MessageId, Ts, Uid};
 use crate::tui::input::keys::Action;
 use crate::tui::model::event::OutboxEntry;
 use crate::tui::model::room::TuiRoom;
+use crate::tui::model::selection::MessageTarget;
 use crate::tui::model::state::{Me, State};
 use crate::tui::model::timeline::{Item, ItemPosition, Post};
-use crate::tui::reading::selection::MessageTarget;
+use crate::tui::model::unsent;
 use crate::tui::text::sanitize::{expand_tabs, pad, truncate, width};
 use crate::tui::text::theme::Theme;
 use crate::tui::text::wrap::wrap;
-use crate::tui::writing::changes;
-use crate::tui::writing::outbox;
 
 /// Consecutive messages of one author show the name only once, unless they are at least this many microseconds apart.
 const SAME_AUTHOR_US: i64 = 300_000_000;
@@ -113,7 +112,7 @@ impl<'a> TimelineView<'a> {
 
     /// Returns the user's own messages that no node has acknowledged. They are shown below all other messages.
     pub fn outbox_messages(&self) -> impl Iterator<Item = &OutboxEntry> {
-        outbox::messages_in(self.state, &self.room.name)
+        unsent::messages_in(self.state, &self.room.name)
     }
 
     /// Renders a message that no node has acknowledged.
@@ -201,7 +200,7 @@ impl<'a> TimelineView<'a> {
         if message.late {
             tail.push((" (came late)", theme.warning()));
         }
-        let under_way = changes::pending_labels(self.state, &message.id);
+        let under_way = unsent::pending_labels(self.state, &message.id);
         tail.extend(under_way.into_iter().map(|word| (word, theme.warning())));
         match post.copies {
             0 => {}

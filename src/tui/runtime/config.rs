@@ -10,7 +10,7 @@ use crate::client::Seek;
 use crate::protocol::server::Session;
 use crate::protocol::{RoomRef, UserName};
 use crate::tui::input::keymap::Keymap;
-use crate::tui::reading::attention::Quiet;
+use crate::tui::model::quiet::Quiet;
 use crate::tui::text::sanitize::Emoji;
 use crate::tui::text::theme::Ground;
 

@@ -1,8 +1,8 @@
 //! Tests that the monitoring pane reports correctly even if clocks, networks and processes misbehave.
 
 use crate::protocol::stats::{NodeInfo, Stats};
-use crate::tui::monitor::alarms::alarms;
-use crate::tui::monitor::cluster::MonitoredNode;
+use crate::tui::model::monitor::alarms::alarms;
+use crate::tui::model::monitor::cluster::MonitoredNode;
 use crate::tui::test_support::TestClient;
 use crate::tui::tests::monitoring::{
     admin_story, event_texts, figures, info, receive_stats, stats,

@@ -16,8 +16,8 @@ use crate::protocol::decode::decode;
 use crate::protocol::{MessageId, Request, UserName};
 use crate::tui::model::event::{Effect, TuiEvent};
 use crate::tui::model::room::Membership;
+use crate::tui::model::unsent;
 use crate::tui::test_support::{MORNING, TestClient, uid};
-use crate::tui::writing::changes;
 use crate::tui::writing::sending::newest_first;
 
 mod fake_node;
@@ -244,7 +244,7 @@ impl Simulation {
         let newest = newest_first(&self.alice.state).ok();
         let newest = newest.and_then(|mut all| {
             all.find(|message| {
-                !message.deleted && !changes::is_being_deleted(&self.alice.state, &message.id)
+                !message.deleted && !unsent::is_being_deleted(&self.alice.state, &message.id)
             })
         });
         let newest = newest.map(|message| message.id.clone());

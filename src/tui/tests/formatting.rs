@@ -206,7 +206,7 @@ fn the_screen_layout_stays_intact_with_emoji_and_any_script() {
 fn check_frame(alice: &TestClient) {
     let buffer = alice.buffer();
     let width = buffer.area.width;
-    let parts = crate::tui::reading::navigation::screen_regions(&alice.state);
+    let parts = crate::tui::rows::screen::screen_regions(&alice.state);
     for y in 0..buffer.area.height {
         let mut x = 0;
         while x < width {

@@ -10,7 +10,7 @@ use crate::protocol::server::{
 };
 use crate::protocol::{ClientFrame, HistoryRange, Re, UserName};
 use crate::tui::model::event::{Effect, TuiEvent};
-use crate::tui::reading::selection::MessageTarget;
+use crate::tui::model::selection::MessageTarget;
 use crate::tui::test_support::{TestClient, message, origin, uid, user};
 
 fn save_ignored(names: &[&str]) -> Effect {

@@ -11,8 +11,8 @@ use crate::protocol::stats::{
 };
 use crate::protocol::{ClientFrame, ErrorCode, Re, Ts};
 use crate::tui::model::event::{Effect, TuiEvent};
-use crate::tui::monitor::report::text_report;
-use crate::tui::monitor::{List, json};
+use crate::tui::model::monitor::report::text_report;
+use crate::tui::model::monitor::{List, json};
 use crate::tui::test_support::{TestClient, uid};
 
 /// Starts as an administrator, with the monitoring pane open.
@@ -225,7 +225,7 @@ fn the_monitoring_pane_warns_two_weeks_before_a_bridges_certificate_expires() {
             certificate_expires: Some(Ts(alice.state.now.0 + days * 86_400_000_000)),
         }];
         alice.receive_frame(ServerFrame::Stats(Box::new(stats)));
-        let alarms = crate::tui::monitor::alarms::alarms(alice.state.monitor.cluster());
+        let alarms = crate::tui::model::monitor::alarms::alarms(alice.state.monitor.cluster());
         let lines = alarms
             .into_iter()
             .map(|alarm| format!("{} {}", alarm.level.label(), alarm.words));

@@ -14,10 +14,10 @@ use crate::protocol::accounts::{
 use crate::protocol::password::Password;
 use crate::protocol::server::{ErrorFrame, ServerFrame, Session};
 use crate::protocol::{ClientFrame, ErrorCode, Re, Refusal, RoomRef, UserName};
+use crate::tui::conversation;
 use crate::tui::dialogs::password_prompt;
 use crate::tui::model::event::Effect;
 use crate::tui::model::state::Overlay;
-use crate::tui::rooms::conversation;
 use crate::tui::test_support::{MORNING, TestClient};
 use crate::tui::text::theme::{Ground, Theme};
 

@@ -7,9 +7,11 @@ use crate::private_file::OnDisk;
 use crate::protocol::server::{Renamed, ServerFrame};
 use crate::protocol::{ClientFrame, Nonce};
 use crate::tui::input::composer::Purpose;
+use crate::tui::model::draft::Draft;
 use crate::tui::model::event::{Effect, OutboxEntry, TuiEvent};
+use crate::tui::rooms::membership;
 use crate::tui::test_support::{TestClient, message, uid};
-use crate::tui::writing::drafts::{self, Draft};
+use crate::tui::writing::drafts;
 
 /// Returns the unsent messages that the client saved last.
 fn saved_unsent(alice: &mut TestClient) -> Vec<OutboxEntry> {
@@ -284,7 +286,7 @@ fn a_draft_for_one_user_is_not_given_to_a_later_namesake() {
 
     let mut next = TestClient::new(80, 24);
     next.state.drafts = drafts;
-    drafts::open_conversations(&mut next.state);
+    membership::open_drafted_conversations(&mut next.state);
     next.online("n1");
     let mut other = message(2, "bob", "it is me");
     (other.room, other.uid) = ("@bob".to_owned(), uid("mallory"));

@@ -10,10 +10,10 @@ use crate::protocol::server::{History, Message, MessageUpdate, ServerFrame};
 use crate::protocol::{HistoryRange, MessageId, Re};
 use crate::tui::model::event::TuiEvent;
 use crate::tui::model::room::ScrollPosition;
-use crate::tui::reading::navigation;
-use crate::tui::reading::selection::MessageTarget;
+use crate::tui::model::selection::MessageTarget;
+use crate::tui::model::unsent;
+use crate::tui::rows::screen;
 use crate::tui::test_support::{TestClient, message, origin, uid};
-use crate::tui::writing::outbox;
 
 fn sample_messages(range: std::ops::Range<u64>) -> Vec<Message> {
     range
@@ -36,7 +36,7 @@ pub fn select(alice: &mut TestClient) {
 /// Returns the text of the selected message. Asserts that the message is highlighted and visible.
 fn chosen(alice: &TestClient) -> String {
     let selection = alice.state.selection.as_ref().expect("a message is chosen");
-    let sheet = navigation::timeline_view(&alice.state).unwrap();
+    let sheet = screen::timeline_view(&alice.state).unwrap();
     assert_eq!(
         sheet.position_to_show(&selection.target),
         None,
@@ -56,7 +56,7 @@ fn chosen(alice: &TestClient) -> String {
             message.text.clone().unwrap_or_default()
         }
         MessageTarget::Pending(nonce) => {
-            let own = outbox::find(&alice.state, nonce).unwrap();
+            let own = unsent::find(&alice.state, nonce).unwrap();
             own.text().to_owned()
         }
     }
@@ -65,7 +65,7 @@ fn chosen(alice: &TestClient) -> String {
 /// Counts the highlighted rows, which begin with reversed colours.
 fn marked_rows(alice: &TestClient) -> usize {
     let buffer = alice.buffer();
-    let area = navigation::screen_regions(&alice.state).messages;
+    let area = screen::screen_regions(&alice.state).messages;
     let is_marked = |y: u16| {
         let style = buffer[(area.x, y)].modifier;
         style.contains(Modifier::REVERSED)
@@ -81,7 +81,7 @@ pub fn has_row_starting(alice: &TestClient, text: &str) {
 fn click(alice: &mut TestClient, text: &str) {
     let screen = alice.screen();
     let row = screen.lines().position(|line| line.contains(text)).unwrap();
-    let area = navigation::screen_regions(&alice.state).messages;
+    let area = screen::screen_regions(&alice.state).messages;
     alice.handle_event(TuiEvent::Mouse(MouseEvent {
         kind: MouseEventKind::Down(MouseButton::Left),
         column: area.x + 20.min(area.width - 1),

@@ -15,7 +15,7 @@ use crate::protocol::server::{
 };
 use crate::protocol::stats::{NodeInfo, Stats};
 use crate::protocol::{ClientFrame, RoomRef, Ts, VersionVector};
-use crate::tui::monitor::report::text_report;
+use crate::tui::model::monitor::report::text_report;
 use crate::tui::test_support::{TestClient, message, origin, uid};
 use crate::tui::tests::monitoring::{admin_story, figures, receive_stats, stats};
 use crate::tui::text::sanitize::sanitize_text;

@@ -6,4 +6,5 @@ pub(crate) mod markup;
 pub mod sanitize;
 pub(super) mod search_highlight;
 pub mod theme;
+pub(crate) mod unread_label;
 pub(super) mod wrap;

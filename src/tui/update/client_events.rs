@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use super::{incoming, responses, user_activity};
+use super::{incoming, responses, retention, user_activity};
 use crate::client::ClientEvent;
 use crate::protocol::accounts::AccountAnswer;
 use crate::protocol::error::ErrorCode;
@@ -16,11 +16,11 @@ use crate::tui::model::event::Effect;
 use crate::tui::model::room::Membership;
 use crate::tui::model::state::{ConnectionState, Me, Overlay, PendingRequest, RoomRequest, State};
 use crate::tui::model::timeline::HistoryEdge;
-use crate::tui::monitor;
 use crate::tui::reading::{read_marker, refresh, unread};
-use crate::tui::rooms::{membership, private_rooms, retention};
+use crate::tui::rooms::{membership, private_rooms};
 use crate::tui::text::sanitize::sanitize_text;
 use crate::tui::writing::{changes, outbox, sending};
+use crate::tui::{commands, monitor};
 
 pub fn handle(state: &mut State, event: ClientEvent) -> Vec<Effect> {
     if state.is_for_left_room(&event) {
@@ -142,7 +142,7 @@ fn connected(state: &mut State, session: Session) -> Vec<Effect> {
     let mut effects = former;
     if first {
         effects.extend(outbox::send_all(state));
-        effects.extend(password_prompt::look_up_code_at_start(state));
+        effects.extend(look_up_code_at_start(state));
     }
     // Send the read markers before the request for the room list: the list has unread counts, and the node computes
     // them from the read markers.
@@ -331,4 +331,12 @@ fn handle_frame(state: &mut State, frame: ServerFrame) -> Vec<Effect> {
         ServerFrame::Sent(_) | ServerFrame::Disconnect(_) => {}
     }
     Vec::new()
+}
+
+/// If a one-time code was passed to the program at startup, asks the node what the code is for.
+fn look_up_code_at_start(state: &mut State) -> Vec<Effect> {
+    let Some(ticket) = state.code_at_start.take() else {
+        return Vec::new();
+    };
+    commands::run(state, &format!("code {}", ticket.as_str())).unwrap_or_default()
 }

@@ -5,13 +5,15 @@ use super::responses;
 use crate::protocol::server::Room as RoomFrame;
 use crate::protocol::server::{History, Message, MessageUpdate};
 use crate::protocol::{FIRST_ROOM, Ts};
+use crate::tui::conversation::{self, OtherUser};
 use crate::tui::model::event::Effect;
 use crate::tui::model::room::{Membership, Refresh, TuiRoom};
 use crate::tui::model::state::{PendingRequest, State};
 use crate::tui::model::timeline::{HistoryEdge, InsertResult};
-use crate::tui::reading::{attention, read_marker, reader, refresh, unread, unseen_mentions};
-use crate::tui::rooms::conversation::OtherUser;
-use crate::tui::rooms::{conversation, room_members};
+use crate::tui::reading::{
+    attention, read_marker, reader, refresh, unread, unseen_mentions, visibility,
+};
+use crate::tui::rooms::room_members;
 use crate::tui::writing::outbox;
 
 /// Handles the response to a join: the room's state with its newest messages, or the messages that this client has
@@ -138,7 +140,7 @@ pub(super) fn new_message(state: &mut State, message: Message) -> Vec<Effect> {
 /// and is a direct message or mentions the user.
 fn add_message(state: &mut State, at: usize, message: Message, missed: bool) -> bool {
     let mine = state.is_me(&message.uid);
-    let reading = read_marker::is_reading(state, at);
+    let reading = visibility::is_reading(state, at);
     let named = mentions_me(state, &message);
     let ignored = state.ignored.contains(&message.from);
     if mine {

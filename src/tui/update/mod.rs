@@ -2,29 +2,20 @@
 //! to the state start here. The runtime ([`super::runtime`]) changes the state directly only when it starts the client,
 //! collects the drafts, or shows that data could not be saved.
 
-pub(super) mod actions;
 pub(super) mod client_events;
 pub(super) mod incoming;
 pub(super) mod mouse;
 pub(super) mod responses;
+pub(super) mod retention;
 pub(super) mod user_activity;
 
 use crossterm::event::{KeyEvent, KeyEventKind};
 
-use self::actions::{interrupt_twice, perform};
-use super::dialogs::{flash, password_prompt, reaction_picker, search, switcher};
+use super::controls::actions::{interrupt_twice, perform};
 use super::input::composer;
 use super::input::keys::{Action, ListAction, typed};
 use super::model::event::{Effect, TuiEvent};
-use super::model::state::{ConnectionState, Destination, Overlay, PendingRequest, State};
-use super::monitor;
-use super::reading::{
-    attention, navigation, read_marker, reader, refresh, selection, unseen_mentions,
-};
-use super::rooms::conversation;
 use super::view::help;
-use super::writing::completion;
-use super::writing::{message_actions, sending};
 use crate::client::{ClientEvent, Command};
 pub use crate::deprecated_aliases::tui::update::*;
 use crate::private_file::OnDisk;
@@ -32,6 +23,15 @@ use crate::protocol::accounts::TicketCode;
 use crate::protocol::limits::NAME_CHARS_MAX;
 use crate::protocol::server::ServerFrame;
 use crate::protocol::{ClientFrame, Ts, UserName};
+use crate::tui::controls::{completion, message_actions, selection, switcher};
+use crate::tui::dialogs::{password_prompt, reaction_picker, search};
+use crate::tui::model::state::{
+    ConnectionState, Destination, Overlay, PendingRequest, State, flash,
+};
+use crate::tui::reading::{attention, paging, read_marker, reader, refresh, unseen_mentions};
+use crate::tui::rows::screen;
+use crate::tui::writing::sending;
+use crate::tui::{conversation, monitor};
 
 /// Microseconds between two measurements of the round trip time to the node.
 const PING_INTERVAL_US: i64 = 5_000_000;
@@ -86,7 +86,7 @@ pub fn update(state: &mut State, event: TuiEvent) -> Vec<Effect> {
         TuiEvent::Tick(now) => tick(state, now),
     };
     selection::keep_visible(state, is_frequent);
-    effects.extend(navigation::prefetch(state));
+    effects.extend(paging::prefetch(state));
     effects.extend(refresh::request_page(state));
     effects.extend(read_marker::mark_read(state));
     unseen_mentions::update_counts(state);
@@ -229,7 +229,7 @@ fn is_writing(state: &State, action: Option<Action>) -> bool {
 }
 
 fn press_in_help(state: &mut State, action: Option<Action>) -> Vec<Effect> {
-    let page = navigation::page_rows(state).unsigned_abs();
+    let page = screen::page_rows(state).unsigned_abs();
     let last = help::last_row(state);
     let Overlay::Help { row } = &mut state.overlay else {
         return Vec::new();

@@ -3,12 +3,14 @@
 use crossterm::event::{MouseButton, MouseEvent, MouseEventKind};
 use ratatui::layout::Position as Cell;
 
-use crate::tui::dialogs::{flash, reaction_picker, search, switcher};
+use crate::tui::controls::switcher;
+use crate::tui::dialogs::{reaction_picker, search};
 use crate::tui::model::event::Effect;
-use crate::tui::model::state::{Overlay, State};
-use crate::tui::monitor;
+use crate::tui::model::state::{Overlay, State, flash};
 use crate::tui::reading::{navigation, read_marker, reader, selection};
+use crate::tui::rows::screen;
 use crate::tui::view::help;
+use crate::tui::{monitor, view};
 
 /// The rows that one step of the wheel scrolls.
 const WHEEL_ROWS: isize = 3;
@@ -84,10 +86,10 @@ fn click_target(state: &mut State, mouse: &MouseEvent, at: Cell) -> Vec<Effect> 
         Overlay::None if state.monitor.open => return Vec::new(),
         Overlay::None => {}
     }
-    let parts = navigation::screen_regions(state);
+    let parts = screen::screen_regions(state);
     if parts.rooms.contains(at) {
         let row = usize::from(mouse.row - parts.rooms.y);
-        let first = crate::tui::view::first_room_in_sight(state, parts.rooms.height);
+        let first = view::first_room_in_sight(state, parts.rooms.height);
         // The first row of the room list is its heading.
         if row >= 1 && first + row - 1 < state.rooms.len() {
             return navigation::show_room(state, first + row - 1);

@@ -5,8 +5,9 @@ use crate::protocol::accounts::{AccountAnswer, TicketInfo};
 use crate::protocol::error::ErrorCode;
 use crate::protocol::server::{ErrorFrame, History, MemberInfo, RoomInfo};
 use crate::protocol::{RoomRef, Ts, account_text};
+use crate::tui::controls::switcher;
 use crate::tui::dialogs::former_user;
-use crate::tui::dialogs::{password_prompt, search, switcher};
+use crate::tui::dialogs::{password_prompt, search};
 use crate::tui::model::event::Effect;
 use crate::tui::model::room::{former_title, room_title};
 use crate::tui::model::state::{
@@ -14,13 +15,12 @@ use crate::tui::model::state::{
     State,
 };
 use crate::tui::model::timeline::HistoryEdge;
-use crate::tui::monitor;
 use crate::tui::reading::refresh;
 use crate::tui::reading::{first_unread, jump, reader, selection, unread};
-use crate::tui::rooms::conversation;
 use crate::tui::rooms::membership;
 use crate::tui::rooms::{private_rooms, unknown_user};
 use crate::tui::text::sanitize::sanitize_text;
+use crate::tui::{conversation, monitor};
 
 /// Maximum number of room names to remember for completion with Tab.
 const KNOWN_ROOMS_MAX: usize = 500;

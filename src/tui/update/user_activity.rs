@@ -5,10 +5,10 @@ use crate::protocol::server::{
     AwayChanged, MemberInfo, Renamed, TopicChanged, Typing, UserJoined, UserLeft, UserListUpdate,
 };
 use crate::protocol::{Ts, Uid};
+use crate::tui::conversation::{self, OtherUser};
 use crate::tui::model::room::TYPING_ENDS_US;
 use crate::tui::model::state::State;
-use crate::tui::rooms::conversation::OtherUser;
-use crate::tui::rooms::{conversation, room_members};
+use crate::tui::rooms::room_members;
 use crate::tui::text::sanitize::sanitize_text;
 
 /// Returns whether the timeline should show a notice when the user `uid` joins or leaves.

@@ -5,10 +5,11 @@ use ratatui::layout::{Position, Rect};
 use ratatui::text::{Line, Span};
 use ratatui::widgets::Widget;
 
+use super::drawing::draw_lines;
 use crate::protocol::limits::TEXT_CHARS_MAX;
 use crate::tui::input::composer::Purpose;
 use crate::tui::input::keys::Action;
-use crate::tui::model::layout::PROMPT_CELLS;
+use crate::tui::layout::PROMPT_CELLS;
 use crate::tui::model::state::State;
 use crate::tui::text::sanitize::{pad, truncate, width};
 
@@ -26,7 +27,7 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) -> Option<Position> 
     }
     if state.selection.is_some() {
         let keys = super::selected_message::keys(state, usize::from(area.width));
-        super::draw_lines([keys], area, buffer);
+        draw_lines([keys], area, buffer);
         return None;
     }
     let layout = composer.layout(usize::from(area.width - PROMPT_CELLS));
@@ -46,7 +47,7 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) -> Option<Position> 
             Span::styled(text.clone(), style),
         ])
     });
-    super::draw_lines(lines.collect::<Vec<_>>(), area, buffer);
+    draw_lines(lines.collect::<Vec<_>>(), area, buffer);
     if composer.is_empty() && composer.purpose == Purpose::New {
         let here = match state.room() {
             Some(_) => "write here",
@@ -98,7 +99,7 @@ pub fn draw_context(state: &State, area: Rect, buffer: &mut Buffer) {
         Span::styled(text, theme.quiet()),
         Span::styled(leave, theme.quiet()),
     ]);
-    super::draw_lines([line], area, buffer);
+    draw_lines([line], area, buffer);
 }
 
 /// Draws how many more characters fit into a message, if only a few are left.

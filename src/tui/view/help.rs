@@ -5,6 +5,7 @@ use ratatui::layout::{Constraint, Rect};
 use ratatui::text::{Line, Span};
 use ratatui::widgets::Block;
 
+use super::drawing::{draw_lines, draw_panel};
 use crate::tui::commands::COMMANDS;
 use crate::tui::input::keys::{Action, HelpSection};
 use crate::tui::model::state::State;
@@ -47,10 +48,10 @@ pub fn draw(state: &State, row: usize, screen: Rect, buffer: &mut Buffer) {
     let on = key(Action::PageDown, "goes on");
     let off = key(Action::Cancel, "leaves");
     let title = format!(" help{on}{off} ");
-    let inner = super::draw_panel(&title, state.theme.quiet(), area, buffer);
+    let inner = draw_panel(&title, state.theme.quiet(), area, buffer);
     let lines = text(state, usize::from(inner.width));
     let last = lines.len().saturating_sub(usize::from(inner.height));
-    super::draw_lines(lines.into_iter().skip(row.min(last)), inner, buffer);
+    draw_lines(lines.into_iter().skip(row.min(last)), inner, buffer);
 }
 
 fn text(state: &State, cells: usize) -> Vec<Line<'static>> {

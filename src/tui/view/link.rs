@@ -5,7 +5,7 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Rect};
 use ratatui::style::{Color, Style};
 
-use super::{BORDER, draw_panel, key_hint};
+use super::drawing::{BORDER, draw_lines, draw_panel, key_hint};
 use crate::tui::input::keys::Action;
 use crate::tui::model::state::{NewLink, State};
 use crate::tui::text::wrap::wrap;
@@ -49,7 +49,7 @@ pub fn draw(state: &State, link: &NewLink, screen: Rect, buffer: &mut Buffer) {
     let closes = key_hint(state, Action::Cancel, "closes");
     let title = format!(" link{copies}{closes} ");
     let inner = draw_panel(&title, state.theme.quiet(), area, buffer);
-    super::draw_lines(text, inner, buffer);
+    draw_lines(text, inner, buffer);
     if let Some(picture) = picture {
         let left = inner.x + (inner.width - picture.columns()) / 2;
         picture.draw(left, inner.y + text_rows, buffer);

@@ -3,7 +3,7 @@
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Rect};
 
-use super::{BORDER, draw_panel};
+use super::drawing::{BORDER, draw_lines, draw_panel};
 use crate::tui::input::keys::Action;
 use crate::tui::model::state::State;
 use crate::tui::text::wrap::wrap;
@@ -21,5 +21,5 @@ pub fn draw(state: &State, text: &str, screen: Rect, buffer: &mut Buffer) {
     let goes_on = state.keys.first(Action::Send);
     let title = goes_on.map_or(String::new(), |key| format!(" {key} goes on "));
     let inner = draw_panel(&title, state.theme.quiet(), area, buffer);
-    super::draw_lines(lines, inner, buffer);
+    draw_lines(lines, inner, buffer);
 }

@@ -5,13 +5,14 @@ use ratatui::layout::{Constraint, Rect};
 use ratatui::text::{Line, Span};
 use ratatui::widgets::Widget;
 
+use super::drawing::draw_lines;
 use super::rooms::room_unread_label;
 use crate::protocol::account_text::kept_for;
 use crate::tui::input::keys::Action;
 use crate::tui::model::room::{Membership, ScrollPosition, TuiRoom};
 use crate::tui::model::state::{Completion, ConnectionState, State};
 use crate::tui::model::timeline::HistoryEdge;
-use crate::tui::reading::navigation::{screen_regions, timeline_view};
+use crate::tui::rows::screen::{screen_regions, timeline_view};
 use crate::tui::rows::viewport::Row;
 use crate::tui::text::sanitize::{truncate, width};
 use crate::tui::text::theme::Theme;
@@ -30,7 +31,7 @@ pub fn draw_topic(state: &State, area: Rect, buffer: &mut Buffer) {
     let cells = cells.saturating_sub(width(&aside) + 1);
     let right = Line::from(Span::styled(aside, aside_style)).right_aligned();
     right.render(area, buffer);
-    super::draw_lines([topic_line(room, theme, cells)], area, buffer);
+    draw_lines([topic_line(room, theme, cells)], area, buffer);
 }
 
 /// Returns the room's title, topic and retention in a line of at most `cells`. If they do not fit, shortens first the
@@ -96,7 +97,7 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
     if rows.iter().all(Row::is_blank) {
         return draw_empty(empty_reason(state, room), state, area, buffer);
     }
-    super::draw_lines(rows.into_iter().map(|row| row.line), area, buffer);
+    draw_lines(rows.into_iter().map(|row| row.line), area, buffer);
 }
 
 fn empty_reason(state: &State, room: &TuiRoom) -> &'static str {
@@ -152,7 +153,7 @@ pub fn draw_notice(state: &State, area: Rect, buffer: &mut Buffer) {
             Line::from(Span::styled(writers, theme.quiet()))
         }
     };
-    super::draw_lines([words], area, buffer);
+    draw_lines([words], area, buffer);
     let below = Line::from(Span::styled(below, theme.accent()));
     below.right_aligned().render(area, buffer);
 }

@@ -2,6 +2,7 @@
 //! [`sanitize`](super::text::sanitize).
 
 mod composer;
+mod drawing;
 pub mod help;
 mod link;
 mod lost_room;
@@ -18,24 +19,15 @@ mod status;
 mod switcher;
 
 use ratatui::Frame;
-use ratatui::buffer::Buffer;
-use ratatui::layout::{Position, Rect};
-use ratatui::style::Style;
-use ratatui::text::Line;
-use ratatui::widgets::{Block, Clear, Widget};
-use unicode_segmentation::UnicodeSegmentation;
+use ratatui::layout::Position;
 
-use super::input::keys::Action;
 use super::model::state::{Overlay, State};
-use super::reading::navigation;
-use super::text::sanitize::terminal_cells;
+use crate::tui::rows::screen;
 
-pub use rooms::{first_in_sight as first_room_in_sight, unread_label};
+pub use rooms::first_in_sight as first_room_in_sight;
 
+pub use super::text::unread_label::unread_label;
 pub use crate::deprecated_aliases::tui::view::*;
-
-/// The cells that a panel's border adds to the width and to the height: one on each side.
-const BORDER: u16 = 2;
 
 pub fn draw(state: &State, frame: &mut Frame<'_>) {
     if state.monitor.open {
@@ -44,7 +36,7 @@ pub fn draw(state: &State, frame: &mut Frame<'_>) {
         state.theme.fill(frame.buffer_mut());
         return;
     }
-    let parts = navigation::screen_regions(state);
+    let parts = screen::screen_regions(state);
     rooms::draw(state, parts.rooms, frame.buffer_mut());
     people::draw(state, parts.people, frame.buffer_mut());
     messages::draw_topic(state, parts.topic, frame.buffer_mut());
@@ -90,57 +82,5 @@ fn draw_overlay(state: &State, cursor: Option<Position>, frame: &mut Frame<'_>) 
     };
     if let Some(cursor) = cursor {
         frame.set_cursor_position(cursor);
-    }
-}
-
-/// Clears `area`, draws a border with a title around it, and returns the area inside the border.
-fn draw_panel(title: &str, border: Style, area: Rect, buffer: &mut Buffer) -> Rect {
-    let block = Block::bordered().border_style(border).title(title);
-    let inner = block.inner(area);
-    Clear.render(area, buffer);
-    block.render(area, buffer);
-    inner
-}
-
-/// Returns a part of a panel's title such as ` · Esc closes`, or nothing if the action has no key.
-fn key_hint(state: &State, action: Action, does: &str) -> String {
-    let label = state.keys.first(action);
-    label.map_or(String::new(), |label| format!(" · {label} {does}"))
-}
-
-/// Draws lines one below the other, as far as they fit.
-fn draw_lines(lines: impl IntoIterator<Item = Line<'static>>, area: Rect, buffer: &mut Buffer) {
-    for (row, line) in area.rows().zip(lines) {
-        draw_line(&line, row, buffer);
-    }
-}
-
-/// Draws a line as far as it fits. Use this instead of ratatui's method, which puts a letter with a spacing vowel sign,
-/// such as Hindi `का`, into one cell although the pair takes two. The vowel sign can then stay on the screen after a
-/// redraw.
-fn draw_line(line: &Line<'_>, row: Rect, buffer: &mut Buffer) {
-    let row = row.intersection(buffer.area);
-    if row.is_empty() {
-        return;
-    }
-    buffer.set_style(row, line.style);
-    let mut x = row.x;
-    for span in &line.spans {
-        let graphemes = span.content.graphemes(true);
-        for (piece, cells) in graphemes.flat_map(terminal_cells) {
-            let end = x.saturating_add(u16::try_from(cells).unwrap_or(u16::MAX));
-            if end > row.right() {
-                return;
-            }
-            if end == x {
-                continue;
-            }
-            let style = line.style.patch(span.style);
-            buffer[(x, row.y)].set_symbol(piece).set_style(style);
-            for hidden in x + 1..end {
-                buffer[(hidden, row.y)].reset();
-            }
-            x = end;
-        }
     }
 }

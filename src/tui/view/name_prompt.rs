@@ -4,10 +4,10 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Position, Rect};
 use ratatui::text::{Line, Span};
 
-use super::{draw_panel, key_hint};
-use crate::tui::dialogs::password_prompt::{PasswordPrompt, PasswordPurpose};
+use super::drawing::{draw_lines, draw_panel, key_hint};
 use crate::tui::input::composer::Composer;
 use crate::tui::input::keys::Action;
+use crate::tui::model::password_prompt::{PasswordPrompt, PasswordPurpose};
 use crate::tui::model::state::State;
 use crate::tui::text::sanitize::width;
 use crate::tui::text::wrap::wrap;
@@ -98,7 +98,7 @@ fn draw_prompt(
     lines.push(Line::default());
     let row = u16::try_from(lines.len()).unwrap_or(0);
     lines.push(Line::from(vec![Span::styled("> ", theme.strong()), typed]));
-    super::draw_lines(lines, inner, buffer);
+    draw_lines(lines, inner, buffer);
     let x = inner.x + 2 + u16::try_from(cursor_cell).unwrap_or(0);
     (row < inner.height)
         .then(|| Position::new(x.min(inner.right().saturating_sub(1)), inner.y + row))

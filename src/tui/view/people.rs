@@ -5,6 +5,7 @@ use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Borders, Widget};
 
+use super::drawing::draw_lines;
 use crate::protocol::server::UserInfo;
 use crate::tui::model::state::State;
 use crate::tui::text::sanitize::truncate;
@@ -42,7 +43,7 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
         Line::from(Span::styled(text, state.theme.quiet()))
     });
     let all = std::iter::once(heading).chain(rows).chain(rest);
-    super::draw_lines(all, inner, buffer);
+    draw_lines(all, inner, buffer);
 }
 
 fn row(state: &State, user: &UserInfo, cells: usize) -> Line<'static> {

@@ -4,9 +4,10 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 use ratatui::text::{Line, Span};
 
+use super::drawing::draw_lines;
 use crate::tui::input::composer::Composer;
 use crate::tui::input::picker::Picker;
-use crate::tui::model::layout::PickerParts;
+use crate::tui::layout::PickerParts;
 use crate::tui::model::state::State;
 use crate::tui::text::sanitize::truncate;
 
@@ -23,7 +24,7 @@ pub fn draw<'a, T>(
     let rows = usize::from(parts.list.height);
     let entries = picker.found.iter().enumerate();
     let in_sight = entries.skip(picker.visible_start(rows)).take(rows);
-    super::draw_lines(
+    draw_lines(
         in_sight.map(|(at, entry)| row(at, entry)),
         parts.list,
         buffer,
@@ -31,7 +32,7 @@ pub fn draw<'a, T>(
     if picker.found.is_empty() {
         let words = truncate("  nothing has that name", usize::from(parts.list.width));
         let words = Span::styled(words, state.theme.quiet());
-        super::draw_lines([Line::from(words)], parts.list, buffer);
+        draw_lines([Line::from(words)], parts.list, buffer);
     }
     draw_input(state, &picker.input, hint, parts.input, buffer)
 }
@@ -53,7 +54,7 @@ pub fn draw_input(
         Span::raw(text.unwrap_or_default()),
         Span::styled(truncate(hint, cells), state.theme.quiet()),
     ]);
-    super::draw_lines([line], area, buffer);
+    draw_lines([line], area, buffer);
     let x = area.x + 2 + u16::try_from(layout.cursor_cell).unwrap_or(0);
     (!area.is_empty()).then(|| Position::new(x.min(area.right() - 1), area.y))
 }

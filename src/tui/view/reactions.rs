@@ -4,8 +4,10 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Position;
 use ratatui::text::{Line, Span};
 
+use super::drawing::draw_panel;
 use super::picker;
-use crate::tui::dialogs::reaction_picker::{ReactionOption, ReactionPicker, parts};
+use crate::tui::dialogs::reaction_picker::parts;
+use crate::tui::model::reaction_picker::{ReactionOption, ReactionPicker};
 use crate::tui::model::state::State;
 use crate::tui::text::sanitize::{pad, sanitize_text, truncate, width};
 
@@ -16,7 +18,7 @@ const EMOJI_CELLS: usize = 3;
 pub fn draw(state: &State, over: &ReactionPicker, buffer: &mut Buffer) -> Option<Position> {
     let theme = state.theme;
     let parts = parts(state);
-    super::draw_panel(" react with ", theme.quiet(), parts.frame, buffer);
+    draw_panel(" react with ", theme.quiet(), parts.frame, buffer);
     let cells = usize::from(parts.list.width);
     let hint = if over.are_numbered() {
         "a number, or a :name:"

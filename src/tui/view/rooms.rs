@@ -6,12 +6,11 @@ use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Borders, Widget};
 
+use super::drawing::draw_lines;
 use crate::tui::model::room::{Membership, TuiRoom, total_attention};
 use crate::tui::model::state::State;
 use crate::tui::text::sanitize::{pad, width};
-
-/// The highest number of unread messages that is shown; a higher count appears as "99+".
-const COUNTED_MAX: u32 = 99;
+use crate::tui::text::unread_label::unread_label;
 
 /// Marks a room with an unsent draft.
 const DRAFT: &str = "✎";
@@ -29,7 +28,7 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
     let first = first_in_sight(state, area.height);
     let rooms = state.rooms.iter().enumerate().skip(first);
     let rows = rooms.map(|(at, room)| row(state, at, room, usize::from(inner.width)));
-    super::draw_lines(std::iter::once(heading).chain(rows), inner, buffer);
+    draw_lines(std::iter::once(heading).chain(rows), inner, buffer);
     let last = first + usize::from(inner.height).saturating_sub(1);
     for (rooms, sign, y) in [
         (state.rooms.get(..first), "↑", inner.y),
@@ -68,21 +67,6 @@ pub fn first_in_sight(state: &State, height: u16) -> usize {
 /// direct messages; a plain `5` means five ordinary ones. If `short` is true, `!2 5` becomes `!2`.
 pub fn room_unread_label(room: &TuiRoom, short: bool) -> String {
     unread_label(room.attention_count(), room.personal_unread(), short)
-}
-
-/// Formats an unread count. `!2 5` means five unread messages, of which two (`urgent`) are mentions or direct messages.
-/// If `short` is true, `!2 5` becomes `!2`.
-pub fn unread_label(unread: u32, urgent: u32, short: bool) -> String {
-    let number = |count: u32| match count {
-        0..=COUNTED_MAX => count.to_string(),
-        _ => format!("{COUNTED_MAX}+"),
-    };
-    match (unread, urgent) {
-        (0, 0) => String::new(),
-        (_, 0) => number(unread),
-        (_, _) if unread > urgent && !short => format!("!{} {}", number(urgent), number(unread)),
-        (_, _) => format!("!{}", number(urgent)),
-    }
 }
 
 fn row(state: &State, at: usize, room: &TuiRoom, cells: usize) -> Line<'static> {

@@ -6,12 +6,13 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Clear, Widget};
 
+use super::drawing::draw_lines;
 use crate::protocol::Ts;
 use crate::protocol::server::Message;
-use crate::tui::dialogs::search::Phase;
 use crate::tui::input::keys::{Action, ListAction};
-use crate::tui::model::layout::{result_rows, search as regions, visible_results};
+use crate::tui::layout::{result_rows, search as regions, visible_results};
 use crate::tui::model::room::room_title;
+use crate::tui::model::search::Phase;
 use crate::tui::model::state::State;
 use crate::tui::text::sanitize::{truncate, width};
 use crate::tui::text::search_highlight::{highlight, query_words};
@@ -50,7 +51,7 @@ pub fn draw(state: &State, buffer: &mut Buffer) -> Option<Position> {
     let cursor =
         super::picker::draw_input(state, &state.search.list.input, "", parts.input, buffer);
     let lines = result_lines(state, parts.list);
-    super::draw_lines(lines, parts.list, buffer);
+    draw_lines(lines, parts.list, buffer);
     cursor
 }
 

@@ -5,9 +5,10 @@ use ratatui::text::{Line, Span};
 use crate::protocol::Ts;
 use crate::tui::input::keys::{Action, MessageAction};
 use crate::tui::model::event::OutboxEntry;
+use crate::tui::model::selection::SelectedMessage;
 use crate::tui::model::state::State;
 use crate::tui::model::timeline::Post;
-use crate::tui::reading::selection::{SelectedMessage, chosen};
+use crate::tui::reading::selection::chosen;
 use crate::tui::text::sanitize::{sanitize_text, truncate, width};
 
 /// The label of the key that leaves the selection.

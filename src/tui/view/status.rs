@@ -6,8 +6,9 @@ use ratatui::layout::Rect;
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
-use crate::tui::dialogs::flash::{self, SIGN_CELLS};
-use crate::tui::model::state::{ConnectionState, State};
+use super::drawing::draw_lines;
+use crate::tui::model::state::flash::SIGN_CELLS;
+use crate::tui::model::state::{ConnectionState, State, flash};
 use crate::tui::text::sanitize::{sanitize_text, truncate, width};
 
 const SEPARATOR: &str = " · ";
@@ -29,7 +30,7 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
             let row = Span::styled(fit_words(&row, room), style);
             Line::from(vec![head, row])
         });
-        return super::draw_lines(lines, area, buffer);
+        return draw_lines(lines, area, buffer);
     }
     let name = state.me.as_ref().map(|me| {
         let away = if me.away { " (away)" } else { "" };
@@ -58,7 +59,7 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
         }
         spans.push(part);
     }
-    super::draw_lines([Line::from(spans)], area, buffer);
+    draw_lines([Line::from(spans)], area, buffer);
 }
 
 /// Selects the parts that fit on the line. `words` has alternative texts about the connection, the longest first. If

@@ -4,18 +4,13 @@
 
 use super::outbox;
 use crate::protocol::server::{ErrorFrame, MessageUpdate, Place};
-use crate::protocol::text::{parse_emoji, parse_topic};
-use crate::protocol::{ClientFrame, MessageId, Nonce, RoomRef};
-use crate::tui::commands::Outcome;
+use crate::protocol::{MessageId, Nonce};
 use crate::tui::model::event::{Effect, OutboxChange, OutboxContent, OutboxEntry};
+use crate::tui::model::outcome::Outcome;
 use crate::tui::model::room::TuiRoom;
 use crate::tui::model::state::State;
 use crate::tui::model::timeline::HistoryEdge;
 use crate::tui::reading::refresh;
-
-/// A node usually responds within this many microseconds. Only after this time does the screen label a change as
-/// pending.
-const USUAL_RESPONSE_US: i64 = 500_000;
 
 /// Submits an edit, deletion, reaction or topic change in the shown room.
 ///
@@ -23,52 +18,6 @@ const USUAL_RESPONSE_US: i64 = 500_000;
 /// If no room is shown.
 pub fn submit(state: &mut State, change: OutboxChange) -> Outcome {
     outbox::submit(state, OutboxContent::Change { change })
-}
-
-/// Returns a label, such as " … deleting", for each change to this message that no node has acknowledged yet. Leaves
-/// out changes that the user has made only a moment ago, unless the client is offline.
-pub fn pending_labels(state: &State, id: &MessageId) -> Vec<&'static str> {
-    let is_slow =
-        |own: &OutboxEntry| !state.is_online() || state.now.0 - own.ts.0 > USUAL_RESPONSE_US;
-    let slow = outbox::changes(state).filter(|(own, _)| is_slow(own));
-    let words = slow.filter_map(|(_, change)| match change {
-        OutboxChange::Edit { id: of, .. } if of == id => Some(" … changing"),
-        OutboxChange::Delete { id: of } if of == id => Some(" … deleting"),
-        OutboxChange::React { id: of, .. } if of == id => Some(" … reacting"),
-        OutboxChange::Edit { .. }
-        | OutboxChange::Delete { .. }
-        | OutboxChange::React { .. }
-        | OutboxChange::Topic { .. } => None,
-    });
-    words.collect()
-}
-
-/// Returns the text of the user's newest edit of a message, if no node has acknowledged the edit.
-pub fn pending_text<'a>(state: &'a State, id: &MessageId) -> Option<&'a str> {
-    let mut changes = outbox::changes(state).rev();
-    changes.find_map(|(_, change)| match change {
-        OutboxChange::Edit { id: of, text } if of == id => Some(text.as_str()),
-        _ => None,
-    })
-}
-
-/// Returns whether a pending change adds (true) or removes (false) the user's reaction `emoji`, or `None` if no change
-/// to this reaction is pending.
-pub fn pending_reaction(state: &State, id: &MessageId, emoji: &str) -> Option<bool> {
-    let mut changes = outbox::changes(state).rev();
-    changes.find_map(|(_, change)| match change {
-        OutboxChange::React {
-            id: of,
-            emoji: with,
-            on,
-        } if of == id && with == emoji => Some(*on),
-        _ => None,
-    })
-}
-
-pub fn is_being_deleted(state: &State, id: &MessageId) -> bool {
-    let mut changes = outbox::changes(state);
-    changes.any(|(_, change)| matches!(change, OutboxChange::Delete { id: of } if of == id))
 }
 
 /// Removes an acknowledged change from the outbox and applies it to the timeline at once, because the update that the
@@ -137,20 +86,6 @@ impl OutboxChange {
         }
     }
 
-    /// Returns whether the emoji or topic is valid. The change may come from the outbox file, which the user may have
-    /// edited.
-    pub fn is_valid(&self) -> bool {
-        match self {
-            OutboxChange::Edit { .. } | OutboxChange::Delete { .. } => true,
-            OutboxChange::React { emoji, .. } => {
-                parse_emoji(emoji).is_ok_and(|parsed| parsed == *emoji)
-            }
-            OutboxChange::Topic { topic } => {
-                parse_topic(topic).is_ok_and(|parsed| parsed == *topic)
-            }
-        }
-    }
-
     /// Converts this edit, deletion or reaction into a `MessageUpdate`. Returns `None` if its message is not loaded.
     fn into_update(self, room: &TuiRoom, place: Place, me: &str) -> Option<MessageUpdate> {
         let (OutboxChange::Edit { id, .. }
@@ -191,38 +126,5 @@ impl OutboxChange {
             OutboxChange::Topic { .. } => {}
         }
         Some(update)
-    }
-
-    pub fn frame(self, room: RoomRef, nonce: Option<Nonce>) -> ClientFrame {
-        let after = None;
-        match self {
-            OutboxChange::Edit { id, text } => ClientFrame::Edit {
-                room,
-                id,
-                text,
-                nonce,
-                after,
-            },
-            OutboxChange::Delete { id } => ClientFrame::Delete {
-                room,
-                id,
-                nonce,
-                after,
-            },
-            OutboxChange::React { id, emoji, on } => ClientFrame::React {
-                room,
-                id,
-                emoji,
-                on,
-                nonce,
-                after,
-            },
-            OutboxChange::Topic { topic } => ClientFrame::Topic {
-                room,
-                topic,
-                nonce,
-                after,
-            },
-        }
     }
 }

@@ -1,8 +1,6 @@
-//! Handlers for writing: drafts, completion, sending, editing and deleting.
+//! Handlers for writing: drafts, the outbox, sending, editing and deleting.
 
 pub(super) mod changes;
-pub(super) mod completion;
 pub(super) mod drafts;
-pub(super) mod message_actions;
 pub(super) mod outbox;
 pub(super) mod sending;

@@ -2,21 +2,20 @@
 
 use super::changes;
 use super::outbox;
-use crate::private_file::OnDisk;
 use crate::protocol::error::ErrorCode;
 use crate::protocol::outgoing_text::messages;
-use crate::protocol::password::Password;
 use crate::protocol::server::{ErrorFrame, Message, Sent};
 use crate::protocol::{ClientFrame, MessageId, Nonce, Text};
-use crate::tui::commands::{self, Outcome};
+use crate::tui::conversation;
 use crate::tui::input::composer::Purpose;
 use crate::tui::input::keys::Action;
 use crate::tui::model::event::{Effect, OutboxChange, OutboxContent};
+use crate::tui::model::outcome::Outcome;
 use crate::tui::model::room::Membership;
 use crate::tui::model::state::State;
 use crate::tui::model::timeline::HistoryEdge;
+use crate::tui::model::unsent;
 use crate::tui::reading::reader;
-use crate::tui::rooms::conversation;
 use crate::tui::rooms::{room_members, unknown_user};
 
 /// Maximum number of messages into which the client splits a long text, such as a log.
@@ -24,74 +23,6 @@ const PARTS_MAX: usize = 10;
 
 /// While the user keeps typing, the client repeats the typing notice after this many microseconds.
 const TYPING_INTERVAL_US: i64 = 3_000_000;
-
-/// Handles Enter: sends the composer's text or runs its command. If that fails, the text stays in the composer and the
-/// user sees the reason.
-pub fn submit(state: &mut State) -> Vec<Effect> {
-    let room = state.room().map(|room| room.name.clone());
-    let composer = state.composer_mut();
-    let (text, purpose) = (composer.text(), composer.purpose.clone());
-    if text.trim().is_empty() {
-        return Vec::new();
-    }
-    let is_password = |chosen: &Password| chosen.as_str() == text.trim();
-    if state
-        .chosen_password
-        .take()
-        .as_ref()
-        .is_some_and(is_password)
-    {
-        state.composer_mut().reset();
-        state.flash_news("that was your new password: it was not sent, and once was enough");
-        return Vec::new();
-    }
-    let composer = state.composer_mut();
-    if matches!(purpose, Purpose::Edit(_)) && composer.is_unchanged() {
-        composer.leave();
-        return Vec::new();
-    }
-    // Take the text out of the composer first, because a command may leave the room or load another text into the
-    // composer.
-    let previous = composer.take();
-    // Clear the flash (the notice on the bottom line), because it refers to the previous input.
-    state.flash = None;
-    let outcome = match purpose {
-        Purpose::New => send_or_run(state, &text, None),
-        Purpose::Reply(id) => send_or_run(state, &text, Some(id)),
-        Purpose::Edit(id) => edit(state, id, &text),
-    };
-    match outcome {
-        Ok(mut effects) => {
-            let here = room.and_then(|name| state.find(&name));
-            let draft = here.and_then(|room| room.draft.take());
-            effects.extend(draft.map(|_| Effect::KeepDrafts(OnDisk::Later)));
-            if !commands::may_contain_password(&text) {
-                state.sent_lines.push(text);
-            }
-            effects
-        }
-        Err(why) if commands::may_contain_password(&text) => {
-            state.flash_error(why);
-            Vec::new()
-        }
-        Err(why) => {
-            *state.composer_mut() = previous;
-            state.refused = text.starts_with('/').then_some(text);
-            state.flash_error(why);
-            Vec::new()
-        }
-    }
-}
-
-/// Runs a line that starts with a slash as a command. To send a message that starts with a slash, the user types
-/// two slashes.
-fn send_or_run(state: &mut State, text: &str, reply_to: Option<MessageId>) -> Outcome {
-    match text.strip_prefix('/') {
-        None => send(state, text, reply_to),
-        Some(rest) if rest.starts_with('/') => send(state, rest, reply_to),
-        Some(line) => commands::run(state, line),
-    }
-}
 
 /// Parses a text to send. Trims the end, because pasted text usually ends with a newline.
 pub fn parse(text: &str) -> Result<Text, String> {
@@ -127,7 +58,7 @@ pub fn edit(state: &mut State, id: MessageId, text: &str) -> Outcome {
     let text = parse(text)?;
     let held = state.room().and_then(|room| room.timeline.message(&id));
     let held = held.and_then(|message| message.text.as_deref());
-    if changes::pending_text(state, &id).or(held) == Some(text.as_str()) {
+    if unsent::pending_text(state, &id).or(held) == Some(text.as_str()) {
         return Ok(Vec::new());
     }
     changes::submit(state, OutboxChange::Edit { id, text })
@@ -145,7 +76,7 @@ pub fn react(state: &mut State, id: MessageId, emoji: String) -> Outcome {
     let me = state.me.as_ref().map(|me| &me.name);
     let names = message.reactions.get(&emoji);
     let stored = names.zip(me).is_some_and(|(names, me)| names.contains(me));
-    let on = !changes::pending_reaction(state, &id, &emoji).unwrap_or(stored);
+    let on = !unsent::pending_reaction(state, &id, &emoji).unwrap_or(stored);
     changes::submit(state, OutboxChange::React { id, emoji, on })
 }
 
@@ -189,7 +120,7 @@ pub fn check_none_pending(state: &State) -> Result<(), String> {
 /// Returns whether the shown room has messages that no node has acknowledged.
 pub fn has_pending(state: &State) -> bool {
     let room = state.room().map_or("", |room| &room.name);
-    outbox::messages_in(state, room).next().is_some()
+    unsent::messages_in(state, room).next().is_some()
 }
 
 /// Returns the user's newest message in the shown room.
@@ -199,7 +130,7 @@ pub fn has_pending(state: &State) -> bool {
 pub fn last_own(state: &State) -> Result<MessageId, String> {
     check_none_pending(state)?;
     let stays =
-        |message: &Message| !message.deleted && !changes::is_being_deleted(state, &message.id);
+        |message: &Message| !message.deleted && !unsent::is_being_deleted(state, &message.id);
     newest_first(state)?
         .find(|message| state.can_edit(message) && stays(message))
         .map(|message| message.id.clone())
@@ -216,7 +147,7 @@ pub fn begin_edit(state: &mut State) {
 
 /// Loads one of the user's messages into the composer to edit it.
 pub fn edit_in_composer(state: &mut State, id: MessageId) {
-    let under_way = changes::pending_text(state, &id).map(str::to_owned);
+    let under_way = unsent::pending_text(state, &id).map(str::to_owned);
     let Some(room) = state.room_mut() else { return };
     let message = room.timeline.message(&id);
     let text = under_way.or_else(|| message.and_then(|message| message.text.clone()));

@@ -1,25 +1,9 @@
 //! The messages that can be selected, and their order.
 
-use crate::protocol::{MessageId, Nonce};
-use crate::tui::model::event::OutboxEntry;
+use crate::tui::model::selection::{MessageTarget, SelectedMessage};
 use crate::tui::model::state::State;
-use crate::tui::model::timeline::{HistoryEdge, Post};
-use crate::tui::writing::outbox;
-
-/// Identifies a message that can be selected.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum MessageTarget {
-    Post(MessageId),
-    /// A message of this user that no node has acknowledged.
-    Pending(Nonce),
-}
-
-/// The data of a selected message.
-#[derive(Clone, Copy, Debug)]
-pub enum SelectedMessage<'a> {
-    Post(&'a Post),
-    Pending(&'a OutboxEntry),
-}
+use crate::tui::model::timeline::HistoryEdge;
+use crate::tui::model::unsent;
 
 /// Finds the message in the shown room.
 pub(super) fn find_selected<'a>(
@@ -29,7 +13,7 @@ pub(super) fn find_selected<'a>(
     let room = state.room()?;
     match target {
         MessageTarget::Post(id) => room.timeline.post(id).map(SelectedMessage::Post),
-        MessageTarget::Pending(nonce) => outbox::messages_in(state, &room.name)
+        MessageTarget::Pending(nonce) => unsent::messages_in(state, &room.name)
             .find(|own| own.nonce == *nonce)
             .map(SelectedMessage::Pending),
     }
@@ -78,7 +62,7 @@ fn in_order(state: &State, from: &MessageTarget) -> Vec<MessageTarget> {
     let posts = posts.map(|post| MessageTarget::Post(post.message.id.clone()));
     let mut all: Vec<MessageTarget> = posts.collect();
     if room.timeline.newer == HistoryEdge::End || matches!(from, MessageTarget::Pending(_)) {
-        let unsent = outbox::messages_in(state, &room.name);
+        let unsent = unsent::messages_in(state, &room.name);
         all.extend(unsent.map(|own| MessageTarget::Pending(own.nonce.clone())));
     }
     all

@@ -7,15 +7,15 @@ use ratatui::text::{Line, Span};
 
 use crate::protocol::Ts;
 use crate::protocol::stats::{NodeFigures, PeerFigures};
-use crate::tui::dialogs::flash;
-use crate::tui::model::state::State;
-use crate::tui::monitor::alarms::alarms;
-use crate::tui::monitor::cluster::{Cluster, MonitoredNode, NodeState, SAMPLES_MAX, Sample};
-use crate::tui::monitor::columns::link_state;
-use crate::tui::monitor::report::down_state;
-use crate::tui::monitor::{Detail, format};
+use crate::tui::model::monitor::alarms::alarms;
+use crate::tui::model::monitor::cluster::{Cluster, MonitoredNode, NodeState, SAMPLES_MAX, Sample};
+use crate::tui::model::monitor::columns::link_state;
+use crate::tui::model::monitor::report::down_state;
+use crate::tui::model::monitor::{Detail, format};
+use crate::tui::model::state::{State, flash};
 use crate::tui::text::sanitize::{pad, truncate, width};
 use crate::tui::text::theme::Theme;
+use crate::tui::view::drawing::draw_lines;
 
 /// The width of the column of titles, in cells.
 const TITLE_CELLS: usize = 16;
@@ -39,7 +39,7 @@ pub fn draw(state: &State, about: &Detail, area: Rect, buffer: &mut Buffer) {
     let lines = lines(state, about, usize::from(area.width));
     let last = lines.len().saturating_sub(usize::from(area.height));
     let from = state.monitor.detail_row.min(last);
-    crate::tui::view::draw_lines(lines.into_iter().skip(from), area, buffer);
+    draw_lines(lines.into_iter().skip(from), area, buffer);
 }
 
 /// Returns how many rows the details can be scrolled down.

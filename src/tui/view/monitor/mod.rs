@@ -10,14 +10,14 @@ use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Clear, Widget};
 
-use crate::tui::dialogs::flash;
+use super::drawing::draw_lines;
 use crate::tui::input::keys::{Action, MonitorAction};
-use crate::tui::model::layout::split_rows;
+use crate::tui::layout::split_rows;
+use crate::tui::model::monitor::alarms::{Alarm, Level, alarms};
+use crate::tui::model::monitor::cluster::NodeState;
+use crate::tui::model::monitor::{List, Monitor, NOT_ADMIN_TEXT, format};
 use crate::tui::model::room::total_attention;
-use crate::tui::model::state::{ConnectionState, State};
-use crate::tui::monitor::alarms::{Alarm, Level, alarms};
-use crate::tui::monitor::cluster::NodeState;
-use crate::tui::monitor::{List, Monitor, NOT_ADMIN_TEXT, format};
+use crate::tui::model::state::{ConnectionState, State, flash};
 use crate::tui::text::sanitize::{truncate, width};
 use crate::tui::text::theme::Theme;
 use crate::tui::text::wrap::wrap;
@@ -49,7 +49,7 @@ pub fn draw(state: &State, screen: Rect, buffer: &mut Buffer) {
             ..screen
         };
         let text = wrap(&[(&words, state.theme.accent())], usize::from(room.width));
-        return super::draw_lines(text, room, buffer);
+        return draw_lines(text, room, buffer);
     }
     sparklines::draw_totals(state.theme, cluster, parts.sparks, buffer);
     match &state.monitor.detail {
@@ -157,7 +157,7 @@ fn header(state: &State, alarms: &[Alarm], area: Rect, buffer: &mut Buffer) {
             theme.accent(),
         ));
     }
-    super::draw_lines([fit_parts(spans, area.width)], area, buffer);
+    draw_lines([fit_parts(spans, area.width)], area, buffer);
 }
 
 /// Joins as many leading `spans` as fit into the width `cells`. The first one always stays; if it is too long, the
@@ -242,7 +242,7 @@ fn alarm_lines(theme: Theme, alarms: &[Alarm], area: Rect, buffer: &mut Buffer) 
             Span::styled(more, theme.quiet()),
         ])
     };
-    super::draw_lines(alarms.iter().enumerate().take(room).map(line), area, buffer);
+    draw_lines(alarms.iter().enumerate().take(room).map(line), area, buffer);
 }
 
 /// Returns the first key of an action, followed by what the action does. Returns `None` if the action has no key.

@@ -4,11 +4,12 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
+use crate::tui::model::monitor::cluster::{Cluster, SAMPLES_MAX, Sample, Totals};
+use crate::tui::model::monitor::format;
 use crate::tui::model::state::State;
-use crate::tui::monitor::cluster::{Cluster, SAMPLES_MAX, Sample, Totals};
-use crate::tui::monitor::format;
 use crate::tui::text::sanitize::{pad, width};
 use crate::tui::text::theme::Theme;
+use crate::tui::view::drawing::draw_lines;
 
 /// Maximum number of cells of a sparkline.
 pub const SPARK_CELLS_MAX: usize = 150;
@@ -29,7 +30,7 @@ pub fn draw_totals(theme: Theme, cluster: &Cluster, area: Rect, buffer: &mut Buf
         let most = values.clone().fold(0.0, f64::max);
         spark_line(theme, title, values, &format::rate(most), area.width)
     });
-    crate::tui::view::draw_lines(lines, area, buffer);
+    draw_lines(lines, area, buffer);
 }
 
 /// Returns a line such as `title ▁▂▃ max 12`. The sparkline shows the last minutes and fills the remaining width.
@@ -88,5 +89,5 @@ pub fn draw_nodes(state: &State, area: Rect, buffer: &mut Buffer) {
         }
         lines.push(Line::from(spans));
     }
-    crate::tui::view::draw_lines(lines, area, buffer);
+    draw_lines(lines, area, buffer);
 }

@@ -8,14 +8,15 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
 use super::has_focus;
+use crate::tui::model::monitor::cluster::MonitoredNode;
+use crate::tui::model::monitor::columns::{self, Column, LINKS, NODES, ROOMS};
+use crate::tui::model::monitor::events::{ClusterEvent, Severity};
+use crate::tui::model::monitor::report::down_state;
+use crate::tui::model::monitor::{List, Table, format};
 use crate::tui::model::state::State;
-use crate::tui::monitor::cluster::MonitoredNode;
-use crate::tui::monitor::columns::{self, Column, LINKS, NODES, ROOMS};
-use crate::tui::monitor::events::{ClusterEvent, Severity};
-use crate::tui::monitor::report::down_state;
-use crate::tui::monitor::{List, Table, format};
 use crate::tui::text::sanitize::{pad, sanitize_text, truncate, width};
 use crate::tui::text::theme::Theme;
+use crate::tui::view::drawing::draw_lines;
 
 /// Maximum number of cells that the first column takes.
 const NAME_CELLS_MAX: usize = 40;
@@ -68,7 +69,7 @@ pub fn events(state: &State, area: Rect, buffer: &mut Buffer) {
             .take(usize::from(area.height))
             .map(|event| event_line(state, event, cells)),
     );
-    crate::tui::view::draw_lines(lines, area, buffer);
+    draw_lines(lines, area, buffer);
 }
 
 fn event_line(state: &State, event: &ClusterEvent, cells: usize) -> Line<'static> {
@@ -137,7 +138,7 @@ impl<'a, T> TableView<'a, T> {
             }
             lines.push(line);
         }
-        crate::tui::view::draw_lines(lines, self.area, buffer);
+        draw_lines(lines, self.area, buffer);
     }
 
     /// Returns how many columns fit, and the width of the first column.

@@ -161,3 +161,11 @@ fn growth_text(node: &MonitoredNode) -> String {
 pub fn link_state(peer: &PeerFigures) -> &'static str {
     if peer.up { "up" } else { "down" }
 }
+
+/// The type of the former field `Table.sort`.
+#[deprecated = "the monitor's tables have a fixed order"]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Sort {
+    pub column: usize,
+    pub reversed: bool,
+}

@@ -11,10 +11,8 @@ use crate::protocol::{ClientFrame, Nonce, Uid};
 use crate::tui::model::event::Effect;
 use crate::tui::model::room::TuiRoom;
 use crate::tui::model::state::{PendingRequest, State, same_name};
-use crate::tui::reading::navigation;
+use crate::tui::model::unsent;
 use crate::tui::text::sanitize::sanitize_text;
-use crate::tui::writing::drafts;
-use crate::tui::writing::outbox;
 
 /// The other user of a conversation, as a frame from the node describes them.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -77,7 +75,7 @@ pub fn apply_identity(
             None => {
                 state.rooms[at].with = Some(uid.clone());
                 update_outbox(state, at);
-                drafts::restore(state, at);
+                state.restore_drafts(at);
             }
         },
         (Some(_), Some(_)) | (None, _) => {}
@@ -102,7 +100,7 @@ pub fn open(state: &mut State, label: &str, other: Option<&OtherUser>) -> usize 
     let room = &mut state.rooms[at];
     room.with = uid_of(label).or_else(|| other.map(|other| other.uid.clone()));
     room.called = other.and_then(|other| other.name.clone());
-    drafts::restore(state, at);
+    state.restore_drafts(at);
     if before.is_some() {
         add_different_user_note(state, at);
     }
@@ -161,7 +159,7 @@ pub fn find_by_label(state: &State, label: &str) -> Option<usize> {
 
 /// Returns the index of the room of the unacknowledged outbox entry with this nonce, if there is such an entry.
 pub fn room_awaiting(state: &State, nonce: &Nonce) -> Option<usize> {
-    state.index_of(&outbox::find(state, nonce)?.room)
+    state.index_of(&unsent::find(state, nonce)?.room)
 }
 
 /// Returns the room of the message that an update changes.
@@ -184,20 +182,6 @@ pub fn user_renamed(state: &mut State, uid: &Uid, to: &str) {
         state.rooms[at].called = Some(to.to_owned());
         set_label(state, at, &format!("@{to}"));
     }
-}
-
-/// Calls `opened` to find or create a conversation, and shows that conversation. For a new conversation, remembers the
-/// previously shown room, to which the client returns if the node reports that the other user does not exist.
-pub fn show(state: &mut State, opened: impl FnOnce(&mut State) -> usize) -> Vec<Effect> {
-    let (count, from) = (
-        state.rooms.len(),
-        state.room().map(|room| room.name.clone()),
-    );
-    let at = opened(state);
-    if state.rooms.len() > count {
-        state.rooms[at].way_back = from;
-    }
-    navigation::show_room(state, at)
 }
 
 fn uid_of(label: &str) -> Option<Uid> {

@@ -1,9 +1,9 @@
 //! The flash: a short text for the user on the bottom line.
 
+use super::{ConnectionState, State};
 use crate::protocol::Ts;
-use crate::tui::commands::Outcome;
 use crate::tui::model::event::Effect;
-use crate::tui::model::state::{ConnectionState, State};
+use crate::tui::model::outcome::Outcome;
 use crate::tui::text::sanitize::{sanitize_text, width};
 use crate::tui::text::wrap::wrap;
 

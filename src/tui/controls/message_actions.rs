@@ -1,20 +1,19 @@
 //! The actions that single keys perform on the selected message, such as a reply.
 
-use super::{outbox, sending};
 use crate::markup::link_addresses;
 use crate::private_file::OnDisk;
 use crate::protocol::text::clean_to_edit;
 use crate::protocol::{MessageId, Nonce};
-use crate::tui::commands::Outcome;
 use crate::tui::dialogs::reaction_picker;
 use crate::tui::input::keys::MessageAction;
 use crate::tui::model::event::Effect;
+use crate::tui::model::outcome::Outcome;
+use crate::tui::model::selection::{MessageTarget, SelectedMessage};
 use crate::tui::model::state::{Destination, State};
 use crate::tui::model::timeline::{HistoryEdge, Post};
-use crate::tui::reading::selection::{
-    MessageTarget, SelectedMessage, choose, chosen, leave, move_by, move_page,
-};
+use crate::tui::reading::selection::{choose, chosen, leave, move_by, move_page};
 use crate::tui::reading::{jump, reader};
+use crate::tui::writing::{outbox, sending};
 
 /// Maximum number of bytes to copy: more than a message can have, and no more than terminals accept.
 const COPY_BYTES_MAX: usize = 32 * 1024;

@@ -1,10 +1,10 @@
 //! Handles what nodes report about how long messages are kept: the answer to `/retain`, and the notice that a room's
 //! limit has changed.
 
+use super::responses::account_lines;
 use crate::protocol::accounts::AccountAnswer;
 use crate::tui::model::state::{PendingRequest, RoomRequest, State};
 use crate::tui::text::sanitize::sanitize_text;
-use crate::tui::update::responses::account_lines;
 
 /// Handles a `retention` frame. Ignores all other frames.
 pub fn handle_frame(state: &mut State, frame: &AccountAnswer) {

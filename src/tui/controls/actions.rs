@@ -1,14 +1,17 @@
 //! Performs the actions that keys trigger in the chat, while no dialog is open.
 
-use crate::tui::dialogs::{search, switcher};
+use super::submit::submit;
+use super::{completion, switcher_list};
+use crate::tui::dialogs::search;
 use crate::tui::input::composer::Purpose;
 use crate::tui::input::keys::Action;
 use crate::tui::model::event::Effect;
 use crate::tui::model::room::TuiRoom;
 use crate::tui::model::state::{Overlay, State};
 use crate::tui::monitor;
-use crate::tui::reading::{first_unread, navigation, reader, selection};
-use crate::tui::writing::{completion, outbox, sending};
+use crate::tui::reading::{jump, navigation, reader, selection};
+use crate::tui::rows::screen;
+use crate::tui::writing::{outbox, sending};
 
 /// A second Ctrl+C within this many microseconds quits.
 const DOUBLE_INTERRUPT_US: i64 = 2_000_000;
@@ -16,7 +19,7 @@ const DOUBLE_INTERRUPT_US: i64 = 2_000_000;
 /// Performs an action that a key or the room switcher requests.
 pub(crate) fn perform(state: &mut State, action: Action) -> Vec<Effect> {
     match action {
-        Action::Send => return sending::submit(state),
+        Action::Send => return submit(state),
         Action::Resend => return outbox::resend(state, |_| true),
         Action::EditLast => {
             let effects = selection::leave(state);
@@ -28,15 +31,15 @@ pub(crate) fn perform(state: &mut State, action: Action) -> Vec<Effect> {
         Action::Up => line_up(state),
         Action::Down => line_down(state),
         Action::PageUp => {
-            reader::scroll(state, -navigation::page_rows(state));
+            reader::scroll(state, -screen::page_rows(state));
             navigation::flash_if_cut_off(state);
         }
-        Action::PageDown => reader::scroll(state, navigation::page_rows(state)),
+        Action::PageDown => reader::scroll(state, screen::page_rows(state)),
         Action::ScrollUp => reader::scroll(state, -1),
         Action::ScrollDown => reader::scroll(state, 1),
         Action::Newest => return reader::to_newest(state),
         Action::NewestOrEnd => return newest_or_end(state),
-        Action::FirstUnread => return first_unread::go(state),
+        Action::FirstUnread => return jump::to_first_unread(state),
         Action::Search => return search::open(state, ""),
         Action::Select => selection::begin(state),
         Action::PreviousRoom => return navigation::show_adjacent(state, -1),
@@ -45,7 +48,7 @@ pub(crate) fn perform(state: &mut State, action: Action) -> Vec<Effect> {
         Action::LastRoom => return navigation::show_previous(state),
         Action::Room(number) => return navigation::show_room(state, usize::from(number) - 1),
         Action::Monitor => return monitor::toggle(state),
-        Action::Switcher => return switcher::open(state),
+        Action::Switcher => return switcher_list::open(state),
         // Other modules handle these actions, because their keys work only in the monitoring pane, in a list or while a
         // message is selected.
         Action::Pane(_) | Action::Choice(_) | Action::Deed(_) => {}

@@ -1,0 +1,79 @@
+//! Enter in the composer: sends its text or runs its command.
+
+use crate::private_file::OnDisk;
+use crate::protocol::MessageId;
+use crate::protocol::password::Password;
+use crate::tui::commands;
+use crate::tui::input::composer::Purpose;
+use crate::tui::model::event::Effect;
+use crate::tui::model::outcome::Outcome;
+use crate::tui::model::state::State;
+use crate::tui::writing::sending;
+
+/// Handles Enter: sends the composer's text or runs its command. If that fails, the text stays in the composer and the
+/// user sees the reason.
+pub fn submit(state: &mut State) -> Vec<Effect> {
+    let room = state.room().map(|room| room.name.clone());
+    let composer = state.composer_mut();
+    let (text, purpose) = (composer.text(), composer.purpose.clone());
+    if text.trim().is_empty() {
+        return Vec::new();
+    }
+    let is_password = |chosen: &Password| chosen.as_str() == text.trim();
+    if state
+        .chosen_password
+        .take()
+        .as_ref()
+        .is_some_and(is_password)
+    {
+        state.composer_mut().reset();
+        state.flash_news("that was your new password: it was not sent, and once was enough");
+        return Vec::new();
+    }
+    let composer = state.composer_mut();
+    if matches!(purpose, Purpose::Edit(_)) && composer.is_unchanged() {
+        composer.leave();
+        return Vec::new();
+    }
+    // Take the text out of the composer first, because a command may leave the room or load another text into the
+    // composer.
+    let previous = composer.take();
+    // Clear the flash (the notice on the bottom line), because it refers to the previous input.
+    state.flash = None;
+    let outcome = match purpose {
+        Purpose::New => send_or_run(state, &text, None),
+        Purpose::Reply(id) => send_or_run(state, &text, Some(id)),
+        Purpose::Edit(id) => sending::edit(state, id, &text),
+    };
+    match outcome {
+        Ok(mut effects) => {
+            let here = room.and_then(|name| state.find(&name));
+            let draft = here.and_then(|room| room.draft.take());
+            effects.extend(draft.map(|_| Effect::KeepDrafts(OnDisk::Later)));
+            if !commands::may_contain_password(&text) {
+                state.sent_lines.push(text);
+            }
+            effects
+        }
+        Err(why) if commands::may_contain_password(&text) => {
+            state.flash_error(why);
+            Vec::new()
+        }
+        Err(why) => {
+            *state.composer_mut() = previous;
+            state.refused = text.starts_with('/').then_some(text);
+            state.flash_error(why);
+            Vec::new()
+        }
+    }
+}
+
+/// Runs a line that starts with a slash as a command. To send a message that starts with a slash, the user types
+/// two slashes.
+fn send_or_run(state: &mut State, text: &str, reply_to: Option<MessageId>) -> Outcome {
+    match text.strip_prefix('/') {
+        None => sending::send(state, text, reply_to),
+        Some(rest) if rest.starts_with('/') => sending::send(state, rest, reply_to),
+        Some(line) => commands::run(state, line),
+    }
+}

@@ -1,0 +1,137 @@
+//! The switcher, a panel in which the user finds rooms, people, actions and commands by typing a few letters. The list
+//! below its input line is built from the open rooms, the known people, the node's room list, the key bindings and the
+//! slash commands.
+//!
+//! Typing rebuilds the list, but arriving messages do not, so that the selected entry stays in place.
+
+use crossterm::event::KeyEvent;
+use ratatui::layout::Position;
+
+use super::actions::perform;
+use super::switcher_list::update_switcher;
+pub use super::switcher_list::{apply_rooms, in_sight, open, open_with};
+pub use crate::deprecated_aliases::shared_type_names::switcher::*;
+pub use crate::deprecated_aliases::tui::switcher::*;
+use crate::protocol::{RoomRef, UserName};
+use crate::tui::input::keys::Action;
+use crate::tui::input::picker::PickerAction;
+use crate::tui::model::event::Effect;
+use crate::tui::model::outcome::Outcome;
+use crate::tui::model::state::{Overlay, State};
+pub use crate::tui::model::switcher::{EntryTarget, Switcher, SwitcherEntry};
+use crate::tui::reading::navigation;
+use crate::tui::rooms::membership;
+use crate::tui::{commands, conversation, layout};
+
+pub fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
+    let Overlay::Switcher(switcher) = &mut state.overlay else {
+        return Vec::new();
+    };
+    let pressed = if state.keys.action(key) == Some(Action::Switcher) {
+        PickerAction::Close
+    } else {
+        let in_sight = in_sight(state.size);
+        switcher.list.press(&state.keys, key, in_sight)
+    };
+    handle_pressed(state, pressed)
+}
+
+pub fn insert_text(state: &mut State, text: &str) -> Vec<Effect> {
+    let Overlay::Switcher(switcher) = &mut state.overlay else {
+        return Vec::new();
+    };
+    let pressed = switcher.list.insert(text);
+    handle_pressed(state, pressed)
+}
+
+pub fn click(state: &mut State, at: Position) -> Vec<Effect> {
+    let Overlay::Switcher(switcher) = &mut state.overlay else {
+        return Vec::new();
+    };
+    let pressed = switcher.list.click(at, &layout::switcher(state.size), 1);
+    handle_pressed(state, pressed)
+}
+
+fn handle_pressed(state: &mut State, pressed: PickerAction) -> Vec<Effect> {
+    match pressed {
+        PickerAction::Accept => return accept(state),
+        PickerAction::Close => state.overlay = Overlay::None,
+        PickerAction::Move(by) => {
+            update_switcher(state, |switcher, state| switcher.move_by(by, state.size))
+        }
+        PickerAction::Typed => update_switcher(state, Switcher::find),
+        PickerAction::Quit => return vec![Effect::Quit],
+        PickerAction::Redraw => return vec![Effect::Redraw],
+        PickerAction::Nothing => {}
+    }
+    Vec::new()
+}
+
+fn accept(state: &mut State) -> Vec<Effect> {
+    let Overlay::Switcher(switcher) = &mut state.overlay else {
+        return Vec::new();
+    };
+    let Some(entry) = switcher.list.chosen() else {
+        return Vec::new();
+    };
+    let target = entry.target.clone();
+    let line = switcher.list.input.text();
+    if let EntryTarget::Command(name) = target {
+        let arguments = arguments(&line, name);
+        if arguments.is_none() && wants_arguments(name) {
+            switcher.list.input.set_text(&format!("/{name} "));
+            update_switcher(state, Switcher::find);
+            return Vec::new();
+        }
+    }
+    state.overlay = Overlay::None;
+    let outcome = open_target(state, &target, &line);
+    state.flash_if_failed(outcome)
+}
+
+fn open_target(state: &mut State, target: &EntryTarget, line: &str) -> Outcome {
+    let in_pane = matches!(
+        target,
+        EntryTarget::Act(Action::Monitor | Action::Help | Action::Redraw | Action::Quit)
+    );
+    if !in_pane {
+        state.monitor.open = false;
+    }
+    match target {
+        EntryTarget::Open(name) => match state.index_of(name) {
+            Some(at) => Ok(navigation::show_room(state, at)),
+            None => Err(format!("you are not in {name} any more")),
+        },
+        EntryTarget::Person(name) => {
+            let name = UserName::parse(name).map_err(|refusal| refusal.message)?;
+            Ok(membership::open_conversation(state, &name))
+        }
+        EntryTarget::Former { room, name } => Ok(membership::show_conversation(state, |state| {
+            let at = conversation::open(state, room, None);
+            state.rooms[at].called = Some(name.clone());
+            at
+        })),
+        EntryTarget::Enter(name) => {
+            let name = RoomRef::parse(name).map_err(|refusal| refusal.message)?;
+            Ok(membership::enter(state, &name))
+        }
+        EntryTarget::Act(action) => Ok(perform(state, *action)),
+        EntryTarget::Command(name) => {
+            let arguments = arguments(line, name).unwrap_or_default();
+            commands::run(state, &format!("{name} {arguments}"))
+        }
+    }
+}
+
+/// Returns the arguments in `line`, if `line` has the form `/COMMAND ARGUMENTS` and COMMAND is `name` or one of its
+/// aliases.
+fn arguments<'a>(line: &'a str, name: &str) -> Option<&'a str> {
+    let (typed, arguments) = line.strip_prefix('/')?.split_once(char::is_whitespace)?;
+    let is_it = commands::find(typed)?.names[0] == name;
+    is_it.then(|| arguments.trim())
+}
+
+fn wants_arguments(name: &str) -> bool {
+    commands::find(name)
+        .is_some_and(|command| !command.arguments.is_empty() && !command.arguments.starts_with('['))
+}

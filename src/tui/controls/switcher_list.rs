@@ -1,0 +1,148 @@
+//! Opens the switcher, and fills its list: rooms and people, and below them the actions and commands.
+
+use crate::protocol::server::RoomInfo;
+use crate::tui::commands::{self, COMMANDS};
+use crate::tui::dialogs::switcher::{ENTRIES_MAX, entry, find_places, rank_matches, show};
+use crate::tui::input::keys::{Action, HelpSection};
+use crate::tui::layout;
+use crate::tui::model::event::Effect;
+use crate::tui::model::state::{Overlay, State};
+use crate::tui::model::switcher::{EntryTarget, Switcher, SwitcherEntry};
+use crate::tui::text::fuzzy::FuzzyQuery;
+
+impl Switcher {
+    /// Moves the selection. A single step past an end of the list wraps around.
+    pub(super) fn move_by(&mut self, by: isize, size: (u16, u16)) {
+        let last = self.list.found.len().saturating_sub(1);
+        match (by, self.list.at) {
+            (-1, 0) => self.list.choose(last, in_sight(size)),
+            (1, at) if at == last => self.list.choose(0, in_sight(size)),
+            _ => self.list.move_by(by, in_sight(size)),
+        }
+    }
+
+    /// Lists the entries that match the input.
+    pub(super) fn find(&mut self, state: &State) {
+        let found = find_entries(state, &self.list.input.text(), &self.server_rooms);
+        self.list.set_items(found);
+    }
+}
+
+/// Returns the number of entries that fit on the screen.
+pub fn in_sight(size: (u16, u16)) -> usize {
+    usize::from(layout::switcher(size).list.height)
+}
+
+/// Opens the switcher and requests the list of rooms.
+pub fn open(state: &mut State) -> Vec<Effect> {
+    open_with(state, "")
+}
+
+/// Opens the switcher with an initial input.
+pub fn open_with(state: &mut State, typed: &str) -> Vec<Effect> {
+    let mut switcher = Box::<Switcher>::default();
+    switcher.list.input.insert(typed);
+    switcher.find(state);
+    show(state, switcher)
+}
+
+/// Rebuilds the entries from the node's list of rooms. If the user has moved the selection away from the first row, the
+/// same entry stays selected.
+pub fn apply_rooms(state: &mut State, rooms: &[RoomInfo]) {
+    update_switcher(state, |switcher, state| {
+        switcher.server_rooms = rooms.to_vec();
+        let chosen = switcher.list.chosen().filter(|_| switcher.list.at > 0);
+        let chosen = chosen.map(|entry| entry.target.clone());
+        switcher.find(state);
+        let mut found = switcher.list.found.iter();
+        let at = found.position(|entry| Some(&entry.target) == chosen.as_ref());
+        switcher.list.choose(at.unwrap_or(0), in_sight(state.size));
+    });
+}
+
+/// Calls `change` with the switcher and the state. The switcher is a part of the state, so this function takes it out
+/// before the call and puts it back afterwards.
+pub(super) fn update_switcher(state: &mut State, change: impl FnOnce(&mut Switcher, &State)) {
+    let mut overlay = std::mem::take(&mut state.overlay);
+    if let Overlay::Switcher(switcher) = &mut overlay {
+        change(switcher, state);
+    }
+    state.overlay = overlay;
+}
+
+/// Returns the matching rooms and people, the best first, and below them the matching actions and commands. The first
+/// character of the line can restrict the search: `>` to actions and commands, `/` to commands, `#` to rooms, `@` to
+/// people.
+fn find_entries(state: &State, line: &str, others: &[RoomInfo]) -> Vec<SwitcherEntry> {
+    let line = line.trim_start();
+    let (places, doings, wanted) = match line.chars().next() {
+        Some('>') => (false, true, &line[1..]),
+        // The search uses only the command's name, not its arguments.
+        Some('/') => (false, true, line.split(' ').next().unwrap_or(line)),
+        Some('#' | '@') => (true, false, line),
+        Some(_) | None => (true, true, line),
+    };
+    let query = FuzzyQuery::new(wanted);
+    let mut found = Vec::new();
+    if places {
+        found = find_places(state, wanted, others);
+    }
+    if doings {
+        let mut all = actions(state);
+        let (called, others): (Vec<SwitcherEntry>, Vec<SwitcherEntry>) = slash_commands()
+            .into_iter()
+            .partition(|entry| is_typed_command(entry, wanted));
+        // A command comes first if the user has typed its full name or alias.
+        found.splice(0..0, called);
+        all.extend(others);
+        found.extend(rank_matches(all, &query));
+    }
+    found.truncate(ENTRIES_MAX);
+    found
+}
+
+/// Returns the actions from the table of key bindings, except those that edit the text being typed.
+fn actions(state: &State) -> Vec<SwitcherEntry> {
+    let listed = state.keys.labelled().filter(|(binding, _)| {
+        let wanted = match binding.topic {
+            HelpSection::Reading | HelpSection::Rooms | HelpSection::Program => true,
+            HelpSection::Writing => matches!(binding.action, Action::EditLast | Action::Resend),
+            HelpSection::Monitoring | HelpSection::Choosing | HelpSection::Selecting => false,
+        };
+        let here = matches!(
+            binding.action,
+            Action::Switcher
+                | Action::Cancel
+                | Action::Interrupt
+                | Action::NewestOrEnd
+                | Action::Room(_)
+        );
+        wanted && !here && !binding.help.is_empty()
+    });
+    let entries = listed.map(|(binding, keys)| SwitcherEntry {
+        keys,
+        ..entry(EntryTarget::Act(binding.action), binding.help)
+    });
+    entries.collect()
+}
+
+fn slash_commands() -> Vec<SwitcherEntry> {
+    let entries = COMMANDS.iter().map(|command| {
+        let label = format!("/{} {}", command.names[0], command.arguments);
+        SwitcherEntry {
+            note: command.help.to_owned(),
+            ..entry(EntryTarget::Command(command.names[0]), label.trim_end())
+        }
+    });
+    entries.collect()
+}
+
+fn is_typed_command(entry: &SwitcherEntry, typed: &str) -> bool {
+    let EntryTarget::Command(name) = &entry.target else {
+        return false;
+    };
+    let Some(typed) = typed.strip_prefix('/') else {
+        return false;
+    };
+    commands::find(typed).is_some_and(|command| command.names[0] == *name)
+}

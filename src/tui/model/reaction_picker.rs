@@ -1,0 +1,24 @@
+//! The state of the reaction picker.
+
+use crate::protocol::MessageId;
+use crate::tui::input::picker::Picker;
+
+#[derive(Clone, Debug)]
+pub struct ReactionPicker {
+    /// The message to react to.
+    pub(crate) id: MessageId,
+    pub list: Picker<ReactionOption>,
+}
+
+/// An emoji to react with.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ReactionOption {
+    pub emoji: String,
+    /// The name without colons, or an empty string if the emoji has none.
+    pub name: String,
+    /// The number of users who have reacted with this emoji.
+    pub count: usize,
+    /// Whether the signed-in user has reacted with this emoji. If the user chooses the emoji again, the reaction is
+    /// removed.
+    pub mine: bool,
+}

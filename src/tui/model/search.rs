@@ -1,0 +1,28 @@
+//! The state of the message search.
+
+use crate::protocol::server::Message;
+use crate::tui::input::picker::Picker;
+
+#[derive(Clone, Debug, Default)]
+pub struct Search {
+    pub list: Picker<Message>,
+    /// The query of the current results.
+    pub query: String,
+    pub phase: Phase,
+    /// Whether older results exist.
+    pub more: bool,
+    /// Whether results may be missing, because the node is still building its search index.
+    pub partial: bool,
+    /// The id of the latest request. Responses to earlier ones are ignored.
+    pub(crate) request_id: u32,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub enum Phase {
+    #[default]
+    Idle,
+    Asked,
+    Done,
+    /// The reason why the search failed.
+    Failed(String),
+}

@@ -1,0 +1,33 @@
+//! The selected message.
+
+use super::event::OutboxEntry;
+use super::room::ScrollPosition;
+use super::timeline::Post;
+use crate::protocol::{MessageId, Nonce, Ts};
+
+/// Identifies a message that can be selected.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum MessageTarget {
+    Post(MessageId),
+    /// A message of this user that no node has acknowledged.
+    Pending(Nonce),
+}
+
+/// The data of a selected message.
+#[derive(Clone, Copy, Debug)]
+pub enum SelectedMessage<'a> {
+    Post(&'a Post),
+    Pending(&'a OutboxEntry),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Selection {
+    pub target: MessageTarget,
+    /// When the client last checked that the message is visible, so that it does not check again at every clock tick.
+    pub(crate) checked_at: Ts,
+    /// Whether the user has pressed the delete key once. Pressed again, it deletes the message.
+    pub deleting: bool,
+    /// The position at which the view was pinned for the selection, so that new messages do not scroll it. If the
+    /// position is unchanged when the selection ends, the view follows new messages again.
+    pub(crate) held_position: Option<ScrollPosition>,
+}

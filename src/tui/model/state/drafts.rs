@@ -1,0 +1,31 @@
+//! Moves saved drafts into the composers of their rooms.
+
+use super::State;
+use crate::tui::model::draft::Draft;
+
+impl State {
+    /// Restores a room's drafts into its composer. If several running clients have each saved a draft for the room, joins
+    /// the drafts with line breaks.
+    pub(crate) fn restore_drafts(&mut self, at: usize) {
+        let Some(room) = self.rooms.get_mut(at) else {
+            return;
+        };
+        let here = |draft: &mut Draft| match &draft.with {
+            Some(_) => room.with == draft.with,
+            None => draft.room == room.name,
+        };
+        let here: Vec<Draft> = self.drafts.extract_if(.., here).collect();
+        if here.is_empty() {
+            return;
+        }
+        for draft in &here {
+            room.composer.restore(draft.written.clone());
+        }
+        // If the composer now holds exactly the saved draft, keep the draft's nonce. If another client later removes the
+        // draft from the file, this client recognizes it by the nonce and does not write it back.
+        room.draft = here
+            .into_iter()
+            .next_back()
+            .filter(|draft| room.composer.snapshot().as_ref() == Some(&draft.written));
+    }
+}

@@ -1,0 +1,76 @@
+//! Looks up the user's messages and changes that no node has acknowledged.
+
+use super::event::{OutboxChange, OutboxContent, OutboxEntry};
+use super::state::State;
+use crate::protocol::{MessageId, Nonce};
+
+/// A node usually responds within this many microseconds. Only after this time does the screen label a change as
+/// pending.
+const USUAL_RESPONSE_US: i64 = 500_000;
+
+/// Returns the messages that this user has written in `room` and that no node has acknowledged.
+pub fn messages_in<'a>(
+    state: &'a State,
+    room: &'a str,
+) -> impl DoubleEndedIterator<Item = &'a OutboxEntry> {
+    let unsent = state.unsent.iter();
+    unsent.filter(move |own| own.room == room && own.is_message())
+}
+
+/// Returns the changes that this user has made, in all rooms, and that no node has acknowledged.
+pub fn changes(state: &State) -> impl DoubleEndedIterator<Item = (&OutboxEntry, &OutboxChange)> {
+    state.unsent.iter().filter_map(|own| match &own.what {
+        OutboxContent::Change { change } => Some((own, change)),
+        OutboxContent::Message { .. } => None,
+    })
+}
+
+pub fn find<'a>(state: &'a State, nonce: &Nonce) -> Option<&'a OutboxEntry> {
+    state.unsent.iter().find(|own| own.nonce == *nonce)
+}
+
+/// Returns a label, such as " … deleting", for each change to this message that no node has acknowledged yet. Leaves
+/// out changes that the user has made only a moment ago, unless the client is offline.
+pub fn pending_labels(state: &State, id: &MessageId) -> Vec<&'static str> {
+    let is_slow =
+        |own: &OutboxEntry| !state.is_online() || state.now.0 - own.ts.0 > USUAL_RESPONSE_US;
+    let slow = changes(state).filter(|(own, _)| is_slow(own));
+    let words = slow.filter_map(|(_, change)| match change {
+        OutboxChange::Edit { id: of, .. } if of == id => Some(" … changing"),
+        OutboxChange::Delete { id: of } if of == id => Some(" … deleting"),
+        OutboxChange::React { id: of, .. } if of == id => Some(" … reacting"),
+        OutboxChange::Edit { .. }
+        | OutboxChange::Delete { .. }
+        | OutboxChange::React { .. }
+        | OutboxChange::Topic { .. } => None,
+    });
+    words.collect()
+}
+
+/// Returns the text of the user's newest edit of a message, if no node has acknowledged the edit.
+pub fn pending_text<'a>(state: &'a State, id: &MessageId) -> Option<&'a str> {
+    let mut changes = changes(state).rev();
+    changes.find_map(|(_, change)| match change {
+        OutboxChange::Edit { id: of, text } if of == id => Some(text.as_str()),
+        _ => None,
+    })
+}
+
+/// Returns whether a pending change adds (true) or removes (false) the user's reaction `emoji`, or `None` if no change
+/// to this reaction is pending.
+pub fn pending_reaction(state: &State, id: &MessageId, emoji: &str) -> Option<bool> {
+    let mut changes = changes(state).rev();
+    changes.find_map(|(_, change)| match change {
+        OutboxChange::React {
+            id: of,
+            emoji: with,
+            on,
+        } if of == id && with == emoji => Some(*on),
+        _ => None,
+    })
+}
+
+pub fn is_being_deleted(state: &State, id: &MessageId) -> bool {
+    let mut changes = changes(state);
+    changes.any(|(_, change)| matches!(change, OutboxChange::Delete { id: of } if of == id))
+}

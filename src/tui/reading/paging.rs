@@ -1,0 +1,74 @@
+//! Requests pages of history as the user scrolls.
+
+use crate::protocol::limits::HISTORY_MAX;
+use crate::protocol::{ClientFrame, HistoryRange};
+use crate::tui::model::event::Effect;
+use crate::tui::model::room::{Membership, ScrollPosition, TuiRoom};
+use crate::tui::model::state::{RoomRequest, State};
+use crate::tui::model::timeline::HistoryEdge;
+use crate::tui::rows::screen::timeline_view;
+use crate::tui::rows::viewport::AHEAD_ITEMS;
+
+/// Drops the loaded messages if the user has jumped to the end of the room and the newest message is not loaded. The
+/// newest page then replaces them. Call this only while connected: offline, the user would have nothing left to read.
+fn drop_window(state: &mut State) {
+    let Some(room) = state.room_mut() else { return };
+    let reaches_it = room.timeline.newer == HistoryEdge::End;
+    if room.position != ScrollPosition::Newest || reaches_it || waits_for_join(room) {
+        return;
+    }
+    let name = room.name.clone();
+    room.unread_back = 0;
+    room.timeline.reset(HistoryEdge::More, HistoryEdge::End);
+    state.drop_page_requests(&name);
+}
+
+/// Requests the next page of history if the user is near the oldest or the newest loaded message.
+pub fn prefetch(state: &mut State) -> Vec<Effect> {
+    if !state.is_online() {
+        return Vec::new();
+    }
+    drop_window(state);
+    let Some(sheet) = timeline_view(state) else {
+        return Vec::new();
+    };
+    let (older, newer) = (sheet.wants_older(), sheet.wants_newer());
+    if !(older || newer) {
+        return Vec::new();
+    }
+    let asks = request_page(state, state.active, older);
+    asks.into_iter().collect()
+}
+
+/// Requests the page before or after the loaded messages of a room, or the newest page if no messages are loaded.
+pub fn request_page(state: &mut State, at: usize, older: bool) -> Option<Effect> {
+    let room = state.rooms.get_mut(at)?;
+    let reference = room.to_room_ref()?;
+    if waits_for_join(room) {
+        return None;
+    }
+    let (oldest, newest) = (room.timeline.oldest_ts(), room.timeline.newest_ts());
+    let (about, range) = match (older, oldest, newest) {
+        (true, Some(oldest), _) => (RoomRequest::Older, HistoryRange::Before(oldest)),
+        (false, _, Some(newest)) => (RoomRequest::Newer, HistoryRange::After(newest)),
+        (true, None, _) | (false, _, None) => (RoomRequest::Newest, HistoryRange::Newest),
+    };
+    let about = about.in_room(&room.name);
+    if older {
+        room.timeline.set_older_requested();
+    } else {
+        room.timeline.set_newer_requested();
+    }
+    let frame = ClientFrame::History {
+        room: reference,
+        range,
+        limit: Some(HISTORY_MAX.min(AHEAD_ITEMS * 3)),
+    };
+    Some(state.send_request(about, frame))
+}
+
+/// Returns whether the client still waits for the response to its join. The node accepts requests for the room only
+/// after the join.
+fn waits_for_join(room: &TuiRoom) -> bool {
+    !room.is_direct() && (room.fresh || room.membership != Membership::Joined)
+}

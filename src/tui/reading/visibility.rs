@@ -1,0 +1,25 @@
+//! Whether the user sees a room's messages.
+
+use crate::tui::model::room::ScrollPosition;
+use crate::tui::model::state::{Overlay, State};
+
+/// Returns whether the user sees the newest messages of the room.
+pub fn is_reading(state: &State, at: usize) -> bool {
+    let room = state.rooms.get(at);
+    is_looking(state, at) && room.is_some_and(|room| room.position == ScrollPosition::Newest)
+}
+
+/// Returns whether the user sees any messages of the room.
+pub(super) fn is_looking(state: &State, at: usize) -> bool {
+    let is_covered = match state.overlay {
+        Overlay::None | Overlay::Reactions(_) => state.monitor.open,
+        Overlay::Help { .. }
+        | Overlay::LostRoom { .. }
+        | Overlay::Link(_)
+        | Overlay::Name { .. }
+        | Overlay::Password(_)
+        | Overlay::Switcher(_)
+        | Overlay::Search => true,
+    };
+    state.focused && !state.has_slept && !is_covered && state.active == at
+}
