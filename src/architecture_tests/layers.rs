@@ -29,11 +29,11 @@ const LAYERS: &[(&str, &str)] = &[
     ),
     (
         "tui::input",
-        "key keys keymap composer input_history picker",
+        "key keys bindings keymap composer input_history picker",
     ),
     (
         "tui::model",
-        "ignored timeline draft unread room quiet former_user event outcome held_back selection password_prompt reaction_picker search switcher monitor state unsent",
+        "ignored timeline draft unread room quiet former_user event outcome held_back selection password_prompt reaction_picker search switcher monitor panel state unsent",
     ),
     (
         "tui::rows",
@@ -62,7 +62,7 @@ const LAYERS: &[(&str, &str)] = &[
     ),
     (
         "tui::controls",
-        "completion submit message_actions switcher_list actions selection switcher",
+        "completion submit message_actions switcher_list actions selection switcher panel",
     ),
     (
         "tui::update",

@@ -19,9 +19,9 @@
 //! | [`runtime`] | the clock, the keyboard, the network and the files |
 //!
 //! Invariants: only [`runtime`] reads the clock, keys or sockets. [`view`] does not change the state. Text of other
-//! users reaches the screen only through [`sanitize`]. All keys are in one table ([`keys`]), and all slash commands in
-//! another ([`commands`]). The help and the [`switcher`], a search for rooms, people and commands, are built from these
-//! two tables.
+//! users reaches the screen only through [`sanitize`]. All keys are in one list (`input::bindings`, which extends
+//! [`keys`]), and all slash commands in a table ([`commands`]). The help and the [`switcher`], a search for rooms,
+//! people and commands, are built from these two.
 
 pub mod commands;
 pub(crate) mod controls;

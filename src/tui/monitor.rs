@@ -104,6 +104,11 @@ pub fn press(state: &mut State, key: &KeyEvent) -> Option<Action> {
     let Action::Pane(pane) = action else {
         return Some(action);
     };
+    perform(state, pane);
+    None
+}
+
+pub(crate) fn perform(state: &mut State, pane: MonitorAction) {
     let monitor = &mut state.monitor;
     match pane {
         MonitorAction::Up => move_by(state, -1),
@@ -129,7 +134,6 @@ pub fn press(state: &mut State, key: &KeyEvent) -> Option<Action> {
         MonitorAction::Sort | MonitorAction::Reverse => {}
         MonitorAction::Pause => monitor.pause(),
     }
-    None
 }
 
 /// Moves the selection in a list, or scrolls the details if they are open.

@@ -3,6 +3,7 @@
 use super::submit::submit;
 use super::{completion, switcher_list};
 use crate::tui::dialogs::search;
+use crate::tui::input::bindings::KeyAction;
 use crate::tui::input::composer::Purpose;
 use crate::tui::input::keys::Action;
 use crate::tui::model::event::Effect;
@@ -17,7 +18,14 @@ use crate::tui::writing::{outbox, sending};
 const DOUBLE_INTERRUPT_US: i64 = 2_000_000;
 
 /// Performs an action that a key or the room switcher requests.
-pub(crate) fn perform(state: &mut State, action: Action) -> Vec<Effect> {
+pub(crate) fn perform(state: &mut State, action: KeyAction) -> Vec<Effect> {
+    match action {
+        KeyAction::Released(action) => perform_released(state, action),
+        KeyAction::Feature(action) => match action {},
+    }
+}
+
+fn perform_released(state: &mut State, action: Action) -> Vec<Effect> {
     match action {
         Action::Send => return submit(state),
         Action::Resend => return outbox::resend(state, |_| true),

@@ -1,9 +1,10 @@
-//! Turns the user's keys into calls of the handlers and commands below: in the composer, on a selected message and in
-//! the switcher.
+//! Turns the user's keys into calls of the handlers and commands below: in the composer, on a selected message, in
+//! a panel and in the switcher.
 
 pub(super) mod actions;
 pub(super) mod completion;
 pub(super) mod message_actions;
+pub(super) mod panel;
 pub mod selection;
 mod submit;
 pub mod switcher;

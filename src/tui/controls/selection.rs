@@ -5,6 +5,7 @@ use crossterm::event::KeyEvent;
 use super::actions::{interrupt_twice, perform};
 use super::message_actions;
 pub use crate::deprecated_aliases::tui::selection::*;
+use crate::tui::input::bindings::KeyAction::Released;
 use crate::tui::input::keys::{Action, MessageAction, typed};
 use crate::tui::model::event::Effect;
 pub use crate::tui::model::selection::{MessageTarget, SelectedMessage, Selection};
@@ -15,23 +16,27 @@ const LEAVE: Action = Action::Deed(MessageAction::Leave);
 
 /// Handles a key while a message is selected.
 pub fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
-    let action = state.keys.message_action(key);
+    let action = state.keys.on_message(key);
     let Some(selection) = &mut state.selection else {
         return Vec::new();
     };
     let sure = std::mem::take(&mut selection.deleting);
     let outcome = match action {
-        Some(Action::Deed(MessageAction::Delete)) if sure => message_actions::delete(state),
+        Some(Released(Action::Deed(MessageAction::Delete))) if sure => {
+            message_actions::delete(state)
+        }
         // While a deletion waits for confirmation, any other key only cancels it.
         _ if sure => Ok(Vec::new()),
-        Some(Action::Deed(message_action)) => message_actions::perform(state, message_action),
-        Some(Action::Cancel | Action::Select) => Ok(leave(state)),
-        Some(Action::Interrupt) => {
+        Some(Released(Action::Deed(message_action))) => {
+            message_actions::perform(state, message_action)
+        }
+        Some(Released(Action::Cancel | Action::Select)) => Ok(leave(state)),
+        Some(Released(Action::Interrupt)) => {
             let mut effects = leave(state);
             effects.extend(interrupt_twice(state));
             Ok(effects)
         }
-        Some(Action::Newest | Action::NewestOrEnd) => {
+        Some(Released(Action::Newest | Action::NewestOrEnd)) => {
             message_actions::perform(state, MessageAction::Last)
         }
         Some(action) => {

@@ -13,6 +13,7 @@ pub use super::switcher_list::{apply_rooms, in_sight, open, open_with};
 pub use crate::deprecated_aliases::shared_type_names::switcher::*;
 pub use crate::deprecated_aliases::tui::switcher::*;
 use crate::protocol::{RoomRef, UserName};
+use crate::tui::input::bindings::KeyAction;
 use crate::tui::input::keys::Action;
 use crate::tui::input::picker::PickerAction;
 use crate::tui::model::event::Effect;
@@ -115,7 +116,10 @@ fn open_target(state: &mut State, target: &EntryTarget, line: &str) -> Outcome {
             let name = RoomRef::parse(name).map_err(|refusal| refusal.message)?;
             Ok(membership::enter(state, &name))
         }
-        EntryTarget::Act(action) => Ok(perform(state, *action)),
+        EntryTarget::Act(action) => Ok(perform(state, KeyAction::Released(*action))),
+        EntryTarget::Command(_) if let Some(action) = target.key_action() => {
+            Ok(perform(state, action))
+        }
         EntryTarget::Command(name) => {
             let arguments = arguments(line, name).unwrap_or_default();
             commands::run(state, &format!("{name} {arguments}"))

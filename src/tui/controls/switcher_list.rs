@@ -103,25 +103,30 @@ fn find_entries(state: &State, line: &str, others: &[RoomInfo]) -> Vec<SwitcherE
 
 /// Returns the actions from the table of key bindings, except those that edit the text being typed.
 fn actions(state: &State) -> Vec<SwitcherEntry> {
-    let listed = state.keys.labelled().filter(|(binding, _)| {
+    let listed = state.keys.all_labelled().filter(|(binding, _)| {
+        let action = binding.action.released();
         let wanted = match binding.topic {
             HelpSection::Reading | HelpSection::Rooms | HelpSection::Program => true,
-            HelpSection::Writing => matches!(binding.action, Action::EditLast | Action::Resend),
+            HelpSection::Writing => {
+                matches!(action, Some(Action::EditLast | Action::Resend) | None)
+            }
             HelpSection::Monitoring | HelpSection::Choosing | HelpSection::Selecting => false,
         };
         let here = matches!(
-            binding.action,
-            Action::Switcher
-                | Action::Cancel
-                | Action::Interrupt
-                | Action::NewestOrEnd
-                | Action::Room(_)
+            action,
+            Some(
+                Action::Switcher
+                    | Action::Cancel
+                    | Action::Interrupt
+                    | Action::NewestOrEnd
+                    | Action::Room(_)
+            )
         );
         wanted && !here && !binding.help.is_empty()
     });
     let entries = listed.map(|(binding, keys)| SwitcherEntry {
         keys,
-        ..entry(EntryTarget::Act(binding.action), binding.help)
+        ..entry(EntryTarget::of_binding(binding), binding.help)
     });
     entries.collect()
 }

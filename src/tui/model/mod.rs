@@ -7,6 +7,7 @@ pub(crate) mod held_back;
 pub(crate) mod ignored;
 pub(crate) mod monitor;
 pub(crate) mod outcome;
+pub(crate) mod panel;
 pub(crate) mod password_prompt;
 pub(crate) mod quiet;
 pub(crate) mod reaction_picker;

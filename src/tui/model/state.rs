@@ -13,6 +13,7 @@ use super::former_user::FormerUsers;
 use super::held_back::HeldBack;
 use super::ignored::IgnoredUsers;
 use super::monitor::Monitor;
+use super::panel::Panel;
 use super::password_prompt::PasswordPrompt;
 use super::quiet::Quiet;
 use super::reaction_picker::ReactionPicker;
@@ -100,6 +101,8 @@ pub struct State {
     /// text.
     pub selection: Option<Selection>,
     pub overlay: Overlay,
+    /// The open panel, which lies below the overlay.
+    pub(crate) panel: Option<Panel>,
     pub monitor: Monitor,
     /// The message to scroll to as soon as it is loaded. Navigating elsewhere resets this to `None`.
     pub destination: Option<Destination>,
@@ -324,6 +327,7 @@ impl State {
             roomless: Composer::default(),
             selection: None,
             overlay: Overlay::None,
+            panel: None,
             monitor: Monitor::default(),
             destination: None,
             search: Search::default(),
@@ -432,6 +436,11 @@ impl State {
             rooms.flat_map(|room| room.people.list.values()),
             name.as_str(),
         )
+    }
+
+    /// Returns whether an overlay or a panel is open.
+    pub(crate) fn has_dialog(&self) -> bool {
+        !matches!(self.overlay, Overlay::None) || self.panel.is_some()
     }
 
     pub fn is_online(&self) -> bool {

@@ -1,6 +1,7 @@
 //! The state of the switcher, and its entries.
 
 use crate::protocol::server::RoomInfo;
+use crate::tui::input::bindings::{ALL_BINDINGS, KeyAction, KeyBinding};
 use crate::tui::input::keys::Action;
 use crate::tui::input::picker::Picker;
 
@@ -43,4 +44,22 @@ pub enum EntryTarget {
     Act(Action),
     /// A slash command, by its name.
     Command(&'static str),
+}
+
+impl EntryTarget {
+    /// Returns the target that performs a binding's action. This enum is public and cannot grow, so a `FeatureAction`
+    /// is a `Command` with the name of its binding.
+    pub(crate) fn of_binding(binding: &KeyBinding) -> EntryTarget {
+        match binding.action {
+            KeyAction::Released(action) => EntryTarget::Act(action),
+            KeyAction::Feature(_) => EntryTarget::Command(binding.name),
+        }
+    }
+
+    /// Returns the action of the binding that this target was made of, if any.
+    pub(crate) fn key_action(&self) -> Option<KeyAction> {
+        let mut bindings = ALL_BINDINGS.iter();
+        let binding = bindings.find(|binding| EntryTarget::of_binding(binding) == *self);
+        binding.map(|binding| binding.action)
+    }
 }

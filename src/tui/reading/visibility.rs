@@ -12,7 +12,7 @@ pub fn is_reading(state: &State, at: usize) -> bool {
 /// Returns whether the user sees any messages of the room.
 pub(super) fn is_looking(state: &State, at: usize) -> bool {
     let is_covered = match state.overlay {
-        Overlay::None | Overlay::Reactions(_) => state.monitor.open,
+        Overlay::None | Overlay::Reactions(_) => state.monitor.open || state.panel.is_some(),
         Overlay::Help { .. }
         | Overlay::LostRoom { .. }
         | Overlay::Link(_)

@@ -118,7 +118,7 @@ pub fn expelled(state: &mut State, room: &str, now: Option<&str>) -> Vec<Effect>
     );
     let title = room_title(room);
     match now.and_then(|now| RoomRef::parse(now).ok()) {
-        None if was_shown && matches!(state.overlay, Overlay::None) && !state.monitor.open => {
+        None if was_shown && !state.has_dialog() && !state.monitor.open => {
             let now = state.room().map_or(String::new(), |room| {
                 format!(" This is {} now.", room.title())
             });

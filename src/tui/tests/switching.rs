@@ -7,10 +7,13 @@ use ratatui::style::Modifier;
 use crate::client::Command;
 use crate::protocol::server::{RoomInfo, RoomList, ServerFrame, UserJoined};
 use crate::protocol::{ClientFrame, RoomRef, Ts};
+use crate::tui::commands::COMMANDS;
+use crate::tui::input::bindings::ALL_BINDINGS;
 use crate::tui::input::keymap::{Keymap, Rebinding};
 use crate::tui::layout;
 use crate::tui::model::event::{Effect, TuiEvent};
 use crate::tui::model::state::Overlay;
+use crate::tui::model::switcher::EntryTarget;
 use crate::tui::test_support::{TestClient, message, user};
 use crate::tui::tests::monitoring::{admin_story, receive_stats, stats};
 
@@ -373,4 +376,16 @@ fn a_command_may_be_called_by_any_of_its_names() {
         panic!("the switcher is open");
     };
     assert!(alice.screen().contains("/reply"), "{}", alice.screen());
+}
+
+#[test]
+fn the_switcher_tells_each_key_from_the_other_keys_and_from_the_commands() {
+    for binding in ALL_BINDINGS.iter() {
+        let target = EntryTarget::of_binding(binding);
+        assert_eq!(target.key_action(), Some(binding.action));
+    }
+    for name in COMMANDS.iter().flat_map(|command| command.names) {
+        let action = EntryTarget::Command(name).key_action();
+        assert_eq!(action, None, "a key has the name of /{name}");
+    }
 }

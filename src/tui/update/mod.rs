@@ -23,8 +23,10 @@ use crate::protocol::accounts::TicketCode;
 use crate::protocol::limits::NAME_CHARS_MAX;
 use crate::protocol::server::ServerFrame;
 use crate::protocol::{ClientFrame, Ts, UserName};
-use crate::tui::controls::{completion, message_actions, selection, switcher};
+use crate::tui::controls::{completion, message_actions, panel, selection, switcher};
 use crate::tui::dialogs::{password_prompt, reaction_picker, search};
+use crate::tui::input::bindings::KeyAction::{self, Released};
+use crate::tui::model::panel::PanelInput;
 use crate::tui::model::state::{
     ConnectionState, Destination, Overlay, PendingRequest, State, flash,
 };
@@ -134,7 +136,7 @@ fn tick(state: &mut State, now: Ts) -> Vec<Effect> {
 /// editing key: cancels only a jump to [`Destination::NewestMessage`]. That jump would select a message, and the
 /// following keys would act on the message instead of typing text.
 fn before_key(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
-    let writes = is_writing(state, state.keys.action(key));
+    let writes = is_writing(state, state.keys.in_chat(key));
     if !writes || state.destination == Some(Destination::NewestMessage) {
         reader::stop_seeking(state);
     }
@@ -144,13 +146,14 @@ fn before_key(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
 
 fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
     state.pressed = Some(state.now);
-    let action = state.keys.action(key);
+    let bound = state.keys.in_chat(key);
+    let action = bound.and_then(KeyAction::released);
     let completed = state.completion.is_some();
     if !matches!(action, Some(Action::Complete | Action::CompleteBack)) {
         state.completion = None;
     }
     let refused = std::mem::take(&mut state.refused);
-    flash::key_pressed(state, is_writing(state, action));
+    flash::key_pressed(state, is_writing(state, bound));
     if action != Some(Action::Interrupt) {
         state.interrupted = None;
     }
@@ -169,13 +172,10 @@ fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
         Overlay::Switcher(_) => switcher::press(state, key),
         Overlay::Search => search::press(state, key),
         Overlay::Reactions(_) => reaction_picker::press(state, key),
-        Overlay::None if state.monitor.open => match monitor::press(state, key) {
-            Some(Action::Cancel) | None => Vec::new(),
-            Some(Action::Interrupt) => interrupt_twice(state),
-            Some(action) => perform(state, action),
-        },
+        Overlay::None if state.panel.is_some() => panel::handle(state, PanelInput::Key(key)),
+        Overlay::None if state.monitor.open => press_in_monitor(state, key),
         Overlay::None if state.selection.is_some() => selection::press(state, key),
-        Overlay::None => match (action, typed(key)) {
+        Overlay::None => match (bound, typed(key)) {
             (Some(action), _) => perform(state, action),
             (None, Some('/')) if refused.is_some_and(|line| line == state.composer().text()) => {
                 // The composer still holds a failed command. Typing a slash replaces it with a new command.
@@ -187,6 +187,18 @@ fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
             (None, Some(c)) => type_char(state, c),
             (None, None) => Vec::new(),
         },
+    }
+}
+
+fn press_in_monitor(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
+    match state.keys.in_monitor(key) {
+        Some(Released(Action::Pane(action))) => {
+            monitor::perform(state, action);
+            Vec::new()
+        }
+        Some(Released(Action::Cancel)) | None => Vec::new(),
+        Some(Released(Action::Interrupt)) => interrupt_twice(state),
+        Some(action) => perform(state, action),
     }
 }
 
@@ -220,12 +232,10 @@ fn press_in_name(state: &mut State, key: &KeyEvent, action: Option<Action>) -> V
 }
 
 /// Returns whether the key edits the composer's text or moves the cursor in it.
-fn is_writing(state: &State, action: Option<Action>) -> bool {
-    let writes = action.is_none_or(|action| action != Action::Send && action.is_writing());
-    writes
-        && matches!(state.overlay, Overlay::None)
-        && state.selection.is_none()
-        && !state.monitor.open
+fn is_writing(state: &State, action: Option<KeyAction>) -> bool {
+    let edits = |action: Action| action != Action::Send && action.is_writing();
+    let writes = action.is_none_or(|action| action.released().is_some_and(edits));
+    writes && !state.has_dialog() && state.selection.is_none() && !state.monitor.open
 }
 
 fn press_in_help(state: &mut State, action: Option<Action>) -> Vec<Effect> {
@@ -367,6 +377,8 @@ fn paste(state: &mut State, text: &str) -> Vec<Effect> {
         }
         Overlay::Reactions(_) => reaction_picker::paste(state, text),
         Overlay::LostRoom { .. } => Vec::new(),
+        Overlay::None if state.panel.is_some() => panel::handle(state, PanelInput::Paste(text)),
+        Overlay::Help { .. } | Overlay::Link(_) if state.panel.is_some() => Vec::new(),
         Overlay::Help { .. } | Overlay::Link(_) | Overlay::None if state.monitor.open => Vec::new(),
         Overlay::Help { .. } | Overlay::Link(_) | Overlay::None => {
             state.overlay = Overlay::None;

@@ -3,9 +3,10 @@
 use crossterm::event::{MouseButton, MouseEvent, MouseEventKind};
 use ratatui::layout::Position as Cell;
 
-use crate::tui::controls::switcher;
+use crate::tui::controls::{panel, switcher};
 use crate::tui::dialogs::{reaction_picker, search};
 use crate::tui::model::event::Effect;
+use crate::tui::model::panel::PanelInput;
 use crate::tui::model::state::{Overlay, State, flash};
 use crate::tui::reading::{navigation, read_marker, reader, selection};
 use crate::tui::rows::screen;
@@ -51,6 +52,9 @@ pub(super) fn handle_mouse(state: &mut State, mouse: &MouseEvent) -> Vec<Effect>
             switcher.list.move_by(if up { -1 } else { 1 }, in_sight);
         }
         (Overlay::Reactions(_), _) => reaction_picker::go(state, if up { -1 } else { 1 }),
+        (Overlay::None, _) if state.panel.is_some() => {
+            return panel::handle(state, PanelInput::Wheel(if up { -1 } else { 1 }));
+        }
         (Overlay::None, _) if state.monitor.open => {
             monitor::move_by(state, if up { -1 } else { 1 })
         }
@@ -82,6 +86,9 @@ fn click_target(state: &mut State, mouse: &MouseEvent, at: Cell) -> Vec<Effect> 
         | Overlay::Name { .. }
         | Overlay::Password(_) => {
             return Vec::new();
+        }
+        Overlay::None if state.panel.is_some() => {
+            return panel::handle(state, PanelInput::Click(at));
         }
         Overlay::None if state.monitor.open => return Vec::new(),
         Overlay::None => {}

@@ -302,7 +302,7 @@ fn show_account_answer(state: &mut State, answer: &AccountAnswer) {
     }
     let text = sanitize_text(&lines.join("\n"), true);
     if let AccountAnswer::Ticket(TicketInfo { url: Some(url), .. }) = answer
-        && matches!(state.overlay, Overlay::None)
+        && !state.has_dialog()
         && state.composer().is_empty()
     {
         let (text, url) = (text.clone(), sanitize_text(url, false));

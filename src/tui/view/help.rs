@@ -59,7 +59,7 @@ fn text(state: &State, cells: usize) -> Vec<Line<'static>> {
     let heading = |title: &str| Line::from(Span::styled(truncate(title, cells), theme.strong()));
     let entry = |label: &str, help: &str| entry(state.theme, label, help, cells);
     let keys = |topic: HelpSection| {
-        let bindings = state.keys.labelled().filter(|(binding, label)| {
+        let bindings = state.keys.all_labelled().filter(|(binding, label)| {
             binding.topic == topic && !binding.help.is_empty() && !label.is_empty()
         });
         let mut lines = vec![heading(topic.title())];

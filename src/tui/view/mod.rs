@@ -49,8 +49,11 @@ pub fn draw(state: &State, frame: &mut Frame<'_>) {
     state.theme.fill(frame.buffer_mut());
 }
 
-/// Draws the open dialog, if there is one, over the rest of the screen. Also sets the cursor.
+/// Draws the open panel and the open overlay over the rest of the screen. Also sets the cursor.
 fn draw_overlay(state: &State, cursor: Option<Position>, frame: &mut Frame<'_>) {
+    let cursor = match state.panel {
+        None => cursor,
+    };
     let cursor = match &state.overlay {
         Overlay::None => cursor,
         Overlay::Help { row } => {

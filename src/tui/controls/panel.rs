@@ -1,0 +1,24 @@
+//! Passes the user's input to the open [`Panel`](crate::tui::model::panel::Panel).
+
+use crate::tui::input::keys::{Action, ListAction};
+use crate::tui::model::event::Effect;
+use crate::tui::model::panel::PanelInput;
+use crate::tui::model::state::State;
+
+/// Handles the keys that close, quit and redraw in every panel, and leaves all other input to the panel's handler.
+pub(crate) fn handle(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {
+    if let PanelInput::Key(key) = input {
+        match (state.keys.choice(key), state.keys.action(key)) {
+            (Some(ListAction::Leave), _) | (None, Some(Action::Cancel | Action::Interrupt)) => {
+                state.panel = None;
+                return Vec::new();
+            }
+            (None, Some(Action::Quit)) => return vec![Effect::Quit],
+            (None, Some(Action::Redraw)) => return vec![Effect::Redraw],
+            _ => {}
+        }
+    }
+    match state.panel {
+        None => Vec::new(),
+    }
+}

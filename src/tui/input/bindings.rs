@@ -1,0 +1,64 @@
+//! All key bindings: the released ones of [`keys`](super::keys), and those of later features.
+//!
+//! [`Action`] and [`BINDINGS`] are public, and a new action would break programs that match on them. So a new key gets
+//! a variant of [`FeatureAction`] and a row in [`FEATURE_BINDINGS`].
+
+use std::sync::LazyLock;
+
+use super::key::Key;
+use super::keys::{Action, BINDINGS, HelpSection};
+
+/// What a key does.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum KeyAction {
+    Released(Action),
+    Feature(FeatureAction),
+}
+
+/// An action that [`Action`] does not have.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum FeatureAction {}
+
+/// The section of help, the name in the settings, the default keys, the action and the help text. The name must differ
+/// from those of the slash commands, because the switcher finds both by name.
+#[rustfmt::skip]
+const FEATURE_BINDINGS: &[(HelpSection, &str, &[Key], FeatureAction, &str)] = &[
+];
+
+/// A row of either table, with the fields of [`Binding`](super::keys::Binding).
+pub(crate) struct KeyBinding {
+    pub topic: HelpSection,
+    pub name: &'static str,
+    pub keys: &'static [Key],
+    pub action: KeyAction,
+    pub help: &'static str,
+}
+
+/// The rows of both tables. The released ones come first, so that they have the same index as in [`BINDINGS`].
+pub(crate) static ALL_BINDINGS: LazyLock<Vec<KeyBinding>> = LazyLock::new(|| {
+    let released = BINDINGS.iter().map(|binding| KeyBinding {
+        topic: binding.topic,
+        name: binding.name,
+        keys: binding.keys,
+        action: KeyAction::Released(binding.action),
+        help: binding.help,
+    });
+    let features = FEATURE_BINDINGS.iter();
+    let features = features.map(|&(topic, name, keys, action, help)| KeyBinding {
+        topic,
+        name,
+        keys,
+        action: KeyAction::Feature(action),
+        help,
+    });
+    released.chain(features).collect()
+});
+
+impl KeyAction {
+    pub(crate) fn released(self) -> Option<Action> {
+        match self {
+            KeyAction::Released(action) => Some(action),
+            KeyAction::Feature(_) => None,
+        }
+    }
+}

@@ -1,0 +1,21 @@
+//! The panels of later features. [`Overlay`](super::state::Overlay) is public, and a new variant would break programs
+//! that match on it.
+
+use crossterm::event::KeyEvent;
+use ratatui::layout::Position;
+
+/// A panel with its data. It covers the chat and the monitoring pane, and takes the user's input. An overlay, such as
+/// the prompt for a password, can open on top of it.
+#[derive(Clone, Debug)]
+pub(crate) enum Panel {}
+
+/// What the user does while a panel is on top.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum PanelInput<'a> {
+    Key(&'a KeyEvent),
+    Paste(&'a str),
+    /// A step of the wheel: -1 is up, and 1 is down.
+    Wheel(isize),
+    /// A click on this cell of the screen.
+    Click(Position),
+}
