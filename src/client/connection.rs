@@ -154,9 +154,9 @@ impl Handle {
         self.commands.try_send(command).map_err(|_| Busy)
     }
 
-    /// Sends a request that writes an event: send, edit, delete, react or topic. Gives the frame a nonce (a unique id)
-    /// if it has none, and returns the nonce. The result arrives as [`ClientEvent::Sent`], `Done` or `Failed` with the
-    /// same nonce.
+    /// Sends a request that writes an event: send, edit, delete, react or topic. Gives the frame a nonce if it has
+    /// none, and returns the nonce. The result arrives as [`ClientEvent::Sent`], `Done` or `Failed` with the same
+    /// nonce.
     ///
     /// # Errors
     /// If too many commands wait already, or the client has ended.
@@ -219,7 +219,7 @@ pub(super) fn describe_io_error(error: &io::Error) -> String {
     first.into_iter().chain(chars).collect()
 }
 
-/// Returns a new nonce, a unique id for a request. Nonces sort by the time of their creation.
+/// Returns a new nonce. Nonces sort by the time of their creation.
 pub fn new_nonce() -> Nonce {
     let ulid = ulid::Ulid::generate().to_string();
     Nonce::parse(&ulid).expect("a ULID is 26 letters and digits")

@@ -97,8 +97,8 @@ pub enum Command {
         name: UserName,
         token: SessionToken,
     },
-    /// If an administrator removes the user, report [`ClientEvent::NameRefused`], and wait for another name or a ticket
-    /// (a code for signing in). Without this command, the client ends with [`ClientEvent::Closed`].
+    /// If an administrator removes the user, report [`ClientEvent::NameRefused`], and wait for another name or a
+    /// ticket. Without this command, the client ends with [`ClientEvent::Closed`].
     StayAfterRemoval,
     /// Join the room, and join it again after each reconnect. `limit` is the number of newest messages in the response.
     Join {
@@ -109,7 +109,7 @@ pub enum Command {
         room: RoomRef,
     },
     /// Send, edit, delete, react or set a topic. The client keeps the frame until a node has responded, and sends it
-    /// again after each reconnect. The frame must have a nonce, the unique id of the request.
+    /// again after each reconnect. The frame must have a nonce.
     Write(ClientFrame),
     /// Send a request that writes no event, such as `history`. The response has the same `re`. The client does not
     /// resend the request after a lost connection. A `leave` request acts like [`Command::Leave`]: its response, or

@@ -1,6 +1,5 @@
-//! Tells the linked node about the web bridge (the chat's web server) itself: when its certificate expires, and the
-//! page's public URL. Older nodes do not understand these announcements, so the web bridge sends only those that the
-//! node has asked for.
+//! Tells the linked node about the web bridge itself: when its certificate expires, and the page's public URL. Older
+//! nodes do not understand these announcements, so the web bridge sends only those that the node has asked for.
 
 use std::sync::Arc;
 

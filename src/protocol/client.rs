@@ -59,8 +59,8 @@ pub enum Claim {
         )]
         name: Option<UserName>,
     },
-    /// A ticket (a code or an invitation). Depending on its kind, it signs in another device of a user, lets a new
-    /// member in (with a name and a password), or lets a user choose a new password.
+    /// A ticket. Depending on its kind, it signs in another device of a user, lets a new member in (with a name and a
+    /// password), or lets a user choose a new password.
     Ticket {
         #[cfg_attr(test, ts(type = "string"))]
         ticket: TicketCode,

@@ -29,8 +29,7 @@ pub enum SoftRow {
         origin: Origin,
         seq: Seq,
     },
-    /// A device on which a member (a user with a password) has signed in. Versions from before members were introduced
-    /// do not recognize this kind of row.
+    /// A device on which a member has signed in. Version 0.1.0 does not recognize this kind of row.
     Device(DeviceRecord),
 }
 
@@ -95,8 +94,7 @@ impl SoftRow {
     }
 }
 
-/// A page of rows of soft state (rooms, users, read markers and devices), in the order in which they changed on the
-/// sending node.
+/// A page of rows of soft state, in the order in which they changed on the sending node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SoftPage {
     pub rows: Vec<SoftRow>,

@@ -160,15 +160,13 @@ impl Machine {
         self.open_session(connect.node.clone(), 0);
     }
 
-    /// Returns whether this program signs in with an app token, which is a token for scripts. Such a program never
-    /// falls back to joining as a guest.
+    /// Returns whether this program signs in with an app token. Such a program never falls back to joining as a guest.
     pub(super) fn is_app(&self) -> bool {
         let token = self.options.token.as_ref();
         token.is_some_and(|token| token.starts_with(APP_TOKEN_PREFIX))
     }
 
-    /// Sends `user_join` to open a session. The user is identified by a ticket (a one-time code), else by a token, else
-    /// by name.
+    /// Sends `user_join` to open a session. The user is identified by a ticket, else by a token, else by name.
     pub(super) fn open_session(&mut self, node: String, suggestions_taken: u32) {
         let admin = self.admin_token_key(&node);
         let admin = admin.and_then(|key| self.options.admin.get(&key).cloned());

@@ -2,8 +2,8 @@
 //! itself; the caller passes the time and a seed.
 //!
 //! Invariants:
-//! - A write (a message, an edit, a reaction and so on) leaves the outbox only after a node has stored it or refused it
-//!   for good, or after another user has signed in.
+//! - A write leaves the outbox only after a node has stored it or refused it for good, or after another user has signed
+//!   in.
 //! - After a reconnect, the client resumes a room only from a position up to which it has reported all events.
 //! - There is at most one connection.
 

@@ -82,7 +82,7 @@ impl WriteOutbox {
         is_due.then_some(self.hold_until_ms)
     }
 
-    /// Returns the nonce (the unique id) of the first write to this room that waits to be sent.
+    /// Returns the nonce of the first write to this room that waits to be sent.
     pub(super) fn first_in(&self, room: &RoomRef) -> Option<Nonce> {
         let mut pending = self.pending.iter();
         let first = pending.find(|pending| write_room(&pending.frame) == Some(room))?;
@@ -145,7 +145,7 @@ impl WriteOutbox {
     }
 }
 
-/// Returns the nonce (the unique id) of a request that writes an event, such as a message.
+/// Returns the nonce of a request that writes an event, such as a message.
 pub(super) fn nonce_of(frame: &ClientFrame) -> Option<&Nonce> {
     match frame {
         ClientFrame::Send { nonce, .. }

@@ -25,7 +25,7 @@ use crate::protocol::presence::UserRecord;
 use crate::protocol::server::{self, CloseReason, Role};
 use crate::protocol::{Claim, ErrorCode, Re, Refusal, ServerFrame, Ts, Uid, UserName};
 
-/// After this many wrong tickets, the session ends. A ticket is a code that signs somebody in.
+/// After this many wrong tickets, the session ends.
 const WRONG_TICKETS_MAX: u8 = 3;
 
 pub(super) fn user_join(
@@ -140,7 +140,7 @@ fn sign_in_after(
     }))
 }
 
-/// Tells the client what a ticket (a code for signing in, or an invitation) is for, without redeeming the ticket.
+/// Tells the client what a ticket is for, without redeeming the ticket.
 pub(super) fn look_up_ticket(
     session: &NodeSession,
     re: Option<Re>,
@@ -167,8 +167,7 @@ pub(super) fn look_up_ticket(
     }))
 }
 
-/// Refuses a wrong ticket (a sign-in code) after a delay, to slow down guessing. The third wrong ticket ends the
-/// session.
+/// Refuses a wrong ticket after a delay, to slow down guessing. The third wrong ticket ends the session.
 async fn refuse_ticket(re: Option<Re>, refusal: Refusal, wrong_tickets: &AtomicU8) -> Answer {
     tokio::time::sleep(WRONG_TICKET_PAUSE).await;
     let count = wrong_tickets.fetch_add(1, Ordering::Relaxed) + 1;

@@ -1,5 +1,4 @@
-//! The requests `history` and `read`. `read` moves the read marker, the position up to which the user has read
-//! a room.
+//! The requests `history` and `read`. `read` moves the read marker.
 
 use std::sync::Arc;
 

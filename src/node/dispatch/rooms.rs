@@ -183,7 +183,7 @@ async fn check_may_create(context: &RequestContext, name: &RoomName) -> Result<(
     }
 }
 
-/// Returns the channel (the ring buffer) from which the user will read the room.
+/// Returns the channel from which the user will read the room.
 fn channel_to_enter(shared: &Shared, user: &User, room: &RoomName) -> ChannelKey {
     match shared.channel_of(room, &user.uid) {
         // All sessions in the room share one copy of the name, which saves memory.
@@ -332,7 +332,7 @@ pub(super) fn leave(context: &RequestContext, room: RoomRef) -> Result<Handling,
     }))
 }
 
-/// Takes the session out of a room. Returns the channel (the ring buffer) from which the session has read the room.
+/// Takes the session out of a room. Returns the channel from which the session has read the room.
 pub(in crate::node) fn leave_room(
     shared: &Shared,
     user: &User,

@@ -1,6 +1,5 @@
 //! Periodic work: sends presence updates to clients, renames users who have lost a name conflict, updates last-seen
-//! times and statistics, removes unused channels (the ring buffers of rooms and users), and adjusts the node's clock to
-//! the clocks of other nodes.
+//! times and statistics, removes unused channels, and adjusts the node's clock to the clocks of other nodes.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -16,7 +15,7 @@ const TICK: Duration = Duration::from_millis(500);
 /// Ticks between two updates of the message rates (1 second).
 const TICKS_RATES: u64 = 2;
 
-/// Ticks between two sweeps that drop channels (ring buffers) that have no readers (10 seconds).
+/// Ticks between two sweeps that drop channels that have no readers (10 seconds).
 const TICKS_SWEEP: u64 = 20;
 
 /// Ticks between two updates of the users' last-seen times (5 seconds).
@@ -39,8 +38,8 @@ pub async fn run(shared: Arc<Shared>) {
             () = shared.stop.cancelled() => return,
             _ = interval.tick() => {}
         }
-        // Adjusts the node's clock to the clocks of this machine and of the other nodes. The mesh (the replication
-        // between nodes) makes the same call, but a standalone node has no mesh.
+        // Adjusts the node's clock to the clocks of this machine and of the other nodes. The mesh makes the same call,
+        // but a standalone node has no mesh.
         shared.clock.keep();
         update_people(&shared, tick % TICKS_LAST_SEEN == 0);
         if tick % TICKS_RATES == 0 {

@@ -15,9 +15,8 @@ use crate::protocol::{RoomKey, RoomName, VersionVector};
 /// room's ring buffer, so that one batch cannot overwrite frames before even a fast reader has read them.
 const BATCH_EVENTS_MAX: usize = RING_LINES_MAX / 2;
 
-/// The events of a batch that go to one channel, which is the ring buffer of a room or a user. They must be pushed in a
-/// single call: the first push marks the whole batch as published in the channel, so readers could miss the events of a
-/// second push.
+/// The events of a batch that go to one channel. They must be pushed in a single call: the first push marks the whole
+/// batch as published in the channel, so readers could miss the events of a second push.
 struct ChannelBatch<'a> {
     key: ChannelKey,
     /// Each event, with its room's name as the channel's readers see it.
@@ -52,12 +51,12 @@ fn publish(shared: &Shared, batch: &[Committed]) {
         .map(|c| (c.event.origin.clone(), c.event.seq))
         .collect();
     // Retries if the accounts change while the events are being grouped by ring buffer. A private room has one buffer
-    // per label (the name that a member sees), so with stale groups a member with a new label could miss events.
+    // per label, so with stale groups a member with a new label could miss events.
     while !publish_grouped(shared, batch, &stored) {}
 }
 
-/// Groups the batch by channel (the ring buffer of a room or a user) and publishes it. Returns false and publishes
-/// nothing if the accounts changed during the grouping, because the groups may be stale. The caller then retries.
+/// Groups the batch by channel and publishes it. Returns false and publishes nothing if the accounts changed during the
+/// grouping, because the groups may be stale. The caller then retries.
 fn publish_grouped(shared: &Shared, batch: &[Committed], stored: &VersionVector) -> bool {
     let revision = shared.accounts.revision();
     let mut groups = group_by_channel(shared, batch);
@@ -77,7 +76,7 @@ fn publish_grouped(shared: &Shared, batch: &[Committed], stored: &VersionVector)
     })
 }
 
-/// The channels (ring buffers) that carry the events of a room, each with the room's name as its readers see it.
+/// The channels that carry the events of a room, each with the room's name as its readers see it.
 type RoomChannels = Vec<(ChannelKey, Arc<RoomView>)>;
 
 /// Groups the events by the channels that carry them. Also looks up the rooms' names in advance, because the lookup

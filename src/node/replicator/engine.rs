@@ -16,8 +16,8 @@
 //!   user who was removed from a private room could still read its later messages.
 //! - **Copies.** When it reports on how many nodes an event is stored, it counts only nodes whose
 //!   store has committed the event.
-//! - **Other data.** It exchanges users, typing notices, soft rows (rooms, users, read markers),
-//!   statistics and clock offsets, as [`NodeHandle`] describes.
+//! - **Other data.** It exchanges users, typing notices, soft rows, statistics and clock offsets, as [`NodeHandle`]
+//!   describes.
 //!
 //! The engine decides how nodes find each other, and which nodes may take part.
 

@@ -4,8 +4,8 @@
 //! An engine must access the node only through this interface. The built-in engine, the mesh, follows this rule too.
 //! [`engine`](super::engine) describes the duties of an engine.
 //!
-//! Node names are not unique, so these functions identify another node by an [`Origin`], the id of its log. The engine
-//! passes the origin that the other node had at first contact. All nodes must use the same origin for a given node.
+//! Node names are not unique, so these functions identify another node by an [`Origin`]. The engine passes the origin
+//! that the other node had at first contact. All nodes must use the same origin for a given node.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -55,9 +55,9 @@ impl NodeHandle {
         &self.shared.config.name
     }
 
-    /// Returns the origin, which is the id of the log that this node writes. The origin changes when the running node
-    /// starts a new log, either automatically or through [`NodeHandle::begin_new_origin`]. The other nodes then treat
-    /// it as a different node.
+    /// Returns the origin of the log that this node writes. The origin changes when the running node starts a new log,
+    /// either automatically or through [`NodeHandle::begin_new_origin`]. The other nodes then treat it as a different
+    /// node.
     pub fn origin(&self) -> Origin {
         self.shared.store.origin()
     }
@@ -235,9 +235,8 @@ impl NodeHandle {
 
 /// Functions with which the nodes exchange who is online and who is typing.
 impl NodeHandle {
-    /// Returns the sequence number of this node's latest batch of presence changes (users coming online or going
-    /// offline). The engine sends the number to the other nodes every few seconds. They pass it to
-    /// [`NodeHandle::heard`], which detects missed batches.
+    /// Returns the sequence number of this node's latest batch of presence changes. The engine sends the number to the
+    /// other nodes every few seconds. They pass it to [`NodeHandle::heard`], which detects missed batches.
     pub fn place(&self) -> PresencePlace {
         self.shared.people().presence.our_place()
     }
@@ -302,16 +301,16 @@ impl NodeHandle {
 /// Functions about soft rows: rooms, users and read markers. Nodes can merge these rows in any
 /// order and repeatedly.
 impl NodeHandle {
-    /// Returns the revision of this node's soft rows (rooms, users, read markers), which grows with each change. The
-    /// engine sends it to the other nodes, which request the rows changed since the last revision that they saw. If
-    /// this node has started a new log, for example after its disk was restored, the revision may be lower than before.
-    /// The other nodes must then request all rows.
+    /// Returns the revision of this node's soft rows, which grows with each change. The engine sends it to the other
+    /// nodes, which request the rows changed since the last revision that they saw. If this node has started a new log,
+    /// for example after its disk was restored, the revision may be lower than before. The other nodes must then
+    /// request all rows.
     pub fn soft_rev(&self) -> u64 {
         *self.shared.store.soft_rev().borrow()
     }
 
-    /// Returns the soft rows (rooms, users, read markers) that have changed after revision `rev`, at most `limit`.
-    /// Changes that came from other nodes also increase the revision.
+    /// Returns the soft rows that have changed after revision `rev`, at most `limit`. Changes that came from other
+    /// nodes also increase the revision.
     ///
     /// # Errors
     /// `Unavailable`, `Damaged`, `Closed`: the store cannot be read.
@@ -320,7 +319,7 @@ impl NodeHandle {
         self.shared.store.read(read).await
     }
 
-    /// Stores another node's soft rows (rooms, users, read markers), and notifies this node's clients of the changes.
+    /// Stores another node's soft rows, and notifies this node's clients of the changes.
     ///
     /// # Errors
     /// `Unavailable`, `Closed`. In both cases none of the rows is stored, and the engine must
@@ -389,25 +388,25 @@ impl NodeHandle {
 /// Functions about facts: decisions about people, such as a new password, a rank or a removal. Every node must have all
 /// facts.
 impl NodeHandle {
-    /// Returns the highest sequence number of the facts (decisions about people) that this node has from each node's
-    /// log. The engine sends this to the other nodes when a link opens, and again after each change.
+    /// Returns the highest sequence number of the facts that this node has from each node's log. The engine sends this
+    /// to the other nodes when a link opens, and again after each change.
     pub fn facts_held(&self) -> VersionVector {
         self.shared.accounts.held()
     }
 
-    /// Returns a number that grows with each change of the facts (decisions about people) on this node.
+    /// Returns a number that grows with each change of the facts on this node.
     pub fn facts_revision(&self) -> u64 {
         self.shared.accounts.revision()
     }
 
-    /// Returns at most `limit` facts (decisions about people) for a node that has only the facts in `held`, in the
-    /// order in which that node can apply them.
+    /// Returns at most `limit` facts for a node that has only the facts in `held`, in the order in which that node can
+    /// apply them.
     pub fn facts_missing_from(&self, held: &VersionVector, limit: usize) -> Vec<Arc<Fact>> {
         self.shared.accounts.missing_from(held, limit)
     }
 
-    /// Stores another node's facts (decisions about people). Returns whether any of them was new. Skips a fact that
-    /// depends on an earlier fact which this node lacks.
+    /// Stores another node's facts. Returns whether any of them was new. Skips a fact that depends on an earlier fact
+    /// which this node lacks.
     ///
     /// # Errors
     /// `Unavailable`, `Closed`. In both cases none of the facts is stored, and the engine must request them again.

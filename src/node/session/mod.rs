@@ -66,7 +66,7 @@ pub struct NodeSession {
     /// The accounts' revision at the last [`NodeSession::check_accounts`]. The revision grows whenever any account
     /// changes.
     accounts_checked: u64,
-    /// The number of wrong tickets that the client has sent. A ticket is a code that signs somebody in.
+    /// The number of wrong tickets that the client has sent.
     wrong_tickets: Arc<AtomicU8>,
     state: SessionState,
 }
@@ -197,8 +197,8 @@ impl NodeSession {
         matches!(self.state, SessionState::Open { .. })
     }
 
-    /// Returns whether the node's shutdown wakes this session through a channel (the ring buffer of a room or a user).
-    /// A send-only session reads no channel, so it must wait on the stop token itself.
+    /// Returns whether the node's shutdown wakes this session through a channel. A send-only session reads no channel,
+    /// so it must wait on the stop token itself.
     pub fn hears_of_stop(&self) -> bool {
         self.is_open() && !self.waits_for_accounts()
     }
@@ -461,7 +461,7 @@ impl User {
         may
     }
 
-    /// Removes the session from a room. Returns the channel (the ring buffer) from which the session has read the room.
+    /// Removes the session from a room. Returns the channel from which the session has read the room.
     pub fn leave_room(&self, room: &RoomName) -> Option<ChannelKey> {
         let mut rooms = lock(&self.rooms);
         let at = rooms.iter().position(|key| key.room() == Some(room))?;
@@ -486,7 +486,7 @@ impl User {
 /// A room that a session must leave.
 #[derive(Debug)]
 pub struct LostRoom {
-    /// The channel (the ring buffer) from which the session has read the room.
+    /// The channel from which the session has read the room.
     pub channel: ChannelKey,
     /// The frame that tells the client about the loss of the room.
     pub frame: ServerFrame,

@@ -25,7 +25,7 @@ pub struct Answer {
 /// into the output buffer.
 #[derive(Debug)]
 pub enum Effect {
-    /// Subscribes the session to a channel (the ring buffer of a room or a user), beginning at the entry's cursor.
+    /// Subscribes the session to a channel, beginning at the entry's cursor.
     Enter(SubscriptionStart),
     /// Unsubscribes the session from the channel.
     Leave(ChannelKey),
@@ -58,7 +58,7 @@ pub enum Identity {
     Verified(VerifiedUser),
 }
 
-/// A user whose password, app token or ticket (a sign-in code or an invitation) has been verified.
+/// A user whose password, app token or ticket has been verified.
 #[derive(Debug)]
 pub struct VerifiedUser {
     pub uid: Uid,

@@ -1,5 +1,5 @@
 //! Restricts which requests a session may make, independently of the user's rank. Most sessions may make every request.
-//! An app, a program with its own token, may only write to some rooms and perhaps read them.
+//! An app may only write to some rooms and perhaps read them.
 
 use crate::protocol::requests::{Right, Rule};
 use crate::protocol::{ClientFrame, ErrorCode, Refusal, RoomName, RoomRef};
@@ -11,7 +11,7 @@ pub enum Rights {
     /// Only requests for statistics. A client gets these rights in a closed chat if it has the node's administrator
     /// token but no account.
     Figures,
-    /// The session of an app (a program with its own token), which sends to these rooms.
+    /// The session of an app, which sends to these rooms.
     App {
         rooms: Vec<RoomName>,
         /// Whether the app may also read these rooms.

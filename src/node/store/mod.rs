@@ -4,10 +4,10 @@
 //! name, the *origin*.
 //!
 //! The store owns the data folder and the only thread that writes to the log. It acknowledges an event and shows it to
-//! users only once the event is on disk. The events of this node and of its peers (the other nodes) come out of one
-//! stream, in the order of their commits. Peers, but never users, may get this node's events before the commit, so that
-//! their disks write in parallel with the local disk. The store never reads the network. It checks who may edit or
-//! delete a message, but not who may be in a room.
+//! users only once the event is on disk. The events of this node and of its peers come out of one stream, in the order
+//! of their commits. Peers, but never users, may get this node's events before the commit, so that their disks write in
+//! parallel with the local disk. The store never reads the network. It checks who may edit or delete a message, but not
+//! who may be in a room.
 //!
 //! # Interface
 //!
@@ -273,8 +273,7 @@ impl Store {
         }
     }
 
-    /// Merges rows of soft state (rooms, names, read markers) from this node or a peer. Returns the rows that
-    /// changed, in their new state.
+    /// Merges rows of soft state from this node or a peer. Returns the rows that changed, in their new state.
     ///
     /// # Errors
     /// `Unavailable`, `Closed`.
@@ -283,8 +282,7 @@ impl Store {
             .await
     }
 
-    /// Stores facts that other nodes have made. A fact is a decision about an account, a rank or the removal of a user.
-    /// The store skips facts that it already has.
+    /// Stores facts that other nodes have made. The store skips facts that it already has.
     ///
     /// # Errors
     /// `Unavailable`, `Closed`.
@@ -304,9 +302,8 @@ impl Store {
             .await
     }
 
-    /// Gives this store a new random origin, the name under which it numbers its events. The next event gets `seq` 1,
-    /// and the old events stay. Call this when a peer has events that this store wrote and then lost, so that new
-    /// events do not reuse the ids of the lost ones.
+    /// Gives this store a new random origin. The next event gets `seq` 1, and the old events stay. Call this when a
+    /// peer has events that this store wrote and then lost, so that new events do not reuse the ids of the lost ones.
     ///
     /// # Errors
     /// `Unavailable`, `Closed`.
@@ -399,7 +396,6 @@ impl Store {
     }
 
     /// Returns the version vector of the log: for each origin, the last `seq` that is on stable storage here.
-    /// An origin is the name under which one store numbers its events.
     pub fn held(&self) -> VersionVector {
         lock(&self.shared.held).clone()
     }
@@ -421,7 +417,7 @@ impl Store {
         Ts(self.shared.last_written.load(Ordering::Acquire))
     }
 
-    /// Returns the store's current origin, the name under which it numbers its own events.
+    /// Returns the store's current origin.
     pub fn origin(&self) -> Origin {
         lock(&self.shared.origin).clone()
     }
@@ -441,7 +437,7 @@ impl Store {
         self.set_before_commit(early);
     }
 
-    /// Returns a counter that rises with every change of soft state (rooms, names, read markers).
+    /// Returns a counter that rises with every change of soft state.
     pub fn soft_rev(&self) -> watch::Receiver<u64> {
         self.shared.soft_rev.subscribe()
     }

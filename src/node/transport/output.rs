@@ -1,5 +1,5 @@
-//! A connection's output buffer. It holds encoded frames (lines of text), and is written to the socket in one call. The
-//! buffer is released whenever it is empty.
+//! A connection's output buffer. It holds encoded frames, and is written to the socket in one call. The buffer is
+//! released whenever it is empty.
 
 use std::cell::Cell;
 use std::io;

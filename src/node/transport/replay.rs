@@ -1,6 +1,6 @@
-//! Lets a slow connection catch up from the event log. Connections normally read encoded frames from channels, which
-//! are ring buffers: one for each room, and one for each user. If a buffer has overwritten frames that a connection has
-//! not read yet, this module reads the missed events from the log.
+//! Lets a slow connection catch up from the event log. Connections normally read encoded frames from channels. If a
+//! channel's ring has overwritten frames that a connection has not read yet, this module reads the missed events from
+//! the log.
 //!
 //! A replay reads one page of events at a time, and only when the connection can send more. So a slow connection holds
 //! at most one page in memory. A room's events are delivered once each, in time order, with every message in its

@@ -144,8 +144,8 @@ fn edit(state: &mut State) -> Outcome {
             }
             room.composer.insert(&text);
         }
-        // The text has moved from the outbox (the unsent messages) into the composer, where it is a draft. Save the
-        // drafts first, so that a crash before the outbox is saved does not lose the text.
+        // The text has moved from the outbox into the composer, where it is a draft. Save the drafts first, so that a
+        // crash before the outbox is saved does not lose the text.
         effects.extend([Effect::KeepDrafts(OnDisk::Now), state.save_outbox()]);
         return Ok(effects);
     }

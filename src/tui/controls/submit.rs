@@ -38,7 +38,7 @@ pub fn submit(state: &mut State) -> Vec<Effect> {
     // Take the text out of the composer first, because a command may leave the room or load another text into the
     // composer.
     let previous = composer.take();
-    // Clear the flash (the notice on the bottom line), because it refers to the previous input.
+    // Clear the flash, because it refers to the previous input.
     state.flash = None;
     let outcome = match purpose {
         Purpose::New => send_or_run(state, &text, None),

@@ -1,6 +1,6 @@
-//! Switching from a guest account (one without a password) to another account by means of a sign-in code. If both
-//! accounts belong to the same person, the guest account's direct conversations move to the new account, and the person
-//! can switch back for 30 days.
+//! Switching from a guest account to another account by means of a sign-in code. If both accounts belong to the same
+//! person, the guest account's direct conversations move to the new account, and the person can switch back for 30
+//! days.
 
 use std::io;
 use std::path::Path;

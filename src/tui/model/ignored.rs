@@ -1,5 +1,5 @@
-//! Ignored users, whose messages the client hides. The list holds names, not user ids: a guest (a user without a
-//! password) may come back with a new id, but should stay ignored.
+//! Ignored users, whose messages the client hides. The list holds names, not user ids: a guest may come back with a new
+//! id, but should stay ignored.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

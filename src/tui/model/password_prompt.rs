@@ -24,8 +24,8 @@ pub struct PasswordPrompt {
 /// The purpose of the typed password.
 #[derive(Clone, Debug, PartialEq)]
 pub enum PasswordPurpose {
-    /// To sign in as the member (a user with a password) who has this name. `free` is a similar, unused name to suggest
-    /// in case the user is not that member.
+    /// To sign in as the member who has this name. `free` is a similar, unused name to suggest in case the user is not
+    /// that member.
     SignIn { name: UserName, free: UserName },
     /// To set the first password of a new user, who joins with an invitation code (`ticket`).
     Ticket { ticket: TicketCode, name: UserName },

@@ -75,8 +75,8 @@ pub struct TuiRoom {
     pub first_unread: Option<ItemPosition>,
     /// The number of unread messages that are older than the loaded ones. The client knows only their number.
     pub unread_back: u32,
-    /// A copy of the read marker (how far the user has read) from the moment when the client looked for `first_unread`.
-    /// It still tells which messages were unread at that moment, after `read` has advanced.
+    /// A copy of the read marker from the moment when the client looked for `first_unread`. It still tells which
+    /// messages were unread at that moment, after `read` has advanced.
     pub read_before: VersionVector,
     /// The message to which the user has jumped, for example from a search result. The timeline shows a marker beside
     /// it.

@@ -161,7 +161,7 @@ pub struct State {
     /// The one-time code that was passed to the program at startup. Once the client is signed in, it asks a node what
     /// the code is for.
     pub code_at_start: Option<TicketCode>,
-    /// The guest account (one without a password) that the user has left by signing in with a code, if any.
+    /// The guest account that the user has left by signing in with a code, if any.
     pub former: FormerUsers,
     /// The last user name that a node has refused. If the user then types an invitation code instead of another name,
     /// the client uses this name with the code.
@@ -190,8 +190,7 @@ pub struct State {
     /// Whether to request the list of rooms as soon as there is a connection, for example because an unread count may
     /// be wrong.
     pub lists_rooms: bool,
-    /// Whether to save the outbox (the unacknowledged messages and changes) again, because the client has learned a
-    /// recipient's user id or new name.
+    /// Whether to save the outbox again, because the client has learned a recipient's user id or new name.
     pub keeps_anew: bool,
     /// When the client last sent a ping.
     pub pinged: Option<Ts>,
@@ -201,8 +200,8 @@ pub struct State {
     /// reopen the conversation only if they are newer, because a node may still echo older ones. Any message from the
     /// other person reopens it.
     pub closed_conversations: HashMap<String, Ts>,
-    /// Read markers (how far the user has read) of conversations that the user has closed while offline. The client
-    /// sends them when it is connected again.
+    /// Read markers of conversations that the user has closed while offline. The client sends them when it is connected
+    /// again.
     pub read_and_closed: Vec<ClientFrame>,
     /// When the client last sent a read marker. The client uses this time to avoid sending one for every new message.
     pub read_sent: Option<Ts>,

@@ -1,9 +1,8 @@
 //! The loaded messages of a room, in order. They form a contiguous part of the room's history, called the window. The
 //! client loads older and newer pages as the user scrolls.
 //!
-//! Invariant: the timeline holds each message once, by its id. Messages are sorted by timestamp and then by origin, the
-//! id of the log in which a node first stored them. This holds even if messages arrive repeatedly or out of order,
-//! whether singly or in pages of the history.
+//! Invariant: the timeline holds each message once, by its id. Messages are sorted by timestamp and then by origin.
+//! This holds even if messages arrive repeatedly or out of order, whether singly or in pages of the history.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -26,8 +25,8 @@ pub const WINDOW_ITEMS_MAX: usize = 2000;
 /// messages of ignored users. At this limit, it stops until the user scrolls.
 const SKIPPED_MAX: usize = 5_000;
 
-/// The sort key of an entry in the timeline. Entries are sorted by timestamp, then by `origin`, the id of the log in
-/// which a node first stored the message, and then by the tie-breaker `tie`.
+/// The sort key of an entry in the timeline. Entries are sorted by timestamp, then by `origin`, and then by the
+/// tie-breaker `tie`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct ItemPosition {
     pub ts: Ts,

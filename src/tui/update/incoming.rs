@@ -113,7 +113,7 @@ pub(super) fn new_message(state: &mut State, message: Message) -> Vec<Effect> {
     let opens = direct && (is_new || other.is_some()) && !state.ignored.contains(&message.from);
     let at = match other {
         // This is the user's own message. If it arrives before its acknowledgement, the client may not know the node's
-        // label for the conversation. So find the conversation by the nonce, the id that the client gave the message.
+        // label for the conversation. So find the conversation by the nonce.
         None => conversation::room_awaiting(state, &message.nonce)
             .and_then(|at| conversation::apply_identity(state, at, &message.room, None)),
         Some(_) => None,

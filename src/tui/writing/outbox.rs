@@ -27,7 +27,7 @@ impl OutboxEntry {
     }
 }
 
-/// Removes the message or change with this nonce (a unique id) from the outbox, and returns it.
+/// Removes the message or change with this nonce from the outbox, and returns it.
 pub fn remove(state: &mut State, nonce: &Nonce) -> Option<OutboxEntry> {
     let mut unsent = state.unsent.iter();
     let at = unsent.position(|own| own.nonce == *nonce)?;

@@ -1,4 +1,4 @@
-//! The request `app`: manages apps, which are programs such as bots that sign in with a token.
+//! The request `app`: manages apps.
 
 use std::sync::Arc;
 

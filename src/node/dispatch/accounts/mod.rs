@@ -1,5 +1,4 @@
-//! Handles the requests about accounts: passwords, tickets (sign-in codes), ranks, removing a user, and closing the
-//! chat to strangers.
+//! Handles the requests about accounts: passwords, tickets, ranks, removing a user, and closing the chat to strangers.
 
 mod apps;
 mod audit;

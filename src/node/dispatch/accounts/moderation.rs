@@ -89,8 +89,8 @@ pub(super) async fn set_rank(
         actor.require(Rank::Owner, "appoint administrators")?;
     }
     if current == Rank::Guest && rank == Rank::Owner {
-        // Only a user with a password can have a rank. So the answer contains a ticket (a one-time code) with which the
-        // guest first chooses a password.
+        // Only a user with a password can have a rank. So the answer contains a ticket with which the guest first
+        // chooses a password.
         let user = UserRef::Uid(uid);
         return tickets::make(shared, actor, NewTicket::Password { user }).await;
     }

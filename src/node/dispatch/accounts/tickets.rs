@@ -19,8 +19,8 @@ use crate::protocol::{ErrorCode, Refusal, RoomRef, Ts, Uid, UserName};
 const MINUTE_US: i64 = 60 * 1_000_000;
 const DAY_US: i64 = 24 * 60 * MINUTE_US;
 
-/// Length of a ticket (a one-time code) in characters: `TYPED_CHARS` if people may have to type it, `CLICKED_CHARS` if
-/// it appears only in a link.
+/// Length of a ticket in characters: `TYPED_CHARS` if people may have to type it, `CLICKED_CHARS` if it appears only in
+/// a link.
 const TYPED_CHARS: usize = 8;
 const CLICKED_CHARS: usize = 20;
 
@@ -93,8 +93,7 @@ pub(super) async fn make(
     Ok(AccountOutcome::Answer(AccountAnswer::Ticket(info)))
 }
 
-/// Lists the valid tickets (codes and invitations) that the actor may revoke. If `revoke` holds a ticket's id, revokes
-/// that ticket first.
+/// Lists the valid tickets that the actor may revoke. If `revoke` holds a ticket's id, revokes that ticket first.
 pub(super) async fn list(
     shared: &Arc<Shared>,
     actor: &Actor,
@@ -153,7 +152,7 @@ fn short_id(id: &TicketId) -> &str {
     id.0.get(..SHORT_ID_CHARS).unwrap_or(&id.0)
 }
 
-/// Returns what a ticket (a code or an invitation) is for, without redeeming the ticket.
+/// Returns what a ticket is for, without redeeming the ticket.
 pub fn look_up(shared: &Shared, code: &TicketCode) -> Result<AccountOutcome, Refusal> {
     let (_, ticket) = find(shared, code)?;
     let info = describe(shared, &ticket.purpose, ticket.by.as_ref(), ticket.expires);
@@ -179,7 +178,7 @@ fn describe(shared: &Shared, purpose: &TicketPurpose, by: Option<&Uid>, expires:
     }
 }
 
-/// Redeems a ticket (a code or an invitation), and returns the user whom it signs in.
+/// Redeems a ticket, and returns the user whom it signs in.
 ///
 /// # Errors
 /// `bad_token`, if the ticket is wrong, has expired or was used; `bad_password`; `name_taken`; `unavailable`.

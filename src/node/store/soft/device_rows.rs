@@ -1,6 +1,6 @@
-//! The table of the devices on which members (users with a password) have signed in. It is a part of the soft state,
-//! which nodes exchange outside the log. The store creates the table when it stores the first device. This avoids
-//! raising the log's format version, which would keep earlier versions of this program from opening the file.
+//! The table of the devices on which members have signed in. It is a part of the soft state, which nodes exchange
+//! outside the log. The store creates the table when it stores the first device. This avoids raising the log's format
+//! version, which would keep earlier versions of this program from opening the file.
 
 use rusqlite::{Connection, OptionalExtension, Row};
 

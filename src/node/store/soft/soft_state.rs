@@ -3,8 +3,8 @@
 //!
 //! A row can be merged with other nodes' versions of it in any order and any number of times, with the same result. A
 //! changed row gets the store's next revision number, `rev`, so that a peer can request all changes since its last
-//! request. A store that was restored from a backup reuses some revision numbers, but it also gets a new *origin* (its
-//! unique name). A peer that sees the new origin requests all rows of that store again, from `rev` 0.
+//! request. A store that was restored from a backup reuses some revision numbers, but it also gets a new origin. A peer
+//! that sees the new origin requests all rows of that store again, from `rev` 0.
 
 use rusqlite::{Connection, OptionalExtension, Row};
 
@@ -33,8 +33,7 @@ pub(crate) fn greatest_rev(conn: &Connection) -> Result<i64, StoreError> {
 }
 
 impl Log {
-    /// Merges rows of soft state (rooms, names, read markers, devices) from this node or a peer. Returns the rows that
-    /// changed, in their new state.
+    /// Merges rows of soft state from this node or a peer. Returns the rows that changed, in their new state.
     pub(crate) fn merge_soft(&mut self, rows: Vec<SoftRow>) -> Result<Vec<SoftRow>, StoreError> {
         let mut news = Vec::new();
         for row in rows {
@@ -139,8 +138,7 @@ impl Log {
 }
 
 impl Reader {
-    /// Returns at most `limit` rows of soft state (rooms, names, read markers, devices) that changed after revision
-    /// `rev`.
+    /// Returns at most `limit` rows of soft state that changed after revision `rev`.
     pub fn soft_since(&self, rev: u64, limit: usize) -> Result<SoftPage, StoreError> {
         let rooms = "SELECT rid, rev FROM soft_rooms WHERE rev > ?1 ORDER BY rev LIMIT ?2";
         let users = "SELECT uid, name, claimed_at, last_seen, rev FROM soft_users

@@ -1,5 +1,5 @@
-//! The handshake between a web bridge (a server for browsers) and the node: each proves to the other that it knows the
-//! cluster's secret. If either proof fails, the connection ends.
+//! The handshake between a web bridge and the node: each proves to the other that it knows the cluster's secret. If
+//! either proof fails, the connection ends.
 
 use std::io;
 use std::time::Duration;

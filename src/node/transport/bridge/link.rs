@@ -1,5 +1,5 @@
-//! The event loop of the link to one web bridge (a server for browsers): reads the requests of the web bridge's
-//! sessions, and writes the responses and the new events of rooms.
+//! The event loop of the link to one web bridge: reads the requests of the web bridge's sessions, and writes the
+//! responses and the new events of rooms.
 //!
 //! Back-pressure: while the socket does not accept the pending output, the loop takes no responses from the sessions,
 //! no frames from the rooms, and no input from the web bridge.

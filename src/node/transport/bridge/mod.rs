@@ -1,5 +1,4 @@
-//! The node's side of the link to a web bridge (`chat-web`, which serves browsers): one connection that carries the
-//! sessions of many browsers.
+//! The node's side of the link to a web bridge: one connection that carries the sessions of many browsers.
 //!
 //! Each session has its own user, rights and limits, as if its browser had connected directly. But the link subscribes
 //! to a room only once, however many of its sessions are in the room. Each frame for the room crosses the link once,

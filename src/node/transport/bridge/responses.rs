@@ -178,8 +178,7 @@ impl BridgeLink {
         }
     }
 
-    /// Unsubscribes the session from a channel (the ring buffer of a room or a user). If no other session reads the
-    /// channel, unsubscribes the link too.
+    /// Unsubscribes the session from a channel. If no other session reads the channel, unsubscribes the link too.
     pub(super) fn unsubscribe_session(&mut self, slot: SubscriptionId, id: SessionId) {
         let handle = self.channels.get(slot).and_then(|heard| heard.handle());
         let Some(empty) = self.channels.leave(slot, id) else {

@@ -1,5 +1,4 @@
-//! The queue of those sessions of a web bridge that may have a response to send. A web bridge is a server through which
-//! browsers connect to this node.
+//! The queue of those sessions of a web bridge that may have a response to send.
 //!
 //! A single task serves the link to the web bridge, and waits for the responses of thousands of sessions. Each session
 //! has a waker that puts the session's id into the queue, so that the link polls only the sessions that were woken.

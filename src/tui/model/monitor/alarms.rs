@@ -19,8 +19,7 @@ pub const COMMIT_P99_WARNING_US: u64 = 100_000;
 /// appears. Users notice longer delays.
 pub const DELIVERY_P99_WARNING_US: u64 = 250_000;
 
-/// A warning appears if a peer lags behind a node by more than this many replicated events (messages and other
-/// changes).
+/// A warning appears if a peer lags behind a node by more than this many replicated events.
 pub const LAG_WARNING: u64 = 1_000;
 
 /// A warning appears if more than this number of requests wait for the thread that writes to a node's disk.
@@ -33,8 +32,7 @@ pub const CPU_WARNING: f64 = 90.0;
 /// causes no alarm.
 const LINKED_WITHIN_S: u64 = 10;
 
-/// A warning appears if the https certificate of a web bridge (a web server of the chat) expires within this many
-/// seconds: two weeks.
+/// A warning appears if the https certificate of a web bridge expires within this many seconds: two weeks.
 pub const CERTIFICATE_WARNING_S: i64 = 14 * 86_400;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

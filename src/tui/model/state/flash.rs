@@ -10,7 +10,7 @@ use crate::tui::text::wrap::wrap;
 /// How long a flash (a short text on the bottom line) stays, in microseconds.
 const DURATION_US: i64 = 5_000_000;
 
-/// A flash (a short text on the bottom line) has at most this many rows, even on a large screen.
+/// A flash has at most this many rows, even on a large screen.
 const ROWS_MAX: usize = 4;
 
 /// A flash may take at most the screen's height divided by this number, so that a small screen keeps space for
@@ -27,7 +27,7 @@ pub struct Flash {
     lifetime: Lifetime,
 }
 
-/// When a flash (a short text on the bottom line) disappears.
+/// When a flash disappears.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Lifetime {
     /// The text shows the result of a key press. It disappears at the next key press or at its timeout.
@@ -78,7 +78,7 @@ impl State {
     }
 }
 
-/// Removes the flash (a short text on the bottom line) when it has expired. An error about the composer's text stays.
+/// Removes the flash when it has expired. An error about the composer's text stays.
 pub fn tick(state: &mut State) {
     let now = state.now;
     state
@@ -86,8 +86,8 @@ pub fn tick(state: &mut State) {
         .take_if(|flash| flash.lifetime != Lifetime::WhileEditing && now >= flash.until);
 }
 
-/// Removes the flash (a short text on the bottom line) after a key press or a click, if its `Lifetime` says so.
-/// `writes` is true if the key edits the text in the composer.
+/// Removes the flash after a key press or a click, if its `Lifetime` says so. `writes` is true if the key edits the
+/// text in the composer.
 pub fn key_pressed(state: &mut State, writes: bool) {
     let now = state.now;
     state.flash.take_if(|flash| match flash.lifetime {
@@ -97,7 +97,7 @@ pub fn key_pressed(state: &mut State, writes: bool) {
     });
 }
 
-/// Returns whether the flash (a short text on the bottom line) expires by itself, without a key press.
+/// Returns whether the flash expires by itself, without a key press.
 pub fn is_timed(state: &State) -> bool {
     let flash = state.flash.as_ref();
     flash.is_some_and(|flash| flash.lifetime != Lifetime::WhileEditing)

@@ -42,8 +42,7 @@ pub enum PendingRequest {
     CreateRoom(Vec<UserRef>),
     /// Asks whether this one-time code is valid.
     LookUpCode(TicketCode),
-    /// Changes the user's name. If the name belongs to a member (a user with a password), the client offers to sign in
-    /// as that member.
+    /// Changes the user's name. If the name belongs to a member, the client offers to sign in as that member.
     Nick(UserName),
     /// Asks the node to transfer a guest account's direct conversations to the account that the guest has switched to.
     FormerUser,
@@ -78,7 +77,7 @@ pub enum RoomRequest {
     Whois(UserName),
     /// Requests the list of rooms, to show it in the room where the user typed the command.
     Rooms,
-    /// Sends the read marker (how far the user has read). The client reacts only if this request fails or is lost.
+    /// Sends the read marker. The client reacts only if this request fails or is lost.
     Read,
     /// Leaves the room. Until the response arrives, the client ignores events of the room, because the node sent them
     /// before it handled this request.

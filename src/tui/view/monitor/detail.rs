@@ -226,8 +226,7 @@ impl DetailLines {
         (style, words)
     }
 
-    /// Lists the web bridges (the chat's web servers) that are linked with the node. `told` is the time of these
-    /// statistics.
+    /// Lists the web bridges that are linked with the node. `told` is the time of these statistics.
     fn bridges(&mut self, f: &NodeFigures, told: Ts) {
         if f.bridges.is_empty() {
             return;
