@@ -18,7 +18,8 @@ pub(crate) fn handle(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {
             _ => {}
         }
     }
-    match state.panel {
+    match &state.panel {
         None => Vec::new(),
+        Some(panel) => match *panel {},
     }
 }

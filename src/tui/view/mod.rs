@@ -51,8 +51,9 @@ pub fn draw(state: &State, frame: &mut Frame<'_>) {
 
 /// Draws the open panel and the open overlay over the rest of the screen. Also sets the cursor.
 fn draw_overlay(state: &State, cursor: Option<Position>, frame: &mut Frame<'_>) {
-    let cursor = match state.panel {
+    let cursor = match &state.panel {
         None => cursor,
+        Some(panel) => match *panel {},
     };
     let cursor = match &state.overlay {
         Overlay::None => cursor,
