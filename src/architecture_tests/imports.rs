@@ -54,8 +54,7 @@ fn read_tree(rest: &mut &str, mut path: Vec<String>, paths: &mut Vec<Vec<String>
 #[test]
 fn paths_are_found_in_groups_and_in_expressions() {
     let module = module_of(Path::new("src/node/jobs/publish.rs"));
-    let code =
-        "use super::{import, super::rooms::{self, Hub as H},\n}; fn f() { crate::lock::lock(&x) }";
+    let code = "use super::{import, forwarding::{self, Problems as P},\n}; fn f() { crate::lock::lock(super::super::x) }";
     let paths = used_paths(&module, code);
     let paths: Vec<String> = paths.iter().map(|path| path.join("::")).collect();
     assert_eq!(
@@ -63,8 +62,9 @@ fn paths_are_found_in_groups_and_in_expressions() {
         [
             "lock::lock",
             "node::jobs::import",
-            "node::rooms",
-            "node::rooms::Hub"
+            "node::jobs::forwarding",
+            "node::jobs::forwarding::Problems",
+            "node::x"
         ]
     );
 }

@@ -66,7 +66,7 @@ const LAYERS: &[(&str, &str)] = &[
     ),
     (
         "tui::update",
-        "responses retention incoming user_activity client_events mouse",
+        "responses extensions retention incoming user_activity client_events mouse",
     ),
 ];
 

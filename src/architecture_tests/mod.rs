@@ -154,7 +154,7 @@ fn each_part_uses_only_the_parts_allowed_for_it() {
             .into_owned();
         for (other, _) in ALLOWED_DEPENDENCIES {
             let named = text.contains(&format!("crate::{other}::"))
-                || text.contains(&format!("chat::{other}::"));
+                || (is_in_part(&file, "bin") && text.contains(&format!("chat::{other}::")));
             let ok = own.trim_end_matches(".rs") == *other || allowed.contains(other);
             assert!(
                 !named || ok,

@@ -1,6 +1,6 @@
 //! Derives a description such as "Firefox on Linux" from `User-Agent`, for the user's list of devices.
 
-use axum::http::{HeaderMap, header};
+use http::{HeaderMap, header};
 
 /// Pairs of a substring of `User-Agent` and the browser that it identifies. The first match wins, because a
 /// `User-Agent` also names other browsers: that of Edge contains `Chrome/`, and that of Chrome contains `Safari/`.
@@ -59,7 +59,7 @@ impl std::fmt::Display for BrowserName {
 
 #[cfg(test)]
 mod tests {
-    use axum::http::HeaderValue;
+    use http::HeaderValue;
 
     use super::*;
 

@@ -14,7 +14,6 @@ use super::Gateway;
 use super::announcements::Announcements;
 use super::switchboard::{LinkState, LinkTerms, NO_NODE_FRAME, Switchboard};
 use crate::dial;
-use crate::protocol::ServerFrame;
 use crate::protocol::accounts::Access;
 use crate::protocol::bridge::handshake::{ACCESS_MARK, ROOMS_MARK, TLS_MARK};
 use crate::protocol::bridge::{
@@ -22,7 +21,9 @@ use crate::protocol::bridge::{
     LINK_SILENCE_MAX_MS, LinkNonce,
 };
 use crate::protocol::cluster_secret::Secret;
+use crate::protocol::requests::answer_too_long;
 use crate::protocol::server::Connect;
+use crate::protocol::{Re, ServerFrame};
 use crate::starttls::{self, cluster_fingerprint};
 
 /// How long a node may take to accept the link and prove that it knows the secret. After this time, the web bridge
@@ -290,6 +291,8 @@ async fn read_handshake_line(from: &mut Reader) -> io::Result<String> {
 async fn read(switchboard: &Switchboard, mut from: Reader) -> io::Result<()> {
     let silence_max = Duration::from_millis(LINK_SILENCE_MAX_MS);
     let mut part: Vec<u8> = Vec::new();
+    // Set while the rest of a line that is too long arrives.
+    let mut is_skipping = false;
     loop {
         let silent = || io::Error::new(io::ErrorKind::TimedOut, "the node has stopped answering");
         let bytes = timeout(silence_max, from.fill_buf())
@@ -297,6 +300,13 @@ async fn read(switchboard: &Switchboard, mut from: Reader) -> io::Result<()> {
             .map_err(|_| silent())??;
         if bytes.is_empty() {
             return Err(io::ErrorKind::UnexpectedEof.into());
+        }
+        if is_skipping {
+            let end = bytes.iter().position(|b| *b == b'\n');
+            let skipped = end.map_or(bytes.len(), |end| end + 1);
+            is_skipping = end.is_none();
+            from.consume(skipped);
+            continue;
         }
         let taken = bytes.len();
         let whole = bytes
@@ -311,10 +321,31 @@ async fn read(switchboard: &Switchboard, mut from: Reader) -> io::Result<()> {
         part.extend_from_slice(&bytes[whole..]);
         from.consume(taken);
         if part.len() > LINK_LINE_BYTES_MAX {
-            return Err(io::Error::other("the node's line is too long"));
+            let refusal = refusal_for_long_answer(&part);
+            deliver_lines(
+                switchboard,
+                &refusal.ok_or_else(|| io::Error::other("the node's line is too long"))?,
+            )?;
+            part.clear();
+            is_skipping = true;
         }
         part.shrink_to(READ_BYTES);
     }
+}
+
+/// Returns the line that stands for an answer that is too long, which nodes up to version 0.2.0 send. `None` if the line
+/// is no answer. A node writes `re` right behind a frame's type.
+fn refusal_for_long_answer(line: &[u8]) -> Option<Vec<u8>> {
+    let head = String::from_utf8_lossy(&line[..HANDSHAKE_LINE_BYTES_MAX as usize]);
+    let (session, frame) = head.split_once('{')?;
+    let (re, _) = frame
+        .split_once(',')?
+        .1
+        .strip_prefix(r#""re":"#)?
+        .split_once(',')?;
+    let mut refusal = session.as_bytes().to_vec();
+    answer_too_long(Some(Re::Number(re.parse().ok()?))).encode_into(&mut refusal);
+    Some(refusal)
 }
 
 /// Passes lines from the node to the switchboard, which distributes them to the browsers. Locks the switchboard only
@@ -354,5 +385,45 @@ async fn write(
                 switchboard.lock().ping(number);
             }
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::net::Ipv4Addr;
+    use std::sync::Arc;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn an_answer_that_is_too_long_fails_only_its_request() {
+        let switchboard = Arc::new(Switchboard::new());
+        let terms = LinkTerms {
+            has_stats: false,
+            accepts_secure: false,
+            is_closed: false,
+        };
+        switchboard.lock().link_up(Instant::now(), terms);
+        let session = switchboard
+            .open(Ipv4Addr::LOCALHOST.into(), false, None)
+            .unwrap();
+        session.request(r#"{"type":"people","re":"long"}"#).unwrap();
+        session
+            .request(r#"{"type":"away","re":"short","on":true}"#)
+            .unwrap();
+        let (id, people) = (session.id(), "{},".repeat(LINK_LINE_BYTES_MAX));
+        let lines = format!(
+            "s{id} {{\"type\":\"people\",\"re\":1,\"people\":[{people}{{}}]}}\ns{id} {{\"type\":\"ok\",\"re\":2}}\n"
+        );
+        let from: Reader = BufReader::new(Box::new(io::Cursor::new(lines)));
+        let ended = read(&switchboard, from).await.unwrap_err();
+        assert_eq!(ended.kind(), io::ErrorKind::UnexpectedEof);
+        let frames = session.outbox.take(usize::MAX).frames;
+        assert!(
+            frames[0].contains(r#""re":"long","code":"line_too_long""#),
+            "{}",
+            &*frames[0]
+        );
+        assert_eq!(&*frames[1], r#"{"type":"ok","re":"short"}"#);
     }
 }

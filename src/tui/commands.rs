@@ -72,7 +72,7 @@ pub const COMMANDS: &[SlashCommand] = &[
     command(&["reset"], "NAME", "for administrators: a code with which somebody chooses a new password", administration::reset),
     command(&["rank"], "NAME RANK", "for owners: make somebody administrator, or member again", administration::rank),
     command(&["access"], "[open|closed]", "for owners: let everybody in, or only people with a password", administration::access),
-    command(&["audit"], "", "for administrators: who decided what", administration::audit),
+    command(&["audit"], "[older]", "for administrators: who decided what", administration::audit),
     command(&["private"], "[NAME…]", "for administrators: make this open room private for these people", private_rooms::private),
     command(&["silence"], "NAME MINUTES [REASON]", "for administrators and managers: let somebody only read; 0 ends it", private_rooms::silence),
     command(&["theme"], "[THEME]", "dark, light, or terminal: the terminal's own", settings::theme),

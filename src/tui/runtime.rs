@@ -25,6 +25,7 @@ use super::tty::aligned_backend::AmbiguousRows;
 use super::tty::keyboard::Keyboard;
 use super::tty::terminal::{self, Guard, Screen, Speaks, TerminalError};
 use super::{update, view};
+use crate::client::extensions::{AnyCommand, AnyEvent};
 use crate::client::{Client, ClientEvent, Command, Handle, Options};
 use crate::protocol::accounts::TicketCode;
 use crate::protocol::server::Session;
@@ -117,9 +118,9 @@ struct Runtime {
     mentions: SavedItems<Mention>,
     terminal_features: Speaks,
     client: Handle,
-    client_events: mpsc::Receiver<ClientEvent>,
+    client_events: mpsc::Receiver<AnyEvent>,
     /// Commands that wait because the queue of the network task is full.
-    commands: VecDeque<Command>,
+    commands: VecDeque<AnyCommand>,
     drawn_at: Instant,
     needs_draw: bool,
     quit: bool,
@@ -139,6 +140,7 @@ impl Runtime {
         let here = zone.take_change().unwrap_or(TimeZone::UTC);
         let mut state = State::new(now(), here, theme, (size.width, size.height), seed);
         state.keys.clone_from(&config.keys);
+        state.extensions.are_sent = true;
         state.quiet = config.quiet;
         state.muted.clone_from(&config.muted);
         state.ignored = config.ignored.iter().cloned().collect();
@@ -266,16 +268,24 @@ impl Runtime {
     }
 
     /// Handles the event `first` and the events queued after it, until none is left or the time budget is used up.
-    fn handle_client_events(&mut self, first: ClientEvent) {
+    fn handle_client_events(&mut self, first: AnyEvent) {
         let mut next = Some(first);
         let begun = Instant::now();
         while let Some(event) = next {
-            if let Some(session) = session_of(&event) {
-                let kept = (self.config.keep_session)(session);
-                self.report_save_error("the session's token", kept);
-            }
             self.handle_event(TuiEvent::Tick(now()));
-            self.handle_event(TuiEvent::Net(event));
+            match event {
+                AnyEvent::Released(event) => {
+                    if let Some(session) = session_of(&event) {
+                        let kept = (self.config.keep_session)(session);
+                        self.report_save_error("the session's token", kept);
+                    }
+                    self.handle_event(TuiEvent::Net(event));
+                }
+                AnyEvent::Frame(frame) => {
+                    let effects = update::update_with_extension(&mut self.state, *frame);
+                    self.run_effects(effects);
+                }
+            }
             let goes_on = begun.elapsed() < CLIENT_EVENTS_BUDGET;
             next = goes_on
                 .then(|| self.client_events.try_recv().ok())
@@ -295,7 +305,7 @@ impl Runtime {
             match effect {
                 Effect::Net(command) => {
                     if self.commands.len() < COMMANDS_MAX {
-                        self.commands.push_back(command);
+                        self.commands.push_back(AnyCommand::Released(command));
                     }
                 }
                 Effect::Keep(unsent) => {
@@ -344,6 +354,8 @@ impl Runtime {
                 Effect::Quit => self.quit = true,
             }
         }
+        self.commands
+            .extend(self.state.extensions.outgoing.drain(..));
         self.flush_commands();
     }
 
@@ -367,7 +379,7 @@ impl Runtime {
     /// Passes waiting commands to the network task until its queue is full.
     fn flush_commands(&mut self) {
         while let Some(command) = self.commands.front() {
-            if self.client.command(command.clone()).is_err() {
+            if self.client.command_any(command.clone()).is_err() {
                 return;
             }
             self.commands.pop_front();
@@ -405,7 +417,7 @@ fn panic_if_asked(event: &TerminalEvent) {
     }
 }
 
-fn connect(config: &mut Config) -> (Handle, mpsc::Receiver<ClientEvent>) {
+fn connect(config: &mut Config) -> (Handle, mpsc::Receiver<AnyEvent>) {
     let options = Options {
         nodes: config.nodes.clone(),
         name: config.name.clone(),
@@ -414,10 +426,7 @@ fn connect(config: &mut Config) -> (Handle, mpsc::Receiver<ClientEvent>) {
         admin: config.admin.clone(),
         stays_here: config.monitor,
     };
-    match config.seek.take() {
-        Some(seek) => Client::connect_seeking(options, seek),
-        None => Client::connect(options),
-    }
+    Client::connect_with_extensions(options, config.seek.take(), false)
 }
 
 fn now() -> Ts {

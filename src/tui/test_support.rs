@@ -16,8 +16,10 @@ use super::model::state::State;
 use super::text::theme::{Ground, Theme};
 use super::update::update;
 use super::view;
+use crate::client::extensions::AnyCommand;
 use crate::client::{ClientEvent, Command};
 use crate::protocol::fact::Rank;
+use crate::protocol::requests::{AnyFrame, AnyRequest};
 use crate::protocol::server::{Message, Role, Room, Sent, ServerFrame, Session, UserInfo};
 use crate::protocol::{
     ClientFrame, HistoryRange, MessageId, Nonce, Origin, Re, RoomRef, Ts, Uid, VersionVector,
@@ -91,6 +93,7 @@ impl TestClient {
         let theme = Theme::new(Ground::Terminal, false);
         let mut state = State::new(MORNING, TimeZone::UTC, theme, (columns, rows), 1);
         state.drafts = drafts;
+        state.extensions.are_sent = true;
         let parse = |name: &str| RoomRef::parse(name).unwrap();
         let rooms: Vec<RoomRef> = rooms.iter().copied().map(parse).collect();
         let shown = shown.map(parse);
@@ -241,6 +244,28 @@ impl TestClient {
 
     pub fn receive_frame(&mut self, frame: ServerFrame) {
         self.client_event(ClientEvent::Frame(Box::new(frame)));
+    }
+
+    /// Returns the request that came after version 0.2.0 and that the client wants to send, as JSON.
+    pub fn extension_request(&mut self) -> serde_json::Value {
+        match self.state.extensions.outgoing.remove(0) {
+            AnyCommand::Ask { re, request } => {
+                serde_json::from_slice(&AnyRequest::from(request).encode(Some(Re::Number(re))))
+                    .unwrap()
+            }
+            AnyCommand::Released(command) => panic!("{command:?}"),
+        }
+    }
+
+    /// Receives a frame of either kind.
+    pub fn receive_any(&mut self, frame: AnyFrame) {
+        match frame {
+            AnyFrame::Released(frame) => self.receive_frame(frame),
+            AnyFrame::Extension(frame) => {
+                let effects = super::update::update_with_extension(&mut self.state, frame);
+                self.effects.extend(effects);
+            }
+        }
     }
 
     pub fn receive_message(&mut self, message: Message) {

@@ -44,6 +44,7 @@ mod frame_fields;
 mod judge;
 mod keeping_order;
 mod login;
+mod long_lists;
 mod malformed_input;
 mod message_position;
 mod messages;

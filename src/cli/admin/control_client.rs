@@ -10,7 +10,8 @@ use crate::cli::process::exit_error::{ExitError, failure};
 use crate::node::CONTROL_SOCKET;
 use crate::protocol::accounts::AccountRequest;
 use crate::protocol::control::{ControlAnswer, ControlRequest};
-use crate::protocol::{ClientFrame, Request, ServerFrame};
+use crate::protocol::requests::{AnyFrame, AnyRequest};
+use crate::protocol::{ClientFrame, ServerFrame};
 
 pub(super) struct ControlClient(BufReader<UnixStream>);
 
@@ -34,11 +35,15 @@ impl ControlClient {
         &mut self,
         request: AccountRequest,
     ) -> Result<ServerFrame, ExitError> {
-        let request = Request {
-            frame: ClientFrame::Account(request),
-            re: None,
-        };
-        ServerFrame::decode(&self.exchange(&request.encode()).await?).map_err(failure)
+        match self.ask_any(ClientFrame::Account(request).into()).await? {
+            AnyFrame::Released(frame) => Ok(frame),
+            AnyFrame::Extension(_) => Err(failure("the node has answered with something else")),
+        }
+    }
+
+    /// Like [`ControlClient::ask_about_people`], for a request of either kind.
+    pub(super) async fn ask_any(&mut self, request: AnyRequest) -> Result<AnyFrame, ExitError> {
+        AnyFrame::decode(&self.exchange(&request.encode(None)).await?).map_err(failure)
     }
 
     /// Sends a request, and returns the answer. A refusal becomes an error.

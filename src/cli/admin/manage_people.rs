@@ -1,7 +1,7 @@
 //! The commands of `chat` that manage people, such as `chat people`, `chat owner` and `chat close`. They send their
 //! requests to a node through the Unix socket in the node's data folder.
 
-use std::io::Write;
+use std::io::{ErrorKind, Write};
 
 use jiff::tz::TimeZone;
 
@@ -9,7 +9,7 @@ use super::control_client::ControlClient;
 use crate::cli::args::PeopleCommand;
 use crate::cli::process::exit_error::{ExitError, failure, print_notice};
 use crate::cli::scripts::message_format::frame_line;
-use crate::protocol::accounts::{Access, AccountAnswer, AccountRequest, NewTicket};
+use crate::protocol::accounts::{Access, AccountAnswer, AccountRequest, AuditEntry, NewTicket};
 use crate::protocol::fact::Rank;
 use crate::protocol::text::clean;
 use crate::protocol::{ServerFrame, Ts, account_text};
@@ -17,10 +17,18 @@ use crate::protocol::{ServerFrame, Ts, account_text};
 const HOOK_NEEDS_HTTPS: &str = "the address is a secret, so other machines can use it only by https; on the machine of a \
      bridge, http://127.0.0.1:PORT works too";
 
+/// The most entries of the audit log that a node sends at once.
+const AUDIT_PAGE: usize = 200;
+
 pub(crate) async fn run(command: &PeopleCommand) -> Result<(), ExitError> {
     let shell = command.shell();
     let mut node = ControlClient::connect(shell.data.as_ref()).await?;
-    let answer = node.ask_about_people(request(command)).await?;
+    let answer = match request(command) {
+        AccountRequest::Audit {
+            limit: Some(count), ..
+        } => audit_log(&mut node, count).await?,
+        request => node.ask_about_people(request).await?,
+    };
     let text = match &answer {
         ServerFrame::Error(error) => return Err(failure(&error.message)),
         ServerFrame::Account(AccountAnswer::App { token, url, .. })
@@ -32,17 +40,6 @@ pub(crate) async fn run(command: &PeopleCommand) -> Result<(), ExitError> {
             // Standard output has only the webhook's URL, so that a script can use it.
             account_text::hook_address(token, url.as_deref()) + "\n"
         }
-        ServerFrame::Account(answer @ AccountAnswer::Ticket(_))
-            if matches!(command, PeopleCommand::Owner { .. }) && !shell.json =>
-        {
-            let lines = account_text::lines(answer, local_time);
-            let next = "owners need a password: type the same command again once there is one";
-            let lines = lines.iter().map(|line| clean(line, false));
-            lines
-                .chain([next.to_owned()])
-                .map(|line| line + "\n")
-                .collect()
-        }
         answer if shell.json => frame_line(answer),
         ServerFrame::Account(answer) => {
             let lines = account_text::lines(answer, local_time);
@@ -50,8 +47,51 @@ pub(crate) async fn run(command: &PeopleCommand) -> Result<(), ExitError> {
         }
         _ => "done\n".to_owned(),
     };
-    let _ = std::io::stdout().write_all(text.as_bytes());
-    Ok(())
+    match std::io::stdout().write_all(text.as_bytes()) {
+        Err(error) if error.kind() != ErrorKind::BrokenPipe => {
+            return Err(failure(format!("cannot write the node's answer: {error}")));
+        }
+        _ => {}
+    }
+    match (command, answer) {
+        (PeopleCommand::Owner { .. }, ServerFrame::Account(AccountAnswer::Ticket(_))) => {
+            Err(failure(
+                "no owner yet, because owners need a password: type the same command again once there is one",
+            ))
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Returns the newest `count` entries of the audit log, from as many pages as that takes.
+async fn audit_log(node: &mut ControlClient, count: usize) -> Result<ServerFrame, ExitError> {
+    let mut all: Vec<AuditEntry> = Vec::new();
+    loop {
+        let (before, limit) = (
+            all.last().map(|entry| entry.ts),
+            Some((count - all.len()).min(AUDIT_PAGE)),
+        );
+        match node
+            .ask_about_people(AccountRequest::Audit {
+                room: None,
+                before,
+                limit,
+            })
+            .await?
+        {
+            ServerFrame::Account(AccountAnswer::Audit { entries, more, .. }) => {
+                all.extend(entries);
+                if !more || all.len() >= count {
+                    return Ok(ServerFrame::Account(AccountAnswer::Audit {
+                        re: None,
+                        entries: all,
+                        more,
+                    }));
+                }
+            }
+            other => return Ok(other),
+        }
+    }
 }
 
 fn request(command: &PeopleCommand) -> AccountRequest {

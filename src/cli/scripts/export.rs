@@ -10,7 +10,7 @@ use super::script_client::{ScriptClient, SignIn};
 use crate::cli::args::Export;
 use crate::cli::process::exit_error::{ExitError, failure, print_notice};
 use crate::client::Command;
-use crate::protocol::limits::HISTORY_MAX;
+use crate::protocol::limits::{HISTORY_MAX, SERVER_LINE_BYTES_MAX};
 use crate::protocol::requests::{
     AnyFrame, AnyRequest, ExtensionBody, ExtensionFrame, ExtensionRequest,
 };
@@ -23,7 +23,7 @@ const PROGRAM: &str = "chat export";
 const RETRY_DELAY: Duration = Duration::from_secs(1);
 
 pub(crate) async fn run(args: &Export) -> Result<(), ExitError> {
-    let mut script = ScriptClient::connect(PROGRAM, &args.person, SignIn::Brief).await?;
+    let mut script = ScriptClient::connect(PROGRAM, &args.person, SignIn::Exact).await?;
     let rooms = choose_rooms(&mut script, args).await?;
     let mut writer = ExportWriter::new(args.format, BufWriter::new(io::stdout().lock()));
     let written = write_rooms(&mut script, &rooms, args.since, &mut writer).await;
@@ -71,7 +71,8 @@ async fn choose_rooms(
     }
     let mut chosen = Vec::new();
     for room in &args.room {
-        match list.iter().find(|info| info.room == room.to_string()) {
+        let label = label_of(script, room).await?;
+        match list.iter().find(|info| Some(&info.room) == label.as_ref()) {
             Some(info) => chosen.push(info.clone()),
             None => {
                 let meant = script.suggest_room(room).await;
@@ -80,6 +81,33 @@ async fn choose_rooms(
         }
     }
     Ok(chosen)
+}
+
+/// Asks the node under which name it lists the room. It knows other spellings, former names, and rooms that have become
+/// private.
+async fn label_of(script: &mut ScriptClient, room: &RoomRef) -> Result<Option<String>, ExitError> {
+    let (range, limit) = (HistoryRange::Newest, Some(1));
+    let history = ClientFrame::History {
+        room: room.clone(),
+        range,
+        limit,
+    };
+    match ask_patiently(script, history).await? {
+        AnyFrame::Released(ServerFrame::History(page)) => return Ok(Some(page.room)),
+        AnyFrame::Released(ServerFrame::Error(error)) if error.code == ErrorCode::NotInRoom => {}
+        _ => return Ok(None),
+    }
+    let join = ClientFrame::Join {
+        room: room.clone(),
+        since: None,
+        limit,
+    };
+    let label = match ask_patiently(script, join).await? {
+        AnyFrame::Released(ServerFrame::Room(joined)) => joined.room,
+        other => return Err(refusal(other)),
+    };
+    ask_patiently(script, ClientFrame::Leave { room: room.clone() }).await?;
+    Ok(Some(label))
 }
 
 /// Returns all rooms and conversations that the user can read.
@@ -109,7 +137,17 @@ async fn all_rooms(script: &mut ScriptClient) -> Result<Vec<RoomInfo>, ExitError
 
 async fn rooms_of_older_node(script: &mut ScriptClient) -> Result<Vec<RoomInfo>, ExitError> {
     match ask_patiently(script, ClientFrame::Rooms).await? {
-        AnyFrame::Released(ServerFrame::Rooms(list)) => Ok(list.rooms),
+        AnyFrame::Released(ServerFrame::Rooms(list)) => {
+            // Such a node cuts the list without saying so, when this estimate reaches the length of a line.
+            let estimate = |info: &RoomInfo| 170 + info.room.len() + 6 * info.topic.len();
+            match list.rooms.iter().map(estimate).sum::<usize>() < SERVER_LINE_BYTES_MAX * 98 / 100
+            {
+                true => Ok(list.rooms),
+                false => Err(failure(
+                    "this node cannot list so many rooms: upgrade it first",
+                )),
+            }
+        }
         other => Err(refusal(other)),
     }
 }
@@ -125,9 +163,8 @@ async fn write_rooms<W: Write>(
     let mut count = 0;
     for info in rooms {
         writer.begin_room(info)?;
-        let Ok(room) = RoomRef::parse(&info.room) else {
-            continue;
-        };
+        let room = RoomRef::parse(&info.room)
+            .map_err(|refusal| failure(format!("{}: {}", info.room, refusal.message)))?;
         if !room.is_direct() {
             let joined = script.client.join(room.clone(), Some(1));
             joined.map_err(failure)?;

@@ -89,14 +89,31 @@ fn inlines(parts: &[Inline]) -> String {
             let host = host
                 .as_ref()
                 .map_or(String::new(), |host| format!(" ({})", escape(host)));
-            format!(
-                "[{}](<{}>){host}",
-                inlines(label),
-                address.replace('\\', "%5C")
-            )
+            format!("[{}](<{}>){host}", inlines(label), destination(address))
         }
     });
     each.collect()
+}
+
+/// Writes an address so that a Markdown reader leads to the same place as a browser does from the chat.
+fn destination(address: &str) -> String {
+    // Before the query, a browser takes a backslash for a slash.
+    let (path, rest) = address.split_at(address.find(['?', '#']).unwrap_or(address.len()));
+    let address = path.replace('\\', "/") + &rest.replace('\\', "%5C");
+    let mut written = String::new();
+    for (at, c) in address.char_indices() {
+        let after_word = || {
+            address[at + 1..].trim_start_matches(|c: char| c.is_ascii_alphanumeric() || c == '#')
+        };
+        match c {
+            // Markdown would turn an entity such as `&sol;` into its character.
+            '&' if after_word().starts_with(';') => written.push_str("&amp;"),
+            '<' => written.push_str("%3C"),
+            '>' => written.push_str("%3E"),
+            c => written.push(c),
+        }
+    }
+    written
 }
 
 /// Returns at least `least` backticks, and more than `code` has in a row.
@@ -118,6 +135,23 @@ mod tests {
     fn the_markup_of_the_chat_stays_markup() {
         for text in ["**bold** and `a<b`", "1. one\n2. two", "```sh\nls <in\n```"] {
             assert_eq!(quoted(text), format!("> {}", text.replace('\n', "\n> ")));
+        }
+    }
+
+    #[test]
+    fn a_link_leads_where_it_does_in_the_chat() {
+        for (address, wanted) in [
+            (
+                "https://wiki.test\\@other.test/",
+                "https://wiki.test/@other.test/",
+            ),
+            ("https://a.test/?q=\\&x=1", "https://a.test/?q=%5C&x=1"),
+            (
+                "https://a.test/&sol;&#47;>",
+                "https://a.test/&amp;sol;&amp;#47;%3E",
+            ),
+        ] {
+            assert_eq!(destination(address), wanted);
         }
     }
 

@@ -35,6 +35,8 @@ pub(crate) enum SignIn {
     Listed,
     /// As a user whom others do not see join or leave, for a short command.
     Brief,
+    /// Like `Brief`, but never under another name, because what the command gets depends on the user.
+    Exact,
     /// Like `Brief`, but as an app: a script with its own name, and with its token in this file.
     App(PathBuf),
     /// Like `Listed`, with the rights of an administrator on the OS user's nodes. It accepts any name.
@@ -47,7 +49,7 @@ impl SignIn {
     /// Returns whether the session may have any user name, because the command only reads or an app token determines
     /// the name.
     fn accepts_any_name(&self) -> bool {
-        !matches!(self, SignIn::Listed | SignIn::Brief)
+        !matches!(self, SignIn::Listed | SignIn::Brief | SignIn::Exact)
     }
 }
 
@@ -83,14 +85,14 @@ impl ScriptClient {
         };
         let admin = match sign_in {
             SignIn::Admin | SignIn::UnseenAdmin => local_nodes::admin_tokens(),
-            SignIn::Listed | SignIn::Brief | SignIn::App(_) => BTreeMap::new(),
+            SignIn::Listed | SignIn::Brief | SignIn::Exact | SignIn::App(_) => BTreeMap::new(),
         };
         search.admin = !admin.is_empty();
         let options = Options {
             nodes: search.start_nodes.clone(),
             name: identity.name.clone(),
             token: identity.token.clone(),
-            take_suggestion: true,
+            take_suggestion: sign_in != SignIn::Exact,
             // A client with admin tokens stays at this machine's nodes, because only these accept the tokens.
             stays_here: search.admin,
             admin,
@@ -142,6 +144,12 @@ impl ScriptClient {
             ClientEvent::Connecting { node, .. } => self.current_address.clone_from(node),
             ClientEvent::Online { session, .. } => {
                 self.was_online = true;
+                if self.sign_in == SignIn::Exact
+                    && session.guest
+                    && is_stand_in(&session.user, &self.identity.name)
+                {
+                    return Err(name_taken(&self.identity.name));
+                }
                 self.save_session(session);
                 let needs_admin = matches!(self.sign_in, SignIn::Admin | SignIn::UnseenAdmin);
                 if needs_admin && session.role != Role::Admin {
@@ -164,6 +172,9 @@ impl ScriptClient {
                      take a token: chat app NAME --room ROOM makes one for --token-file",
                     error.message
                 )));
+            }
+            ClientEvent::NameRefused { name, error } if error.code == ErrorCode::NameTaken => {
+                return Err(name_taken(name));
             }
             ClientEvent::NameRefused { name, error } => {
                 return Err(failure(format!(
@@ -303,6 +314,21 @@ impl ScriptClient {
             }
         }
     }
+}
+
+/// Returns whether `user` is a name such as `alice-2`, which a node has suggested because `asked` was taken.
+fn is_stand_in(user: &str, asked: &UserName) -> bool {
+    let number = user
+        .strip_prefix(asked.as_str())
+        .and_then(|rest| rest.strip_prefix('-'));
+    number.is_some_and(|number| number.parse::<u32>().is_ok())
+}
+
+fn name_taken(name: &UserName) -> ExitError {
+    failure(format!(
+        "the name {name} is taken, and you are not signed in with it here: sign in once with chat-tui --name {name}, \
+         or choose another --name"
+    ))
 }
 
 /// Returns whether `re` is the id of the request that waits for its answer.

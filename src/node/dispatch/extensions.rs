@@ -2,10 +2,11 @@
 
 use std::sync::Arc;
 
-use super::{RequestContext, RequestError, room_list};
+use super::{Actor, RequestContext, RequestError, accounts, room_list};
 use crate::node::session::{Handling, NodeSession, PendingReply, Reply};
+use crate::node::shared::Shared;
 use crate::protocol::requests::{ExtensionBody, ExtensionFrame, ExtensionRequest};
-use crate::protocol::{Re, Refusal};
+use crate::protocol::{ErrorCode, Re, Refusal};
 
 /// Runs the request, and returns the frame that answers it.
 async fn answer(
@@ -14,6 +15,26 @@ async fn answer(
 ) -> Result<ExtensionBody, RequestError> {
     match request {
         ExtensionRequest::ListRooms { after } => room_list::page(context, after).await,
+        request @ ExtensionRequest::ListPeople { .. } => {
+            Ok(administrate_extension(&context.shared, &Actor::of(context), request).await?)
+        }
+    }
+}
+
+/// Runs a request that needs no session, so that it can also come from a shell on the node's machine.
+pub(in crate::node) async fn administrate_extension(
+    shared: &Arc<Shared>,
+    actor: &Actor,
+    request: ExtensionRequest,
+) -> Result<ExtensionBody, Refusal> {
+    match request {
+        ExtensionRequest::ListPeople { after, guests } => {
+            accounts::people_page(shared, actor, after, guests == Some(true))
+        }
+        ExtensionRequest::ListRooms { .. } => Err(Refusal::new(
+            ErrorCode::UnknownType,
+            "this request needs a session",
+        )),
     }
 }
 

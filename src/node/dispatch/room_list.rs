@@ -23,9 +23,8 @@ pub const UNREAD_MAX: u32 = 1_000;
 /// only in the rooms that concern the user, because each client asks for the list when it connects.
 const COUNTED_ROOMS_MAX: usize = 200;
 
-/// Maximum bytes of a room's entry in the list of rooms, without its names and topic. The list must fit into one line
-/// of the protocol.
-const ROOM_BYTES: usize = 170;
+/// Maximum bytes of the rooms in the answer to `rooms`. The rest of the line is for the frame's other fields.
+const LIST_BYTES_MAX: usize = SERVER_LINE_BYTES_MAX - 1024;
 
 /// A room in the user's list of rooms.
 struct ListedRoom {
@@ -174,14 +173,7 @@ fn directs(
 /// joined, then the rooms with the latest messages.
 fn truncate_to_line(mut rooms: Vec<RoomInfo>) -> Vec<RoomInfo> {
     rooms.sort_by_key(|room| (!room.joined, Reverse(room.last)));
-    let mut bytes = 0;
-    let fit = rooms.iter().take_while(|room| {
-        let user = room.user.as_ref().map_or(0, String::len);
-        bytes += ROOM_BYTES + room.room.len() + user + 6 * room.topic.len();
-        bytes <= SERVER_LINE_BYTES_MAX
-    });
-    let fit = fit.count();
-    rooms.truncate(fit);
+    rooms.truncate(pages::fitting(&rooms, LIST_BYTES_MAX));
     rooms.sort_by(|one, other| one.room.cmp(&other.room));
     rooms
 }
@@ -213,6 +205,28 @@ fn online_count(people: &crate::node::online::people::People, room: &RoomKey) ->
 mod tests {
     use super::*;
     use crate::protocol::Ts;
+    use crate::protocol::limits::TOPIC_CHARS_MAX;
+    use crate::protocol::requests::ROOMS_WHOLE_BELOW;
+
+    #[test]
+    fn a_list_that_clients_take_for_whole_fits_with_the_longest_names_and_topics() {
+        let longest = RoomInfo {
+            room: "\u{20000}".repeat(64),
+            topic: "\u{1f44d}".repeat(TOPIC_CHARS_MAX),
+            total: u32::MAX,
+            private: false,
+            joined: false,
+            last: Ts(i64::MAX),
+            unread: UNREAD_MAX,
+            visited: true,
+            own: true,
+            user: Some("\u{20000}".repeat(32)),
+        };
+        assert_eq!(
+            truncate_to_line(vec![longest; ROOMS_WHOLE_BELOW]).len(),
+            ROOMS_WHOLE_BELOW
+        );
+    }
 
     #[test]
     fn a_long_room_list_is_shortened_to_joined_and_recent_rooms() {

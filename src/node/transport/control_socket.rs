@@ -20,7 +20,7 @@ use crate::node::jobs::import::ImportState;
 use crate::node::shared::Shared;
 use crate::protocol::accounts::UserRef;
 use crate::protocol::control::{ControlAnswer, ControlRequest, REQUEST_BYTES_MAX};
-use crate::protocol::decode::decode;
+use crate::protocol::requests::{AnyFrame, AnyRequest, ExtensionFrame};
 use crate::protocol::server::ErrorFrame;
 use crate::protocol::{ClientFrame, ErrorCode, Refusal, ServerFrame};
 use crate::spawn::SpawnBoxed;
@@ -169,20 +169,27 @@ impl ControlConnection {
     }
 }
 
-async fn answer_about_people(shared: &Arc<Shared>, line: &str) -> ServerFrame {
-    let request = match decode(line) {
-        Ok(request) => request,
-        Err((re, refusal)) => return ServerFrame::Error(ErrorFrame::new(re, refusal)),
+async fn answer_about_people(shared: &Arc<Shared>, line: &str) -> AnyFrame {
+    let refused =
+        |re, refusal| AnyFrame::Released(ServerFrame::Error(ErrorFrame::new(re, refusal)));
+    let (re, request) = match AnyRequest::decode(line) {
+        Ok(decoded) => decoded,
+        Err((re, refusal)) => return refused(re, refusal),
     };
-    let outcome = match request.frame {
-        ClientFrame::Account(asked) => administrate(shared, &Actor::at_machine(), asked).await,
-        _ => {
+    let (actor, answered) = (Actor::at_machine(), re.clone());
+    let answer = match request {
+        AnyRequest::Released(ClientFrame::Account(asked)) => {
+            let outcome = administrate(shared, &actor, asked).await;
+            outcome.map(|outcome| AnyFrame::Released(outcome.into_frame(answered)))
+        }
+        AnyRequest::Extension(asked) => {
+            let body = dispatch::administrate_extension(shared, &actor, asked).await;
+            body.map(|body| AnyFrame::Extension(ExtensionFrame { body, re: answered }))
+        }
+        AnyRequest::Released(_) => {
             let message = "this socket takes requests about people only";
             Err(Refusal::new(ErrorCode::UnknownType, message))
         }
     };
-    match outcome {
-        Ok(outcome) => outcome.into_frame(request.re),
-        Err(refusal) => ServerFrame::Error(ErrorFrame::new(request.re, refusal)),
-    }
+    answer.unwrap_or_else(|refusal| refused(re, refusal))
 }

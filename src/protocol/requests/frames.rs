@@ -2,8 +2,10 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::protocol::Re;
+use super::PeopleList;
+use crate::protocol::accounts::{Access, PersonInfo};
 use crate::protocol::server::RoomInfo;
+use crate::protocol::{Re, Ts, account_text};
 
 /// The type and the fields of a frame that came after version 0.2.0. Older clients ignore it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -17,6 +19,28 @@ pub enum ExtensionBody {
         #[serde(skip_serializing_if = "Option::is_none", default)]
         next: Option<String>,
     },
+    /// Answers `list_people`, in the order of the ids.
+    PeoplePage {
+        people: Vec<PersonInfo>,
+        access: Access,
+        /// The `after` of the next page; absent on the last page.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        next: Option<String>,
+    },
+}
+
+impl ExtensionBody {
+    /// Returns the frame as lines for people to read. The lines are not sanitized.
+    pub fn lines(&self, time: impl Fn(Ts) -> String) -> Vec<String> {
+        match self {
+            ExtensionBody::RoomsPage { rooms, .. } => {
+                rooms.iter().map(|info| info.room.clone()).collect()
+            }
+            ExtensionBody::PeoplePage { people, access, .. } => {
+                account_text::lines(&PeopleList::Everybody.answer(people.clone(), *access), time)
+            }
+        }
+    }
 }
 
 /// A frame that came after version 0.2.0.

@@ -6,10 +6,12 @@
 //!
 //! - `table` has one row for each request of either kind.
 //! - `frames` has the frames of the extensions.
+//! - `lists` joins the pages of long lists.
 //! - `fields` parses the fields of an extension request.
 
 mod fields;
 mod frames;
+mod lists;
 #[macro_use]
 mod table_macro;
 mod table;
@@ -17,6 +19,7 @@ mod table;
 use serde::Serialize;
 
 pub use self::frames::*;
+pub use self::lists::*;
 pub use self::table::*;
 use super::decode::{Rejected, decode};
 use super::{ClientFrame, ErrorCode, Re, RoomName, RoomRef, ServerFrame};
@@ -153,7 +156,6 @@ impl AnyFrame {
     }
 
     /// Returns one line of JSON with its line end.
-    #[cfg(test)]
     pub fn encode(&self) -> Vec<u8> {
         match self {
             AnyFrame::Released(frame) => frame.encode(),

@@ -59,6 +59,8 @@ requests! {
     extensions {
         /// Lists the rooms as `rooms` does, but in pages: those whose names follow `after`.
         "list_rooms" ListRooms { after: Option<String> } => Person, Other, NoRoom, Forward;
+        /// Lists the people as `people` does, but in pages. With `guests`, lists those that `access` lists.
+        "list_people" ListPeople { after: Option<String>, guests: Option<bool> } => Person, Other, NoRoom, Forward;
     }
 }
 

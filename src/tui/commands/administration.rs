@@ -4,10 +4,12 @@ use super::support::{reject, send_if_online, split_word};
 use crate::client::Command;
 use crate::protocol::accounts::{Access, AccountRequest, NewTicket, TicketCode, UserRef};
 use crate::protocol::fact::Rank;
+use crate::protocol::requests::PeopleList;
 use crate::protocol::{ClientFrame, Refusal, RoomName, RoomRef, UserName};
 use crate::tui::dialogs::former_user;
 use crate::tui::model::event::Effect;
 use crate::tui::model::outcome::Outcome;
+use crate::tui::model::state::extensions::Purpose;
 use crate::tui::model::state::{PendingRequest, State, by_name};
 
 /// Handles `/code` and `/code CODE`. `/code` requests a new code, with which the user can sign in on another device.
@@ -162,14 +164,28 @@ fn parse_rooms<'a, T>(
 }
 
 pub(super) fn people(state: &mut State, _: &str) -> Outcome {
-    ask(state, AccountRequest::People)
+    ask_for_people(state, PeopleList::Everybody)
+}
+
+fn ask_for_people(state: &mut State, list: PeopleList) -> Outcome {
+    let so_far = Vec::new();
+    state.ask_extension(
+        Purpose::People { list, so_far },
+        ClientFrame::Account(list.request()),
+    )
 }
 
 /// Requests the audit log of administrative actions, such as rank changes and removals of users. In a private room,
 /// requests only the actions of the room's managers.
-pub(super) fn audit(state: &mut State, _: &str) -> Outcome {
+pub(super) fn audit(state: &mut State, arguments: &str) -> Outcome {
+    let before = match (arguments, state.extensions.audit_continues) {
+        ("", _) => None,
+        ("older", Some(before)) => Some(before),
+        ("older", None) => return reject("there are no older entries; /audit shows the newest"),
+        _ => return reject("/audit shows the newest entries, /audit older those before them"),
+    };
     let request = AccountRequest::Audit {
-        before: None,
+        before,
         limit: None,
         room: shown_private_room(state),
     };
@@ -202,7 +218,7 @@ pub(super) fn rank(state: &mut State, arguments: &str) -> Outcome {
 pub(super) fn access(state: &mut State, arguments: &str) -> Outcome {
     let (access, names) = split_word(arguments);
     let access = match access {
-        "" => None,
+        "" => return ask_for_people(state, PeopleList::Guests),
         "open" => Some(Access::Open),
         "closed" | "close" => Some(Access::Closed),
         _ => {

@@ -37,6 +37,7 @@ use crate::tui::text::markup::cache::MarkupCache;
 use crate::tui::text::theme::Theme;
 
 mod drafts;
+pub(crate) mod extensions;
 pub(crate) mod flash;
 mod former_fields;
 mod me;
@@ -178,6 +179,7 @@ pub struct State {
     pub known_rooms: Vec<String>,
     /// Requests that the node has not answered yet, by their id.
     pub asked: HashMap<i64, PendingRequest>,
+    pub(crate) extensions: extensions::Extensions,
     /// This user's messages and changes that no node has acknowledged, oldest first.
     pub unsent: Vec<OutboxEntry>,
     #[deprecated = "stays empty: use `unsent`"]
@@ -361,6 +363,7 @@ impl State {
             completion: None,
             known_rooms: Vec::new(),
             asked: HashMap::new(),
+            extensions: Default::default(),
             unsent: Vec::new(),
             #[allow(deprecated)]
             changes: Vec::new(),

@@ -1,6 +1,6 @@
 //! Scrolls the shown room. Only this module and `TuiRoom::to_newest` change a room's `position`, `found` and
-//! `new_below`, and the state's `destination`.
-//! [`scrolling`](crate::tui::rows::scrolling) computes the positions.
+//! `new_below`, and the state's `destination`. [`scrolling`](crate::tui::rows::scrolling) computes the
+//! positions.
 //!
 //! Invariant: unless the view is at the newest message, the same row stays at the top, whatever arrives below or loads
 //! above.

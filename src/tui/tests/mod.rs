@@ -8,6 +8,7 @@ mod delayed_responses;
 mod formatting;
 mod history_window;
 mod ignore_and_whois;
+mod long_lists;
 mod message_actions;
 mod monitoring;
 mod navigation;

@@ -9,13 +9,15 @@ use crate::client::ClientEvent;
 use crate::protocol::ErrorCode;
 use crate::protocol::accounts::AccountAnswer;
 use crate::protocol::fact::Rank;
+use crate::protocol::requests::{AnyFrame, ExtensionFrame};
 use crate::protocol::server::{
     AwayChanged, ErrorFrame, Renamed, Role, Room, RoomInfo, RoomList, ServerFrame, Session,
     TopicChanged, Typing, UserInfo, UserJoined, UserLeft,
 };
 use crate::protocol::stats::{NodeInfo, Stats};
-use crate::protocol::{ClientFrame, RoomRef, Ts, VersionVector};
+use crate::protocol::{ClientFrame, Re, RoomRef, Ts, VersionVector};
 use crate::tui::model::monitor::report::text_report;
+use crate::tui::model::state::extensions::Purpose;
 use crate::tui::test_support::{TestClient, message, origin, uid};
 use crate::tui::tests::monitoring::{admin_story, figures, receive_stats, stats};
 use crate::tui::text::sanitize::sanitize_text;
@@ -55,6 +57,32 @@ fn escape_sequences_in_any_field_never_reach_the_screen() {
             check_screen(&alice, payload);
             alice.refused_because(payload);
             check_screen(&alice, payload);
+        }
+    }
+}
+
+#[test]
+fn escape_sequences_in_any_text_of_any_frame_never_reach_the_screen() {
+    let payload = PAYLOADS[..3].concat();
+    for line in include_str!("../../../tests/golden/server.jsonl").lines() {
+        let parts: Vec<&str> = line.split(r#"":""#).collect();
+        // Puts the payload at the beginning of one text after the other. Ids with it are refused, as they should be.
+        for at in 1..parts.len() {
+            let quoted = serde_json::to_string(&payload).unwrap();
+            let (before, after) = (parts[..at].join(r#"":""#), parts[at..].join(r#"":""#));
+            let Ok(mut frame) = AnyFrame::decode(&format!(
+                "{before}\":{}{after}",
+                &quoted[..quoted.len() - 1]
+            )) else {
+                continue;
+            };
+            let mut alice = TestClient::in_lobby(80, 24, Vec::new());
+            if let AnyFrame::Extension(ExtensionFrame { re: Some(re), .. }) = &mut frame {
+                alice.state.extensions.pending.insert(-1, Purpose::Show);
+                *re = Re::Number(-1);
+            }
+            alice.receive_any(frame);
+            check_screen(&alice, &payload);
         }
     }
 }

@@ -3,10 +3,11 @@
 
 use std::sync::Arc;
 
-use super::{incoming, responses, retention, user_activity};
+use super::{extensions, incoming, responses, retention, user_activity};
 use crate::client::ClientEvent;
 use crate::protocol::accounts::AccountAnswer;
 use crate::protocol::error::ErrorCode;
+use crate::protocol::requests::AnyFrame;
 use crate::protocol::server::{ErrorFrame, Role, Room, ServerFrame, Session};
 use crate::protocol::{ClientFrame, RoomRef, Ts, UserName, VersionVector};
 use crate::tui::commands::people;
@@ -69,6 +70,8 @@ pub fn handle(state: &mut State, event: ClientEvent) -> Vec<Effect> {
         ClientEvent::Unanswered { re } => {
             if let Some(asked) = state.asked.remove(&re) {
                 responses::request_lost(state, asked);
+            } else if state.extensions.pending.remove(&re).is_some() {
+                responses::request_lost(state, PendingRequest::Account);
             }
         }
     }
@@ -275,6 +278,9 @@ fn room_answer(state: &mut State, room: Room) -> Vec<Effect> {
 }
 
 fn handle_frame(state: &mut State, frame: ServerFrame) -> Vec<Effect> {
+    if let Some(purpose) = state.take_purpose(frame.re()) {
+        return extensions::answer(state, purpose, AnyFrame::Released(frame));
+    }
     match frame {
         ServerFrame::Room(room) => return room_answer(state, *room),
         ServerFrame::NewMessage(message) => return incoming::new_message(state, message),
@@ -295,7 +301,7 @@ fn handle_frame(state: &mut State, frame: ServerFrame) -> Vec<Effect> {
         }
         ServerFrame::Rooms(list) => {
             let asked = state.take_request(list.re.as_ref());
-            return responses::room_list(state, asked, &list.rooms);
+            return extensions::room_list(state, asked, list.rooms);
         }
         ServerFrame::Ok(done) => {
             let asked = state.take_request(done.re.as_ref());

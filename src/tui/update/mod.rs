@@ -3,6 +3,7 @@
 //! collects the drafts, or shows that data could not be saved.
 
 pub(super) mod client_events;
+mod extensions;
 pub(super) mod incoming;
 pub(super) mod mouse;
 pub(super) mod responses;
@@ -21,6 +22,7 @@ pub use crate::deprecated_aliases::tui::update::*;
 use crate::private_file::OnDisk;
 use crate::protocol::accounts::TicketCode;
 use crate::protocol::limits::NAME_CHARS_MAX;
+use crate::protocol::requests::ExtensionFrame;
 use crate::protocol::server::ServerFrame;
 use crate::protocol::{ClientFrame, Ts, UserName};
 use crate::tui::controls::{completion, message_actions, panel, selection, switcher};
@@ -87,6 +89,19 @@ pub fn update(state: &mut State, event: TuiEvent) -> Vec<Effect> {
         }
         TuiEvent::Tick(now) => tick(state, now),
     };
+    follow_up(state, is_frequent, &mut effects);
+    effects
+}
+
+/// Like [`update`], for a frame that came after version 0.2.0.
+pub(crate) fn update_with_extension(state: &mut State, frame: ExtensionFrame) -> Vec<Effect> {
+    let mut effects = extensions::handle_frame(state, frame);
+    follow_up(state, false, &mut effects);
+    effects
+}
+
+/// Does what any event can make due.
+fn follow_up(state: &mut State, is_frequent: bool, effects: &mut Vec<Effect>) {
     selection::keep_visible(state, is_frequent);
     effects.extend(paging::prefetch(state));
     effects.extend(refresh::request_page(state));
@@ -95,7 +110,6 @@ pub fn update(state: &mut State, event: TuiEvent) -> Vec<Effect> {
     effects.extend(monitor::update_subscription(state));
     effects.extend(conversation::follow_up(state));
     effects.extend(attention::title(state));
-    effects
 }
 
 /// Returns whether the event is a clock tick or a new message. These events are so frequent that the client does not

@@ -270,6 +270,10 @@ pub fn account_answer(state: &mut State, answer: &AccountAnswer) {
             show_replaced_password(state);
             return;
         }
+        AccountAnswer::Audit { entries, more, .. } => {
+            state.extensions.audit_continues =
+                entries.last().filter(|_| *more).map(|entry| entry.ts);
+        }
         AccountAnswer::Devices { devices, .. } => {
             let ids = devices.iter().map(|device| device.device.clone());
             state.devices = ids.collect();
@@ -299,6 +303,9 @@ fn show_account_answer(state: &mut State, answer: &AccountAnswer) {
     let mut lines = account_lines(state, answer);
     if let AccountAnswer::Ticket(ticket) = answer {
         lines.extend(former_user::explain(state, ticket));
+    }
+    if let AccountAnswer::Audit { more: true, .. } = answer {
+        lines.push("/audit older shows them".to_owned());
     }
     let text = sanitize_text(&lines.join("\n"), true);
     if let AccountAnswer::Ticket(TicketInfo { url: Some(url), .. }) = answer

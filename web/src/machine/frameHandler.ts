@@ -9,7 +9,8 @@ import { onEntryRefused, TRANSIENT_ERRORS, RETRY_WAIT_MS, confirmEntry } from ".
 import { onAway, onTyping, onUserJoin, onUserLeave, onUserListUpdate } from "./people/presence";
 import { onRead } from "./attention/unread";
 import { loseRoom, onExpelled, onRenamedRoom, openInBackground } from "./rooms/roomNotices";
-import { onJoinRefused, onRoom, onRooms } from "./rooms/rooms";
+import { onRoomList, onRoomsPage } from "./rooms/roomPages";
+import { onJoinRefused, onRoom } from "./rooms/rooms";
 import { closeChat, onRenamed, onSession, onSessionRefused } from "./session/session";
 import { findRoom, isPrivate, type PendingRequest } from "./model/state";
 import type { UpdateContext } from "./model/updateContext";
@@ -33,7 +34,9 @@ export function onFrame(context: UpdateContext, frame: ServerFrame): void {
       if (request?.kind === "around") onAround(context, frame, request);
       return;
     case "rooms":
-      return onRooms(context, frame.rooms);
+      return onRoomList(context, frame);
+    case "rooms_page":
+      return onRoomsPage(context, frame, request);
     case "sent":
       return onSent(context, frame);
     case "ok":
@@ -136,8 +139,9 @@ function onError(context: UpdateContext, error: Frame<"error">, request: Pending
       return onHistoryError(context, error, request);
     case "around":
       return onAroundRefused(context, error, request);
-    case "callback":
     case "rooms":
+      return onRoomsPage(context, error, request);
+    case "callback":
     case "node_check":
     case "other":
       return;

@@ -20,6 +20,7 @@ pub(super) use muting::deleter;
 pub(super) use apps::app_of_token;
 pub(super) use former_user::{return_to_guest, returning_guest};
 pub(in crate::node) use imported_people::{claim, import_people, imported_people};
+pub(super) use moderation::people_page;
 pub(super) use password::{check_secure, undo_until};
 pub(in crate::node) use tickets::random_uid;
 pub(super) use tickets::{WRONG_TICKET_PAUSE, look_up, redeem};
@@ -43,6 +44,15 @@ impl Actor {
     /// Returns the actor for a request from a shell on the node's machine.
     pub fn at_machine() -> Actor {
         Actor { user: None }
+    }
+
+    /// Returns the actor for a request of a signed-in user.
+    pub(super) fn of(context: &RequestContext) -> Actor {
+        let uid = context.user.uid.clone();
+        let rank = context.shared.accounts.look(|accounts| accounts.rank(&uid));
+        Actor {
+            user: Some((uid, rank)),
+        }
     }
 
     fn author(&self) -> Author {
@@ -115,14 +125,14 @@ pub(super) fn handle(
         AccountRequest::Create { room } => return rooms::create(context, room),
         request => request,
     };
-    let uid = context.user.uid.clone();
-    let rank = context.shared.accounts.look(|accounts| accounts.rank(&uid));
-    if gives_out_secret(&request, rank) {
+    let actor = Actor::of(context);
+    if actor
+        .user
+        .as_ref()
+        .is_some_and(|(_, rank)| gives_out_secret(&request, *rank))
+    {
         check_secure(session)?;
     }
-    let actor = Actor {
-        user: Some((uid, rank)),
-    };
     Ok(context.run_alone(|context| async move {
         let outcome = match request {
             AccountRequest::Devices => devices::list(&context).await,

@@ -1,15 +1,19 @@
 //! Handles the requests that set ranks, remove a user, and close the chat to strangers.
 
+use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Duration;
 
 use super::{AccountOutcome, Actor, find_person, find_user, forbidden, tickets};
 use crate::node::accounts::facts::{Accounts, DeviceSignIn};
+use crate::node::dispatch::pages::{self, Page};
 use crate::node::shared::Shared;
 use crate::protocol::accounts::{
     Access, AccountAnswer, NewTicket, PersonInfo, UnconfirmedNode, UserRef,
 };
 use crate::protocol::fact::{Change, Rank};
+use crate::protocol::limits::SERVER_LINE_BYTES_MAX;
+use crate::protocol::requests::{ExtensionBody, sort_people};
 use crate::protocol::{Refusal, Ts, Uid};
 
 /// Microseconds for which a guest who has left stays in the list of people.
@@ -28,6 +32,27 @@ pub(super) fn people(shared: &Shared, actor: &Actor) -> Result<AccountOutcome, R
         re: None,
         people: listed(shared, |_| true),
     }))
+}
+
+/// Answers `list_people`.
+pub(in crate::node::dispatch) fn people_page(
+    shared: &Shared,
+    actor: &Actor,
+    after: Option<String>,
+    only_guests: bool,
+) -> Result<ExtensionBody, Refusal> {
+    actor.require(Rank::Administrator, "list the people")?;
+    let all = match only_guests {
+        true => guests(shared),
+        false => listed(shared, |_| true),
+    };
+    let Page { items, next } = pages::page(all, after, |person| person.uid.as_str());
+    let access = shared.accounts.look(|accounts| accounts.access());
+    Ok(ExtensionBody::PeoplePage {
+        people: items,
+        access,
+        next,
+    })
 }
 
 /// Returns the matching people, the highest rank first. Within a rank, the people who were online most recently come
@@ -63,11 +88,14 @@ pub(super) fn listed(shared: &Shared, matches: impl Fn(&PersonInfo) -> bool) -> 
         person.rank > Rank::Guest || person.app || now.0 - person.seen.0 <= LISTED_US
     };
     found.retain(|person| is_listed(person) && matches(person));
-    found.sort_by_key(|person| {
-        (
-            std::cmp::Reverse((person.rank, person.seen)),
-            person.uid.clone(),
-        )
+    sort_people(&mut found);
+    // Each call of a script that signs in by a mere name is another user. The latest call stands for all.
+    let mut scripts = HashSet::new();
+    found.retain(|person| {
+        !person.script
+            || person.rank > Rank::Guest
+            || person.app
+            || scripts.insert(person.name.clone())
     });
     found
 }
@@ -150,7 +178,7 @@ fn apps_of(shared: &Shared, maker: &Uid) -> Vec<String> {
 
 pub(super) fn access(shared: &Shared, actor: &Actor) -> Result<AccountOutcome, Refusal> {
     actor.require(Rank::Administrator, "see who would be kept")?;
-    Ok(access_answer(shared, Vec::new()))
+    Ok(access_answer(shared, guests(shared), Vec::new()))
 }
 
 pub(super) async fn set_access(
@@ -176,21 +204,33 @@ pub(super) async fn set_access(
     shared.check_facts_possible()?;
     let change = Change::Access { access, kept };
     shared.decide(actor.author(), "", vec![change]).await?;
-    Ok(access_answer(shared, wait_for_confirmations(shared).await))
+    let nodes = wait_for_confirmations(shared).await;
+    // The change is made, so its answer must not fail for its length. Those who were named to be kept always fit.
+    let mut keep = guests(shared);
+    keep.truncate(pages::fitting(&keep, SERVER_LINE_BYTES_MAX * 7 / 8));
+    Ok(access_answer(shared, keep, nodes))
 }
 
-fn access_answer(shared: &Shared, nodes: Vec<UnconfirmedNode>) -> AccountOutcome {
-    let access = shared.accounts.look(|accounts| accounts.access());
-    let stays = |person: &PersonInfo| {
+/// Returns the guests who can sign in.
+fn guests(shared: &Shared) -> Vec<PersonInfo> {
+    listed(shared, |person| {
         let check =
             |accounts: &Accounts| accounts.check_device(&person.uid, DeviceSignIn::default());
         person.rank == Rank::Guest && !person.app && shared.accounts.look(check).is_ok()
-    };
+    })
+}
+
+fn access_answer(
+    shared: &Shared,
+    keep: Vec<PersonInfo>,
+    nodes: Vec<UnconfirmedNode>,
+) -> AccountOutcome {
+    let access = shared.accounts.look(|accounts| accounts.access());
     AccountOutcome::Answer(AccountAnswer::Access {
         re: None,
         room: None,
         access,
-        keep: listed(shared, stays),
+        keep,
         nodes,
     })
 }

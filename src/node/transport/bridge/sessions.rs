@@ -19,6 +19,7 @@ use crate::node::session::{
 use crate::protocol::accounts::Access;
 use crate::protocol::bridge::{LINK_SESSIONS_MAX, SessionId, ToBridge, ToNode};
 use crate::protocol::presence::LeaveReason;
+use crate::protocol::requests::encode_within_limit;
 use crate::protocol::{RoomName, ServerFrame, Ts, Uid, VersionVector};
 
 /// Maximum frames of one session that wait to be handled. A correct bridge never reaches this limit, because it stops
@@ -234,7 +235,9 @@ impl BridgeLink {
     }
 
     pub(super) fn send_frame(&mut self, id: SessionId, frame: &ServerFrame) {
-        self.send_line(id, &frame.encode());
+        let mut line = Vec::with_capacity(256);
+        encode_within_limit(frame, &mut line);
+        self.send_line(id, &line);
     }
 
     fn send_line(&mut self, id: SessionId, line: &[u8]) {

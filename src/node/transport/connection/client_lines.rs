@@ -9,6 +9,7 @@ use crate::node::shared::Shared;
 use crate::node::transport::text_mode::TextMode;
 use crate::protocol::bridge::BridgeHello;
 use crate::protocol::line::{Line, TIMING_MARK_ANSWER, is_http_request};
+use crate::protocol::requests::encode_within_limit;
 use crate::protocol::{Refusal, ServerFrame};
 
 impl Connection {
@@ -124,7 +125,7 @@ impl Mode {
     pub(super) fn write_frame(&mut self, frame: &ServerFrame, output: &mut Vec<u8>) {
         match self {
             Mode::Text(text) => text.frame(frame, output),
-            Mode::Json | Mode::Unknown => frame.encode_into(output),
+            Mode::Json | Mode::Unknown => encode_within_limit(frame, output),
         }
     }
 

@@ -4,8 +4,8 @@ use super::State;
 use crate::tui::model::draft::Draft;
 
 impl State {
-    /// Restores a room's drafts into its composer. If several running clients have each saved a draft for the room, joins
-    /// the drafts with line breaks.
+    /// Restores a room's drafts into its composer. If several running clients have each saved a draft for the room,
+    /// joins the drafts with line breaks.
     pub(crate) fn restore_drafts(&mut self, at: usize) {
         let Some(room) = self.rooms.get_mut(at) else {
             return;
@@ -21,8 +21,8 @@ impl State {
         for draft in &here {
             room.composer.restore(draft.written.clone());
         }
-        // If the composer now holds exactly the saved draft, keep the draft's nonce. If another client later removes the
-        // draft from the file, this client recognizes it by the nonce and does not write it back.
+        // If the composer now holds exactly the saved draft, keep the draft's nonce. If another client later removes
+        // the draft from the file, this client recognizes it by the nonce and does not write it back.
         room.draft = here
             .into_iter()
             .next_back()

@@ -9,6 +9,5 @@ mod tests;
 
 #[cfg(test)]
 use display_blocks::parse_parts;
-
 pub use display_blocks::{BlockBody, StyledText, TextBlock, TextKind, TextStyle};
 pub use highlight::TokenKind;

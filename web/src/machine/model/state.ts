@@ -2,7 +2,7 @@
  * The complete state of the page. It is plain data, except for the `onAnswer` callbacks of some pending requests. The
  * views read the state; only the function `update` changes it.
  */
-import type { Frame, Limits, RoomInfo, ServerFrame, WireMessage } from "../../protocol/frames";
+import type { RoomInfo, Frame, Limits, RoomInfo, ServerFrame, WireMessage } from "../../protocol/frames";
 import { DEFAULT_LIMITS } from "../../protocol/limits";
 import { newRoom, type Room } from "./room";
 import type { UpdateContext } from "./updateContext";
@@ -143,7 +143,8 @@ export type PendingRequest = { sentAt: number } &
     /** A request for the message that the user jumps to, and the messages before it. */
     | { kind: "around"; room: string; id: string }
     | { kind: "outbox_entry"; nonce: string }
-    | { kind: "rooms" }
+    /** `pages` is set while the page reads the whole list, because the answer `cut` may lack rooms. */
+    | { kind: "rooms"; pages?: { cut: RoomInfo[]; soFar: RoomInfo[] } }
     | { kind: "node_check" }
     /** A request from a lazily loaded module, such as a dialog. `onAnswer` gets null if no answer comes. */
     | { kind: "callback"; onAnswer: (answer: ServerFrame | null, context: UpdateContext) => void }

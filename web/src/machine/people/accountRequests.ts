@@ -3,6 +3,7 @@
  * module on demand.
  */
 import type { ClientFrame, Frame, ServerFrame } from "../../protocol/frames";
+import type { PersonInfo } from "../../protocol/generated";
 import type { Run } from "../model/actionTypes";
 import type { UpdateContext } from "../model/updateContext";
 
@@ -16,8 +17,36 @@ export function requestAnswer(
     return onAnswer(problem("There is no connection at the moment."), context);
   context.request(frame, {
     kind: "callback",
-    onAnswer: (answer, context) =>
-      onAnswer(answer ?? problem("The server did not answer. Please try again."), context),
+    onAnswer: (answer, context) => {
+      if (answer?.type === "error" && answer.code === "line_too_long" && asksForPeople(frame))
+        return requestPeoplePages(context, frame.type === "access", [], undefined, onAnswer);
+      onAnswer(answer ?? problem("The server did not answer. Please try again."), context);
+    },
+  });
+}
+
+/** Returns whether the answer to the request is a list that `list_people` gives in pages. */
+function asksForPeople(frame: ClientFrame): boolean {
+  return frame.type === "people" || (frame.type === "access" && !("room" in frame) && !frame.access);
+}
+
+const RANKS = ["owner", "administrator", "member", undefined];
+
+/** Reads the pages after `after`, and calls `onAnswer` with what `people`, or for `guests` `access`, would answer. */
+function requestPeoplePages(
+  context: UpdateContext,
+  guests: boolean,
+  soFar: PersonInfo[],
+  after: string | undefined,
+  onAnswer: (answer: ServerFrame, context: UpdateContext) => void,
+): void {
+  const request: ClientFrame = { type: "list_people", guests, ...(after === undefined ? {} : { after }) };
+  requestAnswer(context, request, (page, context) => {
+    if (page.type !== "people_page") return onAnswer(page, context);
+    const people = [...soFar, ...page.people];
+    if (page.next !== undefined) return requestPeoplePages(context, guests, people, page.next, onAnswer);
+    people.sort((one, other) => RANKS.indexOf(one.rank) - RANKS.indexOf(other.rank) || other.seen - one.seen);
+    onAnswer(guests ? { type: "access", access: page.access, keep: people, nodes: [] } : { type: "people", people }, context);
   });
 }
 

@@ -1,0 +1,103 @@
+//! The released requests whose answers can outgrow a line, and how their pages make the same answers.
+
+use std::cmp::Reverse;
+
+use super::ExtensionRequest;
+use crate::protocol::accounts::{Access, AccountAnswer, AccountRequest, PersonInfo};
+use crate::protocol::limits::SERVER_LINE_BYTES_MAX;
+use crate::protocol::server::ErrorFrame;
+use crate::protocol::{ErrorCode, Re, Refusal, ServerFrame};
+
+/// An answer to `rooms` with fewer rooms than this lacks none, because so many fit into a line with the longest topics.
+pub const ROOMS_WHOLE_BELOW: usize = 500;
+
+/// A list of people.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum PeopleList {
+    /// The answer to `people`.
+    Everybody,
+    /// The answer to `access`: the guests who can sign in.
+    Guests,
+}
+
+impl PeopleList {
+    /// Returns the request for the whole list. The node refuses it with `line_too_long` if the list needs pages.
+    pub fn request(self) -> AccountRequest {
+        match self {
+            PeopleList::Everybody => AccountRequest::People,
+            PeopleList::Guests => AccountRequest::Access {
+                access: None,
+                keep: Vec::new(),
+            },
+        }
+    }
+
+    /// Returns the request for a page.
+    pub fn page(self, after: Option<String>) -> ExtensionRequest {
+        let guests = (self == PeopleList::Guests).then_some(true);
+        ExtensionRequest::ListPeople { after, guests }
+    }
+
+    /// Returns the answer to [`PeopleList::request`], from the people of all pages.
+    pub fn answer(self, mut people: Vec<PersonInfo>, access: Access) -> AccountAnswer {
+        sort_people(&mut people);
+        match self {
+            PeopleList::Everybody => AccountAnswer::People { re: None, people },
+            PeopleList::Guests => AccountAnswer::Access {
+                re: None,
+                room: None,
+                access,
+                keep: people,
+                nodes: Vec::new(),
+            },
+        }
+    }
+}
+
+/// Sorts the highest rank first, and within a rank the people who were online most recently.
+pub fn sort_people(people: &mut [PersonInfo]) {
+    people.sort_by_cached_key(|person| (Reverse((person.rank, person.seen)), person.uid.clone()));
+}
+
+/// Appends the frame as a line. If a client could not read so long a line, appends an error instead.
+pub fn encode_within_limit(frame: &ServerFrame, output: &mut Vec<u8>) {
+    let start = output.len();
+    frame.encode_into(output);
+    if output.len() - start > SERVER_LINE_BYTES_MAX {
+        output.truncate(start);
+        answer_too_long(frame.re().cloned()).encode_into(output);
+    }
+}
+
+/// Returns the frame that stands for an answer that does not fit into a line.
+pub fn answer_too_long(re: Option<Re>) -> ServerFrame {
+    let message =
+        "the answer does not fit into a line of 1 MiB; a newer client asks for it in pages";
+    ServerFrame::Error(ErrorFrame::new(
+        re,
+        Refusal::new(ErrorCode::LineTooLong, message),
+    ))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::protocol::server::CloseReason;
+    use crate::protocol::server::Disconnect;
+
+    #[test]
+    fn a_frame_one_byte_past_a_line_becomes_an_error() {
+        let written = |bytes: usize| {
+            let (reason, message) = (CloseReason::Quit, "x".repeat(bytes));
+            let mut output = Vec::new();
+            encode_within_limit(
+                &ServerFrame::Disconnect(Disconnect { reason, message }),
+                &mut output,
+            );
+            String::from_utf8(output).unwrap()
+        };
+        let longest = SERVER_LINE_BYTES_MAX - written(0).len();
+        assert_eq!(written(longest).len(), SERVER_LINE_BYTES_MAX);
+        assert!(written(longest + 1).contains("line_too_long"));
+    }
+}

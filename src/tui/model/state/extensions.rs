@@ -1,0 +1,82 @@
+//! The requests that came after version 0.2.0. The public `Effect` and `PendingRequest` cannot hold them, so they wait
+//! here until the runtime sends them, and their purposes until the answers arrive.
+
+use std::collections::HashMap;
+
+use super::{PendingRequest, State};
+use crate::client::Command;
+use crate::client::extensions::AnyCommand;
+use crate::protocol::accounts::PersonInfo;
+use crate::protocol::requests::{AnyRequest, PeopleList};
+use crate::protocol::server::RoomInfo;
+use crate::protocol::{Re, Ts};
+use crate::tui::model::event::Effect;
+use crate::tui::model::outcome::Outcome;
+
+/// What the client does with the answer. `update/extensions.rs` has a case for each.
+#[derive(Clone, Debug)]
+pub(crate) enum Purpose {
+    /// Shows the answer as a note in the current room.
+    #[cfg_attr(
+        not(test),
+        expect(dead_code, reason = "for commands that only show their answer")
+    )]
+    Show,
+    /// Reads the list of rooms to its end, because the answer `cut` to the request `asked` may lack some.
+    Rooms {
+        asked: Option<PendingRequest>,
+        cut: Vec<RoomInfo>,
+        so_far: Vec<RoomInfo>,
+    },
+    /// Shows a list of people, which may come in pages.
+    People {
+        list: PeopleList,
+        so_far: Vec<PersonInfo>,
+    },
+}
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Extensions {
+    /// Whether somebody sends `outgoing`. Another program that calls `update` sends only the effects.
+    pub are_sent: bool,
+    pub outgoing: Vec<AnyCommand>,
+    /// The purposes by request id. The network client answers each request, or reports it as unanswered.
+    pub pending: HashMap<i64, Purpose>,
+    /// The time before which `/audit older` continues.
+    pub audit_continues: Option<Ts>,
+}
+
+impl State {
+    /// Sends a request of either kind, and remembers its purpose until the answer arrives.
+    pub(crate) fn ask_extension(
+        &mut self,
+        purpose: Purpose,
+        request: impl Into<AnyRequest>,
+    ) -> Outcome {
+        self.check_online()?;
+        let re = self.next_request_id;
+        self.next_request_id += 1;
+        let mut effects = Vec::new();
+        match request.into() {
+            AnyRequest::Released(frame) => effects.push(Effect::Net(Command::Ask { re, frame })),
+            AnyRequest::Extension(request) if self.extensions.are_sent => {
+                self.extensions
+                    .outgoing
+                    .push(AnyCommand::Ask { re, request });
+            }
+            AnyRequest::Extension(_) => {
+                return Err("this program cannot send that request".to_owned());
+            }
+        }
+        self.extensions.pending.insert(re, purpose);
+        Ok(effects)
+    }
+
+    /// Removes and returns the purpose of the request that a frame answers.
+    pub(crate) fn take_purpose(&mut self, re: Option<&Re>) -> Option<Purpose> {
+        match re {
+            Some(Re::Number(re)) => self.extensions.pending.remove(re),
+            Some(Re::Text(_)) | None => None,
+        }
+    }
+}

@@ -1,0 +1,129 @@
+//! Tests that the client reads lists to their end, and says what an older node cannot do.
+
+use serde_json::{Value, json};
+
+use crate::protocol::ClientFrame;
+use crate::protocol::accounts::AccountRequest;
+use crate::protocol::requests::{AnyFrame, ExtensionRequest, ROOMS_WHOLE_BELOW};
+use crate::tui::model::state::extensions::Purpose;
+use crate::tui::test_support::TestClient;
+
+fn receive(alice: &mut TestClient, frame: Value) {
+    alice.receive_any(AnyFrame::decode(&frame.to_string()).unwrap());
+}
+
+fn room(name: &str) -> Value {
+    json!({"room": name, "topic": "", "total": 0, "private": false, "joined": false, "last": 1, "unread": 0})
+}
+
+/// Returns a client that has typed `/rooms`, and has got an answer that may lack rooms.
+fn after_a_cut_list() -> TestClient {
+    let mut alice = TestClient::in_lobby(80, 24, Vec::new());
+    alice.take_effects();
+    alice.submit("/rooms");
+    let re = alice.request_id(|frame| *frame == ClientFrame::Rooms);
+    let rooms: Vec<Value> = (0..ROOMS_WHOLE_BELOW)
+        .map(|n| room(&format!("cut-{n}")))
+        .collect();
+    receive(
+        &mut alice,
+        json!({"type": "rooms", "re": re, "rooms": rooms}),
+    );
+    alice
+}
+
+#[test]
+fn a_long_list_of_rooms_is_read_in_pages() {
+    let mut alice = after_a_cut_list();
+    let first = alice.extension_request();
+    receive(
+        &mut alice,
+        json!({"type": "rooms_page", "re": first["re"], "rooms": [room("early")], "next": "early"}),
+    );
+    let second = alice.extension_request();
+    assert_eq!(second["after"], "early");
+    receive(
+        &mut alice,
+        json!({"type": "rooms_page", "re": second["re"], "rooms": [room("late")]}),
+    );
+    let screen = alice.screen();
+    assert!(
+        screen.contains("#early") && screen.contains("#late"),
+        "{screen}"
+    );
+}
+
+#[test]
+fn an_older_node_still_lists_the_rooms_that_fit() {
+    let mut alice = after_a_cut_list();
+    let re = alice.extension_request()["re"].clone();
+    receive(
+        &mut alice,
+        json!({"type": "error", "re": re, "code": "unknown_type", "message": "no"}),
+    );
+    assert!(alice.screen().contains("#cut-499"), "{}", alice.screen());
+}
+
+#[test]
+fn people_who_do_not_fit_into_a_line_are_read_in_pages() {
+    let mut alice = TestClient::in_lobby(100, 24, Vec::new());
+    alice.submit("/people");
+    let re = alice.request_id(|frame| *frame == ClientFrame::Account(AccountRequest::People));
+    receive(
+        &mut alice,
+        json!({"type": "error", "re": re, "code": "line_too_long", "message": "long"}),
+    );
+    for (name, next) in [("gus", Some("gusgus")), ("hana", None)] {
+        let (re, people) = (
+            alice.extension_request()["re"].clone(),
+            [json!({"name": name, "uid": name.repeat(2), "seen": 1})],
+        );
+        receive(
+            &mut alice,
+            json!({"type": "people_page", "re": re, "people": people, "access": "open", "next": next}),
+        );
+    }
+    let screen = alice.screen();
+    assert!(
+        screen.contains("gus") && screen.contains("hana"),
+        "{screen}"
+    );
+}
+
+#[test]
+fn audit_older_continues_behind_the_last_entry() {
+    let mut alice = TestClient::in_lobby(100, 24, Vec::new());
+    let entries = [json!({"ts": 77, "by": "olga", "did": "remove", "user": "eve", "node": "n1"})];
+    receive(
+        &mut alice,
+        json!({"type": "audit", "entries": entries, "more": true}),
+    );
+    assert!(
+        alice.screen().contains("/audit older"),
+        "{}",
+        alice.screen()
+    );
+    alice.take_effects();
+    alice.submit("/audit older");
+    let is_older = |frame: &ClientFrame| matches!(frame, ClientFrame::Account(AccountRequest::Audit { before: Some(ts), .. }) if ts.0 == 77);
+    assert!(alice.request_id(is_older).is_some());
+}
+
+#[test]
+fn a_request_that_an_older_node_does_not_know_says_to_upgrade_it() {
+    let mut alice = TestClient::in_lobby(100, 24, Vec::new());
+    alice
+        .state
+        .ask_extension(Purpose::Show, ExtensionRequest::ListRooms { after: None })
+        .unwrap();
+    let re = alice.extension_request()["re"].clone();
+    receive(
+        &mut alice,
+        json!({"type": "error", "re": re, "code": "unknown_type", "message": "no"}),
+    );
+    assert!(
+        alice.screen().contains("has to be upgraded"),
+        "{}",
+        alice.screen()
+    );
+}

@@ -1,0 +1,118 @@
+//! Handles the answers to the requests of [`State::ask_extension`], and the frames that came after version 0.2.0.
+
+use super::responses;
+use crate::protocol::requests::{
+    AnyFrame, ExtensionBody, ExtensionFrame, ExtensionRequest, ROOMS_WHOLE_BELOW,
+};
+use crate::protocol::server::RoomInfo;
+use crate::protocol::{ErrorCode, ServerFrame};
+use crate::tui::model::event::Effect;
+use crate::tui::model::state::extensions::Purpose;
+use crate::tui::model::state::{PendingRequest, State};
+use crate::tui::text::sanitize::sanitize_text;
+
+/// Handles a frame that came after version 0.2.0.
+pub(super) fn handle_frame(state: &mut State, frame: ExtensionFrame) -> Vec<Effect> {
+    match state.take_purpose(frame.re.as_ref()) {
+        Some(purpose) => answer(state, purpose, AnyFrame::Extension(frame)),
+        None => Vec::new(),
+    }
+}
+
+/// Handles the answer to a request that had a purpose.
+pub(super) fn answer(state: &mut State, purpose: Purpose, frame: AnyFrame) -> Vec<Effect> {
+    let body = match frame {
+        AnyFrame::Extension(frame) => frame.body,
+        AnyFrame::Released(frame) => return released_answer(state, purpose, frame),
+    };
+    match (purpose, body) {
+        (
+            Purpose::Rooms {
+                asked,
+                cut,
+                mut so_far,
+            },
+            ExtensionBody::RoomsPage { rooms, next },
+        ) => {
+            so_far.extend(rooms);
+            match next {
+                None => responses::room_list(state, asked, &so_far),
+                after => ask_next(
+                    state,
+                    Purpose::Rooms { asked, cut, so_far },
+                    ExtensionRequest::ListRooms { after },
+                ),
+            }
+        }
+        (
+            Purpose::People { list, mut so_far },
+            ExtensionBody::PeoplePage {
+                people,
+                access,
+                next,
+            },
+        ) => {
+            so_far.extend(people);
+            if next.is_some() {
+                return ask_next(state, Purpose::People { list, so_far }, list.page(next));
+            }
+            responses::account_answer(state, &list.answer(so_far, access));
+            Vec::new()
+        }
+        (_, body) => {
+            let lines = body.lines(|ts| state.format_time(ts, "%Y-%m-%d %H:%M"));
+            if let Some(room) = state.room().map(|room| room.name.clone()) {
+                state.add_note(&room, sanitize_text(&lines.join("\n"), true));
+            }
+            Vec::new()
+        }
+    }
+}
+
+fn released_answer(state: &mut State, purpose: Purpose, frame: ServerFrame) -> Vec<Effect> {
+    match (purpose, frame) {
+        // An older node has no pages.
+        (Purpose::Rooms { asked, cut, .. }, _) => return responses::room_list(state, asked, &cut),
+        (Purpose::People { list, so_far }, ServerFrame::Error(error))
+            if error.code == ErrorCode::LineTooLong =>
+        {
+            return ask_next(state, Purpose::People { list, so_far }, list.page(None));
+        }
+        (_, ServerFrame::Error(mut error)) => {
+            if error.code == ErrorCode::UnknownType {
+                "this node is too old for that: it has to be upgraded"
+                    .clone_into(&mut error.message);
+            }
+            return responses::error(state, Some(PendingRequest::Account), error);
+        }
+        (_, ServerFrame::Account(answer)) => responses::account_answer(state, &answer),
+        (_, _) => state.show_flash("done"),
+    }
+    Vec::new()
+}
+
+/// Handles the answer to `rooms`. If the node may have left rooms out, first reads the whole list in pages.
+pub(super) fn room_list(
+    state: &mut State,
+    asked: Option<PendingRequest>,
+    cut: Vec<RoomInfo>,
+) -> Vec<Effect> {
+    if cut.len() < ROOMS_WHOLE_BELOW || !state.extensions.are_sent {
+        return responses::room_list(state, asked, &cut);
+    }
+    let so_far = Vec::new();
+    ask_next(
+        state,
+        Purpose::Rooms { asked, cut, so_far },
+        ExtensionRequest::ListRooms { after: None },
+    )
+}
+
+fn ask_next(state: &mut State, purpose: Purpose, request: ExtensionRequest) -> Vec<Effect> {
+    state
+        .ask_extension(purpose, request)
+        .unwrap_or_else(|problem| {
+            state.flash_news(problem);
+            Vec::new()
+        })
+}
