@@ -13,9 +13,8 @@
 //! Invariant: clients see a message only after it is committed, whether it came from a client or
 //! from another node, and they see all messages in the order of the commits.
 //!
-//! Reading order: [`shared`] (what all parts share), [`accept`], [`connection`], [`session`],
-//! `dispatch`, [`rooms`], [`people`], [`stats`], [`replicator`] (the interface to other nodes, with
-//! `node_handle` as its incoming side).
+//! Reading order: [`shared`] (what all parts share), `transport`, [`session`], `dispatch`, [`store`],
+//! [`rooms`], `accounts`, `online`, `jobs`, [`replicator`] (the interface to other nodes), [`cluster`].
 
 pub(crate) mod accounts;
 pub mod clock;

@@ -25,7 +25,7 @@ const PKCS8_PREFIX: [u8; 16] = [
 #[derive(Clone, Debug)]
 pub struct ClusterKey {
     pub server: Arc<ServerConfig>,
-    /// The fingerprint of the public key, which the node sends in its `connect` frame; see [`fingerprint`].
+    /// The fingerprint of the public key, which the node sends in its `connect` frame; see `fingerprint`.
     pub fingerprint: String,
 }
 

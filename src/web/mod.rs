@@ -1,9 +1,9 @@
 //! The web bridge connects browsers to the nodes. It serves the page, WebSockets and plain HTTP, and carries all
 //! sessions over one link to a node.
 //!
-//! - [`server`] accepts connections, [`tls`] adds https, [`router`] has the routes, [`origin_guard`] checks origins.
-//! - [`trusted_proxies`] finds the client behind a proxy. [`base_path`] removes the proxy's path from requests.
-//! - [`ws`], [`send`] and [`poll`] are the three ways in which browsers and scripts exchange frames with the web
+//! - `server` accepts connections, `tls` adds https, `router` has the routes, `origin_guard` checks origins.
+//! - `trusted_proxies` finds the client behind a proxy. `base_path` removes the proxy's path from requests.
+//! - `ws`, `send` and `poll` are the three ways in which browsers and scripts exchange frames with the web
 //!   bridge.
 //! - `crate::gateway` has the sessions of all browsers, and the link to a node.
 //!

@@ -2,7 +2,7 @@
 //! use this definition.
 //!
 //! Every option `--some-thing` of a program also has an environment variable (`CHAT_NODE_SOME_THING`) and a key in the
-//! configuration file (`some-thing` in the table `[node]`). [`config_layers`](super::settings::config_layers) adds them.
+//! configuration file (`some-thing` in the table `[node]`). `config_layers` adds them.
 
 mod backup;
 mod import;

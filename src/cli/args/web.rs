@@ -1,5 +1,7 @@
 //! The options of `chat-web`, and the https options that `chat up` shares.
 
+#![allow(rustdoc::bare_urls, reason = "the comments are the help texts")]
+
 use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
 

@@ -9,8 +9,8 @@
 //!   the buffer under one lock.
 //!
 //! Reading order: [`ring`] (the ring buffer), [`channel`] (a ring buffer and its readers), [`subscriptions`] (the
-//! channels that one connection reads), [`render`] (converts events to frames). [`publish`](super::jobs::publish) passes the
-//! commits to this module, and [`replay`](super::transport::replay) reads the log for readers that have fallen behind.
+//! channels that one connection reads), [`render`] (converts events to frames). `publish` passes the
+//! commits to this module, and `replay` reads the log for readers that have fallen behind.
 
 pub mod channel;
 pub mod render;

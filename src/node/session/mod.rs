@@ -1,7 +1,7 @@
 //! A session: one user on one connection, with the user's rights and limits. The connection of a TCP client has one
 //! session. The connection of a web bridge, which serves browsers, has one session for each browser tab.
 //!
-//! The connection passes each incoming frame to [`dispatch`](super::dispatch), and puts the resulting [`Handling`] into
+//! The connection passes each incoming frame to `dispatch`, and puts the resulting [`Handling`] into
 //! an [`AnswerQueue`]. When an [`Answer`] is ready, the connection writes the frames and then applies the effects, such
 //! as a subscription to a room. New messages do not pass through the session: the connection reads them from the
 //! channels in its [`Subscriptions`](super::rooms::Subscriptions).

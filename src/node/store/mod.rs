@@ -30,16 +30,13 @@
 //! - [`Store::close`] shuts the store down cleanly.
 //!
 //! Messages have the protocol's type [`Message`](crate::protocol::server::Message), but their field `room` contains the
-//! text of a [`RoomKey`](crate::protocol::RoomKey). For a direct conversation, this text is not the name that users
+//! text of a [`RoomKey`]. For a direct conversation, this text is not the name that users
 //! see.
 //!
 //! # Reading order
 //!
-//! `commit` (input and output), `writer` (the thread), `log` (appending events), `merge` and `registers` (the effects
-//! of events), `message_id_index`, `clock`; `schema`, `event_rows`, `interner` (the tables); `reader`, `pages`,
-//! `missed_events`, `missed_messages`, `slow_reader_replay`, `current_message` (reading); `soft_state`, `device_rows`,
-//! `removed_rooms`, `fact_rows`, `expiry`; `dump`, `backup`; `data_folder`, `origin`, `high_water_mark`, `wal`, `reader_pool`,
-//! `stats`; `search` (full-text search).
+//! `writing` (the thread, and the effects of events), `tables`, `reading`, `soft` (soft state), `disk` (the files),
+//! `search` (full-text search).
 
 mod day_index;
 mod disk;

@@ -6,9 +6,9 @@
 //!
 //! The node opens sessions only after the web bridge has proved that it knows the cluster's secret.
 //!
-//! Reading order: [`handshake`] (the proof), [`link`] (the event loop of one socket), [`sessions`]
-//! (what a web bridge sends about its sessions), [`channels`] (the channels and their readers),
-//! [`resume`] (sessions that come from another node), [`wake_queue`] (the sessions that may have a
+//! Reading order: `handshake` (the proof), `link` (the event loop of one socket), `sessions`
+//! (what a web bridge sends about its sessions), `channels` (the channels and their readers),
+//! `resume` (sessions that come from another node), `wake_queue` (the sessions that may have a
 //! response).
 
 mod channels;

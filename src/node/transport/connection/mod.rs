@@ -8,8 +8,8 @@
 //! rooms and reads no request. It also reads no request while too many of the session's writes are on their way to the
 //! disk.
 //!
-//! Reading order: [`run_loop`], [`client_lines`] (input), [`delivery`] (output), [`deadlines`],
-//! [`closing`].
+//! Reading order: `run_loop`, `client_lines` (input), `delivery` (output), `deadlines`,
+//! `closing`.
 
 mod client_lines;
 mod closing;
