@@ -200,7 +200,7 @@ fn an_export_takes_the_names_that_other_commands_take() {
     let node = space.node("n1", &[]);
     let address = node.address();
     let run = |arguments: &[&str]| space.run("chat", &[arguments, &["--node", &address]].concat());
-    run(&["send", "--name", "robert", "here"]).assert_success();
+    run(&["send", "--name", "robert", "--room", "lobby", "here"]).assert_success();
     run(&["send", "--name", "ann", "--room", "@Robert", "hello"]).assert_success();
     let export = run(&[
         "export", "--name", "ann", "--room", "@Robert", "--room", "Lobby",

@@ -1,14 +1,12 @@
 //! Tests that only the members of a private room see anything of it, on every node.
 
-use std::collections::BTreeSet;
-
 use chat::protocol::Uid;
 use chat::protocol::fact::{Author, Change};
 use serde_json::{Value, json};
 
 use crate::cluster::{cut_link, linked_pair, wait_until};
 use crate::moderation::{at_shell, promote};
-use crate::support::{Client, TestNode, texts};
+use crate::support::{Client, TestNode, golden_requests, texts};
 use crate::text_mode::TextClient;
 use crate::web_support::{Browser, bridge_to};
 
@@ -311,69 +309,26 @@ async fn a_closed_room_goes_on_for_those_who_are_kept_and_is_gone_for_the_others
     node.stop().await;
 }
 
-/// The types of requests that name no room.
-const WITHOUT_ROOM: &[&str] = &[
-    "app",
-    "away",
-    "create",
-    "devices",
-    "forget",
-    "former_user",
-    "nick",
-    "password",
-    "people",
-    "ping",
-    "quit",
-    "rank",
-    "remove",
-    "rooms",
-    "sign_out",
-    "stats",
-    "ticket",
-    "tickets",
-    "user_join",
-];
-
-/// Returns one request of each type that has a `room` field; the caller fills in that field. `id` is the id of a
-/// message in the room.
+/// Returns every request that has a `room` field, except the one that creates a room; the caller fills in that field.
+/// `id` is the id of a message in the room.
 fn requests_about_a_room(id: &Value) -> Vec<Value> {
-    vec![
-        json!({"type": "join"}),
-        json!({"type": "leave"}),
-        json!({"type": "remove_room"}),
-        json!({"type": "send", "text": "hello"}),
-        json!({"type": "edit", "id": id, "text": "hello"}),
-        json!({"type": "delete", "id": id}),
-        json!({"type": "react", "id": id, "emoji": "👍"}),
-        json!({"type": "topic", "topic": "hello"}),
-        json!({"type": "history"}),
-        json!({"type": "history", "id": id}),
-        json!({"type": "read", "since": {}}),
-        json!({"type": "typing"}),
-        json!({"type": "who"}),
+    let mut requests = golden_requests();
+    requests.retain(|request| request.get("room").is_some() && request["type"] != "create");
+    for request in &mut requests {
+        for (field, value) in [("id", id), ("user", &json!("alice"))] {
+            if let Some(present) = request.get_mut(field) {
+                present.clone_from(value);
+            }
+        }
+        request.as_object_mut().unwrap().remove("keep");
+    }
+    requests.extend([
         json!({"type": "search", "query": "zanzibar"}),
         json!({"type": "member", "user": "olga"}),
-        json!({"type": "mute", "user": "alice", "minutes": 5}),
         json!({"type": "access"}),
-        json!({"type": "access", "access": "closed"}),
-        json!({"type": "audit"}),
         json!({"type": "retention"}),
-        json!({"type": "retention", "days": 30}),
-    ]
-}
-
-#[test]
-fn every_type_of_request_is_tried_on_a_private_room() {
-    let frames = include_str!("../golden/client.jsonl").lines();
-    let type_of = |frame: Value| frame["type"].as_str().unwrap().to_owned();
-    let all: BTreeSet<String> = frames
-        .map(|line| type_of(serde_json::from_str(line).unwrap()))
-        .collect();
-    let tried = requests_about_a_room(&Value::Null).into_iter().map(type_of);
-    let tried: BTreeSet<String> = tried
-        .chain(WITHOUT_ROOM.iter().map(ToString::to_string))
-        .collect();
-    assert_eq!(all, tried, "add the new request to requests_about_a_room");
+    ]);
+    requests
 }
 
 #[tokio::test]
@@ -401,6 +356,7 @@ async fn an_administrator_learns_nothing_of_a_private_room() {
     assert_eq!(olga.request(elsewhere).await["code"], "no_such_message");
     for request in [
         json!({"type": "rooms"}),
+        json!({"type": "list_rooms"}),
         json!({"type": "search", "query": "zanzibar"}),
         json!({"type": "search", "query": "zanzibar room:&leads"}),
         json!({"type": "stats", "node": "*"}),

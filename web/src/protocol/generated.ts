@@ -1,5 +1,7 @@
 // Made from src/protocol by `CHAT_BLESS=1 cargo test --lib typescript`. Not to be edited.
 
+import * as check from "./checks";
+
 /**
  * Whether anybody may sign in, or only members and invited people.
  */
@@ -141,7 +143,7 @@ export type AuditEntry = { ts: Ts,
 /**
  * The name of the user who decided; `null` if the decision was made from a shell on a node's machine.
  */
-by?: string, 
+by: string | null, 
 /**
  * The decision in the protocol's terms, such as `rank administrator`, `remove` or `access closed`.
  */
@@ -275,6 +277,24 @@ suggestion?: string,
  * For `name_taken`: whether the name belongs to a member, who can sign in with a password.
  */
 member?: boolean, };
+
+/**
+ * The type and the fields of a frame that came after version 0.2.0. Older clients ignore it.
+ */
+export type ExtensionBody = { "type": "rooms_page", rooms: Array<RoomInfo>, 
+/**
+ * The `after` of the next page; absent on the last page.
+ */
+next?: string, } | { "type": "people_page", people: Array<PersonInfo>, access: Access, 
+/**
+ * The `after` of the next page; absent on the last page.
+ */
+next?: string, };
+
+/**
+ * A request that came after version 0.2.0. An older node answers it with `unknown_type`.
+ */
+export type ExtensionRequest = { "type": "list_rooms", after?: string, } | { "type": "list_people", after?: string, guests?: boolean, };
 
 export type Gap = { room: string, since: VersionVector, };
 
@@ -875,3 +895,66 @@ export type UserRef = string;
  * that log up to this number.
  */
 export type VersionVector = Record<string, number>;
+
+const isLimits = check.objectOf({ line: check.number, text: check.number, name: check.number, room: check.number, history: check.number });
+const isRe = check.oneOf(check.number, check.text);
+const isUserInfo = check.objectOf({ name: check.text, uid: check.text, away: check.optional(check.boolean) });
+const isMessage = check.objectOf({ room: check.text, id: check.text, from: check.text, uid: check.text, ts: check.number, origin: check.text, seq: check.number, text: check.optional(check.text), nonce: check.text, reply_to: check.optional(check.text), edited: check.optional(check.number), deleted: check.optional(check.boolean), reactions: check.optional(check.recordOf(check.arrayOf(check.text))), late: check.optional(check.boolean) });
+const isMessageUpdate = check.objectOf({ room: check.text, id: check.text, ts: check.number, origin: check.text, seq: check.number, text: check.optional(check.text), edited: check.optional(check.number), deleted: check.optional(check.boolean), reactions: check.optional(check.recordOf(check.arrayOf(check.text))) });
+const isVersionVector = check.recordOf(check.number);
+const isMemberInfo = check.objectOf({ name: check.text, uid: check.text, manager: check.optional(check.boolean) });
+const isRoomInfo = check.objectOf({ room: check.text, topic: check.text, total: check.number, private: check.boolean, joined: check.boolean, last: check.number, unread: check.number, visited: check.optional(check.boolean), own: check.optional(check.boolean), user: check.optional(check.text) });
+const isOtherSide = check.objectOf({ uid: check.text, here: check.boolean });
+const isNodeInfo = check.objectOf({ name: check.text, address: check.text, up: check.boolean, rtt_us: check.optional(check.number), down_s: check.optional(check.number) });
+const isTicketInfo = check.objectOf({ re: check.optional(isRe), for: check.text, id: check.optional(check.text), ticket: check.optional(check.text), url: check.optional(check.text), user: check.optional(check.text), expires: check.number });
+const isDeviceInfo = check.objectOf({ device: check.text, name: check.text, address: check.text, seen: check.number, since: check.number, this: check.optional(check.boolean) });
+const isPersonInfo = check.objectOf({ name: check.text, uid: check.text, rank: check.optional(check.text), removed: check.optional(check.boolean), app: check.optional(check.boolean), script: check.optional(check.boolean), muted: check.optional(check.number), seen: check.number });
+const isUnconfirmedNode = check.objectOf({ name: check.text, down_s: check.number });
+const isAuditEntry = check.objectOf({ ts: check.number, by: check.oneOf(check.text, check.isNull), did: check.text, user: check.optional(check.text), node: check.text, why: check.optional(check.text), void: check.optional(check.boolean) });
+
+/** The check of each frame from a node, by its type. */
+export const FRAME_CHECKS = {
+  connect: check.objectOf({ protocol: check.number, server: check.text, node: check.text, time: check.number, limits: isLimits, secure: check.optional(check.boolean), access: check.optional(check.text), tls: check.optional(check.text), hint: check.optional(check.text) }),
+  session: check.objectOf({ re: check.optional(isRe), user: check.text, uid: check.text, guest: check.boolean, rank: check.optional(check.text), role: check.text, token: check.text, node: check.text, rooms: check.optional(check.arrayOf(check.text)), former: check.optional(check.text), poll: check.optional(check.text) }),
+  room: check.objectOf({ re: check.optional(isRe), room: check.text, topic: check.text, private: check.boolean, created: check.optional(check.boolean), retention: check.optional(check.number), total: check.number, users: check.arrayOf(isUserInfo), messages: check.arrayOf(isMessage), updates: check.optional(check.arrayOf(isMessageUpdate)), more: check.boolean, since: isVersionVector, read: isVersionVector }),
+  ok: check.objectOf({ re: check.optional(isRe), ts: check.optional(check.number), origin: check.optional(check.text), seq: check.optional(check.number) }),
+  user_join: check.objectOf({ room: check.text, user: isUserInfo, total: check.number }),
+  user_leave: check.objectOf({ room: check.text, user: check.text, uid: check.text, reason: check.text, total: check.number }),
+  user_list_update: check.objectOf({ re: check.optional(isRe), room: check.text, total: check.number, joined: check.optional(check.arrayOf(isUserInfo)), left: check.optional(check.arrayOf(check.text)), users: check.optional(check.arrayOf(isUserInfo)), members: check.optional(check.arrayOf(isMemberInfo)) }),
+  away: check.objectOf({ room: check.text, user: check.text, uid: check.text, on: check.boolean }),
+  renamed: check.objectOf({ uid: check.text, from: check.text, to: check.text }),
+  rooms: check.objectOf({ re: check.optional(isRe), rooms: check.arrayOf(isRoomInfo) }),
+  topic: check.objectOf({ re: check.optional(isRe), room: check.text, topic: check.text, user: check.text, ts: check.number, origin: check.text, seq: check.number }),
+  sent: check.objectOf({ re: check.optional(isRe), nonce: check.text, room: check.text, id: check.text, ts: check.number, origin: check.text, seq: check.number, copies: check.number }),
+  new_message: check.objectOf({ room: check.text, id: check.text, from: check.text, uid: check.text, ts: check.number, origin: check.text, seq: check.number, text: check.optional(check.text), nonce: check.text, reply_to: check.optional(check.text), edited: check.optional(check.number), deleted: check.optional(check.boolean), reactions: check.optional(check.recordOf(check.arrayOf(check.text))), late: check.optional(check.boolean) }),
+  message_update: check.objectOf({ room: check.text, id: check.text, ts: check.number, origin: check.text, seq: check.number, text: check.optional(check.text), edited: check.optional(check.number), deleted: check.optional(check.boolean), reactions: check.optional(check.recordOf(check.arrayOf(check.text))) }),
+  history: check.objectOf({ re: check.optional(isRe), room: check.text, with: check.optional(isOtherSide), messages: check.arrayOf(isMessage), updates: check.optional(check.arrayOf(isMessageUpdate)), more: check.boolean, since: check.optional(isVersionVector) }),
+  gap: check.objectOf({ room: check.text, since: isVersionVector }),
+  typing: check.objectOf({ room: check.text, user: check.text, uid: check.text, on: check.boolean }),
+  read: check.objectOf({ room: check.text, since: isVersionVector }),
+  results: check.objectOf({ re: check.optional(isRe), messages: check.arrayOf(isMessage), more: check.boolean, indexed: check.optional(check.boolean) }),
+  pong: check.objectOf({ re: check.optional(isRe), time: check.number, stores: check.optional(check.boolean) }),
+  stats: check.objectOf({ re: check.optional(isRe), node: check.text, server: check.text, uptime_s: check.number, nodes: check.arrayOf(isNodeInfo), without_tls: check.optional(check.arrayOf(check.text)), figures: check.anything }),
+  disconnect: check.objectOf({ reason: check.text, message: check.text }),
+  error: check.objectOf({ re: check.optional(isRe), code: check.text, message: check.text, retry_after_ms: check.optional(check.number), suggestion: check.optional(check.text), member: check.optional(check.boolean) }),
+  ticket: check.objectOf({ re: check.optional(isRe), for: check.text, id: check.optional(check.text), ticket: check.optional(check.text), url: check.optional(check.text), user: check.optional(check.text), expires: check.number }),
+  rank: check.objectOf({ rank: check.text }),
+  signed_in: check.objectOf({ device: check.text, address: check.text }),
+  invited: check.objectOf({ room: check.text, by: check.text, manager: check.optional(check.boolean) }),
+  joined: check.objectOf({ room: check.text }),
+  kept: check.objectOf({  }),
+  muted: check.objectOf({ room: check.optional(check.text), until: check.optional(check.number), why: check.optional(check.text) }),
+  expelled: check.objectOf({ room: check.text, now: check.optional(check.text) }),
+  successor: check.objectOf({ room: check.text, write_to: check.text }),
+  password_replaced: check.objectOf({ until: check.number }),
+  retention: check.objectOf({ re: check.optional(isRe), room: check.optional(check.text), days: check.number, from: check.optional(check.number) }),
+  tickets: check.objectOf({ re: check.optional(isRe), tickets: check.arrayOf(isTicketInfo) }),
+  devices: check.objectOf({ re: check.optional(isRe), devices: check.arrayOf(isDeviceInfo), undo_until: check.optional(check.number) }),
+  app: check.objectOf({ re: check.optional(isRe), name: check.text, token: check.text, url: check.optional(check.text) }),
+  people: check.objectOf({ re: check.optional(isRe), people: check.arrayOf(isPersonInfo) }),
+  removed: check.objectOf({ re: check.optional(isRe), user: check.text, removed: check.boolean, open: check.boolean, apps: check.optional(check.arrayOf(check.text)), nodes: check.arrayOf(isUnconfirmedNode) }),
+  access: check.objectOf({ re: check.optional(isRe), room: check.optional(check.text), access: check.text, keep: check.arrayOf(isPersonInfo), nodes: check.arrayOf(isUnconfirmedNode) }),
+  audit: check.objectOf({ re: check.optional(isRe), entries: check.arrayOf(isAuditEntry), more: check.boolean }),
+  rooms_page: check.objectOf({ rooms: check.arrayOf(isRoomInfo), next: check.optional(check.text), re: check.optional(isRe) }),
+  people_page: check.objectOf({ people: check.arrayOf(isPersonInfo), access: check.text, next: check.optional(check.text), re: check.optional(isRe) }),
+};

@@ -2,7 +2,7 @@
  * The complete state of the page. It is plain data, except for the `onAnswer` callbacks of some pending requests. The
  * views read the state; only the function `update` changes it.
  */
-import type { RoomInfo, Frame, Limits, RoomInfo, ServerFrame, WireMessage } from "../../protocol/frames";
+import type { Frame, Limits, RoomInfo, ServerFrame, WireMessage } from "../../protocol/frames";
 import { DEFAULT_LIMITS } from "../../protocol/limits";
 import { newRoom, type Room } from "./room";
 import type { UpdateContext } from "./updateContext";

@@ -46,7 +46,10 @@ function requestPeoplePages(
     const people = [...soFar, ...page.people];
     if (page.next !== undefined) return requestPeoplePages(context, guests, people, page.next, onAnswer);
     people.sort((one, other) => RANKS.indexOf(one.rank) - RANKS.indexOf(other.rank) || other.seen - one.seen);
-    onAnswer(guests ? { type: "access", access: page.access, keep: people, nodes: [] } : { type: "people", people }, context);
+    onAnswer(
+      guests ? { type: "access", access: page.access, keep: people, nodes: [] } : { type: "people", people },
+      context,
+    );
   });
 }
 

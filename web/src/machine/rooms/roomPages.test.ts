@@ -1,0 +1,78 @@
+/** Tests that the page reads long lists of rooms and people to their end. */
+import { expect, test } from "vitest";
+import type { ServerFrame } from "../../protocol/frames";
+import { ROOMS_WHOLE_BELOW } from "../../protocol/limits";
+import { requestAnswer } from "../people/accountRequests";
+import { TestClient } from "../testClient";
+
+const listed = (room: string) => ({
+  room,
+  topic: "",
+  total: 0,
+  private: false,
+  joined: false,
+  last: 1,
+  unread: 0,
+});
+const otherRooms = (client: TestClient) => client.state.otherRooms.map(({ name }) => name);
+
+/** Returns the id of the request that the page has just sent, which must have these fields. */
+function sent(client: TestClient, fields: object): number {
+  const frame = client.takeSent().at(-1);
+  expect(frame).toMatchObject(fields);
+  return Number(frame?.re);
+}
+
+function afterCutList(): TestClient {
+  const client = TestClient.inLobby();
+  client.receive({
+    type: "rooms",
+    rooms: Array.from({ length: ROOMS_WHOLE_BELOW }, (_, n) => listed(`cut-${n}`)),
+  });
+  return client;
+}
+
+test("a list of rooms that may be cut is read in pages", () => {
+  const client = afterCutList();
+  client.receive({
+    type: "rooms_page",
+    re: sent(client, { type: "list_rooms" }),
+    rooms: [listed("a")],
+    next: "a",
+  });
+  client.receive({
+    type: "rooms_page",
+    re: sent(client, { type: "list_rooms", after: "a" }),
+    rooms: [listed("b")],
+  });
+  expect(otherRooms(client)).toEqual(["a", "b"]);
+});
+
+test("an older node still lists the rooms that fit", () => {
+  const client = afterCutList();
+  client.receive({
+    type: "error",
+    re: sent(client, { type: "list_rooms" }),
+    code: "unknown_type",
+    message: "no",
+  });
+  expect(otherRooms(client)).toHaveLength(ROOMS_WHOLE_BELOW);
+});
+
+test("people who do not fit into a line are read in pages, and sorted by rank", () => {
+  const client = TestClient.inLobby();
+  const answers: ServerFrame[] = [];
+  client.run(requestAnswer, { type: "people" }, (answer) => answers.push(answer));
+  client.receive({
+    type: "error",
+    re: sent(client, { type: "people" }),
+    code: "line_too_long",
+    message: "long",
+  });
+  const gus = { name: "gus", uid: "a", seen: 2 };
+  const olga = { name: "olga", uid: "b", seen: 1, rank: "owner" as const };
+  const page = { type: "people_page", access: "open" } as const;
+  client.receive({ ...page, re: sent(client, { type: "list_people" }), people: [gus], next: "a" });
+  client.receive({ ...page, re: sent(client, { type: "list_people", after: "a" }), people: [olga] });
+  expect(answers).toEqual([{ type: "people", people: [olga, gus] }]);
+});
