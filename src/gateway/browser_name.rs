@@ -1,7 +1,5 @@
 //! Derives a description such as "Firefox on Linux" from `User-Agent`, for the user's list of devices.
 
-use http::{HeaderMap, header};
-
 /// Pairs of a substring of `User-Agent` and the browser that it identifies. The first match wins, because a
 /// `User-Agent` also names other browsers: that of Edge contains `Chrome/`, and that of Chrome contains `Safari/`.
 const BROWSERS: [(&str, &str); 6] = [
@@ -33,9 +31,8 @@ pub struct BrowserName {
 }
 
 impl BrowserName {
-    /// Returns the browser that made a request; `None` for a script, and for a browser that is not known.
-    pub fn of(headers: &HeaderMap) -> Option<BrowserName> {
-        let agent = headers.get(header::USER_AGENT)?.to_str().ok()?;
+    /// Returns the browser with this `User-Agent`; `None` for a script, and for a browser that is not known.
+    pub fn of(agent: &str) -> Option<BrowserName> {
         let find = |names: &[(&str, &'static str)]| {
             let found = names.iter().find(|(word, _)| agent.contains(word));
             found.map(|(_, name)| *name)
@@ -59,8 +56,6 @@ impl std::fmt::Display for BrowserName {
 
 #[cfg(test)]
 mod tests {
-    use http::HeaderValue;
-
     use super::*;
 
     #[test]
@@ -88,12 +83,9 @@ mod tests {
                 "Safari on macOS",
             ),
         ] {
-            let agent = HeaderValue::from_str(&format!("{mozilla}{agent}")).unwrap();
-            let headers = HeaderMap::from_iter([(header::USER_AGENT, agent)]);
-            assert_eq!(BrowserName::of(&headers).unwrap().to_string(), name);
+            let browser = BrowserName::of(&format!("{mozilla}{agent}"));
+            assert_eq!(browser.unwrap().to_string(), name);
         }
-        let curl = HeaderValue::from_static("curl/8.14.1");
-        let headers = HeaderMap::from_iter([(header::USER_AGENT, curl)]);
-        assert_eq!(BrowserName::of(&headers), None);
+        assert_eq!(BrowserName::of("curl/8.14.1"), None);
     }
 }

@@ -10,7 +10,7 @@ use ts_rs::TS;
 
 use super::client::{Claim, ClientFrame, HistoryRange};
 use super::error::ErrorCode;
-use super::requests::{AnyFrame, AnyRequest, ExtensionBody, RIGHTS};
+use super::requests::{AnyFrame, AnyRequest, ExtensionBody, RIGHTS, Rate, Relay, Right, Rule};
 use super::server::{CloseReason, Role, ServerFrame};
 
 pub(super) const CLIENT: &str = include_str!("../../tests/golden/client.jsonl");
@@ -91,6 +91,15 @@ fn every_client_frame_has_a_golden_line_that_survives_decoding_and_encoding() {
         let row = (type_of(line), request.rule().right);
         assert!(RIGHTS.contains(&row), "{line} has another row in the table");
         let AnyRequest::Released(frame) = request else {
+            let Rule {
+                right, rate, relay, ..
+            } = request.rule();
+            let is_supported =
+                right != Right::Anybody && rate == Rate::Other && relay != Relay::Unanswered;
+            assert!(
+                is_supported,
+                "{line}: an extension needs a user, writes no event, and is answered"
+            );
             continue;
         };
         frames.0.insert(client_frame(&frame));

@@ -88,7 +88,8 @@ impl TrustedProxies {
         let peer = peer.to_canonical();
         let origin = headers.get(header::ORIGIN).map(HeaderValue::as_bytes);
         let from_https_page = origin.is_some_and(|origin| origin.starts_with(b"https://"));
-        let browser = BrowserName::of(headers);
+        let agent = headers.get(http::header::USER_AGENT);
+        let browser = agent.and_then(|agent| BrowserName::of(agent.to_str().ok()?));
         let asks_for_localhost = asks_for_localhost(headers);
         if !self.trusts(peer) {
             // HTTP/1.0 also suggests a proxy: nginx uses it by default, often without any proxy header.

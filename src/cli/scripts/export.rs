@@ -10,9 +10,9 @@ use super::script_client::{ScriptClient, SignIn};
 use crate::cli::args::Export;
 use crate::cli::process::exit_error::{ExitError, failure, print_notice};
 use crate::client::Command;
-use crate::protocol::limits::{HISTORY_MAX, SERVER_LINE_BYTES_MAX};
+use crate::protocol::limits::HISTORY_MAX;
 use crate::protocol::requests::{
-    AnyFrame, AnyRequest, ExtensionBody, ExtensionFrame, ExtensionRequest,
+    AnyFrame, AnyRequest, ExtensionBody, ExtensionFrame, ExtensionRequest, may_be_cut,
 };
 use crate::protocol::server::{History, RoomInfo};
 use crate::protocol::{ClientFrame, ErrorCode, HistoryRange, RoomRef, ServerFrame, Ts};
@@ -137,17 +137,10 @@ async fn all_rooms(script: &mut ScriptClient) -> Result<Vec<RoomInfo>, ExitError
 
 async fn rooms_of_older_node(script: &mut ScriptClient) -> Result<Vec<RoomInfo>, ExitError> {
     match ask_patiently(script, ClientFrame::Rooms).await? {
-        AnyFrame::Released(ServerFrame::Rooms(list)) => {
-            // Such a node cuts the list without saying so, when this estimate reaches the length of a line.
-            let estimate = |info: &RoomInfo| 170 + info.room.len() + 6 * info.topic.len();
-            match list.rooms.iter().map(estimate).sum::<usize>() < SERVER_LINE_BYTES_MAX * 98 / 100
-            {
-                true => Ok(list.rooms),
-                false => Err(failure(
-                    "this node cannot list so many rooms: upgrade it first",
-                )),
-            }
-        }
+        AnyFrame::Released(ServerFrame::Rooms(list)) if may_be_cut(&list.rooms) => Err(failure(
+            "this node cannot list so many rooms: upgrade it first",
+        )),
+        AnyFrame::Released(ServerFrame::Rooms(list)) => Ok(list.rooms),
         other => Err(refusal(other)),
     }
 }

@@ -205,28 +205,7 @@ fn online_count(people: &crate::node::online::people::People, room: &RoomKey) ->
 mod tests {
     use super::*;
     use crate::protocol::Ts;
-    use crate::protocol::limits::TOPIC_CHARS_MAX;
-    use crate::protocol::requests::ROOMS_WHOLE_BELOW;
-
-    #[test]
-    fn a_list_that_clients_take_for_whole_fits_with_the_longest_names_and_topics() {
-        let longest = RoomInfo {
-            room: "\u{20000}".repeat(64),
-            topic: "\u{1f44d}".repeat(TOPIC_CHARS_MAX),
-            total: u32::MAX,
-            private: false,
-            joined: false,
-            last: Ts(i64::MAX),
-            unread: UNREAD_MAX,
-            visited: true,
-            own: true,
-            user: Some("\u{20000}".repeat(32)),
-        };
-        assert_eq!(
-            truncate_to_line(vec![longest; ROOMS_WHOLE_BELOW]).len(),
-            ROOMS_WHOLE_BELOW
-        );
-    }
+    use crate::protocol::requests::may_be_cut;
 
     #[test]
     fn a_long_room_list_is_shortened_to_joined_and_recent_rooms() {
@@ -243,7 +222,7 @@ mod tests {
             user: None,
         };
         let rooms = truncate_to_line((0..10_000).map(room).collect());
-        assert!(rooms.len() < 10_000);
+        assert!(rooms.len() < 10_000 && may_be_cut(&rooms));
         let names: Vec<&str> = rooms.iter().map(|room| room.room.as_str()).collect();
         assert_eq!(
             names[..5],

@@ -4,6 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::PeopleList;
 use crate::protocol::accounts::{Access, PersonInfo};
+use crate::protocol::limits::SERVER_LINE_BYTES_MAX;
 use crate::protocol::server::RoomInfo;
 use crate::protocol::{Re, Ts, account_text};
 
@@ -53,8 +54,12 @@ pub struct ExtensionFrame {
 }
 
 impl ExtensionFrame {
-    /// Returns one line of JSON with its line end.
+    /// Returns one line of JSON with its line end. If a client could not read so long a line, returns an error instead.
     pub fn encode(&self) -> Vec<u8> {
-        super::to_line(self)
+        let line = super::to_line(self);
+        match line.len() <= SERVER_LINE_BYTES_MAX {
+            true => line,
+            false => super::answer_too_long(self.re.clone()).encode(),
+        }
     }
 }

@@ -5,11 +5,17 @@ use std::cmp::Reverse;
 use super::ExtensionRequest;
 use crate::protocol::accounts::{Access, AccountAnswer, AccountRequest, PersonInfo};
 use crate::protocol::limits::SERVER_LINE_BYTES_MAX;
-use crate::protocol::server::ErrorFrame;
+use crate::protocol::server::{ErrorFrame, RoomInfo};
 use crate::protocol::{ErrorCode, Re, Refusal, ServerFrame};
 
-/// An answer to `rooms` with fewer rooms than this lacks none, because so many fit into a line with the longest topics.
-pub const ROOMS_WHOLE_BELOW: usize = 500;
+/// Returns whether an answer to `rooms` may lack rooms. Nodes of version 0.2.0 cut the list when this estimate of its
+/// bytes reaches the length of a line. The estimate is never too low, so it also covers nodes that count exactly.
+pub fn may_be_cut(rooms: &[RoomInfo]) -> bool {
+    let estimate = |info: &RoomInfo| {
+        170 + info.room.len() + info.user.as_ref().map_or(0, String::len) + 6 * info.topic.len()
+    };
+    rooms.iter().map(estimate).sum::<usize>() >= SERVER_LINE_BYTES_MAX * 98 / 100
+}
 
 /// A list of people.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -184,10 +184,13 @@ pub(super) fn audit(state: &mut State, arguments: &str) -> Outcome {
         ("older", None) => return reject("there are no older entries; /audit shows the newest"),
         _ => return reject("/audit shows the newest entries, /audit older those before them"),
     };
+    if before.is_none() {
+        state.extensions.audit_room = shown_private_room(state);
+    }
     let request = AccountRequest::Audit {
         before,
         limit: None,
-        room: shown_private_room(state),
+        room: state.extensions.audit_room.clone(),
     };
     ask(state, request)
 }

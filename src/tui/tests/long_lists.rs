@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use crate::protocol::ClientFrame;
 use crate::protocol::accounts::AccountRequest;
-use crate::protocol::requests::{AnyFrame, ExtensionRequest, ROOMS_WHOLE_BELOW};
+use crate::protocol::requests::{AnyFrame, ExtensionRequest};
 use crate::tui::model::state::extensions::Purpose;
 use crate::tui::test_support::TestClient;
 
@@ -22,9 +22,7 @@ fn after_a_cut_list() -> TestClient {
     alice.take_effects();
     alice.submit("/rooms");
     let re = alice.request_id(|frame| *frame == ClientFrame::Rooms);
-    let rooms: Vec<Value> = (0..ROOMS_WHOLE_BELOW)
-        .map(|n| room(&format!("cut-{n}")))
-        .collect();
+    let rooms: Vec<Value> = (0..6_000).map(|n| room(&format!("cut-{n}"))).collect();
     receive(
         &mut alice,
         json!({"type": "rooms", "re": re, "rooms": rooms}),
@@ -61,7 +59,11 @@ fn an_older_node_still_lists_the_rooms_that_fit() {
         &mut alice,
         json!({"type": "error", "re": re, "code": "unknown_type", "message": "no"}),
     );
-    assert!(alice.screen().contains("#cut-499"), "{}", alice.screen());
+    let screen = alice.screen();
+    assert!(
+        screen.contains("#cut-5999") && screen.contains("may be incomplete"),
+        "{screen}"
+    );
 }
 
 #[test]

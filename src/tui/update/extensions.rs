@@ -2,7 +2,7 @@
 
 use super::responses;
 use crate::protocol::requests::{
-    AnyFrame, ExtensionBody, ExtensionFrame, ExtensionRequest, ROOMS_WHOLE_BELOW,
+    AnyFrame, ExtensionBody, ExtensionFrame, ExtensionRequest, may_be_cut,
 };
 use crate::protocol::server::RoomInfo;
 use crate::protocol::{ErrorCode, ServerFrame};
@@ -71,8 +71,10 @@ pub(super) fn answer(state: &mut State, purpose: Purpose, frame: AnyFrame) -> Ve
 
 fn released_answer(state: &mut State, purpose: Purpose, frame: ServerFrame) -> Vec<Effect> {
     match (purpose, frame) {
-        // An older node has no pages.
-        (Purpose::Rooms { asked, cut, .. }, _) => return responses::room_list(state, asked, &cut),
+        (Purpose::Rooms { asked, cut, .. }, _) => {
+            state.flash_news("the list of rooms may be incomplete: the node has not sent the rest");
+            return responses::room_list(state, asked, &cut);
+        }
         (Purpose::People { list, so_far }, ServerFrame::Error(error))
             if error.code == ErrorCode::LineTooLong =>
         {
@@ -97,7 +99,7 @@ pub(super) fn room_list(
     asked: Option<PendingRequest>,
     cut: Vec<RoomInfo>,
 ) -> Vec<Effect> {
-    if cut.len() < ROOMS_WHOLE_BELOW || !state.extensions.are_sent {
+    if !may_be_cut(&cut) || !state.extensions.are_sent {
         return responses::room_list(state, asked, &cut);
     }
     let so_far = Vec::new();

@@ -161,6 +161,3 @@ export const DRAFT_SYNC_PAUSE_MS = 2000;
 
 /** When a version vector has this many entries, the page asks for a shorter one. The server accepts twice as many. */
 export const SINCE_ORIGINS_LONG = 512;
-
-/** An answer to `rooms` with fewer rooms than this lacks none. */
-export const ROOMS_WHOLE_BELOW = 500;

@@ -206,9 +206,13 @@ pub(super) async fn set_access(
     shared.decide(actor.author(), "", vec![change]).await?;
     let nodes = wait_for_confirmations(shared).await;
     // The change is made, so its answer must not fail for its length. Those who were named to be kept always fit.
-    let mut keep = guests(shared);
-    keep.truncate(pages::fitting(&keep, SERVER_LINE_BYTES_MAX * 7 / 8));
-    Ok(access_answer(shared, keep, nodes))
+    let keep = guests(shared);
+    Ok(
+        match pages::fitting(&keep, SERVER_LINE_BYTES_MAX * 7 / 8) == keep.len() {
+            true => access_answer(shared, keep, nodes),
+            false => AccountOutcome::Done,
+        },
+    )
 }
 
 /// Returns the guests who can sign in.

@@ -117,8 +117,7 @@ pub fn run(
         connection.greet();
         connection.serve().await;
         // Boxed, because this future is needed only briefly and would enlarge the task of every idle connection.
-        let span = connection.session.span();
-        Box::pin(finish(connection).instrument(span)).await;
+        Box::pin(finish(connection)).await;
         drop((connected, counted));
     }
 }
@@ -127,11 +126,13 @@ pub fn run(
 async fn finish(mut connection: Connection) {
     if let ConnectionPhase::Bridge(hello) = connection.phase.clone() {
         let shared = Arc::clone(&connection.shared);
+        let span = tracing::error_span!("bridge", address = %connection.session.address());
         if let Some(socket) = connection.into_bridge().await {
-            bridge::serve(shared, socket, *hello).await;
+            bridge::serve(shared, socket, *hello).instrument(span).await;
         }
     } else {
-        connection.shutdown().await;
+        let span = connection.session.span();
+        connection.shutdown().instrument(span).await;
     }
 }
 

@@ -9,7 +9,7 @@ use crate::client::extensions::AnyCommand;
 use crate::protocol::accounts::PersonInfo;
 use crate::protocol::requests::{AnyRequest, PeopleList};
 use crate::protocol::server::RoomInfo;
-use crate::protocol::{Re, Ts};
+use crate::protocol::{Re, RoomRef, Ts};
 use crate::tui::model::event::Effect;
 use crate::tui::model::outcome::Outcome;
 
@@ -19,7 +19,7 @@ pub(crate) enum Purpose {
     /// Shows the answer as a note in the current room.
     #[cfg_attr(
         not(test),
-        expect(dead_code, reason = "for commands that only show their answer")
+        allow(dead_code, reason = "for commands that only show their answer")
     )]
     Show,
     /// Reads the list of rooms to its end, because the answer `cut` to the request `asked` may lack some.
@@ -44,6 +44,8 @@ pub(crate) struct Extensions {
     pub pending: HashMap<i64, Purpose>,
     /// The time before which `/audit older` continues.
     pub audit_continues: Option<Ts>,
+    /// The private room whose audit log was requested last; `None` for that of the chat.
+    pub audit_room: Option<RoomRef>,
 }
 
 impl State {

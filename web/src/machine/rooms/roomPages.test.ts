@@ -1,9 +1,10 @@
 /** Tests that the page reads long lists of rooms and people to their end. */
 import { expect, test } from "vitest";
 import type { ServerFrame } from "../../protocol/frames";
-import { ROOMS_WHOLE_BELOW } from "../../protocol/limits";
 import { requestAnswer } from "../people/accountRequests";
 import { TestClient } from "../testClient";
+
+const FITTING_ROOMS = 6_000;
 
 const listed = (room: string) => ({
   room,
@@ -27,7 +28,7 @@ function afterCutList(): TestClient {
   const client = TestClient.inLobby();
   client.receive({
     type: "rooms",
-    rooms: Array.from({ length: ROOMS_WHOLE_BELOW }, (_, n) => listed(`cut-${n}`)),
+    rooms: Array.from({ length: FITTING_ROOMS }, (_, n) => listed(`cut-${n}`)),
   });
   return client;
 }
@@ -56,7 +57,7 @@ test("an older node still lists the rooms that fit", () => {
     code: "unknown_type",
     message: "no",
   });
-  expect(otherRooms(client)).toHaveLength(ROOMS_WHOLE_BELOW);
+  expect(otherRooms(client)).toHaveLength(FITTING_ROOMS);
 });
 
 test("people who do not fit into a line are read in pages, and sorted by rank", () => {
