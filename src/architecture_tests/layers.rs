@@ -29,11 +29,11 @@ const LAYERS: &[(&str, &str)] = &[
     ),
     (
         "tui::input",
-        "key keys bindings keymap composer input_history picker",
+        "key keys bindings keymap composer input_history",
     ),
     (
         "tui::model",
-        "ignored timeline draft unread room quiet former_user event outcome held_back selection password_prompt reaction_picker search switcher monitor panel state unsent",
+        "ignored timeline draft unread room quiet former_user event picker outcome held_back selection password_prompt reaction_picker search switcher monitor panel state unsent",
     ),
     (
         "tui::rows",

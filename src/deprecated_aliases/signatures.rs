@@ -17,7 +17,7 @@ use crate::protocol::{RoomName, ServerFrame, VersionVector};
 use crate::tui::dialogs::reaction_picker::{ReactionOption, ReactionPicker};
 use crate::tui::dialogs::search::Search;
 use crate::tui::dialogs::switcher::{Switcher, SwitcherEntry};
-use crate::tui::input::picker::Picker;
+use crate::tui::model::picker::Picker;
 use crate::tui::model::state::Me;
 use crate::tui::tty::terminal::Speaks;
 

@@ -15,9 +15,9 @@ pub use crate::deprecated_aliases::tui::switcher::*;
 use crate::protocol::{RoomRef, UserName};
 use crate::tui::input::bindings::KeyAction;
 use crate::tui::input::keys::Action;
-use crate::tui::input::picker::PickerAction;
 use crate::tui::model::event::Effect;
 use crate::tui::model::outcome::Outcome;
+use crate::tui::model::picker::PickerAction;
 use crate::tui::model::state::{Overlay, State};
 pub use crate::tui::model::switcher::{EntryTarget, Switcher, SwitcherEntry};
 use crate::tui::reading::navigation;
@@ -61,8 +61,7 @@ fn handle_pressed(state: &mut State, pressed: PickerAction) -> Vec<Effect> {
             update_switcher(state, |switcher, state| switcher.move_by(by, state.size))
         }
         PickerAction::Typed => update_switcher(state, Switcher::find),
-        PickerAction::Quit => return vec![Effect::Quit],
-        PickerAction::Redraw => return vec![Effect::Redraw],
+        PickerAction::Program(effect) => return vec![effect],
         PickerAction::Nothing => {}
     }
     Vec::new()

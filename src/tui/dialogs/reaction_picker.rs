@@ -5,9 +5,9 @@ use ratatui::layout::{Position, Rect};
 
 use crate::protocol::MessageId;
 use crate::tui::input::keys::{Action, typed};
-use crate::tui::input::picker::{Picker, PickerAction};
 use crate::tui::layout::{PickerParts, reaction_picker};
 use crate::tui::model::event::Effect;
+use crate::tui::model::picker::{Picker, PickerAction};
 pub use crate::tui::model::reaction_picker::{ReactionOption, ReactionPicker};
 use crate::tui::model::selection::MessageTarget;
 use crate::tui::model::state::{Overlay, State};
@@ -70,8 +70,7 @@ fn perform(state: &mut State, pressed: PickerAction) -> Vec<Effect> {
             find(state);
             return accept_typed_name(state);
         }
-        PickerAction::Quit => return vec![Effect::Quit],
-        PickerAction::Redraw => return vec![Effect::Redraw],
+        PickerAction::Program(effect) => return vec![effect],
         PickerAction::Nothing => {}
     }
     Vec::new()

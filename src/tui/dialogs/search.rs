@@ -12,9 +12,9 @@ use crate::protocol::error::ErrorCode;
 use crate::protocol::server::{ErrorFrame, Results};
 use crate::protocol::{ClientFrame, Ts};
 use crate::tui::input::keys::Action;
-use crate::tui::input::picker::PickerAction;
 use crate::tui::layout;
 use crate::tui::model::event::Effect;
+use crate::tui::model::picker::PickerAction;
 pub use crate::tui::model::search::{Phase, Search};
 use crate::tui::model::state::{Overlay, PendingRequest, State};
 use crate::tui::reading::jump;
@@ -66,8 +66,7 @@ fn perform(state: &mut State, pressed: PickerAction) -> Vec<Effect> {
         PickerAction::Accept => return accept(state),
         PickerAction::Close => state.overlay = Overlay::None,
         PickerAction::Move(by) => return go(state, by),
-        PickerAction::Quit => return vec![Effect::Quit],
-        PickerAction::Redraw => return vec![Effect::Redraw],
+        PickerAction::Program(effect) => return vec![effect],
         PickerAction::Typed | PickerAction::Nothing => {}
     }
     Vec::new()

@@ -6,4 +6,3 @@ pub(super) mod input_history;
 pub(super) mod key;
 pub mod keymap;
 pub mod keys;
-pub(crate) mod picker;

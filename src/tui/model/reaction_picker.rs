@@ -1,7 +1,7 @@
 //! The state of the reaction picker.
 
 use crate::protocol::MessageId;
-use crate::tui::input::picker::Picker;
+use crate::tui::model::picker::Picker;
 
 #[derive(Clone, Debug)]
 pub struct ReactionPicker {

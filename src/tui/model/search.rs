@@ -1,7 +1,7 @@
 //! The state of the message search.
 
 use crate::protocol::server::Message;
-use crate::tui::input::picker::Picker;
+use crate::tui::model::picker::Picker;
 
 #[derive(Clone, Debug, Default)]
 pub struct Search {

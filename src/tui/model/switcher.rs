@@ -3,7 +3,7 @@
 use crate::protocol::server::RoomInfo;
 use crate::tui::input::bindings::{ALL_BINDINGS, KeyAction, KeyBinding};
 use crate::tui::input::keys::Action;
-use crate::tui::input::picker::Picker;
+use crate::tui::model::picker::Picker;
 
 #[derive(Clone, Debug, Default)]
 pub struct Switcher {

@@ -6,8 +6,8 @@ use ratatui::text::{Line, Span};
 
 use super::drawing::draw_lines;
 use crate::tui::input::composer::Composer;
-use crate::tui::input::picker::Picker;
 use crate::tui::layout::PickerParts;
+use crate::tui::model::picker::Picker;
 use crate::tui::model::state::State;
 use crate::tui::text::sanitize::truncate;
 

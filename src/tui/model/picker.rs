@@ -3,10 +3,11 @@
 use crossterm::event::KeyEvent;
 use ratatui::layout::Position;
 
-use super::composer::Composer;
-use super::keymap::Keymap;
-use super::keys::{Action, ListAction, typed};
+use super::event::Effect;
 use crate::protocol::limits::QUERY_CHARS_MAX;
+use crate::tui::input::composer::Composer;
+use crate::tui::input::keymap::Keymap;
+use crate::tui::input::keys::{Action, ListAction, typed};
 use crate::tui::layout::PickerParts;
 
 #[derive(Clone, Debug)]
@@ -31,9 +32,8 @@ pub enum PickerAction {
     Move(isize),
     /// The input has changed.
     Typed,
-    /// The key has the global action of this name.
-    Quit,
-    Redraw,
+    /// The key has a global action, such as quitting, and this is its effect.
+    Program(Effect),
     Nothing,
 }
 
@@ -89,8 +89,8 @@ impl<T> Picker<T> {
             None => {}
         }
         match (keys.action(key), typed(key)) {
-            (Some(Action::Quit), _) => PickerAction::Quit,
-            (Some(Action::Redraw), _) => PickerAction::Redraw,
+            (Some(Action::Quit), _) => PickerAction::Program(Effect::Quit),
+            (Some(Action::Redraw), _) => PickerAction::Program(Effect::Redraw),
             (Some(Action::Cancel | Action::Interrupt), _) => PickerAction::Close,
             (Some(action), _) => self.edit(|input| input.apply_single_line(action)),
             (None, Some(c)) => self.insert(c.encode_utf8(&mut [0; 4])),
