@@ -257,7 +257,8 @@ export function hostile_lines() {
   const golden = readFileSync(new URL("../../golden/server.jsonl", import.meta.url), "utf8");
   const odd = new Set(golden.trim().split("\n").map((line) => JSON.parse(line).type));
   for (const type of odd) {
-    lines.push({ type }, { type, room: "lobby" }, { type, room: null, users: "x", messages: {}, since: [], re: {} });
+    // With a room, `expelled` is valid, and would take the page out of the room in which the test looks.
+    lines.push({ type }, { type, room: type === "expelled" ? "elsewhere" : "lobby" }, { type, room: null, users: "x", messages: {}, since: [], re: {} });
     lines.push({ type, room: "__proto__", re: "__proto__", user: { name: {}, uid: [] }, total: "many", rooms: [[]] });
   }
   return [
