@@ -11,7 +11,7 @@ const LAYERS: &[(&str, &str)] = &[
     ),
     (
         "node::accounts",
-        "admin facts tokens account_store failed_sign_ins sign_in_pauses first_passwords passwords",
+        "admin facts tokens daily_limits account_store failed_sign_ins sign_in_pauses first_passwords passwords",
     ),
     ("node::online", "presence names people"),
     ("node::monitoring", "busy_rooms linked_bridges metrics"),

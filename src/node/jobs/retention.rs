@@ -21,7 +21,6 @@ pub async fn run(shared: Arc<Shared>) {
 }
 
 async fn sweep_regularly(shared: &Shared) {
-    // A limit may have ended while this node was down.
     shared.accounts.current().await;
     // The last run may have ended before it rebuilt the index.
     let has_tombstones = shared.store.read(|reader| reader.has_tombstones()).await;
@@ -48,6 +47,10 @@ async fn sweep_regularly(shared: &Shared) {
 /// Deletes all expired messages, and returns the number of their events. Stops early if the accounts change from
 /// `revision`, because somebody may have ended a limit.
 async fn sweep(shared: &Shared, revision: u64) -> Result<usize, StoreError> {
+    // A limit may have ended while this node was down.
+    if !shared.may_expire() {
+        return Ok(0);
+    }
     let mut events = 0;
     for (room, cutoff) in shared.retention_cutoffs() {
         let mut more = true;

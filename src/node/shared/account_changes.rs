@@ -8,7 +8,6 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::Shared;
-use super::replicator_trait::Replicator;
 use crate::lock::lock;
 use crate::node::accounts::account_store::DecideError;
 use crate::node::accounts::facts::Accounts;
@@ -18,14 +17,8 @@ use crate::protocol::fact::{Author, Change, Fact, Rank, RoomRole};
 use crate::protocol::limits::ROOM_USERS_LISTED;
 use crate::protocol::presence::UserRecord;
 use crate::protocol::server::UserListUpdate;
-use crate::protocol::{
-    ErrorCode, NameKey, Refusal, RoomKey, RoomName, ServerFrame, Uid, UserName, VersionVector,
-};
+use crate::protocol::{ErrorCode, NameKey, Refusal, RoomKey, RoomName, ServerFrame, Uid, UserName};
 use crate::spawn::SpawnBoxed;
-
-/// A node that has just started waits this long for a link to another node. If no link comes up, it lets people sign in
-/// anyway, although other nodes may have newer decisions about people, such as a removal.
-const ALONE_WAIT: Duration = Duration::from_secs(5);
 
 /// When a guest moves to another account, that account inherits the guest's direct conversations. The account's devices
 /// open at most this many of them.
@@ -35,9 +28,6 @@ const CONVERSATIONS_OPENED: usize = 50;
 /// offline. The node waits at most this long for that, and checks every `GUEST_LEAVES_POLL`.
 const GUEST_LEAVES_WITHIN: Duration = Duration::from_secs(30);
 const GUEST_LEAVES_POLL: Duration = Duration::from_millis(250);
-
-/// How often a starting node checks whether it has caught up with the other nodes' facts.
-const CATCH_UP_POLL: Duration = Duration::from_millis(10);
 
 impl Shared {
     /// Checks that all nodes run a version that can store facts.
@@ -335,16 +325,6 @@ impl Shared {
         self.remember_from_anywhere(records);
     }
 
-    /// Waits until this node has the decisions about people (facts) that other nodes made while it was down, and then
-    /// lets people sign in. If no other node can be reached, stops waiting after five seconds.
-    pub async fn catch_up_on_accounts(&self) {
-        let started = Instant::now();
-        while lacks_facts(self.replicator(), &self.accounts.held(), started.elapsed()) {
-            tokio::time::sleep(CATCH_UP_POLL).await;
-        }
-        self.accounts.set_current();
-    }
-
     /// Counts an attempt to sign in with a password.
     ///
     /// # Errors
@@ -389,27 +369,6 @@ impl Shared {
     pub fn pause_sign_ins(&self, address: IpAddr) {
         lock(&self.sign_in_pauses).start(address, self.steady());
     }
-}
-
-/// Returns whether other nodes may have facts that this node lacks. While this is true, nobody can sign in here. `held`
-/// is the version vector of this node's facts, and `uptime` is the time since its start.
-pub fn lacks_facts(replicator: &dyn Replicator, held: &VersionVector, uptime: Duration) -> bool {
-    match replicator.has_facts_of_peers(held) {
-        Some(has_all) => !has_all,
-        None => uptime < ALONE_WAIT && expects_facts(replicator, held),
-    }
-}
-
-/// Estimates whether another node has facts that this node lacks. Call this only while no linked node has said which
-/// facts it has.
-fn expects_facts(replicator: &dyn Replicator, held: &VersionVector) -> bool {
-    if held.is_empty() {
-        // This node has no facts: either it is new, or none exist yet. A linked node can have facts only if all nodes
-        // run a version that supports them, because no node stores a fact before that.
-        let is_linked = replicator.nodes().iter().any(|node| node.up);
-        return is_linked && replicator.nodes_without_facts().is_empty();
-    }
-    !replicator.nodes().is_empty() || !replicator.nodes_missing_facts(held).is_empty()
 }
 
 fn refusal(error: DecideError) -> Refusal {

@@ -2,6 +2,7 @@
 //! in an [`Arc`].
 
 pub(super) mod account_changes;
+pub(super) mod catching_up;
 mod marked;
 pub(super) mod replicator_trait;
 mod retention;
