@@ -36,15 +36,24 @@ async fn a_former_name_is_free_after_90_days() {
 }
 
 #[tokio::test]
-async fn a_member_keeps_only_the_last_former_name() {
+async fn a_member_keeps_every_former_name() {
     let node = TestNode::start().await;
+    let mut anna = ranked(&node, "anna", "administrator").await;
     let mut alice = ranked(&node, "alice", "member").await;
-    for name in ["alicia", "ann"] {
+    alice.say("lobby", "quokka").await;
+    for name in ["alicia", "alison", "rude"] {
         accepted(&mut alice, json!({"type": "nick", "name": name})).await;
     }
-    let taken = sign_in(&mut node.connect().await, json!({"name": "alicia"})).await;
-    assert_eq!(taken["code"], "name_taken", "{taken}");
-    node.user("alice").await;
+    let rename = json!({"type": "nick", "user": "rude", "name": "ally"});
+    accepted(&mut anna, rename).await;
+    for name in ["alice", "alicia", "alison"] {
+        let taken = sign_in(&mut node.connect().await, json!({"name": name})).await;
+        assert_eq!(taken["code"], "name_taken", "{taken}");
+        assert_eq!(anna.say(&format!("@{name}"), "hi").await["room"], "@ally");
+    }
+    node.user("rude").await;
+    let found = accepted(&mut anna, json!({"type": "search", "query": "from:ally"})).await;
+    assert_eq!(found["messages"][0]["text"], "quokka", "{found}");
     node.stop().await;
 }
 

@@ -16,7 +16,7 @@ pub(super) fn search(
 ) -> Result<Handling, RequestError> {
     let mut query = Query::parse(query)?;
     context.shared.accounts.look(|accounts| {
-        query.add_former_names(|name| accounts.name_before(name).cloned());
+        query.add_all_former_names(|name| accounts.names_before(name));
     });
     query.before = [query.before, before].into_iter().flatten().min();
     let scope = scope(context, room.as_ref(), &query.rooms)?;

@@ -103,8 +103,8 @@ enum TicketEnding<'a> {
 pub struct Accounts {
     pub(super) users: BTreeMap<Uid, Account>,
     by_name: HashMap<NameKey, Uid>,
-    /// Each member's previous name, and when the member gave it up.
-    former_names: HashMap<Uid, FormerName>,
+    /// The names that each member has given up, the oldest first.
+    former_names: HashMap<Uid, Vec<FormerName>>,
     access: Access,
     /// Guests who stay signed in while the chat is closed.
     kept: BTreeSet<Uid>,
@@ -431,7 +431,7 @@ impl Accounts {
         self.by_name.get(name)
     }
 
-    /// Finds the name that each member had before the current one. `decisions.additions` contains all names that a
+    /// Finds the names that each member had before the current one. `decisions.additions` contains all names that a
     /// member had, in the order of the facts.
     fn find_former_names(&mut self, decisions: &Decisions) {
         let mut last: HashMap<&Uid, &UserName> = HashMap::new();
@@ -441,40 +441,47 @@ impl Accounts {
                 let Some(former) = former.filter(|former| former.key() != name.key()) else {
                     continue;
                 };
+                let names = self.former_names.entry(uid.clone()).or_default();
+                let key = name.key();
+                names.retain(|former| former.key != key);
                 // A name that an administrator has taken away is free at once.
-                match decision.fact.by {
-                    Author::Self_ { .. } => {
-                        let former = FormerName {
-                            name: former.clone(),
-                            key: former.key(),
-                            given_up: decision.fact.ts,
-                        };
-                        self.former_names.insert(uid.clone(), former);
-                    }
-                    Author::Rank { .. } | Author::Machine => {
-                        self.former_names.remove(uid);
-                    }
+                if matches!(decision.fact.by, Author::Self_ { .. }) {
+                    names.push(FormerName {
+                        name: former.clone(),
+                        key: former.key(),
+                        given_up: decision.fact.ts,
+                    });
                 }
             }
         }
     }
 
-    /// Returns the former names that are still reserved, with the members who had them.
+    /// Returns the former names that are still reserved, with the members who had them. If several members had a name,
+    /// the one who gave it up last comes first.
     pub fn former_names(&self, now: Ts) -> impl Iterator<Item = (&NameKey, &Uid)> {
-        let former = self.former_names.iter();
-        let kept = former.filter(move |(_, former)| former.is_reserved(now));
-        kept.map(|(uid, former)| (&former.key, uid))
+        let all = self.former_names.iter();
+        let all = all.flat_map(|(uid, names)| names.iter().map(move |former| (former, uid)));
+        let mut kept: Vec<_> = all.filter(|(former, _)| former.is_reserved(now)).collect();
+        kept.sort_unstable_by_key(|(former, uid)| (std::cmp::Reverse(former.given_up), *uid));
+        kept.into_iter().map(|(former, uid)| (&former.key, uid))
     }
 
     /// Looks up the member who is now called `name`, and returns this member's previous name.
     pub fn name_before(&self, name: &NameKey) -> Option<&NameKey> {
-        let former = self.former_names.get(self.holder(name)?)?;
+        let former = self.former_names.get(self.holder(name)?)?.last()?;
         Some(&former.key)
     }
 
-    /// Returns the member's former name, if it is still reserved.
+    /// Looks up the member who is now called `name`, and returns all former names of this member.
+    pub(crate) fn names_before(&self, name: &NameKey) -> Vec<NameKey> {
+        let former = self.holder(name).and_then(|uid| self.former_names.get(uid));
+        let former = former.into_iter().flatten();
+        former.map(|former| former.key.clone()).collect()
+    }
+
+    /// Returns the name that the member gave up last, if it is still reserved.
     pub fn former_name(&self, uid: &Uid, now: Ts) -> Option<&UserName> {
-        let former = self.former_names.get(uid);
+        let former = self.former_names.get(uid)?.last();
         let former = former.filter(|former| former.is_reserved(now));
         former.map(|former| &former.name)
     }

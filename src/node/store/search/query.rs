@@ -26,7 +26,12 @@ impl Query {
     /// Adds the former name of each author in the `from:` filter, so that the search also finds their older messages.
     /// The callback `former` maps a current name to the former one.
     pub fn add_former_names(&mut self, former: impl Fn(&NameKey) -> Option<NameKey>) {
-        let names: Vec<NameKey> = self.from.iter().filter_map(former).collect();
+        self.add_all_former_names(|name| former(name).into_iter().collect());
+    }
+
+    /// Does the same as [`Query::add_former_names`] for authors who may have had several names.
+    pub(crate) fn add_all_former_names(&mut self, former: impl Fn(&NameKey) -> Vec<NameKey>) {
+        let names: Vec<NameKey> = self.from.iter().flat_map(former).collect();
         self.from.extend(names);
     }
 }
