@@ -10,6 +10,7 @@ use super::connection::describe_io_error;
 use super::node_stream::{Reader, Writer};
 use crate::dial;
 use crate::protocol::limits::SERVER_LINE_BYTES_MAX;
+use crate::protocol::requests::{AnyFrame, ExtensionBody};
 use crate::protocol::server::Connect;
 use crate::protocol::stats::Stats;
 use crate::protocol::{ClientFrame, Request, ServerFrame};
@@ -68,6 +69,22 @@ pub async fn stats(address: &str) -> Result<Stats, QueryError> {
         .unwrap_or(Err(QueryError::Timeout))
 }
 
+/// Returns a node's answer to `node_state`; `None` if it gives none in time, as nodes up to version 0.2.0 do.
+pub(crate) async fn node_state(address: &str, within: Duration) -> Option<ExtensionBody> {
+    let question = async {
+        let (mut reader, mut writer, _) = open(address).await.ok()?;
+        writer
+            .write_all(b"{\"type\":\"node_state\"}\n")
+            .await
+            .ok()?;
+        match AnyFrame::decode(&read_line(&mut reader).await.ok()?) {
+            Ok(AnyFrame::Extension(frame)) => Some(frame.body),
+            Ok(AnyFrame::Released(_)) | Err(_) => None,
+        }
+    };
+    timeout(within, question).await.ok().flatten()
+}
+
 async fn open(address: &str) -> Result<(NodeReader, Writer, Connect), QueryError> {
     let (reader, writer): (Reader, Writer) = if bridge_stream::is_bridge(address) {
         let bridge = bridge_stream::connect(address).await?;
@@ -84,9 +101,12 @@ async fn open(address: &str) -> Result<(NodeReader, Writer, Connect), QueryError
 }
 
 async fn read_frame(stream: &mut NodeReader) -> Result<ServerFrame, QueryError> {
+    ServerFrame::decode(&read_line(stream).await?).map_err(|_| QueryError::NotANode)
+}
+
+async fn read_line(stream: &mut NodeReader) -> Result<String, QueryError> {
     let mut line = Vec::new();
     let mut limited = stream.take(SERVER_LINE_BYTES_MAX as u64);
     limited.read_until(b'\n', &mut line).await?;
-    let text = std::str::from_utf8(&line).map_err(|_| QueryError::NotANode)?;
-    ServerFrame::decode(text).map_err(|_| QueryError::NotANode)
+    String::from_utf8(line).map_err(|_| QueryError::NotANode)
 }

@@ -22,7 +22,10 @@ use super::online::presence::Presence;
 use super::replicator::engine::{Engine, EngineError};
 use super::replicator::node_handle::NodeHandle;
 use super::rooms::Hub;
+use super::shared::catching_up::content_of;
 use super::shared::{Parts, Shared, Tuning};
+use super::store::damage::WAY_OUT;
+use super::store::history::FolderRecord;
 use super::store::{Clock, Commits, SoftRow, Store, StoreError};
 use super::support::critical_task;
 use super::transport::{accept, control_socket};
@@ -90,6 +93,7 @@ pub(super) async fn start(
         tuning,
         listen,
     });
+    shared.catch_up.begin(opened.record);
     start_engine(&shared, engine, opened.incarnation).await?;
     let peer = shared.replicator().address();
     let tasks = TaskTracker::new();
@@ -104,7 +108,7 @@ pub(super) async fn start(
     let catching_up = Arc::clone(&shared);
     tasks.spawn_boxed(async move {
         tokio::select! {
-            () = catching_up.catch_up_on_accounts() => {}
+            () = catching_up.catch_up_and_keep_record() => {}
             () = catching_up.stop.cancelled() => {}
         }
     });
@@ -118,6 +122,8 @@ pub(super) async fn start(
             tracing::warn!(%folder, %error, "chat people and its siblings cannot reach this node");
         }
     }
+    // A node whose peers answer promptly serves when it is reported as started, even if it loses them a moment later.
+    let _ = timeout(FIRST_CONTACT_MAX, shared.first_verdict()).await;
     tracing::info!(node = %shared.config.name, %listen, peer = peer.map(tracing::field::display), "the node is ready");
     Ok(Node {
         listen,
@@ -164,6 +170,7 @@ struct OpenedData {
     people: People,
     accounts: AccountStore,
     admin: AdminToken,
+    record: FolderRecord,
     incarnation: Incarnation,
 }
 
@@ -189,11 +196,21 @@ fn open_blocking(
             folder: config.data.clone(),
             reason,
         },
+        StoreError::Damaged(what) => {
+            let folder = config.data.display();
+            StoreError::Damaged(format!("{what} (in {folder}); {WAY_OUT}")).into()
+        }
         error => error.into(),
     };
     let now = clock.now();
+    let joins = config.peer.is_some() && !config.join.is_empty();
+    let mut record = FolderRecord::load(&config.data, joins).map_err(in_folder)?;
     let (mut store, commits) =
         Store::open(&config.data, &config.marks, &config.name, clock).map_err(in_folder)?;
+    let accounts = AccountStore::load(&store).map_err(in_folder)?;
+    // The record comes before the search index, which in a folder without a record means that the log is the node's own.
+    let checked = record.check_log(&config.data, content_of(&store, &accounts), joins);
+    checked.map_err(in_folder)?;
     store.start_search(&config.data).map_err(in_folder)?;
     let admin =
         AdminToken::load_or_make(&config.data).map_err(|reason| StartError::AdminToken {
@@ -203,8 +220,7 @@ fn open_blocking(
     let mut random = [0; 8];
     getrandom::fill(&mut random).map_err(|error| StartError::NoRandom(error.to_string()))?;
     let incarnation = u64::from_le_bytes(random);
-    let accounts = AccountStore::load(&store)?;
-    let mut names = Names::new(load_users(&store)?);
+    let mut names = Names::new(load_users(&store).map_err(in_folder)?);
     accounts.look(|accounts| names.reserve(accounts, now));
     let people = People {
         // Node names are not unique, so nodes identify each other by their origin.
@@ -218,6 +234,7 @@ fn open_blocking(
         commits,
         people,
         admin,
+        record,
         incarnation: Incarnation(incarnation),
     })
 }

@@ -112,7 +112,10 @@ pub fn own_figures(shared: &Shared) -> NodeFigures {
         ));
     }
     alarms.extend(shared.clock.alarm());
-    if store.failing {
+    alarms.extend(shared.catch_up.alarm());
+    if let Some(damage) = shared.store.damage_alarm() {
+        alarms.push(damage);
+    } else if store.failing {
         alarms.push("the store cannot write: is the disk full?".to_owned());
     }
     NodeFigures {

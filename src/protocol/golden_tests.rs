@@ -94,8 +94,9 @@ fn every_client_frame_has_a_golden_line_that_survives_decoding_and_encoding() {
             let Rule {
                 right, rate, relay, ..
             } = request.rule();
-            let is_supported =
-                right != Right::Anybody && rate == Rate::Other && relay != Relay::Unanswered;
+            let is_supported = (right != Right::Anybody || row.0 == "node_state")
+                && rate == Rate::Other
+                && relay != Relay::Unanswered;
             assert!(
                 is_supported,
                 "{line}: an extension needs a user, writes no event, and is answered"

@@ -84,6 +84,8 @@ pub enum Fault {
     Restore,
     /// Restore a node's whole disk from a snapshot, including the inode numbers of its files
     Rollback,
+    /// Restore or empty a node after a removal, and start it while the others are suspended
+    LatePeers,
     /// Cut the power of one node
     PowerCut,
     /// Cut the power of all nodes at once

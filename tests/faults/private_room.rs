@@ -23,18 +23,23 @@ pub async fn close(data: &Path, members: impl Iterator<Item = &mut User>) -> Res
         opened.map_err(|_| anyhow!("{} cannot sign in", member.name))?;
         keep.push(format!("={}", member.uid));
     }
-    let stream = UnixStream::connect(data.join("control.sock")).await?;
-    let (reader, mut writer) = stream.into_split();
     let close = json!({"type": "access", "room": PRIVATE_ROOM, "access": "closed", "keep": keep});
-    writer.write_all(format!("{close}\n").as_bytes()).await?;
-    let mut line = String::new();
-    BufReader::new(reader).read_line(&mut line).await?;
-    let answer: Value = serde_json::from_str(&line).context("the node gave no answer")?;
+    let answer = ask_as_operator(data, &close).await?;
     ensure!(
         answer["access"] == "closed",
         "the room was not closed: {answer}"
     );
     Ok(())
+}
+
+/// Sends a request to the socket in a node's data folder, and returns the answer.
+pub async fn ask_as_operator(data: &Path, request: &Value) -> Result<Value> {
+    let stream = UnixStream::connect(data.join("control.sock")).await?;
+    let (reader, mut writer) = stream.into_split();
+    writer.write_all(format!("{request}\n").as_bytes()).await?;
+    let mut line = String::new();
+    BufReader::new(reader).read_line(&mut line).await?;
+    serde_json::from_str(&line).context("the node gave no answer")
 }
 
 /// Replaces the room name `&random` with `random`, so that the checks can compare frames with stored events directly.

@@ -56,6 +56,12 @@ pub async fn run(options: &Options, seed: u64, folder: &Path) -> Result<bool> {
     let members = members.chain(inside.map(|reader| &mut reader.user));
     let data = world.nodes[0].disk.data();
     private_room::close(&data, members.chain(auditor.users_mut())).await?;
+    if options.self_test {
+        // A node refuses to start with an empty log, and the self-test has to see messages get lost.
+        for node in &world.nodes {
+            crate::shell::run_line(&format!("sync -f {}", node.disk.data().display()))?;
+        }
+    }
     let (writers, readers) = start_clients(options, writers, readers);
     let hurt = if options.self_test {
         world

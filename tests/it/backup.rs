@@ -4,9 +4,11 @@ use std::fs::Permissions;
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 
-use serde_json::Value;
+use chat::node::store::backup;
+use serde_json::{Value, json};
 
 use crate::programs::{Workspace, path_str};
+use crate::support::{TestNode, fill_with_tail};
 
 /// Returns the newest messages in the room `ops`, each as its author's user id and its text.
 fn newest(space: &Workspace, address: &str) -> Vec<(String, String)> {
@@ -124,4 +126,177 @@ fn a_damaged_or_foreign_file_is_refused_by_name() {
     refused(&[b'x'; 5000], &["wrong.backup", "no database"]);
     let log = std::fs::read(data.join("log.sqlite3")).unwrap();
     refused(&log, &["wrong.backup", "`chat backup` has not written it"]);
+}
+
+/// Returns a stopped node's folder, whose log has many pages of messages in `ops`.
+async fn filled_folder() -> tempfile::TempDir {
+    let node = TestNode::start().await;
+    fill_with_tail(&node.node, "ops", 0..150, &" and so on".repeat(20)).await;
+    node.node.stop().await;
+    node.folder
+}
+
+fn position(bytes: &[u8], text: &str) -> Option<usize> {
+    bytes
+        .windows(text.len())
+        .rposition(|part| part == text.as_bytes())
+}
+
+#[tokio::test]
+async fn a_changed_bit_anywhere_in_a_backup_is_refused() {
+    let folder = filled_folder().await;
+    let file = folder.path().join("backup");
+    backup::save(
+        &folder.path().join("n1"),
+        &file,
+        Some(b"secret"),
+        &mut |_| {},
+    )
+    .unwrap();
+    let whole = std::fs::read(&file).unwrap();
+    let (checksum, label) = (whole.len() - 4096, position(&whole, "others TEXT").unwrap());
+    let places = (0..100)
+        .chain(checksum..checksum + 130)
+        .chain(label..label + 6);
+    for at in places
+        .chain((0..whole.len()).step_by(1009))
+        .chain([whole.len() - 1])
+    {
+        let mut changed = whole.clone();
+        changed[at] ^= 1 << (at % 8);
+        std::fs::write(&file, changed).unwrap();
+        assert!(backup::check(&file).is_err(), "byte {at}");
+    }
+    let longer = [&whole[..], b"\n"].concat();
+    for wrong in [&whole[..checksum], &whole[..whole.len() - 1], &longer] {
+        std::fs::write(&file, wrong).unwrap();
+        assert!(backup::check(&file).is_err(), "{} bytes", wrong.len());
+    }
+    std::fs::write(&file, whole).unwrap();
+    assert_eq!(backup::check(&file).unwrap().node, "n1");
+}
+
+#[tokio::test]
+async fn a_backup_has_no_deleted_rows_and_one_without_a_checksum_is_still_restored() {
+    let (folder, space) = (filled_folder().await, Workspace::new());
+    let (data, file) = (folder.path().join("n1"), space.path("backup"));
+    let log = rusqlite::Connection::open(data.join("log.sqlite3")).unwrap();
+    let delete = "PRAGMA secure_delete = OFF; INSERT INTO meta VALUES ('k', 'a deleted row'); \
+                  DELETE FROM meta WHERE key = 'k'";
+    log.execute_batch(delete).unwrap();
+    backup::save(&data, &file, None, &mut |_| {}).unwrap();
+    assert_eq!(
+        position(&std::fs::read(&file).unwrap(), "deleted row"),
+        None
+    );
+
+    // Version 0.2.0 wrote the log with this table.
+    let label = "CREATE TABLE backup (node TEXT NOT NULL, secret BLOB); INSERT INTO backup VALUES ('n1', NULL); \
+                 PRAGMA journal_mode = DELETE";
+    log.execute_batch(label).unwrap();
+    drop(log);
+    let (old, restored) = (data.join("log.sqlite3"), space.path("restored"));
+    let said = space.run(
+        "chat",
+        &["restore", path_str(&old), "--data", path_str(&restored)],
+    );
+    assert!(said.err.contains("has no checksum"), "{said:?}");
+    said.assert_success();
+}
+
+#[tokio::test]
+async fn a_node_with_a_damaged_page_says_so_and_is_not_backed_up() {
+    let folder = filled_folder().await;
+    let (data, file) = (folder.path().join("n1"), folder.path().join("backup"));
+    let mut bytes = std::fs::read(data.join("log.sqlite3")).unwrap();
+    let page = position(&bytes, "entry 120 ").unwrap() / 4096 * 4096;
+    bytes[page..page + 4096].fill(0);
+    std::fs::write(data.join("log.sqlite3"), bytes).unwrap();
+    let error = backup::save(&data, &file, None, &mut |_| {})
+        .unwrap_err()
+        .to_string();
+    assert!(
+        error.contains("is damaged") && error.contains("another node"),
+        "{error}"
+    );
+    assert!(!file.exists());
+
+    let node = chat::node::Node::start(crate::support::config(&folder))
+        .await
+        .unwrap();
+    let node = TestNode { node, folder };
+    let mut reader = node.connect().await;
+    reader
+        .user_join(json!({"name": "olga", "admin": node.admin_token()}))
+        .await;
+    let answer = reader
+        .request(json!({"type": "join", "room": "ops", "limit": 200}))
+        .await;
+    assert!(
+        answer.to_string().contains("the log is damaged"),
+        "{answer}"
+    );
+    let stats = reader.request(json!({"type": "stats"})).await;
+    let alarm = stats["figures"][0]["alarms"][0].as_str().unwrap();
+    assert!(
+        alarm.contains("damaged") && alarm.contains("chat restore"),
+        "{alarm}"
+    );
+    node.stop().await;
+}
+
+#[tokio::test]
+async fn a_log_that_is_empty_or_cut_never_starts() {
+    let folder = filled_folder().await;
+    let log = folder.path().join("n1/log.sqlite3");
+    let whole = std::fs::read(&log).unwrap();
+    let lengths = [
+        0,
+        1,
+        100,
+        4096,
+        whole.len() / 2,
+        whole.len() - 4096,
+        whole.len() - 1,
+    ];
+    for length in lengths.into_iter().chain([0]) {
+        std::fs::write(&log, &whole[..length]).unwrap();
+        let started = chat::node::Node::start(crate::support::config(&folder)).await;
+        let error = started.map(|_| length).unwrap_err().to_string();
+        assert!(
+            error.contains("chat restore") && error.contains("--join"),
+            "{error}"
+        );
+        assert_eq!(std::fs::read(&log).unwrap().len(), length);
+    }
+}
+
+#[test]
+fn a_fresh_volume_counts_as_empty_and_the_printed_command_can_be_pasted() {
+    let space = Workspace::new();
+    let one = space.node("n1", &[]);
+    let _two = space.node("n2", &["--join", &one.peer_address()]);
+    let (data, volume) = (space.path("n2"), space.path("my volume"));
+    std::fs::create_dir_all(volume.join("lost+found")).unwrap();
+    let deadline = std::time::Instant::now() + crate::programs::DEADLINE;
+    let knows_n1 =
+        || std::fs::read_to_string(data.join("nodes.json")).is_ok_and(|seen| seen.contains("n1"));
+    while !knows_n1() {
+        assert!(std::time::Instant::now() < deadline, "n2 saves no peer");
+        std::thread::park_timeout(std::time::Duration::from_millis(20));
+    }
+    let file = space.path("backup");
+    space
+        .run(
+            "chat",
+            &["backup", path_str(&file), "--data", path_str(&data)],
+        )
+        .assert_success();
+    let restore = ["restore", path_str(&file), "--data", path_str(&volume)];
+    let said = space.run("chat", &restore).assert_success();
+    let (volume, peer) = (volume.display(), one.peer_address());
+    let command = format!(
+        "chat-node --name n2 --data '{volume}' --secret-file '{volume}/secret' --join {peer}\n"
+    );
+    assert!(said.ends_with(&command), "{said}");
 }

@@ -297,7 +297,9 @@ async fn an_administrator_gets_the_statistics_of_all_nodes_from_one_node() {
 #[tokio::test]
 async fn a_node_with_a_wrong_secret_cannot_join_the_cluster() {
     let (one, two) = linked_pair().await;
-    let wrong = ClusterNode::start_with("n3", b'w', &[&one]).await;
+    // A new node would let nobody in, so this one has begun a chat alone.
+    let wrong = ClusterNode::start_with("n3", b'w', &[]).await;
+    let wrong = wrong.stop().await.start(&[&one]).await;
     let mut mallory = wrong.user_in("mallory", "lobby").await;
     mallory.say("lobby", "let me in").await;
     let mut alice = one.user_in("alice", "lobby").await;

@@ -55,6 +55,7 @@ mod moving_in;
 mod nats;
 mod node_failover;
 mod node_process;
+mod nodes_behind;
 mod own_rooms;
 mod people_on_several_nodes;
 #[allow(dead_code)]

@@ -8,10 +8,18 @@ use std::path::Path;
 use super::service_restore;
 use crate::cli::args::{Backup, Restore};
 use crate::cli::discovery::local_nodes;
-use crate::cli::process::exit_error::{ExitError, failure, usage_error};
+use crate::cli::process::exit_error::{ExitError, failure, print_notice, usage_error};
+use crate::cli::process::how_to_run::shell_word;
 use crate::cli::settings::{dirs, secret};
-use crate::node::store::backup;
+use crate::node::cluster::common::seen_nodes::SeenNodes;
+use crate::node::cluster::mesh::saved_peers::SavedPeers;
+use crate::node::store::backup::{self, Label, OtherNodes};
+use crate::protocol::Ts;
 use crate::protocol::cluster_secret::Secret;
+use crate::protocol::text::clean;
+
+const NO_CHECKSUM: &str = "this backup is of an earlier version and has no checksum, so only its structure was checked. \
+    If the chat has other nodes, add --join or --nats";
 
 pub(crate) fn save(args: &Backup) -> Result<(), ExitError> {
     let data = local_nodes::node_data(args.data.as_ref())?;
@@ -26,7 +34,8 @@ pub(crate) fn save(args: &Backup) -> Result<(), ExitError> {
         }
     };
     let bytes = secret.as_ref().map(Secret::as_bytes);
-    let saved = backup::save(&data, &args.file, bytes, &mut progress);
+    let saved =
+        backup::save_with_others(&data, &args.file, bytes, &other_nodes(&data), &mut progress);
     if shows_progress {
         let _ = write!(std::io::stderr(), "\r     \r");
     }
@@ -38,6 +47,25 @@ pub(crate) fn save(args: &Backup) -> Result<(), ExitError> {
         None => println!("{node} is saved in {file}, without the cluster's secret"),
     }
     Ok(())
+}
+
+/// Returns the nodes to which the node with this data folder had a link in the last 30 days.
+fn other_nodes(data: &Path) -> OtherNodes {
+    let now = Ts(jiff::Timestamp::now().as_microsecond());
+    let saved = SavedPeers::load(data);
+    let seen = SeenNodes::load(data, now, saved.names());
+    let mut others = OtherNodes {
+        names: seen.recent(now).map(|(name, _)| name.to_owned()).collect(),
+        addresses: Vec::new(),
+    };
+    // The newest address of a node comes first.
+    let mut without_address = others.names.clone();
+    for (name, address) in saved.names().zip(saved.addresses()) {
+        if without_address.remove(&name) {
+            others.addresses.push(address.to_string());
+        }
+    }
+    others
 }
 
 /// Finds the secret that the node with this data folder shares with the other nodes of its cluster.
@@ -62,24 +90,48 @@ fn find_secret(data: &Path, file: Option<&Path>) -> Result<Secret, ExitError> {
 }
 
 pub(crate) fn restore(args: &Restore) -> Result<(), ExitError> {
-    let info = backup::check(&args.file).map_err(failure)?;
+    let label = backup::read_label(&args.file).map_err(failure)?;
+    let info = &label.info;
+    match &args.data {
+        None if service_restore::is_for_service() => service_restore::restore(&args.file, info)?,
+        Some(_) | None => restore_for_user(args, &label)?,
+    }
+    match label.others {
+        None => print_notice("chat restore", NO_CHECKSUM),
+        Some(others) if others.names.is_empty() => {}
+        Some(others) => {
+            let names = Vec::from_iter(others.names).join(", ");
+            let notice = format!(
+                "give the node the --listen, --peer or --nats that it had. It takes newer decisions from {names}; \
+                 if they are gone for good, type `chat forget all` once it runs"
+            );
+            print_notice("chat restore", &clean(&notice, false));
+        }
+    }
+    Ok(())
+}
+
+fn restore_for_user(args: &Restore, label: &Label) -> Result<(), ExitError> {
+    let info = &label.info;
     let folder = match &args.data {
         Some(data) => data.clone(),
-        None if service_restore::is_for_service() => {
-            return service_restore::restore(&args.file, &info);
-        }
         None => dirs::node_dir(None, &info.node)?,
     };
     backup::restore(&args.file, &folder).map_err(failure)?;
-    let mut command = format!("chat-node --name {}", info.node);
+    let mut command = format!("chat-node --name {}", shell_word(&info.node));
+    let mut add =
+        |option: &str, value: &str| command += &format!(" {option} {}", shell_word(value));
     if args.data.is_some() {
-        command += &format!(" --data {}", folder.display());
+        add("--data", &folder.to_string_lossy());
     }
     if let Some(secret) = &info.secret {
         // The secret file that the OS user's other nodes share stays as it is: they may belong to another cluster.
         let file = folder.join("secret");
         write_secret(&file, secret)?;
-        command += &format!(" --secret-file {}", file.display());
+        add("--secret-file", &file.to_string_lossy());
+    }
+    for address in label.others.iter().flat_map(|others| &others.addresses) {
+        add("--join", address);
     }
     println!(
         "{} is in {} again; start it with: {command}",

@@ -31,7 +31,7 @@ pub struct Restore {
     /// A file that `chat backup` has written
     #[arg(value_name = "FILE")]
     pub file: PathBuf,
-    /// The new data folder of the node [default: for root, that of the package's service; or else the node's folder
+    /// The new or empty data folder of the node [default: for root, that of the package's service; or else the node's folder
     /// in the XDG data folder]
     #[arg(long, value_name = "DIR")]
     pub data: Option<PathBuf>,

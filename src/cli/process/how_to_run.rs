@@ -28,11 +28,16 @@ fn command_for(program: &Path, working: &Path, path: &OsStr) -> String {
         Ok(below) => below.display().to_string(),
         Err(_) => program.display().to_string(),
     };
-    let is_plain = |c: char| c.is_alphanumeric() || "/._-+".contains(c);
-    if typed.chars().all(is_plain) {
-        typed
+    shell_word(&typed)
+}
+
+/// Puts a text into quotes if a shell would otherwise take it apart.
+pub(crate) fn shell_word(text: &str) -> String {
+    let is_plain = |c: char| c.is_alphanumeric() || "/._-+:".contains(c);
+    if text.chars().all(is_plain) {
+        text.to_owned()
     } else {
-        format!("'{}'", typed.replace('\'', r"'\''"))
+        format!("'{}'", text.replace('\'', r"'\''"))
     }
 }
 

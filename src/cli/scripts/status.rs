@@ -2,14 +2,30 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;
+use std::net::SocketAddr;
+use std::time::Duration;
+
+use futures_util::future::join_all;
 
 use super::status_wait;
 use crate::cli::args::Status;
 use crate::cli::discovery::{address_prompt, node_choice};
 use crate::cli::process::exit_error::{ExitError, failure};
 use crate::client::query;
+use crate::protocol::requests::ExtensionBody;
 use crate::protocol::stats::{NodeInfo, Stats};
 use crate::protocol::text::clean;
+
+/// Time that each node has to say how far it is. The client port of some may not be reachable from this machine.
+pub(super) const STATE_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// What the nodes that are up say about themselves and each other, by name.
+#[derive(Default)]
+struct Progress {
+    waiting: BTreeSet<String>,
+    behind: BTreeSet<String>,
+    notes: BTreeMap<String, String>,
+}
 
 pub(crate) async fn run(args: &Status) -> Result<(), ExitError> {
     if args.wait {
@@ -24,31 +40,104 @@ pub(crate) async fn run(args: &Status) -> Result<(), ExitError> {
             break;
         }
         match query::stats(&node).await {
-            Ok(stats) => answer = answer.or(Some(stats)),
+            Ok(stats) => answer = answer.or(Some((node, stats))),
             Err(error) => silent.push((node, error.to_string())),
         }
     }
-    let Some(mut stats) = answer else {
+    let Some((asked, mut stats)) = answer else {
         return Err(address_prompt::unreachable_error(&silent));
     };
     // An address that did not answer is reported as down only if the user gave it with `--node`. At a default address,
     // a node may never have run.
     silent.retain(|(node, _)| args.node.contains(node));
     mark_unreachable(&mut stats, &silent);
+    let progress = Progress::ask(&asked, &stats).await;
+    show_dialed_address(&mut stats, &asked);
     let text = if args.json {
-        serde_json::to_string(&stats).map_err(failure)? + "\n"
+        format_json(&stats, &progress).map_err(failure)?
     } else {
-        format_table(&stats)
+        format_table(&stats, &progress)
     };
     let _ = std::io::stdout().write_all(text.as_bytes());
-    for line in duplicate_names(&stats) {
+    let notes = progress.notes.iter();
+    let notes = notes.map(|(node, note)| clean(&format!("{node}: {note}"), false));
+    for line in duplicate_names(&stats).into_iter().chain(notes) {
         let _ = writeln!(std::io::stderr(), "chat: {line}");
     }
-    if stats.nodes.iter().all(|node| node.up) {
+    if stats.nodes.iter().all(|node| progress.state(node) == "up") {
         Ok(())
     } else {
         Err(ExitError::Quietly)
     }
+}
+
+impl Progress {
+    /// Asks all nodes that are up. `asked` is the address of the one that has sent `stats`.
+    async fn ask(asked: &str, stats: &Stats) -> Progress {
+        let ask = async |node: &NodeInfo| {
+            let address = if node.name == stats.node {
+                asked
+            } else {
+                &node.address
+            };
+            (
+                node.name.clone(),
+                query::node_state(address, STATE_TIMEOUT).await,
+            )
+        };
+        let mut progress = Progress::default();
+        for (name, answer) in join_all(stats.nodes.iter().filter(|node| node.up).map(ask)).await {
+            // From another machine, a loopback address leads to another node.
+            if let Some(ExtensionBody::NodeState {
+                node,
+                serves,
+                note,
+                behind,
+            }) = answer
+                && node == name
+            {
+                progress.behind.extend(behind);
+                progress.notes.extend(note.map(|note| (name, note)));
+                progress.waiting.extend((!serves).then_some(node));
+            }
+        }
+        progress
+    }
+
+    fn state(&self, node: &NodeInfo) -> &'static str {
+        if !node.up {
+            "down"
+        } else if self.waiting.contains(&node.name) {
+            "waiting for decisions"
+        } else if self.behind.contains(&node.name) {
+            "behind"
+        } else {
+            "up"
+        }
+    }
+}
+
+/// A node that listens on all addresses names itself by one that nobody can dial. Shows the one that has worked instead.
+fn show_dialed_address(stats: &mut Stats, asked: &str) {
+    for node in stats
+        .nodes
+        .iter_mut()
+        .filter(|node| node.name == stats.node)
+    {
+        let address = node.address.parse::<SocketAddr>();
+        if address.is_ok_and(|address| address.ip().is_unspecified()) {
+            asked.clone_into(&mut node.address);
+        }
+    }
+}
+
+/// Returns the node's answer, with the `state` of each node added.
+fn format_json(stats: &Stats, progress: &Progress) -> serde_json::Result<String> {
+    let mut json = serde_json::to_value(stats)?;
+    for (index, node) in stats.nodes.iter().enumerate() {
+        json["nodes"][index]["state"] = progress.state(node).into();
+    }
+    Ok(format!("{json}\n"))
 }
 
 /// Marks the nodes in `silent`, which did not answer, as down. Adds an entry for each one that `stats` lacks.
@@ -67,9 +156,9 @@ fn mark_unreachable(stats: &mut Stats, silent: &[(String, String)]) {
     }
 }
 
-fn format_table(stats: &Stats) -> String {
+fn format_table(stats: &Stats, progress: &Progress) -> String {
     let rows = stats.nodes.iter().map(|node| {
-        let state = if node.up { "up" } else { "down" };
+        let state = progress.state(node);
         [
             clean(&node.name, false),
             clean(&node.address, false),
@@ -126,8 +215,34 @@ mod tests {
                      n1    127.0.0.1:9001  up\n\
                      n2    127.0.0.1:9002  down\n\
                      ?     10.0.0.1:9001   down\n";
-        assert_eq!(format_table(&stats), shown);
+        assert_eq!(format_table(&stats, &Progress::default()), shown);
     }
+
+    #[test]
+    fn a_node_that_is_behind_is_not_simply_up_and_the_address_can_be_dialed() {
+        let node = NodeInfo {
+            name: "n1".to_owned(),
+            address: "0.0.0.0:9001".to_owned(),
+            up: true,
+            rtt_us: None,
+            down_s: None,
+        };
+        let mut stats = Stats {
+            node: "n1".to_owned(),
+            nodes: vec![node],
+            ..Stats::default()
+        };
+        let mut progress = Progress::default();
+        progress.behind.insert("n1".to_owned());
+        show_dialed_address(&mut stats, "10.0.0.1:9001");
+        assert!(format_table(&stats, &progress).ends_with("n1    10.0.0.1:9001  behind\n"));
+        assert!(
+            format_json(&stats, &progress)
+                .unwrap()
+                .contains(r#""state":"behind""#)
+        );
+    }
+
     #[test]
     fn two_running_nodes_with_the_same_name_are_reported_with_their_addresses() {
         let node = |address: &str, up| NodeInfo {

@@ -7,12 +7,15 @@ use std::time::{Duration, Instant};
 use tokio::time::sleep;
 
 use super::script_client::{ScriptClient, SignIn};
+use super::status::STATE_TIMEOUT;
 use crate::cli::args::{Person, Status};
 use crate::cli::discovery::{local_nodes, node_choice};
 use crate::cli::process::exit_error::{ExitError, print_notice};
 use crate::client::{ClientEvent, query};
 use crate::protocol::ServerFrame;
+use crate::protocol::requests::{ExtensionBody, is_waiting_alarm};
 use crate::protocol::stats::{NodeFigures, Stats};
+use crate::protocol::text::clean;
 
 const PROGRAM: &str = "chat status";
 
@@ -78,19 +81,34 @@ pub(crate) async fn wait(args: &Status) -> Result<(), ExitError> {
     Ok(())
 }
 
-/// Waits until a node answers, because the node on this machine may be restarting. Returns the node's name.
+/// Waits until a node answers and lets people in, because the node on this machine may be restarting. Returns the node's
+/// name.
 async fn wait_for_node(args: &Status) -> String {
     let nodes = node_choice::choose_nodes(&args.node).await.all_nodes();
-    let mut is_told = false;
+    let mut told = String::new();
     loop {
+        let mut why = "no node answers yet".to_owned();
         for node in &nodes {
-            if let Ok(greeting) = query::greeting(node).await {
+            let Ok(greeting) = query::greeting(node).await else {
+                continue;
+            };
+            let Some(ExtensionBody::NodeState {
+                serves: false,
+                note,
+                ..
+            }) = query::node_state(node, STATE_TIMEOUT).await
+            else {
                 return greeting.node;
-            }
+            };
+            why = clean(
+                &format!("{}: {}", greeting.node, note.unwrap_or_default()),
+                false,
+            );
+            break;
         }
-        if !is_told {
-            print_notice(PROGRAM, "no node answers yet");
-            is_told = true;
+        if why != told {
+            print_notice(PROGRAM, &why);
+            told = why;
         }
         sleep(RETRY_DELAY).await;
     }
@@ -132,7 +150,7 @@ impl EventCounts {
     }
 }
 
-/// Returns the first reason to keep waiting: a node that is down, not connected, or without all messages.
+/// Returns the first reason to keep waiting: a node that is down, not connected, or without all decisions and messages.
 fn what_is_missing(stats: &Stats, recent: &EventCounts) -> Option<String> {
     if let Some(node) = stats.nodes.iter().find(|node| !node.up) {
         return Some(format!("{} is down", node.name));
@@ -141,6 +159,13 @@ fn what_is_missing(stats: &Stats, recent: &EventCounts) -> Option<String> {
     let mut names = stats.nodes.iter().map(|node| &node.name);
     if let Some(name) = names.find(|name| is_silent(name)) {
         return Some(format!("{name} gives no figures yet"));
+    }
+    let waits = |figures: &&NodeFigures| figures.alarms.iter().any(|alarm| is_waiting_alarm(alarm));
+    if let Some(figures) = stats.figures.iter().find(waits) {
+        return Some(format!(
+            "{} waits for the other nodes' decisions",
+            figures.node
+        ));
     }
     stats.figures.iter().find_map(|figures| {
         let node = &figures.node;

@@ -15,7 +15,7 @@ async fn answer(
 ) -> Result<ExtensionBody, RequestError> {
     match request {
         ExtensionRequest::ListRooms { after } => room_list::page(context, after).await,
-        request @ ExtensionRequest::ListPeople { .. } => {
+        request @ (ExtensionRequest::ListPeople { .. } | ExtensionRequest::NodeState {}) => {
             Ok(administrate_extension(&context.shared, &Actor::of(context), request).await?)
         }
     }
@@ -31,6 +31,7 @@ pub(in crate::node) async fn administrate_extension(
         ExtensionRequest::ListPeople { after, guests } => {
             accounts::people_page(shared, actor, after, guests == Some(true))
         }
+        ExtensionRequest::NodeState {} => Ok(shared.node_state()),
         ExtensionRequest::ListRooms { .. } => Err(Refusal::new(
             ErrorCode::UnknownType,
             "this request needs a session",
@@ -44,6 +45,11 @@ pub(super) fn handle(
     re: Option<Re>,
     request: ExtensionRequest,
 ) -> PendingReply {
+    if matches!(request, ExtensionRequest::NodeState {}) {
+        let body = session.shared().node_state();
+        let reply = Reply::Extension(Box::new(ExtensionFrame { body, re }));
+        return PendingReply::Extension(Box::pin(std::future::ready(reply)));
+    }
     let Some(user) = session.user().cloned() else {
         return PendingReply::Released(Handling::refused(re, Refusal::not_joined()));
     };

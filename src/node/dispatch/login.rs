@@ -90,7 +90,14 @@ pub(super) fn user_join(
     };
     if returns || !shared.accounts.is_current() {
         return Handling::Alone(Box::pin(async move {
-            shared.accounts.current().await;
+            if let Err(refusal) = shared.wait_until_current().await {
+                // The operator may still see the node's figures, whose alarms say why it waits.
+                let wants_figures =
+                    admin && brief && matches!(request.identity, Identity::Guest(_));
+                if !wants_figures {
+                    return Answer::refused(request.re, refusal);
+                }
+            }
             if let Some(guest) = returning_guest(&shared, &request.identity, request.stay) {
                 return_to_guest(&shared, guest).await;
             }
@@ -123,7 +130,9 @@ fn sign_in_after(
     let (shared, from) = (Arc::clone(session.shared()), session.address());
     let wrong_tickets = session.wrong_tickets();
     Handling::Alone(Box::pin(async move {
-        shared.accounts.current().await;
+        if let Err(refusal) = shared.wait_until_current().await {
+            return Answer::refused(re, refusal);
+        }
         match checking.await {
             Ok(user) => Answer::none().and(Effect::SignIn(Box::new(SignIn {
                 re,
@@ -149,7 +158,9 @@ pub(super) fn look_up_ticket(
     let (shared, from) = (Arc::clone(session.shared()), session.address());
     let (wrong_tickets, is_open) = (session.wrong_tickets(), session.is_open());
     Handling::Alone(Box::pin(async move {
-        shared.accounts.current().await;
+        if let Err(refusal) = shared.wait_until_current().await {
+            return Answer::refused(re, refusal);
+        }
         if let Err(refusal) = shared.wait_for_sign_in(from).await {
             return Answer::refused(re, refusal);
         }
@@ -241,9 +252,10 @@ fn open(session: &mut NodeSession, request: SignIn) -> Result<Answer, Refusal> {
         Identity::Verified(user) => user.rooms.clone(),
         Identity::Guest(_) | Identity::Token { .. } => Vec::new(),
     };
-    let is_closed = shared.accounts.look(|accounts| accounts.access()) == Access::Closed;
+    let is_closed = shared.accounts.look(|accounts| accounts.access()) == Access::Closed
+        || (request.admin && !shared.accounts.is_current());
     // In a closed chat, a client with the administrator token but no account may see the node's statistics, and nothing
-    // else.
+    // else. A node that lacks the other nodes' decisions cannot know that the chat is open.
     let figures_only = request.admin && is_closed && matches!(identity, Identity::Guest(_));
     let stay = if figures_only {
         Stay::Brief

@@ -6,7 +6,10 @@ pub(super) mod node_handle;
 pub use self::engine::{Engine, EngineError};
 pub use self::node_handle::NodeHandle;
 #[cfg(test)]
-pub(crate) use super::shared::catching_up::lacks_facts;
+pub(crate) use super::shared::catching_up::{KnownNames, survey, writers_of};
+pub(crate) use super::shared::readiness::{ALONE_WAIT, PeerSearch};
+#[cfg(test)]
+pub(crate) use super::shared::readiness::{Readiness, Standing, Surroundings, Verdict};
 #[expect(deprecated, reason = "for engines that were written against it")]
 pub use super::shared::replicator_trait::Together;
 pub use super::shared::replicator_trait::{Alone, COPIES_WAIT_MAX, Later, Replicator, Typist};

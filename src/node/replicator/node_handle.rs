@@ -16,6 +16,7 @@ use crate::node::config::Config;
 use crate::node::monitoring::metrics::PeerPortRefusals;
 use crate::node::online::presence::Heard;
 use crate::node::rooms::ChannelKey;
+use crate::node::shared::readiness::PeerSearch;
 use crate::node::shared::replicator_trait::Typist;
 use crate::node::shared::{SERVER, Shared, Tuning};
 use crate::node::stats::own_figures;
@@ -110,6 +111,17 @@ impl NodeHandle {
     /// this cluster.
     pub fn refusals(&self) -> &PeerPortRefusals {
         &self.shared.metrics.peer_port
+    }
+
+    /// Registers a function that tells the starting node what the engine has found so far. The function must not block,
+    /// nor hold a `NodeHandle`.
+    pub(crate) fn report_search(&self, report: impl Fn() -> PeerSearch + Send + Sync + 'static) {
+        self.shared.catch_up.add_search(report);
+    }
+
+    /// Returns whether the node has stopped waiting for the other nodes' decisions, and so needs no more reports.
+    pub(crate) fn is_ready(&self) -> bool {
+        self.shared.catch_up.alarm().is_none()
     }
 
     /// Counts events that this node had missed and that the engine fetched for it.

@@ -1,52 +1,398 @@
-//! Holds a starting node back until it has the facts of the other nodes.
+//! Holds a starting node back until it has the facts of the other nodes. [`readiness`](super::readiness) decides; this
+//! module gathers what it needs, tells people why the node waits, and keeps the data folder's record.
 
+use std::collections::BTreeSet;
+use std::sync::Mutex;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use super::Shared;
-use super::replicator_trait::Replicator;
-use crate::protocol::VersionVector;
+use tokio::sync::{Notify, watch};
+use tokio::time::{sleep, timeout};
 
-/// A node that has just started waits this long for a link to another node. If no link comes up, it lets people sign in
-/// anyway, although other nodes may have newer decisions about people, such as a removal.
-const ALONE_WAIT: Duration = Duration::from_secs(5);
+use super::Shared;
+use super::readiness::{
+    ALONE_WAIT, PeerSearch, Readiness, Reason, Standing, Surroundings, Verdict, unconfirmed_alarm,
+};
+use super::replicator_trait::Replicator;
+use crate::lock::lock;
+use crate::node::accounts::account_store::AccountStore;
+use crate::node::store::Store;
+use crate::node::store::history::{Content, FolderRecord, History};
+use crate::protocol::requests::ExtensionBody;
+use crate::protocol::{ErrorCode, Refusal, VersionVector};
 
 /// How often a starting node checks whether it has caught up with the other nodes' facts.
 const CATCH_UP_POLL: Duration = Duration::from_millis(10);
 
+/// Pause before a waiting node asks the linked nodes for their standing again.
+const ASK_PAUSE: Duration = Duration::from_millis(100);
+
+/// Pause between two checks of a node that serves: whether its log is confirmed, and whether its record is up to date.
+const SERVING_POLL: Duration = Duration::from_secs(1);
+
+/// A request waits at most this long for the node, so that the client gets the reason before its connection times out.
+const REQUEST_WAIT_MAX: Duration = Duration::from_secs(20);
+
+/// A node counts as behind if it lacks more events than this. While people write, it always lacks the last few.
+const BEHIND_EVENTS: u64 = 1000;
+
+/// `chat forget` takes this word for all nodes that are not linked.
+const ALL_NODES: &str = "all";
+
+type SearchReport = Box<dyn Fn() -> PeerSearch + Send + Sync>;
+
+#[derive(Default)]
+pub(crate) struct CatchUp {
+    status: watch::Sender<Status>,
+    record: Mutex<FolderRecord>,
+    /// The record as it is on the disk; `None` if the node keeps none. The lock is held during a write.
+    saved: tokio::sync::Mutex<Option<FolderRecord>>,
+    searches: Mutex<Vec<SearchReport>>,
+    /// True once the operator has said that no other node will answer.
+    is_alone: AtomicBool,
+    /// Wakes the task that catches up after the operator has forgotten a node.
+    forgotten: Notify,
+    /// True if the node's last check has found no answer on its way, so that a start gains nothing by waiting.
+    is_settled: watch::Sender<bool>,
+}
+
+#[derive(Clone, Default, PartialEq)]
+struct Status {
+    /// Why the node lets nobody in, or deletes nothing. `None` once it is ready.
+    alarm: Option<String>,
+    /// True if the wait will probably not end without the operator.
+    is_stuck: bool,
+    is_logged: bool,
+}
+
+impl CatchUp {
+    /// Takes the record of the data folder. Call this before the engine starts, because other nodes ask for the alarm.
+    pub(crate) fn begin(&self, record: FolderRecord) {
+        let alarm = Readiness::new(record.history).waiting_alarm(&Reason::Looking);
+        self.status.send_modify(|status| status.alarm = Some(alarm));
+        if let Ok(mut saved) = self.saved.try_lock() {
+            *saved = Some(record.clone());
+        }
+        *lock(&self.record) = record;
+    }
+
+    /// Registers a function that reports what an engine has found so far.
+    pub(crate) fn add_search(&self, report: impl Fn() -> PeerSearch + Send + Sync + 'static) {
+        lock(&self.searches).push(Box::new(report));
+    }
+
+    /// Returns why the node lets nobody in, or deletes no expired messages.
+    pub(crate) fn alarm(&self) -> Option<String> {
+        self.status.borrow().alarm.clone()
+    }
+
+    fn search(&self) -> Option<PeerSearch> {
+        let searches = lock(&self.searches);
+        let reports = searches.iter().map(|report| report());
+        reports.reduce(PeerSearch::and)
+    }
+}
+
 impl Shared {
     /// Waits until this node has the decisions about people (facts) that other nodes made while it was down, and then
-    /// lets people sign in. If no other node can be reached, stops waiting after five seconds.
+    /// lets people sign in. If no other node can be reached, stops waiting after five seconds; a new node goes on waiting.
     pub async fn catch_up_on_accounts(&self) {
-        let started = Instant::now();
-        while lacks_facts(self.replicator(), &self.accounts.held(), started.elapsed()) {
-            tokio::time::sleep(CATCH_UP_POLL).await;
+        tokio::select! {
+            () = self.accounts.current() => {}
+            () = self.catch_up_fully() => {}
         }
-        self.accounts.set_current();
+    }
+
+    /// Catches up, and then records in the data folder what the log holds. Ends when no more can change.
+    pub(crate) async fn catch_up_and_keep_record(&self) {
+        self.catch_up_fully().await;
+        loop {
+            let revision = self.accounts.revision();
+            let is_saved = self.save_record().await;
+            let record = lock(&self.catch_up.record).clone();
+            if is_saved && record.content == Content::Facts && record.has_met_others {
+                return;
+            }
+            let _ = timeout(SERVING_POLL, self.accounts.changed_since(revision)).await;
+        }
+    }
+
+    /// Waits until the node lets people in, or has found that it will not do so at once.
+    pub(crate) async fn first_verdict(&self) {
+        let mut is_settled = self.catch_up.is_settled.subscribe();
+        tokio::select! {
+            () = self.accounts.current() => {}
+            _ = is_settled.wait_for(|is_settled| *is_settled) => {}
+        }
     }
 
     /// Returns whether this node knows enough to delete expired messages.
     pub(crate) fn may_expire(&self) -> bool {
         self.accounts.is_current()
+            && self.catch_up.alarm().is_none()
+            && self.replicator().has_facts_of_peers(&self.accounts.held()) != Some(false)
+    }
+
+    /// Waits until the node has the other nodes' decisions, or the operator has said that they are gone.
+    pub(crate) async fn confirmed(&self) {
+        self.accounts.current().await;
+        let mut status = self.catch_up.status.subscribe();
+        // The sender lives as long as `self`, so this cannot fail.
+        let _ = status.wait_for(|status| status.alarm.is_none()).await;
+    }
+
+    /// Waits until people may sign in, and the operator may decide about them.
+    ///
+    /// # Errors
+    /// `unavailable` with the reason, if that takes long.
+    pub(crate) async fn wait_until_current(&self) -> Result<(), Refusal> {
+        let mut status = self.catch_up.status.subscribe();
+        tokio::select! {
+            () = self.accounts.current() => {}
+            _ = status.wait_for(|status| status.is_stuck) => {}
+            () = sleep(REQUEST_WAIT_MAX) => {}
+            () = self.stop.cancelled() => {}
+        }
+        if self.accounts.is_current() {
+            return Ok(());
+        }
+        let reason = self.catch_up.alarm();
+        let reason = reason.unwrap_or_else(|| "the node is starting".to_owned());
+        Err(Refusal::new(ErrorCode::Unavailable, reason))
+    }
+
+    /// Returns the answer to `node_state`.
+    pub(crate) fn node_state(&self) -> ExtensionBody {
+        let peers = self.replicator().peers().into_iter();
+        let behind = peers.filter(|peer| peer.up && peer.lag_events > BEHIND_EVENTS);
+        ExtensionBody::NodeState {
+            node: self.config.name.clone(),
+            serves: self.accounts.is_current(),
+            note: self.catch_up.alarm(),
+            behind: behind.map(|peer| peer.name).collect(),
+        }
+    }
+
+    /// Stops waiting for a node that is gone for good or, with the name `all`, for all that are not linked. Returns false
+    /// if the node is linked or unknown.
+    pub(crate) async fn forget_node(&self, name: &str) -> bool {
+        let absent = self.surroundings(&[]).absent;
+        let is_known = |name: &str| absent.iter().any(|other| other == name);
+        let is_all = name == ALL_NODES && !is_known(name);
+        let names = match is_all {
+            true => absent.clone(),
+            false => vec![name.to_owned()],
+        };
+        let mut has_forgotten = is_all;
+        for name in names {
+            has_forgotten |= self.replicator().forget_node(&name) || is_known(&name);
+            if is_known(&name) && self.catch_up.alarm().is_some() {
+                lock(&self.catch_up.record).forgotten.insert(name);
+            }
+        }
+        self.catch_up.is_alone.fetch_or(is_all, Ordering::SeqCst);
+        self.catch_up.forgotten.notify_one();
+        if is_all {
+            // The command should return with its effect, which is delayed only while facts are on their way.
+            let _ = timeout(ALONE_WAIT, self.confirmed()).await;
+        }
+        self.save_record().await;
+        has_forgotten
+    }
+
+    async fn catch_up_fully(&self) {
+        let started = Instant::now();
+        let mut readiness = Readiness::new(lock(&self.catch_up.record).history);
+        loop {
+            let standings = self.ask_for_standings().await;
+            let around = self.surroundings(&standings);
+            let mut verdict = readiness.judge(started.elapsed(), &around);
+            if self.catch_up.is_alone.load(Ordering::SeqCst)
+                && around.has_their_facts != Some(false)
+            {
+                verdict = Verdict::Ready;
+            }
+            let expects_answer =
+                |search: &PeerSearch| search.is_trying || !around.linked.is_empty();
+            let is_settled =
+                verdict != Verdict::Ready && !around.search.as_ref().is_some_and(expects_answer);
+            self.catch_up.is_settled.send_replace(is_settled);
+            let pause = match verdict {
+                Verdict::Ready => break,
+                Verdict::Wait(reason) if !self.accounts.is_current() => {
+                    let is_late = started.elapsed() >= ALONE_WAIT;
+                    let is_stuck = is_late && matches!(reason, Reason::Unreached(_));
+                    let needs_help = is_stuck || is_late && matches!(reason, Reason::Silent(_));
+                    self.show_status(readiness.waiting_alarm(&reason), is_stuck, needs_help);
+                    match standings.is_empty() && !is_late {
+                        true => CATCH_UP_POLL,
+                        false => ASK_PAUSE,
+                    }
+                }
+                Verdict::Wait(_) => ASK_PAUSE,
+                Verdict::Unconfirmed => {
+                    lock(&self.catch_up.record).history = readiness.history;
+                    self.save_record().await;
+                    self.show_status(unconfirmed_alarm(&around.absent), false, true);
+                    self.accounts.set_current();
+                    SERVING_POLL
+                }
+            };
+            let _ = timeout(pause, self.catch_up.forgotten.notified()).await;
+        }
+        self.finish_catching_up(started.elapsed()).await;
+    }
+
+    async fn finish_catching_up(&self, waited: Duration) {
+        {
+            let mut record = lock(&self.catch_up.record);
+            record.history = History::Own;
+            record.others.clear();
+            record.forgotten.clear();
+        }
+        self.save_record().await;
+        if waited >= ALONE_WAIT {
+            tracing::info!("the node no longer waits for other nodes");
+        }
+        self.catch_up.status.send_replace(Status::default());
+        self.accounts.set_current();
+    }
+
+    fn show_status(&self, alarm: String, is_stuck: bool, is_logged: bool) {
+        let alarm = Some(alarm);
+        let new = Status {
+            alarm,
+            is_stuck,
+            is_logged,
+        };
+        if self.catch_up.status.send_replace(new.clone()) != new && is_logged {
+            tracing::warn!("{}", new.alarm.unwrap_or_default());
+        }
+    }
+
+    /// Asks the linked nodes how much they know, once this node has their facts.
+    async fn ask_for_standings(&self) -> Vec<Standing> {
+        let replicator = self.replicator();
+        if !replicator.nodes().iter().any(|node| node.up)
+            || replicator.has_facts_of_peers(&self.accounts.held()) == Some(false)
+        {
+            return Vec::new();
+        }
+        let answers = timeout(ALONE_WAIT, replicator.figures(None)).await;
+        let answers = answers.unwrap_or_default().into_iter();
+        answers
+            .map(|node| Standing::from_alarms(&node.alarms))
+            .collect()
+    }
+
+    fn surroundings(&self, standings: &[Standing]) -> Surroundings {
+        // The search is read before the links. A node that is linked in between then counts twice, and not never.
+        let search = self.catch_up.search();
+        let record = lock(&self.catch_up.record).clone();
+        let (events, facts) = (self.store.held(), self.accounts.held());
+        let mut named = record.others;
+        if record.history != History::Own {
+            named.extend(writers_of(&events).chain(writers_of(&facts)));
+            named.remove(&self.config.name);
+        }
+        let nodes = KnownNames {
+            history: record.history,
+            named,
+            forgotten: record.forgotten,
+        };
+        Surroundings {
+            search,
+            has_events: !events.is_empty(),
+            ..survey(self.replicator(), &facts, standings, &nodes)
+        }
+    }
+
+    /// Brings the record up to date, and writes it if it has changed. Returns whether the disk has it.
+    async fn save_record(&self) -> bool {
+        let mut saved = self.catch_up.saved.lock().await;
+        let has_met_others = self.replicator().nodes().iter().any(|node| node.up);
+        let content = content_of(&self.store, &self.accounts);
+        let record = {
+            let mut record = lock(&self.catch_up.record);
+            record.has_met_others |= has_met_others;
+            record.content = record.content.max(content);
+            record.clone()
+        };
+        if saved.as_ref().is_none_or(|saved| *saved == record) {
+            return true;
+        }
+        let folder = self.config.data.clone();
+        let write = move || record.save(&folder).map(|()| record);
+        match self.tasks.spawn_blocking(write).await {
+            Ok(Ok(record)) => *saved = Some(record),
+            Ok(Err(error)) => {
+                tracing::debug!(%error, "the data folder's record cannot be saved yet");
+                return false;
+            }
+            Err(_) => return false,
+        }
+        true
     }
 }
 
-/// Returns whether other nodes may have facts that this node lacks. While this is true, nobody can sign in here. `held`
-/// is the version vector of this node's facts, and `uptime` is the time since its start.
-pub fn lacks_facts(replicator: &dyn Replicator, held: &VersionVector, uptime: Duration) -> bool {
-    match replicator.has_facts_of_peers(held) {
-        Some(has_all) => !has_all,
-        None => uptime < ALONE_WAIT && expects_facts(replicator, held),
+/// The other nodes that a data folder names, beside those that the engine remembers.
+#[derive(Debug, Default)]
+pub(crate) struct KnownNames {
+    pub(crate) history: History,
+    pub(crate) named: BTreeSet<String>,
+    pub(crate) forgotten: BTreeSet<String>,
+}
+
+/// Returns what the engine knows about the other nodes. `facts` is the version vector of this node's facts, and
+/// `standings` are the answers of the linked nodes.
+pub(crate) fn survey(
+    replicator: &dyn Replicator,
+    facts: &VersionVector,
+    standings: &[Standing],
+    names: &KnownNames,
+) -> Surroundings {
+    let (up, down): (Vec<_>, Vec<_>) = replicator.nodes().into_iter().partition(|node| node.up);
+    let mut absent = names.named.clone();
+    absent.extend(down.into_iter().map(|node| node.name));
+    absent.extend(
+        replicator
+            .nodes_missing_facts(facts)
+            .into_iter()
+            .map(|node| node.name),
+    );
+    absent.retain(|name| up.iter().all(|node| node.name != *name));
+    // A link shows that a node exists, but tells a restored or new node nothing about the cluster that it came from.
+    let knows_others = !names.named.is_empty()
+        || !absent.is_empty()
+        || (names.history == History::Own && !up.is_empty());
+    absent.retain(|name| !names.forgotten.contains(name));
+    // A version that cannot store facts announces none.
+    let old = replicator.nodes_without_facts();
+    let are_all_old = !up.is_empty() && up.iter().all(|node| old.contains(&node.name));
+    let mut linked = standings.to_vec();
+    linked.resize(up.len(), Standing::Unknown);
+    Surroundings {
+        search: None,
+        linked,
+        has_their_facts: (replicator.has_facts_of_peers(facts)).or(are_all_old.then_some(true)),
+        knows_others,
+        absent: absent.into_iter().collect(),
+        has_events: false,
+        has_facts: !facts.is_empty(),
     }
 }
 
-/// Estimates whether another node has facts that this node lacks. Call this only while no linked node has said which
-/// facts it has.
-fn expects_facts(replicator: &dyn Replicator, held: &VersionVector) -> bool {
-    if held.is_empty() {
-        // This node has no facts: either it is new, or none exist yet. A linked node can have facts only if all nodes
-        // run a version that supports them, because no node stores a fact before that.
-        let is_linked = replicator.nodes().iter().any(|node| node.up);
-        return is_linked && replicator.nodes_without_facts().is_empty();
+/// Returns the names of the nodes that have written these logs.
+pub(crate) fn writers_of(logs: &VersionVector) -> impl Iterator<Item = String> {
+    let origins = logs.iter().map(|(origin, _)| origin);
+    let of_nodes = origins.filter(|origin| !origin.is_of_import());
+    of_nodes.filter_map(|origin| Some(origin.as_str().rsplit_once('-')?.0.to_owned()))
+}
+
+pub(crate) fn content_of(store: &Store, accounts: &AccountStore) -> Content {
+    match (accounts.held().is_empty(), store.held().is_empty()) {
+        (false, _) => Content::Facts,
+        (true, false) => Content::Events,
+        (true, true) => Content::Nothing,
     }
-    !replicator.nodes().is_empty() || !replicator.nodes_missing_facts(held).is_empty()
 }

@@ -4,6 +4,7 @@
 pub(super) mod account_changes;
 pub(super) mod catching_up;
 mod marked;
+pub(super) mod readiness;
 pub(super) mod replicator_trait;
 mod retention;
 mod room_access;
@@ -136,6 +137,7 @@ pub struct Shared {
     pub tasks: TaskTracker,
     people: Mutex<People>,
     pub accounts: AccountStore,
+    pub(crate) catch_up: catching_up::CatchUp,
     pub passwords: Passwords,
     pub(super) failed_sign_ins: Mutex<FailedSignIns>,
     pub(super) sign_in_pauses: Mutex<SignInPauses>,
@@ -206,6 +208,7 @@ impl Shared {
             tasks: TaskTracker::new(),
             people: Mutex::new(people),
             accounts,
+            catch_up: catching_up::CatchUp::default(),
             passwords: Passwords::default(),
             failed_sign_ins: Mutex::default(),
             sign_in_pauses: Mutex::default(),

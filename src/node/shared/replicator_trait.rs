@@ -137,6 +137,9 @@ pub trait Replicator: Any + Send + Sync {
 
     /// Returns whether this node has all facts that its connected peers have. `held` is the version vector of this
     /// node's facts. Returns `None` if no linked node has announced its facts yet.
+    ///
+    /// A starting node lets nobody in while this returns `Some(false)`, so return that also while a node is found that has
+    /// not announced its facts. With `None`, the starting node waits for five seconds after its first link.
     fn has_facts_of_peers(&self, _held: &VersionVector) -> Option<bool> {
         None
     }

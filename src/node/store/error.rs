@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
+use super::disk::damage::WAY_OUT;
 use crate::protocol::{ErrorCode, Refusal};
 
 /// Why the store does not open, or did not carry out a request.
@@ -23,7 +24,11 @@ pub enum StoreError {
         found: i64,
         known: i64,
     },
-    #[error("{} is not a log of this program: {reason}; name another folder with --data", path.display())]
+    #[error(
+        "{} is not a log of this program: {reason}; name another folder with --data. If it was one, it is damaged: {}",
+        path.display(),
+        WAY_OUT
+    )]
     NotALog { path: PathBuf, reason: String },
     #[error(
         "SQLite {0} is too old, earlier ones than 3.51.3 can corrupt a log: build with the bundled one"
@@ -72,7 +77,19 @@ impl StoreError {
 
 impl From<rusqlite::Error> for StoreError {
     fn from(error: rusqlite::Error) -> StoreError {
-        StoreError::Unavailable(error.to_string())
+        use rusqlite::Error::{FromSqlConversionFailure, InvalidColumnType, Utf8Error};
+        use rusqlite::ErrorCode::{DatabaseCorrupt, NotADatabase};
+        let is_damage = matches!(
+            error.sqlite_error_code(),
+            Some(DatabaseCorrupt | NotADatabase)
+        ) || matches!(
+            error,
+            FromSqlConversionFailure(..) | InvalidColumnType(..) | Utf8Error(..)
+        );
+        match is_damage {
+            true => StoreError::Damaged(error.to_string()),
+            false => StoreError::Unavailable(error.to_string()),
+        }
     }
 }
 
@@ -92,6 +109,12 @@ impl From<StoreError> for Refusal {
             | StoreError::SqliteTooOld(_)
             | StoreError::Damaged(_) => ErrorCode::Internal,
         };
-        Refusal::new(code, error.to_string())
+        let advice = match error {
+            StoreError::Damaged(_) => {
+                "; use another node, and tell the operator, who can replace this node's data from another node or a backup"
+            }
+            _ => "",
+        };
+        Refusal::new(code, format!("{error}{advice}"))
     }
 }

@@ -61,6 +61,7 @@ use std::time::Instant;
 use tokio::sync::{mpsc, oneshot, watch};
 
 pub use self::disk::backup;
+pub(crate) use self::disk::{damage, history};
 pub use self::writing::{by_hand, clock};
 pub use crate::deprecated_aliases::node::store::*;
 pub use crate::deprecated_aliases::shared_type_names::store::*;
@@ -442,6 +443,12 @@ impl Store {
     /// Returns whether the last transaction failed, because the disk is full or broken.
     pub fn is_failing(&self) -> bool {
         self.shared.counters.is_failing()
+    }
+
+    /// Returns an alarm if a read or a write has met damage in the log.
+    pub(crate) fn damage_alarm(&self) -> Option<String> {
+        let met_by_writer = || self.shared.counters.damage.alarm();
+        self.pool.damage.alarm().or_else(met_by_writer)
     }
 
     pub fn figures(&self) -> Figures {

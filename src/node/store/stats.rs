@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 use std::time::Instant;
 
+use super::disk::damage::Damage;
 use crate::lock::lock;
 use crate::node::support::latencies::Latencies;
 
@@ -38,6 +39,8 @@ pub struct Figures {
 pub(super) struct Counters {
     path: PathBuf,
     state: Mutex<CounterState>,
+    /// The damage that a transaction has met.
+    pub(super) damage: Damage,
 }
 
 #[derive(Debug, Default)]
@@ -51,6 +54,7 @@ impl Counters {
         Counters {
             path: log.to_owned(),
             state: Mutex::default(),
+            damage: Damage::default(),
         }
     }
 

@@ -18,7 +18,7 @@ use crate::node::dispatch::{self, Actor, administrate};
 use crate::node::jobs::forwarding::{self, Problems};
 use crate::node::jobs::import::ImportState;
 use crate::node::shared::Shared;
-use crate::protocol::accounts::UserRef;
+use crate::protocol::accounts::{AccountRequest, UserRef};
 use crate::protocol::control::{ControlAnswer, ControlRequest, REQUEST_BYTES_MAX};
 use crate::protocol::requests::{AnyFrame, AnyRequest, ExtensionFrame};
 use crate::protocol::server::ErrorFrame;
@@ -131,10 +131,7 @@ impl ControlConnection {
 
     async fn execute(&mut self, request: ControlRequest) -> Result<ControlAnswer, Refusal> {
         let shared = &self.shared;
-        let caught_up = shared.stop.run_until_cancelled(shared.accounts.current());
-        caught_up
-            .await
-            .ok_or_else(|| Refusal::new(ErrorCode::Unavailable, "the node is stopping"))?;
+        shared.wait_until_current().await?;
         Ok(match request {
             ControlRequest::ImportPeople { people, dry_run } => {
                 ControlAnswer::Imported(dispatch::import_people(shared, people, dry_run).await?)
@@ -176,6 +173,14 @@ async fn answer_about_people(shared: &Arc<Shared>, line: &str) -> AnyFrame {
         Ok(decoded) => decoded,
         Err((re, refusal)) => return refused(re, refusal),
     };
+    // A decision needs those of the other nodes. Only `forget` ends the wait for them.
+    let is_forget = matches!(
+        request,
+        AnyRequest::Released(ClientFrame::Account(AccountRequest::Forget { .. }))
+    );
+    if !is_forget && let Err(refusal) = shared.wait_until_current().await {
+        return refused(re, refusal);
+    }
     let (actor, answered) = (Actor::at_machine(), re.clone());
     let answer = match request {
         AnyRequest::Released(ClientFrame::Account(asked)) => {

@@ -28,6 +28,17 @@ pub enum ExtensionBody {
         #[serde(skip_serializing_if = "Option::is_none", default)]
         next: Option<String>,
     },
+    /// Answers `node_state`.
+    NodeState {
+        node: String,
+        /// False while the node lets nobody in, because it lacks the other nodes' decisions.
+        serves: bool,
+        /// Why the node lets nobody in, or serves only what a backup knew.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        note: Option<String>,
+        /// The linked nodes that lack many of this node's events.
+        behind: Vec<String>,
+    },
 }
 
 impl ExtensionBody {
@@ -37,6 +48,7 @@ impl ExtensionBody {
             ExtensionBody::RoomsPage { rooms, .. } => {
                 rooms.iter().map(|info| info.room.clone()).collect()
             }
+            ExtensionBody::NodeState { note, .. } => Vec::from_iter(note.clone()),
             ExtensionBody::PeoplePage { people, access, .. } => {
                 account_text::lines(&PeopleList::Everybody.answer(people.clone(), *access), time)
             }
@@ -62,4 +74,11 @@ impl ExtensionFrame {
             false => super::answer_too_long(self.re.clone()).encode(),
         }
     }
+}
+
+/// These words are in the alarm of a node that waits for the other nodes' decisions.
+pub const LETS_NOBODY_IN: &str = "lets nobody in yet";
+
+pub fn is_waiting_alarm(alarm: &str) -> bool {
+    alarm.contains(LETS_NOBODY_IN)
 }

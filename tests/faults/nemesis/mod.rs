@@ -4,6 +4,7 @@
 mod clock;
 mod disk_full;
 mod lag;
+mod late_peers;
 mod nats_servers;
 mod network_faults;
 mod power_loss;
@@ -81,6 +82,7 @@ pub async fn inject(world: &mut Cluster, fault: Fault) -> Result<()> {
         Fault::ClockStart => clock::start_far_off(world).await,
         Fault::Restore => restore::restore_folder(world).await,
         Fault::Rollback => restore::restore_disk(world).await,
+        Fault::LatePeers => late_peers::restore_before_late_peers(world).await,
         Fault::PowerCut => power_loss::cut_one(world).await,
         Fault::Blackout => power_loss::cut_all(world).await,
         Fault::ServerKill => nats_servers::kill(world, 1, BRIEFLY_MS).await,

@@ -78,7 +78,11 @@ pub async fn restore_disk(world: &mut Cluster) -> Result<Option<Instant>> {
 
 /// Waits until the other nodes hold all events of this node, and then stops the node. Returns false if the other nodes
 /// do not get the events in time; in that case the caller must not restore the old copy.
-async fn stop_when_replicated(world: &mut Cluster, at: usize, fault: &str) -> Result<bool> {
+pub(super) async fn stop_when_replicated(
+    world: &mut Cluster,
+    at: usize,
+    fault: &str,
+) -> Result<bool> {
     network::cut(at, &[NetworkFault::FromClients])?;
     let settled = wait_for(SYNC_DEADLINE, || is_replicated(world, at)).await?;
     world.nodes[at].process.stop().await?;

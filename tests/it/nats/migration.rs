@@ -95,10 +95,11 @@ async fn a_cluster_changes_to_nats_and_back_node_by_node_while_people_talk() {
         peer: reusable_address(),
     });
     let (mut nodes, mut users) = (Vec::new(), Vec::new());
-    for (machine, name) in machines.iter().zip(["alice", "bob", "carol"]) {
-        let node = start(machine, Engines::Mesh, &machines, &servers).await;
-        users.push(enter(&node, json!({"name": name})).await);
-        nodes.push(node);
+    for machine in &machines {
+        nodes.push(start(machine, Engines::Mesh, &machines, &servers).await);
+    }
+    for (node, name) in nodes.iter().zip(["alice", "bob", "carol"]) {
+        users.push(enter(node, json!({"name": name})).await);
     }
     for (round, engines) in [Engines::Both, Engines::Nats, Engines::Both, Engines::Mesh]
         .into_iter()

@@ -49,7 +49,7 @@ async fn a_server_that_takes_only_small_messages_is_refused_in_one_line() {
 
 #[tokio::test]
 #[ignore = "needs nats-server: ./test nats"]
-async fn nodes_start_while_nats_is_down_and_meet_when_it_is_back() {
+async fn new_nodes_start_while_nats_is_down_and_begin_a_chat_when_it_is_back() {
     let (mut servers, workspace) = (NatsServers::stopped(), Workspace::new());
     let urls = servers.urls();
     let start = |name| {
@@ -69,11 +69,21 @@ async fn nodes_start_while_nats_is_down_and_meet_when_it_is_back() {
     };
     let nodes = ["n1", "n2"].map(start);
     let mut alice = Client::connect(nodes[0].address().parse().unwrap()).await;
+    let join = json!({"type": "user_join", "name": "alice"});
+    let refused = alice.request(join).await;
+    assert!(
+        refused.to_string().contains("cannot reach NATS"),
+        "{refused}"
+    );
+    servers.start().await;
+    wait_until("n1 serves", async || {
+        alice.request(json!({"type": "node_state"})).await["serves"] == true
+    })
+    .await;
+    let mut alice = Client::connect(nodes[0].address().parse().unwrap()).await;
     alice.user_join(json!({"name": "alice"})).await;
     alice.join("lobby").await;
     let send = json!({"type": "send", "room": "lobby", "text": "anybody there?", "nonce": "n"});
-    assert_eq!(alice.request(send.clone()).await["copies"], 1);
-    servers.start().await;
     wait_until("n2 has it", async || {
         alice.request(send.clone()).await["copies"] == 2
     })
@@ -103,4 +113,29 @@ fn an_error_about_a_url_does_not_show_its_password() {
         output.assert_error(2, &["nats://10.0.0.5:4222"]);
         assert!(!output.err.contains("hunter"), "{}", output.err);
     }
+}
+
+#[tokio::test]
+#[ignore = "needs nats-server: ./test nats"]
+async fn a_new_node_waits_for_a_node_that_hangs_on_nats() {
+    let (servers, workspace) = (NatsServers::started().await, Workspace::new());
+    let urls = servers.urls();
+    let start = |name| {
+        let options = ["--name", name, "--listen", "127.0.0.1:0", "--nats", &urls];
+        workspace.start("chat-node", &options)
+    };
+    let mut one = start("n1");
+    workspace.run("chat", &["close"]).assert_success();
+    one.signal("-STOP");
+    let two = start("n2");
+    let mut stranger = Client::connect(two.address().parse().unwrap()).await;
+    stranger
+        .send(json!({"type": "user_join", "name": "stranger", "re": "in"}))
+        .await;
+    tokio::time::sleep(crate::nodes_behind::LATE).await;
+    one.signal("-CONT");
+    let answer = stranger
+        .next_where("the answer", |frame| frame["re"] == "in")
+        .await;
+    assert_eq!(answer["code"], "bad_password", "{answer}");
 }

@@ -289,12 +289,24 @@ next?: string, } | { "type": "people_page", people: Array<PersonInfo>, access: A
 /**
  * The `after` of the next page; absent on the last page.
  */
-next?: string, };
+next?: string, } | { "type": "node_state", node: string, 
+/**
+ * False while the node lets nobody in, because it lacks the other nodes' decisions.
+ */
+serves: boolean, 
+/**
+ * Why the node lets nobody in, or serves only what a backup knew.
+ */
+note?: string, 
+/**
+ * The linked nodes that lack many of this node's events.
+ */
+behind: Array<string>, };
 
 /**
  * A request that came after version 0.2.0. An older node answers it with `unknown_type`.
  */
-export type ExtensionRequest = { "type": "list_rooms", after?: string, } | { "type": "list_people", after?: string, guests?: boolean, };
+export type ExtensionRequest = { "type": "list_rooms", after?: string, } | { "type": "list_people", after?: string, guests?: boolean, } | { "type": "node_state", };
 
 export type Gap = { room: string, since: VersionVector, };
 
@@ -957,4 +969,5 @@ export const FRAME_CHECKS = {
   audit: check.objectOf({ re: check.optional(isRe), entries: check.arrayOf(isAuditEntry), more: check.boolean }),
   rooms_page: check.objectOf({ rooms: check.arrayOf(isRoomInfo), next: check.optional(check.text), re: check.optional(isRe) }),
   people_page: check.objectOf({ people: check.arrayOf(isPersonInfo), access: check.text, next: check.optional(check.text), re: check.optional(isRe) }),
+  node_state: check.objectOf({ node: check.text, serves: check.boolean, note: check.optional(check.text), behind: check.arrayOf(check.text), re: check.optional(isRe) }),
 };

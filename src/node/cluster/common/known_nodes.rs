@@ -89,6 +89,10 @@ impl KnownNodes {
         // A node that is shutting down may still open a second link. The node remains `leaving` unless its process has
         // restarted.
         known.leaving &= known.hello.incarnation == hello.incarnation;
+        if !known.is_linked() {
+            // The node may have stored further facts while the link was down.
+            known.facts = None;
+        }
         known.hello = hello.clone();
         known.links.insert(link, health);
         self.changed.notify_one();
@@ -188,6 +192,19 @@ impl KnownNodes {
         let mut facts = facts.peekable();
         facts.peek()?;
         Some(facts.all(|facts| held.includes(facts)))
+    }
+
+    /// Returns whether the node with this log is linked, and has said which facts it has.
+    pub(crate) fn has_announced(&self, origin: &Origin) -> bool {
+        let known = self.nodes.get(origin).filter(|known| known.is_linked());
+        known.is_some_and(|known| known.facts.is_some() || !known.hello.facts)
+    }
+
+    /// Records how many events the node behind `link` lacks, ahead of the next [`KnownNodes::refresh`].
+    pub(crate) fn set_lag(&mut self, link: LinkId, events: u64) {
+        if let Some(known) = self.behind(link) {
+            known.lag_events = events;
+        }
     }
 
     /// Returns whether all linked nodes have the account facts that the version vector `held` covers.

@@ -1,6 +1,5 @@
 //! Tests the list of known nodes, and the alarms about them, while links to these nodes open and end.
 
-use std::future::ready;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -8,12 +7,7 @@ use super::alarms::{CLOCK_OFFSET_ALARM_US, REFUSED_ALARM};
 use super::known_nodes::KnownNodes;
 use crate::node::cluster::links::PingStats;
 use crate::node::cluster::replication::LinkId;
-use crate::node::replicator::lacks_facts;
-use crate::node::replicator::{Later, Replicator, Typist};
-use crate::node::store::{Committed, WriteReceipt};
 use crate::protocol::peer::{Hello, Incarnation, PEER_PROTOCOL};
-use crate::protocol::presence::PresenceChanges;
-use crate::protocol::stats::NodeInfo;
 use crate::protocol::{Origin, Ts, VersionVector};
 
 const SECOND: Duration = Duration::from_secs(1);
@@ -172,39 +166,15 @@ fn a_node_that_cannot_store_facts_is_known_as_soon_as_its_link_opens() {
     assert!(nodes.without_facts(Ts(0)).is_empty() && nodes.links_without_facts().is_empty());
 }
 
-/// An engine that only reports what it knows about the other nodes.
-struct Peers(KnownNodes);
-
-impl Replicator for Peers {
-    fn committed(&self, _: &[Committed]) {}
-
-    fn copies(&self, _: &WriteReceipt) -> Later<u32> {
-        Box::pin(ready(1))
-    }
-
-    fn presence(&self, _: PresenceChanges) {}
-
-    fn typing(&self, _: Typist) {}
-
-    fn nodes(&self) -> Vec<NodeInfo> {
-        self.0.infos()
-    }
-
-    fn has_facts_of_peers(&self, held: &VersionVector) -> Option<bool> {
-        self.0.has_facts_of_peers(held)
-    }
-
-    fn stop(&self) -> Later<()> {
-        Box::pin(ready(()))
-    }
-}
-
 #[test]
-fn a_starting_node_waits_for_the_facts_that_a_linked_node_has_announced_however_long_it_takes() {
+fn a_node_has_to_announce_its_facts_again_on_a_new_link() {
     let facts = |count| -> VersionVector { [(hello().origin, count)].into_iter().collect() };
-    let mut peers = Peers(linked());
-    assert!(lacks_facts(&peers, &facts(1), SECOND), "n2 has not spoken");
-    peers.0.set_facts(LINK, &facts(2));
-    assert!(lacks_facts(&peers, &facts(1), HOUR));
-    assert!(!lacks_facts(&peers, &facts(2), SECOND));
+    let mut nodes = linked();
+    assert_eq!(nodes.has_facts_of_peers(&facts(1)), None);
+    nodes.set_facts(LINK, &facts(2));
+    assert_eq!(nodes.has_facts_of_peers(&facts(1)), Some(false));
+    assert_eq!(nodes.has_facts_of_peers(&facts(2)), Some(true));
+    nodes.link_down(SECOND, LINK, &hello().origin);
+    nodes.link_up(LinkId(2), &hello(), Arc::default());
+    assert_eq!(nodes.has_facts_of_peers(&facts(2)), None);
 }

@@ -12,6 +12,7 @@ use super::LinksState;
 use super::handshake::{self, LinkDirection, LinkError};
 use super::link;
 use crate::dial;
+use crate::node::replicator::PeerSearch;
 use crate::protocol::Origin;
 use crate::spawn::SpawnBoxed;
 
@@ -67,6 +68,8 @@ struct DialEntry {
     next_attempt: Instant,
     failures: u32,
     is_dialing: bool,
+    /// True if somebody has accepted the last connection, and has not turned out to be unusable.
+    is_accepting: bool,
     identity: PeerIdentity,
 }
 
@@ -102,6 +105,7 @@ impl AddressBook {
                 next_attempt: Instant::now(),
                 failures: 0,
                 is_dialing: false,
+                is_accepting: false,
                 identity: PeerIdentity::Unknown,
             };
             self.entries.insert(address.to_owned(), entry);
@@ -136,6 +140,37 @@ impl AddressBook {
         if let Some(entry) = self.entries.get_mut(address) {
             entry.identity = who;
         }
+    }
+
+    fn set_accepting(&mut self, address: &str, is_accepting: bool) {
+        if let Some(entry) = self.entries.get_mut(address) {
+            entry.is_accepting = is_accepting;
+        }
+    }
+
+    /// Returns the addresses at which a starting node may still learn something, each with what is known of it.
+    pub(super) fn findings(&self) -> Vec<(Option<Origin>, PeerSearch)> {
+        let others = self.entries.iter();
+        let others = others.filter(|(_, entry)| entry.identity != PeerIdentity::ThisNode);
+        let finding = |(address, entry): (&String, &DialEntry)| {
+            let mut search = PeerSearch {
+                is_told: entry.source == DialSource::Named,
+                ..PeerSearch::default()
+            };
+            match (entry.is_accepting, entry.source) {
+                (true, DialSource::Searched) => search.silent_nearby.push(address.clone()),
+                (true, DialSource::Named | DialSource::Learned) => {
+                    search.silent.push(address.clone())
+                }
+                (false, DialSource::Named) => search.unreached.push(address.clone()),
+                (false, DialSource::Searched | DialSource::Learned) => {}
+            }
+            match &entry.identity {
+                PeerIdentity::Node(origin) => (Some(origin.clone()), search),
+                _ => (None, search),
+            }
+        };
+        others.map(finding).collect()
     }
 
     /// Returns the addresses that this node should dial now, and marks them as being dialed.
@@ -219,6 +254,13 @@ async fn dial(shared: Arc<LinksState>, address: String) {
         }
         Err(error) => error,
     };
+    // After these errors, a node of this cluster may well be there.
+    if !matches!(
+        vain,
+        LinkError::Timeout | LinkError::Duplicate(_) | LinkError::OriginChanged
+    ) {
+        shared.address_book().set_accepting(&address, false);
+    }
     let stranger = match vain.is_other_cluster() {
         true => shared.address_book().mark_other_cluster(&address),
         false => None,
@@ -249,8 +291,10 @@ async fn connect(
     shared: &Arc<LinksState>,
     address: &str,
 ) -> Result<handshake::OpenedLink, LinkError> {
-    let socket = timeout(shared.timing.handshake, dial::connect(address))
-        .await
+    let connected = timeout(shared.timing.handshake, dial::connect(address)).await;
+    let is_accepting = matches!(connected, Ok(Ok(_)));
+    shared.address_book().set_accepting(address, is_accepting);
+    let socket = connected
         .map_err(|_| LinkError::Timeout)?
         .map_err(LinkError::Connect)?;
     let side = LinkDirection::Dialed {

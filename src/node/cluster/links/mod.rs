@@ -40,6 +40,7 @@ pub use crate::deprecated_aliases::signatures::links::*;
 use crate::lock::lock;
 use crate::node::clock::NodeClock;
 use crate::node::monitoring::metrics::PeerPortRefusals;
+use crate::node::replicator::PeerSearch;
 use crate::node::support::warning_limiter::Warnings;
 use crate::protocol::peer::{
     Hello, Incarnation, PEER_PROTOCOL, PEER_PROTOCOL_WITH_FACTS, PeerFrame, PeerFrameError,
@@ -219,6 +220,18 @@ impl Links {
         let mut waiting = self.shared.undialed.subscribe();
         // Waiting fails only when the sender is gone, and `self` holds the sender.
         let _ = waiting.wait_for(BTreeSet::is_empty).await;
+    }
+
+    /// Returns what the attempts to dial have found so far. Leaves out the nodes for which `is_heard` returns true.
+    pub(crate) fn search(&self, is_heard: impl Fn(&Origin) -> bool) -> PeerSearch {
+        let start = PeerSearch {
+            is_trying: !self.shared.undialed.borrow().is_empty(),
+            ..PeerSearch::default()
+        };
+        let findings = self.shared.address_book().findings();
+        let findings = findings.into_iter();
+        let open = findings.filter(|(node, _)| !node.as_ref().is_some_and(&is_heard));
+        open.fold(start, |all, (_, found)| all.and(found))
     }
 
     /// Adds addresses from the lists that peers send, so that this node dials them too.

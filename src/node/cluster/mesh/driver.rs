@@ -300,7 +300,8 @@ impl Driver {
 
     fn handle_input(&mut self, input: MeshInput) {
         let now = self.now();
-        if let MeshInput::Presence(_) | MeshInput::Typing(_) = &input {
+        // A starting node asks for figures just before it says that it is ready. Its peers must know its facts by then.
+        if let MeshInput::Presence(_) | MeshInput::Typing(_) | MeshInput::Figures { .. } = &input {
             self.announce_new_facts();
         }
         match input {

@@ -185,6 +185,8 @@ impl Mesh {
             stop_links.clone(),
         )
         .map_err(|reason| MeshError::CannotListen { address, reason })?;
+        let (dialed, heard) = (links.clone(), Arc::clone(&nodes));
+        node.report_search(move || dialed.search(|other| lock(&heard).has_announced(other)));
         let (inputs, waiting) = input::input_channel();
         let acks = Arc::new(Acks::default());
         let tasks = TaskTracker::new();

@@ -92,7 +92,11 @@ impl Driver {
         if let PeerFrame::Range { events, .. } = &frame {
             self.count_merged(events);
         }
+        let is_vector = matches!(frame, PeerFrame::Vector { .. });
         let effects = self.core.receive(now, link, frame);
+        if is_vector && let Some(lag) = self.core.lag(link) {
+            lock(&self.nodes).set_lag(link, lag);
+        }
         self.apply_effects(now, effects);
     }
 

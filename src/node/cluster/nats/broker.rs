@@ -5,7 +5,9 @@ use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use async_nats::connection::State;
-use async_nats::{Client, ConnectErrorKind, ConnectOptions, ServerAddr, Subscriber};
+use async_nats::{
+    Client, ConnectErrorKind, ConnectOptions, Request, RequestErrorKind, ServerAddr, Subscriber,
+};
 
 use super::cipher::Cipher;
 use super::connection_log::ConnectionLog;
@@ -37,6 +39,9 @@ const PUBLISHED_MESSAGES_MAX: usize = 256;
 
 /// The alarm about a message that cannot be decrypted lasts this long.
 const FOREIGN_ALARM_FOR: Duration = Duration::from_secs(60);
+
+/// Time that the server has to say that a subject has no subscriber.
+const NO_LISTENER_WAIT: Duration = Duration::from_millis(500);
 
 /// Maximum characters of a foreign message's subject in the log.
 const SUBJECT_SHOWN_MAX: usize = 100;
@@ -161,6 +166,18 @@ impl Broker {
         }
     }
 
+    /// Publishes a message as a request. Returns false only if the server says that no other client has received it.
+    pub async fn has_listener(&self, subject: String, content: &[u8]) -> bool {
+        let Some(message) = self.cipher.seal(&subject, content) else {
+            return true;
+        };
+        let request = Request::new()
+            .payload(message)
+            .timeout(Some(NO_LISTENER_WAIT));
+        let answer = self.client.send_request(subject, request).await;
+        !answer.is_err_and(|error| error.kind() == RequestErrorKind::NoResponders)
+    }
+
     /// Decrypts a message that has just been published. Raises an alarm if no node of this cluster has made it.
     pub fn open(&self, message: &async_nats::Message) -> Option<Vec<u8>> {
         let content = self.cipher.open(&message.subject, &message.payload);
@@ -175,7 +192,7 @@ impl Broker {
         content
     }
 
-    fn has_foreign_messages(&self) -> bool {
+    pub fn has_foreign_messages(&self) -> bool {
         lock(&self.foreign_at).is_some_and(|at| at.elapsed() < FOREIGN_ALARM_FOR)
     }
 

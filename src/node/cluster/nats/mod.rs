@@ -25,6 +25,7 @@ mod connection_log;
 mod driver;
 mod holdings;
 mod intake;
+mod listeners;
 mod needed_facts;
 mod outbox;
 mod packet;
@@ -154,6 +155,7 @@ impl Engine for NatsEngine {
         ));
         parts.spawn(run_or_abort("the replication", intake.receive_live(events)));
         parts.spawn(outbox::publish_all(parts.broker.clone(), packets));
+        listeners::start(&parts);
         // A mesh beside this engine saves the file itself.
         if parts.node.config().peer.is_none() {
             parts.spawn(save_seen_nodes(Arc::clone(&parts)));

@@ -27,6 +27,11 @@ pub fn direct(receiver: LinkId, sender: &str) -> String {
     format!("chat.main.to.{:016x}.{}", receiver.0, token(sender))
 }
 
+/// Returns a subject to which no node subscribes.
+pub fn unused(sender: &str) -> String {
+    format!("chat.main.nobody.{}", token(sender))
+}
+
 /// Returns the subjects on which other nodes speak to this one.
 pub fn all_direct(receiver: LinkId) -> String {
     format!("chat.main.to.{:016x}.*", receiver.0)

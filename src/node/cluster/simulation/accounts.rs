@@ -18,8 +18,11 @@ use crate::node::cluster::common::fact_sync::{self, FACTS_READ};
 use crate::node::cluster::common::known_nodes::KnownNodes;
 use crate::node::cluster::common::soft_sync::BeatTimer;
 use crate::node::cluster::replication::{LinkId, Moment};
-use crate::node::replicator::lacks_facts;
-use crate::node::replicator::{Later, Replicator, Typist};
+use crate::node::replicator::{
+    KnownNames, Later, PeerSearch, Readiness, Replicator, Standing, Surroundings, Typist, Verdict,
+    survey, writers_of,
+};
+use crate::node::store::history::History;
 use crate::node::store::{Clock, Committed, ManualClock, StoreError, WriteReceipt};
 use crate::protocol::accounts::UnconfirmedNode;
 use crate::protocol::fact::{Author, Change, Fact};
@@ -94,6 +97,9 @@ pub struct AccountProcess {
     /// True if this node has account facts. The network then refuses links between this node and nodes that cannot
     /// store facts.
     pub has_facts: bool,
+    pub readiness: Readiness,
+    /// What the node tells other nodes about its readiness.
+    pub standing: Standing,
 }
 
 impl FactWrites {
@@ -185,6 +191,7 @@ impl AccountProcess {
         origin: Origin,
         nodes: KnownNodes,
         clock: Arc<ManualClock>,
+        history: History,
     ) -> AccountProcess {
         let store = Arc::new(AccountStore::new(stored));
         AccountProcess {
@@ -201,7 +208,44 @@ impl AccountProcess {
             beat_timer: BeatTimer::default(),
             next_tick: Moment::ZERO,
             has_news: false,
+            readiness: Readiness::new(history),
+            standing: match history {
+                History::Own => Standing::Restarted,
+                History::New => Standing::New,
+                History::Restored | History::FromRestored => Standing::Restored,
+            },
         }
+    }
+
+    /// Allows sign-ins once this node, which is called `name`, knows enough. `search` is what it has found by dialing, and
+    /// `standings` are the answers of the linked nodes.
+    pub fn catch_up(
+        &mut self,
+        name: &str,
+        uptime: Moment,
+        search: PeerSearch,
+        standings: &[Standing],
+    ) {
+        let facts = self.store.held();
+        let mut names = KnownNames {
+            history: self.readiness.history,
+            ..KnownNames::default()
+        };
+        if names.history != History::Own {
+            names.named = writers_of(&facts).filter(|other| other != name).collect();
+        }
+        let around = Surroundings {
+            search: Some(search),
+            ..survey(&self.peers, &facts, standings, &names)
+        };
+        match self.readiness.judge(uptime, &around) {
+            Verdict::Wait(_) => return,
+            Verdict::Unconfirmed => {}
+            Verdict::Ready => {
+                (self.readiness.history, self.standing) = (History::Own, Standing::Ready)
+            }
+        }
+        self.store.set_current();
     }
 
     /// Passes the list of known nodes to `look`.
@@ -293,12 +337,8 @@ impl AccountProcess {
         std::mem::take(&mut self.output)
     }
 
-    /// Does the periodic work of a real node. Allows sign-ins once this node has received its peers' account facts, and
-    /// tells the peers which facts this node has.
+    /// Does the periodic work of a real node: tells the peers which facts this node has.
     fn tick(&mut self, uptime: Moment) {
-        if !self.store.is_current() && !lacks_facts(&self.peers, &self.store.held(), uptime) {
-            self.store.set_current();
-        }
         if self.beat_timer.take_due(uptime, self.has_news) {
             self.has_news = false;
             let links: Vec<LinkId> = self.links.keys().copied().collect();

@@ -9,6 +9,9 @@ use crate::node::cluster::replication::Moment;
 const HOUR_US: i64 = 3_600_000_000;
 const DAY_US: i64 = 24 * HOUR_US;
 
+/// A restore from a backup that lasts longer than this has late peers.
+const LATE_FROM: Duration = Duration::from_secs(3);
+
 /// One kind of fault.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Fault {
@@ -32,6 +35,8 @@ pub enum Fault {
     /// The node's log on the disk is restored to an earlier state. With `in_place`, the old content is written into the
     /// existing file, so the node cannot notice the fault by the file's inode. Otherwise, a new file replaces it.
     Restore { node: usize, in_place: bool },
+    /// The node is restored from a backup and starts at once, while all other nodes are frozen.
+    LatePeers { node: usize },
 }
 
 /// A fault with its start and duration.
@@ -72,9 +77,12 @@ pub fn plan(chance: &mut Rng, nodes: usize, from: Moment, to: Moment) -> Vec<Pla
                 us: *chance.pick(&[-HOUR_US, -5_000_000, -200_000, 200_000, 5_000_000, DAY_US]),
                 restart: chance.one_in(2),
             },
-            _ => Fault::Restore {
-                node: restored,
-                in_place: chance.one_in(2),
+            _ => match chance.one_in(2) {
+                false if lasts > LATE_FROM => Fault::LatePeers { node: restored },
+                in_place => Fault::Restore {
+                    node: restored,
+                    in_place,
+                },
             },
         };
         planned.push(PlannedFault { at, lasts, fault });

@@ -56,7 +56,7 @@ impl Network {
         self.last_number
     }
 
-    fn is_connected(&self, a: usize, b: usize) -> bool {
+    pub fn is_connected(&self, a: usize, b: usize) -> bool {
         let is_closed = |way| self.cut.contains(&way) || self.refused.contains(&way);
         !is_closed((a, b)) && !is_closed((b, a))
     }

@@ -12,6 +12,7 @@ use super::accounts::{AccountOutput, AccountProcess};
 use crate::node::clock::{Discipline, OWN_LOG_AHEAD_US};
 use crate::node::cluster::common::known_nodes::KnownNodes;
 use crate::node::cluster::replication::{Effect, LinkId, Moment, Replication};
+use crate::node::store::history::History;
 use crate::node::store::simulated::{SimulatedDisk, SimulatedStore};
 use crate::node::store::{
     Clock, Committed, Ingested, ManualClock, NewEvent, StoreError, WriteReceipt,
@@ -85,6 +86,8 @@ pub struct Node {
     pub is_old: bool,
     /// The list of known nodes, kept across restarts of this node's process.
     known_nodes: KnownNodes,
+    /// Where the log comes from, as the data folder records it.
+    history: History,
 }
 
 /// Longest time that a starting node waits for the other nodes' clocks; the same as in `node/start.rs`.
@@ -109,6 +112,7 @@ impl Node {
             process: None,
             is_old: false,
             known_nodes: KnownNodes::default(),
+            history: History::Own,
         }
     }
 
@@ -124,7 +128,13 @@ impl Node {
             let mut nodes = KnownNodes::new(&self.name, "");
             nodes.seen = std::mem::take(&mut self.known_nodes).seen;
             let stored = store.reader().facts().unwrap();
-            AccountProcess::start(stored, store.origin(), nodes, self.clock.clone())
+            AccountProcess::start(
+                stored,
+                store.origin(),
+                nodes,
+                self.clock.clone(),
+                self.history,
+            )
         });
         self.process = Some(Process {
             clock: self.clock.clone(),
@@ -145,7 +155,13 @@ impl Node {
         let process = self.process.take();
         if let Some(accounts) = process.and_then(|process| process.accounts) {
             self.known_nodes = accounts.look_at_nodes(std::mem::take);
+            self.history = accounts.readiness.history;
         }
+    }
+
+    /// Leaves the stopped node as `chat restore` does: it knows that its log is restored, and remembers no other node.
+    pub fn mark_restored(&mut self) {
+        (self.history, self.known_nodes) = (History::Restored, KnownNodes::default());
     }
 
     /// Installs the new version, which can store account facts. Like a real node after an upgrade, this node assumes at

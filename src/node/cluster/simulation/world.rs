@@ -21,6 +21,7 @@ use crate::node::store::{Committed, WriteReceipt};
 use crate::protocol::peer::PeerFrame;
 use crate::protocol::{MessageId, RoomKey, Ts};
 
+mod catching_up;
 mod clients;
 mod fault_injection;
 mod people;
@@ -56,6 +57,8 @@ pub struct World {
     active_faults: Vec<PlannedFault>,
     snapshots: BTreeMap<usize, DiskSnapshot>,
     snapshot_at: Moment,
+    /// A restored node that has let nobody in yet, and the facts that it must have before it does.
+    restored: Option<(usize, crate::protocol::VersionVector)>,
     /// Frames and other link events for frozen processes, which get them when they continue.
     delayed_arrivals: BTreeMap<usize, Vec<Arrival>>,
     writers: Vec<Writer>,
@@ -109,6 +112,7 @@ impl World {
             active_faults: Vec::new(),
             snapshots: BTreeMap::new(),
             snapshot_at: FOREVER,
+            restored: None,
             delayed_arrivals: BTreeMap::new(),
             writers: Vec::new(),
             readers: Vec::new(),
@@ -177,6 +181,7 @@ impl World {
                 self.handle_outputs(node, said);
                 self.answer_repeated(node);
                 self.check_accounts(node);
+                self.catch_up(node);
             }
         }
         self.run_writers(trouble);

@@ -234,7 +234,7 @@ pub async fn administrate(
         AccountRequest::Retention { room, days, now } => {
             retention::set(shared, actor, room.as_ref(), days, now).await
         }
-        AccountRequest::Forget { node } => forget_node(shared, actor, &node),
+        AccountRequest::Forget { node } => forget_node(shared, actor, &node).await,
         AccountRequest::Password { .. }
         | AccountRequest::UndoPassword { .. }
         | AccountRequest::Devices
@@ -247,12 +247,16 @@ pub async fn administrate(
     }
 }
 
-fn forget_node(shared: &Shared, actor: &Actor, node: &str) -> Result<AccountOutcome, Refusal> {
+async fn forget_node(
+    shared: &Shared,
+    actor: &Actor,
+    node: &str,
+) -> Result<AccountOutcome, Refusal> {
     if actor.user.is_some() {
         let message = "nodes are forgotten on a node's own machine, by chat forget NAME";
         return Err(forbidden(message.to_owned()));
     }
-    match shared.replicator().forget_node(node) {
+    match shared.forget_node(node).await {
         true => Ok(AccountOutcome::Done),
         false => Err(Refusal::field(
             "node",

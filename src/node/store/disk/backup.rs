@@ -1,27 +1,39 @@
 //! Backs up a running node's event log to a single file, and restores a log from a backup.
 //!
-//! A backup is a copy of the log's database. One additional table contains the node's name and usually the cluster's
-//! secret. The copy is a consistent snapshot, even if the node writes meanwhile.
+//! A backup is a compact copy of the log's database, followed by a checksum. One additional table contains the node's
+//! name, the other nodes, and usually the cluster's secret. The copy is a consistent snapshot, even if the node writes
+//! meanwhile.
 
+use std::collections::BTreeSet;
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Read};
+use std::os::unix::ffi::OsStrExt;
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
+use std::sync::mpsc::{self, RecvTimeoutError};
+use std::time::Duration;
 
-use rusqlite::backup::{Backup, StepResult};
-use rusqlite::{Connection, OpenFlags, OptionalExtension};
+use rusqlite::{Connection, OpenFlags};
+use serde::{Deserialize, Serialize};
 
-use super::data_folder;
+use super::checksum::{self, BLOCK_BYTES, Checksum};
+use super::damage::WAY_OUT;
 pub(crate) use super::data_folder::LOG_FILE;
+use super::data_folder::{self, HEADER_BYTES, database_size};
+use super::history::FolderRecord;
 use crate::node::store::error::StoreError;
 use crate::node::store::tables::schema;
 use crate::protocol::Origin;
 
-/// Database pages that are copied between two reports of the progress: a few megabytes.
-const PAGES_PER_STEP: i32 = 1024;
+/// Time between two reports of the progress.
+const PROGRESS_INTERVAL: Duration = Duration::from_millis(200);
 
-/// How many bytes of the SQLite file header are read: enough to include the page count.
-const HEADER_BYTES: usize = 32;
+/// A new file system has this folder, and still counts as empty.
+const LOST_AND_FOUND: &str = "lost+found";
+
+/// What the operator does about a damaged backup.
+const OTHER_BACKUP: &str =
+    "use another backup, or let an empty node fetch everything from a running one";
 
 /// The values that a backup contains beside the log.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -30,6 +42,21 @@ pub struct BackupInfo {
     pub node: String,
     /// The secret that lets a node join the cluster; `None` if it was left out of the backup.
     pub secret: Option<Vec<u8>>,
+}
+
+/// The other nodes of the cluster at the time of a backup.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct OtherNodes {
+    pub(crate) names: BTreeSet<String>,
+    /// Their addresses, as `--join` takes them.
+    pub(crate) addresses: Vec<String>,
+}
+
+/// The content of a backup's additional table.
+pub(crate) struct Label {
+    pub(crate) info: BackupInfo,
+    /// `None` in a backup of version 0.2.0, which has no checksum either.
+    pub(crate) others: Option<OtherNodes>,
 }
 
 /// Why a backup was not made, or cannot be restored.
@@ -45,7 +72,7 @@ pub enum BackupError {
     NoNode(PathBuf),
     #[error("{} is no backup of a chat: {reason}", path.display())]
     NoBackup { path: PathBuf, reason: &'static str },
-    #[error("{} was cut short: it has {bytes} of {expected} bytes", path.display())]
+    #[error("{} was cut short: it has {bytes} of {expected} bytes; {}", path.display(), OTHER_BACKUP)]
     CutShort {
         path: PathBuf,
         bytes: u64,
@@ -79,14 +106,25 @@ impl BackupError {
 pub type Progress<'a> = &'a mut dyn FnMut(f64);
 
 /// Copies the log from the data folder `folder` to the new file `file`, and returns the node's name. Only the OS user
-/// who owns the file may read it. The file appears under its name only when it is complete and on the disk.
+/// who owns the file may read it. The file appears under its name only when it is complete, verified and on the disk.
 ///
 /// # Errors
-/// `Exists`, `NoNode`, `NotReadable`, `NotWritable`.
+/// `Exists`, `NoNode`, `NotReadable`, `NotWritable`; `Damaged`, if the log is.
 pub fn save(
     folder: &Path,
     file: &Path,
     secret: Option<&[u8]>,
+    progress: Progress<'_>,
+) -> Result<String, BackupError> {
+    save_with_others(folder, file, secret, &OtherNodes::default(), progress)
+}
+
+/// Like [`save`], and notes the other nodes in the backup.
+pub(crate) fn save_with_others(
+    folder: &Path,
+    file: &Path,
+    secret: Option<&[u8]>,
+    others: &OtherNodes,
     progress: Progress<'_>,
 ) -> Result<String, BackupError> {
     let log = folder.join(LOG_FILE);
@@ -96,12 +134,35 @@ pub fn save(
     if file.exists() {
         return Err(BackupError::Exists(file.to_owned()));
     }
-    let source = schema::open_reader(&log).map_err(BackupError::not_readable(&log))?;
-    let node = node_name(&source).map_err(BackupError::not_readable(&log))?;
+    let damaged = |what: String| BackupError::Damaged {
+        path: log.clone(),
+        reason: format!(
+            "{what}; no backup was made. Back up another node. To repair this one, {WAY_OUT}"
+        ),
+    };
+    let not_read = |error| match error {
+        StoreError::Damaged(what) => damaged(what),
+        error => BackupError::not_readable(&log)(error),
+    };
+    let not_written = |error: rusqlite::Error| match error.into() {
+        StoreError::Damaged(what) => damaged(what),
+        StoreError::Unavailable(reason) => BackupError::not_writable(file)(reason),
+        error => BackupError::not_writable(file)(error),
+    };
+    if fs::metadata(&log).is_ok_and(|log| log.len() == 0) {
+        return Err(damaged("it is empty".to_owned()));
+    }
+    let source = schema::open_reader(&log).map_err(not_read)?;
+    let node = node_name(&source).map_err(not_read)?;
     let draft = PrivateDraft::create(file)?;
-    let copied = copy_log(&source, &draft.path, progress);
-    let labelled = copied.and_then(|copy| add_label(copy, &node, secret));
-    labelled.map_err(BackupError::not_writable(file))?;
+    copy_log(source, &draft.path, progress).map_err(not_written)?;
+    add_label(&draft.path, &node, secret, others).map_err(not_written)?;
+    // This check also compares the tables with their indexes. With the checksum, a restore need not repeat it.
+    if let Some(what) = find_fault(&draft.path, "integrity_check").map_err(not_written)? {
+        return Err(damaged(what));
+    }
+    checksum::append(&draft.path).map_err(BackupError::not_writable(file))?;
+    read_label(&draft.path).map_err(BackupError::not_writable(file))?;
     draft.finish(file)?;
     Ok(node)
 }
@@ -116,115 +177,168 @@ fn node_name(log: &Connection) -> Result<String, StoreError> {
     Ok(node.map_or_else(|| origin.to_string(), |(node, _)| node.to_owned()))
 }
 
-fn copy_log(
-    source: &Connection,
-    draft: &Path,
-    progress: Progress<'_>,
-) -> rusqlite::Result<Connection> {
-    let mut copy = Connection::open_with_flags(draft, OpenFlags::SQLITE_OPEN_READ_WRITE)?;
-    // With an open transaction, all steps read the same snapshot. Otherwise SQLite would restart the copy each time the
-    // node writes.
-    source.execute_batch("BEGIN")?;
-    source.query_row("SELECT count(*) FROM sqlite_schema", [], |_| Ok(()))?;
-    let backup = Backup::new(source, &mut copy)?;
-    while backup.step(PAGES_PER_STEP)? != StepResult::Done {
-        let (left, all) = (backup.progress().remaining, backup.progress().pagecount);
-        progress(1.0 - f64::from(left) / f64::from(all.max(1)));
-    }
-    drop(backup);
-    source.execute_batch("COMMIT")?;
-    Ok(copy)
+/// Copies the rows of one snapshot into the empty file `draft`. A copy of the pages would include deleted rows.
+fn copy_log(source: Connection, draft: &Path, progress: Progress<'_>) -> rusqlite::Result<()> {
+    let used = "SELECT (page_count - freelist_count) * page_size \
+                FROM pragma_page_count, pragma_freelist_count, pragma_page_size";
+    let expected: f64 = source.query_row(used, [], |row| row.get(0))?;
+    // SQLite counts the copy as a write, although it does not change the log.
+    source.pragma_update(None, "query_only", false)?;
+    // SQLite would take a relative path that begins with `file:` for a URL.
+    let target = Path::new(".").join(draft);
+    let (running, ended) = mpsc::sync_channel::<()>(0);
+    std::thread::scope(|scope| {
+        let copying = scope.spawn(move || {
+            let _running = running;
+            source.execute(
+                "VACUUM INTO CAST(?1 AS TEXT)",
+                [target.as_os_str().as_bytes()],
+            )
+        });
+        while ended.recv_timeout(PROGRESS_INTERVAL) == Err(RecvTimeoutError::Timeout) {
+            let written = fs::metadata(draft).map_or(0, |draft| draft.len());
+            progress((written as f64 / expected.max(1.0)).min(1.0));
+        }
+        let copied = copying.join();
+        copied.unwrap_or_else(|panic| std::panic::resume_unwind(panic))?;
+        Ok(())
+    })
 }
 
-/// Adds a table with the node's name and the cluster's secret to a copied log, which makes it a backup. Then closes the
-/// copy.
-fn add_label(copy: Connection, node: &str, secret: Option<&[u8]>) -> rusqlite::Result<()> {
+/// Adds the table that makes a copied log a backup.
+fn add_label(
+    copy: &Path,
+    node: &str,
+    secret: Option<&[u8]>,
+    others: &OtherNodes,
+) -> rusqlite::Result<()> {
+    let copy = Connection::open_with_flags(copy, OpenFlags::SQLITE_OPEN_READ_WRITE)?;
     // Turns off the write-ahead log, so that the backup is a single file.
     copy.pragma_update(None, "journal_mode", "DELETE")?;
-    copy.execute_batch("CREATE TABLE backup (node TEXT NOT NULL, secret BLOB)")?;
-    let insert = "INSERT INTO backup (node, secret) VALUES (?1, ?2)";
-    copy.execute(insert, (node, secret))?;
+    copy.execute_batch("CREATE TABLE backup (node TEXT NOT NULL, secret BLOB, others TEXT)")?;
+    let others = serde_json::json!(others).to_string();
+    let insert = "INSERT INTO backup (node, secret, others) VALUES (?1, ?2, ?3)";
+    copy.execute(insert, (node, secret, others))?;
     copy.close().map_err(|(_, error)| error)
 }
 
-/// Checks that a backup is complete, and returns the node's name and the secret that it contains.
+/// Runs one of SQLite's checks, and returns the first fault that it finds, as one line.
+fn find_fault(file: &Path, check: &str) -> rusqlite::Result<Option<String>> {
+    let conn = Connection::open_with_flags(file, OpenFlags::SQLITE_OPEN_READ_ONLY)?;
+    let found: String = conn.query_row(&format!("PRAGMA {check}(1)"), [], |row| row.get(0))?;
+    Ok((found != "ok").then(|| found.replace('\n', " ")))
+}
+
+/// Checks that a backup is complete and unchanged, and returns the node's name and the secret that it contains. A backup
+/// of version 0.2.0 has no checksum, so only the structure of its database is checked.
 ///
 /// # Errors
 /// `NotReadable`, `NoBackup`, `CutShort`, `Damaged`.
 pub fn check(file: &Path) -> Result<BackupInfo, BackupError> {
+    read_label(file).map(|label| label.info)
+}
+
+/// Like [`check`], and returns the whole label.
+pub(crate) fn read_label(file: &Path) -> Result<Label, BackupError> {
     let path = file.to_owned();
+    let damaged = |what: &str| BackupError::Damaged {
+        path: file.to_owned(),
+        reason: format!("{what}; {OTHER_BACKUP}"),
+    };
+    let checksum = checksum::verify(file).map_err(BackupError::not_readable(file))?;
+    if checksum == Checksum::Wrong {
+        return Err(damaged("its checksum is wrong"));
+    }
+    let (bytes, expected) = sizes(file)?;
+    let cut_short = |expected| BackupError::CutShort {
+        path: file.to_owned(),
+        bytes,
+        expected,
+    };
+    if bytes < expected {
+        return Err(cut_short(expected));
+    }
+    let label = match select_label(file).map_err(StoreError::from) {
+        Ok(label) => label,
+        Err(StoreError::Damaged(what)) => return Err(damaged(&what)),
+        Err(_) => {
+            let reason = "`chat backup` has not written it";
+            return Err(BackupError::NoBackup { path, reason });
+        }
+    };
+    if checksum == Checksum::Right {
+        return Ok(label);
+    }
+    // The label and the length each show whether the backup had a checksum, so one fault cannot hide it.
+    if label.others.is_some() && bytes < expected + BLOCK_BYTES {
+        return Err(cut_short(expected + BLOCK_BYTES));
+    }
+    if bytes > expected {
+        return Err(damaged("it does not end with its checksum"));
+    }
+    match find_fault(file, "quick_check") {
+        Ok(None) => Ok(label),
+        Ok(Some(what)) => Err(damaged(&what)),
+        Err(error) => Err(damaged(&error.to_string())),
+    }
+}
+
+/// Returns the length of the file, and that of the database in it, in bytes.
+fn sizes(file: &Path) -> Result<(u64, u64), BackupError> {
+    let no_backup = |reason| BackupError::NoBackup {
+        path: file.to_owned(),
+        reason,
+    };
     let mut opened = File::open(file).map_err(BackupError::not_readable(file))?;
     let metadata = opened.metadata().map_err(BackupError::not_readable(file))?;
     let mut header = [0; HEADER_BYTES];
-    if opened.read_exact(&mut header).is_err() {
-        let reason = "it is too short";
-        return Err(BackupError::NoBackup { path, reason });
-    }
-    let Some(expected) = database_bytes(&header) else {
-        let reason = "it is no database";
-        return Err(BackupError::NoBackup { path, reason });
-    };
-    let bytes = metadata.len();
-    if bytes < expected {
-        return Err(BackupError::CutShort {
-            path,
-            bytes,
-            expected,
-        });
-    }
-    let conn = Connection::open_with_flags(file, OpenFlags::SQLITE_OPEN_READ_ONLY);
-    let conn = conn.map_err(BackupError::not_readable(file))?;
-    let select = "SELECT node, secret FROM backup";
-    let info = conn.query_row(select, [], |row| {
-        let (node, secret) = (row.get(0)?, row.get(1)?);
-        Ok(BackupInfo { node, secret })
-    });
-    let Some(info) = info.optional().ok().flatten() else {
-        let reason = "`chat backup` has not written it";
-        return Err(BackupError::NoBackup { path, reason });
-    };
-    let check = "PRAGMA quick_check(1)";
-    match conn.query_row(check, [], |row| row.get::<_, String>(0)) {
-        Ok(found) if found == "ok" => Ok(info),
-        Ok(reason) => Err(BackupError::Damaged { path, reason }),
-        Err(error) => Err(BackupError::not_readable(file)(error)),
-    }
+    let read = opened.read_exact(&mut header);
+    read.map_err(|_| no_backup("it is too short"))?;
+    let size = database_size(&header).ok_or_else(|| no_backup("it is no database"))?;
+    Ok((metadata.len(), size.bytes()))
 }
 
-/// Calculates the size of a database in bytes from SQLite's header. Returns `None` if the header is not SQLite's.
-fn database_bytes(header: &[u8; HEADER_BYTES]) -> Option<u64> {
-    if !header.starts_with(b"SQLite format 3\0") {
-        return None;
-    }
-    let page_bytes = match u16::from_be_bytes([header[16], header[17]]) {
-        1 => 65_536,
-        bytes => u64::from(bytes),
-    };
-    let pages = u32::from_be_bytes([header[28], header[29], header[30], header[31]]);
-    Some(page_bytes * u64::from(pages))
+fn select_label(file: &Path) -> rusqlite::Result<Label> {
+    let conn = Connection::open_with_flags(file, OpenFlags::SQLITE_OPEN_READ_ONLY)?;
+    conn.query_row("SELECT * FROM backup", [], |row| {
+        let (node, secret) = (row.get("node")?, row.get("secret")?);
+        let others = row.get::<_, String>("others").ok();
+        Ok(Label {
+            info: BackupInfo { node, secret },
+            others: others.map(|json| serde_json::from_str(&json).unwrap_or_default()),
+        })
+    })
 }
 
-/// Creates the data folder `folder` with a log from a backup that [`check`] has accepted.
+/// Creates the data folder `folder` with a log from a backup, and records there that the log is restored.
 ///
 /// # Errors
-/// `FolderInUse`, `NotReadable`, `NotWritable`.
+/// `FolderInUse`, `NotWritable`, and those of [`check`].
 pub fn restore(file: &Path, folder: &Path) -> Result<(), BackupError> {
     let not_writable = BackupError::not_writable(folder);
     data_folder::create(folder).map_err(BackupError::not_writable(folder))?;
     let mut entries = fs::read_dir(folder).map_err(&not_writable)?;
     // The folder must be empty: a leftover file, such as an old SQLite write-ahead log, would corrupt the restored
     // database.
-    if entries.next().is_some() {
+    if entries.any(|entry| !entry.is_ok_and(|entry| entry.file_name() == LOST_AND_FOUND)) {
         return Err(BackupError::FolderInUse(folder.to_owned()));
     }
     let log = folder.join(LOG_FILE);
     let draft = PrivateDraft::create(&log)?;
     let mut backup = File::open(file).map_err(BackupError::not_readable(file))?;
-    let written = OpenOptions::new().write(true).open(&draft.path);
-    written
-        .and_then(|mut copy| io::copy(&mut backup, &mut copy))
-        .map_err(&not_writable)?;
+    let copy = OpenOptions::new().write(true).open(&draft.path);
+    let mut copy = copy.map_err(&not_writable)?;
+    io::copy(&mut backup, &mut copy).map_err(&not_writable)?;
+    // This checks the bytes that the node will get, even if the backup's disk returns others with each read.
+    let label = read_label(&draft.path)?;
+    copy.set_len(sizes(&draft.path)?.1).map_err(&not_writable)?;
+    drop(copy);
     remove_label(&draft.path).map_err(BackupError::not_writable(folder))?;
+    let mut others = label.others.unwrap_or_default().names;
+    others.remove(&label.info.node);
+    FolderRecord::restored(others)
+        .save(folder)
+        .map_err(&not_writable)?;
     draft.finish(&log)
 }
 
@@ -259,10 +373,14 @@ impl PrivateDraft {
     }
 
     fn finish(self, file: &Path) -> Result<(), BackupError> {
+        let folder = Path::new(".").join(file).with_file_name(".");
         let finished = File::open(&self.path)
             .and_then(|draft| draft.sync_all())
             .and_then(|()| fs::rename(&self.path, file));
-        finished.map_err(BackupError::not_writable(file))
+        finished.map_err(BackupError::not_writable(file))?;
+        // Some file systems for backups cannot sync a folder, and some folders can be written but not read.
+        let _ = File::open(folder).and_then(|folder| folder.sync_all());
+        Ok(())
     }
 }
 

@@ -1,11 +1,13 @@
 //! Creates and locks the data folder. Also fingerprints the log file, so that the store notices if the file was
 //! replaced by a copy.
 
-use std::fs::{DirBuilder, File, OpenOptions, TryLockError};
+use std::fs::{self, DirBuilder, File, OpenOptions, TryLockError};
+use std::io::Read;
 use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
 use crate::node::store::error::StoreError;
+use crate::node::store::tables::schema;
 
 /// The name of the log's file in the data folder.
 pub(crate) const LOG_FILE: &str = "log.sqlite3";
@@ -14,6 +16,11 @@ const LOCK_FILE: &str = "lock";
 /// Only the OS user that runs the node may read the folder, because the log holds private conversations.
 const FOLDER_MODE: u32 = 0o700;
 const FILE_MODE: u32 = 0o600;
+
+/// Every SQLite database begins with these bytes.
+const SQLITE_MAGIC: &[u8] = b"SQLite format 3\0";
+/// How many bytes of SQLite's header are read: enough to include the page count.
+pub(super) const HEADER_BYTES: usize = 32;
 
 /// The lock on the folder, held while the store is open. The operating system releases it when the process
 /// ends.
@@ -32,11 +39,11 @@ impl Drop for FolderLock {
     }
 }
 
-/// Creates the folder if it does not exist, and locks it. Also creates an empty log file if there is none, and gives
+/// Creates the folder if it does not exist, and locks it. Also creates a log if there is none, and gives
 /// the log file the mode 600. SQLite gives its other files the same mode.
 ///
 /// # Errors
-/// `InUse`, `NotWritable`.
+/// `InUse`, `NotWritable`, `Unavailable`; `Damaged`, if the log's file is empty or cut short.
 pub(crate) fn open_and_lock(dir: &Path) -> Result<(FolderLock, PathBuf), StoreError> {
     let not_writable = StoreError::not_writable(dir);
     create(dir)?;
@@ -56,13 +63,92 @@ pub(crate) fn open_and_lock(dir: &Path) -> Result<(FolderLock, PathBuf), StoreEr
         Err(TryLockError::WouldBlock) => return Err(StoreError::InUse(dir.to_owned())),
         Err(TryLockError::Error(error)) => return Err(not_writable(error)),
     }
+    let lock = FolderLock { file: lock };
+    if !dir.join(LOG_FILE).exists() {
+        create_log(dir)?;
+    }
     let log = open(LOG_FILE)?;
+    check_length(dir, &log)?;
     let mode = log.metadata().map_err(&not_writable)?.permissions().mode();
     if mode & 0o077 != 0 {
         log.set_permissions(PermissionsExt::from_mode(FILE_MODE))
             .map_err(&not_writable)?;
     }
-    Ok((FolderLock { file: lock }, dir.join(LOG_FILE)))
+    Ok((lock, dir.join(LOG_FILE)))
+}
+
+/// Creates the log with its tables under another name, and then renames it. So a log without tables is always a damaged
+/// one, and never one whose creation was interrupted.
+fn create_log(dir: &Path) -> Result<(), StoreError> {
+    let not_writable = StoreError::not_writable(dir);
+    // SQLite would apply a write-ahead log that another database has left behind.
+    for suffix in [
+        "-wal",
+        "-shm",
+        ".new",
+        ".new-wal",
+        ".new-shm",
+        ".new-journal",
+    ] {
+        let _ = fs::remove_file(dir.join(format!("{LOG_FILE}{suffix}")));
+    }
+    let draft = dir.join(format!("{LOG_FILE}.new"));
+    let mut options = OpenOptions::new();
+    let created = options.write(true).create_new(true).mode(FILE_MODE);
+    drop(created.open(&draft).map_err(&not_writable)?);
+    let conn = schema::open_writer(&draft)?;
+    conn.execute_batch("PRAGMA wal_checkpoint(TRUNCATE)")?;
+    conn.close().map_err(|(_, error)| error)?;
+    fs::rename(&draft, dir.join(LOG_FILE))
+        .and_then(|()| File::open(dir)?.sync_all())
+        .map_err(not_writable)
+}
+
+/// Refuses a log that is empty or cut short. SQLite would take the first for a new database, and fill a cut page with
+/// zeros. The file of another program passes, and is refused when SQLite opens it.
+fn check_length(dir: &Path, log: &File) -> Result<(), StoreError> {
+    let not_writable = StoreError::not_writable(dir);
+    let bytes = log.metadata().map_err(&not_writable)?.len();
+    let mut header = Vec::new();
+    let read = log.take(HEADER_BYTES as u64).read_to_end(&mut header);
+    read.map_err(not_writable)?;
+    let wal = fs::metadata(dir.join(format!("{LOG_FILE}-wal")));
+    let has_wal = wal.is_ok_and(|wal| wal.len() > 0);
+    let is_cut = match <[u8; HEADER_BYTES]>::try_from(header) {
+        Err(_) => true,
+        // The pages that the file lacks may be in the write-ahead log. The first page alone holds no table.
+        Ok(header) => database_size(&header)
+            .is_some_and(|size| !has_wal && (bytes < size.bytes() || size.pages <= 1)),
+    };
+    match (is_cut, bytes) {
+        (false, _) => Ok(()),
+        (true, 0) => Err(StoreError::Damaged(format!("{LOG_FILE} is empty"))),
+        (true, _) => Err(StoreError::Damaged(format!(
+            "{LOG_FILE} was cut short at {bytes} bytes"
+        ))),
+    }
+}
+
+/// The size of a database according to its header.
+pub(super) struct DatabaseSize {
+    page_bytes: u64,
+    pages: u64,
+}
+
+impl DatabaseSize {
+    pub(super) fn bytes(&self) -> u64 {
+        self.page_bytes * self.pages
+    }
+}
+
+/// Returns `None` if the header is not SQLite's.
+pub(super) fn database_size(header: &[u8; HEADER_BYTES]) -> Option<DatabaseSize> {
+    let page_bytes = match u16::from_be_bytes([header[16], header[17]]) {
+        1 => 65_536,
+        bytes => u64::from(bytes),
+    };
+    let pages = u32::from_be_bytes([header[28], header[29], header[30], header[31]]).into();
+    (header.starts_with(SQLITE_MAGIC)).then_some(DatabaseSize { page_bytes, pages })
 }
 
 /// Creates the folder if it does not exist.
@@ -84,9 +170,9 @@ pub(crate) fn create(dir: &Path) -> Result<(), StoreError> {
 /// # Errors
 /// `NotWritable`, when the file's metadata cannot be read.
 pub(crate) fn file_identity(log: &Path) -> Result<String, StoreError> {
-    let metadata = std::fs::metadata(log).map_err(StoreError::not_writable(log))?;
+    let metadata = fs::metadata(log).map_err(StoreError::not_writable(log))?;
     // Only Linux has a boot id. Other systems use the boot time instead.
-    let boot = std::fs::read_to_string("/proc/sys/kernel/random/boot_id")
+    let boot = fs::read_to_string("/proc/sys/kernel/random/boot_id")
         .unwrap_or_else(|_| format!("started {:?}", sysinfo::System::boot_time()));
     Ok(format!(
         "{}:{} {}",

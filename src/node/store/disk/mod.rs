@@ -1,7 +1,10 @@
 //! The store's files: the data folder, the write-ahead log, backups, and noticing that a log has lost data.
 
 pub mod backup;
+mod checksum;
+pub(crate) mod damage;
 pub(super) mod data_folder;
 pub(super) mod high_water_mark;
+pub(crate) mod history;
 pub(super) mod origin;
 pub(super) mod wal;

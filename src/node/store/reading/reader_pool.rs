@@ -7,6 +7,7 @@ use tokio::sync::{Semaphore, oneshot};
 
 use super::reader::Reader;
 use crate::lock::lock;
+use crate::node::store::disk::damage::Damage;
 use crate::node::store::error::StoreError;
 use crate::node::store::tables::schema;
 
@@ -18,6 +19,7 @@ pub(crate) struct ReaderPool {
     path: PathBuf,
     permits: Arc<Semaphore>,
     idle: Mutex<Vec<Reader>>,
+    pub(in crate::node::store) damage: Damage,
 }
 
 impl ReaderPool {
@@ -26,6 +28,7 @@ impl ReaderPool {
             path: path.to_owned(),
             permits: Arc::new(Semaphore::new(READERS_MAX)),
             idle: Mutex::new(Vec::new()),
+            damage: Damage::default(),
         }
     }
 
@@ -64,12 +67,13 @@ impl ReaderPool {
     }
 
     fn run<T>(&self, work: impl FnOnce(&Reader) -> Result<T, StoreError>) -> Result<T, StoreError> {
+        let note = |error: &StoreError| self.damage.note(error);
         let idle = lock(&self.idle).pop();
         let reader = match idle {
             Some(reader) => reader,
-            None => Reader::new(schema::open_reader(&self.path)?),
+            None => Reader::new(schema::open_reader(&self.path).inspect_err(note)?),
         };
-        let done = reader.in_snapshot(work);
+        let done = reader.in_snapshot(work).inspect_err(note);
         // A reader that failed may be in any state, so the next read opens a new one.
         if done.is_ok() && !self.permits.is_closed() {
             lock(&self.idle).push(reader);

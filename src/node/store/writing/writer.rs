@@ -176,6 +176,7 @@ impl Writer {
                 tracing::error!(%error, "the store could not write; nothing was acknowledged");
                 self.log.roll_back();
                 self.shared.counters.record_failure();
+                self.shared.counters.damage.note(error);
             }
         }
         for answer in batch.callbacks {

@@ -55,15 +55,29 @@ impl World {
                     self.kill(node);
                 }
             }
-            Fault::Restore { node, in_place } => {
-                self.kill(node);
-                if let Some(snapshot) = self.snapshots.get(&node) {
-                    self.nodes[node].disk.restore(snapshot, in_place);
-                    self.oracle.disk_restored(node);
-                    self.fact_oracle.disk_restored(node);
+            Fault::Restore { node, in_place } => self.restore(node, in_place),
+            Fault::LatePeers { node } => {
+                self.restore(node, false);
+                for other in (0..self.nodes.len()).filter(|other| *other != node) {
+                    self.begin_fault(&Fault::Freeze { node: other });
                 }
+                self.start(node);
             }
             Fault::Cut { .. } | Fault::Flap { .. } => {}
+        }
+    }
+
+    fn restore(&mut self, node: usize, in_place: bool) {
+        self.kill(node);
+        self.restored = None;
+        if let Some(snapshot) = self.snapshots.get(&node) {
+            self.nodes[node].disk.restore(snapshot, in_place);
+            self.oracle.disk_restored(node);
+            self.fact_oracle.disk_restored(node);
+            if !in_place {
+                self.nodes[node].mark_restored();
+                self.watch_restored(node);
+            }
         }
     }
 
@@ -75,6 +89,7 @@ impl World {
             | Fault::ClockJump { restart: true, .. }
             | Fault::Restore { .. } => self.start_all(),
             Fault::Freeze { node } => self.unfreeze(node),
+            Fault::LatePeers { .. } => (0..self.nodes.len()).for_each(|node| self.unfreeze(node)),
             Fault::DiskFull { node } => self.disk_full[node] = false,
             Fault::ClockJump { .. } | Fault::Cut { .. } | Fault::Flap { .. } => {}
         }

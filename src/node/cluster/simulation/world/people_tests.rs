@@ -7,6 +7,7 @@ use super::World;
 use crate::node::accounts::account_store::AccountStore;
 use crate::node::cluster::simulation::Rng;
 use crate::node::cluster::simulation::fact_oracle::FactOracle;
+use crate::node::cluster::simulation::faults::Fault;
 use crate::node::cluster::simulation::people::{
     first_members, leads, new_member, rank, removed, role_in_leads, uid,
 };
@@ -158,6 +159,22 @@ fn on_a_node_with_an_old_backup_nobody_gets_in_who_was_removed_since_then() {
         assert!(world.accounts(2).is_current());
         world.reconnect();
     }
+}
+
+#[test]
+fn a_restored_node_lets_nobody_in_while_its_peers_are_late() {
+    let mut world = World::with_people(3);
+    world.snapshots.insert(2, world.nodes[2].disk.snapshot());
+    world.decide_as(0, "anna", removed("carol", true));
+    world.run_for(SETTLED_AFTER);
+
+    let fault = Fault::LatePeers { node: 2 };
+    world.begin_fault(&fault);
+    world.run_for(40 * SECOND);
+    assert!(!world.accounts(2).is_current() && !world.is_removed(2, "carol"));
+    world.end_fault(&fault);
+    world.run_for(SETTLED_AFTER);
+    assert!(world.accounts(2).is_current() && world.is_removed(2, "carol"));
 }
 
 #[test]

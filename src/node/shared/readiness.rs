@@ -1,0 +1,434 @@
+//! Decides when a starting node knows enough to let people in, and to delete expired messages. Another node may have
+//! removed somebody, closed the chat, or ended a retention limit. This module does no I/O and reads no clock.
+
+use std::time::Duration;
+
+use crate::node::store::history::History;
+use crate::protocol::requests::LETS_NOBODY_IN;
+
+/// A node stops waiting for the others after this long without any of them in reach.
+pub(crate) const ALONE_WAIT: Duration = Duration::from_secs(5);
+
+/// A node that has merely restarted waits at most this long for nodes that accept its connection and say nothing. It
+/// lacks only the decisions of its downtime, and one hanging node must not keep the whole chat down.
+const RESTART_WAIT_MAX: Duration = Duration::from_secs(30);
+
+// A node's alarm about its readiness begins with one of these texts. Other nodes read its `Standing` from them, so they
+// are part of the protocol.
+const NEW: &str = "this node is new";
+const RESTORED: &str = "this node has restored data";
+const RESTARTED: &str = "this node has restarted";
+
+/// What a built-in engine has found at the places where it looks for other nodes.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct PeerSearch {
+    /// True if the operator has named a place, with `--join` or `--nats`.
+    pub(crate) is_told: bool,
+    /// True while the first attempt at some place has no result.
+    pub(crate) is_trying: bool,
+    /// The named places that cannot be reached.
+    pub(crate) unreached: Vec<String>,
+    /// The places at which somebody accepts the connection, and has not yet said which facts it has.
+    pub(crate) silent: Vec<String>,
+    /// The same for the default ports of this machine, on which any program may listen.
+    pub(crate) silent_nearby: Vec<String>,
+}
+
+/// How much a linked node knows, by its own account.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Standing {
+    /// The node has not answered.
+    Unknown,
+    New,
+    Restored,
+    /// The node has its own log, and still waits for others.
+    Restarted,
+    Ready,
+}
+
+/// All that a node knows about the others at one moment.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Surroundings {
+    /// `None` with an engine that is not built in.
+    pub(crate) search: Option<PeerSearch>,
+    pub(crate) linked: Vec<Standing>,
+    /// Whether this node has the facts of the linked nodes; `None` if none has announced its facts.
+    pub(crate) has_their_facts: Option<bool>,
+    /// True if the data folder names other nodes.
+    pub(crate) knows_others: bool,
+    /// The known nodes that are neither linked nor forgotten.
+    pub(crate) absent: Vec<String>,
+    pub(crate) has_events: bool,
+    pub(crate) has_facts: bool,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Verdict {
+    /// The node lets nobody in.
+    Wait(Reason),
+    /// The node serves what a backup knew, and deletes nothing.
+    Unconfirmed,
+    Ready,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Reason {
+    Looking,
+    Fetching,
+    Silent(Vec<String>),
+    Unreached(Vec<String>),
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct Readiness {
+    pub(crate) history: History,
+    /// The uptime at which a node that may know more was last in reach.
+    found_at: Option<Duration>,
+    /// The uptime at which the first link was seen.
+    linked_since: Option<Duration>,
+}
+
+impl PeerSearch {
+    /// Adds the findings of a second engine.
+    pub(crate) fn and(mut self, other: PeerSearch) -> PeerSearch {
+        self.is_told |= other.is_told;
+        self.is_trying |= other.is_trying;
+        self.unreached.extend(other.unreached);
+        self.silent.extend(other.silent);
+        self.silent_nearby.extend(other.silent_nearby);
+        self
+    }
+}
+
+impl Standing {
+    /// Reads a node's standing from its alarms. Nodes up to version 0.2.0 have no such alarms, and count as ready.
+    pub(crate) fn from_alarms(alarms: &[String]) -> Standing {
+        let says = |start| alarms.iter().any(|alarm| alarm.starts_with(start));
+        let kinds = [
+            (NEW, Standing::New),
+            (RESTORED, Standing::Restored),
+            (RESTARTED, Standing::Restarted),
+        ];
+        let kind = kinds.into_iter().find(|(start, _)| says(*start));
+        kind.map_or(Standing::Ready, |(_, standing)| standing)
+    }
+}
+
+impl Readiness {
+    pub(crate) fn new(history: History) -> Readiness {
+        Readiness {
+            history,
+            ..Readiness::default()
+        }
+    }
+
+    pub(crate) fn judge(&mut self, uptime: Duration, around: &Surroundings) -> Verdict {
+        let is_linked = !around.linked.is_empty();
+        self.linked_since = self.linked_since.or(is_linked.then_some(uptime));
+        if around.has_their_facts == Some(false) {
+            self.found_at = Some(uptime);
+            return Verdict::Wait(Reason::Fetching);
+        }
+        if let (None, Some(since)) = (&around.search, self.linked_since) {
+            // Another engine need not say which facts its peers have, nor fetch their alarms.
+            if around.has_their_facts.is_none() && uptime < since + ALONE_WAIT {
+                return Verdict::Wait(Reason::Fetching);
+            }
+            let is_ready = |peer: &Standing| matches!(peer, Standing::Ready | Standing::Unknown);
+            // Such an engine cannot tell whether a lost link has brought the facts, so a new node does not wait for good.
+            let is_lost = !is_linked && self.history == History::New;
+            if is_lost || around.linked.iter().any(is_ready) {
+                return Verdict::Ready;
+            }
+        }
+        let is_heard = !is_linked || around.has_their_facts.is_some() || around.search.is_none();
+        if is_heard && around.linked.contains(&Standing::Ready) {
+            return Verdict::Ready;
+        }
+        let have_all_answered = is_heard && !around.linked.contains(&Standing::Unknown);
+        let knows_all_nodes = matches!(self.history, History::Own | History::Restored);
+        if knows_all_nodes && around.knows_others && around.absent.is_empty() && have_all_answered {
+            return Verdict::Ready;
+        }
+        let search = around.search.clone().unwrap_or_default();
+        if !is_linked && !around.knows_others && !search.is_told {
+            return match search.is_trying && self.history != History::Own {
+                true => Verdict::Wait(Reason::Looking),
+                false => Verdict::Ready,
+            };
+        }
+        let mut silent = search.silent.clone();
+        if around.knows_others {
+            silent.extend(search.silent_nearby.iter().cloned());
+        }
+        if silent.is_empty() && have_all_answered {
+            return self.judge_without_ready_node(uptime, around, search);
+        }
+        self.found_at = Some(uptime);
+        match self.history {
+            History::Own if uptime >= RESTART_WAIT_MAX => Verdict::Ready,
+            _ if silent.is_empty() => Verdict::Wait(Reason::Fetching),
+            _ => Verdict::Wait(Reason::Silent(silent)),
+        }
+    }
+
+    /// Decides after all nodes in reach have answered, and none of them is ready.
+    fn judge_without_ready_node(
+        &mut self,
+        uptime: Duration,
+        around: &Surroundings,
+        search: PeerSearch,
+    ) -> Verdict {
+        let is_linked = !around.linked.is_empty();
+        let has_waited = uptime >= self.found_at.unwrap_or_default() + ALONE_WAIT;
+        let when = |is_due: bool, verdict| match is_due {
+            true => verdict,
+            false => Verdict::Wait(Reason::Looking),
+        };
+        if around.linked.contains(&Standing::Restarted) {
+            return when(has_waited || !search.is_trying, Verdict::Ready);
+        }
+        match self.history {
+            History::Own if is_linked => when(has_waited || !search.is_trying, Verdict::Ready),
+            History::Own => {
+                let expects_facts = around.has_facts && around.knows_others;
+                let is_needless = !expects_facts && self.found_at.is_none();
+                when(has_waited || is_needless, Verdict::Ready)
+            }
+            History::Restored | History::FromRestored => when(has_waited, Verdict::Unconfirmed),
+            History::New if around.linked.contains(&Standing::Restored) => {
+                if has_waited {
+                    self.history = History::FromRestored;
+                }
+                when(has_waited, Verdict::Unconfirmed)
+            }
+            History::New => {
+                let is_empty = !around.has_events && !around.has_facts && around.absent.is_empty();
+                if is_empty && (is_linked || search.unreached.is_empty()) {
+                    return when(!search.is_trying, Verdict::Ready);
+                }
+                Verdict::Wait(Reason::Unreached(
+                    [search.unreached, around.absent.clone()].concat(),
+                ))
+            }
+        }
+    }
+
+    /// Returns the alarm of a node that lets nobody in.
+    pub(crate) fn waiting_alarm(&self, reason: &Reason) -> String {
+        let node = match self.history {
+            History::New => NEW,
+            History::Restored | History::FromRestored => RESTORED,
+            History::Own => RESTARTED,
+        };
+        let why = match reason {
+            Reason::Looking => "it is looking for the other nodes".to_owned(),
+            Reason::Fetching => "it is fetching the other nodes' decisions".to_owned(),
+            Reason::Silent(places) => format!(
+                "it waits for the other nodes' decisions, and has a connection but no answer at {}. \
+                 If no node will answer there, type `chat forget all` on this node's machine",
+                places.join(", ")
+            ),
+            Reason::Unreached(places) => format!(
+                "it needs the other nodes' decisions, and cannot reach {}. \
+                 To begin a chat alone, start it without --join or --nats, or type `chat forget all` on its machine",
+                or_the_others(places)
+            ),
+        };
+        format!("{node} and {LETS_NOBODY_IN}: {why}")
+    }
+}
+
+/// Returns the alarm of a node that serves what a backup knew.
+pub(crate) fn unconfirmed_alarm(absent: &[String]) -> String {
+    format!(
+        "{RESTORED} and has not heard from {}: it serves what the backup knew, so people who were removed since can sign \
+         in, and it deletes no expired messages. If the other nodes are gone for good, type `chat forget all` on its machine",
+        or_the_others(absent)
+    )
+}
+
+fn or_the_others(names: &[String]) -> String {
+    match names {
+        [] => "the other nodes".to_owned(),
+        names => names.join(", "),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const SECOND: Duration = Duration::from_secs(1);
+    const HOUR: Duration = Duration::from_secs(3600);
+
+    /// The node was told to join n1, which refuses the connection.
+    fn unreached() -> Surroundings {
+        Surroundings {
+            search: Some(PeerSearch {
+                is_told: true,
+                unreached: vec!["n1:9999".to_owned()],
+                ..PeerSearch::default()
+            }),
+            ..Surroundings::default()
+        }
+    }
+
+    /// The same, for a node whose log names n1.
+    fn with_log() -> Surroundings {
+        Surroundings {
+            knows_others: true,
+            absent: vec!["n1".to_owned()],
+            has_events: true,
+            has_facts: true,
+            ..unreached()
+        }
+    }
+
+    fn slow(mut around: Surroundings) -> Surroundings {
+        let search = around.search.as_mut().unwrap();
+        search.silent = std::mem::take(&mut search.unreached);
+        around
+    }
+
+    fn linked(peer: Standing, around: Surroundings) -> Surroundings {
+        Surroundings {
+            linked: vec![peer],
+            has_their_facts: Some(true),
+            ..around
+        }
+    }
+
+    fn judge(history: History, uptime: Duration, around: &Surroundings) -> Verdict {
+        Readiness::new(history).judge(uptime, around)
+    }
+
+    fn waits(history: History, uptime: Duration, around: &Surroundings) -> bool {
+        matches!(judge(history, uptime, around), Verdict::Wait(_))
+    }
+
+    #[test]
+    fn a_slow_node_is_awaited_for_good_unless_this_one_has_merely_restarted() {
+        assert!(waits(History::New, HOUR, &slow(unreached())));
+        assert!(waits(History::Restored, HOUR, &slow(with_log())));
+        assert!(waits(
+            History::Own,
+            RESTART_WAIT_MAX - SECOND,
+            &slow(with_log())
+        ));
+        assert!(!waits(History::Own, RESTART_WAIT_MAX, &slow(with_log())));
+    }
+
+    #[test]
+    fn announced_facts_are_awaited_however_long_they_take() {
+        let mut around = linked(Standing::Ready, with_log());
+        assert_eq!(judge(History::Restored, SECOND, &around), Verdict::Ready);
+        around.has_their_facts = Some(false);
+        assert!(waits(History::Own, HOUR, &around));
+    }
+
+    #[test]
+    fn a_restored_node_serves_unconfirmed_five_seconds_after_the_last_sign_of_another() {
+        let mut node = Readiness::new(History::Restored);
+        node.judge(HOUR, &slow(with_log()));
+        assert_eq!(
+            node.judge(HOUR + SECOND, &with_log()),
+            Verdict::Wait(Reason::Looking)
+        );
+        assert_eq!(
+            node.judge(HOUR + ALONE_WAIT, &with_log()),
+            Verdict::Unconfirmed
+        );
+    }
+
+    #[test]
+    fn nodes_that_know_no_more_than_the_backup_confirm_nothing() {
+        for peer in [Standing::New, Standing::Restored] {
+            assert!(waits(
+                History::Restored,
+                HOUR,
+                &linked(peer, slow(with_log()))
+            ));
+            let around = linked(peer, with_log());
+            assert_eq!(
+                judge(History::Restored, HOUR, &around),
+                Verdict::Unconfirmed
+            );
+        }
+        let mut around = linked(Standing::Restored, with_log());
+        around.absent.clear();
+        let mut new = Readiness::new(History::New);
+        for _ in 0..2 {
+            assert_eq!(new.judge(HOUR, &around), Verdict::Unconfirmed);
+        }
+    }
+
+    #[test]
+    fn a_restored_node_is_confirmed_when_no_known_node_is_absent() {
+        let mut around = linked(Standing::New, with_log());
+        around.absent.clear();
+        assert_eq!(judge(History::Restored, SECOND, &around), Verdict::Ready);
+    }
+
+    #[test]
+    fn a_new_node_begins_a_chat_only_alone_or_with_other_empty_nodes() {
+        assert!(!waits(History::New, SECOND, &Surroundings::default()));
+        assert!(!waits(
+            History::New,
+            SECOND,
+            &linked(Standing::New, unreached())
+        ));
+        assert!(waits(History::New, HOUR, &unreached()));
+        assert!(waits(
+            History::New,
+            HOUR,
+            &linked(Standing::New, slow(unreached()))
+        ));
+        assert!(waits(
+            History::New,
+            HOUR,
+            &linked(Standing::New, with_log())
+        ));
+    }
+
+    #[test]
+    fn another_program_on_a_default_port_does_not_keep_a_chat_from_beginning() {
+        let around = Surroundings {
+            search: Some(PeerSearch {
+                silent_nearby: vec!["127.0.0.1:9999".to_owned()],
+                ..PeerSearch::default()
+            }),
+            ..Surroundings::default()
+        };
+        assert!(!waits(History::New, ALONE_WAIT, &around));
+        assert!(!waits(
+            History::New,
+            ALONE_WAIT,
+            &linked(Standing::New, around)
+        ));
+    }
+
+    #[test]
+    fn an_engine_that_does_not_report_facts_gets_five_seconds_from_its_first_link() {
+        let mut around = Surroundings {
+            search: None,
+            ..with_log()
+        };
+        let mut node = Readiness::new(History::Restored);
+        assert_eq!(node.judge(HOUR, &around), Verdict::Unconfirmed);
+        around.linked = vec![Standing::Unknown];
+        assert_eq!(node.judge(HOUR, &around), Verdict::Wait(Reason::Fetching));
+        assert_eq!(node.judge(HOUR + ALONE_WAIT, &around), Verdict::Ready);
+    }
+
+    #[test]
+    fn other_nodes_read_the_standing_from_the_alarm() {
+        let standing = |alarm| Standing::from_alarms(&["the disk is full".to_owned(), alarm]);
+        let waiting = |history| Readiness::new(history).waiting_alarm(&Reason::Looking);
+        assert_eq!(standing(waiting(History::New)), Standing::New);
+        assert_eq!(standing(waiting(History::Own)), Standing::Restarted);
+        assert_eq!(standing(waiting(History::FromRestored)), Standing::Restored);
+        assert_eq!(standing(unconfirmed_alarm(&[])), Standing::Restored);
+        assert_eq!(standing(String::new()), Standing::Ready);
+    }
+}
