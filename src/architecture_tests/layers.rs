@@ -17,7 +17,7 @@ const LAYERS: &[(&str, &str)] = &[
     ("node::monitoring", "busy_rooms linked_bridges metrics"),
     (
         "node::jobs",
-        "retention import forwarding publish housekeeping unused_rooms",
+        "erasing retention import forwarding publish housekeeping unused_rooms",
     ),
     (
         "node::transport",
@@ -66,7 +66,7 @@ const LAYERS: &[(&str, &str)] = &[
     ),
     (
         "tui::update",
-        "responses extensions retention incoming user_activity client_events mouse",
+        "responses retention extensions incoming user_activity client_events mouse",
     ),
 ];
 

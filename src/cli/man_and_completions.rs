@@ -95,6 +95,7 @@ mod tests {
                 "chat-close.1",
                 "chat-codes.1",
                 "chat-completions.1",
+                "chat-erase.1",
                 "chat-export.1",
                 "chat-forget.1",
                 "chat-forward.1",

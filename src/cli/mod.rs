@@ -19,8 +19,8 @@ use std::process::ExitCode;
 
 use clap::CommandFactory;
 
-use self::admin::{backup, import, manage_people, operator};
-use self::args::{Chat, ChatCommand, Common, Passed};
+use self::admin::{backup, erase, import, manage_people, operator};
+use self::args::{AnyChat, AnyChatCommand, ChatCommand, Common, Passed};
 pub use self::process::exit_error;
 use self::process::exit_error::{ExitError, failure};
 use self::process::logging;
@@ -75,7 +75,7 @@ impl Program {
     /// Returns the program's clap definition, without the names of the options' environment variables.
     fn options(self) -> clap::Command {
         match self {
-            Program::Chat => Chat::command(),
+            Program::Chat => AnyChat::command(),
             Program::Node => args::NodeArgs::command(),
             Program::Web => args::Web::command(),
             Program::Tui => args::Tui::command(),
@@ -111,7 +111,12 @@ fn run_program(program: Program, arguments: Vec<OsString>) -> Result<(), ExitErr
     match program {
         Program::Chat => {
             let arguments = config_layers::with_default_command(arguments);
-            run_command(layers.read::<Chat>(&arguments)?.command)
+            match layers.read::<AnyChat>(&arguments)?.command {
+                AnyChatCommand::Released(command) => run_command(*command),
+                AnyChatCommand::Erase(args) => {
+                    run_async(&args.shell.common, "warn", erase::run(&args))
+                }
+            }
         }
         Program::Node => {
             let node: args::NodeArgs = layers.read(&arguments)?;

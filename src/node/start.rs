@@ -15,7 +15,7 @@ use super::accounts::account_store::AccountStore;
 use super::accounts::admin::{self, AdminToken};
 use super::clock::NodeClock;
 use super::config::Config;
-use super::jobs::{forwarding, housekeeping, publish, retention, unused_rooms};
+use super::jobs::{erasing, forwarding, housekeeping, publish, retention, unused_rooms};
 use super::online::names::Names;
 use super::online::people::People;
 use super::online::presence::Presence;
@@ -103,6 +103,7 @@ pub(super) async fn start(
     tasks.spawn_boxed(housekeeping::run(Arc::clone(&shared)));
     tasks.spawn_boxed(unused_rooms::run(Arc::clone(&shared)));
     tasks.spawn_boxed(retention::run(Arc::clone(&shared)));
+    tasks.spawn_boxed(erasing::run(Arc::clone(&shared)));
     let problems = forwarding::Problems::default();
     tasks.spawn_boxed(forwarding::run(Arc::clone(&shared), problems.clone()));
     let catching_up = Arc::clone(&shared);

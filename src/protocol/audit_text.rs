@@ -25,6 +25,7 @@ pub fn sentence(entry: &AuditEntry) -> String {
 fn change(did: &str, user: &str) -> Option<String> {
     Some(match did {
         "remove" => format!("removed {user}"),
+        "erase" => format!("erased the messages, reactions and devices of {user}"),
         "let in again" => format!("let {user} in again"),
         "rank owner" => format!("made {user} an owner"),
         "rank administrator" => format!("made {user} an administrator"),

@@ -6,7 +6,7 @@ use super::ids::{MessageId, Nonce, Origin, Seq, Ts, Uid};
 use super::names::{RoomKey, UserName};
 use super::text::Text;
 
-/// An entry of the log, as nodes store and exchange it. It never changes.
+/// An entry of the log, as nodes store and exchange it. It never changes, except that its content can be erased.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Event {
     pub origin: Origin,

@@ -14,6 +14,7 @@ pub mod dates;
 pub mod decode;
 #[cfg(test)]
 mod docs_tests;
+pub(crate) mod erasure;
 pub mod error;
 pub mod event;
 pub mod fact;

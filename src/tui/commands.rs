@@ -69,6 +69,7 @@ pub const COMMANDS: &[SlashCommand] = &[
     command(&["people"], "", "for administrators: everybody of the last 30 days", administration::people),
     command(&["ban"], "NAME [REASON]", "for administrators: keep somebody out of the chat", administration::ban),
     command(&["unban"], "NAME", "for administrators: let somebody in again", administration::unban),
+    command(&["erase"], "NAME", "for owners: remove somebody, and erase all that they wrote; asks first", administration::erase),
     command(&["reset"], "NAME", "for administrators: a code with which somebody chooses a new password", administration::reset),
     command(&["rank"], "NAME RANK", "for owners: make somebody administrator, or member again", administration::rank),
     command(&["access"], "[open|closed]", "for owners: let everybody in, or only people with a password", administration::access),

@@ -86,6 +86,8 @@ pub enum Fault {
     Rollback,
     /// Restore or empty a node after a removal, and start it while the others are suspended
     LatePeers,
+    /// Erase a user who has just written
+    Erase,
     /// Cut the power of one node
     PowerCut,
     /// Cut the power of all nodes at once

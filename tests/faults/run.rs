@@ -11,8 +11,8 @@ use tokio::time::Instant;
 use crate::cluster::Cluster;
 use crate::convergence::{self, Auditor};
 use crate::judge::Violation;
-use crate::judge::final_state;
 use crate::judge::history::{NodeSnapshot, VersionVector};
+use crate::judge::{erased_texts, final_state};
 use crate::nemesis;
 use crate::options::{Fault, Options};
 use crate::prerequisites::preloads;
@@ -165,11 +165,15 @@ async fn converge_and_check(
         let path = folder.join(format!("{}.txt", reader.user.name));
         std::fs::write(path, reader.trace.join("\n"))?;
     }
+    nemesis::check_erased(world).await?;
     for node in &mut world.nodes {
         node.process.stop().await?;
     }
     convergence::read_logs(world, &mut ends)?;
     let ops = record.ops();
+    for end in &mut ends {
+        record.add_violations(erased_texts::check_and_put_back(&ops, end));
+    }
     record.add_violations(final_state::check(&ops, &ends));
     report.moved_without_order = ops
         .iter()

@@ -5,6 +5,7 @@
 //! configuration file (`some-thing` in the table `[node]`). `config_layers` adds them.
 
 mod backup;
+mod erase;
 mod import;
 mod node;
 mod operator;
@@ -20,6 +21,7 @@ use std::path::PathBuf;
 use clap::{Args, Parser, Subcommand};
 
 pub use self::backup::{Backup, Restore};
+pub(crate) use self::erase::EraseArgs;
 pub use self::import::{Import, ImportFormat};
 pub use self::node::NodeArgs;
 pub use self::operator::{ClaimArgs, ForwardArgs};
@@ -34,12 +36,32 @@ use crate::protocol::UserName;
 /// A chat for small teams that stays up: any node serves everyone, and each holds every message.
 #[derive(Debug, Parser)]
 #[command(name = "chat", version, subcommand_required = true)]
-#[command(
-    after_help = "Without a command, `chat up`. Exit codes: 0 done, 1 failed, 2 wrong usage."
-)]
+#[command(after_help = AFTER_HELP)]
 pub struct Chat {
     #[command(subcommand)]
     pub command: ChatCommand,
+}
+
+const AFTER_HELP: &str =
+    "Without a command, `chat up`. Exit codes: 0 done, 1 failed, 2 wrong usage.";
+
+// The command line of `chat`: that of the public `Chat`, and the newer commands. The comment below is the help.
+/// A chat for small teams that stays up: any node serves everyone, and each holds every message.
+#[derive(Debug, Parser)]
+#[command(name = "chat", version, subcommand_required = true)]
+#[command(after_help = AFTER_HELP)]
+pub(crate) struct AnyChat {
+    #[command(subcommand)]
+    pub command: AnyChatCommand,
+}
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum AnyChatCommand {
+    #[command(flatten)]
+    Released(Box<ChatCommand>),
+    // The help lists it beside `remove`.
+    #[command(display_order = 9)]
+    Erase(EraseArgs),
 }
 
 #[derive(Debug, Subcommand)]

@@ -15,7 +15,9 @@ async fn answer(
 ) -> Result<ExtensionBody, RequestError> {
     match request {
         ExtensionRequest::ListRooms { after } => room_list::page(context, after).await,
-        request @ (ExtensionRequest::ListPeople { .. } | ExtensionRequest::NodeState {}) => {
+        request @ (ExtensionRequest::ListPeople { .. }
+        | ExtensionRequest::NodeState {}
+        | ExtensionRequest::Erase { .. }) => {
             Ok(administrate_extension(&context.shared, &Actor::of(context), request).await?)
         }
     }
@@ -32,6 +34,9 @@ pub(in crate::node) async fn administrate_extension(
             accounts::people_page(shared, actor, after, guests == Some(true))
         }
         ExtensionRequest::NodeState {} => Ok(shared.node_state()),
+        ExtensionRequest::Erase { user, confirm } => {
+            accounts::erase(shared, actor, &user, confirm == Some(true)).await
+        }
         ExtensionRequest::ListRooms { .. } => Err(Refusal::new(
             ErrorCode::UnknownType,
             "this request needs a session",

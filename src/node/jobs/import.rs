@@ -42,7 +42,7 @@ impl ImportState {
     ) -> Result<ImportCounts, Refusal> {
         shared.check_facts_possible()?;
         for event in &events {
-            if event.ts < self.arrived_ts || event.body.is_tombstone() {
+            if event.ts < self.arrived_ts || event.body.is_tombstone() || event.body.is_erased() {
                 return Err(Refusal::field(
                     "events",
                     "are out of order, or one is empty",

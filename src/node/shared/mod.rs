@@ -3,6 +3,7 @@
 
 pub(super) mod account_changes;
 pub(super) mod catching_up;
+mod erasing;
 mod marked;
 pub(super) mod readiness;
 pub(super) mod replicator_trait;

@@ -4,8 +4,10 @@ use std::sync::Arc;
 
 use super::Shared;
 use crate::node::accounts::facts::RetentionLimit;
+use crate::node::rooms::{ChannelKey, RingLine};
 use crate::protocol::accounts::AccountAnswer;
 use crate::protocol::fact::{Change, Fact};
+use crate::protocol::requests::{ExtensionBody, ExtensionFrame};
 use crate::protocol::{RoomKey, RoomName, ServerFrame, Ts, VersionVector};
 
 /// A new limit waits until all nodes know it, because a node that is cut off may have demoted its author or set a longer
@@ -54,6 +56,25 @@ impl Shared {
             if key.room().is_some() && (changed.contains(&None) || changed.contains(&key.room())) {
                 let notice = self.retention_answer(key.room(), key.room_label());
                 self.hub.say(&key, &ServerFrame::Account(notice), None);
+            }
+        }
+    }
+
+    /// Tells the people in the room, or in all rooms and conversations, that the messages before this time have expired.
+    pub(crate) fn announce_expiry(&self, room: Option<&RoomKey>, before: Ts) {
+        for key in self.hub.keys() {
+            let label = match room {
+                None if matches!(key, ChannelKey::Personal(_)) => None,
+                Some(RoomKey::Room(room)) if key.room() == Some(room) => key.room_label(),
+                None | Some(_) => continue,
+            };
+            if let Some(channel) = self.hub.find(&key) {
+                let body = ExtensionBody::Expired {
+                    room: label,
+                    before,
+                };
+                let line = ExtensionFrame { body, re: None }.encode();
+                channel.push_passing(RingLine::passing(line, None));
             }
         }
     }

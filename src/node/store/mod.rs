@@ -36,10 +36,11 @@
 //! # Reading order
 //!
 //! `writing` (the thread, and the effects of events), `tables`, `reading`, `soft` (soft state), `disk` (the files),
-//! `search` (full-text search).
+//! `search` (full-text search), `erasing` (deleted texts leave the files).
 
 mod day_index;
 mod disk;
+mod erasing;
 mod error;
 mod reading;
 mod retirement;
@@ -58,7 +59,7 @@ use std::sync::{Arc, Mutex, OnceLock};
 use std::task::{Context, Poll};
 use std::time::Instant;
 
-use tokio::sync::{mpsc, oneshot, watch};
+use tokio::sync::{Notify, mpsc, oneshot, watch};
 
 pub use self::disk::backup;
 pub(crate) use self::disk::{damage, history};
@@ -66,6 +67,7 @@ pub use self::writing::{by_hand, clock};
 pub use crate::deprecated_aliases::node::store::*;
 pub use crate::deprecated_aliases::shared_type_names::store::*;
 pub use disk::high_water_mark::MARKS;
+pub(crate) use erasing::pause_after_wipe;
 pub use error::StoreError;
 pub use reading::current_message::message_bytes;
 pub use reading::missed_messages::SincePage;
@@ -159,6 +161,8 @@ impl Store {
         let events = held.iter().map(|(_, seq)| seq).sum();
         let shown = Arc::new(SharedState {
             before_commit: OnceLock::new(),
+            erasing_wanted: Notify::new(),
+            wiping_wanted: Notify::new(),
             origin: Mutex::new(log.origin().clone()),
             held: Mutex::new(held),
             day_index: Arc::default(),
@@ -319,8 +323,7 @@ impl Store {
             .await
     }
 
-    /// Replaces the search index by a new one, which lacks the words of expired messages. Searches never return such
-    /// messages, even before this call.
+    /// Replaces the search index by a new one.
     pub fn rebuild_search(&self) {
         if let Some(search) = &self.search {
             search.rebuild();

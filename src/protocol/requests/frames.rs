@@ -3,10 +3,10 @@
 use serde::{Deserialize, Serialize};
 
 use super::PeopleList;
-use crate::protocol::accounts::{Access, PersonInfo};
+use crate::protocol::accounts::{Access, PersonInfo, UnconfirmedNode};
 use crate::protocol::limits::SERVER_LINE_BYTES_MAX;
 use crate::protocol::server::RoomInfo;
-use crate::protocol::{Re, Ts, account_text};
+use crate::protocol::{Re, Ts, Uid, account_text};
 
 /// The type and the fields of a frame that came after version 0.2.0. Older clients ignore it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -39,6 +39,63 @@ pub enum ExtensionBody {
         /// The linked nodes that lack many of this node's events.
         behind: Vec<String>,
     },
+    /// Answers `erase`.
+    Erased(Erased),
+    /// The messages that were written before this time have expired.
+    Expired {
+        /// Absent for all rooms and conversations.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        room: Option<String>,
+        before: Ts,
+    },
+}
+
+/// What erasing a person has removed, or would remove.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+pub struct Erased {
+    pub user: String,
+    pub uid: Uid,
+    /// The names of the person's former guest accounts and imported accounts, which are erased too.
+    pub former: Vec<String>,
+    pub messages: u32,
+    pub reactions: u32,
+    pub devices: u32,
+    /// False if the node has only counted.
+    pub done: bool,
+    /// The nodes that have not confirmed the decision. They erase their copies when they learn of it.
+    pub nodes: Vec<UnconfirmedNode>,
+}
+
+impl Erased {
+    fn lines(&self) -> Vec<String> {
+        let count = |count: u32, what: &str| match count {
+            1 => format!("1 {what}"),
+            _ => format!("{count} {what}s"),
+        };
+        let what = format!(
+            "{}, {} and {}",
+            count(self.messages, "message"),
+            count(self.reactions, "reaction"),
+            count(self.devices, "device")
+        );
+        let mut lines = vec![match self.done {
+            true => format!("{} is removed; erased: {what}", self.user),
+            false => format!("this would remove {} and erase {what}, for good", self.user),
+        }];
+        if !self.former.is_empty() {
+            let former = self.former.join(", ");
+            lines.push(format!("that includes the former accounts {former}"));
+        }
+        let later = |node: &UnconfirmedNode| {
+            format!(
+                "{} has not confirmed; it erases its copy when it is reached",
+                node.name
+            )
+        };
+        lines.extend(self.nodes.iter().map(later));
+        lines
+    }
 }
 
 impl ExtensionBody {
@@ -51,6 +108,14 @@ impl ExtensionBody {
             ExtensionBody::NodeState { note, .. } => Vec::from_iter(note.clone()),
             ExtensionBody::PeoplePage { people, access, .. } => {
                 account_text::lines(&PeopleList::Everybody.answer(people.clone(), *access), time)
+            }
+            ExtensionBody::Erased(erased) => erased.lines(),
+            ExtensionBody::Expired { room, before } => {
+                let room = room.as_deref().unwrap_or("the chat");
+                vec![format!(
+                    "messages in {room} from before {} have expired",
+                    time(*before)
+                )]
             }
         }
     }

@@ -9,7 +9,7 @@ use super::RoomUse::{Joined, Names, NoRoom};
 use super::fields::{Field, Fields};
 use super::{Rate, Relay, Right, Rule};
 use crate::protocol::ClientFrame::*;
-use crate::protocol::accounts::AccountRequest as A;
+use crate::protocol::accounts::{AccountRequest as A, UserRef};
 use crate::protocol::{ClientFrame, Refusal, RoomRef};
 
 requests! {
@@ -63,6 +63,8 @@ requests! {
         "list_people" ListPeople { after: Option<String>, guests: Option<bool> } => Person, Other, NoRoom, Forward;
         /// Asks whether the node waits for the other nodes' decisions, and which nodes are behind.
         "node_state" NodeState {} => Anybody, Other, NoRoom, Forward;
+        /// Removes a person, and erases their messages, reactions and devices. Without `confirm`, only counts them.
+        "erase" Erase { user: UserRef, confirm: Option<bool> } => Person, Other, NoRoom, Forward;
     }
 }
 

@@ -4,6 +4,7 @@ use super::support::{reject, send_if_online, split_word};
 use crate::client::Command;
 use crate::protocol::accounts::{Access, AccountRequest, NewTicket, TicketCode, UserRef};
 use crate::protocol::fact::Rank;
+use crate::protocol::requests::ExtensionRequest;
 use crate::protocol::requests::PeopleList;
 use crate::protocol::{ClientFrame, Refusal, RoomName, RoomRef, UserName};
 use crate::tui::dialogs::former_user;
@@ -206,6 +207,17 @@ pub(super) fn unban(state: &mut State, arguments: &str) -> Outcome {
 fn remove(state: &mut State, arguments: &str, on: bool) -> Outcome {
     let (user, why) = parse_user(state, arguments)?;
     ask(state, AccountRequest::Remove { user, on, why })
+}
+
+/// Counts what would be erased. With `confirm` behind the name, erases it.
+pub(super) fn erase(state: &mut State, arguments: &str) -> Outcome {
+    let (user, rest) = parse_user(state, arguments)?;
+    let confirm = match rest.as_str() {
+        "" => None,
+        "confirm" => Some(true),
+        _ => return reject("/erase NAME says what would be erased"),
+    };
+    state.ask_extension(Purpose::Show, ExtensionRequest::Erase { user, confirm })
 }
 
 pub(super) fn rank(state: &mut State, arguments: &str) -> Outcome {

@@ -4,7 +4,7 @@
 //! Invariant: the timeline holds each message once, by its id. Messages are sorted by timestamp and then by origin.
 //! This holds even if messages arrive repeatedly or out of order, whether singly or in pages of the history.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, HashMap, HashSet};
 
 use self::live_buffer::LiveBuffer;
 use super::ignored::IgnoredUsers;
@@ -293,6 +293,17 @@ impl Timeline {
             ignored: std::mem::take(&mut self.ignored),
             ..Timeline::default()
         };
+    }
+
+    /// Drops the items that are older than `before`, and returns the ids of their messages.
+    pub(crate) fn drop_before(&mut self, before: Ts) -> HashSet<MessageId> {
+        self.items.retain(|place, _| place.ts >= before);
+        let dropped = self.positions.extract_if(|_, place| place.ts < before);
+        let dropped: HashSet<MessageId> = dropped.map(|(id, _)| id).collect();
+        if !dropped.is_empty() {
+            self.older = HistoryEdge::from_has_more(false);
+        }
+        dropped
     }
 
     /// Drops the items farthest from the scroll position `reader` until at most [`WINDOW_ITEMS_MAX`] are left. If

@@ -126,6 +126,25 @@ pub fn request_older(state: &mut State, at: usize) -> Option<Effect> {
         .flatten()
 }
 
+/// Removes the messages that are older than `before` from the unread count.
+pub(crate) fn uncount_before(room: &mut TuiRoom, before: Ts) {
+    if room
+        .unread_set
+        .extract_if(|_, message| message.ts < before)
+        .count()
+        == 0
+    {
+        return;
+    }
+    // The set has the newest unread messages, so all that it lacks are older still.
+    room.unread = room.unread_set.len() as u32;
+    let ids = room.unread_set.keys();
+    room.first_unread = ids
+        .filter_map(|id| room.timeline.position(id))
+        .min()
+        .cloned();
+}
+
 /// Removes a message from the unread count if it has been deleted or its author is now ignored.
 pub fn uncount_removed(room: &mut TuiRoom, id: &MessageId) {
     let is_removed = |post: &Post| post.message.deleted || post.ignored;

@@ -1,12 +1,13 @@
-//! Tests how the client shows how long a room keeps its messages, and the commands `/retain` and `/hook`.
+//! Tests how the client shows how long a room keeps its messages, and the commands `/retain`, `/erase` and `/hook`.
 
 use crossterm::event::KeyCode;
 use serde_json::{Value, json};
 
 use crate::client::Command;
+use crate::protocol::requests::AnyFrame;
 use crate::protocol::{ServerFrame, VersionVector};
 use crate::tui::model::event::{Effect, TuiEvent};
-use crate::tui::test_support::{MORNING, TestClient};
+use crate::tui::test_support::{MORNING, TestClient, message};
 
 /// 10:00 on the day of the tests, in microseconds.
 const IN_AN_HOUR: i64 = MORNING.0 + 3_600_000_000;
@@ -215,4 +216,58 @@ fn hook_shows_an_address_that_posts_to_the_shown_room() {
     alice.submit("/msg bob");
     assert_eq!(request(&mut alice, "/hook grafana"), None);
     assert!(alice.screen().contains("posts to a room"));
+}
+
+#[test]
+fn expired_messages_leave_the_screen_and_the_unread_count() {
+    let mut alice = in_lobby();
+    enter(&mut alice, "ops", "");
+    alice.submit("/join ops");
+    let [old, fresh] = [
+        message(1, "bob", "@alice old news"),
+        message(2, "bob", "fresh news"),
+    ];
+    let notice = json!({"type": "expired", "room": "lobby", "before": fresh.ts});
+    alice.receive_message(old);
+    alice.receive_message(fresh);
+    let counts = |alice: &TestClient| (alice.state.rooms[0].unread, alice.state.rooms[0].mentions);
+    assert_eq!(counts(&alice), (2, 1));
+
+    alice.receive_any(AnyFrame::decode(&notice.to_string()).unwrap());
+    assert_eq!(counts(&alice), (1, 0));
+    alice.submit("/join lobby");
+    let screen = alice.screen();
+    assert!(
+        screen.contains("fresh news") && !screen.contains("old news"),
+        "{screen}"
+    );
+}
+
+#[test]
+fn erase_says_what_would_go_and_erases_only_when_confirmed() {
+    let mut alice = in_lobby();
+    alice.submit("/erase carol");
+    let asked = alice.extension_request();
+    assert_eq!(
+        (&asked["user"], &asked["confirm"]),
+        (&json!("=uidcarol"), &Value::Null)
+    );
+    let answer = json!({
+        "type": "erased", "re": asked["re"], "user": "carol", "uid": "carolcarol", "former": [],
+        "messages": 12, "reactions": 1, "devices": 2, "done": false, "nodes": [],
+    });
+    alice.receive_any(AnyFrame::decode(&answer.to_string()).unwrap());
+    let screen = alice.screen();
+    assert!(
+        screen.contains("erase 12 messages, 1 reaction and 2 devices"),
+        "{screen}"
+    );
+    assert!(screen.contains("/erase =carolcarol confirm"), "{screen}");
+
+    alice.submit("/erase =carolcarol confirm");
+    let asked = alice.extension_request();
+    assert_eq!(
+        (&asked["user"], &asked["confirm"]),
+        (&json!("=carolcarol"), &json!(true))
+    );
 }

@@ -1,8 +1,8 @@
 //! Handles the answers to the requests of [`State::ask_extension`], and the frames that came after version 0.2.0.
 
-use super::responses;
+use super::{responses, retention};
 use crate::protocol::requests::{
-    AnyFrame, ExtensionBody, ExtensionFrame, ExtensionRequest, may_be_cut,
+    AnyFrame, Erased, ExtensionBody, ExtensionFrame, ExtensionRequest, may_be_cut,
 };
 use crate::protocol::server::RoomInfo;
 use crate::protocol::{ErrorCode, ServerFrame};
@@ -13,6 +13,10 @@ use crate::tui::text::sanitize::sanitize_text;
 
 /// Handles a frame that came after version 0.2.0.
 pub(super) fn handle_frame(state: &mut State, frame: ExtensionFrame) -> Vec<Effect> {
+    if let ExtensionBody::Expired { room, before } = &frame.body {
+        retention::drop_expired(state, room.as_deref(), *before);
+        return Vec::new();
+    }
     match state.take_purpose(frame.re.as_ref()) {
         Some(purpose) => answer(state, purpose, AnyFrame::Extension(frame)),
         None => Vec::new(),
@@ -60,7 +64,13 @@ pub(super) fn answer(state: &mut State, purpose: Purpose, frame: AnyFrame) -> Ve
             Vec::new()
         }
         (_, body) => {
-            let lines = body.lines(|ts| state.format_time(ts, "%Y-%m-%d %H:%M"));
+            let mut lines = body.lines(|ts| state.format_time(ts, "%Y-%m-%d %H:%M"));
+            if let ExtensionBody::Erased(Erased {
+                done: false, uid, ..
+            }) = &body
+            {
+                lines.push(format!("to do it, type /erase ={uid} confirm"));
+            }
             if let Some(room) = state.room().map(|room| room.name.clone()) {
                 state.add_note(&room, sanitize_text(&lines.join("\n"), true));
             }

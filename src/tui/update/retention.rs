@@ -1,9 +1,11 @@
-//! Handles what nodes report about how long messages are kept: the answer to `/retain`, and the notice that a room's
-//! limit has changed.
+//! Handles what nodes report about how long messages are kept: the answer to `/retain`, and the notices that a room's
+//! limit has changed and that messages have expired.
 
 use super::responses::account_lines;
+use crate::protocol::Ts;
 use crate::protocol::accounts::AccountAnswer;
 use crate::tui::model::state::{PendingRequest, RoomRequest, State};
+use crate::tui::reading::unread;
 use crate::tui::text::sanitize::sanitize_text;
 
 /// Handles a `retention` frame. Ignores all other frames.
@@ -52,4 +54,19 @@ fn limit_changed(state: &mut State, room: &str, days: u32, text: String) {
         room.timeline.add_note(now, text, false);
     }
     room.retention = limit;
+}
+
+/// Drops the messages that were written before this time: in the room `name`, or everywhere.
+pub(super) fn drop_expired(state: &mut State, name: Option<&str>, before: Ts) {
+    let rooms = state.rooms.iter_mut();
+    for room in rooms.filter(|room| name.is_none_or(|name| room.name == name)) {
+        let dropped = room.timeline.drop_before(before);
+        unread::uncount_before(room, before);
+        if room.top_item().is_some_and(|top| top.ts < before) {
+            room.to_newest();
+        }
+        state
+            .mentions
+            .retain(|mention| !dropped.contains(&mention.id));
+    }
 }

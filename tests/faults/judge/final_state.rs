@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use super::Violation;
+use super::erased_texts::ERASED_ROOM;
 use super::history::{Action, Event, Message, NodeSnapshot, Op};
 use super::replay;
 
@@ -154,7 +155,7 @@ fn nothing_is_invented(ops: &[Op], node: &NodeSnapshot, found: &mut Vec<Violatio
         .iter()
         .map(|op| ((op.uid.as_str(), op.nonce.as_str()), op))
         .collect();
-    for event in &node.log {
+    for event in node.log.iter().filter(|event| event.room != ERASED_ROOM) {
         let op = asked.get(&(event.uid.as_str(), event.nonce.as_str()));
         if op.is_none_or(|op| op.action != event.action || op.room != event.room) {
             let what = format!("{} has {event:?}; asked was {op:?}", node.name);

@@ -7,8 +7,10 @@
 //! - [`room_view_checks`]: compares the reader's messages with those that the nodes show in the end.
 //! - [`stalls`]: how long writers waited.
 //! - [`replay`]: computes the messages that result from a log, independently of the product.
+//! - [`erased_texts`]: checks that obsolete texts have left the log.
 //! - [`final_state`]: the checks after all faults have healed.
 
+pub mod erased_texts;
 pub mod final_state;
 pub mod history;
 pub mod replay;

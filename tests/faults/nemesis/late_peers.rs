@@ -86,7 +86,7 @@ async fn remove(world: &Cluster, at: usize, user: &mut User) -> Result<()> {
     Ok(())
 }
 
-async fn wait_for_sign_in(node: usize, user: &mut User, succeeds: bool) -> Result<()> {
+pub(super) async fn wait_for_sign_in(node: usize, user: &mut User, succeeds: bool) -> Result<()> {
     let deadline = Instant::now() + SETTLE_DEADLINE;
     while Connection::open(network::client_address(node), user)
         .await

@@ -3,6 +3,7 @@
 
 mod clock;
 mod disk_full;
+mod erasing;
 mod lag;
 mod late_peers;
 mod nats_servers;
@@ -24,6 +25,7 @@ use crate::options::{Fault, Options};
 use crate::store;
 use nats_servers::{A_MINUTE_MS, BRIEFLY_MS};
 
+pub use erasing::check_erased;
 pub use lag::{BULK_ROOM, LAG_EVENTS};
 
 /// The shortest and the longest pause before each fault, in milliseconds.
@@ -83,6 +85,7 @@ pub async fn inject(world: &mut Cluster, fault: Fault) -> Result<()> {
         Fault::Restore => restore::restore_folder(world).await,
         Fault::Rollback => restore::restore_disk(world).await,
         Fault::LatePeers => late_peers::restore_before_late_peers(world).await,
+        Fault::Erase => erasing::erase_person(world).await,
         Fault::PowerCut => power_loss::cut_one(world).await,
         Fault::Blackout => power_loss::cut_all(world).await,
         Fault::ServerKill => nats_servers::kill(world, 1, BRIEFLY_MS).await,

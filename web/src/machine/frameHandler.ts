@@ -85,6 +85,7 @@ export function onFrame(context: UpdateContext, frame: ServerFrame): void {
     case "successor":
     case "password_replaced":
     case "retention":
+    case "expired":
       context.state.rareFrames.push(frame);
   }
 }

@@ -6,6 +6,7 @@ import type { Frame } from "../protocol/frames";
 import { sanitizeLine } from "../text/sanitize";
 import { momentText } from "../text/time";
 import { onRetentionNotice } from "./commands/retention";
+import { onExpired } from "./rooms/expiry";
 import { openInBackground } from "./rooms/roomNotices";
 import { findOrAddRoom, isWatched, signedName, isActiveTab, type RareFrame } from "./model/state";
 import type { UpdateContext } from "./model/updateContext";
@@ -40,6 +41,8 @@ function handleRareFrame(context: UpdateContext, frame: RareFrame): void {
       );
     case "password_replaced":
       return onPasswordReplaced(context, frame);
+    case "expired":
+      return onExpired(context, frame);
     case "retention":
       // A frame with `re` answers `/retain`, whose callback has handled it.
       if (frame.re === undefined) onRetentionNotice(context, frame);

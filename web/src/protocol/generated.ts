@@ -260,6 +260,23 @@ export type Done = { re?: Re,
 ts?: Ts, origin?: Origin, seq?: number, };
 
 /**
+ * What erasing a person has removed, or would remove.
+ */
+export type Erased = { user: string, uid: Uid, 
+/**
+ * The names of the person's former guest accounts and imported accounts, which are erased too.
+ */
+former: Array<string>, messages: number, reactions: number, devices: number, 
+/**
+ * False if the node has only counted.
+ */
+done: boolean, 
+/**
+ * The nodes that have not confirmed the decision. They erase their copies when they learn of it.
+ */
+nodes: Array<UnconfirmedNode>, };
+
+/**
  * The codes of `error` frames; `docs/PROTOCOL.md` says when each is used.
  */
 export type ErrorCode = "bad_json" | "bad_frame" | "unknown_type" | "line_too_long" | "not_utf8" | "not_joined" | "bad_name" | "name_taken" | "bad_password" | "bad_token" | "bad_room" | "no_such_room" | "not_in_room" | "forbidden" | "no_such_message" | "no_such_user" | "empty_text" | "text_too_long" | "bad_nonce" | "rate_limited" | "too_many_connections" | "unavailable" | "internal";
@@ -301,12 +318,16 @@ note?: string,
 /**
  * The linked nodes that lack many of this node's events.
  */
-behind: Array<string>, };
+behind: Array<string>, } | { "type": "erased" } & Erased | { "type": "expired", 
+/**
+ * Absent for all rooms and conversations.
+ */
+room?: string, before: Ts, };
 
 /**
  * A request that came after version 0.2.0. An older node answers it with `unknown_type`.
  */
-export type ExtensionRequest = { "type": "list_rooms", after?: string, } | { "type": "list_people", after?: string, guests?: boolean, } | { "type": "node_state", };
+export type ExtensionRequest = { "type": "list_rooms", after?: string, } | { "type": "list_people", after?: string, guests?: boolean, } | { "type": "node_state", } | { "type": "erase", user: UserRef, confirm?: boolean, };
 
 export type Gap = { room: string, since: VersionVector, };
 
@@ -970,4 +991,6 @@ export const FRAME_CHECKS = {
   rooms_page: check.objectOf({ rooms: check.arrayOf(isRoomInfo), next: check.optional(check.text), re: check.optional(isRe) }),
   people_page: check.objectOf({ people: check.arrayOf(isPersonInfo), access: check.text, next: check.optional(check.text), re: check.optional(isRe) }),
   node_state: check.objectOf({ node: check.text, serves: check.boolean, note: check.optional(check.text), behind: check.arrayOf(check.text), re: check.optional(isRe) }),
+  erased: check.objectOf({ user: check.text, uid: check.text, former: check.arrayOf(check.text), messages: check.number, reactions: check.number, devices: check.number, done: check.boolean, nodes: check.arrayOf(isUnconfirmedNode), re: check.optional(isRe) }),
+  expired: check.objectOf({ room: check.optional(check.text), before: check.number, re: check.optional(isRe) }),
 };

@@ -15,6 +15,8 @@ function describeChange(did: string, user: string): string | null {
   switch (did) {
     case "remove":
       return `removed ${user}`;
+    case "erase":
+      return `erased the messages, reactions and devices of ${user}`;
     case "let in again":
       return `let ${user} in again`;
     case "rank owner":

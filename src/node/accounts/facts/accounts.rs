@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
 use super::decide::{Decision, Decisions, Register};
+use super::erasures::Erasures;
 use super::former_users::FormerUserRecords;
 use super::imported_people::ImportedPeople;
 use super::lost_passwords::LostPasswords;
@@ -115,6 +116,7 @@ pub struct Accounts {
     former_users: Arc<FormerUserRecords>,
     pub imported: Arc<ImportedPeople>,
     pub retention: Retention,
+    pub(crate) erased: Erasures,
     /// The outgoing webhooks, with their names.
     pub forwards: Vec<(UserName, Forward)>,
     /// Decisions (facts) that do not count, for example because their author had lost the necessary rank on another
@@ -128,6 +130,7 @@ impl Accounts {
             void: decisions.void.clone(),
             imported: Arc::new(ImportedPeople::new(decisions)),
             retention: Retention::new(decisions),
+            erased: Erasures::new(decisions),
             ..Accounts::default()
         };
         let mut names: Vec<(Ts, Uid, UserName)> = Vec::new();

@@ -7,6 +7,7 @@
 
 mod accounts;
 mod decide;
+mod erasures;
 mod former_users;
 mod imported_people;
 mod lost_passwords;

@@ -156,6 +156,14 @@ impl Replication {
 
     /// Adds a link to the node that writes its events to the log `origin`.
     pub fn link_up(&mut self, now: Moment, link: LinkId, origin: Origin) -> Vec<Effect> {
+        if self.recent.may_have_erased_texts() {
+            // The new peer pulls from the store instead, where these texts are erased.
+            let (held, peers) = (&self.held, &self.peers);
+            self.recent.forget_until(|origin| {
+                let confirmed = peers.values().map(|peer| peer.held_seq(origin));
+                confirmed.fold(held.get(origin), Seq::min)
+            });
+        }
         self.peers.insert(link, Peer::new(now, origin));
         self.broadcast_vectors(now)
     }

@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use super::limits::RECENT_BYTES_MAX;
 use crate::protocol::peer::event_bytes_max;
-use crate::protocol::{Event, Origin, Seq};
+use crate::protocol::{Body, Event, Origin, Seq};
 
 /// The recent events of each log, without gaps. Beyond `RECENT_BYTES_MAX`, the events that were added first are
 /// removed.
@@ -67,6 +67,24 @@ impl RecentEvents {
         if log.is_empty() {
             self.logs.remove(origin);
         }
+    }
+
+    /// Returns whether an edit or a deletion may have made the text of an event in memory obsolete.
+    pub fn may_have_erased_texts(&self) -> bool {
+        let mut events = self.logs.values().flatten();
+        events.any(|event| matches!(event.body, Body::Edit { .. } | Body::Delete { .. }))
+    }
+
+    /// Removes the events of each log up to the sequence number that `last` returns for it.
+    pub fn forget_until(&mut self, last: impl Fn(&Origin) -> Seq) {
+        for (origin, log) in &mut self.logs {
+            let last = last(origin);
+            while let Some(first) = log.pop_front_if(|event| event.seq <= last) {
+                self.bytes -= event_bytes_max(&first);
+            }
+            shorten(&mut self.order, origin, log.len());
+        }
+        self.logs.retain(|_, log| !log.is_empty());
     }
 
     fn forget_oldest(&mut self) {

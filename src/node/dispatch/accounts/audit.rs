@@ -208,8 +208,8 @@ fn describe(change: &Change) -> Option<(String, Option<Uid>)> {
         | Change::TicketUsed { .. }
         | Change::DeviceSignedOut { .. }
         | Change::OtherDevicesSignedOut { .. }
-        | Change::Successor { .. }
-        | Change::Unknown(_) => return None,
+        | Change::Successor { .. } => return None,
+        Change::Unknown(_) => ("erase".to_owned(), Some(change.erased_user()?)),
     };
     Some((did, user))
 }

@@ -3,6 +3,7 @@
 mod apps;
 mod audit;
 mod devices;
+mod erasing;
 mod former_user;
 mod imported_people;
 mod moderation;
@@ -18,6 +19,7 @@ use std::sync::Arc;
 pub(super) use muting::deleter;
 
 pub(super) use apps::app_of_token;
+pub(super) use erasing::erase;
 pub(super) use former_user::{return_to_guest, returning_guest};
 pub(in crate::node) use imported_people::{claim, import_people, imported_people};
 pub(super) use moderation::people_page;

@@ -149,6 +149,15 @@ pub(super) async fn remove(
     };
     let rank = shared.accounts.look(|accounts| accounts.rank(&uid));
     actor.require_above(rank, name.as_str())?;
+    if !on
+        && shared
+            .accounts
+            .look(|accounts| accounts.erased.contains(&uid))
+    {
+        return Err(forbidden(format!(
+            "{name} was erased, which is final; the person can come back with a new account"
+        )));
+    }
     shared.check_facts_possible()?;
     let maker = uid.clone();
     let change = Change::Removed { uid, removed: on };

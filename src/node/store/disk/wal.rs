@@ -58,7 +58,7 @@ const CHECK_EVERY_EVENTS: u64 = 512;
 const CHECK_EVERY_COMMITS: u32 = 64;
 
 /// Extends the file of the write-ahead log with zeros after its content. SQLite ignores the zeros. When SQLite later
-/// overwrites them, the file system needs no new blocks, so a commit is nearly twice as fast. Call this before any
+/// overwrites them, the file system needs no new blocks, so a commit is nearly twice as fast. Call this while no
 /// connection writes. If the disk is full, the file keeps its length.
 fn preallocate_wal(log: &Path) {
     let lengthened = OpenOptions::new()
@@ -120,6 +120,7 @@ fn fill_with_zeros(file: &File, from: u64, end: u64) -> io::Result<()> {
 
 /// The writer's handle for starting checkpoints, which copy the write-ahead log into the database file.
 pub(crate) struct Checkpointer {
+    path: PathBuf,
     wake: Option<SyncSender<()>>,
     thread: Option<JoinHandle<()>>,
     /// Held during a checkpoint, so that the writer's thread and the checkpoint thread never run checkpoints at the
@@ -161,6 +162,7 @@ impl Checkpointer {
             })
             .map_err(|error| StoreError::Unavailable(format!("no thread: {error}")))?;
         Ok(Checkpointer {
+            path: path.to_owned(),
             wake: Some(wake),
             thread: Some(thread),
             copy_lock: copying,
@@ -168,6 +170,22 @@ impl Checkpointer {
             commits: 0,
             pause: None,
         })
+    }
+
+    /// Copies the whole write-ahead log into the database file, and replaces its content by zeros. The writer calls this
+    /// between two transactions, with its own connection.
+    ///
+    /// # Errors
+    /// `Busy`, if a reader still needs the write-ahead log; `Unavailable`.
+    pub(crate) fn clear(&self, conn: &Connection) -> Result<(), StoreError> {
+        let _copying = lock(&self.copy_lock);
+        // The first checkpoint does not wait. So a backup, which reads for minutes, does not delay the writer.
+        let pages = checkpoint(conn, "PASSIVE")?;
+        if pages.copied < pages.total || checkpoint(conn, "TRUNCATE")?.busy {
+            return Err(StoreError::Busy);
+        }
+        preallocate_wal(&self.path);
+        Ok(())
     }
 
     /// Starts a checkpoint if the write-ahead log is too long. Checks the length only every `CHECK_EVERY_EVENTS` events

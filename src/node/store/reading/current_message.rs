@@ -9,6 +9,7 @@ use crate::node::store::tables::event_rows::StoredPosition;
 use crate::node::store::tables::interner::Interner;
 use crate::node::store::writing::commit::UpdateKind;
 use crate::node::store::writing::registers;
+use crate::protocol::erasure::shown_text;
 use crate::protocol::names::name_from_stored;
 use crate::protocol::server::{Message, MessageUpdate};
 use crate::protocol::{Body, Event, MessageId, Nonce, Ts, Uid};
@@ -81,7 +82,7 @@ pub(crate) fn read_message(
         nonce,
     };
     if !message.deleted {
-        message.text = Some(column(if edited.is_some() { 12 } else { 7 })?.to_owned());
+        message.text = Some(shown_text(column(if edited.is_some() { 12 } else { 7 })?));
         message.edited = edited.map(Ts);
     }
     if deleted == Some(false) {
@@ -140,7 +141,7 @@ pub(crate) fn new_message(event: &Event, late: bool) -> Option<Message> {
         ts: event.ts,
         origin: event.origin.clone(),
         seq: event.seq,
-        text: Some(text.as_str().to_owned()),
+        text: Some(shown_text(text.as_str())),
         nonce: event.nonce.clone(),
         reply_to: reply_to.clone(),
         edited: None,

@@ -314,6 +314,9 @@ impl Reader {
         for event in events {
             if event.body.is_tombstone() {
                 expired.update(&event.seq.to_le_bytes());
+            } else if event.body.is_erased() {
+                // Version 0.2.0 never calculates this, so it does not compare its copy with an erased one.
+                expired.update(b"erased").update(&event.seq.to_le_bytes());
             }
             serde_json::to_writer(&mut hasher, &*event).map_err(StoreError::damaged("an event"))?;
             hasher.update(b"\n");

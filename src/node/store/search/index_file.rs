@@ -40,9 +40,11 @@ const READER_CACHE_KIB: i64 = 4 * 1024;
 /// - `docs`: the words of each message. Its `rowid` rises with the message's time (see [`first_id_at`]). The texts
 ///   themselves are only in the log.
 /// - `places`: the event in the log that belongs to each `rowid` of `docs`.
-/// - `terms`: every word that was ever in the index, except short ones, for searches by prefix.
+/// - `terms`: the words in the index, except short ones, for searches by prefix.
 /// - `progress`: the last indexed event of each origin. These events also show whether the index belongs to this log.
 /// - `rooms`: the log's numbers for the rooms in `docs`.
+///
+/// The module `purge` adds a table of its own.
 const TABLES: &str = "
 CREATE VIRTUAL TABLE docs USING fts5(
   words, content='', contentless_delete=1, prefix='2 3', tokenize='ascii');
@@ -201,7 +203,7 @@ pub(super) fn progress(conn: &Connection) -> Result<BTreeMap<Oid, i64>, IndexErr
 }
 
 /// Returns whether the index was built from this log, and uses the same numeric ids for rooms and origins as the log.
-/// Logged events never change, so of each origin's events only the last indexed one needs to be compared.
+/// Logged events keep their time and nonce, so of each origin's events only the last indexed one needs to be compared.
 fn matches_log(conn: &Connection, log: &Reader) -> Result<bool, IndexError> {
     let mut select = conn.prepare("SELECT oid, name, seq, ts, uid, nonce FROM progress")?;
     let mut rows = select.query([])?;

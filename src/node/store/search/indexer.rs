@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet, HashSet};
 use rusqlite::{Connection, OptionalExtension, Transaction, TransactionBehavior};
 
 use super::index_file::{self, IDS_PER_TS, IndexError, first_id_at};
+use super::purge::purge;
 use super::words::{self, words};
 use crate::node::store::error::StoreError;
 use crate::node::store::reading::current_message::MESSAGE_JOINS;
@@ -19,7 +20,7 @@ use crate::protocol::{MessageId, Origin, RoomKey, Seq, UserName, VersionVector};
 
 /// Greatest number of events that one transaction adds to the index. This takes some tens of milliseconds, so a search
 /// that waits for the indexer is hardly delayed.
-const BATCH_EVENTS_MAX: usize = 1024;
+pub(super) const BATCH_EVENTS_MAX: usize = 1024;
 
 /// The table `terms` lists words for searches by prefix. The indexer caches the words that it has written there, so
 /// that it does not write them again. It clears the cache when the cache exceeds this many words.
@@ -105,6 +106,12 @@ impl Index {
         }
         self.terms.extend(new_terms);
         Ok(batch.events)
+    }
+
+    /// See [`purge`].
+    pub(super) fn purge(&mut self, log: &Reader, erasures: i64) -> Result<(), IndexError> {
+        self.terms.clear();
+        purge(&self.conn, log, erasures)
     }
 }
 

@@ -9,11 +9,12 @@
 //! # Reading order
 //!
 //! `words` (how texts are split into words), `query` (what the user typed), `index_file` (the tables),
-//! `indexer` (fills the tables from the log), `find` (runs a search).
+//! `indexer` (fills the tables from the log), `find` (runs a search), `purge` (removes erased words).
 
 mod find;
 mod index_file;
 mod indexer;
+mod purge;
 mod query;
 #[cfg(test)]
 mod tests;
@@ -29,6 +30,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
 
 pub use query::Query;
 
+use super::erasing::{erasure_count, pause_after_wipe};
 use super::error::StoreError;
 use super::reading::pages::Page;
 use super::reading::reader::Reader;
@@ -116,8 +118,10 @@ struct Signals {
     wanted: bool,
     /// A search found the index damaged.
     damaged: bool,
-    /// Messages have expired, and their words must leave the file.
+    /// The index is to be replaced by a new one.
     outdated: bool,
+    /// Texts were erased, and their words must leave the file.
+    erased: bool,
 }
 
 impl SearchService {
@@ -208,6 +212,10 @@ impl SearchService {
         self.state.signal(|told| told.outdated = true);
     }
 
+    pub(super) fn purge(&self) {
+        self.state.signal(|told| told.erased = true);
+    }
+
     /// Ends the thread, and waits for it to finish its current work.
     pub(super) async fn stop(&self) {
         self.state.signal(|told| told.stop = true);
@@ -266,9 +274,17 @@ impl SearchState {
     fn follow_log(&self) -> Result<(), IndexError> {
         let log = Reader::new(schema::open_reader(&self.log)?);
         let mut index = Index::open(&self.path, &log)?;
+        // The last run may have ended before its purge.
+        lock(&self.signals).erased = true;
+        let mut purge_from = Instant::now();
         loop {
             let seen = self.shared.events.load(Ordering::Relaxed);
             let began = Instant::now();
+            let is_purge_due =
+                began >= purge_from && std::mem::take(&mut lock(&self.signals).erased);
+            let erasures = is_purge_due
+                .then(|| erasure_count(log.conn()))
+                .transpose()?;
             let events = index.index_next(&log)?;
             let indexed = index.version_vector(&log)?;
             self.progress.send_modify(|progress| {
@@ -279,12 +295,21 @@ impl SearchState {
             if lock(&self.signals).damaged {
                 return Err(IndexError::Damaged("it cannot be read".to_owned()));
             }
+            match erasures {
+                Some(erasures) if events < indexer::BATCH_EVENTS_MAX => {
+                    purge_from = self.purge_index(&mut index, &log, erasures)?;
+                    continue;
+                }
+                Some(_) => lock(&self.signals).erased = true,
+                None => {}
+            }
             if events > 0 {
                 self.throttle(began, seen);
             } else {
                 while self.shared.events.load(Ordering::Relaxed) == seen
                     && !self.wait(POLL_INTERVAL, |told| {
-                        told.stop || told.wanted || told.damaged || told.outdated
+                        let purges = told.erased && Instant::now() >= purge_from;
+                        told.stop || told.wanted || told.damaged || told.outdated || purges
                     })
                 {}
             }
@@ -294,6 +319,26 @@ impl SearchState {
                 return Ok(());
             }
         }
+    }
+
+    /// Purges the index, and returns the earliest time for the next purge. Searches go on if it fails for lack of space.
+    fn purge_index(
+        &self,
+        index: &mut Index,
+        log: &Reader,
+        erasures: i64,
+    ) -> Result<Instant, IndexError> {
+        let began = Instant::now();
+        let pause_min = match index.purge(log, erasures) {
+            Ok(()) => Duration::ZERO,
+            Err(IndexError::Unavailable(error)) => {
+                tracing::warn!(%error, "cannot remove deleted words from the search index; trying again");
+                lock(&self.signals).erased = true;
+                RETRY_AFTER
+            }
+            Err(error) => return Err(error),
+        };
+        Ok(Instant::now() + pause_after_wipe(began.elapsed()).max(pause_min))
     }
 
     /// Pauses after some work, to leave the processor and the disk to the rest of the node. If a search begins to wait

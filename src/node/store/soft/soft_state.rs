@@ -9,6 +9,7 @@
 use rusqlite::{Connection, OptionalExtension, Row};
 
 use super::device_rows;
+use crate::node::store::erasing::meta_number;
 use crate::node::store::error::StoreError;
 use crate::node::store::reading::reader::Reader;
 use crate::node::store::writing::log::Log;
@@ -17,6 +18,9 @@ use crate::protocol::register::{self, Register, Switch, Value};
 use crate::protocol::retired::{RETIRED, RetiredEntry};
 use crate::protocol::soft::{SoftPage, SoftRow};
 use crate::protocol::{NameKey, Origin, RoomKey, RoomName, Seq, Ts, Uid, UserName, VersionVector};
+
+/// The key in the table `meta` of a revision number that was given, although no row may have it any more.
+pub(in crate::node::store) const REV_FLOOR_KEY: &str = "soft_rev";
 
 /// Returns the highest revision number (`rev`) in the soft state: rooms, names, read markers and devices.
 pub(crate) fn greatest_rev(conn: &Connection) -> Result<i64, StoreError> {
@@ -29,7 +33,7 @@ pub(crate) fn greatest_rev(conn: &Connection) -> Result<i64, StoreError> {
         [],
         |row| row.get::<_, i64>(0),
     )?;
-    Ok(rev.max(of_devices))
+    Ok(rev.max(of_devices).max(meta_number(conn, REV_FLOOR_KEY)?))
 }
 
 impl Log {

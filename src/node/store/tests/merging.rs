@@ -32,7 +32,7 @@ impl TestStore {
         self.committed().into_iter().map(|c| c.outcome).collect()
     }
 
-    fn dump(&self) -> String {
+    pub(super) fn dump(&self) -> String {
         self.store.read_blocking(|reader| reader.dump()).unwrap()
     }
 }

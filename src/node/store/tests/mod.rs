@@ -3,6 +3,7 @@
 mod current_message;
 mod data_folder;
 mod disk_limits;
+mod erasing;
 mod expiry;
 mod merging;
 mod message_id_index;

@@ -7,11 +7,12 @@
 //! and limit: the `seq` up to which all events have expired.
 
 use rusqlite::OptionalExtension;
+use rusqlite::types::Value;
 
 use super::log::Log;
 use super::merge::remove_from_timeline;
+use crate::node::store::erasing::{meta_number, set_meta_number};
 use crate::node::store::error::StoreError;
-use crate::node::store::reading::reader::Reader;
 use crate::node::store::tables::event_rows::{StoredPosition, kind};
 use crate::node::store::tables::interner::{Oid, Rid, all_oids};
 use crate::node::store::tables::schema::{EXPIRY_VERSION, raise_version};
@@ -41,16 +42,6 @@ struct OldEvent {
     message: String,
 }
 
-impl Reader {
-    /// Returns whether any event in the log has expired.
-    pub(crate) fn has_tombstones(&self) -> Result<bool, StoreError> {
-        let version: i64 = self
-            .conn()
-            .pragma_query_value(None, "user_version", |row| row.get(0))?;
-        Ok(version >= EXPIRY_VERSION)
-    }
-}
-
 impl Log {
     /// Deletes the next messages that were written before `cutoff`: in `room`, or everywhere if `room` is `None`.
     pub(crate) fn expire(&self, room: Option<&RoomKey>, cutoff: Ts) -> Result<Expired, StoreError> {
@@ -61,48 +52,36 @@ impl Log {
             Some(None) => return Ok(Expired::default()),
             rid => rid.flatten(),
         };
-        // With this setting, SQLite overwrites freed space with zeros.
-        self.conn.pragma_update(None, "secure_delete", true)?;
-        let expired = self.expire_batch(rid, cutoff);
-        self.conn.pragma_update(None, "secure_delete", false)?;
-        expired
-    }
-
-    fn expire_batch(&self, rid: Option<Rid>, cutoff: Ts) -> Result<Expired, StoreError> {
-        let (mut events, mut left) = (0, BATCH_EVENTS_MAX);
+        let (mut expired, mut left) = (Vec::new(), BATCH_EVENTS_MAX);
         for oid in all_oids(&self.conn)? {
             let cursor = format!(
                 "expired/{}/{oid}",
                 rid.map_or("all".to_owned(), |rid| rid.to_string())
             );
-            let candidates = self.candidates(rid, oid, self.cursor(&cursor)?, cutoff, left)?;
+            let candidates =
+                self.candidates(rid, oid, meta_number(&self.conn, &cursor)?, cutoff, left)?;
             let Some(last) = candidates.last() else {
                 continue;
             };
             for candidate in &candidates {
-                events += self.expire_event(candidate, cutoff)?;
+                for position in self.expire_event(candidate, cutoff)? {
+                    remove_from_timeline(&self.conn, candidate.rid, position)?;
+                    expired.push(position);
+                }
             }
-            self.conn
-                .prepare_cached("INSERT OR REPLACE INTO meta (key, value) VALUES (?1, ?2)")?
-                .execute((cursor, last.position.seq))?;
+            set_meta_number(&self.conn, &cursor, last.position.seq)?;
             left -= candidates.len();
             if left == 0 {
                 break;
             }
         }
+        let events = self.replace_by_tombstones(&expired)?;
         if events > 0 {
+            self.note_erasure()?;
             raise_version(&self.conn, EXPIRY_VERSION)?;
         }
         let more = left == 0;
         Ok(Expired { events, more })
-    }
-
-    fn cursor(&self, key: &str) -> Result<i64, StoreError> {
-        let seq = self
-            .conn
-            .prepare_cached("SELECT CAST(value AS INTEGER) FROM meta WHERE key = ?1")?
-            .query_row([key], |row| row.get(0));
-        Ok(seq.optional()?.unwrap_or(0))
     }
 
     /// Returns up to `limit` events of the origin `oid` that follow `seq` and were written before `cutoff`.
@@ -148,11 +127,15 @@ impl Log {
         Ok(found)
     }
 
-    /// Deletes the message that the event creates or changes, with all its updates. Returns the number of events that
-    /// have lost their content.
-    fn expire_event(&self, event: &OldEvent, cutoff: Ts) -> Result<usize, StoreError> {
+    /// Deletes the message that the event creates or changes, with all its updates. Returns the events that have to
+    /// become tombstones.
+    fn expire_event(
+        &self,
+        event: &OldEvent,
+        cutoff: Ts,
+    ) -> Result<Vec<StoredPosition>, StoreError> {
         if matches!(event.kind, kind::TOPIC | kind::EXPIRED) {
-            return Ok(0);
+            return Ok(Vec::new());
         }
         let id = MessageId::parse(&event.message).map_err(StoreError::damaged("a target"))?;
         let (uid, nonce) = (id.uid(), id.nonce());
@@ -163,8 +146,8 @@ impl Log {
         {
             // The message with this id is newer or in another room, so it stays, and so do its updates.
             return match event.kind {
-                kind::MESSAGE => self.overwrite(event.rid, event.position),
-                _ => Ok(0),
+                kind::MESSAGE => Ok(vec![event.position]),
+                _ => Ok(Vec::new()),
             };
         }
         let mut positions: Vec<StoredPosition> = self
@@ -180,17 +163,31 @@ impl Log {
         }
         positions.extend(message.map(|message| message.position));
         positions.push(event.position);
-        let overwrite = |position| self.overwrite(event.rid, position);
-        positions.into_iter().map(overwrite).sum()
+        Ok(positions)
     }
 
-    /// Turns the event at this position into a tombstone. Returns 0 if it is one already, and otherwise 1.
-    fn overwrite(&self, rid: Rid, at: StoredPosition) -> Result<usize, StoreError> {
-        remove_from_timeline(&self.conn, rid, at)?;
-        let mut update = self.conn.prepare_cached(
-            "UPDATE events SET kind = ?3, target = NULL, text = '', active = NULL
-             WHERE oid = ?1 AND seq = ?2 AND kind <> ?3",
+    /// Turns the events into tombstones, and returns how many were none before. Deletes all rows before it inserts the new
+    /// ones, because SQLite frees no page when rows only become shorter.
+    fn replace_by_tombstones(&self, positions: &[StoredPosition]) -> Result<usize, StoreError> {
+        let mut delete = self.conn.prepare_cached(
+            "DELETE FROM events WHERE oid = ?1 AND seq = ?2 AND kind <> ?3
+             RETURNING oid, seq, ts, rid, uid, name, nonce",
         )?;
-        Ok(update.execute((at.oid, at.seq, kind::EXPIRED))?)
+        let mut kept: Vec<Vec<Value>> = Vec::new();
+        for at in positions {
+            let columns = delete.query_row((at.oid, at.seq, kind::EXPIRED), |row| {
+                (0..7).map(|column| row.get(column)).collect()
+            });
+            kept.extend(columns.optional()?);
+        }
+        let mut insert = self.conn.prepare_cached(&format!(
+            "INSERT INTO events (oid, seq, ts, rid, uid, name, nonce, kind, text)
+             VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, {}, '')",
+            kind::EXPIRED
+        ))?;
+        for columns in &kept {
+            insert.execute(rusqlite::params_from_iter(columns))?;
+        }
+        Ok(kept.len())
     }
 }

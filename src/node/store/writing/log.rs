@@ -2,6 +2,7 @@
 //! in order, and rejects invalid edits, deletions and reactions. The code runs on the writer's thread, inside the
 //! writer's transaction.
 
+use std::cell::Cell;
 use std::collections::HashMap;
 use std::sync::Arc;
 
@@ -13,6 +14,7 @@ use super::merge::{self, Merge};
 use super::registers;
 use crate::node::store::disk::high_water_mark::HighWaterMark;
 use crate::node::store::disk::origin;
+use crate::node::store::erasing;
 use crate::node::store::error::StoreError;
 use crate::node::store::soft::device_rows;
 use crate::node::store::tables::event_rows::StoredPosition;
@@ -53,6 +55,8 @@ pub(crate) struct Log {
     /// next transaction begins, the store switches to a new origin. Otherwise new events would reuse the sequence
     /// numbers of events that peers already have.
     is_origin_abandoned: bool,
+    /// Whether the open transaction has erased something.
+    pub(crate) has_erased: Cell<bool>,
 }
 
 /// An appended event and its visible effect.
@@ -72,6 +76,7 @@ impl Log {
         mark: HighWaterMark,
         clock: Arc<dyn Clock>,
     ) -> Result<Log, StoreError> {
+        erasing::prepare_file(&conn)?;
         device_rows::add_missing_column(&conn)?;
         let names = Interner::default();
         let own = origin::load_or_create(&conn, &names, node, identity, &mark)?;
@@ -89,6 +94,7 @@ impl Log {
             last_fact: 0,
             high_water_mark: mark,
             is_origin_abandoned: false,
+            has_erased: Cell::new(false),
         };
         log.begin()?;
         log.conn.execute_batch("ROLLBACK")?;

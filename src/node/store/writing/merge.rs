@@ -8,6 +8,7 @@
 //! - Of the edits of a message, the one with the greatest `(ts, origin)` wins. The same holds for the reactions of one
 //!   user with one emoji, and for the topics of a room.
 //! - A deletion is final.
+//! - An edit whose text was erased changes nothing, because some node has a later edit or a deletion.
 //! - Updates may arrive before their message. The store keeps them, and applies them when the message arrives.
 //! - Only the author may edit or delete a message. The message's id names the author, so the store can check this even
 //!   if it does not have the message yet.
@@ -16,6 +17,7 @@ use rusqlite::{Connection, OptionalExtension};
 
 use super::commit::{Outcome, UpdateKind};
 use super::registers::message_changes;
+use crate::node::store::erasing::remember_duplicate;
 use crate::node::store::error::StoreError;
 use crate::node::store::reading::current_message;
 use crate::node::store::tables::event_rows::{self, StoredPosition, topic_target};
@@ -79,6 +81,7 @@ impl Merge<'_> {
                 return Ok(Outcome::Hidden);
             }
             remove_from_timeline(self.conn, standing.rid, standing.position)?;
+            remember_duplicate(self.conn, &format!("{uid}.{nonce}"), standing.position)?;
         }
         let late = !event.origin.is_of_import() && self.is_late(rid, place.ts)?;
         self.message_positions.insert(
@@ -164,7 +167,8 @@ impl Merge<'_> {
                 place.seq,
                 &target,
             ))?;
-        if let Some((_, target_before)) = &before {
+        if let Some((later_copy, target_before)) = &before {
+            remember_duplicate(self.conn, target_before, *later_copy)?;
             // The log already had a later copy of this update. The update now moves to the earlier position, where it
             // may lose against another update. So the store recomputes the state of the message or topic.
             self.rebuild(target_before)?;

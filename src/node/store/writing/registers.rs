@@ -30,6 +30,9 @@ impl Merge<'_> {
     ) -> Result<bool, StoreError> {
         match &event.body {
             Body::Message { .. } => Ok(false),
+            Body::Edit { id, .. } if event.body.is_erased() => {
+                self.change_message(id, place, |_, _| false)
+            }
             Body::Edit { id, .. } => self.change_message(id, place, |changed, later| {
                 if later {
                     changed.edit = Some(place);

@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicI64, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Instant;
 
-use tokio::sync::{mpsc, oneshot, watch};
+use tokio::sync::{Notify, mpsc, oneshot, watch};
 
 use super::commit::{BeforeCommit, Committed, Ingested, NewEvent, WriteReceipt};
 use super::expiry::Expired;
@@ -15,6 +15,7 @@ use crate::lock::lock;
 use crate::node::store::day_index::DayIndex;
 use crate::node::store::disk::data_folder::FolderLock;
 use crate::node::store::disk::wal::Checkpointer;
+use crate::node::store::erasing::{self, Findings, WipeStep};
 use crate::node::store::error::StoreError;
 use crate::node::store::retirement::{INDEXED_FROM_LOGS, SharedDayIndex};
 use crate::node::store::stats::Counters;
@@ -52,6 +53,13 @@ pub(crate) enum WriteRequest {
     BeginNewOrigin(ReplySender<Origin>),
     /// Deletes messages before this time, in one room or in all.
     Expire(Option<RoomKey>, Ts, ReplySender<Expired>),
+    Erase(Box<Findings>, ReplySender<()>),
+    Wipe(WipeStep, ReplySender<bool>),
+    /// Empties the write-ahead log after the commit. With `vacuum`, first rewrites the whole file.
+    ClearWal {
+        vacuum: bool,
+        reply: ReplySender<()>,
+    },
     /// Ends the writer's thread, which answers after it has closed the log.
     Close(oneshot::Sender<()>),
     #[cfg(test)]
@@ -66,8 +74,11 @@ impl WriteRequest {
             WriteRequest::Ingest(events, ..) => events.len(),
             WriteRequest::MergeSoft(rows, _) => rows.len(),
             WriteRequest::StoreFacts(facts, ..) => facts.len(),
-            // An expiry is much work, so no further request joins its transaction.
-            WriteRequest::Expire(..) => BATCH_EVENTS_MAX,
+            // These are much work, so no further request joins their transaction.
+            WriteRequest::Expire(..)
+            | WriteRequest::Erase(..)
+            | WriteRequest::Wipe(..)
+            | WriteRequest::ClearWal { .. } => BATCH_EVENTS_MAX,
             WriteRequest::Submit(..) | WriteRequest::BeginNewOrigin(_) | WriteRequest::Close(_) => {
                 1
             }
@@ -82,6 +93,8 @@ pub(crate) struct SharedState {
     /// Sends this node's events to other nodes before they are committed here, so that all disks write at the same
     /// time.
     pub(crate) before_commit: OnceLock<Box<dyn BeforeCommit>>,
+    pub(crate) erasing_wanted: Notify,
+    pub(crate) wiping_wanted: Notify,
     pub(crate) held: Mutex<VersionVector>,
     pub(crate) day_index: SharedDayIndex,
     pub(crate) origin: Mutex<Origin>,
@@ -116,6 +129,7 @@ struct Batch {
     /// The first error that makes the whole transaction fail. The writer then rolls the transaction back, and answers
     /// all its requests with an error.
     error: Option<StoreError>,
+    clear_wal: Option<(bool, ReplySender<()>)>,
     close: Option<oneshot::Sender<()>>,
 }
 
@@ -186,7 +200,17 @@ impl Writer {
             self.checkpoints
                 .after_commit(&self.log.conn, written as u64);
         }
+        if let Some((vacuum, reply)) = batch.clear_wal {
+            let _ = reply.send(self.clear_wal(vacuum));
+        }
         batch.close
+    }
+
+    fn clear_wal(&self, vacuum: bool) -> Result<(), StoreError> {
+        if vacuum {
+            self.log.conn.execute_batch("VACUUM")?;
+        }
+        self.checkpoints.clear(&self.log.conn)
     }
 
     /// Passes this node's new events to the peers before the commit, so that the peers' disks write at the same time as
@@ -231,6 +255,12 @@ impl Writer {
         });
         self.shared.events.fetch_add(written, Ordering::Relaxed);
         self.shared.counters.record_commit(received, written);
+        if committed.iter().any(erasing::may_need_erasing) {
+            self.shared.erasing_wanted.notify_one();
+        }
+        if self.log.has_erased.take() {
+            self.shared.wiping_wanted.notify_one();
+        }
         if !committed.is_empty() {
             // Sending fails only if the node is shutting down and nobody reads the committed events any more. The
             // writer then continues to store events.
@@ -279,6 +309,11 @@ impl Writer {
             WriteRequest::Expire(room, cutoff, reply) => {
                 batch.run(reply, |_| log.expire(room.as_ref(), cutoff).map(Ok));
             }
+            WriteRequest::Erase(found, reply) => {
+                batch.run(reply, |events| erase(log, *found, events).map(Ok));
+            }
+            WriteRequest::Wipe(step, reply) => batch.run(reply, |_| log.wipe(step).map(Ok)),
+            WriteRequest::ClearWal { vacuum, reply } => batch.clear_wal = Some((vacuum, reply)),
             WriteRequest::Close(reply) => batch.close = Some(reply),
             #[cfg(test)]
             WriteRequest::LimitPages(more, reply) => {
@@ -349,6 +384,18 @@ fn submit(
         }
         Err(refusal) => Ok(Err(refusal)),
     }
+}
+
+fn erase(
+    log: &mut Log,
+    mut found: Findings,
+    events: &mut Vec<Committed>,
+) -> Result<(), StoreError> {
+    for withdrawal in std::mem::take(&mut found.withdrawals) {
+        // The log refuses it only if the message is deleted or missing, and then nobody sees what it would withdraw.
+        let _ = submit(log, withdrawal, Instant::now(), events)?;
+    }
+    log.erase(&found)
 }
 
 fn committed_event((event, outcome): Appended, local: bool, received_at: Instant) -> Committed {

@@ -17,10 +17,6 @@ use crate::tui::model::outcome::Outcome;
 #[derive(Clone, Debug)]
 pub(crate) enum Purpose {
     /// Shows the answer as a note in the current room.
-    #[cfg_attr(
-        not(test),
-        allow(dead_code, reason = "for commands that only show their answer")
-    )]
     Show,
     /// Reads the list of rooms to its end, because the answer `cut` to the request `asked` may lack some.
     Rooms {

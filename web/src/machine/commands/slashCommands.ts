@@ -18,6 +18,7 @@ import { goToNewest } from "../messages/history";
 import { infoNote, roomNamed, warningNote } from "./commandParts";
 import { addToOutbox } from "../messages/outbox";
 import { toggleIgnore, toggleMute } from "../rooms/muting";
+import { erase } from "./erase";
 import { retain } from "./retention";
 import { takeReusedNameWarning } from "./reusedNames";
 import { requestRoomRemoval } from "../rooms/roomRemoval";
@@ -124,6 +125,12 @@ const COMMANDS: Command[] = [
     run: ban,
   },
   { names: ["unban"], arguments: "NAME", help: "let somebody in again, as an administrator", run: unban },
+  {
+    names: ["erase"],
+    arguments: "NAME",
+    help: "remove somebody and erase all that they wrote, as an owner",
+    run: erase,
+  },
   {
     names: ["reset"],
     arguments: "NAME",

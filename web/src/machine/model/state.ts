@@ -198,7 +198,7 @@ export interface Toast {
 
 /** Frames that the server rarely sends. `rareFrames.ts` handles them. */
 export type RareFrame = Frame<
-  "signed_in" | "invited" | "kept" | "muted" | "successor" | "password_replaced" | "retention"
+  "signed_in" | "invited" | "kept" | "muted" | "successor" | "password_replaced" | "retention" | "expired"
 >;
 
 export type MuteAction = "mute_ten_minutes" | "mute_hour" | "mute_day" | "unmute";

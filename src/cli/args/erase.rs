@@ -1,0 +1,19 @@
+//! The options of `chat erase`.
+
+use clap::Args;
+
+use super::people::Shell;
+use crate::cli::settings::value_parsers::user;
+use crate::protocol::accounts::UserRef;
+
+/// Remove a person, and erase their messages, reactions and devices on all nodes; this cannot be undone
+#[derive(Debug, Args)]
+pub(crate) struct EraseArgs {
+    #[arg(value_parser = user)]
+    pub name: UserRef,
+    /// Only say how much would be erased
+    #[arg(long)]
+    pub dry_run: bool,
+    #[command(flatten)]
+    pub shell: Shell,
+}

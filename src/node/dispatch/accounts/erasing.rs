@@ -1,0 +1,91 @@
+//! `erase`: removes a person, and erases their messages, reactions and devices on all nodes.
+
+use super::moderation::wait_for_confirmations;
+use super::{Actor, find_person};
+use crate::node::shared::Shared;
+use crate::protocol::accounts::UserRef;
+use crate::protocol::fact::{Change, Rank};
+use crate::protocol::requests::{Erased, ExtensionBody};
+use crate::protocol::{ErrorCode, Refusal, Uid};
+
+/// Counts what the person has left and, if `is_confirmed`, erases it. Answers when this node has erased its rows.
+pub(in crate::node::dispatch) async fn erase(
+    shared: &Shared,
+    actor: &Actor,
+    user: &UserRef,
+    is_confirmed: bool,
+) -> Result<ExtensionBody, Refusal> {
+    actor.require(Rank::Owner, "erase people")?;
+    let (uid, name) = find_person(shared, user)?;
+    let (rank, former) = shared.accounts.look(|accounts| {
+        let former = accounts.former_users().former(&uid, |_| false);
+        (
+            accounts.rank(&uid),
+            former.into_iter().cloned().collect::<Vec<Uid>>(),
+        )
+    });
+    actor.require_above(rank, name.as_str())?;
+    check_all_nodes_erase(shared)?;
+    let accounts = [std::slice::from_ref(&uid), &former].concat();
+    let counted = accounts.clone();
+    let traces = shared
+        .store
+        .read(move |reader| reader.traces(&counted))
+        .await?;
+    let mut nodes = Vec::new();
+    if is_confirmed {
+        decide_and_erase(shared, actor, accounts).await?;
+        nodes = wait_for_confirmations(shared).await;
+    }
+    let name_of = |uid: &Uid| {
+        let people = shared.people();
+        people
+            .name(uid)
+            .map_or_else(|| format!("={uid}"), ToString::to_string)
+    };
+    Ok(ExtensionBody::Erased(Erased {
+        user: name.to_string(),
+        uid,
+        former: former.iter().map(name_of).collect(),
+        messages: traces.messages,
+        reactions: traces.reactions,
+        devices: traces.devices,
+        done: is_confirmed,
+        nodes,
+    }))
+}
+
+fn check_all_nodes_erase(shared: &Shared) -> Result<(), Refusal> {
+    shared.check_facts_possible()?;
+    let old = shared
+        .which_nodes_erase()
+        .into_iter()
+        .filter(|(_, erases)| !erases);
+    let old: Vec<String> = old.map(|(name, _)| name).collect();
+    if old.is_empty() {
+        return Ok(());
+    }
+    let message = format!(
+        "erasing is possible once all nodes have this version; still to be upgraded: {}",
+        old.join(", ")
+    );
+    Err(Refusal::new(ErrorCode::Unavailable, message))
+}
+
+async fn decide_and_erase(
+    shared: &Shared,
+    actor: &Actor,
+    accounts: Vec<Uid>,
+) -> Result<(), Refusal> {
+    let changes = accounts.iter().flat_map(|uid| {
+        let removal = Change::Removed {
+            uid: uid.clone(),
+            removed: true,
+        };
+        [removal, Change::erase(uid.clone())]
+    });
+    shared.decide(actor.author(), "", changes.collect()).await?;
+    // If the client leaves meanwhile, the node's job for erasing does the rest.
+    while shared.store.erase_next(shared.people_to_erase()).await? {}
+    Ok(())
+}

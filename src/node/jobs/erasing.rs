@@ -1,0 +1,130 @@
+//! Erases deleted texts and erased people from this node's files. Each node erases its own copies.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use tokio::time::sleep;
+
+use crate::node::shared::Shared;
+use crate::node::store::{StoreError, pause_after_wipe};
+
+/// Time between two searches for work of which no commit tells, such as late messages of an erased person.
+const SWEEP_INTERVAL: Duration = Duration::from_secs(60);
+
+/// Time until the next attempt, if erasing has failed or has to wait.
+const RETRY_AFTER: Duration = Duration::from_secs(1);
+
+/// After each step, the task pauses this many times as long as the step took, to leave the writer to people's messages.
+const REST_FACTOR: u32 = 3;
+
+/// A wipe begins this long after an erasure, because people often delete several messages in a row.
+const WIPE_DELAY: Duration = Duration::from_millis(200);
+
+/// Erases until the node stops.
+pub async fn run(shared: Arc<Shared>) {
+    let both = async { tokio::join!(erase_regularly(&shared), wipe_regularly(&shared)) };
+    shared.stop.run_until_cancelled(both).await;
+}
+
+async fn erase_regularly(shared: &Shared) {
+    // From then on, the node knows the versions of the others.
+    shared.accounts.current().await;
+    let mut old_nodes = OldNodes::default();
+    let mut has_failed = false;
+    loop {
+        let (revision, began) = (shared.accounts.revision(), Instant::now());
+        if old_nodes.would_raise_alarm(shared) || shared.awaits_deletions() {
+            sleep(RETRY_AFTER).await;
+            continue;
+        }
+        let erased = shared.store.erase_next(shared.people_to_erase()).await;
+        if let Err(error) = &erased
+            && !has_failed
+        {
+            tracing::warn!(%error, "cannot erase deleted texts; trying again");
+        }
+        has_failed = erased.is_err();
+        sleep(began.elapsed() * REST_FACTOR).await;
+        if erased.is_ok_and(|more| more) {
+            continue;
+        }
+        tokio::select! {
+            () = shared.store.erasing_wanted() => {}
+            () = more_people_erased(shared, revision) => {}
+            () = sleep(if has_failed { RETRY_AFTER } else { SWEEP_INTERVAL }) => {}
+        }
+    }
+}
+
+/// Waits until a fact after `revision` has erased somebody. Other facts are far more frequent, and must cost little.
+async fn more_people_erased(shared: &Shared, mut revision: u64) {
+    let count = || {
+        shared
+            .accounts
+            .look(|accounts| accounts.erased.iter().count())
+    };
+    let before = count();
+    if shared.accounts.revision() != revision {
+        return;
+    }
+    while count() == before {
+        shared.accounts.changed_since(revision).await;
+        revision = shared.accounts.revision();
+    }
+}
+
+async fn wipe_regularly(shared: &Shared) {
+    loop {
+        let began = Instant::now();
+        let wiped = shared.store.wipe().await;
+        let pause = pause_after_wipe(began.elapsed());
+        match wiped {
+            Ok(()) => {
+                tokio::join!(sleep(pause), shared.store.wiping_wanted());
+                sleep(WIPE_DELAY).await;
+            }
+            Err(StoreError::Busy) => sleep(RETRY_AFTER).await,
+            Err(error) => {
+                tracing::warn!(%error, "cannot remove deleted texts from the store's files; trying again");
+                sleep(SWEEP_INTERVAL).await;
+            }
+        }
+    }
+}
+
+/// The nodes of version 0.2.0 that this one has seen. A node that has shut down stays here, because it may come back with
+/// the same version.
+#[derive(Default)]
+struct OldNodes {
+    names: BTreeSet<String>,
+    is_waiting: bool,
+}
+
+impl OldNodes {
+    /// Returns whether erasing has to wait, because old nodes would take an erased copy of a log for a damaged one. Version
+    /// 0.1.0 does so with every node's copy. Version 0.2.0 does so only with the copy of another such node, which has
+    /// fetched the events after they were erased.
+    fn would_raise_alarm(&mut self, shared: &Shared) -> bool {
+        let listed = shared.which_nodes_erase();
+        for (name, erases) in &listed {
+            match erases {
+                true => self.names.remove(name),
+                false => self.names.insert(name.clone()),
+            };
+        }
+        let has_old_pair = self.names.len() >= 2 && listed.iter().any(|(_, erases)| !erases);
+        let oldest = shared.replicator().nodes_without_facts();
+        let waits = has_old_pair || !oldest.is_empty();
+        if waits && !self.is_waiting {
+            let nodes = self.names.iter().chain(&oldest).cloned();
+            let nodes = nodes.collect::<Vec<_>>().join(", ");
+            tracing::warn!(
+                nodes,
+                "deleted texts stay on the disks until these nodes are upgraded"
+            );
+        }
+        self.is_waiting = waits;
+        waits
+    }
+}

@@ -1,0 +1,50 @@
+//! Says which people this node erases, and which nodes are too old to erase.
+
+use super::Shared;
+use crate::protocol::Uid;
+use crate::protocol::fact::Fact;
+
+/// The node that has decided to erase a person deletes the messages for all. The others wait this many microseconds,
+/// and then delete what that node did not have.
+const DECIDER_FIRST_US: i64 = 3_000_000;
+
+/// The versions that erase nothing begin like this. Version 0.1.0 does not name itself.
+const SERVERS_WITHOUT_ERASING: [&str; 2] = ["chat/0.1.", "chat/0.2."];
+
+impl Shared {
+    pub(crate) fn people_to_erase(&self) -> Vec<Uid> {
+        self.accounts.look(|accounts| {
+            let erased = accounts.erased.iter().map(|(uid, _)| uid);
+            // A node of version 0.2.0 can let an erased person in again, whose new messages must stay.
+            erased
+                .filter(|uid| accounts.is_removed(uid))
+                .cloned()
+                .collect()
+        })
+    }
+
+    /// Returns whether another node has erased somebody, and its deletions of the messages may still be on their way.
+    pub(crate) fn awaits_deletions(&self) -> bool {
+        let (now, own) = (self.now(), self.store.origin());
+        let has_just_started = self.started.elapsed().as_micros() < DECIDER_FIRST_US as u128;
+        let is_awaited = |fact: &Fact| {
+            let is_recent = (now.0 - fact.ts.0).abs() < DECIDER_FIRST_US;
+            fact.origin != own && (has_just_started || is_recent)
+        };
+        self.accounts
+            .look(|accounts| accounts.erased.iter().any(|(_, fact)| is_awaited(fact)))
+    }
+
+    /// Returns the names of the listed nodes, each with whether its version erases.
+    pub(crate) fn which_nodes_erase(&self) -> Vec<(String, bool)> {
+        let is_old = |server: &str| {
+            SERVERS_WITHOUT_ERASING
+                .iter()
+                .any(|old| server.starts_with(old))
+        };
+        let peers = self.replicator().peers().into_iter();
+        peers
+            .map(|peer| (peer.name, !is_old(&peer.server)))
+            .collect()
+    }
+}

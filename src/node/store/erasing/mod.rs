@@ -1,0 +1,85 @@
+//! Removes deleted texts and erased people from the node's files.
+//!
+//! Erasing has two steps. The first changes rows: each node follows all logs with a cursor, and overwrites the texts
+//! that an edit or a deletion has made obsolete. The event keeps its position, author and nonce. The second step *wipes*
+//! the files: it removes the copies that SQLite has left in unused space and in the write-ahead log.
+//!
+//! - `findings` reads the logs, and says what has to be erased.
+//! - `rows` erases it.
+//! - `wiping` has the second step. The search index does its own, in `search::purge`.
+
+mod findings;
+mod rows;
+mod wiping;
+
+use std::time::Duration;
+
+use rusqlite::{Connection, OptionalExtension};
+
+pub(crate) use self::findings::Findings;
+pub(super) use self::rows::remember_duplicate;
+pub(super) use self::wiping::{WipeStep, erasure_count, prepare_file};
+use super::writing::commit::Outcome;
+use super::writing::writer::WriteRequest;
+use super::{Committed, Store, StoreError};
+use crate::protocol::{Body, Uid};
+
+/// A wipe takes time in proportion to the file. The pause before the next one is this many times as long.
+const WIPE_REST_FACTOR: u32 = 30;
+
+/// The longest pause. With the time for two wipes, an erased text has left the files within ten minutes.
+const WIPE_PAUSE_MAX: Duration = Duration::from_secs(7 * 60);
+
+impl Store {
+    /// Erases the next obsolete texts, and what the users in `people` have left. Returns whether more may follow.
+    ///
+    /// # Errors
+    /// `Unavailable`, `Damaged`, `Closed`.
+    pub(crate) async fn erase_next(&self, people: Vec<Uid>) -> Result<bool, StoreError> {
+        let findings = self.read(move |reader| reader.findings(people)).await?;
+        let more = findings.more;
+        if findings.is_worth_writing() {
+            self.send_request(|reply| WriteRequest::Erase(Box::new(findings), reply))
+                .await?;
+        }
+        Ok(more)
+    }
+
+    /// Waits for a commit after which [`Store::erase_next`] may have work.
+    pub(crate) async fn erasing_wanted(&self) {
+        self.shared.erasing_wanted.notified().await;
+    }
+
+    /// Waits for a commit after which [`Store::wipe`] has work.
+    pub(crate) async fn wiping_wanted(&self) {
+        self.shared.wiping_wanted.notified().await;
+    }
+}
+
+/// Returns how long to wait after a wipe that took this long.
+pub(crate) fn pause_after_wipe(took: Duration) -> Duration {
+    (took * WIPE_REST_FACTOR).min(WIPE_PAUSE_MAX)
+}
+
+/// Returns whether the event may have made a text obsolete, or has brought one that is obsolete already.
+pub(super) fn may_need_erasing(committed: &Committed) -> bool {
+    match (&committed.event.body, &committed.outcome) {
+        (Body::Message { .. }, Outcome::Message(view)) => view.deleted || view.edited.is_some(),
+        (Body::Message { .. } | Body::Edit { .. } | Body::Delete { .. }, _) => true,
+        (Body::React { .. } | Body::Topic { .. }, _) => false,
+    }
+}
+
+/// Returns a number from the table `meta`, or 0 if there is none.
+pub(super) fn meta_number(conn: &Connection, key: &str) -> Result<i64, StoreError> {
+    let number = conn
+        .prepare_cached("SELECT CAST(value AS INTEGER) FROM meta WHERE key = ?1")?
+        .query_row([key], |row| row.get(0));
+    Ok(number.optional()?.unwrap_or(0))
+}
+
+pub(super) fn set_meta_number(conn: &Connection, key: &str, number: i64) -> Result<(), StoreError> {
+    conn.prepare_cached("INSERT OR REPLACE INTO meta (key, value) VALUES (?1, ?2)")?
+        .execute((key, number))?;
+    Ok(())
+}

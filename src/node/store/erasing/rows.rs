@@ -1,0 +1,147 @@
+//! Overwrites obsolete texts in the log's rows. The code runs on the writer's thread, inside its transaction.
+
+use rusqlite::{Connection, OptionalExtension};
+
+use super::findings::{Findings, PEOPLE_KEY, cursor_key};
+use super::{meta_number, set_meta_number};
+use crate::node::store::error::StoreError;
+use crate::node::store::soft::soft_state::REV_FLOOR_KEY;
+use crate::node::store::tables::event_rows::{StoredPosition, kind};
+use crate::node::store::tables::interner::Oid;
+use crate::node::store::writing::log::Log;
+use crate::node::store::writing::registers::message_changes;
+use crate::protocol::erasure::ERASED_TEXT;
+use crate::protocol::{MessageId, Uid};
+
+/// Records the losing copy of a message or of one of its edits. No other table lists it, and a later deletion has to find
+/// its text.
+pub(in crate::node::store) fn remember_duplicate(
+    conn: &Connection,
+    message: &str,
+    at: StoredPosition,
+) -> Result<(), StoreError> {
+    let key = format!("duplicate/{message} {}/{}", at.oid, at.seq);
+    set_meta_number(conn, &key, 0)
+}
+
+/// Returns the `oid` and `seq` of each losing copy of the message and of its edits.
+fn duplicates(conn: &Connection, id: &MessageId) -> Result<Vec<(Oid, i64)>, StoreError> {
+    let prefix = format!("duplicate/{} ", id.as_str());
+    let mut select =
+        conn.prepare_cached("SELECT key FROM meta WHERE key > ?1 AND key < ?1 || '~'")?;
+    let keys = select.query_and_then([&prefix], |row| {
+        let key: String = row.get(0)?;
+        let parts = key.strip_prefix(&prefix).and_then(|at| at.split_once('/'));
+        let at = parts.and_then(|(oid, seq)| Some((oid.parse().ok()?, seq.parse().ok()?)));
+        at.ok_or_else(|| StoreError::Damaged(format!("the key {key}")))
+    })?;
+    keys.collect()
+}
+
+impl Log {
+    /// Carries the findings out. Their withdrawals must be stored already.
+    pub(in crate::node::store) fn erase(&self, found: &Findings) -> Result<(), StoreError> {
+        let mut erased_rows = 0;
+        if found.has_devices {
+            erased_rows += self.erase_devices(&found.people)?;
+        }
+        for (id, position) in &found.reactions {
+            erased_rows += self.erase_reaction(id, *position)?;
+        }
+        for (id, position) in &found.duplicates {
+            remember_duplicate(&self.conn, id.as_str(), *position)?;
+        }
+        for id in &found.changed {
+            erased_rows += self.erase_obsolete_texts(id)?;
+        }
+        if erased_rows > 0 {
+            self.note_erasure()?;
+        }
+        self.move_cursors(found)
+    }
+
+    fn move_cursors(&self, found: &Findings) -> Result<(), StoreError> {
+        if meta_number(&self.conn, PEOPLE_KEY)? == found.people_hash() {
+            for (oid, seq) in &found.cursors {
+                set_meta_number(&self.conn, &cursor_key(*oid), *seq)?;
+            }
+        } else if found.starts_again {
+            self.conn
+                .execute("DELETE FROM meta WHERE key GLOB 'erased/cursor/*'", [])?;
+            set_meta_number(&self.conn, PEOPLE_KEY, found.people_hash())?;
+        }
+        Ok(())
+    }
+
+    /// Overwrites all texts of a deleted message, or those of an edited message that its winning edit has replaced.
+    /// Returns the number of changed events.
+    fn erase_obsolete_texts(&self, id: &MessageId) -> Result<usize, StoreError> {
+        let (uid, nonce) = (id.uid(), id.nonce());
+        let (uid, nonce) = (uid.as_str(), nonce.as_str());
+        let Some(changes) = message_changes(&self.conn, uid, nonce)? else {
+            return Ok(0);
+        };
+        // All copies of the winning edit keep their text. They have the same nonce.
+        let kept_edit: Option<String> = match changes.edit {
+            _ if changes.deleted => None,
+            None => return Ok(0),
+            Some(edit) => self
+                .conn
+                .prepare_cached("SELECT nonce FROM events WHERE oid = ?1 AND seq = ?2")?
+                .query_row((edit.oid, edit.seq), |row| row.get(0))
+                .optional()?,
+        };
+        let mut events: Vec<(Oid, i64)> = self
+            .conn
+            .prepare_cached("SELECT oid, seq FROM updates WHERE target = ?1")?
+            .query_map([id.as_str()], |row| Ok((row.get(0)?, row.get(1)?)))?
+            .collect::<Result<_, _>>()?;
+        let message = self.message_positions.position(&self.conn, uid, nonce)?;
+        events.extend(message.map(|message| (message.position.oid, message.position.seq)));
+        events.extend(duplicates(&self.conn, id)?);
+        let mut overwrite = self.conn.prepare_cached(
+            "UPDATE events SET text = ?3 WHERE oid = ?1 AND seq = ?2 AND text <> ?3
+               AND (kind = ?4 OR kind = ?5 AND nonce IS NOT ?6)",
+        )?;
+        let overwritten =
+            events.into_iter().map(|(oid, seq)| {
+                Ok(overwrite.execute((
+                    oid,
+                    seq,
+                    ERASED_TEXT,
+                    kind::MESSAGE,
+                    kind::EDIT,
+                    &kept_edit,
+                ))?)
+            });
+        overwritten.sum()
+    }
+
+    fn erase_reaction(&self, id: &MessageId, at: StoredPosition) -> Result<usize, StoreError> {
+        let (uid, nonce) = (id.uid(), id.nonce());
+        let listed = self
+            .conn
+            .prepare_cached(
+                "DELETE FROM reactions WHERE uid = ?1 AND nonce = ?2 AND oid = ?3 AND seq = ?4",
+            )?
+            .execute((uid.as_str(), nonce.as_str(), at.oid, at.seq))?;
+        let logged = self
+            .conn
+            .prepare_cached(
+                "UPDATE events SET text = ?3, active = 0
+                 WHERE oid = ?1 AND seq = ?2 AND kind = ?4 AND text <> ?3",
+            )?
+            .execute((at.oid, at.seq, ERASED_TEXT, kind::REACT))?;
+        Ok(listed + logged)
+    }
+
+    fn erase_devices(&self, people: &[Uid]) -> Result<usize, StoreError> {
+        // A deleted row may have the newest revision, which must not be given again after a restart.
+        set_meta_number(&self.conn, REV_FLOOR_KEY, self.soft_rev)?;
+        let mut delete = self
+            .conn
+            .prepare("DELETE FROM soft_devices WHERE uid = ?1")?;
+        let deleted = people.iter().map(|uid| Ok(delete.execute([uid.as_str()])?));
+        deleted.sum()
+    }
+}

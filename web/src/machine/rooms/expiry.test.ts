@@ -1,0 +1,18 @@
+import { expect, test } from "vitest";
+import { newMessageFrame, TestClient, wireMessage, wireMessages } from "../testClient";
+
+test("expired messages leave the room and its unread count", () => {
+  const client = TestClient.inLobby(wireMessages(1, 2));
+  client.dispatch({ type: "visible", on: false });
+  for (const n of [3, 4]) client.receive(newMessageFrame(n));
+  expect(client.lobby.unread).toBe(2);
+  client.receive({ type: "expired", before: wireMessage(4).ts });
+  expect(client.texts()).toEqual([wireMessage(4).text]);
+  expect([client.lobby.unread, client.lobby.firstUnread]).toEqual([1, wireMessage(4).id]);
+});
+
+test("the limit of another room drops nothing", () => {
+  const client = TestClient.inLobby(wireMessages(1, 2));
+  client.receive({ type: "expired", room: "ops", before: wireMessage(3).ts });
+  expect(client.texts()).toHaveLength(2);
+});

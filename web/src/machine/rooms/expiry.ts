@@ -1,0 +1,28 @@
+/** Drops the messages that the server has deleted because of their age. */
+import type { Frame } from "../../protocol/frames";
+import { clearMentions } from "../attention/mentions";
+import type { Room } from "../model/state";
+import { isSentMessage } from "../model/timeline";
+import type { UpdateContext } from "../model/updateContext";
+import { requestRooms } from "./rooms";
+
+export function onExpired(context: UpdateContext, { room: name, before }: Frame<"expired">): void {
+  const rooms = context.state.rooms.filter((room) => name === undefined || room.name === name);
+  for (const room of rooms) dropBefore(context, room, before);
+  // The server counts the unread messages of rooms that are not loaded.
+  if (rooms.some((room) => room.phase !== "open" && room.unread > 0)) requestRooms(context);
+}
+
+function dropBefore(context: UpdateContext, room: Room, before: number): void {
+  const count = room.timeline.countBefore(before);
+  if (count === 0) return;
+  const ids = room.timeline.slice(0, count).map((item) => item.id);
+  room.timeline = room.timeline.removed(0, count);
+  room.hasOlder = false;
+  clearMentions(context, room.name, ids);
+  if (room.firstUnread === null || !ids.includes(room.firstUnread)) return;
+  // All messages of others that are left come after the first unread one.
+  const unread = room.timeline.filter(isSentMessage).filter(({ uid }) => uid !== context.state.me?.uid);
+  room.firstUnread = unread[0]?.id ?? null;
+  room.unread = Math.min(room.unread, unread.length);
+}
