@@ -1,18 +1,18 @@
 //! Hashes and checks passwords with argon2id. One check takes about 30 ms and 19 MiB of memory. So only one or two
 //! checks run at a time, on tokio's blocking threads, and each IP address can have at most eight pending requests.
+//! The checks reuse their memory, because the allocator would keep each freed block.
 
 use std::net::IpAddr;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use argon2::password_hash::{
-    PasswordHash as ParsedHash, PasswordHasher, PasswordVerifier, SaltString,
-};
-use argon2::{Algorithm, Argon2, Params, Version};
+use argon2::password_hash::{self, Output, PasswordHash as ParsedHash, Salt, SaltString};
+use argon2::{Algorithm, Argon2, Block, Params, Version};
 use tokio::sync::Semaphore;
 use tokio::time::{Instant, sleep_until};
 
 use crate::listen::{CountedConnection, Counts};
+use crate::lock::lock;
 use crate::protocol::fact::PasswordHash;
 use crate::protocol::password::Password;
 use crate::protocol::{ErrorCode, Refusal};
@@ -48,6 +48,8 @@ const BUSY_RETRY_MS: u64 = 1_000;
 #[derive(Debug)]
 pub struct Passwords {
     slots: Arc<Semaphore>,
+    /// The memory of the slots that have been used and are free now.
+    memory: Arc<Mutex<Vec<Memory>>>,
     waiting: Counts,
     /// The places in the queue of sign-ins.
     sign_ins: Semaphore,
@@ -55,10 +57,21 @@ pub struct Passwords {
     next_sign_in: tokio::sync::Mutex<Instant>,
 }
 
+/// The memory in which argon2 works.
+#[derive(Default)]
+struct Memory(Vec<Block>);
+
+impl std::fmt::Debug for Memory {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "{} KiB", self.0.len())
+    }
+}
+
 impl Default for Passwords {
     fn default() -> Passwords {
         Passwords {
             slots: Arc::new(Semaphore::new(hashing_max())),
+            memory: Arc::default(),
             waiting: Counts::default(),
             sign_ins: Semaphore::new(SIGN_INS_WAITING_MAX),
             next_sign_in: tokio::sync::Mutex::new(Instant::now()),
@@ -72,7 +85,7 @@ impl Passwords {
     /// # Errors
     /// `rate_limited`, if this IP address has too many pending requests; `internal`, if the hashing fails.
     pub async fn hash(&self, password: Password, from: IpAddr) -> Result<PasswordHash, Refusal> {
-        self.run(self.wait_for(from)?, move || hash(&password))
+        self.run(self.wait_for(from)?, move |memory| memory.hash(&password))
             .await?
     }
 
@@ -87,8 +100,10 @@ impl Passwords {
         hashes: Vec<PasswordHash>,
         from: IpAddr,
     ) -> Result<Option<usize>, Refusal> {
-        self.run(self.wait_for(from)?, move || find(&password, &hashes))
-            .await?
+        self.run(self.wait_for(from)?, move |memory| {
+            memory.find(&password, &hashes)
+        })
+        .await?
     }
 
     /// Does the same as [`Passwords::find`] for a sign-in, which any stranger can request. Sign-ins have their own queue,
@@ -113,7 +128,7 @@ impl Passwords {
         // This value stays if the client disconnects during the check, and the caller drops this future.
         let earlier = std::mem::replace(&mut *next_sign_in, began + ABANDONED_REST);
         let found = self
-            .run(waiting, move || find(&password, &hashes))
+            .run(waiting, move |memory| memory.find(&password, &hashes))
             .await??;
         *next_sign_in = match found {
             Some(_) => earlier,
@@ -125,15 +140,19 @@ impl Passwords {
     async fn run<T: Send + 'static>(
         &self,
         waiting: CountedConnection,
-        work: impl FnOnce() -> T + Send + 'static,
+        work: impl FnOnce(&mut Memory) -> T + Send + 'static,
     ) -> Result<T, Refusal> {
         let slot = Arc::clone(&self.slots).acquire_owned().await;
         let slot = slot.map_err(|_| failed())?;
+        let free = Arc::clone(&self.memory);
         let working = tokio::task::spawn_blocking(move || {
             // The hashing continues even if the client disconnects. So this closure owns the guards, and the request
             // counts towards the limits until the hashing is done.
             let _counted = (waiting, slot);
-            work()
+            let mut memory = lock(&free).pop().unwrap_or_default();
+            let result = work(&mut memory);
+            lock(&free).push(memory);
+            result
         });
         working.await.map_err(|_| failed())
     }
@@ -145,35 +164,62 @@ impl Passwords {
     }
 }
 
-fn argon2() -> Result<Argon2<'static>, Refusal> {
-    let params = Params::new(MEMORY_KIB, PASSES, 1, None).map_err(|_| failed())?;
-    Ok(Argon2::new(Algorithm::Argon2id, Version::V0x13, params))
-}
-
-fn hash(password: &Password) -> Result<PasswordHash, Refusal> {
-    let mut random = [0; 16];
-    getrandom::fill(&mut random).map_err(|_| failed())?;
-    let salt = SaltString::encode_b64(&random).map_err(|_| failed())?;
-    let hash = argon2()?.hash_password(password.as_bytes(), &salt);
-    hash.map(|hash| PasswordHash(hash.to_string()))
-        .map_err(|_| failed())
-}
-
-fn find(password: &Password, hashes: &[PasswordHash]) -> Result<Option<usize>, Refusal> {
-    if hashes.is_empty() {
-        return hash(password).map(|_| None);
+impl Memory {
+    fn hash(&mut self, password: &Password) -> Result<PasswordHash, Refusal> {
+        let mut random = [0; 16];
+        getrandom::fill(&mut random).map_err(|_| failed())?;
+        let salt = SaltString::encode_b64(&random).map_err(|_| failed())?;
+        let params = Params::new(MEMORY_KIB, PASSES, 1, None).map_err(|_| failed())?;
+        let mut hash = ParsedHash {
+            algorithm: Algorithm::Argon2id.ident(),
+            version: Some(Version::V0x13.into()),
+            params: (&params).try_into().map_err(|_| failed())?,
+            salt: Some(salt.as_salt()),
+            hash: None,
+        };
+        hash.hash = Some(self.output(&hash, password).map_err(|_| failed())?);
+        Ok(PasswordHash(hash.to_string()))
     }
-    Ok(hashes.iter().position(|hash| matches(hash, password)))
-}
 
-fn matches(hash: &PasswordHash, password: &Password) -> bool {
-    // The check uses the parameters in the hash, not this node's settings, so hashes with other settings stay valid.
-    let parsed = ParsedHash::new(&hash.0);
-    parsed.is_ok_and(|hash| {
-        Argon2::default()
-            .verify_password(password.as_bytes(), &hash)
-            .is_ok()
-    })
+    fn find(
+        &mut self,
+        password: &Password,
+        hashes: &[PasswordHash],
+    ) -> Result<Option<usize>, Refusal> {
+        // An erased hash takes as long as a missing user.
+        if hashes.iter().all(|hash| hash.0.is_empty()) {
+            return self.hash(password).map(|_| None);
+        }
+        Ok(hashes.iter().position(|hash| self.matches(hash, password)))
+    }
+
+    fn matches(&mut self, hash: &PasswordHash, password: &Password) -> bool {
+        // Outputs are compared in constant time.
+        ParsedHash::new(&hash.0).is_ok_and(|hash| {
+            let output = self.output(&hash, password);
+            output.is_ok_and(|output| Some(output) == hash.hash)
+        })
+    }
+
+    /// Hashes the password with the salt and the settings of `like`, so that hashes with other settings than this
+    /// node's stay valid.
+    fn output(&mut self, like: &ParsedHash, password: &Password) -> password_hash::Result<Output> {
+        let params = Params::try_from(like)?;
+        let version = like.version.map(Version::try_from).transpose()?;
+        let mut salt = [0; Salt::MAX_LENGTH];
+        let encoded = like.salt.ok_or(password_hash::Error::PhcStringField)?;
+        let salt = encoded.decode_b64(&mut salt)?;
+        let length = params.output_len().unwrap_or(Params::DEFAULT_OUTPUT_LEN);
+        if self.0.len() < params.block_count() {
+            self.0 = vec![Block::default(); params.block_count()];
+        }
+        let algorithm = Algorithm::try_from(like.algorithm)?;
+        let argon2 = Argon2::new(algorithm, version.unwrap_or_default(), params);
+        Output::init_with(length, |output| {
+            let (password, memory) = (password.as_bytes(), &mut self.0);
+            Ok(argon2.hash_password_into_with_memory(password, salt, output, memory)?)
+        })
+    }
 }
 
 fn busy(place: &str) -> Refusal {
@@ -218,12 +264,41 @@ mod tests {
     }
 
     #[tokio::test]
+    async fn checks_reuse_their_memory_and_agree_with_the_library() {
+        use argon2::{PasswordHasher, PasswordVerifier};
+        let (passwords, from) = (Passwords::default(), IpAddr::from([192, 0, 2, 1]));
+        let memory = || lock(&passwords.memory)[0].0.as_ptr().addr();
+        passwords
+            .hash(password("coffee at nine"), from)
+            .await
+            .unwrap();
+        let first = memory();
+        let ours = passwords.hash(password("tea at four"), from).await.unwrap();
+        let ours = ParsedHash::new(&ours.0).unwrap();
+        assert_eq!(
+            Argon2::default().verify_password(b"tea at four", &ours),
+            Ok(())
+        );
+
+        let salt = SaltString::encode_b64(b"sixteen bytes ok").unwrap();
+        let small = Argon2::from(Params::new(64, 3, 2, Some(24)).unwrap());
+        let theirs = small.hash_password(b"tea at four", &salt).unwrap();
+        let hashes = vec![
+            PasswordHash(String::new()),
+            PasswordHash(theirs.to_string()),
+        ];
+        let found = passwords.find(password("tea at four"), hashes, from).await;
+        assert_eq!(found, Ok(Some(1)));
+        assert_eq!((memory(), lock(&passwords.memory).len()), (first, 1));
+    }
+
+    #[tokio::test]
     async fn a_client_that_leaves_frees_no_place_while_its_password_is_still_hashed() {
         let passwords = Passwords::default();
         let from = IpAddr::from([192, 0, 2, 1]);
         let (begun, has_begun) = tokio::sync::oneshot::channel();
         let (end, may_end) = std::sync::mpsc::sync_channel::<()>(1);
-        let work = move || {
+        let work = move |_: &mut Memory| {
             begun.send(()).unwrap();
             may_end.recv().unwrap();
         };
