@@ -5,15 +5,15 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::accounts::account_store::FactLog;
+use super::accounts::account_store::{DAMAGED_FACTS, FactLog};
 use super::config::{Config, PeerPort};
 use super::replicator::node_handle::NodeHandle;
 use super::store::StoreError;
 use super::{Node, Tuning};
 use crate::protocol::cluster_secret::Secret;
-use crate::protocol::fact::{Author, Change, Fact};
+use crate::protocol::fact::{Author, Change, Fact, PasswordHash};
 use crate::protocol::peer::Incarnation;
-use crate::protocol::{Origin, Uid, VersionVector};
+use crate::protocol::{Origin, Ts, Uid, VersionVector};
 
 /// The test fails if a decision about a person takes longer than this to reach another node.
 const DEADLINE: Duration = Duration::from_secs(10);
@@ -108,7 +108,7 @@ async fn facts_reach_all_nodes_and_stay_on_their_disks() {
         wait_until_removed(&two, name).await;
     }
     two.stop().await;
-    assert_eq!(format_version(folder, "n2"), 3);
+    assert_eq!(format_version(folder, "n2"), 5);
 }
 
 #[tokio::test]
@@ -220,4 +220,125 @@ async fn facts_that_a_full_disk_has_refused_are_stored_before_the_next_events() 
     assert!(knows());
     one.stop().await;
     two.stop().await;
+}
+
+/// Changes the bytes of a stopped node's log file, as a failing disk does.
+fn damage(folder: &Path, name: &str, from: &str, to: &str) {
+    let path = folder.join(name).join("log.sqlite3");
+    let mut log = std::fs::read(&path).unwrap();
+    let places = (0..log.len()).filter(|at| log[*at..].starts_with(from.as_bytes()));
+    let places: Vec<usize> = places.collect();
+    assert!(!places.is_empty(), "the log has no {from}");
+    for at in places {
+        log[at..at + to.len()].copy_from_slice(to.as_bytes());
+    }
+    std::fs::write(path, log).unwrap();
+}
+
+#[tokio::test]
+async fn a_node_with_a_damaged_fact_serves_nobody_until_a_peer_has_sent_it_again() {
+    let folder = tempfile::tempdir().unwrap();
+    let folder = folder.path();
+    let one = start(folder, "n1", None).await;
+    let two = start(folder, "n2", Some(&one)).await;
+    remove(&one, "mallory").await;
+    wait_until_removed(&two, "mallory").await;
+    one.stop().await;
+    // Only the damaged node has this fact, which depends on the damaged one.
+    remove(&two, "trudy").await;
+    two.stop().await;
+    damage(folder, "n2", "mallory", "mallorx");
+
+    let two = start(folder, "n2", None).await;
+    let (accounts, store) = (&two.shared.accounts, &two.shared.store);
+    accounts.set_current();
+    assert!(!accounts.is_current());
+    let decided = accounts.decide(store, two.shared.now(), Author::Machine, "", Vec::new());
+    let refusal = decided.await.unwrap_err().to_string();
+    assert!(refusal.contains("chat restore"), "{refusal}");
+    two.shared.first_verdict().await;
+    assert_eq!(two.shared.catch_up.alarm().as_deref(), Some(DAMAGED_FACTS));
+
+    let one = start(folder, "n1", Some(&two)).await;
+    wait_until_removed(&two, "mallory").await;
+    wait_until_removed(&one, "trudy").await;
+    two.shared.accounts.current().await;
+    let on_disk = two.shared.store.read(|reader| reader.facts()).await;
+    assert_eq!(on_disk.unwrap().len(), 2);
+    one.stop().await;
+    two.stop().await;
+}
+
+#[tokio::test]
+async fn a_joining_node_calculates_the_accounts_once() {
+    let folder = tempfile::tempdir().unwrap();
+    let one = start(folder.path(), "n1", None).await;
+    let origin = Origin::parse("n0-aaaa").unwrap();
+    let removal = |seq: u64| Fact {
+        origin: origin.clone(),
+        seq,
+        ts: Ts(seq as i64),
+        knew: [(origin.clone(), seq - 1)].into_iter().collect(),
+        by: Author::Machine,
+        why: String::new(),
+        changes: vec![Change::Removed {
+            uid: uid(&format!("user{seq}")),
+            removed: true,
+        }],
+    };
+    let facts = (1..=1200).map(removal).map(Arc::new).collect();
+    let (accounts, store) = (&one.shared.accounts, &one.shared.store);
+    accounts.take(store, facts).await.unwrap();
+
+    let two = start(folder.path(), "n2", None).await;
+    let handle = NodeHandle::new(&two.shared, Incarnation(1));
+    let mut received = VersionVector::new();
+    for _ in 0..2 {
+        let part = accounts.missing_from(&received, 500);
+        received = handle.collect_facts(&part).unwrap();
+        assert!(handle.collect_facts(&part).is_none() && handle.facts_held().is_empty());
+    }
+    let rest = accounts.missing_from(&received, 500);
+    handle.take_facts(rest).await.unwrap();
+    assert_eq!(handle.facts_held(), accounts.held());
+    assert_eq!(handle.facts_revision(), 1);
+    one.stop().await;
+    two.stop().await;
+}
+
+#[tokio::test]
+async fn a_replaced_password_hash_leaves_the_tables_of_all_nodes() {
+    let folder = tempfile::tempdir().unwrap();
+    let one = start(folder.path(), "n1", None).await;
+    let two = start(folder.path(), "n2", Some(&one)).await;
+    let password = |hash: &str| Change::Password {
+        uid: uid("alice"),
+        hash: PasswordHash(hash.to_owned()),
+        replaces_lost_on: None,
+    };
+    for hash in ["first", "second"] {
+        let by = Author::Self_ { uid: uid("alice") };
+        one.shared
+            .decide(by, "", vec![password(hash)])
+            .await
+            .unwrap();
+        remove(&one, hash).await;
+        wait_until_removed(&two, hash).await;
+    }
+    let until = Instant::now() + DEADLINE;
+    for node in [one, two] {
+        let stored = async || {
+            node.shared
+                .store
+                .read(|reader| reader.facts())
+                .await
+                .unwrap()
+        };
+        while stored().await[0].changes != [password("")] {
+            assert!(Instant::now() < until, "{} keeps the hash", node.name);
+            tokio::time::sleep(Duration::from_millis(10)).await;
+        }
+        assert_eq!(stored().await[2].changes, [password("second")]);
+        node.stop().await;
+    }
 }

@@ -113,6 +113,11 @@ pub(super) async fn start(
             () = catching_up.stop.cancelled() => {}
         }
     });
+    let tidying = Arc::clone(&shared);
+    tasks.spawn_boxed(async move {
+        let tidy = tidying.tidy_facts_regularly();
+        tidying.stop.run_until_cancelled(tidy).await;
+    });
     tasks.spawn_boxed(accept::run(Arc::clone(&shared), listener));
     match control_socket::bind(&shared.config.data) {
         Ok(listener) => {

@@ -5,13 +5,21 @@
 //! facts came later, even if the nodes' clocks are wrong. If neither fact records the other, two nodes decided without
 //! knowing of each other: the facts are concurrent.
 
+pub(crate) mod index;
+
 use serde::{Deserialize, Serialize};
 
 use super::accounts::Access;
 use super::ids::{MessageId, Origin, Seq, Ts, Uid, VersionVector};
 use super::names::{RoomName, UserName};
 
-/// One decision about a person or the chat, such as a new rank. It never changes after it was made.
+/// The kinds of change in the versions that stored facts without a checksum.
+const KINDS_WITHOUT_CHECKSUM: &str = "password password_undone name rank removed access ticket ticket_revoked \
+    ticket_used app device_signed_out other_devices_signed_out room_role room_closed message_deleted muted successor \
+    retention forward imported";
+
+/// One decision about a person or the chat, such as a new rank. It never changes after it was made, except that nodes
+/// erase password hashes that cannot count any more.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Fact {
     /// The node that made this decision, identified by the id of its event log. Decisions only share this id with the
@@ -245,7 +253,8 @@ pub enum TicketPurpose {
     Password { uid: Uid },
 }
 
-/// An argon2id hash in the usual text form (`$argon2id$v=19$…`).
+/// An argon2id hash in the usual text form (`$argon2id$v=19$…`). It is empty once a node has erased it, and then matches
+/// no password.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct PasswordHash(pub String);
@@ -282,6 +291,19 @@ impl Change {
             | Change::TicketRevoked { .. }
             | Change::Unknown(_) => None,
         }
+    }
+
+    /// Returns whether an unknown change is rather a damaged one: its kind is missing, known, or one letter from a known
+    /// one. Only for facts that were stored without a checksum.
+    pub(crate) fn looks_damaged(&self) -> bool {
+        let Change::Unknown(fields) = self else {
+            return false;
+        };
+        let is_alike = |kind: &str| {
+            let mut known = KINDS_WITHOUT_CHECKSUM.split_whitespace();
+            known.any(|known| strsim::hamming(known, kind).is_ok_and(|letters| letters <= 1))
+        };
+        fields["kind"].as_str().is_none_or(is_alike)
     }
 
     /// If the change resets a lost password, returns the user and the sign-in time of the device that made the reset.

@@ -1,7 +1,8 @@
 //! Ids of users, messages and events, and times.
 
+mod entries;
+
 use std::borrow::Borrow;
-use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 
@@ -9,6 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use super::error::{ErrorCode, Refusal};
 use super::limits::{NONCE_BYTES_MAX, SINCE_ORIGINS_MAX};
+use entries::Entries;
 
 /// Microseconds since the Unix epoch, UTC.
 #[derive(
@@ -170,7 +172,7 @@ impl MessageId {
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(type = "Record<string, number>"))]
-pub struct VersionVector(BTreeMap<Origin, Seq>);
+pub struct VersionVector(Entries);
 
 impl VersionVector {
     pub fn new() -> VersionVector {
@@ -180,7 +182,7 @@ impl VersionVector {
     /// Returns the highest sequence number that the vector covers in the log `origin`; 0 if it has no entry for this
     /// log.
     pub fn get(&self, origin: &Origin) -> Seq {
-        self.0.get(origin).copied().unwrap_or(0)
+        self.0.get(origin)
     }
 
     /// Returns whether the vector includes the event at this position.
@@ -190,18 +192,17 @@ impl VersionVector {
 
     /// Returns whether this vector covers all events that `other` covers.
     pub fn includes(&self, other: &VersionVector) -> bool {
-        other.iter().all(|(origin, seq)| self.covers(origin, seq))
+        self.0.includes(&other.0)
     }
 
     /// Adds the events of the log `origin` up to number `seq` to the vector, unless it covers them already.
     pub fn advance(&mut self, origin: &Origin, seq: Seq) {
-        match self.0.get_mut(origin) {
-            Some(held) => *held = (*held).max(seq),
-            None if seq > 0 => {
-                self.0.insert(origin.clone(), seq);
-            }
-            None => {}
-        }
+        self.0.advance(origin, seq);
+    }
+
+    /// Makes clones of this vector cheap: they share most entries with it.
+    pub(crate) fn share(&mut self) {
+        self.0.share();
     }
 
     /// Adds all events that `other` covers to this vector.
@@ -212,7 +213,7 @@ impl VersionVector {
     }
 
     pub fn iter(&self) -> impl Iterator<Item = (&Origin, Seq)> {
-        self.0.iter().map(|(origin, seq)| (origin, *seq))
+        self.0.iter()
     }
 
     pub fn len(&self) -> usize {
@@ -220,7 +221,7 @@ impl VersionVector {
     }
 
     pub fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.len() == 0
     }
 
     /// Checks a version vector from a client. Refuses it if it has more than [`SINCE_ORIGINS_MAX`] entries, or a
@@ -238,7 +239,7 @@ impl VersionVector {
                 format!("names over {origins_max} origins"),
             ));
         }
-        if self.0.values().any(|seq| *seq >= 1 << 53) {
+        if self.iter().any(|(_, seq)| seq >= 1 << 53) {
             return Err(Refusal::field("since", "has a place of 2^53 or more"));
         }
         Ok(self)
@@ -257,7 +258,7 @@ impl FromIterator<(Origin, Seq)> for VersionVector {
 
 impl fmt::Debug for VersionVector {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_map().entries(&self.0).finish()
+        f.debug_map().entries(self.iter()).finish()
     }
 }
 

@@ -1,20 +1,26 @@
 //! This node's view of the accounts. It is computed from facts: stored decisions about people, such as a new password
 //! or a removal. This module keeps all facts in memory and on disk. A new fact takes effect only after it is on disk.
 
-use std::collections::BTreeMap;
+mod affected_users;
+mod fact_repair;
+
 use std::future::Future;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 
 use tokio::sync::{Notify, watch};
 
 use super::daily_limits;
-use super::facts::{Accounts, Facts};
+use super::facts::{Accounts, Facts, State, plain};
 use crate::lock::lock;
 use crate::node::store::{Store, StoreError};
 use crate::node::support::injected_faults::{InjectedFault, is_injected};
+use crate::protocol::fact::index::IndexedFact;
 use crate::protocol::fact::{Author, Change, Fact};
-use crate::protocol::{Origin, Seq, Ts, Uid, VersionVector};
+use crate::protocol::{Origin, Ts, Uid, VersionVector};
+use affected_users::{AffectedUsers, affects_nobody};
+pub(crate) use fact_repair::DAMAGED_FACTS;
+use fact_repair::{FactPool, FactRepair};
 
 /// Why a node does not store a fact.
 #[derive(Debug, thiserror::Error)]
@@ -45,7 +51,8 @@ pub trait FactLog: Sync {
         fact: Arc<Fact>,
     ) -> impl Future<Output = Result<bool, StoreError>> + Send;
 
-    /// Stores facts that other nodes have made.
+    /// Stores facts that other nodes have made. A fact replaces a stored copy, which may be damaged or have a spent
+    /// password hash.
     fn store_facts(
         &self,
         facts: Vec<Arc<Fact>>,
@@ -78,6 +85,10 @@ pub struct AccountStore {
     /// A revision number that increases whenever any account changes. A session rechecks its user's account only when
     /// the number has increased.
     changes: AtomicU64,
+    /// Increases with each new fact, also with one that changes no account.
+    fact_changes: AtomicU64,
+    /// Locked under `facts`.
+    affected: Mutex<AffectedUsers>,
     /// Wakes the tasks that wait for a change of any account.
     changed: Notify,
     /// True once this node has the decisions about people that other nodes made while it was down. Nobody can sign in
@@ -86,17 +97,31 @@ pub struct AccountStore {
     /// Locked while facts are written to the disk. Otherwise two new facts could get the same sequence number.
     writing: tokio::sync::Mutex<()>,
     /// The facts that other nodes have sent, and that the disk has not taken yet.
-    unstored: Mutex<BTreeMap<(Origin, Seq), Arc<Fact>>>,
+    unstored: Mutex<FactPool>,
+    /// Set while facts on the disk are damaged. `facts` is empty then.
+    repair: watch::Sender<Option<FactRepair>>,
+    /// Whether the disk has facts in the form of an earlier version.
+    has_old_rows: AtomicBool,
 }
 
 impl AccountStore {
-    /// Reads all facts from the disk, and calculates the accounts from them.
+    /// Reads all facts from the disk, and calculates the accounts from them. If a fact is damaged, nobody can sign in
+    /// until [`AccountStore::take`] has got it again.
     ///
     /// # Errors
     /// `Unavailable`, `Damaged`, `Closed`.
     pub fn load(store: &Store) -> Result<AccountStore, StoreError> {
-        let stored = store.read_blocking(|reader| reader.facts())?;
-        Ok(AccountStore::new(stored))
+        let stored = store.read_blocking(|reader| reader.stored_facts())?;
+        let mut accounts = AccountStore::new(stored.intact.clone());
+        if !stored.damaged.is_empty() || lock(&accounts.facts).all().len() < stored.intact.len() {
+            tracing::error!("{DAMAGED_FACTS}");
+            accounts = AccountStore::default();
+            let repair = FactRepair::new(stored.intact, stored.damaged);
+            accounts.repair.send_replace(Some(repair));
+        } else {
+            accounts.has_old_rows = AtomicBool::new(stored.has_old_rows);
+        }
+        Ok(accounts)
     }
 
     /// Calculates the accounts from all facts on the disk.
@@ -121,11 +146,23 @@ impl AccountStore {
     /// Returns whether people may sign in on this node. They may not while the node still fetches the decisions about
     /// people that other nodes made while it was down.
     pub fn is_current(&self) -> bool {
-        *self.current.borrow()
+        let is_current = *self.current.borrow();
+        is_current && !self.is_damaged()
+    }
+
+    /// Returns whether this node waits for a fact that is damaged on its disk.
+    pub(crate) fn is_damaged(&self) -> bool {
+        self.repair.borrow().is_some()
+    }
+
+    /// Waits until no fact is damaged.
+    pub(crate) async fn repaired(&self) {
+        let _ = self.repair.subscribe().wait_for(Option::is_none).await;
     }
 
     /// Waits until people may sign in on this node.
     pub async fn current(&self) {
+        self.repaired().await;
         // The sender lives as long as `self`, so this cannot fail.
         let _ = self.current.subscribe().wait_for(|current| *current).await;
     }
@@ -138,6 +175,20 @@ impl AccountStore {
     /// Returns a number that grows with each change of the accounts.
     pub fn revision(&self) -> u64 {
         self.changes.load(Ordering::Acquire)
+    }
+
+    /// Returns a number that grows with each new fact.
+    pub(crate) fn facts_revision(&self) -> u64 {
+        self.fact_changes.load(Ordering::Acquire)
+    }
+
+    /// Returns whether a session of this user may have ended or lost a room since the revision `since`.
+    pub(crate) fn may_affect(&self, uid: &Uid, since: u64) -> bool {
+        let facts = lock(&self.facts);
+        // Apps and guests also depend on the accounts of others.
+        facts.accounts().is_guest(uid)
+            || facts.accounts().is_app(uid)
+            || lock(&self.affected).contains(uid, since)
     }
 
     /// Waits until an account has changed since [`AccountStore::revision`] returned this number.
@@ -154,31 +205,56 @@ impl AccountStore {
     }
 
     /// Adds facts, which are already on the disk, to the accounts in memory. The caller must hold the lock `writing`.
-    fn add(&self, new: Vec<Arc<Fact>>) {
-        // Calculating the accounts from thousands of facts takes milliseconds. This happens on a copy, so that other
-        // tasks need not wait for the lock.
-        let mut changed = lock(&self.facts).clone_without_accounts();
-        changed.add(new);
+    async fn add(&self, new: Vec<IndexedFact>) {
+        let known = {
+            let mut facts = lock(&self.facts);
+            if facts.apply(&new) {
+                return self.announce(Some(&plain(&new)));
+            }
+            facts.all().to_vec()
+        };
+        // Calculating the accounts from thousands of facts takes many milliseconds, in which other tasks go on.
+        let calculate = move || (State::calculate(known, &new), new);
+        let (state, new) = run_blocking(calculate).await;
         let mut facts = lock(&self.facts);
-        let earlier = std::mem::replace(&mut *facts, changed);
-        // The revision number changes while the accounts are locked. So a task that sees the new accounts also sees the
-        // new number.
-        self.changes.fetch_add(1, Ordering::Release);
-        self.changed.notify_waiters();
+        let earlier = facts.add_calculated(&new, state);
+        self.announce(None);
         drop(facts);
         drop(earlier);
     }
 
+    /// Raises the revisions after these facts, or after a recalculation. The caller holds the lock `facts`, so a task
+    /// that sees the new accounts also sees the new numbers.
+    fn announce(&self, new: Option<&[Arc<Fact>]>) {
+        self.fact_changes.fetch_add(1, Ordering::Release);
+        let is_quiet = |fact: &Arc<Fact>| fact.changes.iter().all(affects_nobody);
+        let revision = self.revision() + 1;
+        match new {
+            Some(new) if new.iter().all(is_quiet) => return,
+            Some(new) => lock(&self.affected).add(new, revision),
+            None => lock(&self.affected).add_everybody(revision),
+        }
+        self.changes.store(revision, Ordering::Release);
+        self.changed.notify_waiters();
+    }
+
     /// Returns the version vector of this node's facts: the highest sequence number that it has from each event log.
+    /// Damaged facts count, so that a new node does not take this one for an empty chat.
     pub fn held(&self) -> VersionVector {
-        lock(&self.facts).held().clone()
+        let needed = self.repair.borrow().as_ref().map(|it| it.needed.clone());
+        needed.unwrap_or_else(|| lock(&self.facts).held().clone())
+    }
+
+    /// Returns the facts that this node need not request: those of [`AccountStore::held`] that are not damaged.
+    pub(crate) fn at_hand(&self) -> VersionVector {
+        let intact = self.repair.borrow().as_ref().map(FactRepair::at_hand);
+        intact.unwrap_or_else(|| self.held())
     }
 
     /// Returns up to `limit` facts that another node lacks, in an order in which that node can apply them. `held` is
     /// that node's version vector.
     pub fn missing_from(&self, held: &VersionVector, limit: usize) -> Vec<Arc<Fact>> {
-        let facts = lock(&self.facts);
-        facts.missing_from(held).take(limit).cloned().collect()
+        lock(&self.facts).for_peer(held, limit)
     }
 
     /// Stores a decision about people as a fact. Not cancel-safe: if the caller drops the future early, the fact may be
@@ -196,6 +272,9 @@ impl AccountStore {
         changes: Vec<Change>,
     ) -> Result<Arc<Fact>, DecideError> {
         let _writing = self.writing.lock().await;
+        if self.is_damaged() {
+            return Err(StoreError::Damaged(DAMAGED_FACTS.to_owned()).into());
+        }
         match &by {
             Author::Self_ { uid } => self.check_author(uid, now, &changes)?,
             // The daily limit does not apply to administrators. Otherwise, somebody who has stolen an administrator's
@@ -208,9 +287,12 @@ impl AccountStore {
         for _ in 0..ATTEMPTS_MAX {
             let origin = store.origin();
             let fact = lock(&self.facts).draft(&origin, now, by.clone(), why, changes.clone());
-            let fact = Arc::new(fact);
-            if store.store_own_fact(Arc::clone(&fact)).await? {
-                self.add(vec![Arc::clone(&fact)]);
+            let Some(new) = lock(&self.facts).prepare_draft(fact) else {
+                continue;
+            };
+            if store.store_own_fact(new.short_form()).await? {
+                let fact = Arc::clone(&new.fact);
+                self.add(vec![new]).await;
                 return Ok(fact);
             }
         }
@@ -230,6 +312,16 @@ impl AccountStore {
         Ok(())
     }
 
+    /// Keeps a part of a peer's facts for the next [`AccountStore::take`]. Returns the vector after which the peer
+    /// should continue; `None` if nothing in the part is new.
+    pub(crate) fn collect(&self, facts: &[Arc<Fact>]) -> Option<VersionVector> {
+        let held = self.held();
+        let new = facts.iter().filter(|it| !held.covers(&it.origin, it.seq));
+        let mut unstored = lock(&self.unstored);
+        let has_new = !self.is_damaged() && unstored.add(new.cloned());
+        has_new.then(|| unstored.continuing(held))
+    }
+
     /// Stores facts received from another node, and returns those that are new here. Skips a fact that depends on an
     /// earlier fact that this node lacks. Another node will send both facts later.
     ///
@@ -240,24 +332,97 @@ impl AccountStore {
         store: &impl FactLog,
         facts: Vec<Arc<Fact>>,
     ) -> Result<Vec<Arc<Fact>>, StoreError> {
-        let place = |fact: &Fact| (fact.origin.clone(), fact.seq);
-        lock(&self.unstored).extend(facts.iter().map(|fact| (place(fact), Arc::clone(fact))));
+        lock(&self.unstored).add(facts);
         let _writing = self.writing.lock().await;
-        let new = lock(&self.facts).select_new(facts.clone());
+        let received = self.unstored();
+        let complete = self.complete(&received);
+        let new = lock(&self.facts).prepare(complete);
+        let taken = plain(&new);
         if !new.is_empty() {
             if !is_injected(InjectedFault::TakesUnstoredFacts) {
-                store.store_facts(new.clone()).await?;
+                store.store_facts(short_forms(&new)).await?;
             }
-            self.add(new.clone());
+            self.add(new).await;
+            if self.repair.send_replace(None).is_some() {
+                tracing::warn!("another node has sent the damaged decisions again");
+            }
         }
-        for fact in facts {
-            lock(&self.unstored).remove(&place(&fact));
+        lock(&self.unstored).remove(&received);
+        Ok(taken)
+    }
+
+    /// Returns the facts to take after these have arrived. While facts are damaged, that is none, or all together.
+    fn complete(&self, received: &[Arc<Fact>]) -> Vec<Arc<Fact>> {
+        let mut complete = received.to_vec();
+        self.repair.send_if_modified(|repair| {
+            if let Some(repair) = repair {
+                repair.intact.add(complete.drain(..));
+                if repair.is_complete() {
+                    complete = repair.intact.all();
+                }
+            }
+            false
+        });
+        complete
+    }
+
+    /// Erases from the disk and from memory the password hashes that cannot count any more: those of `users`, or of
+    /// everybody.
+    ///
+    /// # Errors
+    /// `Unavailable`, `Closed`. The hashes stay then.
+    pub(crate) async fn erase_spent_hashes(
+        &self,
+        store: &impl FactLog,
+        users: Option<Vec<Uid>>,
+        now: Ts,
+    ) -> Result<(), StoreError> {
+        let _writing = self.writing.lock().await;
+        let users = users.unwrap_or_else(|| lock(&self.facts).users());
+        let copies = lock(&self.facts).without_spent_hashes(&users, now);
+        if !copies.is_empty() {
+            store.store_facts(short_forms(&copies)).await?;
+            lock(&self.facts).replace(copies);
         }
-        Ok(new)
+        Ok(())
+    }
+
+    /// Writes the facts again if an earlier version has stored them, without a checksum and in the long form.
+    ///
+    /// # Errors
+    /// `Unavailable`, `Closed`.
+    pub(crate) async fn upgrade_rows(&self, store: &impl FactLog) -> Result<(), StoreError> {
+        let _writing = self.writing.lock().await;
+        if self.has_old_rows.load(Ordering::Relaxed) {
+            let rows = {
+                let facts = lock(&self.facts);
+                facts.all().iter().map(|it| facts.short_form(it)).collect()
+            };
+            store.store_facts(rows).await?;
+            self.has_old_rows.store(false, Ordering::Relaxed);
+        }
+        Ok(())
     }
 
     /// Returns the facts of other nodes that are on their way to the disk, or that the disk has refused.
     pub fn unstored(&self) -> Vec<Arc<Fact>> {
-        lock(&self.unstored).values().cloned().collect()
+        lock(&self.unstored).all()
+    }
+}
+
+fn short_forms(facts: &[IndexedFact]) -> Vec<Arc<Fact>> {
+    facts.iter().map(IndexedFact::short_form).collect()
+}
+
+/// Runs `work` on a thread that may block. The simulation has no runtime, and runs it at once.
+async fn run_blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> T {
+    let Ok(runtime) = tokio::runtime::Handle::try_current() else {
+        return work();
+    };
+    match runtime.spawn_blocking(work).await {
+        Ok(result) => result,
+        Err(error) if error.is_panic() => std::panic::resume_unwind(error.into_panic()),
+        // The runtime shuts down, and is about to drop this task.
+        Err(_) => std::future::pending().await,
     }
 }

@@ -408,7 +408,7 @@ impl NodeHandle {
 
     /// Returns a number that grows with each change of the facts on this node.
     pub fn facts_revision(&self) -> u64 {
-        self.shared.accounts.revision()
+        self.shared.accounts.facts_revision()
     }
 
     /// Returns at most `limit` facts for a node that has only the facts in `held`, in the order in which that node can
@@ -427,7 +427,19 @@ impl NodeHandle {
         if !new.is_empty() {
             self.shared.apply_facts(&new);
             self.shared.replicator().soft_changed();
+            self.shared.erase_replaced_hashes(&new).await;
         }
         Ok(!new.is_empty())
+    }
+
+    /// Keeps a part of a peer's facts for the next [`NodeHandle::take_facts`]. Returns the vector after which the peer
+    /// should continue; `None` if nothing in the part is new.
+    pub(crate) fn collect_facts(&self, facts: &[Arc<Fact>]) -> Option<VersionVector> {
+        self.shared.accounts.collect(facts)
+    }
+
+    /// Returns the facts that this node need not request: those that it holds and that are not damaged.
+    pub(crate) fn facts_at_hand(&self) -> VersionVector {
+        self.shared.accounts.at_hand()
     }
 }

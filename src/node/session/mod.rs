@@ -262,8 +262,8 @@ impl NodeSession {
             // Postpones the check until the request that signs out devices has ended.
             return Ok(Vec::new());
         }
-        self.accounts_checked = revision;
-        if user.rights == Rights::Figures {
+        let checked = std::mem::replace(&mut self.accounts_checked, revision);
+        if user.rights == Rights::Figures || !self.shared.accounts.may_affect(&user.uid, checked) {
             return Ok(Vec::new());
         }
         let check = |accounts: &Accounts| accounts.check_device(&user.uid, user.sign_in());

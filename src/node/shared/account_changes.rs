@@ -1,6 +1,8 @@
 //! Applies new facts to this node. Applying a fact reserves names, and ends the sessions of devices that are signed
 //! out.
 
+mod stored_facts;
+
 use std::cmp::Reverse;
 use std::collections::HashSet;
 use std::net::IpAddr;
@@ -65,6 +67,9 @@ impl Shared {
             let fact = made.await.map_err(refusal)?;
             shared.apply_facts(std::slice::from_ref(&fact));
             shared.replicator().soft_changed();
+            shared
+                .erase_replaced_hashes(std::slice::from_ref(&fact))
+                .await;
             Ok(fact)
         });
         deciding.await.unwrap_or_else(|_| Err(stopping()))
@@ -77,7 +82,7 @@ impl Shared {
         let now = self.now();
         let records = self.change_people(|people| {
             self.accounts
-                .look(|accounts| people.names.reserve(accounts, now));
+                .look(|accounts| people.names.reserve_for(facts, accounts, now));
             let (mut records, mut notices) = (Vec::new(), Vec::new());
             for uid in &users {
                 if let Some(record) = people.names.take_reserved_name(uid, now) {

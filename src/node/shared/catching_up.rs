@@ -15,7 +15,7 @@ use super::readiness::{
 };
 use super::replicator_trait::Replicator;
 use crate::lock::lock;
-use crate::node::accounts::account_store::AccountStore;
+use crate::node::accounts::account_store::{AccountStore, DAMAGED_FACTS};
 use crate::node::store::Store;
 use crate::node::store::history::{Content, FolderRecord, History};
 use crate::protocol::requests::ExtensionBody;
@@ -200,7 +200,21 @@ impl Shared {
         has_forgotten
     }
 
+    /// Waits until another node has sent the facts that are damaged on this node's disk.
+    async fn wait_for_repair(&self) {
+        if !self.accounts.is_damaged() {
+            return;
+        }
+        self.catch_up.is_settled.send_replace(true);
+        self.show_status(DAMAGED_FACTS.to_owned(), false, false);
+        if timeout(ALONE_WAIT, self.accounts.repaired()).await.is_err() {
+            self.show_status(DAMAGED_FACTS.to_owned(), true, false);
+            self.accounts.repaired().await;
+        }
+    }
+
     async fn catch_up_fully(&self) {
+        self.wait_for_repair().await;
         let started = Instant::now();
         let mut readiness = Readiness::new(lock(&self.catch_up.record).history);
         loop {

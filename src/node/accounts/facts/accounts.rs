@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
-use super::decide::{Decision, Decisions, Register};
+use super::decide::{Decision, Decisions, author_of};
 use super::erasures::Erasures;
 use super::former_users::FormerUserRecords;
 use super::imported_people::ImportedPeople;
@@ -22,7 +22,7 @@ pub(super) const FORMER_NAME_US: i64 = 90 * 24 * 3600 * 1_000_000;
 
 /// A name that a member has given up for another one.
 #[derive(Clone, Debug, PartialEq)]
-struct FormerName {
+pub(super) struct FormerName {
     name: UserName,
     key: NameKey,
     given_up: Ts,
@@ -48,7 +48,7 @@ pub struct Account {
     pub removed: bool,
     /// When the current password was set; 0 for a guest. Each device records this time when it signs in, so that the
     /// node can tell later whether the device signed in with an old password.
-    password_set_at: Ts,
+    pub(super) password_set_at: Ts,
     pub(super) lost_passwords: LostPasswords,
     pub(super) sign_outs: SignOuts,
     /// Set if the user is an app.
@@ -86,34 +86,36 @@ pub struct Ticket {
     pub by: Option<Uid>,
     pub uses_left: u32,
     made: Arc<Fact>,
-    /// Whether a later decision has invalidated the ticket. For example, a new password invalidates the user's tickets
-    /// for signing in other devices, and closing the chat invalidates all invitations.
-    is_ended: bool,
 }
 
 /// The tickets that a decision invalidates.
-#[derive(PartialEq, Eq, Hash)]
-enum TicketEnding<'a> {
+#[derive(Debug, PartialEq, Eq, Hash)]
+enum TicketEnding {
     /// The user's tickets for signing in another device or for choosing a new password.
-    OfUser(&'a Uid),
+    OfUser(Uid),
     OfInvitations,
-    Of(&'a TicketId),
+    Of(TicketId),
 }
 
 #[derive(Debug, Default, PartialEq)]
 pub struct Accounts {
     pub(super) users: BTreeMap<Uid, Account>,
-    by_name: HashMap<NameKey, Uid>,
+    /// The name that each member and app has chosen, and when.
+    pub(super) wanted_names: HashMap<Uid, (Ts, UserName)>,
+    /// Whether anybody has another name than the chosen one.
+    pub(super) has_substitute_names: bool,
+    pub(super) by_name: HashMap<NameKey, Uid>,
     /// The names that each member has given up, the oldest first.
-    former_names: HashMap<Uid, Vec<FormerName>>,
+    pub(super) former_names: HashMap<Uid, Vec<FormerName>>,
     access: Access,
     /// Guests who stay signed in while the chat is closed.
     kept: BTreeSet<Uid>,
     tickets: HashMap<TicketId, Ticket>,
+    ticket_endings: HashMap<TicketEnding, Vec<Arc<Fact>>>,
     pub rooms: PrivateRooms,
     /// When each mute ends, by user and room. If the room is `None`, the user is muted in the whole chat.
     muted: HashMap<(Uid, Option<RoomName>), Ts>,
-    former_users: Arc<FormerUserRecords>,
+    pub(super) former_users: Arc<FormerUserRecords>,
     pub imported: Arc<ImportedPeople>,
     pub retention: Retention,
     pub(crate) erased: Erasures,
@@ -121,80 +123,10 @@ pub struct Accounts {
     pub forwards: Vec<(UserName, Forward)>,
     /// Decisions (facts) that do not count, for example because their author had lost the necessary rank on another
     /// node.
-    void: Vec<Arc<Fact>>,
+    pub(super) void: Vec<Arc<Fact>>,
 }
 
 impl Accounts {
-    pub(super) fn new(decisions: &Decisions) -> Accounts {
-        let mut accounts = Accounts {
-            void: decisions.void.clone(),
-            imported: Arc::new(ImportedPeople::new(decisions)),
-            retention: Retention::new(decisions),
-            erased: Erasures::new(decisions),
-            ..Accounts::default()
-        };
-        let mut names: Vec<(Ts, Uid, UserName)> = Vec::new();
-        for (register, decision) in &decisions.current {
-            let (Register::Password(uid)
-            | Register::Name(uid)
-            | Register::Rank(uid)
-            | Register::App(uid)
-            | Register::Removed(uid)) = register
-            else {
-                accounts.apply_chat_decision(decision);
-                continue;
-            };
-            let account = accounts.users.entry(uid.clone()).or_default();
-            match decision.change() {
-                Change::Password { hash, .. } => {
-                    account.password = Some(hash.clone());
-                    account.password_set_at = decision.fact.ts;
-                }
-                Change::Name { name, .. } => {
-                    names.push((decision.fact.ts, uid.clone(), name.clone()));
-                }
-                Change::Rank { rank, .. } => account.rank = *rank,
-                Change::Removed { removed, .. } => account.removed = *removed,
-                Change::App {
-                    token, rooms, read, ..
-                } => {
-                    account.app = Some(AppAccount {
-                        maker: author_of(&decision.fact).cloned(),
-                        token: token.clone(),
-                        rooms: rooms.clone(),
-                        read: *read,
-                    });
-                    account.sign_outs.before = decision.fact.ts;
-                }
-                _ => {}
-            }
-        }
-        accounts.find_sign_outs(decisions);
-        accounts.find_lost_passwords(decisions);
-        accounts.count_ticket_uses(&decisions.additions);
-        accounts.end_tickets(decisions);
-        for account in accounts.users.values_mut() {
-            // Only a user with a password can have a rank.
-            account.rank = match account.password {
-                Some(_) => account.rank.max(Rank::Member),
-                None => Rank::Guest,
-            };
-        }
-        // The user who chose a name first keeps it.
-        names.sort_unstable();
-        for (_, uid, name) in names {
-            accounts.reserve_name(uid, name);
-        }
-        accounts.find_former_names(decisions);
-        // Removed users and apps do not count as managers of a private room. A room needs a manager who can add people,
-        // so if none is left, another member becomes the manager.
-        let is_away = |uid: &Uid| accounts.is_removed(uid) || accounts.is_app(uid);
-        accounts.rooms = PrivateRooms::new(decisions, is_away);
-        let former_users = FormerUserRecords::new(decisions, |uid| accounts.is_guest(uid));
-        accounts.former_users = Arc::new(former_users);
-        accounts
-    }
-
     /// Returns whether the user has no password and is not an app.
     pub fn is_guest(&self, uid: &Uid) -> bool {
         let account = self.get(uid);
@@ -211,7 +143,7 @@ impl Accounts {
     }
 
     /// Applies a decision about the access to the chat, a ticket, a muted user or an outgoing webhook.
-    fn apply_chat_decision(&mut self, decision: &Decision) {
+    pub(super) fn apply_chat_decision(&mut self, decision: &Decision) {
         match decision.change() {
             Change::Access { access, kept } => {
                 self.access = *access;
@@ -229,7 +161,6 @@ impl Accounts {
                     by: author_of(&decision.fact).cloned(),
                     uses_left: *uses,
                     made: Arc::clone(&decision.fact),
-                    is_ended: false,
                 };
                 self.tickets.insert(id.clone(), ticket);
             }
@@ -245,7 +176,7 @@ impl Accounts {
 
     /// Counts the uses of each ticket. During a network partition, a ticket for signing in a device can be used more
     /// often than allowed. All devices that used such a ticket are signed out, because one of them may be a stranger's.
-    fn count_ticket_uses(&mut self, uses: &[Decision]) {
+    pub(super) fn count_ticket_uses(&mut self, uses: &[Decision]) {
         let mut by_ticket: HashMap<&TicketId, Vec<(&Uid, Ts)>> = HashMap::new();
         for used in uses {
             if let Change::TicketUsed { id, uid } = used.change() {
@@ -268,34 +199,44 @@ impl Accounts {
         }
     }
 
-    /// Marks the tickets that a decision has invalidated. For example, a new password invalidates the user's earlier
-    /// tickets, because strangers may have them. A ticket stays valid only if its node had already received the
-    /// decision when it created the ticket.
-    fn end_tickets(&mut self, decisions: &Decisions) {
-        let mut endings: HashMap<TicketEnding<'_>, Vec<&Arc<Fact>>> = HashMap::new();
+    /// Finds the decisions that invalidate tickets. For example, a new password invalidates the user's earlier tickets,
+    /// because strangers may have them, and closing the chat invalidates all invitations.
+    pub(super) fn find_ticket_endings(&mut self, decisions: &Decisions) {
+        let mut endings: HashMap<TicketEnding, Vec<Arc<Fact>>> = HashMap::new();
         for decision in decisions.current.values().chain(&decisions.additions) {
             let ending = match decision.change() {
                 Change::Password { uid, .. }
                 | Change::PasswordUndone { uid, .. }
                 | Change::DeviceSignedOut { uid, .. }
-                | Change::OtherDevicesSignedOut { uid, .. } => TicketEnding::OfUser(uid),
+                | Change::OtherDevicesSignedOut { uid, .. } => TicketEnding::OfUser(uid.clone()),
                 Change::Access { access, .. } if !access.is_open() => TicketEnding::OfInvitations,
-                Change::TicketRevoked { id } => TicketEnding::Of(id),
+                Change::TicketRevoked { id } => TicketEnding::Of(id.clone()),
                 _ => continue,
             };
-            endings.entry(ending).or_default().push(&decision.fact);
+            let facts = endings.entry(ending).or_default();
+            facts.push(Arc::clone(&decision.fact));
         }
-        for (id, ticket) in &mut self.tickets {
-            let of_purpose = match &ticket.purpose {
-                TicketPurpose::Device { uid } | TicketPurpose::Password { uid } => {
-                    TicketEnding::OfUser(uid)
-                }
-                TicketPurpose::Invite { .. } => TicketEnding::OfInvitations,
-            };
-            let by = [TicketEnding::Of(id), of_purpose];
-            let mut by = by.iter().filter_map(|ending| endings.get(ending)).flatten();
-            ticket.is_ended = by.any(|fact| !ticket.made.knew(fact));
-        }
+        self.ticket_endings.extend(endings);
+    }
+
+    /// Returns whether a decision has invalidated the ticket. A ticket stays valid only if its node had already
+    /// received the decision when it created the ticket.
+    fn is_ended(&self, id: &TicketId, ticket: &Ticket) -> bool {
+        let of_purpose = match &ticket.purpose {
+            TicketPurpose::Device { uid } | TicketPurpose::Password { uid } => {
+                TicketEnding::OfUser(uid.clone())
+            }
+            TicketPurpose::Invite { .. } => TicketEnding::OfInvitations,
+        };
+        let endings = [TicketEnding::Of(id.clone()), of_purpose];
+        let facts = endings.iter().filter_map(|it| self.ticket_endings.get(it));
+        facts.flatten().any(|fact| !ticket.made.knew(fact))
+    }
+
+    /// Returns whether the fact creates a ticket whose id is in use.
+    pub(super) fn has_ticket_of(&self, fact: &Fact) -> bool {
+        let mut changes = fact.changes.iter();
+        changes.any(|it| matches!(it, Change::Ticket { id, .. } if self.tickets.contains_key(id)))
     }
 
     /// Returns whether the user may see the room. An app sees the same rooms as the user who made it, but loses the
@@ -374,17 +315,20 @@ impl Accounts {
     /// Returns the ticket with this id, if it can still be used.
     pub fn ticket(&self, id: &TicketId, now: Ts) -> Option<&Ticket> {
         let ticket = self.tickets.get(id)?;
-        self.is_valid(ticket, now).then_some(ticket)
+        self.is_valid(id, ticket, now).then_some(ticket)
     }
 
     /// Returns all tickets that can still be used.
     pub fn tickets(&self, now: Ts) -> impl Iterator<Item = (&TicketId, &Ticket)> {
         let tickets = self.tickets.iter();
-        tickets.filter(move |(_, ticket)| self.is_valid(ticket, now))
+        tickets.filter(move |(id, ticket)| self.is_valid(id, ticket, now))
     }
 
-    fn is_valid(&self, ticket: &Ticket, now: Ts) -> bool {
-        now < ticket.expires && ticket.uses_left > 0 && !ticket.is_ended && self.may_still(ticket)
+    fn is_valid(&self, id: &TicketId, ticket: &Ticket, now: Ts) -> bool {
+        now < ticket.expires
+            && ticket.uses_left > 0
+            && !self.is_ended(id, ticket)
+            && self.may_still(ticket)
     }
 
     /// Returns whether the creator of the ticket would still be allowed to create it now.
@@ -408,22 +352,6 @@ impl Accounts {
         self.users.iter()
     }
 
-    fn reserve_name(&mut self, uid: Uid, chosen: UserName) {
-        let Some(account) = self.users.get_mut(&uid) else {
-            return;
-        };
-        if account.password.is_none() && account.app.is_none() {
-            return;
-        }
-        let is_free = |name: &UserName| !self.by_name.contains_key(&name.key());
-        let numbered = (2..).map(|number| chosen.numbered(number));
-        let mut candidates = std::iter::once(chosen.clone()).chain(numbered);
-        let name = candidates.find(is_free).unwrap_or_else(|| chosen.clone());
-        account.chosen_name = (name != chosen).then_some(chosen);
-        self.by_name.insert(name.key(), uid);
-        account.name = Some(name);
-    }
-
     /// Returns the user's account; `None` for a guest about whom no decision is stored.
     pub fn get(&self, uid: &Uid) -> Option<&Account> {
         self.users.get(uid)
@@ -436,7 +364,7 @@ impl Accounts {
 
     /// Finds the names that each member had before the current one. `decisions.additions` contains all names that a
     /// member had, in the order of the facts.
-    fn find_former_names(&mut self, decisions: &Decisions) {
+    pub(super) fn find_former_names(&mut self, decisions: &Decisions) {
         let mut last: HashMap<&Uid, &UserName> = HashMap::new();
         for decision in &decisions.additions {
             if let Change::Name { uid, name } = decision.change() {
@@ -548,13 +476,5 @@ impl Accounts {
     /// another node.
     pub fn void(&self) -> &[Arc<Fact>] {
         &self.void
-    }
-}
-
-/// Returns the user who made the decision; `None` if an operator made it from a shell on a node's machine.
-fn author_of(fact: &Fact) -> Option<&Uid> {
-    match &fact.by {
-        Author::Machine => None,
-        Author::Rank { uid, .. } | Author::Self_ { uid } => Some(uid),
     }
 }

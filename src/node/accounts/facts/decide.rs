@@ -15,11 +15,15 @@
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::Arc;
 
-use super::room_roles;
+use super::room_roles::RoomRules;
 use crate::node::support::injected_faults::{InjectedFault, is_injected};
 use crate::protocol::accounts::Access;
 use crate::protocol::fact::{Author, Change, Fact, Rank, TicketId};
 use crate::protocol::{NameKey, RoomName, Ts, Uid};
+
+/// Only a higher rank can demote a user, so the facts are judged by their author's rank, highest first. `None` stands
+/// for an operator on a node's machine, who outranks everybody.
+const AUTHORITIES: [Option<Rank>; 3] = [None, Some(Rank::Owner), Some(Rank::Administrator)];
 
 /// A value that a change can set, such as one user's rank.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -46,12 +50,13 @@ pub struct Decision {
     index: usize,
 }
 
-/// The result of all facts together.
+/// The result of all decisions about one [`Subject`](super::history::Subject), such as a user or a private room.
 #[derive(Clone, Debug, Default)]
 pub struct Decisions {
     /// For each register (a value such as one user's rank), the change that counts.
     pub current: BTreeMap<Register, Decision>,
-    /// Facts that do not count, for example because their author had no right to decide; the oldest first.
+    /// The facts that set a password for the user and do not count, for example because their author had no right to
+    /// decide.
     pub void: Vec<Arc<Fact>>,
     /// Changes that accumulate instead of replacing each other: used or revoked tickets, undone passwords, and
     /// signed-out devices. The list also keeps the full history of passwords, names and roles in private rooms. An
@@ -82,22 +87,92 @@ impl Decision {
     }
 }
 
-/// Calculates the result of the facts, which must be sorted by [`Fact::position`].
-pub fn decide(facts: &[Arc<Fact>]) -> Decisions {
-    let mut counts = vec![true; facts.len()];
-    let history = void_decisions_without_rank(facts, &mut counts);
-    void_results_of_void_tickets(facts, &mut counts);
-    void_uninvited_members(facts, &mut counts);
-    room_roles::void_unauthorized(facts, &mut counts, &history);
-    let undone = undone_passwords(facts, &counts);
-    let mut decided = Decisions::default();
-    let mut latest: BTreeMap<Register, Vec<Decision>> = BTreeMap::new();
-    for (fact, counts) in facts.iter().zip(counts) {
-        if !counts {
-            decided.void.push(Arc::clone(fact));
-            continue;
+/// What judging all facts has found out. [`Judge::accepts`] judges one more fact by it.
+#[derive(Debug)]
+pub(super) struct Judge {
+    ranks: RankHistory,
+    rooms: RoomRules,
+    void_tickets: HashSet<TicketId>,
+    /// The users to whom a void fact gives a password.
+    void_passwords: HashSet<Uid>,
+}
+
+impl Judge {
+    /// Judges the facts, which must be sorted by [`Fact::position`]. Returns for each whether it counts.
+    pub(super) fn of(facts: &[Arc<Fact>]) -> (Judge, Vec<bool>) {
+        let mut counts = vec![true; facts.len()];
+        let ranks = void_decisions_without_rank(facts, &mut counts);
+        let void_tickets = void_results_of_void_tickets(facts, &mut counts);
+        void_uninvited_members(facts, &mut counts);
+        let mut rooms = RoomRules::new(facts);
+        for (fact, counts) in facts.iter().zip(&mut counts) {
+            *counts = *counts && rooms.accept(fact, &ranks);
         }
-        for decision in decisions(fact) {
+        let void = facts.iter().zip(&counts).filter(|(_, counts)| !**counts);
+        let void_passwords = void.filter_map(|(fact, _)| password_of(fact)).cloned();
+        let judge = Judge {
+            ranks,
+            rooms,
+            void_tickets,
+            void_passwords: void_passwords.collect(),
+        };
+        (judge, counts)
+    }
+
+    /// Judges one more fact. `concurrent` are the facts that it did not know. Returns true if it counts, and leaves all
+    /// other verdicts as they are. After false, this judge is of no use: only [`Judge::of`] can tell what counts.
+    pub(super) fn accepts(&mut self, fact: &Arc<Fact>, concurrent: &[&Arc<Fact>]) -> bool {
+        let reopens_a_case = |change: &Change| match change {
+            Change::Access { .. } => true,
+            Change::TicketUsed { id, .. } => self.void_tickets.contains(id),
+            Change::Password { uid, .. } => self.void_passwords.contains(uid),
+            _ => false,
+        };
+        let conflicts = |other: &&Arc<Fact>| may_void(fact, other) || may_void(other, fact);
+        if fact.changes.iter().any(reopens_a_case) || concurrent.iter().any(conflicts) {
+            return false;
+        }
+        let authority = authority_of(fact);
+        if AUTHORITIES.contains(&authority) && !is_own(fact) {
+            if !had_rank(fact, &self.ranks_from_above(fact)) {
+                return false;
+            }
+            record_ranks(fact, &mut self.ranks);
+        }
+        self.rooms.accept_one_more(fact, concurrent, &self.ranks)
+    }
+
+    /// Returns what higher authorities have decided about the rank of the fact's author.
+    fn ranks_from_above(&self, fact: &Fact) -> RankHistory {
+        let Author::Rank { uid, rank } = &fact.by else {
+            return RankHistory::new();
+        };
+        let all = self.ranks.get(uid).into_iter().flatten();
+        let above = all.filter(|decision| authority_of(&decision.fact).is_none_or(|by| by > *rank));
+        RankHistory::from([(uid.clone(), above.cloned().collect())])
+    }
+}
+
+/// Returns whether `fact` may make the concurrent fact `other` void.
+fn may_void(fact: &Fact, other: &Fact) -> bool {
+    fact.changes.iter().any(|change| match change {
+        Change::Rank { uid, .. } | Change::Removed { uid, .. } => author_of(other) == Some(uid),
+        Change::Access { .. } => password_of(other).is_some(),
+        _ => false,
+    })
+}
+
+impl Decisions {
+    /// Calculates the result of the decisions that count, which must be sorted by [`Fact::position`].
+    pub(super) fn new(counted: &[Decision], void: Vec<Arc<Fact>>) -> Decisions {
+        let undone = undone_passwords(counted);
+        let mut decided = Decisions {
+            void,
+            ..Decisions::default()
+        };
+        let mut latest: BTreeMap<Register, Vec<Decision>> = BTreeMap::new();
+        for decision in counted {
+            let fact = &decision.fact;
             if matches!(
                 decision.change(),
                 Change::Password { .. } | Change::Name { .. } | Change::RoomRole { .. }
@@ -108,7 +183,7 @@ pub fn decide(facts: &[Arc<Fact>]) -> Decisions {
                 continue;
             }
             let Some(register) = register_of(decision.change()) else {
-                decided.additions.push(decision);
+                decided.additions.push(decision.clone());
                 continue;
             };
             let candidates = latest.entry(register).or_default();
@@ -127,22 +202,20 @@ pub fn decide(facts: &[Arc<Fact>]) -> Decisions {
                 });
             }
         }
+        let winners = latest.into_iter().filter_map(|(register, candidates)| {
+            let winner = winner(candidates.iter().collect())?.clone();
+            Some((register, winner))
+        });
+        decided.current = winners.collect();
+        decided
     }
-    let winners = latest.into_iter().filter_map(|(register, candidates)| {
-        let winner = winner(candidates.iter().collect())?.clone();
-        Some((register, winner))
-    });
-    decided.current = winners.collect();
-    decided
 }
 
 /// Voids each fact whose author lacked the necessary rank, or had already lost it on another node, by setting its entry
 /// in `counts` to false. Returns the rank changes and user removals that remain valid.
 fn void_decisions_without_rank(facts: &[Arc<Fact>], counts: &mut [bool]) -> RankHistory {
     let mut history = RankHistory::new();
-    // Only a higher rank can demote a user, so the facts are judged by their author's rank, highest first. `None`
-    // stands for an operator on a node's machine, who outranks everybody.
-    for authority in [None, Some(Rank::Owner), Some(Rank::Administrator)] {
+    for authority in AUTHORITIES {
         let judged = facts.iter().enumerate();
         let judged = judged.filter(|(_, fact)| authority_of(fact) == authority && !is_own(fact));
         let accepted: Vec<(usize, &Arc<Fact>)> = judged
@@ -179,20 +252,21 @@ fn record_ranks(fact: &Arc<Fact>, history: &mut RankHistory) {
 
 /// Voids each fact that uses a ticket whose creation is void. For example, a demoted administrator may have created an
 /// invitation on a node that had not yet learned of the demotion. A person who used that invitation does not become a
-/// member.
-fn void_results_of_void_tickets(facts: &[Arc<Fact>], counts: &mut [bool]) {
+/// member. Returns the void tickets.
+fn void_results_of_void_tickets(facts: &[Arc<Fact>], counts: &mut [bool]) -> HashSet<TicketId> {
     let mut void = HashSet::new();
     for (fact, counts) in facts.iter().zip(counts) {
         for change in &fact.changes {
             match change {
                 Change::Ticket { id, .. } if !*counts => {
-                    void.insert(id);
+                    void.insert(id.clone());
                 }
                 Change::TicketUsed { id, .. } if void.contains(id) => *counts = false,
                 _ => {}
             }
         }
     }
+    void
 }
 
 /// Voids the passwords that strangers set, to become members, on a node that had not yet learned that the chat was
@@ -256,9 +330,8 @@ fn password_of(fact: &Fact) -> Option<&Uid> {
 
 /// Returns the replacements of lost passwords that were later undone from another device. Each entry holds the user and
 /// the device that made the replacement. A device is identified by the time at which it signed in.
-fn undone_passwords(facts: &[Arc<Fact>], counts: &[bool]) -> HashSet<(Uid, Ts)> {
-    let counted = facts.iter().zip(counts).filter(|(_, counts)| **counts);
-    let changes = counted.flat_map(|(fact, _)| &fact.changes);
+pub(super) fn undone_passwords(counted: &[Decision]) -> HashSet<(Uid, Ts)> {
+    let changes = counted.iter().map(Decision::change);
     let undone = changes.filter_map(|change| match change {
         Change::PasswordUndone { uid, device } => Some((uid.clone(), *device)),
         _ => None,
@@ -268,7 +341,7 @@ fn undone_passwords(facts: &[Arc<Fact>], counts: &[bool]) -> HashSet<(Uid, Ts)> 
 
 /// Returns whether the change sets a password that was later undone, which restores the previous password. Only the
 /// replacement of a lost password can be undone, never an ordinary password change.
-fn is_undone(change: &Change, undone: &HashSet<(Uid, Ts)>) -> bool {
+pub(super) fn is_undone(change: &Change, undone: &HashSet<(Uid, Ts)>) -> bool {
     let replaced = change.replaced_lost_password();
     replaced.is_some_and(|(uid, device)| undone.contains(&(uid.clone(), device)))
 }
@@ -278,6 +351,14 @@ pub(super) fn decisions(fact: &Arc<Fact>) -> impl Iterator<Item = Decision> {
         fact: Arc::clone(fact),
         index,
     })
+}
+
+/// Returns the user who made the decision; `None` if an operator made it from a shell on a node's machine.
+pub(super) fn author_of(fact: &Fact) -> Option<&Uid> {
+    match &fact.by {
+        Author::Machine => None,
+        Author::Rank { uid, .. } | Author::Self_ { uid } => Some(uid),
+    }
 }
 
 fn is_own(fact: &Fact) -> bool {

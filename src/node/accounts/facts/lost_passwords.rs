@@ -75,7 +75,7 @@ impl LostPasswords {
 }
 
 impl Accounts {
-    /// Finds the passwords that have replaced lost ones. [`Accounts::new`] calls this.
+    /// Finds the passwords that have replaced lost ones.
     pub(super) fn find_lost_passwords(&mut self, decisions: &Decisions) {
         let mut undone_at: HashMap<(&Uid, Ts), Ts> = HashMap::new();
         for decision in &decisions.additions {

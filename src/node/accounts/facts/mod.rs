@@ -4,19 +4,25 @@
 //!
 //! Each fact lists the facts that its node already had when it created this fact. The comments here say that the fact
 //! *knew* them.
+//!
+//! A new fact nearly always counts, and leaves the verdicts on all others as they are. Then only the users, rooms and
+//! tickets that it names are calculated again. Otherwise everything is, by the same code.
 
 mod accounts;
 mod decide;
 mod erasures;
 mod former_users;
+mod history;
 mod imported_people;
 mod lost_passwords;
 mod private_rooms;
 mod retention;
 mod room_roles;
 mod sign_outs;
+mod spent_passwords;
 #[cfg(test)]
 mod tests;
+mod update;
 
 use std::sync::Arc;
 
@@ -28,32 +34,76 @@ pub use private_rooms::{PrivateRoom, PrivateRoomMember, PrivateRooms};
 pub use retention::{Retention, RetentionLimit};
 pub use sign_outs::{DeviceSignIn, SignedOut};
 
+use crate::protocol::fact::index::{FactIndex, IndexedFact, is_short_form};
 use crate::protocol::fact::{Author, Change, Fact};
-use crate::protocol::{Origin, Ts, VersionVector};
-use decide::decide;
+use crate::protocol::{Origin, Ts, Uid, VersionVector};
+use decide::Judge;
+use history::History;
+
+/// Maximum facts that are applied one by one. That happens under the lock of the accounts, a recalculation does not.
+const STEPS_MAX: usize = 500;
+
+/// How many facts are searched, from the newest on, for those that a new fact did not know. If one lies further back,
+/// nodes were cut off from each other, and a recalculation is cheaper than a search for each of their facts.
+const SEARCHED_MAX: usize = 256;
 
 /// All facts that this node has, and the accounts that follow from them.
 #[derive(Debug, Default)]
 pub struct Facts {
     /// All facts, sorted by [`Fact::position`]. In this order, each fact comes after all facts that it depends on.
     all: Vec<Arc<Fact>>,
+    index: FactIndex,
     held: VersionVector,
+    state: State,
+}
+
+/// Everything that is calculated from the facts.
+#[derive(Debug, Default)]
+pub(super) struct State {
+    /// `None` if the next fact needs a recalculation.
+    judge: Option<Judge>,
+    history: History,
     accounts: Accounts,
+}
+
+impl State {
+    /// Calculates everything anew from `known`, which is [`Facts::all`], and the `new` facts.
+    pub(super) fn calculate(mut known: Vec<Arc<Fact>>, new: &[IndexedFact]) -> State {
+        known.extend(new.iter().map(|new| Arc::clone(&new.fact)));
+        known.sort_by(|one, other| one.position().cmp(&other.position()));
+        let (judge, counts) = Judge::of(&known);
+        let (mut history, mut accounts) = (History::default(), Accounts::default());
+        for (fact, counts) in known.iter().zip(counts) {
+            if counts {
+                history.add(fact);
+            } else {
+                history.add_void(fact);
+                accounts.void.push(Arc::clone(fact));
+            }
+        }
+        accounts.update(&history, history.subjects().cloned().collect());
+        State {
+            judge: Some(judge),
+            history,
+            accounts,
+        }
+    }
 }
 
 impl Facts {
     /// Returns the accounts, which are calculated from all facts.
     pub fn accounts(&self) -> &Accounts {
-        &self.accounts
+        &self.state.accounts
     }
 
-    /// Clones the facts, but not the accounts that are calculated from them. This saves time if the caller then calls
-    /// [`Facts::add`], which recalculates the accounts anyway.
+    /// Clones the facts, but not the accounts that are calculated from them. The next call of [`Facts::add`] with a
+    /// new fact calculates them.
     pub fn clone_without_accounts(&self) -> Facts {
         Facts {
             all: self.all.clone(),
             held: self.held.clone(),
-            accounts: Accounts::default(),
+            index: self.index.clone(),
+            state: State::default(),
         }
     }
 
@@ -92,39 +142,131 @@ impl Facts {
     /// Returns the facts that [`Facts::add`] would add, in order. Leaves out facts that this node already has, and
     /// facts that depend on an earlier fact which this node lacks.
     pub fn select_new(&self, facts: impl IntoIterator<Item = Arc<Fact>>) -> Vec<Arc<Fact>> {
-        let mut facts: Vec<Arc<Fact>> = facts.into_iter().collect();
-        facts.sort_by(|one, other| one.position().cmp(&other.position()));
-        let mut held = self.held.clone();
-        let is_next = |fact: &Arc<Fact>| {
-            let is_next = fact.seq == held.get(&fact.origin) + 1 && held.includes(&fact.knew);
-            if is_next {
-                held.advance(&fact.origin, fact.seq);
-            }
-            is_next
-        };
-        facts.into_iter().filter(is_next).collect()
+        plain(&self.index.select_new(facts))
     }
 
     /// Adds facts from any node, given in any order, and returns those that were new. Skips a fact that depends on an
     /// earlier fact which this node lacks; a peer will send both later.
     pub fn add(&mut self, facts: impl IntoIterator<Item = Arc<Fact>>) -> Vec<Arc<Fact>> {
-        let new = self.select_new(facts);
-        if !new.is_empty() {
-            for fact in &new {
-                self.held.advance(&fact.origin, fact.seq);
-            }
-            self.all.extend(new.iter().cloned());
-            self.all
-                .sort_by(|one, other| one.position().cmp(&other.position()));
-            self.accounts = Accounts::new(&decide(&self.all));
+        let new = self.prepare(facts);
+        if !new.is_empty() && !self.apply(&new) {
+            let state = State::calculate(self.all.clone(), &new);
+            self.add_calculated(&new, state);
         }
-        new
+        plain(&new)
     }
 
     /// Returns the facts that another node lacks, in an order in which that node can add them. `held` is that node's
     /// version vector.
     pub fn missing_from(&self, held: &VersionVector) -> impl Iterator<Item = &Arc<Fact>> {
+        let behind = self.held.iter().filter_map(|(origin, ours)| {
+            let theirs = held.get(origin);
+            (theirs < ours).then(|| self.index.get(origin, theirs + 1))?
+        });
+        let first = behind.map(|next| place_of(&self.all, &next.fact)).min();
         let is_missing = |fact: &&Arc<Fact>| !held.covers(&fact.origin, fact.seq);
-        self.all.iter().filter(is_missing)
+        let later = &self.all[first.unwrap_or(self.all.len())..];
+        later.iter().filter(is_missing)
     }
+
+    /// Returns the first `limit` facts of [`Facts::missing_from`], in the short form if `held` asks for it.
+    pub(super) fn for_peer(&self, held: &VersionVector, limit: usize) -> Vec<Arc<Fact>> {
+        let missing = self.missing_from(held).take(limit);
+        match is_short_form(held) {
+            true => missing.map(|fact| self.short_form(fact)).collect(),
+            false => missing.cloned().collect(),
+        }
+    }
+
+    pub(super) fn short_form(&self, fact: &Arc<Fact>) -> Arc<Fact> {
+        let indexed = self.index.get(&fact.origin, fact.seq);
+        indexed.map_or_else(|| Arc::clone(fact), IndexedFact::short_form)
+    }
+
+    /// Does the same as [`Facts::select_new`], for [`Facts::apply`].
+    pub(super) fn prepare(&self, facts: impl IntoIterator<Item = Arc<Fact>>) -> Vec<IndexedFact> {
+        self.index.select_new(facts)
+    }
+
+    /// Prepares a fact that [`Facts::draft`] has just made. Usually the last fact knew all others, which saves a look at
+    /// each origin.
+    pub(super) fn prepare_draft(&self, mut draft: Fact) -> Option<IndexedFact> {
+        let last = self.all.last();
+        let last = last.and_then(|last| self.index.get(&last.origin, last.seq));
+        if let Some(last) = last.filter(|last| last.known + 1 == self.all.len() as u64) {
+            draft.knew = last.as_knew();
+        }
+        self.prepare([Arc::new(draft)]).pop()
+    }
+
+    /// Adds the facts, and updates the accounts that they name. Returns false and adds none if they need a
+    /// recalculation: the caller then passes the result of [`State::calculate`] to [`Facts::add_calculated`].
+    pub(super) fn apply(&mut self, new: &[IndexedFact]) -> bool {
+        let Some(mut judge) = self.state.judge.take().filter(|_| new.len() <= STEPS_MAX) else {
+            return false;
+        };
+        let is_accepted = |(at, next): (usize, &IndexedFact)| {
+            let concurrent = self.concurrent_with(next, &new[..at]);
+            !self.accounts().has_ticket_of(&next.fact)
+                && concurrent.is_some_and(|concurrent| judge.accepts(&next.fact, &concurrent))
+        };
+        if !new.iter().enumerate().all(is_accepted) {
+            return false;
+        }
+        self.insert(new);
+        let state = &mut self.state;
+        state.judge = Some(judge);
+        new.iter().for_each(|new| state.history.add(&new.fact));
+        let subjects = new.iter().flat_map(|new| history::subjects_of(&new.fact));
+        state.accounts.update(&state.history, subjects.collect());
+        true
+    }
+
+    /// Adds the facts together with the state that follows from them. Returns the former state, which takes time to
+    /// drop.
+    pub(super) fn add_calculated(&mut self, new: &[IndexedFact], state: State) -> State {
+        self.insert(new);
+        std::mem::replace(&mut self.state, state)
+    }
+
+    /// Returns the users about whom a decision is stored.
+    pub(super) fn users(&self) -> Vec<Uid> {
+        self.state.history.users().cloned().collect()
+    }
+
+    /// Returns the facts that `next` did not know, among the held ones and `earlier`; `None` if they lie too far back.
+    fn concurrent_with<'a>(
+        &'a self,
+        next: &IndexedFact,
+        earlier: &'a [IndexedFact],
+    ) -> Option<Vec<&'a Arc<Fact>>> {
+        let count = self.all.len() + earlier.len() - usize::try_from(next.known).ok()?;
+        let all = self.all.iter().chain(earlier.iter().map(|new| &new.fact));
+        let searched = all.rev().take(SEARCHED_MAX);
+        let unknown = searched.filter(|other| !next.fact.knew(other));
+        let found: Vec<_> = unknown.take(count).collect();
+        (found.len() == count).then_some(found)
+    }
+
+    /// Adds facts that are sorted by position.
+    fn insert(&mut self, new: &[IndexedFact]) {
+        let Some(first) = new.first() else { return };
+        let unsorted = place_of(&self.all, &first.fact);
+        for new in new {
+            self.held.advance(&new.fact.origin, new.fact.seq);
+            self.all.push(Arc::clone(&new.fact));
+            self.index.insert(new.clone());
+        }
+        self.held.share();
+        self.all[unsorted..].sort_by(|one, other| one.position().cmp(&other.position()));
+    }
+}
+
+/// Returns where a fact stands, or belongs, among sorted facts.
+fn place_of(facts: &[Arc<Fact>], fact: &Fact) -> usize {
+    facts.partition_point(|other| other.position() < fact.position())
+}
+
+pub(super) fn plain(facts: &[IndexedFact]) -> Vec<Arc<Fact>> {
+    facts.iter().map(|new| Arc::clone(&new.fact)).collect()
 }

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-use super::decide::{Decisions, Register};
+use super::decide::Decisions;
 use super::room_roles::{self, RoleHistory};
 use crate::protocol::fact::{Change, RoomRole};
 use crate::protocol::{RoomName, Ts, Uid};
@@ -35,54 +35,53 @@ pub struct PrivateRoomMember {
 }
 
 impl PrivateRooms {
-    pub(super) fn new(decisions: &Decisions, is_away: impl Fn(&Uid) -> bool) -> PrivateRooms {
-        let mut roles: HashMap<&RoomName, RoleHistory> = HashMap::new();
+    /// Assigns a user's labels from all decisions about the user's roles. Returns the rooms whose label has changed.
+    pub(super) fn update_labels(&mut self, uid: &Uid, decisions: &Decisions) -> Vec<RoomName> {
+        let labels = assign_labels(decisions);
+        let before = self.labels.remove(uid).unwrap_or_default();
+        let changed = [(&labels, &before), (&before, &labels)].map(|(one, other)| {
+            let changed = one
+                .iter()
+                .filter(|(label, room)| other.get(*label) != Some(*room));
+            changed.map(|(_, room)| room.clone()).collect::<Vec<_>>()
+        });
+        self.labels.insert(uid.clone(), labels);
+        changed.concat()
+    }
+
+    /// Calculates a room from all decisions about it. A room that an administrator has made private stays private even
+    /// if it has no members.
+    pub(super) fn update_room(
+        &mut self,
+        name: &RoomName,
+        decisions: &Decisions,
+        is_away: impl Fn(&Uid) -> bool,
+    ) {
+        let mut roles = RoleHistory::default();
         for decision in &decisions.additions {
-            if let Change::RoomRole { room, .. } = decision.change() {
-                roles.entry(room).or_default().add(decision.clone());
+            roles.add(decision.clone());
+        }
+        let managers = room_roles::managers(roles.iter(), &is_away);
+        let mut room = PrivateRoom::default();
+        for decision in decisions.current.values() {
+            if let Change::RoomRole { uid, role, .. } = decision.change()
+                && *role > RoomRole::None
+                && let Some(label) = self.label_of(name, uid)
+            {
+                let member = PrivateRoomMember {
+                    is_manager: managers.contains(uid),
+                    since: room_roles::member_since(&roles.of(uid).collect::<Vec<_>>()),
+                    label: label.clone(),
+                };
+                room.members.insert(uid.clone(), member);
             }
         }
-        let mut all = PrivateRooms {
-            labels: assign_labels(decisions),
-            ..PrivateRooms::default()
-        };
-        for (register, decision) in &decisions.current {
-            match (register, decision.change()) {
-                // A room that an administrator has made private stays private even if it has no members.
-                (Register::RoomClosed(room), _) => {
-                    all.rooms.entry(room.clone()).or_default();
-                }
-                (Register::RoomRole(room, uid), Change::RoomRole { role, .. }) => {
-                    let label = all.label_of(room, uid).cloned();
-                    let members = &mut all.rooms.entry(room.clone()).or_default().members;
-                    if let (Some(label), true) = (label, *role > RoomRole::None) {
-                        let member = PrivateRoomMember {
-                            is_manager: false,
-                            since: Ts(0),
-                            label,
-                        };
-                        members.insert(uid.clone(), member);
-                    }
-                }
-                _ => {}
-            }
-        }
-        for (name, room) in &mut all.rooms {
-            let Some(roles) = roles.get(name) else {
-                continue;
-            };
-            let managers = room_roles::managers(roles.iter(), &is_away);
-            for (uid, member) in &mut room.members {
-                member.since = room_roles::member_since(&roles.of(uid).collect::<Vec<_>>());
-                member.is_manager = managers.contains(uid);
-            }
-            let first = roles.iter().min_by_key(|role| role.fact.position());
-            room.name = first.and_then(|first| match first.change() {
-                Change::RoomRole { label, .. } => Some(label.clone()),
-                _ => None,
-            });
-        }
-        all
+        let first = roles.iter().min_by_key(|role| role.fact.position());
+        room.name = first.and_then(|first| match first.change() {
+            Change::RoomRole { label, .. } => Some(label.clone()),
+            _ => None,
+        });
+        self.rooms.insert(name.clone(), room);
     }
 
     /// Returns the room if it is private.
@@ -160,37 +159,31 @@ impl PrivateRoom {
     }
 }
 
-/// Returns each user's private rooms by label. During a network partition, two nodes can give the same label to two
+/// Returns one user's private rooms by label. During a network partition, two nodes can give the same label to two
 /// rooms of one user. Both rooms then get new labels, so that no message goes to the wrong room.
-fn assign_labels(decisions: &Decisions) -> HashMap<Uid, BTreeMap<RoomName, RoomName>> {
-    let mut wanted: HashMap<&Uid, BTreeMap<&RoomName, Vec<&RoomName>>> = HashMap::new();
+fn assign_labels(decisions: &Decisions) -> BTreeMap<RoomName, RoomName> {
+    let mut labels: BTreeMap<&RoomName, Vec<&RoomName>> = BTreeMap::new();
     for decision in &decisions.additions {
-        if let Change::RoomRole {
-            room, uid, label, ..
-        } = decision.change()
-        {
-            let rooms = wanted.entry(uid).or_default().entry(label).or_default();
+        if let Change::RoomRole { room, label, .. } = decision.change() {
+            let rooms = labels.entry(label).or_default();
             if !rooms.contains(&room) {
                 rooms.push(room);
             }
         }
     }
-    let assign = |(uid, labels): (&Uid, BTreeMap<&RoomName, Vec<&RoomName>>)| {
-        let mut assigned = BTreeMap::new();
-        for (label, rooms) in &labels {
-            if let [room] = &rooms[..] {
-                assigned.insert((*label).clone(), (*room).clone());
-            }
+    let mut assigned = BTreeMap::new();
+    for (label, rooms) in &labels {
+        if let [room] = &rooms[..] {
+            assigned.insert((*label).clone(), (*room).clone());
         }
-        for (label, rooms) in labels.iter().filter(|(_, rooms)| rooms.len() > 1) {
-            for room in rooms {
-                let mut numbered = (2..).map(|number| label.numbered(number));
-                let free = numbered
-                    .find(|free| !assigned.contains_key(free) && !labels.contains_key(free));
-                assigned.extend(free.map(|free| (free, (*room).clone())));
-            }
+    }
+    for (label, rooms) in labels.iter().filter(|(_, rooms)| rooms.len() > 1) {
+        for room in rooms {
+            let mut numbered = (2..).map(|number| label.numbered(number));
+            let free =
+                numbered.find(|free| !assigned.contains_key(free) && !labels.contains_key(free));
+            assigned.extend(free.map(|free| (free, (*room).clone())));
         }
-        (uid.clone(), assigned)
-    };
-    wanted.into_iter().map(assign).collect()
+    }
+    assigned
 }

@@ -13,32 +13,94 @@ use crate::protocol::{RoomName, Uid};
 /// down by changing a role again and again.
 const ROLE_CHANGES_MAX: usize = 16;
 
-/// Voids each fact whose author had no right to change the private room, usually because the author was no longer one
+/// Finds the facts whose author had no right to change the private room, usually because the author was no longer one
 /// of its managers. A node accepts such a fact if it has not yet learned that the author lost this right.
-pub(super) fn void_unauthorized(facts: &[Arc<Fact>], counts: &mut [bool], removals: &RankHistory) {
-    let mut rooms: HashMap<&RoomName, RoleHistory> = HashMap::new();
-    let changes = facts.iter().flat_map(|fact| &fact.changes);
-    let apps = changes.filter_map(|change| match change {
-        Change::App { uid, .. } => Some(uid),
-        _ => None,
-    });
-    let apps: HashSet<&Uid> = apps.collect();
-    for (fact, counts) in facts.iter().zip(counts) {
-        let may = |change: &Change| may_change_room(fact, change, &rooms, removals, &apps);
-        *counts &= fact.changes.iter().all(may);
-        if !*counts {
-            continue;
+#[derive(Debug)]
+pub(super) struct RoomRules {
+    rooms: HashMap<RoomName, RoleHistory>,
+    apps: HashSet<Uid>,
+}
+
+impl RoomRules {
+    /// Prepares to judge these facts, in the order of [`Fact::position`].
+    pub(super) fn new(facts: &[Arc<Fact>]) -> RoomRules {
+        RoomRules {
+            rooms: HashMap::new(),
+            apps: facts
+                .iter()
+                .flat_map(|fact| apps_of(fact))
+                .cloned()
+                .collect(),
+        }
+    }
+
+    /// Returns whether the fact counts, and records its roles if so.
+    pub(super) fn accept(&mut self, fact: &Arc<Fact>, removals: &RankHistory) -> bool {
+        let may = |change| may_change_room(fact, change, &self.rooms, removals, &self.apps);
+        if !fact.changes.iter().all(may) {
+            return false;
         }
         for (decision, change) in decisions(fact).zip(&fact.changes) {
             if let Change::RoomRole { room, .. } = change {
-                rooms.entry(room).or_default().add(decision);
+                self.rooms.entry(room.clone()).or_default().add(decision);
             }
         }
+        true
+    }
+
+    /// Does the same for a fact that [`RoomRules::new`] did not get. Also returns false if the fact may change another
+    /// verdict.
+    pub(super) fn accept_one_more(
+        &mut self,
+        fact: &Arc<Fact>,
+        concurrent: &[&Arc<Fact>],
+        removals: &RankHistory,
+    ) -> bool {
+        for app in apps_of(fact) {
+            let has_role = |roles: &RoleHistory| roles.of(app).next().is_some();
+            if self.apps.insert(app.clone()) && self.rooms.values().any(has_role) {
+                return false;
+            }
+        }
+        // The order matters even between concurrent facts, because of `ROLE_CHANGES_MAX`.
+        let is_out_of_order = |other: &&Arc<Fact>| {
+            other.position() > fact.position()
+                && (sets_role_for(fact, other) || sets_role_for(other, fact))
+        };
+        !concurrent.iter().any(is_out_of_order) && self.accept(fact, removals)
+    }
+}
+
+fn apps_of(fact: &Fact) -> impl Iterator<Item = &Uid> {
+    fact.changes.iter().filter_map(|change| match change {
+        Change::App { uid, .. } => Some(uid),
+        _ => None,
+    })
+}
+
+/// Returns whether `fact` sets a role in a room that `other` changes.
+fn sets_role_for(fact: &Fact, other: &Fact) -> bool {
+    let is_in = |room| {
+        other
+            .changes
+            .iter()
+            .any(|it| managed_room(it) == Some(room))
+    };
+    let mut changes = fact.changes.iter();
+    changes.any(|change| matches!(change, Change::RoomRole { room, .. } if is_in(room)))
+}
+
+/// Returns the room if the change is one that a room's managers may make.
+fn managed_room(change: &Change) -> Option<&RoomName> {
+    match change {
+        Change::RoomRole { room, .. } | Change::MessageDeleted { room, .. } => Some(room),
+        Change::Retention { room, .. } | Change::Muted { room, .. } => room.as_ref(),
+        _ => None,
     }
 }
 
 /// Each user's most recent role changes in one private room, the oldest first.
-#[derive(Default)]
+#[derive(Debug, Default)]
 pub(super) struct RoleHistory(BTreeMap<Uid, VecDeque<Decision>>);
 
 impl RoleHistory {
@@ -67,9 +129,9 @@ impl RoleHistory {
 fn may_change_room(
     fact: &Fact,
     change: &Change,
-    rooms: &HashMap<&RoomName, RoleHistory>,
+    rooms: &HashMap<RoomName, RoleHistory>,
     removals: &RankHistory,
-    apps: &HashSet<&Uid>,
+    apps: &HashSet<Uid>,
 ) -> bool {
     // Only facts that users create without using a rank (`Author::Self_`) need the checks below. All other facts come
     // from administrators, who may make open rooms private, or from an operator on a node's machine, who may do
@@ -77,16 +139,8 @@ fn may_change_room(
     let Author::Self_ { uid: author } = &fact.by else {
         return true;
     };
-    let room = match change {
-        Change::RoomRole { room, .. }
-        | Change::MessageDeleted { room, .. }
-        | Change::Retention {
-            room: Some(room), ..
-        }
-        | Change::Muted {
-            room: Some(room), ..
-        } => room,
-        _ => return true,
+    let Some(room) = managed_room(change) else {
+        return true;
     };
     let own_role = match change {
         Change::RoomRole { uid, role, .. } if uid == author => Some(*role),

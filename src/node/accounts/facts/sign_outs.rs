@@ -67,7 +67,7 @@ impl SignOuts {
 }
 
 impl Accounts {
-    /// Finds the devices that decisions (such as a new password) have signed out. [`Accounts::new`] calls this.
+    /// Finds the devices that decisions (such as a new password) have signed out.
     pub(super) fn find_sign_outs(&mut self, decisions: &Decisions) {
         for fact in &decisions.void {
             for change in &fact.changes {

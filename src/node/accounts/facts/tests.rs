@@ -4,11 +4,14 @@ mod former_users;
 mod lost_passwords;
 mod private_rooms;
 mod sign_outs;
+mod spent_passwords;
+mod step_by_step;
 
 use proptest::prelude::*;
 
 use super::*;
 use crate::protocol::accounts::Access;
+use crate::protocol::fact::index::ask_for_short_form;
 use crate::protocol::fact::{PasswordHash, Rank, RoomRole, TicketId, TicketPurpose};
 use crate::protocol::{Uid, UserName};
 
@@ -106,6 +109,7 @@ impl Cluster {
         let now = Ts(self.now + self.nodes[node].clock_error);
         let node = &mut self.nodes[node];
         let fact = node.facts.draft(&node.origin, now, by, "", changes);
+        assert_eq!(*node.facts.prepare_draft(fact.clone()).unwrap().fact, fact);
         assert_eq!(node.facts.add([Arc::new(fact)]).len(), 1);
     }
 

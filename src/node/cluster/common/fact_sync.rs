@@ -4,6 +4,7 @@
 use std::sync::Arc;
 
 use crate::protocol::fact::Fact;
+use crate::protocol::fact::index::ask_for_short_form;
 use crate::protocol::peer::PeerFrame;
 use crate::protocol::{Origin, VersionVector};
 
@@ -27,7 +28,7 @@ pub fn has_lost_facts(own: &Origin, held: &VersionVector, theirs: &VersionVector
 
 /// Returns the request for the account facts that a peer has and this node lacks; `None` if no fact is missing.
 pub fn request_missing(held: VersionVector, theirs: &VersionVector) -> Option<PeerFrame> {
-    (!held.includes(theirs)).then_some(PeerFrame::FactsAsk { held })
+    (!held.includes(theirs)).then(|| request_after(held))
 }
 
 /// Creates a frame with as many of the `missing` account facts as fit. `missing` contains the first [`FACTS_READ`]
@@ -48,9 +49,14 @@ pub fn facts_frame(mut missing: Vec<Arc<Fact>>) -> Option<PeerFrame> {
     })
 }
 
-/// After this node has stored account facts of a peer, returns the request for the next ones. Returns `None` if the
-/// peer has no further facts. Also returns `None` if none of the stored facts were new, because another request would
+/// After this node has received account facts of a peer, returns the request for the next ones. Returns `None` if the
+/// peer has no further facts. Also returns `None` if none of the facts were new, because another request would
 /// bring the same facts again.
-pub fn request_next(held: VersionVector, has_stored_new: bool, more: bool) -> Option<PeerFrame> {
-    (has_stored_new && more).then_some(PeerFrame::FactsAsk { held })
+pub fn request_next(held: VersionVector, has_new: bool, more: bool) -> Option<PeerFrame> {
+    (has_new && more).then(|| request_after(held))
+}
+
+fn request_after(held: VersionVector) -> PeerFrame {
+    let held = ask_for_short_form(held);
+    PeerFrame::FactsAsk { held }
 }

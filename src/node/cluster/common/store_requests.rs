@@ -12,14 +12,19 @@ use crate::protocol::Origin;
 use crate::protocol::peer::PeerFrame;
 use crate::protocol::soft::SoftPage;
 
-/// Answers `SoftAsk` and `StatsAsk`. Stores `Facts`, and returns the request for the next ones. Ignores other frames.
+/// Answers `SoftAsk` and `StatsAsk`. Takes `Facts`, and returns the request for the next ones. Ignores other frames.
 pub async fn answer(node: &NodeHandle, frame: PeerFrame) -> Option<PeerFrame> {
     match frame {
         PeerFrame::Facts { facts, more } => {
-            let has_new = node.take_facts(facts).await.inspect_err(|error| {
+            // A long list takes effect as a whole, so that the accounts are calculated once. A part that comes twice
+            // ends the wait, because the peer that sent the others may be gone.
+            if more && let Some(received) = node.collect_facts(&facts) {
+                return fact_sync::request_next(received, true, more);
+            }
+            if let Err(error) = node.take_facts(facts).await {
                 tracing::warn!(%error, "cannot store facts of a peer; it is asked again");
-            });
-            fact_sync::request_next(node.facts_held(), has_new.ok()?, more)
+            }
+            None
         }
         PeerFrame::SoftAsk { since } => {
             let page = node.soft_since(since, SOFT_ROWS_MAX).await;

@@ -20,7 +20,7 @@ struct ConfirmedFact {
 pub struct FactOracle {
     /// For each node, the account facts on its disk.
     stored: Vec<VersionVector>,
-    /// For each node, the number of changes of its accounts ([`AccountStore::revision`]) at the last check. The
+    /// For each node, the number of changes of its facts at the last check. The
     /// accounts are checked again when this number has changed.
     revisions: Vec<u64>,
     confirmed: Vec<ConfirmedFact>,
@@ -60,12 +60,12 @@ impl FactOracle {
     /// Records the account facts that a node has on its disk when it starts.
     pub fn started(&mut self, node: usize, accounts: &AccountStore) {
         self.stored[node] = accounts.held();
-        self.revisions[node] = accounts.revision();
+        self.revisions[node] = accounts.facts_revision();
     }
 
     /// Checks the accounts of a node, if it has stored new facts since the last check.
     pub fn check_accounts(&mut self, node: usize, accounts: &AccountStore) {
-        let revision = accounts.revision();
+        let revision = accounts.facts_revision();
         if self.revisions[node] == revision {
             return;
         }

@@ -5,9 +5,10 @@ use std::sync::Arc;
 
 use super::Names;
 use crate::node::accounts::facts::Accounts;
+use crate::protocol::fact::{Change, Fact};
 use crate::protocol::names::NameKey;
 use crate::protocol::presence::UserRecord;
-use crate::protocol::{Ts, Uid};
+use crate::protocol::{Ts, Uid, UserName};
 
 impl Names {
     /// Reserves the names of members, their recent former names, and the recent names of guests who now use another
@@ -34,6 +35,53 @@ impl Names {
         self.reserved = reserved;
     }
 
+    /// Updates the reservations after new facts. Looks only at the users whom they name, unless a name passes from one
+    /// user to another or becomes free.
+    pub(crate) fn reserve_for(&mut self, facts: &[Arc<Fact>], accounts: &Accounts, now: Ts) {
+        // A recalculation of the accounts replaces these too.
+        let is_same = Arc::ptr_eq(&self.imported, &accounts.imported)
+            && Arc::ptr_eq(&self.former_users, accounts.former_users());
+        let mut changes = facts.iter().flat_map(|fact| &fact.changes);
+        let is_done = |change: &Change| {
+            let is_added = change
+                .uid()
+                .is_none_or(|uid| self.add_member(uid, accounts, now));
+            // The user may have changed the name again since.
+            is_added
+                && !matches!(change, Change::Name { name, .. } if !self.reserved.contains_key(&name.key()))
+        };
+        if !(is_same && changes.all(is_done)) {
+            self.reserve(accounts, now);
+        }
+    }
+
+    /// Reserves the user's name in addition to the former ones. Returns false if that is not all that has changed.
+    fn add_member(&mut self, uid: &Uid, accounts: &Accounts, now: Ts) -> bool {
+        let account = accounts.get(uid);
+        let (name, former) = (
+            account.and_then(|it| it.name.as_ref()),
+            self.members.get(uid),
+        );
+        let Some(name) = name.filter(|_| name != former) else {
+            return name == former;
+        };
+        let key = name.key();
+        let stays_reserved = |former: &UserName| {
+            accounts.former_name(uid, now) == Some(former)
+                && accounts.holder(&former.key()).is_none()
+        };
+        if account.is_some_and(|account| account.chosen_name.is_some())
+            || self.reserved.get(&key).is_some_and(|holder| holder != uid)
+            || !former.is_none_or(stays_reserved)
+        {
+            return false;
+        }
+        self.members.insert(uid.clone(), name.clone());
+        self.reserved.insert(key.clone(), uid.clone());
+        self.newly_reserved.push(key);
+        true
+    }
+
     /// Updates a member's record to use the name that is reserved for that member. If the name has changed, returns the
     /// member's new record, which the caller must store.
     pub fn take_reserved_name(&mut self, uid: &Uid, now: Ts) -> Option<UserRecord> {
@@ -46,5 +94,40 @@ impl Names {
     pub(super) fn is_members(&self, key: &NameKey, uid: &Uid) -> bool {
         let holder = self.reserved.get(key);
         holder.is_some_and(|holder| holder != uid && !self.former_users.contains(holder))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+
+    use super::*;
+    use crate::node::accounts::facts::Facts;
+    use crate::protocol::Origin;
+    use crate::protocol::fact::{Author, PasswordHash};
+
+    proptest! {
+        #![proptest_config(ProptestConfig::with_cases(100))]
+
+        #[test]
+        fn the_reservations_after_each_fact_equal_those_of_a_restart(
+            steps in proptest::collection::vec((0..3u8, 0..6u8, any::<bool>()), 0..12),
+        ) {
+            let (mut facts, mut names, now) = (Facts::default(), Names::default(), Ts(1));
+            for (user, name, is_own) in steps {
+                let uid = Uid::parse(&format!("user{user}")).unwrap();
+                let name = UserName::parse(&format!("name{name}")).unwrap();
+                let by = if is_own { Author::Self_ { uid: uid.clone() } } else { Author::Machine };
+                let hash = PasswordHash("hash".to_owned());
+                let password = Change::Password { uid: uid.clone(), hash, replaces_lost_on: None };
+                let changes = vec![password, Change::Name { uid, name }];
+                let fact = facts.draft(&Origin::parse("n1-a").unwrap(), now, by, "", changes);
+                let new = facts.add([Arc::new(fact)]);
+                names.reserve_for(&new, facts.accounts(), now);
+                let mut restarted = Names::default();
+                restarted.reserve(facts.accounts(), now);
+                prop_assert_eq!((&names.reserved, &names.members), (&restarted.reserved, &restarted.members));
+            }
+        }
     }
 }

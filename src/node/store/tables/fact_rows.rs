@@ -1,23 +1,40 @@
 //! The table of facts: decisions about accounts, ranks and removed users. The table is in the same file as the log of
 //! events. But facts are not stored as events, because events go to clients and facts contain password hashes.
 //!
-//! The table is created with the first fact. Until then the file has format version 2, which earlier versions of this
-//! program can open too.
+//! A row has the fact's JSON, with a checksum as its first field. Rows from formats 3 and 4 have none, until the node
+//! writes them again. The table is created with the first fact. Until then the file has format version 2, which earlier
+//! versions of this program can open too.
 
 use std::sync::Arc;
 
 use rusqlite::Connection;
 
 use super::interner::Oid;
-use super::schema::{FACTS_VERSION, raise_version};
+use super::schema::{CHECKED_FACTS_VERSION, raise_version};
 use crate::node::store::error::StoreError;
 use crate::node::store::reading::reader::Reader;
 use crate::node::store::writing::log::Log;
-use crate::protocol::Seq;
-use crate::protocol::fact::Fact;
+use crate::protocol::fact::index::FactIndex;
+use crate::protocol::fact::{Change, Fact};
+use crate::protocol::{Origin, Seq};
+
+/// A row begins with this text, the checksum of what follows it, and `",`.
+const CHECKSUM_START: &str = r#"{"checksum":""#;
+const CHECKSUM_DIGITS: usize = 16;
+
+/// The rows of the table.
+#[derive(Debug, Default)]
+pub(crate) struct StoredFacts {
+    /// The facts in any order, in the long or the short form.
+    pub(crate) intact: Vec<Arc<Fact>>,
+    /// The facts whose rows have changed since they were written.
+    pub(crate) damaged: Vec<(Origin, Seq)>,
+    /// Whether any row has no checksum.
+    pub(crate) has_old_rows: bool,
+}
 
 impl Log {
-    /// Stores facts. If `is_own` is false, the facts come from other nodes, and those already stored are skipped.
+    /// Stores facts. If `is_own` is false, each replaces the stored copy, if that differs.
     ///
     /// If `is_own` is true, `facts` holds a single fact that this node has made. The function stores nothing and
     /// returns false if the fact's `seq` is already used, or if the store's origin has changed since the fact was made.
@@ -35,22 +52,28 @@ impl Log {
                 "CREATE TABLE facts (oid INTEGER NOT NULL, seq INTEGER NOT NULL, json TEXT NOT NULL,
                    PRIMARY KEY (oid, seq)) WITHOUT ROWID",
             )?;
-            raise_version(&self.conn, FACTS_VERSION)?;
         }
+        raise_version(&self.conn, CHECKED_FACTS_VERSION)?;
+        let mut has_replaced = false;
         for fact in facts {
             let oid = self.interner.oid_or_new(&self.conn, &fact.origin)?;
-            let json = serde_json::to_string(&**fact)
-                .map_err(|error| StoreError::Damaged(format!("a fact: {error}")))?;
-            let stored = self
-                .conn
-                .prepare_cached("INSERT OR IGNORE INTO facts (oid, seq, json) VALUES (?1, ?2, ?3)")?
-                .execute((oid, fact.seq as i64, json))?;
-            if stored == 0 && is_own {
-                return Ok(false);
+            let json = encode(fact)?;
+            let row = (oid, fact.seq as i64, json.as_str());
+            let insert = "INSERT OR IGNORE INTO facts (oid, seq, json) VALUES (?1, ?2, ?3)";
+            if self.conn.prepare_cached(insert)?.execute(row)? == 0 {
+                if is_own {
+                    return Ok(false);
+                }
+                let update =
+                    "UPDATE facts SET json = ?3 WHERE oid = ?1 AND seq = ?2 AND json IS NOT ?3";
+                has_replaced |= self.conn.prepare_cached(update)?.execute(row)? > 0;
             }
             if fact.origin == *self.origin() {
                 self.last_fact = self.last_fact.max(fact.seq);
             }
+        }
+        if has_replaced {
+            self.note_erasure()?;
         }
         Ok(true)
     }
@@ -59,17 +82,82 @@ impl Log {
 impl Reader {
     /// Returns all stored facts, in any order.
     pub fn facts(&self) -> Result<Vec<Arc<Fact>>, StoreError> {
-        if !has_facts(self.conn())? {
-            return Ok(Vec::new());
+        let stored = self.stored_facts()?;
+        if let Some((origin, seq)) = stored.damaged.first() {
+            let what = format!("decision {seq} of {origin} has changed on the disk");
+            return Err(StoreError::Damaged(what));
         }
-        let mut select = self.conn().prepare("SELECT json FROM facts")?;
-        let facts = select.query_and_then([], |row| {
-            let json = row.get_ref(0)?;
-            let json = json.as_str().map_err(StoreError::damaged("a fact"))?;
-            serde_json::from_str(json).map_err(StoreError::damaged("a fact"))
-        })?;
-        facts.collect()
+        let mut index = FactIndex::default();
+        for fact in index.select_new(stored.intact.iter().cloned()) {
+            index.insert(fact);
+        }
+        let long_form = |fact: Arc<Fact>| {
+            let indexed = index.get(&fact.origin, fact.seq);
+            indexed.map_or(fact, |indexed| Arc::clone(&indexed.fact))
+        };
+        Ok(stored.intact.into_iter().map(long_form).collect())
     }
+
+    /// Reads and checks all rows.
+    ///
+    /// # Errors
+    /// `Damaged`, if the key of a row has changed, so that writing the fact again would not mend it.
+    pub(crate) fn stored_facts(&self) -> Result<StoredFacts, StoreError> {
+        let mut stored = StoredFacts::default();
+        if !has_facts(self.conn())? {
+            return Ok(stored);
+        }
+        let select = "SELECT o.name, f.seq, f.json FROM facts f LEFT JOIN origins o USING (oid)";
+        let mut select = self.conn().prepare(select)?;
+        let mut rows = select.query([])?;
+        while let Some(row) = rows.next()? {
+            let name = row.get_ref(0)?.as_str().unwrap_or_default();
+            let seq = row.get_ref(1)?.as_i64().unwrap_or_default() as Seq;
+            let json = row.get_ref(2)?.as_bytes().unwrap_or_default();
+            let has_checksum = json.starts_with(CHECKSUM_START.as_bytes());
+            stored.has_old_rows |= !has_checksum;
+            match decode(json) {
+                Some(fact) if fact.origin.as_str() == name && fact.seq == seq => {
+                    stored.intact.push(Arc::new(fact));
+                }
+                Some(_) if has_checksum => return Err(damaged_key()),
+                Some(_) | None => {
+                    let origin = Origin::parse(name).map_err(|_| damaged_key())?;
+                    stored.damaged.push((origin, seq));
+                }
+            }
+        }
+        Ok(stored)
+    }
+}
+
+fn encode(fact: &Fact) -> Result<String, StoreError> {
+    let json = serde_json::to_string(fact).map_err(StoreError::damaged("a fact"))?;
+    let fields = json.strip_prefix('{').unwrap_or(&json);
+    Ok(format!("{}{fields}", checksum_field(fields.as_bytes())))
+}
+
+/// Returns `None` if the row is damaged.
+fn decode(json: &[u8]) -> Option<Fact> {
+    let fact: Fact = serde_json::from_slice(json).ok()?;
+    let is_intact = match json.starts_with(CHECKSUM_START.as_bytes()) {
+        true => {
+            let (start, fields) =
+                json.split_at_checked(CHECKSUM_START.len() + CHECKSUM_DIGITS + 2)?;
+            start == checksum_field(fields).as_bytes()
+        }
+        false => !fact.changes.iter().any(Change::looks_damaged),
+    };
+    is_intact.then_some(fact)
+}
+
+fn checksum_field(fields: &[u8]) -> String {
+    let hash = blake3::hash(fields).to_hex();
+    format!("{CHECKSUM_START}{}\",", &hash[..CHECKSUM_DIGITS])
+}
+
+fn damaged_key() -> StoreError {
+    StoreError::Damaged("a decision about people is not where it was stored".to_owned())
 }
 
 /// Returns the highest `seq` among the stored facts of the origin `oid`, or 0 if there are none.
@@ -83,10 +171,37 @@ pub(crate) fn last_seq(conn: &Connection, oid: Oid) -> Result<Seq, StoreError> {
 }
 
 fn has_facts(conn: &Connection) -> Result<bool, StoreError> {
-    let count: i64 = conn.query_row(
-        "SELECT count(*) FROM sqlite_schema WHERE name = 'facts'",
-        [],
-        |row| row.get(0),
-    )?;
-    Ok(count > 0)
+    let select = "SELECT 1 FROM sqlite_schema WHERE name = 'facts'";
+    Ok(conn.prepare_cached(select)?.exists([])?)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const REMOVAL: &str = r#"{"origin":"n1-a","seq":1,"ts":5,"by":{"as":"machine"},"changes":[{"kind":"removed","uid":"carol","removed":true}]}"#;
+
+    #[test]
+    fn no_changed_bit_of_a_row_changes_the_fact_unnoticed() {
+        let fact = decode(REMOVAL.as_bytes()).unwrap();
+        let row = encode(&fact).unwrap().into_bytes();
+        assert_eq!(decode(&row).as_ref(), Some(&fact));
+        for bit in 0..row.len() * 8 {
+            let mut damaged = row.clone();
+            damaged[bit / 8] ^= 1 << (bit % 8);
+            assert!(
+                decode(&damaged).is_none_or(|read| read == fact),
+                "bit {bit}"
+            );
+        }
+    }
+
+    #[test]
+    fn a_damaged_row_without_a_checksum_is_not_taken_for_a_newer_kind() {
+        let changed = |from: &str, to: &str| decode(REMOVAL.replace(from, to).as_bytes());
+        assert_eq!(changed(r#""removed":"#, r#""removee":"#), None);
+        assert_eq!(changed(r#":"removed""#, r#":"removee""#), None);
+        assert_eq!(changed("kind", "kine"), None);
+        assert!(changed(r#":"removed""#, r#":"portrait""#).is_some());
+    }
 }

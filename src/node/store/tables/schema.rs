@@ -16,13 +16,14 @@ pub(super) const SCHEMA_VERSION: i64 = 2;
 /// "chat".
 const APPLICATION_ID: i64 = 0x6368_6174;
 
-/// The schema version of a log that has the additional table of facts. Facts are decisions about accounts, ranks and
-/// removed users (see the module `fact_rows`). The store creates this table when it stores the first fact. All other
-/// tables are the same as in [`SCHEMA_VERSION`].
-pub(super) const FACTS_VERSION: i64 = 3;
-
-/// The version of a log that contains expired events (see the module `expiry`). It is the newest one.
+/// The version of a log that contains expired events (see the module `expiry`). Version 3 added the table of facts.
 pub(crate) const EXPIRY_VERSION: i64 = 4;
+
+/// The version of a log whose facts have checksums and may be in the short form (see the module `fact_rows`).
+pub(super) const CHECKED_FACTS_VERSION: i64 = 5;
+
+/// The program refuses a log with a greater version.
+pub(crate) const NEWEST_VERSION: i64 = CHECKED_FACTS_VERSION;
 
 /// Earlier versions of SQLite can corrupt a write-ahead log.
 const SQLITE_VERSION_MIN: i32 = 3_051_003;
@@ -203,11 +204,11 @@ fn check_or_create(conn: &Connection, path: &Path) -> Result<(), StoreError> {
     };
     let (version, application) = (number("user_version")?, number("application_id")?);
     let tables: i64 = conn.query_row("SELECT count(*) FROM sqlite_schema", [], |row| row.get(0))?;
-    if version > EXPIRY_VERSION {
+    if version > NEWEST_VERSION {
         return Err(StoreError::Newer {
             path: path.to_owned(),
             found: version,
-            known: EXPIRY_VERSION,
+            known: NEWEST_VERSION,
         });
     }
     if tables > 0 && (application != APPLICATION_ID || version < 1) {

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 
 use super::*;
 use crate::node::store::disk::data_folder::LOG_FILE;
-use crate::node::store::tables::schema::EXPIRY_VERSION;
+use crate::node::store::tables::schema::NEWEST_VERSION;
 use crate::protocol::fact::{Author, Fact};
 
 fn open_error(dir: &Path) -> StoreError {
@@ -68,7 +68,7 @@ async fn a_newer_log_or_another_programs_file_is_refused_and_not_changed() {
     node.store.close().await;
     let log = node.dir.path().join(LOG_FILE);
     let conn = rusqlite::Connection::open(&log).unwrap();
-    conn.pragma_update(None, "user_version", EXPIRY_VERSION + 1)
+    conn.pragma_update(None, "user_version", NEWEST_VERSION + 1)
         .unwrap();
     drop(conn);
     let error = open_error(node.dir.path());

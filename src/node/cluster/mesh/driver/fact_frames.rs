@@ -25,7 +25,7 @@ impl Driver {
         if let Some(peer) = self.peers.get_mut(&link) {
             peer.fact_gate.announce(now, &held, theirs);
         }
-        if let Some(frame) = fact_sync::request_missing(held, theirs) {
+        if let Some(frame) = fact_sync::request_missing(self.node.facts_at_hand(), theirs) {
             self.send(link, &frame);
         }
     }

@@ -225,7 +225,7 @@ impl NatsDriver {
         if let Some(peer) = self.peers.get_mut(&id) {
             peer.fact_gate.announce(now, &held, &theirs);
         }
-        if let Some(frame) = fact_sync::request_missing(held, &theirs) {
+        if let Some(frame) = fact_sync::request_missing(self.parts.node.facts_at_hand(), &theirs) {
             self.parts.outbox.send(id, &[frame]);
         }
     }

@@ -1,0 +1,134 @@
+//! The decisions that count, by what they are about. So a new fact needs only the earlier decisions about the same
+//! user, room or ticket.
+
+use std::collections::HashMap;
+use std::sync::Arc;
+
+use super::decide::{Decision, Decisions, decisions};
+use crate::protocol::fact::{Change, Fact, TicketId};
+use crate::protocol::{RoomName, Uid};
+
+/// A part of the accounts that is calculated as a whole. A part may depend on those above it in this list.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) enum Subject {
+    Access,
+    User(Uid),
+    Ticket(TicketId),
+    Mutes(Uid),
+    Successors,
+    Imports,
+    Erasures,
+    Retention,
+    Forwards,
+    /// The names under which a user sees private rooms.
+    Labels(Uid),
+    Room(RoomName),
+}
+
+#[derive(Debug, Default)]
+pub(super) struct History {
+    /// Each list is sorted by [`Fact::position`].
+    counted: HashMap<Subject, Vec<Decision>>,
+    void_passwords: HashMap<Uid, Vec<Decision>>,
+}
+
+impl History {
+    pub(super) fn add(&mut self, fact: &Arc<Fact>) {
+        for decision in decisions(fact) {
+            for subject in subjects(decision.change()) {
+                let list = self.counted.entry(subject).or_default();
+                let at = list.partition_point(|other| other.fact.position() <= fact.position());
+                list.insert(at, decision.clone());
+            }
+        }
+    }
+
+    pub(super) fn add_void(&mut self, fact: &Arc<Fact>) {
+        for decision in decisions(fact) {
+            if let Change::Password { uid, .. } = decision.change() {
+                let list = self.void_passwords.entry(uid.clone()).or_default();
+                list.push(decision);
+            }
+        }
+    }
+
+    /// Puts another copy of a fact in the place of the one that is here.
+    pub(super) fn replace(&mut self, fact: &Arc<Fact>) {
+        let replace = |list: Option<&mut Vec<Decision>>| {
+            let list = list.into_iter().flatten();
+            for decision in list.filter(|decision| decision.fact.position() == fact.position()) {
+                decision.fact = Arc::clone(fact);
+            }
+        };
+        for subject in subjects_of(fact) {
+            replace(self.counted.get_mut(&subject));
+            if let Subject::User(uid) = &subject {
+                replace(self.void_passwords.get_mut(uid));
+            }
+        }
+    }
+
+    pub(super) fn subjects(&self) -> impl Iterator<Item = &Subject> {
+        self.counted.keys()
+    }
+
+    pub(super) fn users(&self) -> impl Iterator<Item = &Uid> {
+        self.subjects().filter_map(|subject| match subject {
+            Subject::User(uid) => Some(uid),
+            _ => None,
+        })
+    }
+
+    pub(super) fn counted(&self, subject: &Subject) -> &[Decision] {
+        self.counted.get(subject).map_or(&[], Vec::as_slice)
+    }
+
+    pub(super) fn void_passwords(&self, uid: &Uid) -> &[Decision] {
+        self.void_passwords.get(uid).map_or(&[], Vec::as_slice)
+    }
+
+    pub(super) fn decide(&self, subject: &Subject) -> Decisions {
+        let void = match subject {
+            Subject::User(uid) => self.void_passwords(uid),
+            _ => &[],
+        };
+        let void = void.iter().map(|decision| Arc::clone(&decision.fact));
+        Decisions::new(self.counted(subject), void.collect())
+    }
+}
+
+pub(super) fn subjects_of(fact: &Fact) -> impl Iterator<Item = Subject> {
+    fact.changes.iter().flat_map(subjects)
+}
+
+fn subjects(change: &Change) -> impl Iterator<Item = Subject> + use<> {
+    let first = match change {
+        Change::Password { uid, .. }
+        | Change::PasswordUndone { uid, .. }
+        | Change::Name { uid, .. }
+        | Change::Rank { uid, .. }
+        | Change::Removed { uid, .. }
+        | Change::App { uid, .. }
+        | Change::DeviceSignedOut { uid, .. }
+        | Change::OtherDevicesSignedOut { uid, .. } => Some(Subject::User(uid.clone())),
+        Change::Access { .. } => Some(Subject::Access),
+        Change::Ticket { id, .. }
+        | Change::TicketRevoked { id }
+        | Change::TicketUsed { id, .. } => Some(Subject::Ticket(id.clone())),
+        Change::RoomRole { room, .. } | Change::RoomClosed { room } => {
+            Some(Subject::Room(room.clone()))
+        }
+        Change::Muted { uid, .. } => Some(Subject::Mutes(uid.clone())),
+        Change::Successor { .. } => Some(Subject::Successors),
+        Change::Retention { .. } => Some(Subject::Retention),
+        Change::Forward { .. } => Some(Subject::Forwards),
+        Change::Imported { .. } => Some(Subject::Imports),
+        Change::Unknown(_) => change.erased_user().map(|_| Subject::Erasures),
+        Change::MessageDeleted { .. } => None,
+    };
+    let second = match change {
+        Change::RoomRole { uid, .. } => Some(Subject::Labels(uid.clone())),
+        _ => None,
+    };
+    first.into_iter().chain(second)
+}

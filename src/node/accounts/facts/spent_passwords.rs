@@ -1,0 +1,105 @@
+//! Erases the password hashes that cannot count any more. Whoever gets a disk or a backup could otherwise guess former
+//! passwords, which people often use elsewhere too. The fact stays, with an empty hash: no rule reads a hash, so all
+//! nodes judge alike, whether they have erased it or not.
+
+use std::sync::Arc;
+
+use super::decide::{Decision, is_undone, undone_passwords};
+use super::history::{Subject, subjects_of};
+use super::{Facts, place_of};
+use crate::protocol::fact::index::IndexedFact;
+use crate::protocol::fact::{Change, PasswordHash};
+use crate::protocol::{Ts, Uid};
+
+const DAY_US: i64 = 24 * 3600 * 1_000_000;
+
+/// How long a hash stays after a reset by a code. The reset turns out void, and the former password counts again, if
+/// another node had demoted the code's author.
+const AFTER_RESET_US: i64 = 7 * DAY_US;
+
+/// How long the hashes of a removed person stay, so that a removal by mistake can be undone.
+const AFTER_REMOVAL_US: i64 = 30 * DAY_US;
+
+impl Facts {
+    /// Returns copies of the facts that have spent hashes of these users, without those hashes.
+    pub(in crate::node::accounts) fn without_spent_hashes(
+        &self,
+        users: &[Uid],
+        now: Ts,
+    ) -> Vec<IndexedFact> {
+        let spent = users.iter().flat_map(|uid| self.spent_hashes(uid, now));
+        let erase = |decision: &Decision| {
+            let fact = &decision.fact;
+            let mut copy = self.index.get(&fact.origin, fact.seq)?.clone();
+            for change in &mut Arc::make_mut(&mut copy.fact).changes {
+                if let Change::Password { hash, .. } = change
+                    && hash_of(decision) == Some(&*hash)
+                {
+                    hash.0 = String::new();
+                }
+            }
+            Some(copy)
+        };
+        spent.filter_map(erase).collect()
+    }
+
+    /// Puts the result of [`Facts::without_spent_hashes`] in the place of the facts.
+    pub(in crate::node::accounts) fn replace(&mut self, copies: Vec<IndexedFact>) {
+        let state = &mut self.state;
+        let subjects = copies.iter().flat_map(|copy| subjects_of(&copy.fact));
+        let users = subjects.filter(|subject| matches!(subject, Subject::User(_)));
+        let users = users.collect();
+        for copy in copies {
+            for facts in [&mut self.all, &mut state.accounts.void] {
+                let at = place_of(facts, &copy.fact);
+                let found = facts.get_mut(at);
+                if let Some(fact) = found.filter(|fact| fact.position() == copy.fact.position()) {
+                    *fact = Arc::clone(&copy.fact);
+                }
+            }
+            state.history.replace(&copy.fact);
+            self.index.insert(copy);
+        }
+        state.accounts.update(&state.history, users);
+    }
+
+    fn spent_hashes(&self, uid: &Uid, now: Ts) -> Vec<&Decision> {
+        let history = &self.state.history;
+        let counted = history.counted(&Subject::User(uid.clone()));
+        let is_removal = |decision: &&Decision| matches!(decision.change(), Change::Removed { .. });
+        let last_removal = counted.iter().rfind(is_removal);
+        let is_gone = self.accounts().is_removed(uid)
+            && last_removal.is_some_and(|removal| now.0 - removal.fact.ts.0 > AFTER_REMOVAL_US);
+        let undone = undone_passwords(counted);
+        let is_spent = |old: &&Decision| {
+            is_gone
+                || self.accounts().erased.contains(uid)
+                || is_undone(old.change(), &undone)
+                || counted.iter().any(|new| replaces_for_good(new, old, now))
+        };
+        let all = counted.iter().chain(history.void_passwords(uid));
+        all.filter(|decision| hash_of(decision).is_some_and(|hash| !hash.0.is_empty()))
+            .filter(is_spent)
+            .collect()
+    }
+}
+
+/// Returns whether `new` sets a password after which the password `old` cannot come back.
+fn replaces_for_good(new: &Decision, old: &Decision, now: Ts) -> bool {
+    let lost_on = new.change().replaced_lost_password();
+    // Undoing the replacement of a lost password brings back the last one that another device has chosen.
+    let is_final = lost_on.is_none() || lost_on == old.change().replaced_lost_password();
+    let mut changes = new.fact.changes.iter();
+    let is_reset = changes.any(|change| matches!(change, Change::TicketUsed { .. }));
+    hash_of(new).is_some()
+        && new.fact.knew(&old.fact)
+        && is_final
+        && (!is_reset || now.0 - new.fact.ts.0 > AFTER_RESET_US)
+}
+
+fn hash_of(decision: &Decision) -> Option<&PasswordHash> {
+    match decision.change() {
+        Change::Password { hash, .. } => Some(hash),
+        _ => None,
+    }
+}

@@ -1,0 +1,189 @@
+//! Calculates the accounts, one [`Subject`] at a time.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use super::accounts::{Account, Accounts, AppAccount};
+use super::decide::{Decisions, author_of};
+use super::erasures::Erasures;
+use super::former_users::FormerUserRecords;
+use super::history::{History, Subject};
+use super::imported_people::ImportedPeople;
+use super::retention::Retention;
+use crate::protocol::fact::{Change, Rank};
+use crate::protocol::{Ts, Uid, UserName};
+
+/// The work that is left of an update.
+struct Pending {
+    subjects: BTreeSet<Subject>,
+    /// Whether a name is, or was, wanted by several users. All names are then assigned again.
+    has_name_conflict: bool,
+}
+
+impl Accounts {
+    /// Calculates these subjects again, and those that depend on them.
+    pub(super) fn update(&mut self, history: &History, subjects: BTreeSet<Subject>) {
+        let mut pending = Pending {
+            subjects,
+            has_name_conflict: false,
+        };
+        while let Some(subject) = pending.subjects.pop_first() {
+            let decisions = history.decide(&subject);
+            match &subject {
+                Subject::User(uid) => self.update_user(uid, &decisions, &mut pending),
+                Subject::Access | Subject::Ticket(_) | Subject::Mutes(_) => {
+                    self.apply_chat_decisions(&decisions);
+                }
+                Subject::Forwards => {
+                    self.forwards.clear();
+                    self.apply_chat_decisions(&decisions);
+                }
+                Subject::Successors => {
+                    let records = FormerUserRecords::new(&decisions, |uid| self.is_guest(uid));
+                    self.former_users = Arc::new(records);
+                }
+                Subject::Imports => self.imported = Arc::new(ImportedPeople::new(&decisions)),
+                Subject::Erasures => self.erased = Erasures::new(&decisions),
+                Subject::Retention => self.retention = Retention::new(&decisions),
+                Subject::Labels(uid) => {
+                    let relabeled = self.rooms.update_labels(uid, &decisions);
+                    let rooms = relabeled.into_iter().map(Subject::Room);
+                    pending.subjects.extend(rooms);
+                }
+                Subject::Room(room) => {
+                    let mut rooms = std::mem::take(&mut self.rooms);
+                    rooms.update_room(room, &decisions, |uid| self.is_away(uid));
+                    self.rooms = rooms;
+                }
+            }
+        }
+        if pending.has_name_conflict {
+            self.assign_all_names();
+        }
+    }
+
+    /// Removed users and apps do not count as managers of a private room. A room needs a manager who can add people, so
+    /// if none is left, another member becomes the manager.
+    fn is_away(&self, uid: &Uid) -> bool {
+        self.is_removed(uid) || self.is_app(uid)
+    }
+
+    fn apply_chat_decisions(&mut self, decisions: &Decisions) {
+        for decision in decisions.current.values() {
+            self.apply_chat_decision(decision);
+        }
+        self.count_ticket_uses(&decisions.additions);
+        self.find_ticket_endings(decisions);
+    }
+
+    fn update_user(&mut self, uid: &Uid, decisions: &Decisions, pending: &mut Pending) {
+        let (was_guest, was_away) = (self.is_guest(uid), self.is_away(uid));
+        let before = self.users.remove(uid).unwrap_or_default();
+        let (mut account, wanted) = current_values(decisions);
+        // These follow from decisions about other subjects.
+        account.sign_outs.used_ticket_twice = before.sign_outs.used_ticket_twice;
+        (account.name, account.chosen_name) = (before.name, before.chosen_name);
+        if !decisions.current.is_empty() || account != Account::default() {
+            self.users.insert(uid.clone(), account);
+        }
+        self.find_sign_outs(decisions);
+        self.find_lost_passwords(decisions);
+        self.find_ticket_endings(decisions);
+        self.former_names.remove(uid);
+        self.find_former_names(decisions);
+        let is_guest = self.is_guest(uid);
+        pending.has_name_conflict |= !self.update_name(uid, wanted.filter(|_| !is_guest));
+        if is_guest != was_guest && (is_guest || self.former_users.contains(uid)) {
+            pending.subjects.insert(Subject::Successors);
+        }
+        if self.is_away(uid) != was_away {
+            let rooms = self.rooms.rooms_of(uid).cloned();
+            pending.subjects.extend(rooms.map(Subject::Room));
+        }
+    }
+
+    /// Reserves the name that the user has chosen, and frees the former one. Returns false if that may change the name
+    /// of another user.
+    fn update_name(&mut self, uid: &Uid, wanted: Option<(Ts, UserName)>) -> bool {
+        if self.wanted_names.get(uid) == wanted.as_ref() {
+            return true;
+        }
+        self.wanted_names.remove(uid);
+        let former = self.users.get_mut(uid).and_then(|account| {
+            account.chosen_name = None;
+            account.name.take()
+        });
+        if let Some(former) = &former {
+            self.by_name.remove(&former.key());
+        }
+        let may_be_awaited = former.is_some() && self.has_substitute_names;
+        let Some((chosen_at, name)) = wanted else {
+            return !may_be_awaited;
+        };
+        self.wanted_names
+            .insert(uid.clone(), (chosen_at, name.clone()));
+        self.reserve_name(uid.clone(), name) && !may_be_awaited
+    }
+
+    /// The user who chose a name first keeps it.
+    fn assign_all_names(&mut self) {
+        let wanted = self.wanted_names.iter();
+        let mut names: Vec<(Ts, Uid, UserName)> = wanted
+            .map(|(uid, (chosen_at, name))| (*chosen_at, uid.clone(), name.clone()))
+            .collect();
+        names.sort_unstable();
+        self.by_name.clear();
+        self.has_substitute_names = false;
+        for (_, uid, name) in names {
+            self.has_substitute_names |= !self.reserve_name(uid, name);
+        }
+    }
+
+    /// Reserves the name for the user, or a numbered one if it is taken. Returns whether it was free.
+    fn reserve_name(&mut self, uid: Uid, chosen: UserName) -> bool {
+        let is_free = |name: &UserName| !self.by_name.contains_key(&name.key());
+        let numbered = (2..).map(|number| chosen.numbered(number));
+        let mut candidates = std::iter::once(chosen.clone()).chain(numbered);
+        let name = candidates.find(is_free).unwrap_or_else(|| chosen.clone());
+        let was_free = name == chosen;
+        self.by_name.insert(name.key(), uid.clone());
+        let account = self.users.entry(uid).or_default();
+        account.chosen_name = (!was_free).then_some(chosen);
+        account.name = Some(name);
+        was_free
+    }
+}
+
+/// Returns an account with the current values of one user's registers, and the name that the user has chosen, and when.
+fn current_values(decisions: &Decisions) -> (Account, Option<(Ts, UserName)>) {
+    let (mut account, mut wanted) = (Account::default(), None);
+    for decision in decisions.current.values() {
+        match decision.change() {
+            Change::Password { hash, .. } => {
+                account.password = Some(hash.clone());
+                account.password_set_at = decision.fact.ts;
+            }
+            Change::Name { name, .. } => wanted = Some((decision.fact.ts, name.clone())),
+            Change::Rank { rank, .. } => account.rank = *rank,
+            Change::Removed { removed, .. } => account.removed = *removed,
+            Change::App {
+                token, rooms, read, ..
+            } => {
+                account.app = Some(AppAccount {
+                    maker: author_of(&decision.fact).cloned(),
+                    token: token.clone(),
+                    rooms: rooms.clone(),
+                    read: *read,
+                });
+                account.sign_outs.before = decision.fact.ts;
+            }
+            _ => {}
+        }
+    }
+    // Only a user with a password can have a rank.
+    account.rank = match account.password {
+        Some(_) => account.rank.max(Rank::Member),
+        None => Rank::Guest,
+    };
+    (account, wanted)
+}
