@@ -300,3 +300,22 @@ fn a_fresh_volume_counts_as_empty_and_the_printed_command_can_be_pasted() {
     );
     assert!(said.ends_with(&command), "{said}");
 }
+
+#[tokio::test]
+async fn a_log_with_an_unreadable_decision_is_not_backed_up() {
+    let node = TestNode::start().await;
+    crate::people_support::ranked(&node, "olga", "owner").await;
+    node.node.stop().await;
+    let (data, file) = (
+        node.folder.path().join("n1"),
+        node.folder.path().join("backup"),
+    );
+    let log = rusqlite::Connection::open(data.join("log.sqlite3")).unwrap();
+    log.execute_batch("UPDATE facts SET json = substr(json, 2)")
+        .unwrap();
+    let error = backup::save(&data, &file, None, &mut |_| {}).unwrap_err();
+    assert!(
+        matches!(error, backup::BackupError::Damaged { .. }),
+        "{error}"
+    );
+}

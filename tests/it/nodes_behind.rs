@@ -1,12 +1,22 @@
 //! Tests that a restored, emptied or new node decides nothing before it has the other nodes' decisions.
 
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use chat::node::replicator::{Engine, EngineError, Later, NodeHandle, Replicator, Typist};
+use chat::node::store::{Committed, WriteReceipt, backup};
+use chat::node::{Config, Node, Tuning};
+use chat::protocol::VersionVector;
+use chat::protocol::presence::PresenceChanges;
+use chat::protocol::stats::NodeInfo;
 use serde_json::{Value, json};
 
 use crate::cluster::wait_until;
+use crate::moderation::at_shell;
+use crate::people_support::{DAY_US, data, node_in_the_past};
 use crate::programs::{ProgramOutput, RunningProgram, Workspace, path_str};
-use crate::support::{Client, reusable_address};
+use crate::support::{self, Client, reusable_address, texts};
 
 /// Longer than a node waits when it finds nobody.
 pub const LATE: Duration = Duration::from_secs(7);
@@ -152,4 +162,101 @@ async fn a_new_node_that_reaches_nobody_says_why_and_begins_a_chat_only_when_tol
             "session"
         );
     }
+}
+
+/// Restores a backup of n1 as the node n2. It has a limit of one day, and a message of three days ago.
+async fn restore_with_an_expired_message() -> (tempfile::TempDir, Config) {
+    let one = node_in_the_past(3 * DAY_US).await;
+    one.user_in("alice", "ops")
+        .await
+        .say("ops", "the minutes")
+        .await;
+    at_shell(
+        data(&one),
+        json!({"type": "retention", "days": 1, "now": true}),
+    )
+    .await;
+    let folder = tempfile::tempdir().unwrap();
+    let (file, mut config) = (folder.path().join("backup"), support::config(&folder));
+    backup::save(data(&one), &file, None, &mut |_| {}).unwrap();
+    one.stop().await;
+    backup::restore(&file, &config.data).unwrap();
+    "n2".clone_into(&mut config.name);
+    (folder, config)
+}
+
+async fn texts_in_ops(node: &Node, reader: &str) -> Vec<String> {
+    let mut client = Client::connect(node.listen).await;
+    client
+        .user_join(json!({"name": reader, "brief": true}))
+        .await;
+    texts(&client.join("ops").await)
+}
+
+#[tokio::test]
+async fn a_restored_node_deletes_nothing_before_the_operator_confirms() {
+    let (_folder, config) = restore_with_an_expired_message().await;
+    let node = Node::start(config.clone()).await.unwrap();
+    assert_eq!(texts_in_ops(&node, "bob").await, ["the minutes"]);
+    node.stop().await;
+    let node = Node::start(config.clone()).await.unwrap();
+    assert_eq!(texts_in_ops(&node, "carol").await, ["the minutes"]);
+    at_shell(&config.data, json!({"type": "forget", "node": "all"})).await;
+    node.stop().await;
+    let node = Node::start(config).await.unwrap();
+    wait_until("it has expired", async || {
+        texts_in_ops(&node, "dora").await.is_empty()
+    })
+    .await;
+    node.stop().await;
+}
+
+/// An engine that is linked with n1, and has its facts once the flag is set.
+#[derive(Clone, Default)]
+struct SlowEngine(Arc<AtomicBool>);
+
+impl Engine for SlowEngine {
+    async fn start(self, _: NodeHandle) -> Result<Arc<dyn Replicator>, EngineError> {
+        Ok(Arc::new(self))
+    }
+}
+
+impl Replicator for SlowEngine {
+    fn committed(&self, _: &[Committed]) {}
+
+    fn copies(&self, _: &WriteReceipt) -> Later<u32> {
+        Box::pin(std::future::ready(1))
+    }
+
+    fn presence(&self, _: PresenceChanges) {}
+
+    fn typing(&self, _: Typist) {}
+
+    fn nodes(&self) -> Vec<NodeInfo> {
+        vec![serde_json::from_value(json!({"name": "n1", "address": "", "up": true})).unwrap()]
+    }
+
+    fn has_facts_of_peers(&self, _: &VersionVector) -> Option<bool> {
+        Some(self.0.load(Ordering::SeqCst))
+    }
+
+    fn stop(&self) -> Later<()> {
+        Box::pin(std::future::ready(()))
+    }
+}
+
+#[tokio::test]
+async fn with_another_engine_a_restored_node_waits_as_long_as_the_engine_lacks_facts() {
+    let (_folder, config) = restore_with_an_expired_message().await;
+    let engine = SlowEngine::default();
+    let node = Node::start_with(config, Tuning::default(), engine.clone());
+    let node = node.await.unwrap();
+    tokio::time::sleep(LATE).await;
+    assert!(!node.shared().accounts.is_current());
+    engine.0.store(true, Ordering::SeqCst);
+    wait_until("it has expired", async || {
+        texts_in_ops(&node, "bob").await.is_empty()
+    })
+    .await;
+    node.stop().await;
 }

@@ -39,7 +39,7 @@ pub struct Figures {
 pub(super) struct Counters {
     path: PathBuf,
     state: Mutex<CounterState>,
-    /// The damage that a transaction has met.
+    /// The damage that a transaction or the search's indexer has met.
     pub(super) damage: Damage,
 }
 

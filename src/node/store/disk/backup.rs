@@ -22,6 +22,7 @@ pub(crate) use super::data_folder::LOG_FILE;
 use super::data_folder::{self, HEADER_BYTES, database_size};
 use super::history::FolderRecord;
 use crate::node::store::error::StoreError;
+use crate::node::store::reading::reader::Reader;
 use crate::node::store::tables::schema;
 use crate::protocol::Origin;
 
@@ -161,6 +162,9 @@ pub(crate) fn save_with_others(
     if let Some(what) = find_fault(&draft.path, "integrity_check").map_err(not_written)? {
         return Err(damaged(what));
     }
+    // A node would not serve with a damaged fact, so such a backup could not replace it.
+    let facts = schema::open_reader(&draft.path).and_then(|copy| Reader::new(copy).facts());
+    facts.map_err(not_read)?;
     checksum::append(&draft.path).map_err(BackupError::not_writable(file))?;
     read_label(&draft.path).map_err(BackupError::not_writable(file))?;
     draft.finish(file)?;

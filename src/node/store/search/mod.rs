@@ -250,6 +250,9 @@ impl SearchState {
                 }
                 continue;
             };
+            if let IndexError::Log(error) = &fault {
+                self.shared.counters.damage.note(error);
+            }
             tracing::warn!(error = %fault, "cannot write the search index; trying again");
             let damaged = fault.needs_rebuild();
             if damaged && let Err(error) = self.discard_index() {
