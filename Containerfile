@@ -15,7 +15,7 @@ COPY --chown=999:999 volume/ /
 USER 999:999
 # Messages, the secret and what the programs remember.
 VOLUME /data
-ENV PATH=/usr/bin XDG_DATA_HOME=/data XDG_STATE_HOME=/data/state
+ENV PATH=/usr/bin XDG_DATA_HOME=/data XDG_STATE_HOME=/data/state SQLITE_TMPDIR=/data
 
 EXPOSE 8080
 ENTRYPOINT ["/usr/bin/chat"]

@@ -1,19 +1,23 @@
 //! Erases deleted texts and erased people from this node's files. Each node erases its own copies.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use tokio::time::sleep;
 
 use crate::node::shared::Shared;
-use crate::node::store::{StoreError, pause_after_wipe};
+use crate::node::store::pause_after_wipe;
 
 /// Time between two searches for work of which no commit tells, such as late messages of an erased person.
 const SWEEP_INTERVAL: Duration = Duration::from_secs(60);
 
 /// Time until the next attempt, if erasing has failed or has to wait.
 const RETRY_AFTER: Duration = Duration::from_secs(1);
+
+/// A node waits at most this long for the deletions of another node, because under a heavy load it always seems to be
+/// catching up.
+const DELETIONS_AWAITED_MAX: Duration = Duration::from_secs(120);
 
 /// After each step, the task pauses this many times as long as the step took, to leave the writer to people's messages.
 const REST_FACTOR: u32 = 3;
@@ -31,10 +35,12 @@ async fn erase_regularly(shared: &Shared) {
     // From then on, the node knows the versions of the others.
     shared.accounts.current().await;
     let mut old_nodes = OldNodes::default();
-    let mut has_failed = false;
+    let (mut has_failed, mut finished_at) = (false, Instant::now());
     loop {
         let (revision, began) = (shared.accounts.revision(), Instant::now());
-        if old_nodes.would_raise_alarm(shared) || shared.awaits_deletions() {
+        let leaves_it_to_others =
+            finished_at.elapsed() < DELETIONS_AWAITED_MAX && shared.awaits_deletions();
+        if old_nodes.would_raise_alarm(shared) || leaves_it_to_others {
             sleep(RETRY_AFTER).await;
             continue;
         }
@@ -49,6 +55,7 @@ async fn erase_regularly(shared: &Shared) {
         if erased.is_ok_and(|more| more) {
             continue;
         }
+        finished_at = Instant::now();
         tokio::select! {
             () = shared.store.erasing_wanted() => {}
             () = more_people_erased(shared, revision) => {}
@@ -76,15 +83,11 @@ async fn more_people_erased(shared: &Shared, mut revision: u64) {
 
 async fn wipe_regularly(shared: &Shared) {
     loop {
-        let began = Instant::now();
-        let wiped = shared.store.wipe().await;
-        let pause = pause_after_wipe(began.elapsed());
-        match wiped {
-            Ok(()) => {
-                tokio::join!(sleep(pause), shared.store.wiping_wanted());
+        match shared.store.wipe().await {
+            Ok(took) => {
+                tokio::join!(sleep(pause_after_wipe(took)), shared.store.wiping_wanted());
                 sleep(WIPE_DELAY).await;
             }
-            Err(StoreError::Busy) => sleep(RETRY_AFTER).await,
             Err(error) => {
                 tracing::warn!(%error, "cannot remove deleted texts from the store's files; trying again");
                 sleep(SWEEP_INTERVAL).await;
@@ -93,11 +96,11 @@ async fn wipe_regularly(shared: &Shared) {
     }
 }
 
-/// The nodes of version 0.2.0 that this one has seen. A node that has shut down stays here, because it may come back with
-/// the same version.
+/// Remembers the versions of the other nodes, because one that has shut down may come back with the same.
 #[derive(Default)]
 struct OldNodes {
-    names: BTreeSet<String>,
+    /// For each node that was listed in this run, whether its version erases.
+    erases: BTreeMap<String, bool>,
     is_waiting: bool,
 }
 
@@ -107,18 +110,24 @@ impl OldNodes {
     /// fetched the events after they were erased.
     fn would_raise_alarm(&mut self, shared: &Shared) -> bool {
         let listed = shared.which_nodes_erase();
-        for (name, erases) in &listed {
-            match erases {
-                true => self.names.remove(name),
-                false => self.names.insert(name.clone()),
-            };
+        self.erases.extend(listed.iter().cloned());
+        let mut old = shared.replicator().nodes_without_facts();
+        if old.is_empty() && listed.iter().any(|(_, erases)| !erases) {
+            // A node that has been down since this one's start may be old too.
+            let unconfirmed = shared
+                .replicator()
+                .nodes_missing_facts(&shared.accounts.held());
+            old.extend(unconfirmed.into_iter().map(|node| node.name));
+            old.retain(|name| !self.erases.contains_key(name));
+            let known = self.erases.iter().filter(|(_, erases)| !**erases);
+            old.extend(known.map(|(name, _)| name.clone()));
+            if old.len() < 2 {
+                old.clear();
+            }
         }
-        let has_old_pair = self.names.len() >= 2 && listed.iter().any(|(_, erases)| !erases);
-        let oldest = shared.replicator().nodes_without_facts();
-        let waits = has_old_pair || !oldest.is_empty();
+        let waits = !old.is_empty();
         if waits && !self.is_waiting {
-            let nodes = self.names.iter().chain(&oldest).cloned();
-            let nodes = nodes.collect::<Vec<_>>().join(", ");
+            let nodes = old.join(", ");
             tracing::warn!(
                 nodes,
                 "deleted texts stay on the disks until these nodes are upgraded"

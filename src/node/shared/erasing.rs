@@ -1,12 +1,14 @@
 //! Says which people this node erases, and which nodes are too old to erase.
 
+use std::time::Duration;
+
 use super::Shared;
 use crate::protocol::Uid;
 use crate::protocol::fact::Fact;
 
-/// The node that has decided to erase a person deletes the messages for all. The others wait this many microseconds,
+/// The node that has decided to erase a person deletes the messages for all. The others wait this long for its deletions,
 /// and then delete what that node did not have.
-const DECIDER_FIRST_US: i64 = 3_000_000;
+const DECIDER_FIRST: Duration = Duration::from_secs(3);
 
 /// The versions that erase nothing begin like this. Version 0.1.0 does not name itself.
 const SERVERS_WITHOUT_ERASING: [&str; 2] = ["chat/0.1.", "chat/0.2."];
@@ -26,10 +28,11 @@ impl Shared {
     /// Returns whether another node has erased somebody, and its deletions of the messages may still be on their way.
     pub(crate) fn awaits_deletions(&self) -> bool {
         let (now, own) = (self.now(), self.store.origin());
-        let has_just_started = self.started.elapsed().as_micros() < DECIDER_FIRST_US as u128;
+        let is_catching_up =
+            self.started.elapsed() < DECIDER_FIRST || self.store.has_fetched_backlog(DECIDER_FIRST);
         let is_awaited = |fact: &Fact| {
-            let is_recent = (now.0 - fact.ts.0).abs() < DECIDER_FIRST_US;
-            fact.origin != own && (has_just_started || is_recent)
+            let is_recent = Duration::from_micros(now.0.abs_diff(fact.ts.0)) < DECIDER_FIRST;
+            fact.origin != own && (is_catching_up || is_recent)
         };
         self.accounts
             .look(|accounts| accounts.erased.iter().any(|(_, fact)| is_awaited(fact)))

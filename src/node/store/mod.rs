@@ -163,6 +163,7 @@ impl Store {
             before_commit: OnceLock::new(),
             erasing_wanted: Notify::new(),
             wiping_wanted: Notify::new(),
+            backlog_seen: Mutex::default(),
             origin: Mutex::new(log.origin().clone()),
             held: Mutex::new(held),
             day_index: Arc::default(),

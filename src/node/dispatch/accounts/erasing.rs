@@ -26,6 +26,11 @@ pub(in crate::node::dispatch) async fn erase(
     });
     actor.require_above(rank, name.as_str())?;
     check_all_nodes_erase(shared)?;
+    if is_confirmed && !shared.may_expire() {
+        let message =
+            "this node may be behind the others, so it erases nobody; chat status says why";
+        return Err(Refusal::new(ErrorCode::Unavailable, message));
+    }
     let accounts = [std::slice::from_ref(&uid), &former].concat();
     let counted = accounts.clone();
     let traces = shared

@@ -52,13 +52,17 @@ const INDEX_BYTES: u64 = 1024 * 1024;
 /// smaller blocks, the rest of the page stays unallocated.
 const INDEX_PAGE_BYTES: u64 = 4096;
 
+/// The sizes of the headers of the write-ahead log and of each page in it.
+const WAL_HEADER_BYTES: i64 = 32;
+const FRAME_HEADER_BYTES: i64 = 24;
+
 /// After this many events, the writer checks whether the write-ahead log has become too long.
 const CHECK_EVERY_EVENTS: u64 = 512;
 /// After this many transactions, the writer checks whether the write-ahead log has become too long.
 const CHECK_EVERY_COMMITS: u32 = 64;
 
 /// Extends the file of the write-ahead log with zeros after its content. SQLite ignores the zeros. When SQLite later
-/// overwrites them, the file system needs no new blocks, so a commit is nearly twice as fast. Call this while no
+/// overwrites them, the file system needs no new blocks, so a commit is nearly twice as fast. Call this before any
 /// connection writes. If the disk is full, the file keeps its length.
 fn preallocate_wal(log: &Path) {
     let lengthened = OpenOptions::new()
@@ -118,6 +122,22 @@ fn fill_with_zeros(file: &File, from: u64, end: u64) -> io::Result<()> {
     file.sync_all()
 }
 
+/// Overwrites the file with zeros from this position on. Writes only the parts that are not zeros yet.
+fn zero_from(path: &Path, mut at: u64) -> io::Result<()> {
+    let file = OpenOptions::new().read(true).write(true).open(path)?;
+    let (zeros, mut part) = (vec![0; 64 * 1024], vec![0; 64 * 1024]);
+    loop {
+        let length = file.read_at(&mut part, at)?;
+        if length == 0 {
+            return file.sync_data();
+        }
+        if part[..length] != zeros[..length] {
+            file.write_all_at(&zeros[..length], at)?;
+        }
+        at += length as u64;
+    }
+}
+
 /// The writer's handle for starting checkpoints, which copy the write-ahead log into the database file.
 pub(crate) struct Checkpointer {
     path: PathBuf,
@@ -172,20 +192,33 @@ impl Checkpointer {
         })
     }
 
-    /// Copies the whole write-ahead log into the database file, and replaces its content by zeros. The writer calls this
-    /// between two transactions, with its own connection.
+    /// Copies the whole write-ahead log into the database file, and overwrites its former content with zeros. The writer
+    /// calls this between two transactions, with its own connection. `commit` must commit some change.
     ///
     /// # Errors
     /// `Busy`, if a reader still needs the write-ahead log; `Unavailable`.
-    pub(crate) fn clear(&self, conn: &Connection) -> Result<(), StoreError> {
+    pub(crate) fn clear(
+        &self,
+        conn: &Connection,
+        commit: impl FnOnce() -> Result<(), StoreError>,
+    ) -> Result<(), StoreError> {
         let _copying = lock(&self.copy_lock);
-        // The first checkpoint does not wait. So a backup, which reads for minutes, does not delay the writer.
-        let pages = checkpoint(conn, "PASSIVE")?;
-        if pages.copied < pages.total || checkpoint(conn, "TRUNCATE")?.busy {
+        // This checkpoint does not wait. So a backup, which reads for minutes, does not delay the writer.
+        let before = checkpoint(conn, "PASSIVE")?;
+        if before.copied < before.total {
             return Err(StoreError::Busy);
         }
-        preallocate_wal(&self.path);
-        Ok(())
+        // If no reader is in the way, the commit begins the file anew, with a header that voids all former frames. Only
+        // then may they be overwritten: after a crash, SQLite would otherwise apply the remaining ones again.
+        commit()?;
+        let after = checkpoint(conn, "NOOP")?;
+        if after.copied > 0 {
+            return Err(StoreError::Busy);
+        }
+        let page_bytes: i64 = conn.pragma_query_value(None, "page_size", |row| row.get(0))?;
+        let used = WAL_HEADER_BYTES + after.total * (FRAME_HEADER_BYTES + page_bytes);
+        zero_from(&sibling_file(&self.path, "-wal"), used as u64)
+            .map_err(|error| StoreError::Unavailable(error.to_string()))
     }
 
     /// Starts a checkpoint if the write-ahead log is too long. Checks the length only every `CHECK_EVERY_EVENTS` events

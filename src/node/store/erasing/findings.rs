@@ -2,15 +2,16 @@
 
 use std::collections::BTreeSet;
 
-use rusqlite::Row;
+use rusqlite::{OptionalExtension, Row};
 
+use super::duplicates::duplicates;
 use super::meta_number;
 use crate::node::store::reading::reader::event_at;
 use crate::node::store::tables::event_rows::{StoredPosition, kind};
 use crate::node::store::tables::interner::{Oid, all_oids};
 use crate::node::store::{NewEvent, Reader, StoreError};
 use crate::protocol::erasure::ERASED_TEXT;
-use crate::protocol::{Body, MessageId, Nonce, Uid};
+use crate::protocol::{Body, Event, MessageId, Nonce, Uid};
 
 /// Maximum events that one read examines.
 const EVENTS_READ_MAX: usize = 8 * 1024;
@@ -47,9 +48,9 @@ pub(crate) struct Findings {
     pub(super) starts_again: bool,
     /// Whether an erased person still has devices. A peer that was behind may have sent them again.
     pub(super) has_devices: bool,
-    /// The events that delete the messages of erased people and take their reactions back. All nodes and clients
-    /// understand them.
-    pub(in crate::node::store) withdrawals: Vec<NewEvent>,
+    /// Ordinary events, which all nodes and clients understand. They delete the messages of erased people, take their
+    /// reactions back, and repeat edits.
+    pub(in crate::node::store) new_events: Vec<NewEvent>,
     /// The reactions of erased people.
     pub(super) reactions: Vec<(MessageId, StoredPosition)>,
     /// Losing copies of messages and edits, each with its message.
@@ -71,7 +72,7 @@ pub(crate) struct Traces {
 
 impl Findings {
     fn count(&self) -> usize {
-        self.withdrawals.len() + self.reactions.len() + self.duplicates.len() + self.changed.len()
+        self.new_events.len() + self.reactions.len() + self.duplicates.len() + self.changed.len()
     }
 
     fn is_full(&self) -> bool {
@@ -116,8 +117,11 @@ impl Reader {
                 self.read_log(oid, &mut found)?;
             }
         }
-        // The withdrawals are events too, and the next read finds the texts that they have made obsolete.
-        found.more = found.starts_again || found.is_full() || !found.withdrawals.is_empty();
+        for id in &found.changed {
+            found.new_events.extend(self.edit_to_repeat(id)?);
+        }
+        // The next read finds the texts that the new events make obsolete.
+        found.more = found.starts_again || found.is_full() || !found.new_events.is_empty();
         Ok(found)
     }
 
@@ -176,12 +180,12 @@ impl Reader {
             found.changed.insert(message()?);
         }
         if is_by_erased && event_kind == kind::MESSAGE && is_standing && !is_deleted {
-            found.withdrawals.extend(self.withdrawal(position)?);
+            found.new_events.extend(self.withdrawal(position)?);
         }
         if is_by_erased && event_kind == kind::REACT {
             let id = message()?;
             if self.is_shown_reaction(&id, position)? {
-                found.withdrawals.extend(self.withdrawal(position)?);
+                found.new_events.extend(self.withdrawal(position)?);
             }
             found.reactions.push((id, position));
         }
@@ -203,25 +207,48 @@ impl Reader {
         let Some(event) = event_at(self.conn(), self.interner(), at.oid, at.seq)? else {
             return Ok(None);
         };
-        let body = match event.body {
+        let body = match &event.body {
             Body::React { id, emoji, .. } => Body::React {
-                id,
-                emoji,
+                id: id.clone(),
+                emoji: emoji.clone(),
                 on: false,
             },
             _ => Body::Delete {
                 id: MessageId::new(&event.uid, &event.nonce),
             },
         };
-        let nonce = Nonce::parse(&ulid::Ulid::generate().to_string());
-        Ok(Some(NewEvent {
-            room: event.room,
-            uid: event.uid,
-            name: event.name,
-            nonce: nonce.expect("26 letters and digits"),
-            body,
-            after: Some(event.ts),
-        }))
+        Ok(Some(follow_up(event, body)))
+    }
+
+    /// Returns a new edit if the edit that should win has lost its text on this node.
+    ///
+    /// That takes two edits from different devices, of which one was sent again to another node. Its second copy wins,
+    /// and the other edit is erased. Then its first copy arrives, and moves it back before the erased one. Nodes that got
+    /// the copies in another order show the other text, and a new edit makes them all agree.
+    fn edit_to_repeat(&self, id: &MessageId) -> Result<Option<NewEvent>, StoreError> {
+        let mut copies = Vec::new();
+        for (oid, seq) in duplicates(self.conn(), id)? {
+            copies.extend(event_at(self.conn(), self.interner(), oid, seq)?);
+        }
+        copies.retain(|copy| matches!(copy.body, Body::Edit { .. }) && !copy.body.is_erased());
+        let Some(copy) = copies.into_iter().max_by_key(|copy| copy.ts) else {
+            return Ok(None);
+        };
+        let mut select = self.conn().prepare_cached(
+            "SELECT e.text = ?2 AND e.nonce <> ?3 AND e.ts < ?4
+             FROM updates u CROSS JOIN events e ON e.oid = u.oid AND e.seq = u.seq
+             WHERE u.target = ?1 AND e.kind = ?5 ORDER BY e.ts DESC LIMIT 1",
+        )?;
+        let asked = (
+            id.as_str(),
+            ERASED_TEXT,
+            copy.nonce.as_str(),
+            copy.ts.0,
+            kind::EDIT,
+        );
+        let is_winner_erased = select.query_row(asked, |row| row.get(0)).optional()?;
+        let body = copy.body.clone();
+        Ok((is_winner_erased == Some(true)).then(|| follow_up(copy, body)))
     }
 
     /// Counts the messages and reactions of these users that others can see, and their devices. Reads the whole log.
@@ -243,5 +270,18 @@ impl Reader {
             traces.devices += self.devices(uid)?.len() as u32;
         }
         Ok(traces)
+    }
+}
+
+/// Returns a new event by the same author, in the same room.
+fn follow_up(event: Event, body: Body) -> NewEvent {
+    let nonce = Nonce::parse(&ulid::Ulid::generate().to_string());
+    NewEvent {
+        room: event.room,
+        uid: event.uid,
+        name: event.name,
+        nonce: nonce.expect("26 letters and digits"),
+        body,
+        after: Some(event.ts),
     }
 }

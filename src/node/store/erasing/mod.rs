@@ -5,9 +5,10 @@
 //! the files: it removes the copies that SQLite has left in unused space and in the write-ahead log.
 //!
 //! - `findings` reads the logs, and says what has to be erased.
-//! - `rows` erases it.
+//! - `rows` erases it, and `duplicates` helps to find all copies.
 //! - `wiping` has the second step. The search index does its own, in `search::purge`.
 
+mod duplicates;
 mod findings;
 mod rows;
 mod wiping;
@@ -16,12 +17,13 @@ use std::time::Duration;
 
 use rusqlite::{Connection, OptionalExtension};
 
+pub(super) use self::duplicates::remember_duplicate;
 pub(crate) use self::findings::Findings;
-pub(super) use self::rows::remember_duplicate;
-pub(super) use self::wiping::{WipeStep, erasure_count, prepare_file};
+pub(super) use self::wiping::{WipeStep, count_wal_clearing, erasure_count, prepare_file};
 use super::writing::commit::Outcome;
 use super::writing::writer::WriteRequest;
 use super::{Committed, Store, StoreError};
+use crate::lock::lock;
 use crate::protocol::{Body, Uid};
 
 /// A wipe takes time in proportion to the file. The pause before the next one is this many times as long.
@@ -29,6 +31,9 @@ const WIPE_REST_FACTOR: u32 = 30;
 
 /// The longest pause. With the time for two wipes, an erased text has left the files within ten minutes.
 const WIPE_PAUSE_MAX: Duration = Duration::from_secs(7 * 60);
+
+/// A transaction with this many events of other nodes shows that this node is catching up.
+const BACKLOG_EVENTS_MIN: usize = 128;
 
 impl Store {
     /// Erases the next obsolete texts, and what the users in `people` have left. Returns whether more may follow.
@@ -43,6 +48,11 @@ impl Store {
                 .await?;
         }
         Ok(more)
+    }
+
+    /// Returns whether the store has fetched many events at once within this time.
+    pub(crate) fn has_fetched_backlog(&self, within: Duration) -> bool {
+        lock(&self.shared.backlog_seen).is_some_and(|seen| seen.elapsed() < within)
     }
 
     /// Waits for a commit after which [`Store::erase_next`] may have work.
@@ -68,6 +78,10 @@ pub(super) fn may_need_erasing(committed: &Committed) -> bool {
         (Body::Message { .. } | Body::Edit { .. } | Body::Delete { .. }, _) => true,
         (Body::React { .. } | Body::Topic { .. }, _) => false,
     }
+}
+
+pub(super) fn is_backlog(committed: &[Committed]) -> bool {
+    committed.iter().filter(|item| !item.local).count() >= BACKLOG_EVENTS_MIN
 }
 
 /// Returns a number from the table `meta`, or 0 if there is none.

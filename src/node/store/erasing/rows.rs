@@ -1,7 +1,8 @@
 //! Overwrites obsolete texts in the log's rows. The code runs on the writer's thread, inside its transaction.
 
-use rusqlite::{Connection, OptionalExtension};
+use rusqlite::OptionalExtension;
 
+use super::duplicates::{duplicates, remember_duplicate};
 use super::findings::{Findings, PEOPLE_KEY, cursor_key};
 use super::{meta_number, set_meta_number};
 use crate::node::store::error::StoreError;
@@ -13,33 +14,8 @@ use crate::node::store::writing::registers::message_changes;
 use crate::protocol::erasure::ERASED_TEXT;
 use crate::protocol::{MessageId, Uid};
 
-/// Records the losing copy of a message or of one of its edits. No other table lists it, and a later deletion has to find
-/// its text.
-pub(in crate::node::store) fn remember_duplicate(
-    conn: &Connection,
-    message: &str,
-    at: StoredPosition,
-) -> Result<(), StoreError> {
-    let key = format!("duplicate/{message} {}/{}", at.oid, at.seq);
-    set_meta_number(conn, &key, 0)
-}
-
-/// Returns the `oid` and `seq` of each losing copy of the message and of its edits.
-fn duplicates(conn: &Connection, id: &MessageId) -> Result<Vec<(Oid, i64)>, StoreError> {
-    let prefix = format!("duplicate/{} ", id.as_str());
-    let mut select =
-        conn.prepare_cached("SELECT key FROM meta WHERE key > ?1 AND key < ?1 || '~'")?;
-    let keys = select.query_and_then([&prefix], |row| {
-        let key: String = row.get(0)?;
-        let parts = key.strip_prefix(&prefix).and_then(|at| at.split_once('/'));
-        let at = parts.and_then(|(oid, seq)| Some((oid.parse().ok()?, seq.parse().ok()?)));
-        at.ok_or_else(|| StoreError::Damaged(format!("the key {key}")))
-    })?;
-    keys.collect()
-}
-
 impl Log {
-    /// Carries the findings out. Their withdrawals must be stored already.
+    /// Carries the findings out. Their new events must be stored already.
     pub(in crate::node::store) fn erase(&self, found: &Findings) -> Result<(), StoreError> {
         let mut erased_rows = 0;
         if found.has_devices {

@@ -1,11 +1,12 @@
 //! Removes the copies of erased rows from the log's files, and gives free pages back to the file system.
 //!
 //! With `secure_delete`, SQLite overwrites a row that is deleted or changed. But when it has moved the row to another
-//! page before, the old page may keep a copy between its cell pointers and its cells. And the write-ahead log has former
+//! page before, the old page may keep a copy in its unallocated gap. And the write-ahead log has former
 //! versions of whole pages. `VACUUM` would remove all that, but nobody could write while it copies the log. So a reader
 //! looks for such pages, and the writer cleans them in short transactions.
 
 use std::ops::Range;
+use std::time::{Duration, Instant};
 
 use rusqlite::{Connection, OptionalExtension};
 
@@ -29,7 +30,10 @@ const INCREMENTAL: i64 = 2;
 const LOCK_BYTE: usize = 1 << 30;
 
 /// An overflow page begins with the number of the next one. From this number on, it could pass for the type of a page.
-const PAGES_TOLD_APART_MAX: u32 = 1 << 25;
+const CLEANABLE_PAGES_MAX: u32 = 1 << 25;
+
+/// Time between two attempts to clear the write-ahead log while a reader uses it.
+const WAL_RETRY_AFTER: Duration = Duration::from_millis(250);
 
 /// A part of a wipe, for the writer.
 #[derive(Debug)]
@@ -45,6 +49,12 @@ pub(crate) enum WipeStep {
 /// Returns the number of transactions that have erased something.
 pub(in crate::node::store) fn erasure_count(conn: &Connection) -> Result<i64, StoreError> {
     meta_number(conn, ERASURES_KEY)
+}
+
+/// Makes the change that lets the write-ahead log begin anew.
+pub(in crate::node::store) fn count_wal_clearing(conn: &Connection) -> Result<(), StoreError> {
+    let key = "erased/wal";
+    set_meta_number(conn, key, meta_number(conn, key)? + 1)
 }
 
 /// Lets the writer's connection overwrite what it deletes. Rewrites a file that an earlier version has made, because such
@@ -67,6 +77,8 @@ pub(in crate::node::store) fn prepare_file(conn: &Connection) -> Result<(), Stor
         false => Ok(()),
     });
     if let Err(error) = noted {
+        // The attempt may have filled the disk with a write-ahead log.
+        let _ = conn.execute_batch("PRAGMA wal_checkpoint(TRUNCATE)");
         tracing::warn!(%error, "the store cannot rewrite its file, for which it needs twice the file's size in free space; texts that were deleted earlier may stay in it until a later start");
     }
     Ok(())
@@ -78,10 +90,12 @@ fn pragma(conn: &Connection, name: &str) -> Result<i64, StoreError> {
 
 impl Store {
     /// Wipes the log's files if anything was erased since the last wipe, and tells the search index to do the same.
+    /// Returns how long the work took, without the wait for readers.
     ///
     /// # Errors
-    /// `Busy`, if a long read keeps the write-ahead log in use; `Unavailable`, `Damaged`, `Closed`.
-    pub(crate) async fn wipe(&self) -> Result<(), StoreError> {
+    /// `Unavailable`, `Damaged`, `Closed`.
+    pub(crate) async fn wipe(&self) -> Result<Duration, StoreError> {
+        let began = Instant::now();
         let state = self.read(|reader| {
             let conn = reader.conn();
             let counts = (erasure_count(conn)?, meta_number(conn, WIPED_KEY)?);
@@ -89,7 +103,7 @@ impl Store {
         });
         let ((erasures, wiped), can_clean_pages) = state.await?;
         if erasures == wiped {
-            return Ok(());
+            return Ok(Duration::ZERO);
         }
         if let Some(search) = &self.search {
             search.purge();
@@ -104,10 +118,17 @@ impl Store {
                 self.wipe_step(WipeStep::Clean(pages)).await?;
             }
         }
-        let vacuum = !can_clean_pages;
-        self.send_request(|reply| WriteRequest::ClearWal { vacuum, reply })
-            .await?;
-        self.wipe_step(WipeStep::Finish(erasures)).await.map(drop)
+        let clear_wal =
+            |vacuum| self.send_request(move |reply| WriteRequest::ClearWal { vacuum, reply });
+        let mut cleared = clear_wal(!can_clean_pages).await;
+        let took = began.elapsed();
+        while matches!(cleared, Err(StoreError::Busy)) {
+            tokio::time::sleep(WAL_RETRY_AFTER).await;
+            cleared = clear_wal(false).await;
+        }
+        cleared?;
+        self.wipe_step(WipeStep::Finish(erasures)).await?;
+        Ok(took)
     }
 
     async fn wipe_step(&self, step: WipeStep) -> Result<bool, StoreError> {
@@ -120,7 +141,7 @@ impl Store {
 /// uses this library builds SQLite with its own options.
 fn can_clean_pages(conn: &Connection) -> Result<bool, StoreError> {
     let has_table = conn.prepare_cached("SELECT 1 FROM sqlite_dbpage").is_ok();
-    Ok(has_table && pragma(conn, "page_count")? < i64::from(PAGES_TOLD_APART_MAX))
+    Ok(has_table && pragma(conn, "page_count")? < i64::from(CLEANABLE_PAGES_MAX))
 }
 
 impl Reader {

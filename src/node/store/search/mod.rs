@@ -48,6 +48,9 @@ const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// If the indexing thread could not write the index, it tries again after this time.
 const RETRY_AFTER: Duration = Duration::from_secs(5);
 
+/// A purge that has failed, most likely for lack of space, is repeated after this time at the earliest.
+const PURGE_RETRY_AFTER: Duration = Duration::from_secs(120);
+
 /// The longest time that a search waits for the index to contain all events that were stored before the search began.
 /// After this time, the search uses the index as it is.
 const INDEX_WAIT_MAX: Duration = Duration::from_millis(250);
@@ -337,7 +340,7 @@ impl SearchState {
             Err(IndexError::Unavailable(error)) => {
                 tracing::warn!(%error, "cannot remove deleted words from the search index; trying again");
                 lock(&self.signals).erased = true;
-                RETRY_AFTER
+                PURGE_RETRY_AFTER
             }
             Err(error) => return Err(error),
         };

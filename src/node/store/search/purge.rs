@@ -21,6 +21,21 @@ pub(super) fn purge(conn: &Connection, log: &Reader, erasures: i64) -> Result<()
     if purged.optional()? == Some(erasures) {
         return Ok(());
     }
+    let rewritten = rewrite(conn, log);
+    // After a failure too, because the write-ahead log may have filled the disk.
+    let is_busy: bool = conn.query_row("PRAGMA wal_checkpoint(TRUNCATE)", [], |row| row.get(0))?;
+    rewritten?;
+    if is_busy {
+        let why = "a search keeps the index's write-ahead log in use";
+        return Err(IndexError::Unavailable(why.to_owned()));
+    }
+    conn.execute_batch(&format!(
+        "BEGIN; DELETE FROM purged; INSERT INTO purged VALUES ({erasures}); COMMIT;"
+    ))?;
+    Ok(())
+}
+
+fn rewrite(conn: &Connection, log: &Reader) -> Result<(), IndexError> {
     let transaction = Transaction::new_unchecked(conn, TransactionBehavior::Immediate)?;
     let mut after = Some(-1);
     while let Some(last) = after {
@@ -32,15 +47,7 @@ pub(super) fn purge(conn: &Connection, log: &Reader, erasures: i64) -> Result<()
          DELETE FROM terms WHERE term NOT IN (SELECT term FROM temp.words);",
     )?;
     transaction.commit()?;
-    conn.execute_batch("VACUUM")?;
-    if conn.query_row("PRAGMA wal_checkpoint(TRUNCATE)", [], |row| row.get(0))? {
-        let why = "a search keeps the index's write-ahead log in use";
-        return Err(IndexError::Unavailable(why.to_owned()));
-    }
-    conn.execute_batch(&format!(
-        "BEGIN; DELETE FROM purged; INSERT INTO purged VALUES ({erasures}); COMMIT;"
-    ))?;
-    Ok(())
+    Ok(conn.execute_batch("VACUUM")?)
 }
 
 /// Checks some messages after the row `after`, and deletes those that have expired or have lost against another copy. No

@@ -148,6 +148,30 @@ async fn a_text_that_two_nodes_have_accepted_leaves_both_events() {
 }
 
 #[tokio::test]
+async fn nodes_agree_when_a_repeated_edit_falls_back_behind_an_erased_one() {
+    let (mut one, mut two) = (TestStore::start("n1"), TestStore::start("n2"));
+    let message = one.say(ALICE, "1", "first").await;
+    two.store.ingest(one.log()).await.unwrap();
+    one.act(ALICE, "laptop", edit_body(&message, "from the laptop"))
+        .await;
+    two.clock.advance_us(1_000_000);
+    two.act(ALICE, "phone", edit_body(&message, "from the phone"))
+        .await;
+    let until_phone = two.log();
+    two.act(ALICE, "laptop", edit_body(&message, "from the laptop"))
+        .await;
+    one.store.ingest(until_phone).await.unwrap();
+    for _ in 0..3 {
+        one.erase(&[]).await;
+        two.erase(&[]).await;
+        two.store.ingest(one.log()).await.unwrap();
+        one.store.ingest(two.log()).await.unwrap();
+    }
+    assert_eq!(one.texts(), ["from the laptop"]);
+    assert_eq!(one.dump(), two.dump());
+}
+
+#[tokio::test]
 async fn a_node_that_fetches_erased_events_ends_equal_and_one_that_erases_nothing_is_not_compared()
 {
     let mut node = TestStore::start("n1");

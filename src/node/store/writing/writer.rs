@@ -95,6 +95,8 @@ pub(crate) struct SharedState {
     pub(crate) before_commit: OnceLock<Box<dyn BeforeCommit>>,
     pub(crate) erasing_wanted: Notify,
     pub(crate) wiping_wanted: Notify,
+    /// When a transaction last brought many events of other nodes.
+    pub(crate) backlog_seen: Mutex<Option<Instant>>,
     pub(crate) held: Mutex<VersionVector>,
     pub(crate) day_index: SharedDayIndex,
     pub(crate) origin: Mutex<Origin>,
@@ -210,7 +212,9 @@ impl Writer {
         if vacuum {
             self.log.conn.execute_batch("VACUUM")?;
         }
-        self.checkpoints.clear(&self.log.conn)
+        let conn = &self.log.conn;
+        self.checkpoints
+            .clear(conn, || erasing::count_wal_clearing(conn))
     }
 
     /// Passes this node's new events to the peers before the commit, so that the peers' disks write at the same time as
@@ -257,6 +261,9 @@ impl Writer {
         self.shared.counters.record_commit(received, written);
         if committed.iter().any(erasing::may_need_erasing) {
             self.shared.erasing_wanted.notify_one();
+        }
+        if erasing::is_backlog(&committed) {
+            *lock(&self.shared.backlog_seen) = Some(Instant::now());
         }
         if self.log.has_erased.take() {
             self.shared.wiping_wanted.notify_one();
@@ -391,9 +398,9 @@ fn erase(
     mut found: Findings,
     events: &mut Vec<Committed>,
 ) -> Result<(), StoreError> {
-    for withdrawal in std::mem::take(&mut found.withdrawals) {
-        // The log refuses it only if the message is deleted or missing, and then nobody sees what it would withdraw.
-        let _ = submit(log, withdrawal, Instant::now(), events)?;
+    for event in std::mem::take(&mut found.new_events) {
+        // The log refuses it only if the message is deleted or missing, and then there is nothing to change.
+        let _ = submit(log, event, Instant::now(), events)?;
     }
     log.erase(&found)
 }
