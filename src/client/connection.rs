@@ -25,6 +25,7 @@ use super::extensions::{AnyCommand, AnyEffect, AnyEvent, AnyInput};
 use super::machine::{Machine, PROBE_TIMEOUT_MS, SILENCE_MS};
 use super::node_stream::{Expectations, NodeStream, Reader, Writer};
 use crate::dial;
+use crate::protocol::bridge::NO_NODE_FRAME;
 use crate::protocol::limits::SERVER_LINE_BYTES_MAX;
 use crate::protocol::line::{Line, LineBuffer};
 use crate::protocol::requests::{AnyFrame, AnyRequest};
@@ -377,7 +378,14 @@ impl ClientTask {
                 }
                 _ => {}
             }
-            let input = frame.map_or(Input::Noise.into(), AnyInput::from);
+            let input = match (frame, &line) {
+                (Some(frame), _) => AnyInput::from(frame),
+                // The bridge would go on answering pings, so the client would seem to be connected to a node.
+                (None, Line::Text(text)) if text.trim_end() == NO_NODE_FRAME => {
+                    Input::Lost("the bridge reaches no node".to_owned()).into()
+                }
+                (None, _) => Input::Noise.into(),
+            };
             if !self.apply_input(input).await {
                 return false;
             }

@@ -12,6 +12,8 @@ pub enum AnyCommand {
         re: i64,
         request: ExtensionRequest,
     },
+    /// Ends the hiding of a client that has brief sessions: others see its user from now on.
+    Appear,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -25,6 +27,7 @@ pub enum AnyEvent {
 pub enum AnyInput {
     Released(Input),
     Ask { re: i64, request: ExtensionRequest },
+    Appear,
     Frame(Box<ExtensionFrame>),
 }
 
@@ -46,6 +49,7 @@ impl From<AnyCommand> for AnyInput {
         match command {
             AnyCommand::Released(command) => Input::Command(command).into(),
             AnyCommand::Ask { re, request } => AnyInput::Ask { re, request },
+            AnyCommand::Appear => AnyInput::Appear,
         }
     }
 }

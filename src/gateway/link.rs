@@ -12,9 +12,10 @@ use tokio::time::{MissedTickBehavior, interval, timeout};
 
 use super::Gateway;
 use super::announcements::Announcements;
-use super::switchboard::{LinkState, LinkTerms, NO_NODE_FRAME, Switchboard};
+use super::switchboard::{LinkState, LinkTerms, Switchboard};
 use crate::dial;
 use crate::protocol::accounts::Access;
+use crate::protocol::bridge::NO_NODE_FRAME;
 use crate::protocol::bridge::handshake::{ACCESS_MARK, ROOMS_MARK, TLS_MARK};
 use crate::protocol::bridge::{
     Auth, BridgeHello, BridgeReady, Challenge, LINK_LINE_BYTES_MAX, LINK_PING_EVERY_MS,

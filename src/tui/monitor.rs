@@ -4,6 +4,8 @@
 //!
 //! This module is pure: it receives statistics and keys, and never reads a clock.
 
+use std::time::Duration;
+
 use crossterm::event::KeyEvent;
 
 use super::input::keys::{Action, MonitorAction};
@@ -12,7 +14,7 @@ pub use super::model::monitor::{
     Detail, List, Monitor, NOT_ADMIN_TEXT, Table, alarms, cluster, columns, events, format, json,
     report,
 };
-use super::model::state::{PendingRequest, State};
+use super::model::state::{ConnectionState, PendingRequest, State};
 use super::view::monitor::detail;
 use crate::client::Command;
 pub use crate::deprecated_aliases::tui_monitor::root::*;
@@ -73,6 +75,14 @@ pub fn update_subscription(state: &mut State) -> Option<Effect> {
 pub fn connection_lost(state: &mut State) {
     state.monitor.subscription = None;
     state.monitor.retry_at = None;
+}
+
+/// If the client was trying to connect, records that this has failed. The client tries again after `retry_in`.
+pub(crate) fn attempt_failed(state: &mut State, retry_in: Duration) {
+    if let (ConnectionState::Connecting { address, .. }, true) = (&state.link, state.monitor.open) {
+        let cluster = &mut state.monitor.live;
+        cluster.attempt_failed(state.now, address.clone(), retry_in);
+    }
 }
 
 /// Handles a refusal to send statistics. After a temporary error, the client subscribes again after the error's

@@ -122,6 +122,8 @@ struct Runtime {
     /// Commands that wait because the queue of the network task is full.
     commands: VecDeque<AnyCommand>,
     drawn_at: Instant,
+    /// Whether others do not see the user, who has started with the monitoring pane and has not gone to the chat yet.
+    is_hidden: bool,
     needs_draw: bool,
     quit: bool,
 }
@@ -161,6 +163,7 @@ impl Runtime {
         // The command queue of a new client is empty, so this call cannot fail.
         let _ = client.command(Command::StayAfterRemoval);
         let mut runtime = Runtime {
+            is_hidden: config.monitor,
             config,
             screen,
             ambiguous_rows: AmbiguousRows::default(),
@@ -301,6 +304,9 @@ impl Runtime {
     }
 
     fn run_effects(&mut self, effects: Vec<Effect>) {
+        if !self.state.monitor.open && std::mem::take(&mut self.is_hidden) {
+            self.commands.push_back(AnyCommand::Appear);
+        }
         for effect in effects {
             match effect {
                 Effect::Net(command) => {
@@ -426,7 +432,7 @@ fn connect(config: &mut Config) -> (Handle, mpsc::Receiver<AnyEvent>) {
         admin: config.admin.clone(),
         stays_here: config.monitor,
     };
-    Client::connect_with_extensions(options, config.seek.take(), false)
+    Client::connect_with_extensions(options, config.seek.take(), config.monitor)
 }
 
 fn now() -> Ts {

@@ -253,7 +253,7 @@ impl TestClient {
                 serde_json::from_slice(&AnyRequest::from(request).encode(Some(Re::Number(re))))
                     .unwrap()
             }
-            AnyCommand::Released(command) => panic!("{command:?}"),
+            command @ (AnyCommand::Released(_) | AnyCommand::Appear) => panic!("{command:?}"),
         }
     }
 

@@ -233,8 +233,10 @@ fn chat_send_reports_a_taken_name_and_sends_under_a_free_name() {
     let node = alice.node("n1", &[]);
     let address = node.address();
     send(&alice, &address, "I am alice");
-    let follow = ["tail", "--node", &address, "--room", "ops", "--follow"];
-    let _here = alice.start("chat", &follow);
+    let mut here = std::net::TcpStream::connect(&address).unwrap();
+    std::io::Write::write_all(&mut here, b"{\"type\":\"user_join\",\"name\":\"alice\"}\n").unwrap();
+    let mut lines = std::io::BufRead::lines(std::io::BufReader::new(&here));
+    assert!(lines.nth(1).unwrap().unwrap().contains("session"));
     let arguments = ["send", "--node", &address, "--room", "ops", "so am I"];
     for _ in 0..2 {
         let ended = other.run("chat", &arguments);
@@ -380,4 +382,31 @@ fn chat_up_reports_its_addresses_and_closes_its_port_when_stopped() {
     assert!(std::net::TcpStream::connect(&web).is_ok());
     assert_eq!(up.stop().code(), Some(0));
     assert!(std::net::TcpStream::connect(&web).is_err());
+}
+
+#[test]
+fn a_command_whose_output_cannot_be_written_fails() {
+    let space = Workspace::new();
+    let node = space.node("n1", &[]);
+    let (address, data) = (node.address(), space.path("n1"));
+    send(&space, &address, "hello");
+    for arguments in [
+        &["forward", "--data", path_str(&data)][..],
+        &["claim", "--data", path_str(&data)],
+        &["people", "--data", path_str(&data)],
+        &["tail", "--node", &address, "--room", "ops"],
+        &["export", "--node", &address],
+        &["status", "--node", &address],
+    ] {
+        let full = std::fs::File::options()
+            .write(true)
+            .open("/dev/full")
+            .unwrap();
+        let ended = space
+            .command("chat", arguments)
+            .stdout(full)
+            .output()
+            .unwrap();
+        assert_eq!(ended.status.code(), Some(1), "{arguments:?}");
+    }
 }

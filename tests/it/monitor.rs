@@ -117,6 +117,46 @@ fn the_monitoring_pane_shows_a_killed_node_and_one_key_returns_to_chat() {
     terminal.wait_for_text("still here ✓");
 }
 
+/// Joins the lobby as a new user, and returns the names of the others there.
+fn others_in_lobby(node: &RunningProgram) -> Vec<String> {
+    let mut stream = TcpStream::connect(node.address()).unwrap();
+    stream.set_read_timeout(Some(DEADLINE)).unwrap();
+    let sign_in = json!({"type": "user_join", "name": "visitor", "brief": true});
+    let join = json!({"type": "join", "room": "lobby"});
+    writeln!(stream, "{sign_in}\n{join}").unwrap();
+    let lines = BufReader::new(stream).lines();
+    let mut frames = lines.map(|line| serde_json::from_str::<Value>(&line.unwrap()).unwrap());
+    let room = frames.find(|frame| frame["type"] == "room").unwrap();
+    let users = room["users"].as_array().unwrap().iter();
+    users
+        .map(|user| user["name"].as_str().unwrap().to_owned())
+        .collect()
+}
+
+#[test]
+fn the_monitor_and_chat_tail_are_not_among_the_people_of_a_room() {
+    let space = Workspace::new();
+    let node = space.node("n1", &[]);
+    let address = node.address();
+    let follow = [
+        "tail", "--node", &address, "--room", "lobby", "--name", "tailer", "-f",
+    ];
+    let _tail = space.start("chat", &follow);
+    let home = HomeDir::new();
+    let own = home.path().join("data/chat/n1");
+    std::fs::create_dir_all(&own).unwrap();
+    std::fs::copy(space.path("n1/admin-token"), own.join("admin-token")).unwrap();
+    let arguments = ["--name", "alice", "--node", &address, "--monitor"].map(str::to_owned);
+    let mut terminal = Terminal::run(&home, &arguments, (80, 24), &[]);
+    terminal.wait_for_text("1 up");
+    assert_eq!(others_in_lobby(&node), [""; 0]);
+    terminal.press(F2);
+    terminal.wait_for_text("#lobby");
+    terminal.press("here I am\r");
+    terminal.wait_for_text("here I am ✓");
+    assert_eq!(others_in_lobby(&node), ["alice"]);
+}
+
 /// Starts a fake node that treats everybody as an administrator. It answers each `stats` request with the next entry of
 /// `answers`, and repeats the last entry when none is left. Returns the node's address and the number of `stats`
 /// requests.

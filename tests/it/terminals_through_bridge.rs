@@ -129,3 +129,25 @@ fn a_script_takes_the_http_address_of_a_page_on_this_machine() {
     let read = space.run("chat", &tail).assert_success();
     assert!(read.contains("by http"), "{read}");
 }
+
+#[test]
+fn a_terminal_names_the_node_behind_the_bridge_and_notices_when_none_is_left() {
+    let space = Workspace::new();
+    let one = space.node("n1", &[]);
+    let two = space.node("n2", &["--join", &one.peer_address()]);
+    let nodes = format!("{},{}", one.address(), two.address());
+    let bridge = space.start("chat-web", &["--listen", "127.0.0.1:0", "--node", &nodes]);
+    let page = format!("http://{}/", bridge.ready["web"].as_str().unwrap());
+    let (home, arguments) = (HomeDir::new(), [&page, "--name", "tina"].map(str::to_owned));
+    let mut terminal = Terminal::run(&home, &arguments, (100, 24), &[]);
+    terminal.wait_for_text("connected to n1");
+    space
+        .run("chat", &["status", "--wait", "--node", &nodes])
+        .assert_success();
+    one.kill();
+    terminal.wait_for_text("connected to n2");
+    two.kill();
+    terminal.wait_until("no node is named", |screen| {
+        !screen.contains("connected to n2")
+    });
+}

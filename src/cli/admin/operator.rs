@@ -1,11 +1,9 @@
 //! `chat forward` and `chat claim`. Each sends one request to a node on this machine, and prints the answer.
 
-use std::io::Write;
-
 use super::control_client::ControlClient;
 use super::manage_people::local_time;
 use crate::cli::args::{ClaimArgs, ForwardArgs, Shell};
-use crate::cli::process::exit_error::{ExitError, failure};
+use crate::cli::process::exit_error::{ExitError, failure, print_output};
 use crate::protocol::account_text;
 use crate::protocol::accounts::AccountAnswer;
 use crate::protocol::control::{ControlAnswer, ControlRequest, ForwardInfo, ImportedPersonInfo};
@@ -47,9 +45,7 @@ async fn run(shell: &Shell, request: &ControlRequest) -> Result<(), ExitError> {
             .map(|line| clean(line, false) + "\n")
             .collect(),
     };
-    // A closed pipe, as after `| head`, is no failure.
-    let _ = std::io::stdout().write_all(text.as_bytes());
-    Ok(())
+    print_output(&text).map(drop)
 }
 
 fn lines(answer: ControlAnswer) -> Vec<String> {

@@ -44,6 +44,23 @@ impl ExitError {
     }
 }
 
+/// Writes a command's result to standard output. Returns false if the reader has closed the pipe, as `head` does, which
+/// is no failure.
+///
+/// # Errors
+/// If the text cannot be written for another reason, such as a full disk.
+pub(crate) fn print_output(text: &str) -> Result<bool, ExitError> {
+    use std::io::Write;
+    let mut out = std::io::stdout().lock();
+    match out.write_all(text.as_bytes()).and_then(|()| out.flush()) {
+        Ok(()) => Ok(true),
+        Err(error) if error.kind() == std::io::ErrorKind::BrokenPipe => Ok(false),
+        Err(error) => Err(failure(format!(
+            "standard output cannot be written: {error}"
+        ))),
+    }
+}
+
 /// Prints one line on standard error. Removes control characters, because texts from other people in the line could
 /// otherwise change what the terminal shows. Ignores errors, because standard error may be closed.
 pub fn print_notice(program: &str, line: &str) {

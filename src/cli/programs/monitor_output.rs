@@ -1,6 +1,5 @@
 //! `chat-tui --monitor` without a screen: prints the stats of the nodes once (`--once`), or as JSON (`--json`).
 
-use std::io::Write;
 use std::time::Duration;
 
 use jiff::Timestamp;
@@ -8,7 +7,7 @@ use jiff::tz::TimeZone;
 use tokio::time::{Instant, timeout, timeout_at};
 
 use crate::cli::args::Tui;
-use crate::cli::process::exit_error::{ExitError, failure};
+use crate::cli::process::exit_error::{ExitError, failure, print_output};
 use crate::cli::scripts::message_format;
 use crate::cli::scripts::script_client::{ScriptClient, SignIn};
 use crate::client::ClientEvent;
@@ -61,7 +60,7 @@ async fn print_updates(
     let mut cluster = Cluster::default();
     let (mut updates, mut told) = (0, 0);
     let mut node = String::new();
-    let (mut question, mut again_at) = (None, None);
+    let (mut question, mut again_at, mut dialled) = (None, None, None);
     loop {
         let event = match again_at {
             None => script.next_event().await?,
@@ -77,10 +76,19 @@ async fn print_updates(
         match event {
             ClientEvent::Online { session, .. } => {
                 node = session.node;
-                again_at = None;
+                (again_at, dialled) = (None, None);
                 question = Some(script.request_stats()?);
             }
-            ClientEvent::Offline { .. } => again_at = None,
+            ClientEvent::Connecting { node, .. } => dialled = Some(node),
+            ClientEvent::Offline { retry_in, .. } => {
+                again_at = None;
+                let is_outage = dialled
+                    .take()
+                    .is_some_and(|address| cluster.attempt_failed(now(), address, retry_in));
+                if is_outage && !args.once && !print(&cluster, args, &mut told)? {
+                    return Ok(());
+                }
+            }
             ClientEvent::Frame(frame) => {
                 let stats = match *frame {
                     ServerFrame::Stats(stats) => stats,
@@ -101,24 +109,32 @@ async fn print_updates(
                     }
                     _ => continue,
                 };
-                cluster.update(Ts(Timestamp::now().as_microsecond()), *stats);
+                cluster.update(now(), *stats);
                 updates += 1;
                 if args.once && updates < ONCE_UPDATES {
                     continue;
                 }
-                let text = if args.json {
-                    message_format::escape_json(&json::to_json_line(&cluster, told)) + "\n"
-                } else {
-                    report::text_report(&cluster, &TimeZone::system())
-                };
-                let mut out = std::io::stdout();
-                let written = out.write_all(text.as_bytes()).and_then(|()| out.flush());
-                if args.once || written.is_err() {
+                if !print(&cluster, args, &mut told)? || args.once {
                     return Ok(());
                 }
-                told = cluster.events.back().map_or(0, |last| last.number);
             }
             _ => {}
         }
     }
+}
+
+/// Prints the state of the cluster with the events after number `told`, and advances that number. Returns false if the
+/// reader has closed the pipe.
+fn print(cluster: &Cluster, args: &Tui, told: &mut u64) -> Result<bool, ExitError> {
+    let text = if args.json {
+        message_format::escape_json(&json::to_json_line(cluster, *told)) + "\n"
+    } else {
+        report::text_report(cluster, &TimeZone::system())
+    };
+    *told = cluster.events.back().map_or(0, |last| last.number);
+    print_output(&text)
+}
+
+fn now() -> Ts {
+    Ts(Timestamp::now().as_microsecond())
 }

@@ -28,20 +28,18 @@ use crate::tui::monitor::{NOT_ADMIN_TEXT, UPDATE_INTERVAL_MS};
 /// How long to wait for the list of rooms, in which the client looks for a room with a similar name.
 const LIST_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// Says how a command signs in, and whether other users see it.
+/// Says how a command signs in. No command appears among the people of a room.
 #[derive(Debug, PartialEq)]
 pub(crate) enum SignIn {
-    /// As a user who appears in the user lists of rooms.
-    Listed,
-    /// As a user whom others do not see join or leave, for a short command.
+    /// As a user with the given name, or with a similar one if that is taken.
     Brief,
     /// Like `Brief`, but never under another name, because what the command gets depends on the user.
     Exact,
     /// Like `Brief`, but as an app: a script with its own name, and with its token in this file.
     App(PathBuf),
-    /// Like `Listed`, with the rights of an administrator on the OS user's nodes. It accepts any name.
+    /// Like `Brief`, with the rights of an administrator on the OS user's nodes. It accepts any name.
     Admin,
-    /// Like `Brief`, with the rights of an administrator. It does not matter which user the session has.
+    /// Like `Admin`, but without any notice about the session's token.
     UnseenAdmin,
 }
 
@@ -49,7 +47,7 @@ impl SignIn {
     /// Returns whether the session may have any user name, because the command only reads or an app token determines
     /// the name.
     fn accepts_any_name(&self) -> bool {
-        !matches!(self, SignIn::Listed | SignIn::Brief | SignIn::Exact)
+        !matches!(self, SignIn::Brief | SignIn::Exact)
     }
 }
 
@@ -85,7 +83,7 @@ impl ScriptClient {
         };
         let admin = match sign_in {
             SignIn::Admin | SignIn::UnseenAdmin => local_nodes::admin_tokens(),
-            SignIn::Listed | SignIn::Brief | SignIn::Exact | SignIn::App(_) => BTreeMap::new(),
+            SignIn::Brief | SignIn::Exact | SignIn::App(_) => BTreeMap::new(),
         };
         search.admin = !admin.is_empty();
         let options = Options {
@@ -98,9 +96,8 @@ impl ScriptClient {
             admin,
         };
         let stop = stop_signal::stop_signal()?;
-        let brief = !matches!(sign_in, SignIn::Listed | SignIn::Admin);
         let (client, events) =
-            Client::connect_with_extensions(options, Some(Box::new(search)), brief);
+            Client::connect_with_extensions(options, Some(Box::new(search)), true);
         Ok(ScriptClient {
             client,
             stop,

@@ -10,7 +10,7 @@ use futures_util::future::join_all;
 use super::status_wait;
 use crate::cli::args::Status;
 use crate::cli::discovery::{address_prompt, node_choice};
-use crate::cli::process::exit_error::{ExitError, failure};
+use crate::cli::process::exit_error::{ExitError, failure, print_output};
 use crate::client::query;
 use crate::protocol::requests::ExtensionBody;
 use crate::protocol::stats::{NodeInfo, Stats};
@@ -58,7 +58,7 @@ pub(crate) async fn run(args: &Status) -> Result<(), ExitError> {
     } else {
         format_table(&stats, &progress)
     };
-    let _ = std::io::stdout().write_all(text.as_bytes());
+    print_output(&text)?;
     let notes = progress.notes.iter();
     let notes = notes.map(|(node, note)| clean(&format!("{node}: {note}"), false));
     for line in duplicate_names(&stats).into_iter().chain(notes) {

@@ -1,7 +1,6 @@
 //! `chat tail`: prints a room's newest messages, and with `--follow` all later ones.
 
 use std::fs::File;
-use std::io::{ErrorKind, Write};
 use std::os::fd::AsFd;
 use std::time::{Duration, Instant};
 
@@ -12,13 +11,13 @@ use super::message_format::{self, Transcript};
 use super::script_client::{ScriptClient, SignIn, is_answer};
 use super::tail_dedup::TailDedup;
 use crate::cli::args::Tail;
-use crate::cli::process::exit_error::{ExitError, failure, print_notice};
+use crate::cli::process::exit_error::{ExitError, failure, print_notice, print_output};
 use crate::cli::process::ready_notice::{ReadyNotifier, ServingInfo};
 use crate::client::ClientEvent;
 use crate::protocol::accounts::AccountAnswer;
 use crate::protocol::limits::HISTORY_MAX;
 use crate::protocol::server::Message;
-use crate::protocol::{ClientFrame, HistoryRange, RoomRef, ServerFrame};
+use crate::protocol::{ClientFrame, ErrorCode, HistoryRange, RoomRef, ServerFrame};
 use crate::tui::runtime::LocalZone;
 
 const PROGRAM: &str = "chat tail";
@@ -26,10 +25,12 @@ const PROGRAM: &str = "chat tail";
 /// How often the outage is reported again while no node answers.
 const OUTAGE_REPEAT: Duration = Duration::from_secs(60);
 
+/// The longest pause before a page is requested again that the node has refused for its rate limit.
+const RETRY_MAX: Duration = Duration::from_secs(1);
+
 pub(crate) async fn run(args: &Tail, ready: ReadyNotifier) -> Result<(), ExitError> {
     let sign_in = match &args.token_file {
         Some(file) => SignIn::App(file.clone()),
-        None if args.follow => SignIn::Listed,
         None => SignIn::Brief,
     };
     let mut script = ScriptClient::connect(PROGRAM, &args.person, sign_in).await?;
@@ -155,6 +156,16 @@ async fn load_backlog(
                 (ServerFrame::NewMessage(message), _) if is_tailed_room(name, &message.room) => {
                     live.push(message);
                 }
+                (ServerFrame::Error(error), _) if is_answer(error.re.as_ref(), asked) => {
+                    if error.code != ErrorCode::RateLimited {
+                        return Err(failure(format!("{name} cannot be read: {}", error.message)));
+                    }
+                    let wait = error
+                        .retry_after_ms
+                        .map_or(RETRY_MAX, Duration::from_millis);
+                    tokio::time::sleep(wait.min(RETRY_MAX)).await;
+                    asked = None;
+                }
                 _ => {}
             },
             _ => {}
@@ -257,14 +268,7 @@ impl TailPrinter {
             }
             None => messages.iter().map(message_format::json_line).collect(),
         };
-        let mut out = std::io::stdout().lock();
-        match out.write_all(text.as_bytes()).and_then(|()| out.flush()) {
-            Ok(()) => Ok(true),
-            Err(error) if error.kind() == ErrorKind::BrokenPipe => Ok(false),
-            Err(error) => Err(failure(format!(
-                "standard output cannot be written: {error}"
-            ))),
-        }
+        print_output(&text)
     }
 }
 

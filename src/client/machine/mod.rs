@@ -192,11 +192,22 @@ impl Machine {
         match input {
             AnyInput::Released(input) => self.handle_input(input),
             AnyInput::Ask { re, request } => self.send_user_request(re, request.into()),
+            AnyInput::Appear => self.appear(),
             AnyInput::Frame(frame) => self.handle_extension_frame(frame),
         }
         self.check_deadlines();
         self.write_due();
         std::mem::take(&mut self.effects)
+    }
+
+    /// Replaces a brief session by an ordinary one. That takes a new connection, because a session cannot change.
+    fn appear(&mut self) {
+        let has_session =
+            self.is_online() || matches!(self.phase, ClientPhase::OpeningSession { .. });
+        if std::mem::take(&mut self.brief) && has_session {
+            self.hang_up();
+            self.dial();
+        }
     }
 
     fn handle_input(&mut self, input: Input) {

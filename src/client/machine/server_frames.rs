@@ -160,6 +160,8 @@ impl Machine {
             }
             ServerFrame::MessageUpdate(u) => self.rooms.take_live(&u.room, &u.origin, u.seq, u.ts),
             ServerFrame::Topic(t) => self.rooms.take_live(&t.room, &t.origin, t.seq, t.ts),
+            // A bridge has moved the session to another node.
+            ServerFrame::Session(session) => self.options.token = Some(session.token.clone()),
             ServerFrame::Gap(gap) => self.rooms.take_gap(&gap.room, &gap.since),
             ServerFrame::Renamed(renamed) => {
                 self.rooms.rename_partner(&renamed.uid, &renamed.to);

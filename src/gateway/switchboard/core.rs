@@ -514,10 +514,6 @@ fn with_re(frame: &str, client_re: Option<&str>) -> Frame {
     }
 }
 
-/// The frame for all sessions when no node can be reached. It is not an `error` frame, because clients could mistake an
-/// `error` for the answer to a request.
-pub const NO_NODE_FRAME: &str = r#"{"type":"no_node"}"#;
-
 /// Returns the answer to requests while no node is up.
 pub fn unavailable_frame() -> Frame {
     let message = "no node can be reached; send again with the same nonce";

@@ -30,7 +30,7 @@ use crate::protocol::bridge::SessionId;
 use crate::protocol::server::CloseReason;
 use crate::protocol::stats::Stats;
 
-pub use self::core::{LinkTerms, NO_NODE_FRAME, unavailable_frame};
+pub use self::core::{LinkTerms, unavailable_frame};
 pub use self::frame_edit::{add_field, without_token};
 
 /// How long a request for stats may take. The linked node waits up to a second for the other nodes.

@@ -32,3 +32,7 @@ pub const LINK_SILENCE_MAX_MS: u64 = 5_000;
 /// Milliseconds of silence after which a node gives up on a web bridge. This is longer than the web bridge's limit,
 /// so that the web bridge moves to another node before the node drops its sessions.
 pub const BRIDGE_SILENCE_MAX_MS: u64 = 10_000;
+
+/// The frame that a web bridge sends to all its sessions when it can reach no node. It is not an `error` frame, because
+/// clients could mistake an `error` for the answer to a request.
+pub(crate) const NO_NODE_FRAME: &str = r#"{"type":"no_node"}"#;

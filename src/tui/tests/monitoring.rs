@@ -210,7 +210,11 @@ fn the_enter_key_opens_the_details_of_a_node_or_a_room() {
     alice.press(KeyCode::Enter);
     assert_snapshot!("all_of_a_room", alice.screen());
     alice.press(KeyCode::Esc);
-    assert!(alice.screen().contains("MSG/MIN"), "{}", alice.screen());
+    assert!(
+        alice.screen().contains("MESSAGES/MIN"),
+        "{}",
+        alice.screen()
+    );
 }
 
 #[test]
@@ -519,4 +523,64 @@ fn after_a_forbidden_statistics_request_the_client_waits_for_the_next_connection
     alice.offline();
     online_as(&mut alice, "n2", Role::Admin);
     assert_eq!(stats_request_ids(&mut alice).len(), 1);
+}
+
+/// Lets the client try both nodes in vain.
+fn reach_no_node(alice: &mut TestClient) {
+    for (node, pause_s) in [("n2", 0), ("n1", 1)] {
+        let node = info(node, true).address;
+        alice.client_event(ClientEvent::Connecting { node, attempt: 1 });
+        alice.client_event(ClientEvent::Offline {
+            reason: "connection refused".to_owned(),
+            retry_in: std::time::Duration::from_secs(pause_s),
+        });
+    }
+}
+
+#[test]
+fn no_node_is_up_while_none_can_be_reached() {
+    let mut alice = admin_story(100, 24);
+    receive_stats(&mut alice, two_nodes(100));
+    alice.offline();
+    reach_no_node(&mut alice);
+    alice.wait(5);
+    reach_no_node(&mut alice);
+    let screen = alice.screen();
+    for words in [
+        "0 up 2 DOWN",
+        "no other node can be reached",
+        "n2: down for 5 s",
+    ] {
+        assert!(screen.contains(words), "{words}: {screen}");
+    }
+    assert_eq!(event_texts(&alice), ["n1 lost", "n2 lost"]);
+    online_as(&mut alice, "n1", Role::Admin);
+    receive_stats(&mut alice, two_nodes(1));
+    let screen = alice.screen();
+    assert!(
+        screen.contains("2 up") && !screen.contains("ALARM"),
+        "{screen}"
+    );
+}
+
+#[test]
+fn the_columns_have_words_where_the_window_has_room() {
+    for (columns, title) in [(80, " CMT99 "), (100, " COMMIT P99 ")] {
+        let mut alice = admin_story(columns, 24);
+        receive_stats(&mut alice, two_nodes(100));
+        assert!(alice.screen().contains(title), "{}", alice.screen());
+    }
+}
+
+#[test]
+fn the_status_line_names_the_node_to_which_a_bridge_has_moved_the_session() {
+    let mut alice = TestClient::in_lobby(80, 24, Vec::new());
+    let session = r#"{"type":"session","user":"alice","uid":"alice","guest":true,"role":"user","token":"t","node":"n2"}"#;
+    alice.receive_frame(ServerFrame::decode(session).unwrap());
+    alice.wait(30);
+    assert!(
+        alice.screen().contains("connected to n2"),
+        "{}",
+        alice.screen()
+    );
 }

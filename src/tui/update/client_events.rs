@@ -37,6 +37,7 @@ pub fn handle(state: &mut State, event: ClientEvent) -> Vec<Effect> {
         ClientEvent::Online { session, .. } => return connected(state, *session),
         ClientEvent::NameRefused { name, error } => return name_refused(state, &name, error),
         ClientEvent::Offline { reason, retry_in } => {
+            monitor::attempt_failed(state, retry_in);
             let wait_us = i64::try_from(retry_in.as_micros()).unwrap_or(i64::MAX);
             let retry_at = Ts(state.now.0.saturating_add(wait_us));
             let reason = match &state.link {
@@ -115,7 +116,7 @@ fn connected(state: &mut State, session: Session) -> Vec<Effect> {
         Some(_) => state.flash_news(format!("connected to {} again", session.node)),
         None => {}
     }
-    if first && state.is_new_device && session.guest {
+    if first && state.is_new_device && session.guest && !state.monitor.open {
         let name = &session.user;
         let text =
             format!("you are {name} here; if you have a name in this chat already: /nick NAME");
@@ -164,6 +165,21 @@ fn connected(state: &mut State, session: Session) -> Vec<Effect> {
         ));
     }
     effects
+}
+
+/// Handles the move of the session to another node by a web bridge, while the connection to the bridge stays open.
+fn moved(state: &mut State, to: String) -> Vec<Effect> {
+    let ConnectionState::Online { node, .. } = &mut state.link else {
+        return Vec::new();
+    };
+    let before = std::mem::replace(node, to.clone());
+    let is_another = before != to;
+    if is_another {
+        state.flash_news(format!("moved from {before} to {to}"));
+    }
+    state.last_node = Some(to);
+    refresh::mark_stale(state);
+    read_marker::resend_markers(state, is_another)
 }
 
 /// Clears the read markers and the loaded direct messages, because the new session belongs to another user.
@@ -328,6 +344,7 @@ fn handle_frame(state: &mut State, frame: ServerFrame) -> Vec<Effect> {
             (asked, _) => return responses::error(state, asked, error),
         },
         ServerFrame::Connect(connect) => state.is_secure = connect.secure,
+        ServerFrame::Session(session) if session.re.is_none() => return moved(state, session.node),
         ServerFrame::Session(session) => {
             if state.take_request(session.re.as_ref()) == Some(PendingRequest::Password) {
                 password_prompt::stored(state, &session);

@@ -18,12 +18,10 @@ mod summary;
 mod test_support;
 mod upload;
 
-use std::io::Write;
-
 use self::archive::Archive;
 use self::files::ReadError;
 use crate::cli::args::{Import, ImportFormat};
-use crate::cli::process::exit_error::{ExitError, failure, usage_error};
+use crate::cli::process::exit_error::{ExitError, failure, print_output, usage_error};
 
 pub(crate) async fn run(args: &Import) -> Result<(), ExitError> {
     check_options(args)?;
@@ -42,9 +40,7 @@ pub(crate) async fn run(args: &Import) -> Result<(), ExitError> {
     let mut counts = upload::send(&history, args.data.as_ref(), args.dry_run).await?;
     counts.messages.known += known;
     let summary = summary::format(&history, &counts, args.dry_run);
-    // A closed pipe, as after `| head`, is no failure.
-    let _ = std::io::stdout().write_all(summary.as_bytes());
-    Ok(())
+    print_output(&summary).map(drop)
 }
 
 fn check_options(args: &Import) -> Result<(), ExitError> {

@@ -63,6 +63,11 @@ pub struct Alarm {
 /// Returns all current alarms, the worst first.
 pub fn alarms(cluster: &Cluster) -> Vec<Alarm> {
     let mut all: Vec<Alarm> = Vec::new();
+    all.extend(cluster.outage_at.map(|_| Alarm {
+        level: Level::Error,
+        node: cluster.asked.clone(),
+        words: "does not answer, and no other node can be reached from here".to_owned(),
+    }));
     for node in cluster.nodes.values() {
         let mut add = |level, words: String| {
             let node = node.name.clone();
@@ -70,7 +75,7 @@ pub fn alarms(cluster: &Cluster) -> Vec<Alarm> {
         };
         match node.state {
             NodeState::Down => {
-                let now = cluster.at.unwrap_or(node.since);
+                let now = cluster.known_at().unwrap_or(node.since);
                 let down_s = now.0.saturating_sub(node.since.0) / 1_000_000;
                 let down_s = u64::try_from(down_s).unwrap_or(0);
                 add(

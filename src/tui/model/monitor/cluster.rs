@@ -1,6 +1,7 @@
 //! The statistics that the nodes reported, and their history over the last minutes.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::time::Duration;
 
 use super::events::{
     ClusterEvent, ClusterEventKind, alarm_changes, record, record_caught_up, relevant_alarms,
@@ -51,6 +52,10 @@ pub struct Cluster {
     /// Nodes that were down and have returned, but have not yet exchanged all missed messages and changes with the
     /// other nodes.
     pub(super) catching_up: BTreeSet<String>,
+    /// The addresses that have not answered since the client last tried all nodes.
+    unreachable: Vec<String>,
+    /// When the client last tried all nodes in vain; `None` if statistics have arrived since.
+    pub(crate) outage_at: Option<Ts>,
 }
 
 /// The statistics of all nodes together at one moment. Every node stores each message, so the total message rate is the
@@ -109,6 +114,39 @@ impl Cluster {
         record_caught_up(self, now);
         self.asked = stats.node;
         self.at = Some(now);
+        self.unreachable.clear();
+        self.outage_at = None;
+    }
+
+    /// Records that the client could not connect to `address`. The client pauses for `retry_in` once it has tried all
+    /// nodes. No node is left then to report the others, so none counts as up. Returns whether that is the case.
+    pub(crate) fn attempt_failed(&mut self, now: Ts, address: String, retry_in: Duration) -> bool {
+        self.unreachable.push(address);
+        if retry_in.is_zero() {
+            return false;
+        }
+        let unreachable = std::mem::take(&mut self.unreachable);
+        for node in self.nodes.values_mut() {
+            // The client may not have tried a node on another machine, and then knows nothing about it.
+            let was_tried = node.name == self.asked || unreachable.contains(&node.address);
+            match node.state {
+                NodeState::Up | NodeState::Silent if was_tried => {
+                    (node.state, node.since) = (NodeState::Down, now);
+                    self.catching_up.remove(&node.name);
+                    record(&mut self.events, now, &node.name, ClusterEventKind::Lost);
+                }
+                NodeState::Up => (node.state, node.since) = (NodeState::Silent, now),
+                NodeState::Silent | NodeState::Down => {}
+            }
+        }
+        self.rooms.clear();
+        self.outage_at = self.at.map(|_| now);
+        self.outage_at.is_some()
+    }
+
+    /// Returns when the client last learned something about the nodes.
+    pub(crate) fn known_at(&self) -> Option<Ts> {
+        self.outage_at.or(self.at)
     }
 
     /// Clears the history if no update has come for a long time, because the pane was closed or the connection was

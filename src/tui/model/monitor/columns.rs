@@ -101,6 +101,26 @@ pub const LINKS: &[Column<LinkRow>] = &[
     Column { title: "QUEUE", cells: 5, text: |r| format::count(r.peer.queued.into()), value: Some(|r| f64::from(r.peer.queued)), warns: never },
 ];
 
+/// Returns a column's title without abbreviations, for a window that has room for it.
+pub(crate) fn title_in_words(title: &'static str) -> &'static str {
+    match title {
+        "MSG/S" => "MESSAGES/S",
+        "DLV/S" => "DELIVERIES/S",
+        "SESS" => "SESSIONS",
+        "MEM" => "MEMORY",
+        "CMT50" => "COMMIT P50",
+        "CMT99" => "COMMIT P99",
+        "DLV50" => "DELIVERY P50",
+        "DLV99" => "DELIVERY P99",
+        "SLOW" => "SLOW READERS",
+        "THROTTL" => "THROTTLED",
+        "CONN" => "CONNECTIONS",
+        "MSG/MIN" => "MESSAGES/MIN",
+        "RTT" => "ROUND TRIP",
+        word => word,
+    }
+}
+
 /// Returns `words` if the link is up. If it is down, returns a dash, because the link's last statistics are stale.
 fn link_text(row: &LinkRow, words: String) -> String {
     if row.peer.up { words } else { "–".to_owned() }

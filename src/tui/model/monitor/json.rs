@@ -22,7 +22,7 @@ pub fn to_json_line(cluster: &Cluster, told: u64) -> String {
         })
         .collect();
     json!({
-        "time": cluster.at.map(|at| at.0),
+        "time": cluster.known_at().map(|at| at.0),
         "asked": cluster.asked,
         "nodes": nodes,
         "alarms": alarms,

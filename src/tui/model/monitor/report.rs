@@ -53,7 +53,7 @@ pub fn down_state(node: &MonitoredNode, cluster: &Cluster, zone: &TimeZone) -> O
     if node.state != NodeState::Down {
         return None;
     }
-    let now = cluster.at.unwrap_or(node.since);
+    let now = cluster.known_at().unwrap_or(node.since);
     let down_s = u64::try_from((now.0 - node.since.0) / 1_000_000).unwrap_or(0);
     let since = format::clock(node.since, zone);
     let mut line = format!("down since {since} ({})", format::duration(down_s));

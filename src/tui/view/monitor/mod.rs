@@ -129,7 +129,8 @@ fn header(state: &State, alarms: &[Alarm], area: Rect, buffer: &mut Buffer) {
             let clock = format::clock(at, &state.zone);
             spans.push(Span::styled(format!(" {word} {clock}"), theme.warning()));
         }
-        spans.push(Span::styled(format!(" {up} up"), theme.good()));
+        let style = if up > 0 { theme.good() } else { theme.wrong() };
+        spans.push(Span::styled(format!(" {up} up"), style));
         if down > 0 {
             spans.push(Span::styled(format!(" {down} DOWN"), theme.wrong()));
         }
@@ -141,12 +142,13 @@ fn header(state: &State, alarms: &[Alarm], area: Rect, buffer: &mut Buffer) {
         let totals = cluster.totals.back().copied().unwrap_or_default();
         let rooms = cluster.nodes_up().filter_map(|node| node.figures.as_ref());
         let rooms = rooms.map(|figures| figures.rooms).max().unwrap_or(0);
-        for words in [
+        let load = [
             format::count_of(totals.sessions.into(), "session"),
             format::count_of(rooms.into(), "room"),
             format!("{} msg/s", format::rate(totals.messages_per_s)),
             format!("{} deliveries/s", format::rate(totals.deliveries_per_s)),
-        ] {
+        ];
+        for words in load.iter().filter(|_| up > 0) {
             spans.push(Span::styled(format!(" · {words}"), theme.plain()));
         }
     }

@@ -57,11 +57,11 @@ pub fn draw_nodes(state: &State, area: Rect, buffer: &mut Buffer) {
     type Of = fn(&Sample) -> f64;
     type InWords = fn(f64) -> String;
     let courses: [(&str, Of, InWords); 4] = [
-        ("MSG/S", |s| s.messages_per_s, format::rate),
-        ("DLV/S", |s| s.deliveries_per_s, format::rate),
+        ("MESSAGES/S", |s| s.messages_per_s, format::rate),
+        ("DELIVERIES/S", |s| s.deliveries_per_s, format::rate),
         ("CPU", |s| s.cpu_percent.unwrap_or(0.0), format::percent),
         (
-            "DLV99",
+            "DELIVERY P99",
             |s| s.delivery_p99_us as f64,
             |us| format::micros(us as u64),
         ),

@@ -21,12 +21,18 @@ use crate::tui::view::drawing::draw_lines;
 /// Maximum number of cells that the first column takes.
 const NAME_CELLS_MAX: usize = 40;
 
+/// A table has words as titles if at least this many of its columns fit then, or all of a shorter table. The details of a
+/// node show the figures of the other columns.
+const COLUMNS_WITH_WORDS_MIN: usize = 10;
+
 /// A table, and where to draw it.
 struct TableView<'a, T: 'static> {
     theme: Theme,
     columns: &'static [Column<T>],
     table: &'a Table,
     has_focus: bool,
+    /// Whether the titles are words, and not abbreviations.
+    has_words: bool,
     area: Rect,
 }
 
@@ -100,13 +106,28 @@ fn heading_style(theme: Theme, has_keys: bool) -> Style {
 impl<'a, T> TableView<'a, T> {
     /// Describes the table of `list`. The first of the `columns` has the rows' names.
     fn new(state: &'a State, list: List, columns: &'static [Column<T>], area: Rect) -> Self {
-        TableView {
+        let mut view = TableView {
             theme: state.theme,
             columns,
             table: state.monitor.table(list),
             has_focus: has_focus(&state.monitor, list),
+            has_words: true,
             area,
+        };
+        let (fitting, _) = view.visible_columns(usize::from(area.width), 0);
+        view.has_words = fitting >= columns.len().min(COLUMNS_WITH_WORDS_MIN);
+        view
+    }
+
+    fn title(&self, column: &Column<T>) -> &'static str {
+        match self.has_words {
+            true => columns::title_in_words(column.title),
+            false => column.title,
         }
+    }
+
+    fn cells(&self, column: &Column<T>) -> usize {
+        column.cells.max(self.title(column).len())
     }
 
     /// Draws the table. If the callback `instead` returns a text for a row, the row shows this text in place of its
@@ -149,10 +170,10 @@ impl<'a, T> TableView<'a, T> {
         let mut used = 2 + first;
         let mut shown = 1;
         for column in &self.columns[1..] {
-            if used + column.cells + 1 > cells {
+            if used + self.cells(column) + 1 > cells {
                 break;
             }
-            used += column.cells + 1;
+            used += self.cells(column) + 1;
             shown += 1;
         }
         let free = cells.saturating_sub(used);
@@ -164,7 +185,7 @@ impl<'a, T> TableView<'a, T> {
         let style = heading_style(self.theme, self.has_focus);
         let mut text = String::from(" ");
         for (at, column) in self.columns[..shown].iter().enumerate() {
-            text += &self.cell(at, column.title, first);
+            text += &self.cell(at, self.title(column), first);
             text.push(' ');
         }
         Line::from(Span::styled(text, style))
@@ -203,8 +224,8 @@ impl<'a, T> TableView<'a, T> {
         if at == 0 {
             return pad(text, first);
         }
-        let text = truncate(text, column.cells);
-        let free = " ".repeat(column.cells.saturating_sub(width(&text)));
+        let text = truncate(text, self.cells(column));
+        let free = " ".repeat(self.cells(column).saturating_sub(width(&text)));
         match column.value {
             Some(_) => format!("{free}{text}"),
             None => format!("{text}{free}"),
