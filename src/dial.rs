@@ -35,6 +35,20 @@ pub fn dialable_address(listen: SocketAddr) -> SocketAddr {
     SocketAddr::new(ip, listen.port())
 }
 
+/// Returns the address at which the machine `near` reaches a server that listens on `listen`. If the server listens on
+/// all interfaces, this is the address of the interface that leads to `near`. To find the interface, this function
+/// connects a UDP socket, which sends nothing.
+pub(crate) fn advertised_address(listen: SocketAddr, near: Option<SocketAddr>) -> SocketAddr {
+    let way = || {
+        let socket = std::net::UdpSocket::bind((listen.ip(), 0)).ok()?;
+        socket.connect(near?).ok()?;
+        Some(socket.local_addr().ok()?.ip().to_canonical())
+    };
+    let ip = listen.ip();
+    let ip = if ip.is_unspecified() { way() } else { None }.unwrap_or(ip);
+    SocketAddr::new(ip, listen.port())
+}
+
 /// Returns whether an address (`host:port`) is certainly on this machine.
 pub fn is_loopback(address: &str) -> bool {
     match address.parse::<SocketAddr>() {

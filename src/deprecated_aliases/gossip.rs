@@ -9,7 +9,7 @@ use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
-use crate::node::cluster::mesh::legacy_gossip::advertised_address;
+use crate::dial::advertised_address;
 pub use crate::node::cluster::mesh::saved_peers::{FILE_NAME, SavedPeer, SavedPeers};
 use crate::node::monitoring::metrics::PeerPortRefusals;
 use crate::protocol::peer::Incarnation;

@@ -76,26 +76,17 @@ pub fn own_figures(shared: &Shared) -> NodeFigures {
     // The lock on `People` must be released at the end of the block below, because the later calls to the replicator
     // may take it too.
     let busy = metrics.busy_rooms.top(TOP_ROOMS);
-    let (rooms, top_rooms) = {
+    let top_rooms = {
         let people = shared.people();
         let figures = |(room, messages): (RoomName, u64)| RoomFigures {
             users: people.presence.total(&room),
             room: room.as_str().to_owned(),
             messages,
         };
-        let top: Vec<RoomFigures> = busy
+        let open = busy
             .into_iter()
-            .filter(|(room, _)| !shared.is_private(room))
-            .map(figures)
-            .collect();
-        let rooms = people.presence.rooms();
-        // Leaves private rooms out of the count. Administrators see this number, and it must not tell them that a
-        // private room exists.
-        let open = shared.accounts.look(|accounts| {
-            let is_open = |(room, _): &(&RoomName, u32)| !accounts.rooms.is_private(room);
-            rooms.filter(is_open).count()
-        });
-        (open, top)
+            .filter(|(room, _)| !shared.is_private(room));
+        open.map(figures).collect()
     };
     let (messages_per_s, deliveries_per_s) = metrics.rates();
     let (memory_bytes, cpu_ms) = process_usage();
@@ -123,7 +114,7 @@ pub fn own_figures(shared: &Shared) -> NodeFigures {
         uptime_s: shared.started.elapsed().as_secs(),
         sessions: count(metrics.sessions.get()),
         connections: count(metrics.connections.get()),
-        rooms: u32::try_from(rooms).unwrap_or(u32::MAX),
+        rooms: count(metrics.open_rooms.get()),
         messages_per_s,
         deliveries_per_s,
         commit_us: Quantiles {

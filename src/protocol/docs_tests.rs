@@ -84,3 +84,75 @@ const ERROR_CODES: &[ErrorCode] = &[
     ErrorCode::Unavailable,
     ErrorCode::Internal,
 ];
+
+#[test]
+fn the_table_of_limits_has_the_values_of_the_code() {
+    use super::limits::*;
+    let page = page();
+    let (_, section) = page.split_once("## 9. Limits").unwrap();
+    for (limit, values) in [
+        ("client line", &[LINE_BYTES_MAX / 1024][..]),
+        ("server line", &[SERVER_LINE_BYTES_MAX >> 20]),
+        ("JSON depth", &[JSON_DEPTH_MAX]),
+        (
+            "`re`, nonce, emoji",
+            &[RE_BYTES_MAX, NONCE_BYTES_MAX, EMOJI_BYTES_MAX],
+        ),
+        ("origins in a `since`", &[SINCE_ORIGINS_MAX]),
+        ("text", &[TEXT_CHARS_MAX]),
+        ("topic", &[TOPIC_CHARS_MAX]),
+        ("user name", &[NAME_CHARS_MAX, ROOM_CHARS_MAX]),
+        ("description of a device", &[DEVICE_CHARS_MAX]),
+        ("query", &[QUERY_CHARS_MAX, QUERY_TERMS_MAX]),
+        ("reactions", &[REACTIONS_MAX, REACTIONS_BYTES_MAX / 1024]),
+        ("page of history", &[HISTORY_MAX, PAGE_BYTES / 1024]),
+        ("page of the audit log", &[AUDIT_PAGE_MAX]),
+        ("users in `room`", &[ROOM_USERS_LISTED]),
+        ("rooms of a session", &[SESSION_ROOMS_MAX]),
+        (
+            "connections of an address to a node",
+            &[ADDRESS_CONNECTIONS_MAX],
+        ),
+        (
+            "connections of an address to a bridge",
+            &[ADDRESS_WEB_CONNECTIONS_MAX],
+        ),
+        ("sessions of a bridge", &[super::bridge::LINK_SESSIONS_MAX]),
+        (
+            "password",
+            &[super::password::PASSWORD_CHARS_MIN, PASSWORD_BYTES_MAX],
+        ),
+        ("first passwords", &[FIRST_PASSWORDS_PER_DAY as usize]),
+        ("devices of a member", &[DEVICES_MAX]),
+        ("sign-ins after", &[ABANDONED_DEVICE_SIGN_INS]),
+        ("changes by a member", &[MEMBER_DECISIONS_PER_DAY]),
+        (
+            "changes by a guest",
+            &[GUEST_DECISIONS_PER_DAY, ALL_GUESTS_DECISIONS_PER_DAY],
+        ),
+        ("new names", &[RENAMES_PER_DAY]),
+        ("deletions", &[DELETIONS_PER_DAY]),
+        (
+            "invitation",
+            &[
+                INVITATION_USES_MAX as usize,
+                INVITATION_DAYS_MAX as usize,
+                INVITATION_ROOMS_MAX,
+            ],
+        ),
+        ("rooms of an app", &[APP_ROOMS_MAX]),
+        ("mute", &[MUTE_MINUTES_MAX as usize]),
+    ] {
+        let row = section
+            .lines()
+            .find(|row| row.starts_with(&format!("| {limit}")));
+        let cell = row
+            .expect(limit)
+            .split('|')
+            .nth(2)
+            .unwrap()
+            .replace(',', "");
+        let numbers = cell.split(' ').filter_map(|word| word.parse().ok());
+        assert_eq!(numbers.collect::<Vec<usize>>(), values, "{limit}");
+    }
+}

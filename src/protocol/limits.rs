@@ -82,6 +82,66 @@ pub const CLOCK_AHEAD_MAX_US: i64 = 10_000_000;
 /// room already has newer messages. Clients then show that the message came late.
 pub const LATE_AFTER_US: i64 = 5_000_000;
 
+/// Maximum connections from one address to a node. A team of 1,000 may share the address of its office, each person with
+/// a terminal and some tabs.
+pub(crate) const ADDRESS_CONNECTIONS_MAX: usize = 4_096;
+
+/// Maximum connections from one address to a bridge. A tab that polls needs two.
+pub(crate) const ADDRESS_WEB_CONNECTIONS_MAX: usize = 2 * ADDRESS_CONNECTIONS_MAX;
+
+/// Maximum bytes of a password, after its normalization.
+pub(crate) const PASSWORD_BYTES_MAX: usize = 256;
+
+/// Maximum guests from one address who choose their first password in a day. Every node keeps each member forever.
+pub(crate) const FIRST_PASSWORDS_PER_DAY: u32 = 5_000;
+
+/// Maximum decisions of a member in 24 hours, such as adding somebody to a private room. Every node keeps each decision
+/// forever. The number is enough to fill several rooms for a team of 1,000.
+pub(crate) const MEMBER_DECISIONS_PER_DAY: usize = 5_000;
+
+/// Maximum decisions of a guest in 24 hours.
+pub(crate) const GUEST_DECISIONS_PER_DAY: usize = 2_000;
+
+/// Maximum decisions of all guests together in 24 hours, because a guest can come back under another name.
+pub(crate) const ALL_GUESTS_DECISIONS_PER_DAY: usize = 20_000;
+
+/// Maximum messages of others that a manager deletes in 24 hours: enough to clean up after a spammer.
+pub(crate) const DELETIONS_PER_DAY: usize = 10_000;
+
+/// Maximum new names of a member in 24 hours. Each former name stays reserved.
+pub(crate) const RENAMES_PER_DAY: usize = 100;
+
+/// Maximum people who use one invitation, and maximum days for which it is valid.
+pub(crate) const INVITATION_USES_MAX: u32 = 10_000;
+pub(crate) const INVITATION_DAYS_MAX: u32 = 365;
+
+/// Maximum rooms of an invitation. The invited person's session enters them, and the first room too.
+pub(crate) const INVITATION_ROOMS_MAX: usize = SESSION_ROOMS_MAX - 1;
+
+/// Maximum devices on which a member is signed in. Their list fits into one line.
+pub(crate) const DEVICES_MAX: usize = 2_000;
+
+/// A device that was used for less than [`DEVICE_IN_USE_US`] is signed out after this many later sign-ins of its user.
+/// Otherwise a script that keeps signing in with a password would use up [`DEVICES_MAX`].
+pub(crate) const ABANDONED_DEVICE_SIGN_INS: usize = 1_000;
+
+/// Microseconds between a device's sign-in and its last use from which the device counts as being in use: an hour.
+pub(crate) const DEVICE_IN_USE_US: i64 = 3600 * 1_000_000;
+
+/// Maximum reactions to one message, and maximum bytes of their emoji and names. A page with the message fits into a
+/// line.
+pub(crate) const REACTIONS_MAX: usize = 5_000;
+pub(crate) const REACTIONS_BYTES_MAX: usize = 256 * 1024;
+
+/// Maximum rooms to which an app may send.
+pub(crate) const APP_ROOMS_MAX: usize = 50;
+
+/// Maximum minutes for which somebody can be muted: a year.
+pub(crate) const MUTE_MINUTES_MAX: u32 = 365 * 24 * 60;
+
+/// Maximum entries on a page of the audit log.
+pub(crate) const AUDIT_PAGE_MAX: usize = 200;
+
 /// The limits that `connect` reports to a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]

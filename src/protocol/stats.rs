@@ -53,7 +53,7 @@ pub struct NodeFigures {
     /// Open sessions, including those of browsers, which reach the node through a web bridge (`chat-web`).
     pub sessions: u32,
     pub connections: u32,
-    /// Number of rooms that have at least one online user on any node.
+    /// Number of open rooms, with or without users.
     pub rooms: u32,
     pub messages_per_s: f64,
     pub deliveries_per_s: f64,

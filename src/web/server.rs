@@ -27,14 +27,11 @@ use super::tls::Tls;
 use super::trusted_proxies::{AddressSource, Caller};
 use crate::listen::{self, CountedConnection};
 use crate::protocol::ErrorCode;
+use crate::protocol::limits::ADDRESS_WEB_CONNECTIONS_MAX;
 use crate::spawn::SpawnBoxed;
 
 /// Maximum number of bytes of a request's headers.
 const HEADER_BYTES_MAX: usize = 32 * 1024;
-
-/// Maximum number of connections from one address; this machine and trusted proxies have no limit. Behind a trusted
-/// proxy, each client address may have at most this number of requests at the same time.
-const CONNECTIONS_PER_ADDRESS_MAX: usize = 256;
 
 /// Accepts connections until the web bridge stops.
 pub async fn run(app: Arc<App>, listener: TcpListener, router: Router) {
@@ -65,12 +62,13 @@ pub async fn run(app: Arc<App>, listener: TcpListener, router: Router) {
     .await;
 }
 
-/// Returns the maximum number of connections from this address.
+/// Returns the maximum number of connections from this address. Behind a trusted proxy, a client's address may have that
+/// many requests at the same time.
 fn connections_max(address: IpAddr) -> usize {
     if address.to_canonical().is_loopback() {
         usize::MAX
     } else {
-        CONNECTIONS_PER_ADDRESS_MAX
+        ADDRESS_WEB_CONNECTIONS_MAX
     }
 }
 

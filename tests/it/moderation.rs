@@ -1,5 +1,7 @@
 //! Tests closing a chat to strangers, moderation by administrators, and sign-in codes for other devices.
 
+mod shut_out_people;
+
 use std::path::Path;
 use std::time::Duration;
 

@@ -1,5 +1,7 @@
 //! Tests the limits that slow clients down, and those that disconnect them.
 
+mod one_too_many;
+
 use std::time::Duration;
 
 use chat::node::Tuning;
@@ -62,8 +64,9 @@ async fn requests_have_their_own_limit_and_a_flood_ends_the_connection() {
 }
 
 #[tokio::test]
-async fn one_address_has_64_connections_at_most() {
+async fn one_connection_too_many_from_an_address_is_refused() {
     let tuning = Tuning {
+        connections_per_address: 64,
         loopback_limited: true,
         ..Tuning::default()
     };
@@ -102,6 +105,7 @@ async fn one_address_has_64_connections_at_most() {
 #[tokio::test]
 async fn without_a_rate_limit_one_address_can_open_200_connections() {
     let tuning = Tuning {
+        connections_per_address: 64,
         loopback_limited: true,
         ..Tuning::default()
     };

@@ -191,3 +191,34 @@ async fn the_node_provides_its_counters_in_the_prometheus_format() {
         assert!(text.contains(line), "{line}: {text}");
     }
 }
+
+#[tokio::test]
+async fn the_count_of_rooms_has_empty_open_rooms_and_no_private_ones() {
+    let node = TestNode::start().await;
+    let mut alice = node.user("alice").await;
+    for room in ["a", "b", "typo"] {
+        alice.join(room).await;
+    }
+    alice
+        .request(json!({"type": "remove_room", "room": "typo"}))
+        .await;
+    alice.request(json!({"type": "leave", "room": "a"})).await;
+    alice
+        .request(json!({"type": "create", "room": "&leads"}))
+        .await;
+    alice.say("@alice", "a note").await;
+    let stats = admin(&node).await.request(json!({"type": "stats"})).await;
+    assert_eq!(stats["figures"][0]["rooms"], 2);
+    node.stop().await;
+}
+
+#[tokio::test]
+async fn a_node_that_listens_on_all_interfaces_names_an_address_that_can_be_dialled() {
+    let everywhere = |config: &mut chat::node::Config| config.listen = "0.0.0.0:0".parse().unwrap();
+    let node = TestNode::start_with(everywhere, chat::node::Tuning::default()).await;
+    let address = format!("127.0.0.1:{}", node.node.listen.port());
+    let mut client = crate::support::Client::connect(address.parse().unwrap()).await;
+    let stats = client.request(json!({"type": "stats"})).await;
+    assert_eq!(stats["nodes"][0]["address"], address);
+    node.stop().await;
+}

@@ -1,75 +1,266 @@
-//! How many facts a user may make in a day.
+//! How many facts a user may make in a day. Administrators' decisions have no limit.
 
 use std::sync::Arc;
 
-use super::facts::Facts;
-use crate::protocol::fact::{Author, Change, Fact, Rank, RoomRole};
-use crate::protocol::{Ts, Uid};
-
-/// Maximum facts that a user can create about their own account in a day. The limit exists because every node keeps
-/// each fact in memory forever; normal use needs only a few a year.
-const FACTS_PER_DAY: usize = 100;
-
-/// Maximum facts that all guests together can create in a day. A limit for each single guest would not help, because a
-/// guest could come back under another name.
-const GUEST_FACTS_PER_DAY: usize = 1000;
+use super::facts::{Accounts, Facts};
+use crate::protocol::fact::{Author, Change, Fact, RoomRole};
+use crate::protocol::limits::{
+    ALL_GUESTS_DECISIONS_PER_DAY, DELETIONS_PER_DAY, GUEST_DECISIONS_PER_DAY,
+    MEMBER_DECISIONS_PER_DAY, RENAMES_PER_DAY,
+};
+use crate::protocol::{ErrorCode, Refusal, Ts, Uid};
 
 const DAY_US: i64 = 24 * 3600 * 1_000_000;
 
+/// The limit that a fact counts towards.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Limit {
+    Deletions,
+    Renames,
+    Decisions,
+}
+
 /// Returns whether the user has made so many facts in the last 24 hours that one with these changes is too much.
 pub(super) fn is_exceeded(facts: &Facts, uid: &Uid, now: Ts, changes: &[Change]) -> bool {
-    // A return to a guest account (`successor: None`) is exempt from the daily limit. It only undoes the guest's
-    // earlier move to another account, which the limit has already counted.
-    let returns = |change: &Change| {
-        matches!(
-            change,
-            Change::Successor {
+    check(facts.all(), facts.accounts(), uid, now, changes).is_err()
+}
+
+/// Checks that the user may make a fact with these changes. `all` has all facts, the oldest first.
+///
+/// # Errors
+/// `rate_limited`, with the limit and the time until the user may make the fact.
+pub(in crate::node) fn check(
+    all: &[Arc<Fact>],
+    accounts: &Accounts,
+    uid: &Uid,
+    now: Ts,
+    changes: &[Change],
+) -> Result<(), Refusal> {
+    let mutes = |change: &Change| {
+        matches!(change, Change::Muted { uid, until, room }
+            if *until > now && !accounts.is_muted_in(uid, room.as_ref(), now))
+    };
+    let Some(limit) = limit_of(changes).filter(|_| !changes.iter().all(mutes)) else {
+        return Ok(());
+    };
+    let today = &all[all.partition_point(|fact| now.0 - fact.ts.0 >= DAY_US)..];
+    let is_guest = accounts.is_guest(uid);
+    let (max, what) = match limit {
+        Limit::Deletions => (DELETIONS_PER_DAY, "deletions of others' messages"),
+        Limit::Renames => (RENAMES_PER_DAY, "new names"),
+        Limit::Decisions if is_guest => (GUEST_DECISIONS_PER_DAY, "changes by a guest"),
+        Limit::Decisions => (MEMBER_DECISIONS_PER_DAY, "changes by one person"),
+    };
+    check_count(today, now, max, what, |by, fact| {
+        by == uid && limit_of(&fact.changes) == Some(limit)
+    })?;
+    if !is_guest {
+        return Ok(());
+    }
+    let what = "changes by all people without a password";
+    check_count(
+        today,
+        now,
+        ALL_GUESTS_DECISIONS_PER_DAY,
+        what,
+        |by, fact| limit_of(&fact.changes).is_some() && accounts.is_guest(by),
+    )
+}
+
+/// Checks that fewer than `max` of today's facts count. The callback `counts` gets each user's fact with its author.
+fn check_count(
+    today: &[Arc<Fact>],
+    now: Ts,
+    max: usize,
+    what: &str,
+    counts: impl Fn(&Uid, &Fact) -> bool,
+) -> Result<(), Refusal> {
+    if today.len() < max {
+        return Ok(());
+    }
+    let counts = |fact: &&Arc<Fact>| matches!(&fact.by, Author::Self_ { uid } if counts(uid, fact));
+    let Some(oldest) = today.iter().rev().filter(counts).nth(max - 1) else {
+        return Ok(());
+    };
+    let left_ms = (oldest.ts.0 + DAY_US - now.0) / 1000 + 1;
+    let wait = match left_ms / 60_000 + 1 {
+        minutes @ ..120 => format!("{minutes} min"),
+        minutes => format!("{} h", (minutes + 58) / 60),
+    };
+    let message = format!("the limit is {max} {what} in 24 hours; try again in {wait}");
+    Err(Refusal {
+        retry_after_ms: u64::try_from(left_ms).ok(),
+        ..Refusal::new(ErrorCode::RateLimited, message)
+    })
+}
+
+fn limit_of(changes: &[Change]) -> Option<Limit> {
+    match changes {
+        _ if changes.iter().any(is_unlimited) => None,
+        [Change::MessageDeleted { .. }] => Some(Limit::Deletions),
+        [Change::Name { .. }] => Some(Limit::Renames),
+        _ => Some(Limit::Decisions),
+    }
+}
+
+/// Returns whether the change takes access away, or completes an earlier fact that has been counted. No limit refuses
+/// it: otherwise a thief with one of the user's devices could use up the limit, and so stay in.
+fn is_unlimited(change: &Change) -> bool {
+    matches!(
+        change,
+        Change::RoomRole {
+            role: RoomRole::None,
+            ..
+        } | Change::App { token: None, .. }
+            | Change::Password {
+                replaces_lost_on: None,
+                ..
+            }
+            | Change::PasswordUndone { .. }
+            | Change::DeviceSignedOut { .. }
+            | Change::OtherDevicesSignedOut { .. }
+            | Change::TicketRevoked { .. }
+            | Change::TicketUsed { .. }
+            | Change::Successor {
                 successor: None,
                 ..
             }
-        )
-    };
-    if changes.iter().all(returns) {
-        return false;
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::protocol::fact::{PasswordHash, TicketId};
+    use crate::protocol::{MessageId, Nonce, Origin, RoomName, UserName};
+
+    const HOUR_US: i64 = DAY_US / 24;
+
+    fn uid(name: &str) -> Uid {
+        Uid::parse(&format!("{name:a<4}")).unwrap()
     }
-    let today = facts.all().iter().rev();
-    let today = today.take_while(|fact| now.0 - fact.ts.0 < DAY_US);
-    let is_own = |fact: &&Arc<Fact>| matches!(&fact.by, Author::Self_ { uid: by } if by == uid);
-    // A thief with one of the user's devices could use up the daily limit. So the changes that lock a thief out,
-    // such as a new password, have a higher limit.
-    let protects = |change: &Change| {
-        matches!(
-            change,
-            Change::Password { .. }
-                | Change::PasswordUndone { .. }
-                | Change::DeviceSignedOut { .. }
-                | Change::OtherDevicesSignedOut { .. }
-                | Change::TicketUsed { .. }
+
+    fn room() -> RoomName {
+        RoomName::parse("ops").unwrap()
+    }
+
+    fn role(role: RoomRole) -> Change {
+        let (room, label, uid) = (room(), room(), uid("bob"));
+        Change::RoomRole {
+            room,
+            uid,
+            role,
+            label,
+        }
+    }
+
+    fn password() -> Change {
+        Change::Password {
+            uid: uid("alice"),
+            hash: PasswordHash(String::new()),
+            replaces_lost_on: None,
+        }
+    }
+
+    /// Returns a fact from the first moment of the day.
+    fn fact(by: &str, change: &Change) -> Arc<Fact> {
+        let (origin, by) = (
+            Origin::parse("n1-a").unwrap(),
+            Author::Self_ { uid: uid(by) },
+        );
+        Arc::new(Facts::default().draft(&origin, Ts(1), by, "", vec![change.clone()]))
+    }
+
+    /// Checks a change at this hour of the day. Alice is a member, and all others are guests.
+    fn check_at(hour: i64, all: &[Arc<Fact>], by: &str, change: &Change) -> Result<(), Refusal> {
+        let mut facts = Facts::default();
+        facts.add([fact("alice", &password())]);
+        let changes = std::slice::from_ref(change);
+        check(
+            all,
+            facts.accounts(),
+            &uid(by),
+            Ts(1 + hour * HOUR_US),
+            changes,
         )
-    };
-    // Somebody who cleans up after a spammer deletes many messages. So deletions have their own, higher limit, and
-    // do not count towards the limit of the other changes.
-    let deletes = |changes: &[Change]| {
-        let deletes = |change: &Change| matches!(change, Change::MessageDeleted { .. });
-        changes.iter().all(deletes)
-    };
-    let is_deletion = deletes(changes);
-    let is_alike = |fact: &&Arc<Fact>| deletes(&fact.changes) == is_deletion;
-    let max = match changes.iter().any(protects) {
-        _ if is_deletion => 10 * FACTS_PER_DAY,
-        true => 2 * FACTS_PER_DAY,
-        false => FACTS_PER_DAY,
-    };
-    let is_guest = |uid: &Uid| facts.accounts().rank(uid) == Rank::Guest;
-    let is_guests = |fact: &&Arc<Fact>| matches!(&fact.by, Author::Self_ { uid } if is_guest(uid));
-    // Setting a password and leaving a private room are exempt from the limit that all guests share. Otherwise a
-    // few guests could use up that limit, and no guest could become a member or leave a private room.
-    let is_exempt = |change: &Change| match change {
-        Change::Password { .. } => true,
-        Change::RoomRole { role, .. } => *role == RoomRole::None,
-        _ => false,
-    };
-    let is_limited = is_guest(uid) && !changes.iter().any(is_exempt);
-    today.clone().filter(is_own).filter(is_alike).count() >= max
-        || is_limited && today.filter(is_guests).count() >= GUEST_FACTS_PER_DAY
+    }
+
+    #[test]
+    fn one_past_each_limit_is_refused_until_the_oldest_fact_is_a_day_old() {
+        let id = MessageId::new(&uid("bob"), &Nonce::parse("1").unwrap());
+        let name = UserName::parse("ally").unwrap();
+        for (by, change, max) in [
+            ("alice", role(RoomRole::Member), MEMBER_DECISIONS_PER_DAY),
+            ("gail", role(RoomRole::Member), GUEST_DECISIONS_PER_DAY),
+            (
+                "alice",
+                Change::MessageDeleted { id, room: room() },
+                DELETIONS_PER_DAY,
+            ),
+            (
+                "alice",
+                Change::Name {
+                    uid: uid("alice"),
+                    name,
+                },
+                RENAMES_PER_DAY,
+            ),
+        ] {
+            let all = vec![fact(by, &change); max];
+            assert_eq!(check_at(1, &all[1..], by, &change), Ok(()));
+            let refusal = check_at(1, &all, by, &change).unwrap_err();
+            assert_eq!(refusal.retry_after_ms, Some(23 * 3_600_000 + 1));
+            assert!(refusal.message.starts_with(&format!("the limit is {max} ")));
+            assert!(
+                refusal.message.ends_with("try again in 23 h"),
+                "{refusal:?}"
+            );
+            assert_eq!(check_at(1, &all, "other", &change), Ok(()));
+            assert_eq!(check_at(24, &all, by, &change), Ok(()));
+        }
+    }
+
+    #[test]
+    fn guests_share_a_limit_that_members_do_not_have() {
+        let add = role(RoomRole::Member);
+        let all = vec![fact("gail", &add); ALL_GUESTS_DECISIONS_PER_DAY];
+        assert_eq!(check_at(1, &all[1..], "gus", &add), Ok(()));
+        assert!(check_at(1, &all, "gus", &add).is_err());
+        assert_eq!(check_at(1, &all, "alice", &add), Ok(()));
+    }
+
+    #[test]
+    fn no_limit_keeps_anybody_from_taking_access_away() {
+        let (uid, device) = (uid("bob"), Ts(0));
+        let all = vec![fact("gail", &role(RoomRole::Member)); ALL_GUESTS_DECISIONS_PER_DAY];
+        for change in [
+            role(RoomRole::None),
+            password(),
+            Change::App {
+                uid: uid.clone(),
+                token: None,
+                rooms: Vec::new(),
+                read: false,
+            },
+            Change::TicketRevoked {
+                id: TicketId(String::new()),
+            },
+            Change::Muted {
+                uid: uid.clone(),
+                until: Ts(DAY_US),
+                room: Some(room()),
+            },
+            Change::DeviceSignedOut {
+                uid: uid.clone(),
+                signed_in_at: device,
+            },
+            Change::OtherDevicesSignedOut {
+                uid: uid.clone(),
+                kept: device,
+            },
+            Change::PasswordUndone { uid, device },
+        ] {
+            assert_eq!(check_at(1, &all, "gail", &change), Ok(()), "{change:?}");
+        }
+    }
 }

@@ -4,7 +4,7 @@
 
 use std::collections::HashMap;
 
-use crate::protocol::{ErrorCode, NameKey, Refusal, Ts};
+use crate::protocol::{ErrorCode, NameKey, Refusal, Ts, Uid};
 
 /// Number of wrong passwords in a row that are allowed before sign-in is blocked.
 const FREE_TRIES: u32 = 10;
@@ -18,6 +18,11 @@ const FORGOTTEN_AFTER_US: i64 = 24 * 3600 * 1_000_000;
 
 /// Maximum number of user names to track. Beyond it, the names with the fewest failed attempts are dropped.
 const NAMES_MAX: usize = 50_000;
+
+/// Returns the key under which a user's tries to change the password are counted. No user name has this key.
+pub(in crate::node) fn password_change_key(uid: &Uid) -> NameKey {
+    NameKey::from(format!("={uid}"))
+}
 
 /// The number of wrong passwords for each user name. Names without an account are tracked too; otherwise being blocked
 /// would reveal that an account exists.

@@ -1,15 +1,12 @@
 //! Limits how many guests from one IP address can become members in a day. The limit is necessary because every node
-//! keeps each member, and the member's reserved name, forever.
+//! keeps each member, and the member's reserved name, forever. It does not apply to invited people.
 
 use std::collections::HashMap;
 use std::net::IpAddr;
 
 use crate::listen::counted_address;
+use crate::protocol::limits::FIRST_PASSWORDS_PER_DAY;
 use crate::protocol::{ErrorCode, Refusal, Ts};
-
-/// Maximum guests from one IP address who can choose their first password in a day. The limit is high, because a whole
-/// team may share the address of its office. The limit does not apply to invited people.
-const PER_DAY_MAX: u32 = 500;
 
 const DAY_US: i64 = 24 * 3600 * 1_000_000;
 
@@ -32,10 +29,15 @@ impl FirstPasswords {
             self.since = now;
         }
         let count = self.by_address.entry(counted_address(address)).or_default();
-        if *count >= PER_DAY_MAX {
-            let message = "too many people from this address have chosen a password today; \
-                           an invitation from an administrator still works";
-            return Err(Refusal::new(ErrorCode::RateLimited, message));
+        if *count >= FIRST_PASSWORDS_PER_DAY {
+            let message = format!(
+                "{FIRST_PASSWORDS_PER_DAY} people from this address have chosen a password today, which is the limit; \
+                 an invitation from an administrator still works"
+            );
+            return Err(Refusal {
+                retry_after_ms: u64::try_from((self.since.0 + DAY_US - now.0) / 1000 + 1).ok(),
+                ..Refusal::new(ErrorCode::RateLimited, message)
+            });
         }
         *count += 1;
         Ok(())
@@ -50,11 +52,12 @@ mod tests {
     fn an_address_gets_a_limited_number_of_new_members_a_day() {
         let mut passwords = FirstPasswords::default();
         let (one, other): (IpAddr, IpAddr) = ([10, 0, 0, 1].into(), [10, 0, 0, 2].into());
-        for _ in 0..PER_DAY_MAX {
+        for _ in 0..FIRST_PASSWORDS_PER_DAY {
             passwords.count(one, Ts(5)).unwrap();
         }
         let refusal = passwords.count(one, Ts(6)).unwrap_err();
         assert_eq!(refusal.code, ErrorCode::RateLimited);
+        assert_eq!(refusal.retry_after_ms, Some(86_400_000));
         passwords.count(other, Ts(6)).unwrap();
         passwords.count(one, Ts(DAY_US)).unwrap();
     }

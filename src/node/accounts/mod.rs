@@ -2,7 +2,7 @@
 
 pub mod account_store;
 pub mod admin;
-mod daily_limits;
+pub(super) mod daily_limits;
 pub mod facts;
 pub(super) mod failed_sign_ins;
 pub(super) mod first_passwords;

@@ -5,20 +5,26 @@ use super::node_status::stats;
 use crate::node::session::{
     Answer, Handling, Kind, NodeSession, PendingReply, StatsEvery, Verdict,
 };
+use crate::protocol::accounts::{Access, AccountRequest};
 use crate::protocol::decode::{Rejected, before_user_join};
+use crate::protocol::fact::Rank;
 use crate::protocol::presence::LeaveReason;
 use crate::protocol::requests::{AnyRequest, Rate, Right, Rule};
 use crate::protocol::server::CloseReason;
-use crate::protocol::{ErrorCode, Re, Refusal, Request, RoomKey, RoomRef, ServerFrame};
+use crate::protocol::{
+    ClientFrame, ErrorCode, Re, Refusal, Request, RoomKey, RoomRef, ServerFrame,
+};
 
 /// Parses one line and handles the request in it.
 pub(crate) fn handle_line(session: &mut NodeSession, line: &str) -> PendingReply {
     PendingReply::Released(match AnyRequest::decode(line) {
         Ok((re, AnyRequest::Released(frame))) => handle_request(session, Request { re, frame }),
-        Ok((re, AnyRequest::Extension(request))) => match admit(session, &re, &request.rule()) {
-            Ok(()) => return extensions::handle(session, re, request),
-            Err(refused) => refused,
-        },
+        Ok((re, AnyRequest::Extension(request))) => {
+            match admit(session, &re, &request.rule(), false) {
+                Ok(()) => return extensions::handle(session, re, request),
+                Err(refused) => refused,
+            }
+        }
         Err(rejected) => handle_rejected(session, line, rejected),
     })
 }
@@ -42,7 +48,8 @@ pub(crate) fn handle_skipped(session: &mut NodeSession, refusal: Refusal) -> Han
 
 /// Handles a request that is already parsed.
 pub(crate) fn handle_request(session: &mut NodeSession, request: Request) -> Handling {
-    if let Err(refused) = admit(session, &request.re, &request.frame.rule()) {
+    let is_urgent = takes_access_away(&request.frame);
+    if let Err(refused) = admit(session, &request.re, &request.frame.rule(), is_urgent) {
         return refused;
     }
     let handling = super::handle(session, request);
@@ -58,22 +65,52 @@ pub(crate) fn handle_request(session: &mut NodeSession, request: Request) -> Han
 /// Returns the next frame for a client that asked for periodic `stats` frames.
 pub(crate) fn repeated_stats(session: &NodeSession, every: &StatsEvery) -> Handling {
     let admin = session.user().is_some_and(|user| user.admin);
-    stats(
-        session.shared(),
-        admin,
-        every.re.clone(),
-        every.node.clone(),
-    )
+    stats(session, admin, every.re.clone(), every.node.clone())
 }
 
-/// Checks a request against its row in the table of requests: the rate limit, and the session's rights.
-fn admit(session: &mut NodeSession, re: &Option<Re>, rule: &Rule<'_>) -> Result<(), Handling> {
+/// Returns whether the request leaves something, or takes access away from somebody.
+fn takes_access_away(frame: &ClientFrame) -> bool {
+    use AccountRequest as A;
+    match frame {
+        ClientFrame::Leave { .. } | ClientFrame::Quit => true,
+        ClientFrame::Account(request) => matches!(
+            request,
+            A::Member { on: false, .. }
+                | A::App { on: false, .. }
+                | A::Remove { on: true, .. }
+                | A::Mute { minutes: 1.., .. }
+                | A::Rank {
+                    rank: Rank::Member,
+                    ..
+                }
+                | A::Tickets { revoke: Some(_) }
+                | A::Access {
+                    access: Some(Access::Closed),
+                    ..
+                }
+                | A::CloseRoom { close: true, .. }
+                | A::SignOut { .. }
+                | A::UndoPassword { .. }
+        ),
+        _ => false,
+    }
+}
+
+/// Checks a request against its row in the table of requests: the rate limit, and the session's rights. An urgent request
+/// passes the rate limit, but counts towards a flood like a refused one.
+fn admit(
+    session: &mut NodeSession,
+    re: &Option<Re>,
+    rule: &Rule<'_>,
+    is_urgent: bool,
+) -> Result<(), Handling> {
     let kind = match rule.rate {
         Rate::Write => Kind::Message,
         Rate::Other => Kind::Request,
     };
     let checked = match session.check_limit(kind) {
         Verdict::Pass => check_rights(session, rule),
+        Verdict::Refuse(_) if is_urgent => check_rights(session, rule),
         Verdict::Refuse(refusal) => Err(refusal),
         Verdict::Flood => return Err(end_flood(session)),
     };

@@ -6,8 +6,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU8, Ordering};
 
 use super::accounts::{
-    WRONG_TICKET_PAUSE, app_of_token, check_secure, look_up, random_uid, redeem, return_to_guest,
-    returning_guest, undo_until,
+    WRONG_TICKET_PAUSE, app_of_token, check_secure, look_up, make_room_for_device, random_uid,
+    redeem, return_to_guest, returning_guest, undo_until, when_queue_has_room,
 };
 use crate::node::accounts::facts::{Accounts, DeviceSignIn, SignedOut};
 use crate::node::accounts::tokens::TokenUser;
@@ -19,7 +19,7 @@ use crate::node::session::{
 };
 use crate::node::shared::Shared;
 use crate::protocol::accounts::{Access, AccountAnswer, TicketCode};
-use crate::protocol::fact::Rank;
+use crate::protocol::fact::{Author, Rank};
 use crate::protocol::password::Password;
 use crate::protocol::presence::UserRecord;
 use crate::protocol::server::{self, CloseReason, Role};
@@ -223,8 +223,12 @@ async fn check_password(
         .await
         .inspect_err(not_checked)?;
     let candidates = shared.accounts.look(|accounts| accounts.candidates(&key));
-    let hashes = candidates.iter().map(|(_, hash, _)| hash.clone()).collect();
-    let checking = shared.passwords.find_for_sign_in(password, hashes, from);
+    let hashes: Vec<_> = candidates.iter().map(|(_, hash, _)| hash.clone()).collect();
+    let checking = when_queue_has_room(|| {
+        shared
+            .passwords
+            .find_for_sign_in(password.clone(), hashes.clone(), from)
+    });
     let found = checking.await.inspect_err(not_checked)?;
     let Some((uid, _, password_at)) = found.and_then(|at| candidates.into_iter().nth(at)) else {
         shared.pause_sign_ins(from);
@@ -234,6 +238,11 @@ async fn check_password(
         ));
     };
     shared.end_sign_in(&key);
+    let sign_outs = make_room_for_device(shared, &uid).await?;
+    if !sign_outs.is_empty() {
+        let by = Author::Self_ { uid: uid.clone() };
+        shared.decide(by, "", sign_outs).await?;
+    }
     Ok(VerifiedUser {
         uid,
         name,

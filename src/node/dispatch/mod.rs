@@ -8,6 +8,7 @@ mod accounts;
 mod extensions;
 mod incoming;
 mod login;
+mod managers;
 mod node_status;
 mod own_rooms;
 mod pages;

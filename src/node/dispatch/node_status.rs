@@ -1,12 +1,15 @@
 //! `ping` and `stats`: requests about the node itself.
 
+use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 use std::time::Duration;
 
+use crate::dial::{advertised_address, dialable_address};
 use crate::node::session::{Answer, Effect, Handling, NodeSession, StatsEvery};
 use crate::node::shared::Shared;
 use crate::node::stats::{for_anyone, in_full};
 use crate::protocol::server::Pong;
+use crate::protocol::stats::{NodeInfo, Stats};
 use crate::protocol::{Re, ServerFrame};
 
 /// The minimum interval between periodic `stats` frames, in milliseconds. A shorter requested interval is raised to
@@ -33,7 +36,13 @@ pub(super) fn request_stats(
         let (re, node) = (re.clone(), node.clone());
         (ms > 0).then_some(StatsEvery { interval, re, node })
     });
-    let stats = build_stats(Arc::clone(session.shared()), admin, re, node);
+    let stats = build_stats(
+        Arc::clone(session.shared()),
+        session.address(),
+        admin,
+        re,
+        node,
+    );
     Handling::Stored(Box::pin(async move {
         let answer = stats.await;
         match repeat {
@@ -44,25 +53,40 @@ pub(super) fn request_stats(
 }
 
 pub(in crate::node) fn stats(
-    shared: &Arc<Shared>,
+    session: &NodeSession,
     admin: bool,
     re: Option<Re>,
     node: Option<String>,
 ) -> Handling {
-    Handling::Stored(Box::pin(build_stats(Arc::clone(shared), admin, re, node)))
+    let (shared, client) = (Arc::clone(session.shared()), session.address());
+    Handling::Stored(Box::pin(build_stats(shared, client, admin, re, node)))
 }
 
 async fn build_stats(
     shared: Arc<Shared>,
+    client: IpAddr,
     admin: bool,
     re: Option<Re>,
     node: Option<String>,
 ) -> Answer {
     let mut stats = if admin {
+        shared.count_open_rooms().await;
         in_full(&shared, node.as_deref()).await
     } else {
         for_anyone(&shared)
     };
+    show_address_for(client, &shared, &mut stats);
     stats.re = re;
     Answer::frame(ServerFrame::Stats(Box::new(stats)))
+}
+
+/// If this node listens on all interfaces, replaces its address, which nobody can dial, by that of the interface that
+/// leads to the client.
+fn show_address_for(client: IpAddr, shared: &Shared, stats: &mut Stats) {
+    let listen = shared.listen.to_string();
+    let is_own = |node: &&mut NodeInfo| node.name == shared.config.name && node.address == listen;
+    if let Some(own) = stats.nodes.iter_mut().find(is_own) {
+        let near = SocketAddr::new(client.to_canonical(), shared.listen.port());
+        own.address = dialable_address(advertised_address(shared.listen, Some(near))).to_string();
+    }
 }

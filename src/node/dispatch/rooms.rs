@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use super::managers::appoint_manager;
 use super::published_changes::PublishedChanges;
 use super::{RequestContext, RequestError, own_rooms};
 use crate::node::online::names::Stay;
@@ -98,11 +99,23 @@ fn enter_to_send(context: &RequestContext, name: &RoomName) -> Result<Handling, 
 }
 
 fn enter_within_limit(user: &User, channel: &ChannelKey) -> Result<(), Refusal> {
-    if user.enter_room(channel, SESSION_ROOMS_MAX) {
-        return Ok(());
+    match user.enter_room(channel, SESSION_ROOMS_MAX) {
+        true => Ok(()),
+        false => Err(too_many_rooms()),
     }
+}
+
+/// Checks that the session can enter one more room, before that room is created.
+pub(super) fn check_can_enter_another(user: &User) -> Result<(), Refusal> {
+    match user.rooms().len() < SESSION_ROOMS_MAX {
+        true => Ok(()),
+        false => Err(too_many_rooms()),
+    }
+}
+
+fn too_many_rooms() -> Refusal {
     let message = format!("a session is in {SESSION_ROOMS_MAX} rooms at most; leave one first");
-    Err(Refusal::new(ErrorCode::Forbidden, message))
+    Refusal::new(ErrorCode::Forbidden, message)
 }
 
 /// Lets the session enter a room, and returns the room's newest messages, or those after `since`.
@@ -114,6 +127,9 @@ pub(super) async fn enter(
 ) -> Result<Answer, RequestError> {
     let limit = limit.unwrap_or(HISTORY_DEFAULT).min(HISTORY_MAX);
     check_may_create(&context, &name).await?;
+    if context.shared.is_private(&name) {
+        appoint_manager(&context.shared, &name).await;
+    }
     let was_in = context.user.is_in(&name);
     let channel = channel_to_enter(&context.shared, &context.user, &name);
     enter_within_limit(&context.user, &channel)?;

@@ -4,11 +4,13 @@
 //! response is sent once enough nodes have written the event to disk.
 
 use super::{RequestContext, RequestError, deleter};
+use crate::node::accounts::facts::{DeviceSignIn, SignedOut};
 use crate::node::online::names::Stay;
 use crate::node::session::{Answer, Handling};
 use crate::node::store::{NewEvent, StoreError, WriteReceipt};
 use crate::protocol::accounts::AccountAnswer;
 use crate::protocol::fact::{Author, Change};
+use crate::protocol::limits::{REACTIONS_BYTES_MAX, REACTIONS_MAX};
 use crate::protocol::server::{Done, Message, Sent, TopicChanged};
 use crate::protocol::{
     Body, ErrorCode, MessageId, Nonce, Refusal, RoomKey, RoomRef, ServerFrame, Ts, UserName,
@@ -47,6 +49,11 @@ pub(super) fn write_event(
     if let Err(refusal) = context.shared.check_not_muted(&context.user.uid, name) {
         return context.refuse(refusal);
     }
+    if matches!(body, Body::Message { .. })
+        && let Err(refusal) = check_recipient(&context, &room)
+    {
+        return context.refuse(refusal);
+    }
     let nonce = nonce.unwrap_or_else(new_nonce);
     if let Body::Delete { id } = &body
         && id.uid() != context.user.uid
@@ -77,6 +84,12 @@ pub(super) fn write_event(
         ..event.clone()
     });
     let elsewhere: Vec<NewEvent> = elsewhere.collect();
+    if matches!(event.body, Body::React { on: true, .. }) {
+        return context.run_alone(|context| async move {
+            check_reaction_fits(&context, &event, &elsewhere).await?;
+            Ok(store_and_respond(context, event, elsewhere, kind).await)
+        });
+    }
     if !elsewhere.is_empty() {
         // The rooms are tried one by one until the message is found. `Handling::Alone` makes the session's next
         // requests wait, so that they cannot overtake this event.
@@ -96,6 +109,76 @@ pub(super) fn write_event(
         }
         Err(error) => context.deny(error.into()),
     }
+}
+
+/// Checks that the other user of a direct conversation can get in to read a message.
+fn check_recipient(context: &RequestContext, room: &RoomKey) -> Result<(), Refusal> {
+    let Some(other) = room.other_side(&context.user.uid) else {
+        return Ok(());
+    };
+    let people = context.shared.people();
+    let reader = people.names.successor(other, &people.presence);
+    let reader = reader.unwrap_or(other);
+    let why = context.shared.accounts.look(|accounts| {
+        match accounts.check_device(reader, DeviceSignIn::default()) {
+            Err(SignedOut::Removed) => Some("was removed from this chat"),
+            // The owner of an imported person reads the messages after claiming that person.
+            Err(SignedOut::Closed) if accounts.imported.get(reader).is_none() => {
+                Some("has had no access since this chat was closed")
+            }
+            _ => None,
+        }
+    });
+    match (why, people.name(reader)) {
+        (Some(why), Some(name)) => Err(Refusal::new(
+            ErrorCode::Forbidden,
+            format!("{name} {why}, and cannot read your message"),
+        )),
+        _ => Ok(()),
+    }
+}
+
+/// Checks that the message has room for the reaction in `event`. The message may also be in the rooms of `elsewhere`.
+async fn check_reaction_fits(
+    context: &RequestContext,
+    event: &NewEvent,
+    elsewhere: &[NewEvent],
+) -> Result<(), RequestError> {
+    let Body::React { id, emoji, .. } = &event.body else {
+        return Ok(());
+    };
+    let asked = id.clone();
+    let found = context
+        .shared
+        .store
+        .read(move |reader| reader.message(&asked));
+    let is_here = |message: &Message| {
+        let mut events = std::iter::once(event).chain(elsewhere);
+        events.any(|event| event.room.to_string() == message.room)
+    };
+    let Some(Message { reactions, .. }) = found.await?.filter(is_here) else {
+        return Ok(());
+    };
+    let new = (emoji.as_str(), event.name.as_str());
+    let all = reactions.iter().flat_map(|(emoji, names)| {
+        names
+            .iter()
+            .map(move |name| (emoji.as_str(), name.as_str()))
+    });
+    let others = all.filter(|reaction| *reaction != new);
+    let (count, bytes) = others
+        .chain([new])
+        .fold((0, 0), |(count, bytes), (emoji, name)| {
+            (count + 1, bytes + emoji.len() + name.len())
+        });
+    if count > REACTIONS_MAX || bytes > REACTIONS_BYTES_MAX {
+        let message = format!(
+            "this message has {} reactions, and room for no more",
+            count - 1
+        );
+        return Err(Refusal::new(ErrorCode::Forbidden, message).into());
+    }
+    Ok(())
 }
 
 /// Deletes another user's message. `by` names the person who deletes it, for the audit log.

@@ -8,6 +8,7 @@ use tokio::time::MissedTickBehavior;
 
 use crate::node::online::presence::Notice;
 use crate::node::shared::Shared;
+use crate::spawn::SpawnBoxed;
 
 /// The interval of the periodic work. Large rooms get a presence update at every second tick.
 const TICK: Duration = Duration::from_millis(500);
@@ -20,6 +21,9 @@ const TICKS_SWEEP: u64 = 20;
 
 /// Ticks between two updates of the users' last-seen times (5 seconds).
 const TICKS_LAST_SEEN: u64 = 10;
+
+/// Ticks between two counts of the rooms (5 seconds).
+const TICKS_ROOMS: u64 = 10;
 
 /// Ticks between two updates of the devices' last-seen times (2 minutes). Every node stores each update, so the
 /// interval is multiplied by the thousands of users online.
@@ -47,6 +51,12 @@ pub async fn run(shared: Arc<Shared>) {
         }
         if tick % TICKS_SWEEP == 0 {
             shared.hub.sweep();
+        }
+        if tick % TICKS_ROOMS == 1 {
+            let counting = Arc::clone(&shared);
+            shared
+                .tasks
+                .spawn_boxed(async move { counting.count_open_rooms().await });
         }
         if tick == devices_due {
             devices_due += TICKS_DEVICES * shared.people().presence.thousands_online();

@@ -68,6 +68,8 @@ pub struct Metrics {
     /// The latency from an event's arrival in the store until its frame is written to a client.
     pub delivery: DeliveryLatencies,
     pub busy_rooms: BusyRooms,
+    /// The number of open rooms when they were last counted.
+    pub(crate) open_rooms: Gauge,
     pub bridges: LinkedBridges,
     rates: Mutex<Rates>,
 }
@@ -143,6 +145,7 @@ impl Metrics {
             },
             delivery: DeliveryLatencies::default(),
             busy_rooms: BusyRooms::default(),
+            open_rooms: Gauge::default(),
             bridges: LinkedBridges::default(),
             rates: Mutex::default(),
             registry: all,

@@ -12,14 +12,18 @@ use std::time::{Duration, Instant};
 use super::Shared;
 use crate::lock::lock;
 use crate::node::accounts::account_store::DecideError;
+use crate::node::accounts::daily_limits;
 use crate::node::accounts::facts::Accounts;
+use crate::node::accounts::failed_sign_ins::password_change_key;
 use crate::node::rooms::ChannelKey;
 use crate::protocol::accounts::{Access, AccountAnswer};
 use crate::protocol::fact::{Author, Change, Fact, Rank, RoomRole};
 use crate::protocol::limits::ROOM_USERS_LISTED;
 use crate::protocol::presence::UserRecord;
 use crate::protocol::server::UserListUpdate;
-use crate::protocol::{ErrorCode, NameKey, Refusal, RoomKey, RoomName, ServerFrame, Uid, UserName};
+use crate::protocol::{
+    ErrorCode, NameKey, Refusal, RoomKey, RoomName, ServerFrame, Ts, Uid, UserName,
+};
 use crate::spawn::SpawnBoxed;
 
 /// When a guest moves to another account, that account inherits the guest's direct conversations. The account's devices
@@ -63,8 +67,16 @@ impl Shared {
         let (shared, why) = (self.to_arc().ok_or_else(stopping)?, why.to_owned());
         let deciding = self.tasks.spawn_boxed(async move {
             let (store, now) = (&shared.store, shared.now());
-            let made = shared.accounts.decide(store, now, by, &why, changes);
-            let fact = made.await.map_err(refusal)?;
+            let made = shared
+                .accounts
+                .decide(store, now, by.clone(), &why, changes.clone());
+            let fact = made.await.map_err(|error| match (error, &by) {
+                (error @ DecideError::TooMany, Author::Self_ { uid }) => shared
+                    .check_daily_limits(uid, now, &changes)
+                    .err()
+                    .unwrap_or_else(|| refusal(error)),
+                (error, _) => refusal(error),
+            })?;
             shared.apply_facts(std::slice::from_ref(&fact));
             shared.replicator().soft_changed();
             shared
@@ -73,6 +85,14 @@ impl Shared {
             Ok(fact)
         });
         deciding.await.unwrap_or_else(|_| Err(stopping()))
+    }
+
+    /// Returns which daily limit keeps the user from making these changes, and for how long.
+    fn check_daily_limits(&self, uid: &Uid, now: Ts, changes: &[Change]) -> Result<(), Refusal> {
+        let mut all = self.accounts.facts_before(Ts(i64::MAX));
+        all.reverse();
+        self.accounts
+            .look(|accounts| daily_limits::check(&all, accounts, uid, now, changes))
     }
 
     /// Applies new facts to this node's user names and sessions. The facts are already on disk.
@@ -97,6 +117,7 @@ impl Shared {
         for fact in facts {
             for change in &fact.changes {
                 self.notify_of_change(fact, change);
+                self.forget_wrong_passwords(change);
                 if let Some((uid, device)) = change.replaced_lost_password() {
                     self.announce_lost_password(uid, device);
                 }
@@ -342,6 +363,24 @@ impl Shared {
     /// Records that the password was right. The earlier wrong passwords for this name then no longer count.
     pub fn end_sign_in(&self, name: &NameKey) {
         lock(&self.failed_sign_ins).clear(name);
+    }
+
+    /// Ends the wait for wrong passwords if the change sets a new password, because they were tries at the former one.
+    fn forget_wrong_passwords(&self, change: &Change) {
+        let Change::Password { uid, .. } = change else {
+            return;
+        };
+        let names = self.accounts.look(|accounts| {
+            let account = accounts.get(uid)?;
+            Some([account.name.clone(), account.chosen_name.clone()])
+        });
+        for name in names.into_iter().flatten().flatten() {
+            self.end_sign_in(&name.key());
+        }
+        // The former password counts again if the replacement of a lost one is undone.
+        if change.replaced_lost_password().is_none() {
+            self.end_sign_in(&password_change_key(uid));
+        }
     }
 
     /// Records that the node was too busy to check the password, so that the attempt does not count as a wrong one.

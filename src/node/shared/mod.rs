@@ -40,6 +40,7 @@ use crate::listen::VANISHED_AFTER;
 use crate::lock::lock;
 use crate::protocol::accounts::AccountAnswer;
 use crate::protocol::fact::Rank;
+use crate::protocol::limits::ADDRESS_CONNECTIONS_MAX;
 use crate::protocol::presence::UserRecord;
 use crate::protocol::public_url::PublicUrl;
 use crate::protocol::server::Typing;
@@ -95,7 +96,7 @@ impl Default for Tuning {
         Tuning {
             hello: Duration::from_secs(30),
             text_hello: Duration::from_secs(120),
-            connections_per_address: 64,
+            connections_per_address: ADDRESS_CONNECTIONS_MAX,
             loopback_limited: false,
             vanished_after: VANISHED_AFTER,
             compare_every: None,

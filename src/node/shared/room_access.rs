@@ -25,6 +25,17 @@ impl Shared {
             .look(|accounts| accounts.rooms.is_private(room))
     }
 
+    /// Counts the open rooms for the node's figures, which cannot wait for the store. The number must not tell
+    /// administrators that a private room exists. Keeps the last count if the store fails.
+    pub(in crate::node) async fn count_open_rooms(&self) {
+        let Ok(mut rooms) = self.store.read(|reader| reader.room_names()).await else {
+            return;
+        };
+        rooms.retain(|room| !self.is_private(room));
+        let count = i64::try_from(rooms.len()).unwrap_or(i64::MAX);
+        self.metrics.open_rooms.set(count);
+    }
+
     /// Resolves `room`, the name in a user's request, to the key under which the log stores the room.
     ///
     /// # Errors

@@ -23,6 +23,7 @@ use tokio::net::UdpSocket;
 use tokio::time::{Instant, MissedTickBehavior, interval};
 use tokio_util::sync::CancellationToken;
 
+use crate::dial::advertised_address;
 use crate::node::cluster::links::OwnNode;
 
 /// The first two fields of a datagram with gossip.
@@ -122,19 +123,6 @@ pub(super) async fn answer_gossip(
             }
         }
     }
-}
-
-/// Returns the address to announce. If the node listens on all interfaces, this is the address of the interface that
-/// leads to `near`. To find the interface, this function connects a UDP socket, which sends nothing.
-pub(crate) fn advertised_address(listen: SocketAddr, near: Option<SocketAddr>) -> SocketAddr {
-    let way = || {
-        let socket = std::net::UdpSocket::bind((listen.ip(), 0)).ok()?;
-        socket.connect(near?).ok()?;
-        Some(socket.local_addr().ok()?.ip())
-    };
-    let ip = listen.ip();
-    let ip = if ip.is_unspecified() { way() } else { None }.unwrap_or(ip);
-    SocketAddr::new(ip, listen.port())
 }
 
 /// Returns a datagram's three fields of eight bytes and its message, if its hash proves that the sender knows the

@@ -8,14 +8,12 @@ use super::{AccountOutcome, Actor, find_user, forbidden};
 use crate::node::shared::Shared;
 use crate::protocol::accounts::{APP_TOKEN_PREFIX, AccountAnswer, TicketCode, UserRef};
 use crate::protocol::fact::{Author, Change, Rank, TokenId};
+use crate::protocol::limits::APP_ROOMS_MAX;
 use crate::protocol::presence::UserRecord;
 use crate::protocol::{ErrorCode, Refusal, RoomKey, RoomName, RoomRef, Uid, UserName};
 
 /// Number of characters of a token after [`APP_TOKEN_PREFIX`]. Each character contains 5 random bits.
 const TOKEN_CHARS: usize = 32;
-
-/// Maximum rooms to which an app may send.
-const ROOMS_MAX: usize = 50;
 
 /// Creates a token for an app, and creates the app too if it does not exist yet. The app's previous token becomes
 /// invalid. The response is the only place where the token appears, because the nodes store just its hash.
@@ -34,8 +32,8 @@ pub(super) async fn make(
             "is empty: name the rooms to which the app may send",
         ));
     }
-    if rooms.len() > ROOMS_MAX {
-        let message = format!("has more than {ROOMS_MAX} rooms");
+    if rooms.len() > APP_ROOMS_MAX {
+        let message = format!("has more than {APP_ROOMS_MAX} rooms");
         return Err(Refusal::field("rooms", message));
     }
     let mut names = Vec::new();
@@ -95,6 +93,14 @@ pub(super) async fn revoke(
     actor.require_password("revoke apps")?;
     let uid = find_app(shared, actor, name)?
         .ok_or_else(|| Refusal::new(ErrorCode::NoSuchUser, format!("there is no app {name}")))?;
+    // An app has rooms until it is revoked. No limit refuses a revocation, so a repeated one must store nothing.
+    let is_revoked = shared.accounts.look(|accounts| {
+        let app = accounts.get(&uid).and_then(|account| account.app.as_ref());
+        app.is_some_and(|app| app.rooms.is_empty())
+    });
+    if is_revoked {
+        return Ok(AccountOutcome::Done);
+    }
     let change = Change::App {
         uid,
         token: None,

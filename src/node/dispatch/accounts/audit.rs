@@ -1,18 +1,19 @@
 //! The audit log: who decided what about whom, when, where and why.
 
+use std::collections::HashSet;
 use std::sync::Arc;
 
 use super::{AccountOutcome, Actor, forbidden};
 use crate::node::shared::Shared;
 use crate::protocol::account_text::{kept_for, rank_text};
 use crate::protocol::accounts::{Access, AccountAnswer, AuditEntry};
-use crate::protocol::fact::{Author, Change, Fact, Rank, RoomRole, TicketPurpose};
+use crate::protocol::fact::{Author, Change, Fact, Rank, RoomRole, TicketId, TicketPurpose};
+use crate::protocol::limits::AUDIT_PAGE_MAX;
 use crate::protocol::names::PRIVATE_PREFIX;
 use crate::protocol::{Refusal, RoomKey, RoomName, RoomRef, Ts, Uid};
 
-/// Entries on one page: the default, and the maximum that a client may request.
+/// Entries on one page, unless the client requests another number.
 const ENTRIES: usize = 50;
-const ENTRIES_MAX: usize = 200;
 
 /// Returns a page of the audit log, the newest entry first.
 pub(super) fn entries(
@@ -29,15 +30,16 @@ pub(super) fn entries(
             None
         }
     };
-    let limit = limit.unwrap_or(ENTRIES).clamp(1, ENTRIES_MAX);
+    let limit = limit.unwrap_or(ENTRIES).clamp(1, AUDIT_PAGE_MAX);
     let facts = shared.accounts.facts_before(before.unwrap_or(Ts(i64::MAX)));
     let void = shared.accounts.look(|accounts| accounts.void().to_vec());
+    let tickets = tickets_for_others(&facts);
     let (mut entries, mut more) = (Vec::new(), false);
     for fact in &facts {
         let is_void = void.iter().any(|void| Arc::ptr_eq(void, fact));
         let is_listed = |change: &&Change| match &room {
             Some(room) => room_of(change) == Some(room),
-            None => is_about_chat(shared, fact, change),
+            None => is_about_chat(shared, fact, change, &tickets),
         };
         let changes = fact.changes.iter().filter(is_listed);
         let found = changes.filter_map(|change| entry(shared, fact, change, is_void));
@@ -87,13 +89,31 @@ fn room_of(change: &Change) -> Option<&RoomName> {
     }
 }
 
+/// Returns the invitations and the tickets for a new password that these facts have made.
+fn tickets_for_others(facts: &[Arc<Fact>]) -> HashSet<&TicketId> {
+    let changes = facts.iter().flat_map(|fact| &fact.changes);
+    let tickets = changes.filter_map(|change| match change {
+        Change::Ticket { id, purpose, .. } => {
+            (!matches!(purpose, TicketPurpose::Device { .. })).then_some(id)
+        }
+        _ => None,
+    });
+    tickets.collect()
+}
+
 /// Returns whether the chat's administrators see the change in the audit log. They always see changes to apps, and the
 /// change that makes a room private. They do not see other changes in private rooms, or users' changes to their own
-/// accounts.
-fn is_about_chat(shared: &Shared, fact: &Fact, change: &Change) -> bool {
+/// accounts. They see the end of each of the `tickets`, whoever has revoked it.
+fn is_about_chat(
+    shared: &Shared,
+    fact: &Fact,
+    change: &Change,
+    tickets: &HashSet<&TicketId>,
+) -> bool {
     let is_private = || room_of(change).is_some_and(|room| shared.is_private(room));
     match change {
         Change::RoomClosed { .. } | Change::App { .. } => true,
+        Change::TicketRevoked { id } if tickets.contains(id) => true,
         _ => !matches!(fact.by, Author::Self_ { .. }) && !is_private(),
     }
 }

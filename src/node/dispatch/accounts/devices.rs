@@ -1,13 +1,67 @@
 //! `devices` and `sign_out`: the devices on which a member is signed in.
 
+use std::time::Duration;
+
 use super::password::undo_until;
 use super::{AccountOutcome, forbidden};
 use crate::node::dispatch::{RequestContext, RequestError};
 use crate::node::session::{Answer, Effect};
+use crate::node::shared::Shared;
 use crate::protocol::accounts::{AccountAnswer, DeviceInfo};
 use crate::protocol::fact::{Author, Change, Rank};
+use crate::protocol::limits::{ABANDONED_DEVICE_SIGN_INS, DEVICE_IN_USE_US, DEVICES_MAX};
 use crate::protocol::soft::DeviceRecord;
-use crate::protocol::{Refusal, Ts};
+use crate::protocol::{Refusal, Ts, Uid};
+
+/// Pause before a user signs out all other devices again, if the last time was as recent as this. No limit refuses that
+/// request, and every node keeps its fact forever.
+const SIGN_OUT_PAUSE: Duration = Duration::from_secs(1);
+
+/// Checks that the user may sign in on one more device. Returns the changes that sign out abandoned devices, which the
+/// caller must store.
+///
+/// # Errors
+/// `forbidden`, if the user has too many devices.
+pub(in crate::node::dispatch) async fn make_room_for_device(
+    shared: &Shared,
+    uid: &Uid,
+) -> Result<Vec<Change>, Refusal> {
+    let asked = uid.clone();
+    let mut devices = shared
+        .store
+        .read(move |reader| reader.devices(&asked))
+        .await?;
+    devices.sort_by_key(|device| std::cmp::Reverse(device.signed_in_at));
+    let (mut staying, mut sign_outs) = (0, Vec::new());
+    for (later_sign_ins, device) in (1..).zip(devices) {
+        let (uid, signed_in_at) = (uid.clone(), device.signed_in_at);
+        if !is_signed_in(shared, &device) {
+            continue;
+        }
+        if later_sign_ins >= ABANDONED_DEVICE_SIGN_INS
+            && device.last_seen.0 - signed_in_at.0 < DEVICE_IN_USE_US
+            && !shared.is_device_online(&uid, signed_in_at)
+        {
+            sign_outs.push(Change::DeviceSignedOut { uid, signed_in_at });
+        } else {
+            staying += 1;
+        }
+    }
+    if staying >= DEVICES_MAX {
+        return Err(forbidden(format!(
+            "you are signed in on {DEVICES_MAX} devices, which is the limit: sign out others on one of them, or ask an \
+             administrator for a code for a new password"
+        )));
+    }
+    Ok(sign_outs)
+}
+
+fn is_signed_in(shared: &Shared, device: &DeviceRecord) -> bool {
+    shared.accounts.look(|accounts| {
+        let sign_in = accounts.probable_sign_in(&device.uid, device.signed_in_at);
+        accounts.check_device(&device.uid, sign_in).is_ok()
+    })
+}
 
 /// Lists the devices on which the user is signed in. The device that sent the request comes first. The others follow,
 /// the most recently used one first.
@@ -46,12 +100,7 @@ async fn signed_in(context: &RequestContext) -> Result<Vec<DeviceRecord>, Refusa
             device.last_seen = now;
         }
     }
-    shared.accounts.look(|accounts| {
-        devices.retain(|device| {
-            let sign_in = accounts.probable_sign_in(&uid, device.signed_in_at);
-            accounts.check_device(&uid, sign_in).is_ok()
-        });
-    });
+    devices.retain(|device| is_signed_in(shared, device));
     devices.sort_by_key(|device| std::cmp::Reverse(device.last_seen));
     Ok(devices)
 }
@@ -74,6 +123,12 @@ pub(super) async fn sign_out(
     };
     let done = Answer::frame(context.ok_frame());
     if others {
+        let last = shared
+            .accounts
+            .look(|accounts| accounts.last_sign_out(&uid));
+        if u128::from(shared.now().0.abs_diff(last.0)) < SIGN_OUT_PAUSE.as_micros() {
+            tokio::time::sleep(SIGN_OUT_PAUSE).await;
+        }
         let change = Change::OtherDevicesSignedOut { uid, kept: this };
         shared.decide(by, "", vec![change]).await?;
         return Ok(done);

@@ -19,11 +19,12 @@ use std::sync::Arc;
 pub(super) use muting::deleter;
 
 pub(super) use apps::app_of_token;
+pub(super) use devices::make_room_for_device;
 pub(super) use erasing::erase;
 pub(super) use former_user::{return_to_guest, returning_guest};
 pub(in crate::node) use imported_people::{claim, import_people, imported_people};
 pub(super) use moderation::people_page;
-pub(super) use password::{check_secure, undo_until};
+pub(super) use password::{check_secure, undo_until, when_queue_has_room};
 pub(in crate::node) use tickets::random_uid;
 pub(super) use tickets::{WRONG_TICKET_PAUSE, look_up, redeem};
 

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use super::{AccountOutcome, Actor, find_person, find_user, forbidden, tickets};
 use crate::node::accounts::facts::{Accounts, DeviceSignIn};
+use crate::node::dispatch::managers::appoint_in_rooms_of;
 use crate::node::dispatch::pages::{self, Page};
 use crate::node::shared::Shared;
 use crate::protocol::accounts::{
@@ -14,7 +15,7 @@ use crate::protocol::accounts::{
 use crate::protocol::fact::{Change, Rank};
 use crate::protocol::limits::SERVER_LINE_BYTES_MAX;
 use crate::protocol::requests::{ExtensionBody, sort_people};
-use crate::protocol::{Refusal, Ts, Uid};
+use crate::protocol::{Refusal, Ts, Uid, UserName};
 
 /// Microseconds for which a guest who has left stays in the list of people.
 const LISTED_US: i64 = 30 * 24 * 3600 * 1_000_000;
@@ -116,6 +117,9 @@ pub(super) async fn set_rank(
     } else {
         actor.require(Rank::Owner, "appoint administrators")?;
     }
+    if rank > current {
+        check_not_removed(shared, &uid, &name)?;
+    }
     if current == Rank::Guest && rank == Rank::Owner {
         // Only a user with a password can have a rank. So the answer contains a ticket with which the guest first
         // chooses a password.
@@ -133,6 +137,18 @@ pub(super) async fn set_rank(
         shared.decide(actor.author(), "", vec![change]).await?;
     }
     Ok(AccountOutcome::Done)
+}
+
+/// Checks that the user was not removed from the chat, before a decision that would be of no use to a removed person.
+pub(super) fn check_not_removed(
+    shared: &Shared,
+    uid: &Uid,
+    name: &UserName,
+) -> Result<(), Refusal> {
+    match shared.accounts.look(|accounts| accounts.is_removed(uid)) {
+        true => Err(forbidden(format!("{name} was removed from this chat"))),
+        false => Ok(()),
+    }
 }
 
 pub(super) async fn remove(
@@ -162,6 +178,7 @@ pub(super) async fn remove(
     let maker = uid.clone();
     let change = Change::Removed { uid, removed: on };
     shared.decide(actor.author(), why, vec![change]).await?;
+    appoint_in_rooms_of(shared, std::slice::from_ref(&maker)).await;
     Ok(AccountOutcome::Answer(AccountAnswer::Removed {
         re: None,
         user: name.to_string(),
@@ -211,8 +228,10 @@ pub(super) async fn set_access(
         kept.dedup();
     }
     shared.check_facts_possible()?;
+    let earlier_guests: Vec<Uid> = guests(shared).into_iter().map(|guest| guest.uid).collect();
     let change = Change::Access { access, kept };
     shared.decide(actor.author(), "", vec![change]).await?;
+    appoint_in_rooms_of(shared, &earlier_guests).await;
     let nodes = wait_for_confirmations(shared).await;
     // The change is made, so its answer must not fail for its length. Those who were named to be kept always fit.
     let keep = guests(shared);

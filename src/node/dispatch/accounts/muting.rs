@@ -7,10 +7,8 @@ use crate::node::accounts::facts::Accounts;
 use crate::node::shared::Shared;
 use crate::protocol::accounts::UserRef;
 use crate::protocol::fact::{Author, Change, Rank};
+use crate::protocol::limits::MUTE_MINUTES_MAX;
 use crate::protocol::{ErrorCode, Refusal, RoomKey, RoomName, RoomRef, Ts, Uid};
-
-/// Maximum minutes for which somebody can be muted: a year.
-const MINUTES_MAX: u32 = 365 * 24 * 60;
 
 const MINUTE_US: i64 = 60 * 1_000_000;
 
@@ -22,10 +20,10 @@ pub(super) async fn mute(
     room: Option<&RoomRef>,
     why: &str,
 ) -> Result<AccountOutcome, Refusal> {
-    if minutes > MINUTES_MAX {
+    if minutes > MUTE_MINUTES_MAX {
         return Err(Refusal::field(
             "minutes",
-            format!("is more than {MINUTES_MAX}, a year"),
+            format!("is more than {MUTE_MINUTES_MAX}, a year"),
         ));
     }
     let (uid, name) = match minutes {

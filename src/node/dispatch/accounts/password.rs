@@ -1,8 +1,12 @@
 //! `password`: a user chooses a password. A guest becomes a member by choosing one.
 
 use std::net::IpAddr;
+use std::time::Duration;
+
+use tokio::time::{Instant, sleep};
 
 use crate::node::accounts::facts::NotReplaced;
+use crate::node::accounts::failed_sign_ins::password_change_key;
 use crate::node::dispatch::login::session_frame;
 use crate::node::dispatch::{RequestContext, RequestError};
 use crate::node::session::{Answer, NodeSession, User};
@@ -10,7 +14,31 @@ use crate::node::shared::Shared;
 use crate::protocol::fact::{Author, Change, PasswordHash};
 use crate::protocol::password::Password;
 use crate::protocol::server;
-use crate::protocol::{ErrorCode, NameKey, Refusal, ServerFrame, Ts, UserName};
+use crate::protocol::{ErrorCode, Refusal, ServerFrame, Ts, UserName};
+
+/// How long a request waits for a place in the queue of password checks. Clients give a sign-in five seconds.
+const PLACE_WAIT: Duration = Duration::from_millis(2_500);
+
+/// Pause between two tries to get a place in that queue.
+const PLACE_POLL: Duration = Duration::from_millis(50);
+
+/// Runs `check`, which hashes a password, and repeats it for a while if the queue is full. The queue is short, and an
+/// office that signs in at the same moment has one address.
+pub(in crate::node::dispatch) async fn when_queue_has_room<T, F>(
+    check: impl Fn() -> F,
+) -> Result<T, Refusal>
+where
+    F: Future<Output = Result<T, Refusal>>,
+{
+    let until = Instant::now() + PLACE_WAIT;
+    loop {
+        match check().await {
+            Err(busy) if busy.code == ErrorCode::RateLimited && Instant::now() < until => {}
+            result => return result,
+        }
+        sleep(PLACE_POLL).await;
+    }
+}
 
 /// Checks that the session's connection is secure enough for a secret, such as a password or an app's token.
 ///
@@ -81,12 +109,16 @@ impl RequestContext {
             // Limits the attempts to guess the current password. A request without the old password counts too, because
             // its answer reveals whether `new` is the current password. Sign-in attempts have a separate counter, so
             // that a stranger's failed sign-ins cannot block a password change.
-            let tries = NameKey::from(format!("={uid}"));
+            let tries = password_change_key(uid);
             shared.begin_sign_in(&tries)?;
             // The client repeats a request if its answer was lost. In that case, the new password is already the
             // current one.
-            let hashes = vec![current.clone()];
-            let repeated = shared.passwords.find(new.clone(), hashes, from).await?;
+            let find = || {
+                shared
+                    .passwords
+                    .find(new.clone(), vec![current.clone()], from)
+            };
+            let repeated = when_queue_has_room(find).await?;
             match old {
                 _ if repeated.is_some() => {}
                 Some(old) => self.check_old_password(old, current.clone(), from).await?,
@@ -101,7 +133,7 @@ impl RequestContext {
         if current.is_none() {
             shared.count_first_password(from)?;
         }
-        let hash = shared.passwords.hash(new, from).await?;
+        let hash = when_queue_has_room(|| shared.passwords.hash(new.clone(), from)).await?;
         let mut changes = vec![Change::Password {
             uid: uid.clone(),
             hash,
@@ -183,8 +215,12 @@ impl RequestContext {
         current: PasswordHash,
         from: IpAddr,
     ) -> Result<(), Refusal> {
-        let found = self.shared.passwords.find(old, vec![current], from).await?;
-        if found.is_none() {
+        let find = || {
+            self.shared
+                .passwords
+                .find(old.clone(), vec![current.clone()], from)
+        };
+        if when_queue_has_room(find).await?.is_none() {
             let message = "that is not your current password";
             return Err(Refusal::new(ErrorCode::BadPassword, message));
         }

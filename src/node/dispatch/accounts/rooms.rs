@@ -5,6 +5,7 @@ use std::sync::Arc;
 use super::moderation::{listed, wait_for_confirmations};
 use super::tickets::random_uid;
 use super::{AccountOutcome, Actor, find_person, find_user, forbidden};
+use crate::node::dispatch::managers::{appoint_manager, is_shut_out};
 use crate::node::dispatch::{RequestContext, RequestError, rooms};
 use crate::node::session::Handling;
 use crate::node::shared::Shared;
@@ -28,6 +29,7 @@ pub(super) fn create(context: &RequestContext, room: RoomRef) -> Result<Handling
 async fn make(context: &RequestContext, label: &RoomName) -> Result<RoomName, Refusal> {
     let (shared, uid) = (&context.shared, &context.user.uid);
     rooms::check_knows_private_rooms(context)?;
+    rooms::check_can_enter_another(&context.user)?;
     shared.check_facts_possible()?;
     shared.check_not_muted(uid, None)?;
     let (known, free_label) = shared.accounts.look(|accounts| {
@@ -69,6 +71,7 @@ pub(super) async fn set_member(
     let leaves = uid == *own && !on;
     if !leaves {
         shared.check_not_muted(own, None)?;
+        appoint_manager(shared, &name).await;
     }
     let wanted = match (on, manager) {
         (false, _) => RoomRole::None,
@@ -92,7 +95,7 @@ pub(super) async fn set_member(
         let label = known.unwrap_or_else(|| accounts.rooms.free_label(wanted, &uid));
         Ok((label, role(&uid), accounts.is_removed(&uid)))
     })?;
-    if current == RoomRole::Manager && !leaves && uid != *own {
+    if current == RoomRole::Manager && uid != *own && !is_shut_out(shared, &name, &uid) {
         return match wanted {
             RoomRole::Manager => Ok(AccountOutcome::Done),
             RoomRole::None | RoomRole::Member => Err(forbidden(format!(
@@ -105,13 +108,14 @@ pub(super) async fn set_member(
     }
     if current != wanted {
         let change = Change::RoomRole {
-            room: name,
+            room: name.clone(),
             uid,
             role: wanted,
             label,
         };
         let by = Author::Self_ { uid: own.clone() };
         shared.decide(by, "", vec![change]).await?;
+        appoint_manager(shared, &name).await;
         if !on {
             // Delays the answer until the other nodes have the removal. So once the manager gets the answer, no
             // reachable node lets the removed user read the room.
@@ -190,6 +194,7 @@ pub(super) async fn close(
     let mut changes = vec![Change::RoomClosed { room: name.clone() }];
     changes.extend(roles);
     shared.decide(actor.author(), "", changes).await?;
+    appoint_manager(shared, name).await;
     let is_member = |person: &PersonInfo| shared.may_see(&RoomKey::Room(name.clone()), &person.uid);
     let nodes = wait_for_confirmations(shared).await;
     Ok(AccountOutcome::Answer(AccountAnswer::Access {

@@ -4,7 +4,10 @@ use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::devices::make_room_for_device;
 use super::former_user::returns_as_guest;
+use super::moderation::check_not_removed;
+use super::password::when_queue_has_room;
 use super::{AccountOutcome, Actor, find_user, forbidden};
 use crate::node::accounts::facts::{Accounts, Ticket};
 use crate::node::online::names::new_uid;
@@ -13,8 +16,9 @@ use crate::node::shared::Shared;
 use crate::protocol::accounts::{AccountAnswer, NewTicket, TicketCode, TicketInfo};
 use crate::protocol::cluster_secret::Secret;
 use crate::protocol::fact::{Author, Change, Rank, TicketId, TicketPurpose};
+use crate::protocol::limits::{INVITATION_DAYS_MAX, INVITATION_ROOMS_MAX, INVITATION_USES_MAX};
 use crate::protocol::password::{PASSWORD_CHARS_MIN, Password};
-use crate::protocol::{ErrorCode, Refusal, RoomRef, Ts, Uid, UserName};
+use crate::protocol::{ErrorCode, Refusal, RoomName, RoomRef, Ts, Uid, UserName};
 
 const MINUTE_US: i64 = 60 * 1_000_000;
 const DAY_US: i64 = 24 * 60 * MINUTE_US;
@@ -28,12 +32,8 @@ const CLICKED_CHARS: usize = 20;
 /// further attempts from the same IP address on other connections.
 pub(in crate::node::dispatch) const WRONG_TICKET_PAUSE: Duration = Duration::from_secs(1);
 
-/// Days for which an invitation is valid: the default and the maximum.
+/// Days for which an invitation is valid, unless its maker names another number.
 const INVITATION_DAYS: u32 = 7;
-const INVITATION_DAYS_MAX: u32 = 90;
-
-/// Maximum people who can use one invitation.
-const INVITATION_USES_MAX: u32 = 100;
 
 /// Number of characters of a ticket's id in the lists that people see. The id is not the secret code.
 const SHORT_ID_CHARS: usize = 8;
@@ -54,11 +54,10 @@ pub(super) async fn make(
         }
         NewTicket::Invite { rooms, days, uses } => {
             actor.require(Rank::Administrator, "invite people")?;
-            let days = days
-                .unwrap_or(INVITATION_DAYS)
-                .clamp(1, INVITATION_DAYS_MAX);
+            let days = from_one_to("days", days.unwrap_or(INVITATION_DAYS), INVITATION_DAYS_MAX)?;
+            let uses = from_one_to("uses", uses.unwrap_or(1), INVITATION_USES_MAX)?;
+            check_invitation_rooms(shared, &rooms)?;
             let purpose = TicketPurpose::Invite { rooms };
-            let uses = uses.unwrap_or(1).clamp(1, INVITATION_USES_MAX);
             (purpose, i64::from(days) * DAY_US, uses, CLICKED_CHARS)
         }
         NewTicket::Password { user } => {
@@ -70,6 +69,7 @@ pub(super) async fn make(
             }
             let rank = shared.accounts.look(|accounts| accounts.rank(&uid));
             actor.require_above(rank, name.as_str())?;
+            check_not_removed(shared, &uid, &name)?;
             (TicketPurpose::Password { uid }, DAY_US, 1, CLICKED_CHARS)
         }
     };
@@ -91,6 +91,30 @@ pub(super) async fn make(
     info.ticket = Some(code.as_str().to_owned());
     info.url = shared.public_url().map(|page| page.link_to(&code));
     Ok(AccountOutcome::Answer(AccountAnswer::Ticket(info)))
+}
+
+fn from_one_to(field: &str, value: u32, max: u32) -> Result<u32, Refusal> {
+    match (1..=max).contains(&value) {
+        true => Ok(value),
+        false => Err(Refusal::field(
+            field,
+            format!("is a number from 1 to {max}"),
+        )),
+    }
+}
+
+/// Checks that an invited person can enter all these rooms.
+fn check_invitation_rooms(shared: &Shared, rooms: &[RoomName]) -> Result<(), Refusal> {
+    if rooms.len() > INVITATION_ROOMS_MAX {
+        let message = format!("has more than {INVITATION_ROOMS_MAX} rooms");
+        return Err(Refusal::field("rooms", message));
+    }
+    match rooms.iter().find(|room| shared.is_private(room)) {
+        Some(room) => Err(forbidden(format!(
+            "the room {room} was closed: only its managers add people"
+        ))),
+        None => Ok(()),
+    }
 }
 
 /// Lists the valid tickets that the actor may revoke. If `revoke` holds a ticket's id, revokes that ticket first.
@@ -197,7 +221,8 @@ pub async fn redeem(
     let (uid, name, changes) = match ticket.purpose {
         TicketPurpose::Device { uid } => {
             let name = name_of(shared, &uid)?;
-            let changes = returns_as_guest(shared, &uid).into_iter().collect();
+            let mut changes = make_room_for_device(shared, &uid).await?;
+            changes.extend(returns_as_guest(shared, &uid));
             (uid, name, changes)
         }
         TicketPurpose::Password { uid } => {
@@ -255,7 +280,7 @@ async fn new_password(
     })?;
     password.check_new(name)?;
     let (uid, name) = (uid.clone(), name.clone());
-    let hash = shared.passwords.hash(password, from).await?;
+    let hash = when_queue_has_room(|| shared.passwords.hash(password.clone(), from)).await?;
     let password = Change::Password {
         uid: uid.clone(),
         hash,
@@ -279,7 +304,7 @@ fn find(shared: &Shared, code: &TicketCode) -> Result<(TicketId, Ticket), Refusa
         })
     });
     found.ok_or_else(|| {
-        let message = "this code is not valid: check it, or ask for a new one";
+        let message = "this code is not valid: it is mistyped, expired or used up; check it, or ask for a new one";
         Refusal::new(ErrorCode::BadToken, message)
     })
 }

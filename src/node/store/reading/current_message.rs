@@ -10,13 +10,10 @@ use crate::node::store::tables::interner::Interner;
 use crate::node::store::writing::commit::UpdateKind;
 use crate::node::store::writing::registers;
 use crate::protocol::erasure::shown_text;
+use crate::protocol::limits::{REACTIONS_BYTES_MAX, REACTIONS_MAX};
 use crate::protocol::names::name_from_stored;
 use crate::protocol::server::{Message, MessageUpdate};
 use crate::protocol::{Body, Event, MessageId, Nonce, Ts, Uid};
-
-/// Maximum reactions listed on one message; the earliest are kept. With more, the message might exceed the size limit
-/// for a frame.
-const REACTIONS_SHOWN_MAX: usize = 1_000;
 
 /// The columns that [`read_message`] expects, in this order.
 pub(crate) const MESSAGE_COLUMNS: &str = "e.ts, e.oid, e.seq, e.rid, e.uid, e.name, e.nonce, \
@@ -171,11 +168,15 @@ fn reactions(
     }
     found.sort_unstable();
     let mut by_emoji: BTreeMap<String, Vec<String>> = BTreeMap::new();
-    for (_, (emoji, name)) in found.into_iter().take(REACTIONS_SHOWN_MAX) {
-        by_emoji
-            .entry(emoji)
-            .or_default()
-            .push(name_from_stored(&name));
+    let mut bytes = 0;
+    // Nodes refuse a reaction beyond the limits. But several nodes may each accept the last one that fits.
+    for (_, (emoji, name)) in found.into_iter().take(REACTIONS_MAX) {
+        let name = name_from_stored(&name);
+        bytes += emoji.len() + name.len();
+        if bytes > REACTIONS_BYTES_MAX {
+            break;
+        }
+        by_emoji.entry(emoji).or_default().push(name);
     }
     Ok(by_emoji)
 }

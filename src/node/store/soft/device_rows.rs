@@ -7,12 +7,13 @@ use rusqlite::{Connection, OptionalExtension, Row};
 use crate::node::store::error::StoreError;
 use crate::node::store::reading::reader::Reader;
 use crate::node::store::writing::log::Log;
+use crate::protocol::limits::{ABANDONED_DEVICE_SIGN_INS, DEVICE_IN_USE_US};
 use crate::protocol::soft::{DeviceRecord, SoftRow};
 use crate::protocol::{Ts, Uid};
 
-/// Maximum devices stored per user; the most recently seen are kept. Without a limit, a script that keeps signing in
-/// with a password would fill the table.
-pub const DEVICES_MAX: i64 = 100;
+/// The row of a device that was hardly used is deleted after this many later sign-ins of its user, so that a script
+/// which keeps signing in with a password does not fill the table. The device has been signed out long before.
+const ABANDONED_ROW_SIGN_INS: i64 = 2 * ABANDONED_DEVICE_SIGN_INS as i64;
 
 /// Adds the column `exposed` if an earlier version of this program has created the table without it.
 pub(crate) fn add_missing_column(conn: &Connection) -> Result<(), StoreError> {
@@ -85,11 +86,11 @@ impl Log {
             ))?;
         self.conn
             .prepare_cached(
-                "DELETE FROM soft_devices WHERE uid = ?1 AND last_seen <
-                   (SELECT last_seen FROM soft_devices WHERE uid = ?1
-                    ORDER BY last_seen DESC LIMIT 1 OFFSET ?2)",
+                "DELETE FROM soft_devices WHERE uid = ?1 AND last_seen - signed_in_at < ?3 AND signed_in_at <=
+                   (SELECT signed_in_at FROM soft_devices WHERE uid = ?1
+                    ORDER BY signed_in_at DESC LIMIT 1 OFFSET ?2)",
             )?
-            .execute((merged.uid.as_str(), DEVICES_MAX - 1))?;
+            .execute((merged.uid.as_str(), ABANDONED_ROW_SIGN_INS, DEVICE_IN_USE_US))?;
         Ok(Some(SoftRow::Device(merged)))
     }
 }

@@ -31,6 +31,27 @@ impl Reader {
         }
     }
 
+    /// Returns the names of all rooms that exist, in no order. This is much cheaper than [`Reader::rooms`].
+    pub(crate) fn room_names(&self) -> Result<Vec<RoomName>, StoreError> {
+        let removed = self.removed_rooms()?;
+        // The keys of direct conversations begin with "@", and "A" is the next character.
+        let mut select = self.conn().prepare_cached(
+            "SELECT rid FROM rooms r WHERE (key < '@' OR key >= 'A')
+               AND (EXISTS (SELECT 1 FROM soft_rooms WHERE rid = r.rid)
+                 OR EXISTS (SELECT 1 FROM events WHERE rid = r.rid))",
+        )?;
+        let mut names = Vec::new();
+        for rid in select.query_map([], |row| row.get::<_, Rid>(0))? {
+            let rid = rid?;
+            if (!removed.contains(&rid) || self.has_message_in(rid)?)
+                && let RoomKey::Room(room) = self.room(rid)?
+            {
+                names.push(room);
+            }
+        }
+        Ok(names)
+    }
+
     /// Returns the rooms that have no events and are not removed.
     pub fn unused_rooms(&self) -> Result<Vec<RoomName>, StoreError> {
         let removed = self.removed_rooms()?;
