@@ -22,7 +22,12 @@ enum Limit {
 
 /// Returns whether the user has made so many facts in the last 24 hours that one with these changes is too much.
 pub(super) fn is_exceeded(facts: &Facts, uid: &Uid, now: Ts, changes: &[Change]) -> bool {
-    check(facts.all(), facts.accounts(), uid, now, changes).is_err()
+    // Only guests share a limit with others.
+    let counted = match facts.accounts().is_guest(uid) {
+        true => facts.all(),
+        false => facts.made_by(uid),
+    };
+    check(counted, facts.accounts(), uid, now, changes).is_err()
 }
 
 /// Checks that the user may make a fact with these changes. `all` has all facts, the oldest first.

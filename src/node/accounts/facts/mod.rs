@@ -24,6 +24,7 @@ mod spent_passwords;
 mod tests;
 mod update;
 
+use std::collections::HashMap;
 use std::sync::Arc;
 
 pub use accounts::{Account, Accounts, Ticket};
@@ -53,6 +54,8 @@ pub struct Facts {
     /// All facts, sorted by [`Fact::position`]. In this order, each fact comes after all facts that it depends on.
     all: Vec<Arc<Fact>>,
     index: FactIndex,
+    /// The facts that each user has made without using a rank, sorted like `all`.
+    by_author: HashMap<Uid, Vec<Arc<Fact>>>,
     held: VersionVector,
     state: State,
 }
@@ -103,6 +106,7 @@ impl Facts {
             all: self.all.clone(),
             held: self.held.clone(),
             index: self.index.clone(),
+            by_author: self.by_author.clone(),
             state: State::default(),
         }
     }
@@ -229,6 +233,11 @@ impl Facts {
         std::mem::replace(&mut self.state, state)
     }
 
+    /// Returns the facts that the user has made without using a rank, the oldest first.
+    pub(super) fn made_by(&self, uid: &Uid) -> &[Arc<Fact>] {
+        self.by_author.get(uid).map_or(&[], Vec::as_slice)
+    }
+
     /// Returns the users about whom a decision is stored.
     pub(super) fn users(&self) -> Vec<Uid> {
         self.state.history.users().cloned().collect()
@@ -256,6 +265,10 @@ impl Facts {
             self.held.advance(&new.fact.origin, new.fact.seq);
             self.all.push(Arc::clone(&new.fact));
             self.index.insert(new.clone());
+            if let Author::Self_ { uid } = &new.fact.by {
+                let own = self.by_author.entry(uid.clone()).or_default();
+                own.insert(place_of(own, &new.fact), Arc::clone(&new.fact));
+            }
         }
         self.held.share();
         self.all[unsorted..].sort_by(|one, other| one.position().cmp(&other.position()));

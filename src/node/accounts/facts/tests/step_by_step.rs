@@ -171,6 +171,9 @@ proptest! {
             let facts = &cluster.nodes[changed].facts;
             prop_assert_eq!(facts.accounts(), &State::calculate(facts.all.clone(), &[]).accounts);
         }
+        let facts = &cluster.nodes[0].facts;
+        let is_bobs = |fact: &&Arc<Fact>| fact.by == Author::Self_ { uid: uid("bob") };
+        prop_assert!(facts.made_by(&uid("bob")).iter().eq(facts.all().iter().filter(is_bobs)));
         for node in 1..3 {
             prop_assert_eq!(cluster.nodes[0].facts.all(), cluster.nodes[node].facts.all());
             prop_assert_eq!(cluster.accounts(0), cluster.accounts(node));
