@@ -440,7 +440,7 @@ export type NodeFigures = { node: string, uptime_s: number,
  */
 sessions: number, connections: number, 
 /**
- * Number of rooms that have at least one online user on any node.
+ * Number of open rooms, with or without users.
  */
 rooms: number, messages_per_s: number, deliveries_per_s: number, 
 /**
