@@ -25,7 +25,7 @@ use super::rooms::Hub;
 use super::shared::catching_up::content_of;
 use super::shared::{Parts, Shared, Tuning};
 use super::store::damage::WAY_OUT;
-use super::store::history::FolderRecord;
+use super::store::provenance::FolderRecord;
 use super::store::{Clock, Commits, SoftRow, Store, StoreError};
 use super::support::critical_task;
 use super::transport::{accept, control_socket};
@@ -116,7 +116,10 @@ pub(super) async fn start(
     let tidying = Arc::clone(&shared);
     tasks.spawn_boxed(async move {
         let tidy = tidying.tidy_facts_regularly();
-        tidying.stop.run_until_cancelled(tidy).await;
+        tokio::join!(
+            tidying.stop.run_until_cancelled(tidy),
+            tidying.take_left_facts_regularly()
+        );
     });
     tasks.spawn_boxed(accept::run(Arc::clone(&shared), listener));
     match control_socket::bind(&shared.config.data) {

@@ -8,7 +8,7 @@ use super::backup::write_secret;
 use crate::cli::process::exit_error::{ExitError, failure};
 use crate::cli::settings::{dirs, path_expansion};
 use crate::node::store::backup::{self, BackupError, BackupInfo, LOG_FILE};
-use crate::node::store::history::HISTORY_FILE;
+use crate::node::store::provenance::PROVENANCE_FILE;
 use crate::text_file;
 
 /// Returns whether root runs this program on a machine where a package has installed the node.
@@ -29,7 +29,7 @@ pub(crate) fn restore(file: &Path, info: &BackupInfo) -> Result<(), ExitError> {
         error => failure(error),
     })?;
     give_to_service(&folder.join(LOG_FILE))?;
-    give_to_service(&folder.join(HISTORY_FILE))?;
+    give_to_service(&folder.join(PROVENANCE_FILE))?;
     give_to_service(&folder)?;
     match &info.secret {
         Some(secret) => replace_secret(&secret_file, secret)?,

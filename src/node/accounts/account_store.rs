@@ -254,7 +254,12 @@ impl AccountStore {
     /// Returns up to `limit` facts that another node lacks, in an order in which that node can apply them. `held` is
     /// that node's version vector.
     pub fn missing_from(&self, held: &VersionVector, limit: usize) -> Vec<Arc<Fact>> {
-        lock(&self.facts).for_peer(held, limit)
+        let intact = self
+            .repair
+            .borrow()
+            .as_ref()
+            .map(|repair| repair.for_peer(held, limit));
+        intact.unwrap_or_else(|| lock(&self.facts).for_peer(held, limit))
     }
 
     /// Stores a decision about people as a fact. Not cancel-safe: if the caller drops the future early, the fact may be
@@ -404,7 +409,7 @@ impl AccountStore {
         Ok(())
     }
 
-    /// Returns the facts of other nodes that are on their way to the disk, or that the disk has refused.
+    /// Returns the facts of other nodes that are not on the disk: they wait for the rest of their list, or for the disk.
     pub fn unstored(&self) -> Vec<Arc<Fact>> {
         lock(&self.unstored).all()
     }

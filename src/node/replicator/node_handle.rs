@@ -423,13 +423,7 @@ impl NodeHandle {
     /// # Errors
     /// `Unavailable`, `Closed`. In both cases none of the facts is stored, and the engine must request them again.
     pub async fn take_facts(&self, facts: Vec<Arc<Fact>>) -> Result<bool, StoreError> {
-        let new = self.shared.accounts.take(&self.shared.store, facts).await?;
-        if !new.is_empty() {
-            self.shared.apply_facts(&new);
-            self.shared.replicator().soft_changed();
-            self.shared.erase_replaced_hashes(&new).await;
-        }
-        Ok(!new.is_empty())
+        self.shared.take_facts(facts).await
     }
 
     /// Keeps a part of a peer's facts for the next [`NodeHandle::take_facts`]. Returns the vector after which the peer

@@ -11,20 +11,20 @@ use tokio::time::{sleep, timeout};
 
 use super::Shared;
 use super::readiness::{
-    ALONE_WAIT, PeerSearch, Readiness, Reason, Standing, Surroundings, Verdict, unconfirmed_alarm,
+    ALONE_WAIT, PeerSearch, PeerState, Readiness, Reason, Surroundings, Verdict, unconfirmed_alarm,
 };
 use super::replicator_trait::Replicator;
 use crate::lock::lock;
 use crate::node::accounts::account_store::{AccountStore, DAMAGED_FACTS};
 use crate::node::store::Store;
-use crate::node::store::history::{Content, FolderRecord, History};
+use crate::node::store::provenance::{Content, FolderRecord, Provenance};
 use crate::protocol::requests::ExtensionBody;
 use crate::protocol::{ErrorCode, Refusal, VersionVector};
 
 /// How often a starting node checks whether it has caught up with the other nodes' facts.
 const CATCH_UP_POLL: Duration = Duration::from_millis(10);
 
-/// Pause before a waiting node asks the linked nodes for their standing again.
+/// Pause before a waiting node asks the linked nodes for their state again.
 const ASK_PAUSE: Duration = Duration::from_millis(100);
 
 /// Pause between two checks of a node that serves: whether its log is confirmed, and whether its record is up to date.
@@ -68,7 +68,7 @@ struct Status {
 impl CatchUp {
     /// Takes the record of the data folder. Call this before the engine starts, because other nodes ask for the alarm.
     pub(crate) fn begin(&self, record: FolderRecord) {
-        let alarm = Readiness::new(record.history).waiting_alarm(&Reason::Looking);
+        let alarm = Readiness::new(record.provenance).waiting_alarm(&Reason::Looking);
         self.status.send_modify(|status| status.alarm = Some(alarm));
         if let Ok(mut saved) = self.saved.try_lock() {
             *saved = Some(record.clone());
@@ -216,10 +216,10 @@ impl Shared {
     async fn catch_up_fully(&self) {
         self.wait_for_repair().await;
         let started = Instant::now();
-        let mut readiness = Readiness::new(lock(&self.catch_up.record).history);
+        let mut readiness = Readiness::new(lock(&self.catch_up.record).provenance);
         loop {
-            let standings = self.ask_for_standings().await;
-            let around = self.surroundings(&standings);
+            let peer_states = self.ask_for_peer_states().await;
+            let around = self.surroundings(&peer_states);
             let mut verdict = readiness.judge(started.elapsed(), &around);
             if self.catch_up.is_alone.load(Ordering::SeqCst)
                 && around.has_their_facts != Some(false)
@@ -238,14 +238,14 @@ impl Shared {
                     let is_stuck = is_late && matches!(reason, Reason::Unreached(_));
                     let needs_help = is_stuck || is_late && matches!(reason, Reason::Silent(_));
                     self.show_status(readiness.waiting_alarm(&reason), is_stuck, needs_help);
-                    match standings.is_empty() && !is_late {
+                    match peer_states.is_empty() && !is_late {
                         true => CATCH_UP_POLL,
                         false => ASK_PAUSE,
                     }
                 }
                 Verdict::Wait(_) => ASK_PAUSE,
                 Verdict::Unconfirmed => {
-                    lock(&self.catch_up.record).history = readiness.history;
+                    lock(&self.catch_up.record).provenance = readiness.provenance;
                     self.save_record().await;
                     self.show_status(unconfirmed_alarm(&around.absent), false, true);
                     self.accounts.set_current();
@@ -260,7 +260,8 @@ impl Shared {
     async fn finish_catching_up(&self, waited: Duration) {
         {
             let mut record = lock(&self.catch_up.record);
-            record.history = History::Own;
+            record.provenance = Provenance::Own;
+            record.has_lost_log = false;
             record.others.clear();
             record.forgotten.clear();
         }
@@ -285,7 +286,7 @@ impl Shared {
     }
 
     /// Asks the linked nodes how much they know, once this node has their facts.
-    async fn ask_for_standings(&self) -> Vec<Standing> {
+    async fn ask_for_peer_states(&self) -> Vec<PeerState> {
         let replicator = self.replicator();
         if !replicator.nodes().iter().any(|node| node.up)
             || replicator.has_facts_of_peers(&self.accounts.held()) == Some(false)
@@ -295,29 +296,31 @@ impl Shared {
         let answers = timeout(ALONE_WAIT, replicator.figures(None)).await;
         let answers = answers.unwrap_or_default().into_iter();
         answers
-            .map(|node| Standing::from_alarms(&node.alarms))
+            .map(|node| PeerState::from_alarms(&node.alarms))
             .collect()
     }
 
-    fn surroundings(&self, standings: &[Standing]) -> Surroundings {
+    fn surroundings(&self, peer_states: &[PeerState]) -> Surroundings {
         // The search is read before the links. A node that is linked in between then counts twice, and not never.
         let search = self.catch_up.search();
         let record = lock(&self.catch_up.record).clone();
         let (events, facts) = (self.store.held(), self.accounts.held());
         let mut named = record.others;
-        if record.history != History::Own {
+        if record.provenance != Provenance::Own {
             named.extend(writers_of(&events).chain(writers_of(&facts)));
             named.remove(&self.config.name);
         }
         let nodes = KnownNames {
-            history: record.history,
+            provenance: record.provenance,
             named,
             forgotten: record.forgotten,
         };
+        let surveyed = survey(self.replicator(), &facts, peer_states, &nodes);
         Surroundings {
             search,
-            has_events: !events.is_empty(),
-            ..survey(self.replicator(), &facts, standings, &nodes)
+            knows_others: surveyed.knows_others || record.has_lost_log,
+            has_events: !events.is_empty() || record.has_lost_log,
+            ..surveyed
         }
     }
 
@@ -352,17 +355,17 @@ impl Shared {
 /// The other nodes that a data folder names, beside those that the engine remembers.
 #[derive(Debug, Default)]
 pub(crate) struct KnownNames {
-    pub(crate) history: History,
+    pub(crate) provenance: Provenance,
     pub(crate) named: BTreeSet<String>,
     pub(crate) forgotten: BTreeSet<String>,
 }
 
 /// Returns what the engine knows about the other nodes. `facts` is the version vector of this node's facts, and
-/// `standings` are the answers of the linked nodes.
+/// `peer_states` are the answers of the linked nodes.
 pub(crate) fn survey(
     replicator: &dyn Replicator,
     facts: &VersionVector,
-    standings: &[Standing],
+    peer_states: &[PeerState],
     names: &KnownNames,
 ) -> Surroundings {
     let (up, down): (Vec<_>, Vec<_>) = replicator.nodes().into_iter().partition(|node| node.up);
@@ -378,13 +381,13 @@ pub(crate) fn survey(
     // A link shows that a node exists, but tells a restored or new node nothing about the cluster that it came from.
     let knows_others = !names.named.is_empty()
         || !absent.is_empty()
-        || (names.history == History::Own && !up.is_empty());
+        || (names.provenance == Provenance::Own && !up.is_empty());
     absent.retain(|name| !names.forgotten.contains(name));
     // A version that cannot store facts announces none.
     let old = replicator.nodes_without_facts();
     let are_all_old = !up.is_empty() && up.iter().all(|node| old.contains(&node.name));
-    let mut linked = standings.to_vec();
-    linked.resize(up.len(), Standing::Unknown);
+    let mut linked = peer_states.to_vec();
+    linked.resize(up.len(), PeerState::Unknown);
     Surroundings {
         search: None,
         linked,

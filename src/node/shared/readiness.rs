@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use crate::node::store::history::History;
+use crate::node::store::provenance::Provenance;
 use crate::protocol::requests::LETS_NOBODY_IN;
 
 /// A node stops waiting for the others after this long without any of them in reach.
@@ -13,7 +13,7 @@ pub(crate) const ALONE_WAIT: Duration = Duration::from_secs(5);
 /// lacks only the decisions of its downtime, and one hanging node must not keep the whole chat down.
 const RESTART_WAIT_MAX: Duration = Duration::from_secs(30);
 
-// A node's alarm about its readiness begins with one of these texts. Other nodes read its `Standing` from them, so they
+// A node's alarm about its readiness begins with one of these texts. Other nodes read its `PeerState` from them, so they
 // are part of the protocol.
 const NEW: &str = "this node is new";
 const RESTORED: &str = "this node has restored data";
@@ -36,7 +36,7 @@ pub(crate) struct PeerSearch {
 
 /// How much a linked node knows, by its own account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Standing {
+pub(crate) enum PeerState {
     /// The node has not answered.
     Unknown,
     New,
@@ -51,13 +51,14 @@ pub(crate) enum Standing {
 pub(crate) struct Surroundings {
     /// `None` with an engine that is not built in.
     pub(crate) search: Option<PeerSearch>,
-    pub(crate) linked: Vec<Standing>,
+    pub(crate) linked: Vec<PeerState>,
     /// Whether this node has the facts of the linked nodes; `None` if none has announced its facts.
     pub(crate) has_their_facts: Option<bool>,
     /// True if the data folder names other nodes.
     pub(crate) knows_others: bool,
     /// The known nodes that are neither linked nor forgotten.
     pub(crate) absent: Vec<String>,
+    /// True if the log has events, or had some before it was lost.
     pub(crate) has_events: bool,
     pub(crate) has_facts: bool,
 }
@@ -81,7 +82,7 @@ pub(crate) enum Reason {
 
 #[derive(Debug, Default)]
 pub(crate) struct Readiness {
-    pub(crate) history: History,
+    pub(crate) provenance: Provenance,
     /// The uptime at which a node that may know more was last in reach.
     found_at: Option<Duration>,
     /// The uptime at which the first link was seen.
@@ -100,28 +101,36 @@ impl PeerSearch {
     }
 }
 
-impl Standing {
-    /// Reads a node's standing from its alarms. Nodes up to version 0.2.0 have no such alarms, and count as ready.
-    pub(crate) fn from_alarms(alarms: &[String]) -> Standing {
+impl PeerState {
+    /// Reads a node's state from its alarms. Nodes up to version 0.2.0 have no such alarms, and count as ready.
+    pub(crate) fn from_alarms(alarms: &[String]) -> PeerState {
         let says = |start| alarms.iter().any(|alarm| alarm.starts_with(start));
         let kinds = [
-            (NEW, Standing::New),
-            (RESTORED, Standing::Restored),
-            (RESTARTED, Standing::Restarted),
+            (NEW, PeerState::New),
+            (RESTORED, PeerState::Restored),
+            (RESTARTED, PeerState::Restarted),
         ];
         let kind = kinds.into_iter().find(|(start, _)| says(*start));
-        kind.map_or(Standing::Ready, |(_, standing)| standing)
+        kind.map_or(PeerState::Ready, |(_, state)| state)
     }
 }
 
 impl Readiness {
-    pub(crate) fn new(history: History) -> Readiness {
+    pub(crate) fn new(provenance: Provenance) -> Readiness {
         Readiness {
-            history,
+            provenance,
             ..Readiness::default()
         }
     }
 
+    /// Applies the first of these rules that fits:
+    ///
+    /// 1. A linked node has facts that this one lacks: wait.
+    /// 2. A linked node is ready: so is this one.
+    /// 3. All nodes that the log names have answered, and no place that was named is silent: ready.
+    /// 4. There is no sign of other nodes: ready.
+    /// 5. Somebody accepts a connection and has not answered: wait, but not for long after a mere restart.
+    /// 6. Otherwise nobody in reach is ready, and the log's provenance decides.
     pub(crate) fn judge(&mut self, uptime: Duration, around: &Surroundings) -> Verdict {
         let is_linked = !around.linked.is_empty();
         self.linked_since = self.linked_since.or(is_linked.then_some(uptime));
@@ -134,25 +143,30 @@ impl Readiness {
             if around.has_their_facts.is_none() && uptime < since + ALONE_WAIT {
                 return Verdict::Wait(Reason::Fetching);
             }
-            let is_ready = |peer: &Standing| matches!(peer, Standing::Ready | Standing::Unknown);
+            let is_ready = |peer: &PeerState| matches!(peer, PeerState::Ready | PeerState::Unknown);
             // Such an engine cannot tell whether a lost link has brought the facts, so a new node does not wait for good.
-            let is_lost = !is_linked && self.history == History::New;
+            let is_lost = !is_linked && self.provenance == Provenance::New;
             if is_lost || around.linked.iter().any(is_ready) {
                 return Verdict::Ready;
             }
         }
         let is_heard = !is_linked || around.has_their_facts.is_some() || around.search.is_none();
-        if is_heard && around.linked.contains(&Standing::Ready) {
+        if is_heard && around.linked.contains(&PeerState::Ready) {
             return Verdict::Ready;
         }
-        let have_all_answered = is_heard && !around.linked.contains(&Standing::Unknown);
-        let knows_all_nodes = matches!(self.history, History::Own | History::Restored);
+        let have_all_answered = is_heard && !around.linked.contains(&PeerState::Unknown);
+        let search = around.search.clone().unwrap_or_default();
+        // A backup does not name the nodes that have joined since.
+        let knows_all_nodes = match self.provenance {
+            Provenance::Own => true,
+            Provenance::Restored => search.silent.is_empty() && !search.is_trying,
+            Provenance::New | Provenance::FromRestored => false,
+        };
         if knows_all_nodes && around.knows_others && around.absent.is_empty() && have_all_answered {
             return Verdict::Ready;
         }
-        let search = around.search.clone().unwrap_or_default();
         if !is_linked && !around.knows_others && !search.is_told {
-            return match search.is_trying && self.history != History::Own {
+            return match search.is_trying && self.provenance != Provenance::Own {
                 true => Verdict::Wait(Reason::Looking),
                 false => Verdict::Ready,
             };
@@ -165,8 +179,8 @@ impl Readiness {
             return self.judge_without_ready_node(uptime, around, search);
         }
         self.found_at = Some(uptime);
-        match self.history {
-            History::Own if uptime >= RESTART_WAIT_MAX => Verdict::Ready,
+        match self.provenance {
+            Provenance::Own if uptime >= RESTART_WAIT_MAX => Verdict::Ready,
             _ if silent.is_empty() => Verdict::Wait(Reason::Fetching),
             _ => Verdict::Wait(Reason::Silent(silent)),
         }
@@ -185,24 +199,26 @@ impl Readiness {
             true => verdict,
             false => Verdict::Wait(Reason::Looking),
         };
-        if around.linked.contains(&Standing::Restarted) {
+        if around.linked.contains(&PeerState::Restarted) {
             return when(has_waited || !search.is_trying, Verdict::Ready);
         }
-        match self.history {
-            History::Own if is_linked => when(has_waited || !search.is_trying, Verdict::Ready),
-            History::Own => {
+        match self.provenance {
+            Provenance::Own if is_linked => when(has_waited || !search.is_trying, Verdict::Ready),
+            Provenance::Own => {
                 let expects_facts = around.has_facts && around.knows_others;
-                let is_needless = !expects_facts && self.found_at.is_none();
-                when(has_waited || is_needless, Verdict::Ready)
+                let has_nothing_to_expect = !expects_facts && self.found_at.is_none();
+                when(has_waited || has_nothing_to_expect, Verdict::Ready)
             }
-            History::Restored | History::FromRestored => when(has_waited, Verdict::Unconfirmed),
-            History::New if around.linked.contains(&Standing::Restored) => {
+            Provenance::Restored | Provenance::FromRestored => {
+                when(has_waited, Verdict::Unconfirmed)
+            }
+            Provenance::New if around.linked.contains(&PeerState::Restored) => {
                 if has_waited {
-                    self.history = History::FromRestored;
+                    self.provenance = Provenance::FromRestored;
                 }
                 when(has_waited, Verdict::Unconfirmed)
             }
-            History::New => {
+            Provenance::New => {
                 let is_empty = !around.has_events && !around.has_facts && around.absent.is_empty();
                 if is_empty && (is_linked || search.unreached.is_empty()) {
                     return when(!search.is_trying, Verdict::Ready);
@@ -216,14 +232,14 @@ impl Readiness {
 
     /// Returns the alarm of a node that lets nobody in.
     pub(crate) fn waiting_alarm(&self, reason: &Reason) -> String {
-        let node = match self.history {
-            History::New => NEW,
-            History::Restored | History::FromRestored => RESTORED,
-            History::Own => RESTARTED,
+        let node = match self.provenance {
+            Provenance::New => NEW,
+            Provenance::Restored | Provenance::FromRestored => RESTORED,
+            Provenance::Own => RESTARTED,
         };
         let why = match reason {
             Reason::Looking => "it is looking for the other nodes".to_owned(),
-            Reason::Fetching => "it is fetching the other nodes' decisions".to_owned(),
+            Reason::Fetching => "it is fetching the other nodes' decisions. If that does not end, see whether one of them reports damage".to_owned(),
             Reason::Silent(places) => format!(
                 "it waits for the other nodes' decisions, and has a connection but no answer at {}. \
                  If no node will answer there, type `chat forget all` on this node's machine",
@@ -231,7 +247,7 @@ impl Readiness {
             ),
             Reason::Unreached(places) => format!(
                 "it needs the other nodes' decisions, and cannot reach {}. \
-                 To begin a chat alone, start it without --join or --nats, or type `chat forget all` on its machine",
+                 To begin a chat alone, type `chat forget all` on its machine, or start it with an empty data folder and without --join or --nats",
                 or_the_others(places)
             ),
         };
@@ -291,7 +307,7 @@ mod tests {
         around
     }
 
-    fn linked(peer: Standing, around: Surroundings) -> Surroundings {
+    fn linked(peer: PeerState, around: Surroundings) -> Surroundings {
         Surroundings {
             linked: vec![peer],
             has_their_facts: Some(true),
@@ -299,37 +315,44 @@ mod tests {
         }
     }
 
-    fn judge(history: History, uptime: Duration, around: &Surroundings) -> Verdict {
-        Readiness::new(history).judge(uptime, around)
+    fn judge(provenance: Provenance, uptime: Duration, around: &Surroundings) -> Verdict {
+        Readiness::new(provenance).judge(uptime, around)
     }
 
-    fn waits(history: History, uptime: Duration, around: &Surroundings) -> bool {
-        matches!(judge(history, uptime, around), Verdict::Wait(_))
+    fn waits(provenance: Provenance, uptime: Duration, around: &Surroundings) -> bool {
+        matches!(judge(provenance, uptime, around), Verdict::Wait(_))
     }
 
     #[test]
     fn a_slow_node_is_awaited_for_good_unless_this_one_has_merely_restarted() {
-        assert!(waits(History::New, HOUR, &slow(unreached())));
-        assert!(waits(History::Restored, HOUR, &slow(with_log())));
+        assert!(waits(Provenance::New, HOUR, &slow(unreached())));
+        assert!(waits(Provenance::Restored, HOUR, &slow(with_log())));
         assert!(waits(
-            History::Own,
+            Provenance::Own,
             RESTART_WAIT_MAX - SECOND,
             &slow(with_log())
         ));
-        assert!(!waits(History::Own, RESTART_WAIT_MAX, &slow(with_log())));
+        assert!(!waits(Provenance::Own, RESTART_WAIT_MAX, &slow(with_log())));
+    }
+
+    #[test]
+    fn a_restored_node_waits_for_a_slow_node_that_its_backup_does_not_name() {
+        let mut around = linked(PeerState::New, slow(with_log()));
+        around.absent.clear();
+        assert!(waits(Provenance::Restored, HOUR, &around));
     }
 
     #[test]
     fn announced_facts_are_awaited_however_long_they_take() {
-        let mut around = linked(Standing::Ready, with_log());
-        assert_eq!(judge(History::Restored, SECOND, &around), Verdict::Ready);
+        let mut around = linked(PeerState::Ready, with_log());
+        assert_eq!(judge(Provenance::Restored, SECOND, &around), Verdict::Ready);
         around.has_their_facts = Some(false);
-        assert!(waits(History::Own, HOUR, &around));
+        assert!(waits(Provenance::Own, HOUR, &around));
     }
 
     #[test]
     fn a_restored_node_serves_unconfirmed_five_seconds_after_the_last_sign_of_another() {
-        let mut node = Readiness::new(History::Restored);
+        let mut node = Readiness::new(Provenance::Restored);
         node.judge(HOUR, &slow(with_log()));
         assert_eq!(
             node.judge(HOUR + SECOND, &with_log()),
@@ -343,21 +366,21 @@ mod tests {
 
     #[test]
     fn nodes_that_know_no_more_than_the_backup_confirm_nothing() {
-        for peer in [Standing::New, Standing::Restored] {
+        for peer in [PeerState::New, PeerState::Restored] {
             assert!(waits(
-                History::Restored,
+                Provenance::Restored,
                 HOUR,
                 &linked(peer, slow(with_log()))
             ));
             let around = linked(peer, with_log());
             assert_eq!(
-                judge(History::Restored, HOUR, &around),
+                judge(Provenance::Restored, HOUR, &around),
                 Verdict::Unconfirmed
             );
         }
-        let mut around = linked(Standing::Restored, with_log());
+        let mut around = linked(PeerState::Restored, with_log());
         around.absent.clear();
-        let mut new = Readiness::new(History::New);
+        let mut new = Readiness::new(Provenance::New);
         for _ in 0..2 {
             assert_eq!(new.judge(HOUR, &around), Verdict::Unconfirmed);
         }
@@ -365,29 +388,29 @@ mod tests {
 
     #[test]
     fn a_restored_node_is_confirmed_when_no_known_node_is_absent() {
-        let mut around = linked(Standing::New, with_log());
+        let mut around = linked(PeerState::New, with_log());
         around.absent.clear();
-        assert_eq!(judge(History::Restored, SECOND, &around), Verdict::Ready);
+        assert_eq!(judge(Provenance::Restored, SECOND, &around), Verdict::Ready);
     }
 
     #[test]
     fn a_new_node_begins_a_chat_only_alone_or_with_other_empty_nodes() {
-        assert!(!waits(History::New, SECOND, &Surroundings::default()));
+        assert!(!waits(Provenance::New, SECOND, &Surroundings::default()));
         assert!(!waits(
-            History::New,
+            Provenance::New,
             SECOND,
-            &linked(Standing::New, unreached())
+            &linked(PeerState::New, unreached())
         ));
-        assert!(waits(History::New, HOUR, &unreached()));
+        assert!(waits(Provenance::New, HOUR, &unreached()));
         assert!(waits(
-            History::New,
+            Provenance::New,
             HOUR,
-            &linked(Standing::New, slow(unreached()))
+            &linked(PeerState::New, slow(unreached()))
         ));
         assert!(waits(
-            History::New,
+            Provenance::New,
             HOUR,
-            &linked(Standing::New, with_log())
+            &linked(PeerState::New, with_log())
         ));
     }
 
@@ -400,11 +423,11 @@ mod tests {
             }),
             ..Surroundings::default()
         };
-        assert!(!waits(History::New, ALONE_WAIT, &around));
+        assert!(!waits(Provenance::New, ALONE_WAIT, &around));
         assert!(!waits(
-            History::New,
+            Provenance::New,
             ALONE_WAIT,
-            &linked(Standing::New, around)
+            &linked(PeerState::New, around)
         ));
     }
 
@@ -414,21 +437,24 @@ mod tests {
             search: None,
             ..with_log()
         };
-        let mut node = Readiness::new(History::Restored);
+        let mut node = Readiness::new(Provenance::Restored);
         assert_eq!(node.judge(HOUR, &around), Verdict::Unconfirmed);
-        around.linked = vec![Standing::Unknown];
+        around.linked = vec![PeerState::Unknown];
         assert_eq!(node.judge(HOUR, &around), Verdict::Wait(Reason::Fetching));
         assert_eq!(node.judge(HOUR + ALONE_WAIT, &around), Verdict::Ready);
     }
 
     #[test]
     fn other_nodes_read_the_standing_from_the_alarm() {
-        let standing = |alarm| Standing::from_alarms(&["the disk is full".to_owned(), alarm]);
-        let waiting = |history| Readiness::new(history).waiting_alarm(&Reason::Looking);
-        assert_eq!(standing(waiting(History::New)), Standing::New);
-        assert_eq!(standing(waiting(History::Own)), Standing::Restarted);
-        assert_eq!(standing(waiting(History::FromRestored)), Standing::Restored);
-        assert_eq!(standing(unconfirmed_alarm(&[])), Standing::Restored);
-        assert_eq!(standing(String::new()), Standing::Ready);
+        let state = |alarm| PeerState::from_alarms(&["the disk is full".to_owned(), alarm]);
+        let waiting = |provenance| Readiness::new(provenance).waiting_alarm(&Reason::Looking);
+        assert_eq!(state(waiting(Provenance::New)), PeerState::New);
+        assert_eq!(state(waiting(Provenance::Own)), PeerState::Restarted);
+        assert_eq!(
+            state(waiting(Provenance::FromRestored)),
+            PeerState::Restored
+        );
+        assert_eq!(state(unconfirmed_alarm(&[])), PeerState::Restored);
+        assert_eq!(state(String::new()), PeerState::Ready);
     }
 }

@@ -62,7 +62,7 @@ use std::time::Instant;
 use tokio::sync::{Notify, mpsc, oneshot, watch};
 
 pub use self::disk::backup;
-pub(crate) use self::disk::{damage, history};
+pub(crate) use self::disk::{damage, provenance};
 pub use self::writing::{by_hand, clock};
 pub use crate::deprecated_aliases::node::store::*;
 pub use crate::deprecated_aliases::shared_type_names::store::*;

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::protocol::fact::Fact;
-use crate::protocol::fact::index::named;
+use crate::protocol::fact::index::{is_short_form, named};
 use crate::protocol::{Origin, Seq, VersionVector};
 
 /// What the operator and the people read while facts are damaged.
@@ -76,6 +76,16 @@ impl FactRepair {
     /// Returns the facts that need not be fetched.
     pub(super) fn at_hand(&self) -> VersionVector {
         self.intact.continuing(VersionVector::new())
+    }
+
+    /// Returns intact facts that a peer lacks, so that two nodes with different damage repair each other. They may be in the
+    /// short form, so a peer that cannot read it gets none.
+    pub(super) fn for_peer(&self, held: &VersionVector, limit: usize) -> Vec<Arc<Fact>> {
+        let mut missing = self.intact.all();
+        missing.retain(|fact| is_short_form(held) && !held.covers(&fact.origin, fact.seq));
+        missing.sort_by(|one, other| one.position().cmp(&other.position()));
+        missing.truncate(limit);
+        missing
     }
 
     pub(super) fn is_complete(&self) -> bool {

@@ -17,9 +17,6 @@ const DAY_US: i64 = 24 * 3600 * 1_000_000;
 /// another node had demoted the code's author.
 const AFTER_RESET_US: i64 = 7 * DAY_US;
 
-/// How long the hashes of a removed person stay, so that a removal by mistake can be undone.
-const AFTER_REMOVAL_US: i64 = 30 * DAY_US;
-
 impl Facts {
     /// Returns copies of the facts that have spent hashes of these users, without those hashes.
     pub(in crate::node::accounts) fn without_spent_hashes(
@@ -66,14 +63,9 @@ impl Facts {
     fn spent_hashes(&self, uid: &Uid, now: Ts) -> Vec<&Decision> {
         let history = &self.state.history;
         let counted = history.counted(&Subject::User(uid.clone()));
-        let is_removal = |decision: &&Decision| matches!(decision.change(), Change::Removed { .. });
-        let last_removal = counted.iter().rfind(is_removal);
-        let is_gone = self.accounts().is_removed(uid)
-            && last_removal.is_some_and(|removal| now.0 - removal.fact.ts.0 > AFTER_REMOVAL_US);
         let undone = undone_passwords(counted);
         let is_spent = |old: &&Decision| {
-            is_gone
-                || self.accounts().erased.contains(uid)
+            self.accounts().erased.contains(uid)
                 || is_undone(old.change(), &undone)
                 || counted.iter().any(|new| replaces_for_good(new, old, now))
         };

@@ -19,10 +19,10 @@ use crate::node::cluster::common::known_nodes::KnownNodes;
 use crate::node::cluster::common::soft_sync::BeatTimer;
 use crate::node::cluster::replication::{LinkId, Moment};
 use crate::node::replicator::{
-    KnownNames, Later, PeerSearch, Readiness, Replicator, Standing, Surroundings, Typist, Verdict,
+    KnownNames, Later, PeerSearch, PeerState, Readiness, Replicator, Surroundings, Typist, Verdict,
     survey, writers_of,
 };
-use crate::node::store::history::History;
+use crate::node::store::provenance::Provenance;
 use crate::node::store::{Clock, Committed, ManualClock, StoreError, WriteReceipt};
 use crate::protocol::accounts::UnconfirmedNode;
 use crate::protocol::fact::{Author, Change, Fact};
@@ -99,7 +99,7 @@ pub struct AccountProcess {
     pub has_facts: bool,
     pub readiness: Readiness,
     /// What the node tells other nodes about its readiness.
-    pub standing: Standing,
+    pub state: PeerState,
 }
 
 impl FactWrites {
@@ -191,7 +191,7 @@ impl AccountProcess {
         origin: Origin,
         nodes: KnownNodes,
         clock: Arc<ManualClock>,
-        history: History,
+        provenance: Provenance,
     ) -> AccountProcess {
         let store = Arc::new(AccountStore::new(stored));
         AccountProcess {
@@ -208,41 +208,41 @@ impl AccountProcess {
             beat_timer: BeatTimer::default(),
             next_tick: Moment::ZERO,
             has_news: false,
-            readiness: Readiness::new(history),
-            standing: match history {
-                History::Own => Standing::Restarted,
-                History::New => Standing::New,
-                History::Restored | History::FromRestored => Standing::Restored,
+            readiness: Readiness::new(provenance),
+            state: match provenance {
+                Provenance::Own => PeerState::Restarted,
+                Provenance::New => PeerState::New,
+                Provenance::Restored | Provenance::FromRestored => PeerState::Restored,
             },
         }
     }
 
     /// Allows sign-ins once this node, which is called `name`, knows enough. `search` is what it has found by dialing, and
-    /// `standings` are the answers of the linked nodes.
+    /// `peer_states` are the answers of the linked nodes.
     pub fn catch_up(
         &mut self,
         name: &str,
         uptime: Moment,
         search: PeerSearch,
-        standings: &[Standing],
+        peer_states: &[PeerState],
     ) {
         let facts = self.store.held();
         let mut names = KnownNames {
-            history: self.readiness.history,
+            provenance: self.readiness.provenance,
             ..KnownNames::default()
         };
-        if names.history != History::Own {
+        if names.provenance != Provenance::Own {
             names.named = writers_of(&facts).filter(|other| other != name).collect();
         }
         let around = Surroundings {
             search: Some(search),
-            ..survey(&self.peers, &facts, standings, &names)
+            ..survey(&self.peers, &facts, peer_states, &names)
         };
         match self.readiness.judge(uptime, &around) {
             Verdict::Wait(_) => return,
             Verdict::Unconfirmed => {}
             Verdict::Ready => {
-                (self.readiness.history, self.standing) = (History::Own, Standing::Ready)
+                (self.readiness.provenance, self.state) = (Provenance::Own, PeerState::Ready)
             }
         }
         self.store.set_current();

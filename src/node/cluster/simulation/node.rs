@@ -12,7 +12,7 @@ use super::accounts::{AccountOutput, AccountProcess};
 use crate::node::clock::{Discipline, OWN_LOG_AHEAD_US};
 use crate::node::cluster::common::known_nodes::KnownNodes;
 use crate::node::cluster::replication::{Effect, LinkId, Moment, Replication};
-use crate::node::store::history::History;
+use crate::node::store::provenance::Provenance;
 use crate::node::store::simulated::{SimulatedDisk, SimulatedStore};
 use crate::node::store::{
     Clock, Committed, Ingested, ManualClock, NewEvent, StoreError, WriteReceipt,
@@ -87,7 +87,7 @@ pub struct Node {
     /// The list of known nodes, kept across restarts of this node's process.
     known_nodes: KnownNodes,
     /// Where the log comes from, as the data folder records it.
-    history: History,
+    provenance: Provenance,
 }
 
 /// Longest time that a starting node waits for the other nodes' clocks; the same as in `node/start.rs`.
@@ -112,7 +112,7 @@ impl Node {
             process: None,
             is_old: false,
             known_nodes: KnownNodes::default(),
-            history: History::Own,
+            provenance: Provenance::Own,
         }
     }
 
@@ -133,7 +133,7 @@ impl Node {
                 store.origin(),
                 nodes,
                 self.clock.clone(),
-                self.history,
+                self.provenance,
             )
         });
         self.process = Some(Process {
@@ -155,13 +155,13 @@ impl Node {
         let process = self.process.take();
         if let Some(accounts) = process.and_then(|process| process.accounts) {
             self.known_nodes = accounts.look_at_nodes(std::mem::take);
-            self.history = accounts.readiness.history;
+            self.provenance = accounts.readiness.provenance;
         }
     }
 
     /// Leaves the stopped node as `chat restore` does: it knows that its log is restored, and remembers no other node.
     pub fn mark_restored(&mut self) {
-        (self.history, self.known_nodes) = (History::Restored, KnownNodes::default());
+        (self.provenance, self.known_nodes) = (Provenance::Restored, KnownNodes::default());
     }
 
     /// Installs the new version, which can store account facts. Like a real node after an upgrade, this node assumes at

@@ -1,17 +1,50 @@
-//! Rewrites stored facts: erases spent password hashes, and gives the rows of earlier versions today's form.
+//! Stores the facts of other nodes, erases spent password hashes, and gives the rows of earlier versions today's form.
 
 use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Duration;
 
 use crate::node::shared::Shared;
-use crate::protocol::Uid;
+use crate::node::store::StoreError;
 use crate::protocol::fact::{Change, Fact};
+use crate::protocol::{Ts, Uid};
 
 /// Time between two searches for hashes that have become useless with time, or that the disk could not erase.
 const TIDY_INTERVAL: Duration = Duration::from_secs(600);
 
+/// Time between two checks for facts that have arrived and are not stored.
+const UNSTORED_INTERVAL: Duration = Duration::from_secs(1);
+
 impl Shared {
+    /// Stores and applies other nodes' facts, with those that have arrived earlier. Returns whether any was new.
+    pub(crate) async fn take_facts(&self, facts: Vec<Arc<Fact>>) -> Result<bool, StoreError> {
+        let new = self.accounts.take(&self.store, facts).await?;
+        if !new.is_empty() {
+            self.apply_facts(&new);
+            self.replicator().soft_changed();
+            self.erase_replaced_hashes(&new).await;
+        }
+        Ok(!new.is_empty())
+    }
+
+    /// Takes the first parts of a long list of facts if the rest does not come, and a repair that the disk has refused.
+    /// Runs until the node stops.
+    pub(crate) async fn take_left_facts_regularly(&self) {
+        let mut waiting_before = 0;
+        let pause = || {
+            self.stop
+                .run_until_cancelled(tokio::time::sleep(UNSTORED_INTERVAL))
+        };
+        while pause().await.is_some() {
+            let waiting = self.accounts.unstored().len();
+            let is_stalled = waiting > 0 && waiting == waiting_before;
+            if is_stalled && let Err(error) = self.take_facts(Vec::new()).await {
+                tracing::debug!(%error, "cannot store the facts of a peer yet");
+            }
+            waiting_before = waiting;
+        }
+    }
+
     /// Erases the password hashes that these new facts have made useless.
     pub(crate) async fn erase_replaced_hashes(&self, facts: &[Arc<Fact>]) {
         let changes = facts.iter().flat_map(|fact| &fact.changes);
@@ -21,7 +54,9 @@ impl Shared {
         });
         let users: HashSet<Uid> = users.collect();
         if !users.is_empty() {
-            self.erase_spent_hashes(Some(Vec::from_iter(users))).await;
+            // These facts may be only a part of what the other nodes have.
+            self.erase_spent_hashes(Some(Vec::from_iter(users)), false)
+                .await;
         }
     }
 
@@ -31,15 +66,17 @@ impl Shared {
             if let Err(error) = self.accounts.upgrade_rows(&self.store).await {
                 tracing::warn!(%error, "cannot give the stored decisions their checksums yet");
             }
-            // A removed person may have been let in again while this node was down.
             self.confirmed().await;
-            self.erase_spent_hashes(None).await;
+            let missing = self.replicator().nodes_missing_facts(&self.accounts.held());
+            self.erase_spent_hashes(None, self.may_expire() && missing.is_empty())
+                .await;
             tokio::time::sleep(TIDY_INTERVAL).await;
         }
     }
 
-    async fn erase_spent_hashes(&self, users: Option<Vec<Uid>>) {
-        let (store, now) = (&self.store, self.now());
+    /// Without `has_all_facts`, keeps the hashes that only time makes useless: a missing fact may bring them back.
+    async fn erase_spent_hashes(&self, users: Option<Vec<Uid>>, has_all_facts: bool) {
+        let (store, now) = (&self.store, if has_all_facts { self.now() } else { Ts(0) });
         if let Err(error) = self.accounts.erase_spent_hashes(store, users, now).await {
             tracing::warn!(%error, "cannot erase former password hashes yet");
         }

@@ -20,7 +20,7 @@ use super::checksum::{self, BLOCK_BYTES, Checksum};
 use super::damage::WAY_OUT;
 pub(crate) use super::data_folder::LOG_FILE;
 use super::data_folder::{self, HEADER_BYTES, database_size};
-use super::history::FolderRecord;
+use super::provenance::FolderRecord;
 use crate::node::store::error::StoreError;
 use crate::node::store::reading::reader::Reader;
 use crate::node::store::tables::schema;

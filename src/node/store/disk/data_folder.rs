@@ -6,6 +6,8 @@ use std::io::Read;
 use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
+use rusqlite::{Connection, ErrorCode, OpenFlags};
+
 use crate::node::store::error::StoreError;
 use crate::node::store::tables::schema;
 
@@ -117,8 +119,10 @@ fn check_length(dir: &Path, log: &File) -> Result<(), StoreError> {
     let is_cut = match <[u8; HEADER_BYTES]>::try_from(header) {
         Err(_) => true,
         // The pages that the file lacks may be in the write-ahead log. The first page alone holds no table.
-        Ok(header) => database_size(&header)
-            .is_some_and(|size| !has_wal && (bytes < size.bytes() || size.pages <= 1)),
+        Ok(header) => database_size(&header).is_some_and(|size| match has_wal {
+            true => bytes < size.bytes() && !has_all_pages(&dir.join(LOG_FILE)),
+            false => bytes < size.bytes() || size.pages <= 1,
+        }),
     };
     match (is_cut, bytes) {
         (false, _) => Ok(()),
@@ -126,6 +130,19 @@ fn check_length(dir: &Path, log: &File) -> Result<(), StoreError> {
         (true, _) => Err(StoreError::Damaged(format!(
             "{LOG_FILE} was cut short at {bytes} bytes"
         ))),
+    }
+}
+
+/// Reads the whole log, with its write-ahead log, and changes neither.
+fn has_all_pages(log: &Path) -> bool {
+    let checked =
+        Connection::open_with_flags(log, OpenFlags::SQLITE_OPEN_READ_ONLY).and_then(|conn| {
+            conn.query_row("PRAGMA quick_check(1)", [], |row| row.get::<_, String>(0))
+        });
+    match checked {
+        Ok(verdict) => verdict == "ok",
+        // Other errors, such as a full disk, say nothing about the log.
+        Err(error) => error.sqlite_error_code() != Some(ErrorCode::DatabaseCorrupt),
     }
 }
 

@@ -5,6 +5,6 @@ mod checksum;
 pub(crate) mod damage;
 pub(super) mod data_folder;
 pub(super) mod high_water_mark;
-pub(crate) mod history;
 pub(super) mod origin;
+pub(crate) mod provenance;
 pub(super) mod wal;

@@ -244,3 +244,33 @@ async fn a_store_can_begin_a_new_origin_if_its_own_log_is_behind() {
     assert_eq!((placed.place.origin, placed.place.seq), (origin, 1));
     assert_eq!(node.texts(), ["one", "one", "two"]);
 }
+
+#[tokio::test]
+async fn a_log_that_was_cut_after_a_crash_is_refused() {
+    let mut node = TestStore::start("n1");
+    let long = |number: usize| {
+        new_event(
+            ALICE,
+            &number.to_string(),
+            message_body(&"long ".repeat(500)),
+        )
+    };
+    node.store
+        .submit_all((0..200).map(long).collect())
+        .await
+        .unwrap();
+    node = node.restart("n1").await;
+    node.send("only in the write-ahead log").await;
+    let crashed = tempfile::tempdir().unwrap();
+    for (name, share) in [("log.sqlite3", 2), ("log.sqlite3-wal", 1)] {
+        let bytes = std::fs::read(node.dir.path().join(name)).unwrap();
+        std::fs::write(crashed.path().join(name), &bytes[..bytes.len() / share]).unwrap();
+    }
+    let opened = Store::open(
+        crashed.path(),
+        node.marks_dir.path(),
+        "n1",
+        node.clock.clone(),
+    );
+    assert!(matches!(opened, Err(StoreError::Damaged(why)) if why.contains("cut short")));
+}

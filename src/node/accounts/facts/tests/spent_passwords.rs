@@ -66,16 +66,10 @@ fn a_password_stays_for_a_week_after_a_reset_that_may_turn_out_void() {
 }
 
 #[test]
-fn the_password_of_a_removed_person_leaves_after_a_month_and_the_name_stays_reserved() {
+fn the_password_of_a_removed_person_stays_because_the_removal_can_be_undone() {
     let mut cluster = Cluster::with_people(1);
     cluster.by(0, "anna", removed("bob", true));
-    assert_eq!(cluster.bobs_hashes_after(29), ["hash of bob"]);
-    assert!(cluster.bobs_hashes_after(2).is_empty());
-    cluster.by(0, "anna", removed("bob", false));
-    let holder = cluster
-        .accounts(0)
-        .holder(&UserName::parse("bob").unwrap().key());
-    assert_eq!(holder, Some(&uid("bob")));
+    assert_eq!(cluster.bobs_hashes_after(400), ["hash of bob"]);
 }
 
 #[test]

@@ -3,20 +3,20 @@
 
 use super::World;
 use crate::node::cluster::simulation::accounts::AccountProcess;
-use crate::node::replicator::{PeerSearch, Standing};
+use crate::node::replicator::{PeerSearch, PeerState};
 use crate::protocol::VersionVector;
 
 impl World {
     pub(super) fn catch_up(&mut self, node: usize) {
         let own = self.accounts_of(node);
-        let Some(own) = own.filter(|own| own.standing != Standing::Ready) else {
+        let Some(own) = own.filter(|own| own.state != PeerState::Ready) else {
             return;
         };
         let mut search = PeerSearch {
             is_told: true,
             ..PeerSearch::default()
         };
-        let (mut standings, mut is_alone) = (Vec::new(), true);
+        let (mut peer_states, mut is_alone) = (Vec::new(), true);
         for (other, peer) in self.nodes.iter().enumerate() {
             // A frozen process still accepts connections.
             let in_reach = other != node && self.network.is_connected(node, other);
@@ -28,14 +28,14 @@ impl World {
                 search.silent.push(peer.name.clone());
             } else if !self.frozen[other] {
                 let accounts = process.accounts.as_ref();
-                standings.push(accounts.map_or(Standing::Ready, |accounts| accounts.standing));
+                peer_states.push(accounts.map_or(PeerState::Ready, |accounts| accounts.state));
             }
         }
         let (name, now) = (self.nodes[node].name.clone(), self.now);
         if let Some(process) = &mut self.nodes[node].process {
             let uptime = process.uptime(now);
             if let Some(own) = &mut process.accounts {
-                own.catch_up(&name, uptime, search, &standings);
+                own.catch_up(&name, uptime, search, &peer_states);
             }
         }
         self.check_restored(node, is_alone);

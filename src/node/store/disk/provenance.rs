@@ -14,7 +14,7 @@ use super::data_folder::LOG_FILE;
 use crate::node::store::error::StoreError;
 
 /// The name of the record's file in the data folder.
-pub(crate) const HISTORY_FILE: &str = "history.json";
+pub(crate) const PROVENANCE_FILE: &str = "provenance.json";
 
 /// Files that show that a node has run in a folder without a record, as nodes up to version 0.2.0 leave it.
 const SIGNS_OF_USE: [&str; 3] = ["search.sqlite3", "nodes.json", "peers.json"];
@@ -22,7 +22,7 @@ const SIGNS_OF_USE: [&str; 3] = ["search.sqlite3", "nodes.json", "peers.json"];
 /// Where a log comes from. All but `Own` may lack decisions that the node or its peers have confirmed long ago.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub(crate) enum History {
+pub(crate) enum Provenance {
     /// The node has begun with an empty log.
     New,
     /// The log comes from a backup, or its file is a copy.
@@ -46,10 +46,13 @@ pub(crate) enum Content {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct FolderRecord {
-    pub(crate) history: History,
+    pub(crate) provenance: Provenance,
     pub(crate) content: Content,
     /// True once the node has had a link to another one.
     pub(crate) has_met_others: bool,
+    /// True from the loss of a log until the node has the decisions of another one. It must not begin a new chat.
+    #[serde(default)]
+    pub(crate) has_lost_log: bool,
     /// The other nodes at the time of the backup.
     pub(crate) others: BTreeSet<String>,
     /// The nodes of which the operator has said, since the restore, that they are gone.
@@ -61,7 +64,7 @@ pub(crate) struct FolderRecord {
 impl FolderRecord {
     pub(super) fn restored(others: BTreeSet<String>) -> FolderRecord {
         FolderRecord {
-            history: History::Restored,
+            provenance: Provenance::Restored,
             others,
             ..FolderRecord::default()
         }
@@ -73,8 +76,8 @@ impl FolderRecord {
     /// `Damaged`, if the log is gone and no other node can replace it.
     pub(crate) fn load(folder: &Path, joins: bool) -> Result<FolderRecord, StoreError> {
         let has_log = folder.join(LOG_FILE).exists();
-        let was_used = SIGNS_OF_USE.iter().any(|name| folder.join(name).exists());
-        let mut record = match fs::read(folder.join(HISTORY_FILE)) {
+        let was_used = SIGNS_OF_USE.iter().any(|name| folder.join(name).is_file());
+        let mut record = match fs::read(folder.join(PROVENANCE_FILE)) {
             // A record that cannot be read may have said that the log is restored.
             Ok(json) => serde_json::from_slice(&json)
                 .unwrap_or_else(|_| FolderRecord::restored(BTreeSet::new())),
@@ -83,10 +86,10 @@ impl FolderRecord {
             Err(_) => FolderRecord::default(),
         };
         if !has_log {
-            if record.content > Content::Nothing || record.history == History::Restored {
+            if record.content > Content::Nothing || record.provenance == Provenance::Restored {
                 record.start_over(joins, format!("{LOG_FILE} is missing"))?;
             }
-            record.history = History::New;
+            record.provenance = Provenance::New;
         }
         Ok(record)
     }
@@ -110,14 +113,14 @@ impl FolderRecord {
                 Content::Events | Content::Facts => "its decisions about people",
             };
             self.start_over(joins, format!("{LOG_FILE} has lost {lost}"))?;
-        } else if self.history == History::Own && is_copy {
-            self.history = History::Restored;
+        } else if self.provenance == Provenance::Own && is_copy {
+            self.provenance = Provenance::Restored;
         }
-        if self.history == History::Restored
+        if self.provenance == Provenance::Restored
             && content == Content::Nothing
             && self.others.is_empty()
         {
-            self.history = History::New;
+            self.provenance = Provenance::New;
         }
         (self.content, self.log_file) = (content, Some(file));
         if *self == before {
@@ -125,7 +128,7 @@ impl FolderRecord {
         }
         match self.save(folder) {
             // The node also starts on a full disk, unless it would then forget that it is behind.
-            Err(error) if self.history != History::Own => {
+            Err(error) if self.provenance != Provenance::Own => {
                 Err(StoreError::not_writable(folder)(error))
             }
             Ok(()) | Err(_) => Ok(()),
@@ -137,19 +140,20 @@ impl FolderRecord {
         if !joins && !self.has_met_others {
             return Err(StoreError::Damaged(reason));
         }
-        (self.history, self.content) = (History::New, Content::Nothing);
+        (self.provenance, self.content) = (Provenance::New, Content::Nothing);
+        self.has_lost_log = true;
         Ok(())
     }
 
     /// Writes a new file and then renames it, so that a crash leaves either the old record or the new.
     pub(crate) fn save(&self, folder: &Path) -> io::Result<()> {
-        let draft = folder.join(format!("{HISTORY_FILE}.new"));
+        let draft = folder.join(format!("{PROVENANCE_FILE}.new"));
         let mut options = OpenOptions::new();
         options.write(true).create(true).truncate(true).mode(0o600);
         let mut file = options.open(&draft)?;
         file.write_all(&serde_json::to_vec(self)?)?;
         file.sync_all()?;
-        fs::rename(&draft, folder.join(HISTORY_FILE))?;
+        fs::rename(&draft, folder.join(PROVENANCE_FILE))?;
         File::open(folder)?.sync_all()
     }
 }
@@ -179,14 +183,14 @@ mod tests {
         Ok(record)
     }
 
-    fn history(folder: &Path, content: Content) -> History {
-        start(folder, content, false).unwrap().history
+    fn provenance(folder: &Path, content: Content) -> Provenance {
+        start(folder, content, false).unwrap().provenance
     }
 
     fn folder_with_facts() -> tempfile::TempDir {
         let folder = tempfile::tempdir().unwrap();
         let mut record = start(folder.path(), Content::Nothing, false).unwrap();
-        (record.history, record.content) = (History::Own, Content::Facts);
+        (record.provenance, record.content) = (Provenance::Own, Content::Facts);
         record.save(folder.path()).unwrap();
         folder
     }
@@ -194,22 +198,22 @@ mod tests {
     #[test]
     fn a_new_node_that_has_fetched_a_part_is_still_new_after_a_restart() {
         let folder = tempfile::tempdir().unwrap();
-        assert_eq!(history(folder.path(), Content::Nothing), History::New);
-        assert_eq!(history(folder.path(), Content::Facts), History::New);
+        assert_eq!(provenance(folder.path(), Content::Nothing), Provenance::New);
+        assert_eq!(provenance(folder.path(), Content::Facts), Provenance::New);
     }
 
     #[test]
     fn a_log_without_a_record_is_restored_unless_a_node_has_run_beside_it() {
         for (files, expected) in [
-            (&[LOG_FILE][..], History::Restored),
-            (&[LOG_FILE, "search.sqlite3"], History::Own),
+            (&[LOG_FILE][..], Provenance::Restored),
+            (&[LOG_FILE, "search.sqlite3"], Provenance::Own),
         ] {
             let folder = tempfile::tempdir().unwrap();
             for name in files {
                 fs::write(folder.path().join(name), "data").unwrap();
             }
             for _ in 0..2 {
-                assert_eq!(history(folder.path(), Content::Facts), expected);
+                assert_eq!(provenance(folder.path(), Content::Facts), expected);
             }
         }
     }
@@ -217,11 +221,14 @@ mod tests {
     #[test]
     fn a_copy_of_the_log_counts_as_restored() {
         let folder = folder_with_facts();
-        assert_eq!(history(folder.path(), Content::Facts), History::Own);
+        assert_eq!(provenance(folder.path(), Content::Facts), Provenance::Own);
         let (log, copy) = (folder.path().join(LOG_FILE), folder.path().join("copy"));
         fs::copy(&log, &copy).unwrap();
         fs::rename(&copy, &log).unwrap();
-        assert_eq!(history(folder.path(), Content::Facts), History::Restored);
+        assert_eq!(
+            provenance(folder.path(), Content::Facts),
+            Provenance::Restored
+        );
     }
 
     #[test]
@@ -236,7 +243,7 @@ mod tests {
                 assert!(matches!(alone, Err(StoreError::Damaged(_))), "{alone:?}");
             }
             let joining = start(folder.path(), Content::Nothing, true);
-            assert_eq!(joining.unwrap().history, History::New);
+            assert_eq!(joining.unwrap().provenance, Provenance::New);
         }
     }
 }
