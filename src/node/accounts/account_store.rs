@@ -277,6 +277,33 @@ impl AccountStore {
         changes: Vec<Change>,
     ) -> Result<Arc<Fact>, DecideError> {
         let _writing = self.writing.lock().await;
+        self.decide_locked(store, now, by, why, changes).await
+    }
+
+    /// Like [`AccountStore::decide`], but stores nothing and returns `None` if any account has changed since `revision`.
+    pub(crate) async fn decide_unless_changed(
+        &self,
+        store: &impl FactLog,
+        (now, revision): (Ts, u64),
+        why: &str,
+        changes: Vec<Change>,
+    ) -> Result<Option<Arc<Fact>>, DecideError> {
+        let _writing = self.writing.lock().await;
+        if self.revision() != revision {
+            return Ok(None);
+        }
+        let decided = self.decide_locked(store, now, Author::Machine, why, changes);
+        decided.await.map(Some)
+    }
+
+    async fn decide_locked(
+        &self,
+        store: &impl FactLog,
+        now: Ts,
+        by: Author,
+        why: &str,
+        changes: Vec<Change>,
+    ) -> Result<Arc<Fact>, DecideError> {
         if self.is_damaged() {
             return Err(StoreError::Damaged(DAMAGED_FACTS.to_owned()).into());
         }

@@ -6,7 +6,7 @@ use super::facts::{Accounts, Facts};
 use crate::protocol::fact::{Author, Change, Fact, RoomRole};
 use crate::protocol::limits::{
     ALL_GUESTS_DECISIONS_PER_DAY, DELETIONS_PER_DAY, GUEST_DECISIONS_PER_DAY,
-    MEMBER_DECISIONS_PER_DAY, RENAMES_PER_DAY,
+    MEMBER_DECISIONS_PER_DAY, PASSWORD_CHANGES_PER_DAY, RENAMES_PER_DAY,
 };
 use crate::protocol::{ErrorCode, Refusal, Ts, Uid};
 
@@ -17,6 +17,7 @@ const DAY_US: i64 = 24 * 3600 * 1_000_000;
 enum Limit {
     Deletions,
     Renames,
+    PasswordChanges,
     Decisions,
 }
 
@@ -53,6 +54,9 @@ pub(in crate::node) fn check(
     let (max, what) = match limit {
         Limit::Deletions => (DELETIONS_PER_DAY, "deletions of others' messages"),
         Limit::Renames => (RENAMES_PER_DAY, "new names"),
+        // A guest's first password makes a member, and has a limit for each address.
+        Limit::PasswordChanges if is_guest => return Ok(()),
+        Limit::PasswordChanges => (PASSWORD_CHANGES_PER_DAY, "new passwords"),
         Limit::Decisions if is_guest => (GUEST_DECISIONS_PER_DAY, "changes by a guest"),
         Limit::Decisions => (MEMBER_DECISIONS_PER_DAY, "changes by one person"),
     };
@@ -100,8 +104,18 @@ fn check_count(
 }
 
 fn limit_of(changes: &[Change]) -> Option<Limit> {
+    let is_password_change = |change: &Change| {
+        matches!(
+            change,
+            Change::Password {
+                replaces_lost_on: None,
+                ..
+            }
+        )
+    };
     match changes {
         _ if changes.iter().any(is_unlimited) => None,
+        _ if changes.iter().any(is_password_change) => Some(Limit::PasswordChanges),
         [Change::MessageDeleted { .. }] => Some(Limit::Deletions),
         [Change::Name { .. }] => Some(Limit::Renames),
         _ => Some(Limit::Decisions),
@@ -117,10 +131,6 @@ fn is_unlimited(change: &Change) -> bool {
             role: RoomRole::None,
             ..
         } | Change::App { token: None, .. }
-            | Change::Password {
-                replaces_lost_on: None,
-                ..
-            }
             | Change::PasswordUndone { .. }
             | Change::DeviceSignedOut { .. }
             | Change::OtherDevicesSignedOut { .. }
@@ -232,6 +242,15 @@ mod tests {
         assert_eq!(check_at(1, &all[1..], "gus", &add), Ok(()));
         assert!(check_at(1, &all, "gus", &add).is_err());
         assert_eq!(check_at(1, &all, "alice", &add), Ok(()));
+    }
+
+    #[test]
+    fn changes_of_a_password_have_a_limit_of_their_own() {
+        let others = vec![fact("alice", &role(RoomRole::Member)); MEMBER_DECISIONS_PER_DAY];
+        assert!(check_at(1, &others, "alice", &password()).is_ok());
+        let changes = vec![fact("alice", &password()); PASSWORD_CHANGES_PER_DAY];
+        assert!(check_at(1, &changes[1..], "alice", &password()).is_ok());
+        assert!(check_at(1, &changes, "alice", &password()).is_err());
     }
 
     #[test]

@@ -48,8 +48,8 @@ pub(crate) fn handle_skipped(session: &mut NodeSession, refusal: Refusal) -> Han
 
 /// Handles a request that is already parsed.
 pub(crate) fn handle_request(session: &mut NodeSession, request: Request) -> Handling {
-    let is_urgent = takes_access_away(&request.frame);
-    if let Err(refused) = admit(session, &request.re, &request.frame.rule(), is_urgent) {
+    let revokes = takes_access_away(&request.frame);
+    if let Err(refused) = admit(session, &request.re, &request.frame.rule(), revokes) {
         return refused;
     }
     let handling = super::handle(session, request);
@@ -102,7 +102,7 @@ fn admit(
     session: &mut NodeSession,
     re: &Option<Re>,
     rule: &Rule<'_>,
-    is_urgent: bool,
+    revokes: bool,
 ) -> Result<(), Handling> {
     let kind = match rule.rate {
         Rate::Write => Kind::Message,
@@ -110,7 +110,7 @@ fn admit(
     };
     let checked = match session.check_limit(kind) {
         Verdict::Pass => check_rights(session, rule),
-        Verdict::Refuse(_) if is_urgent => check_rights(session, rule),
+        Verdict::Refuse(_) if revokes => check_rights(session, rule),
         Verdict::Refuse(refusal) => Err(refusal),
         Verdict::Flood => return Err(end_flood(session)),
     };

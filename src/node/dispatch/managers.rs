@@ -10,7 +10,7 @@ use crate::node::accounts::facts::{Accounts, DeviceSignIn, PrivateRoomMember};
 use crate::node::accounts::tokens::TOKEN_VALID_US;
 use crate::node::online::people::People;
 use crate::node::shared::Shared;
-use crate::protocol::fact::{Author, Change, RoomRole};
+use crate::protocol::fact::{Change, RoomRole};
 use crate::protocol::{RoomName, Ts, Uid};
 
 /// For this many seconds after its start, a node may not have heard yet when the other nodes last saw a guest.
@@ -22,12 +22,20 @@ const WHY: &str = "no manager can get in";
 /// If no manager of this room can get in, appoints the member who has been there longest and can. Does nothing for an
 /// open room.
 pub(super) async fn appoint_manager(shared: &Shared, room: &RoomName) {
-    let Some(change) = appointment(shared, room) else {
-        return;
-    };
-    // The request that has led here is complete without this fact, and the room's next visitor tries again.
-    if let Err(refusal) = shared.decide(Author::Machine, WHY, vec![change]).await {
-        tracing::warn!(error = %refusal.message, "cannot appoint a manager of a private room");
+    loop {
+        let revision = shared.accounts.revision();
+        let Some(change) = appointment(shared, room) else {
+            return;
+        };
+        // The chosen member may leave meanwhile, and the appointment would bring them back.
+        match shared.decide_unless_changed(revision, WHY, change).await {
+            Ok(false) => {}
+            Ok(true) => return,
+            // The request that has led here is complete without this fact, and the room's next visitor tries again.
+            Err(refusal) => {
+                return tracing::warn!(error = %refusal.message, "cannot appoint a manager of a private room");
+            }
+        }
     }
 }
 

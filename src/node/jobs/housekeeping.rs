@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 use tokio::time::MissedTickBehavior;
 
 use crate::node::online::presence::Notice;
+use crate::node::rooms::ChannelKey;
 use crate::node::shared::Shared;
 use crate::spawn::SpawnBoxed;
 
@@ -79,6 +80,7 @@ pub async fn run(shared: Arc<Shared>) {
 /// the last-seen time of online users.
 fn update_people(shared: &Arc<Shared>, seen: bool) {
     let (now, steady) = (shared.now(), shared.steady());
+    let channels = if seen { shared.hub.keys() } else { Vec::new() };
     let records = shared.change_people(|people| {
         let mut notices: Vec<Notice> = people.presence.tick(steady);
         let mut records = people.names.settle(&people.presence, now);
@@ -88,6 +90,12 @@ fn update_people(shared: &Arc<Shared>, seen: bool) {
         }
         if seen {
             records.extend(people.names.seen(&people.presence, now));
+        }
+        // Every session reads its user's channel, also one that is not among the online users.
+        for channel in &channels {
+            if let ChannelKey::Personal(uid) = channel {
+                records.extend(people.names.renew_brief(uid, now));
+            }
         }
         (records, notices)
     });

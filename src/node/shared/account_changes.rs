@@ -95,6 +95,31 @@ impl Shared {
             .look(|accounts| daily_limits::check(&all, accounts, uid, now, changes))
     }
 
+    /// Stores a decision of the node itself, which follows from the accounts at `revision`. Returns false and does nothing
+    /// if they have changed since.
+    pub(crate) async fn decide_unless_changed(
+        &self,
+        revision: u64,
+        why: &'static str,
+        change: Change,
+    ) -> Result<bool, Refusal> {
+        let stopping = || Refusal::new(ErrorCode::Unavailable, "the node is stopping");
+        let shared = self.to_arc().ok_or_else(stopping)?;
+        let deciding = self.tasks.spawn_boxed(async move {
+            let (store, when) = (&shared.store, (shared.now(), revision));
+            let made = shared
+                .accounts
+                .decide_unless_changed(store, when, why, vec![change]);
+            let Some(fact) = made.await.map_err(refusal)? else {
+                return Ok(false);
+            };
+            shared.apply_facts(&[fact]);
+            shared.replicator().soft_changed();
+            Ok(true)
+        });
+        deciding.await.unwrap_or_else(|_| Err(stopping()))
+    }
+
     /// Applies new facts to this node's user names and sessions. The facts are already on disk.
     pub fn apply_facts(&self, facts: &[Arc<Fact>]) {
         let changes = facts.iter().flat_map(|fact| &fact.changes);

@@ -14,6 +14,7 @@
 
 mod conflicts;
 mod former_users;
+mod long_brief_sessions;
 mod reserved_names;
 #[cfg(test)]
 mod tests;

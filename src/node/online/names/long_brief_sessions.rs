@@ -1,0 +1,47 @@
+//! Brief sessions that stay open for weeks, such as that of `chat tail --follow`.
+
+use super::Names;
+use crate::protocol::presence::UserRecord;
+use crate::protocol::{Ts, Uid};
+
+/// The last-seen time of such a session's user is renewed when it is this many microseconds old: a day.
+const RENEWED_AFTER_US: i64 = 24 * 3600 * 1_000_000;
+
+impl Names {
+    /// Keeps the token of a user with an open brief session from expiring. Returns the record that the caller must store.
+    pub(crate) fn renew_brief(&mut self, uid: &Uid, now: Ts) -> Option<UserRecord> {
+        let last_seen = self.brief_last_seen(uid, now);
+        let known = self.users.get_mut(uid)?;
+        if last_seen.0 - known.record.last_seen.0 < RENEWED_AFTER_US {
+            return None;
+        }
+        (known.record.last_seen, known.last_seen_stored) = (last_seen, last_seen);
+        Some(known.record.clone())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::node::online::names::Stay;
+    use crate::node::online::presence::Presence;
+    use crate::protocol::UserName;
+
+    #[test]
+    fn a_session_that_stays_open_is_seen_again_each_day_and_reserves_no_name() {
+        let (mut names, presence) = (Names::default(), Presence::new("n1", 1));
+        let [logger, other] = ["logger", "other"].map(|uid| Uid::parse(uid).unwrap());
+        let name = UserName::parse("logger").unwrap();
+        let day = |day: i64| Ts((100 + day) * RENEWED_AFTER_US);
+        let first = names
+            .claim(&logger, &name, Stay::Brief, &presence, day(0))
+            .unwrap();
+        assert_eq!(names.renew_brief(&logger, Ts(day(1).0 - 1)), None);
+        let renewed = names.renew_brief(&logger, day(29)).unwrap();
+        assert_eq!(
+            renewed.last_seen.0 - first.last_seen.0,
+            29 * RENEWED_AFTER_US
+        );
+        assert!(names.check_free(&other, &name, &presence, day(29)).is_ok());
+    }
+}
