@@ -7,7 +7,6 @@ use std::time::{Duration, Instant};
 use tokio::time::sleep;
 
 use crate::node::shared::Shared;
-use crate::node::store::pause_after_wipe;
 
 /// Time between two searches for work of which no commit tells, such as late messages of an erased person.
 const SWEEP_INTERVAL: Duration = Duration::from_secs(60);
@@ -51,7 +50,7 @@ async fn erase_regularly(shared: &Shared) {
             tracing::warn!(%error, "cannot erase deleted texts; trying again");
         }
         has_failed = erased.is_err();
-        sleep(began.elapsed() * REST_FACTOR).await;
+        sleep((began.elapsed() * REST_FACTOR).min(RETRY_AFTER)).await;
         if erased.is_ok_and(|more| more) {
             continue;
         }
@@ -84,8 +83,8 @@ async fn more_people_erased(shared: &Shared, mut revision: u64) {
 async fn wipe_regularly(shared: &Shared) {
     loop {
         match shared.store.wipe().await {
-            Ok(took) => {
-                tokio::join!(sleep(pause_after_wipe(took)), shared.store.wiping_wanted());
+            Ok(pause) => {
+                tokio::join!(sleep(pause), shared.store.wiping_wanted());
                 sleep(WIPE_DELAY).await;
             }
             Err(error) => {

@@ -67,7 +67,6 @@ pub use self::writing::{by_hand, clock};
 pub use crate::deprecated_aliases::node::store::*;
 pub use crate::deprecated_aliases::shared_type_names::store::*;
 pub use disk::high_water_mark::MARKS;
-pub(crate) use erasing::pause_after_wipe;
 pub use error::StoreError;
 pub use reading::current_message::message_bytes;
 pub use reading::missed_messages::SincePage;

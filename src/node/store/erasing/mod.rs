@@ -26,8 +26,8 @@ use super::{Committed, Store, StoreError};
 use crate::lock::lock;
 use crate::protocol::{Body, Uid};
 
-/// A wipe takes time in proportion to the file. The pause before the next one is this many times as long.
-const WIPE_REST_FACTOR: u32 = 30;
+/// A wipe takes time in proportion to the file, so the pause before the next one is a second for each so many bytes.
+const WIPED_BYTES_PER_S: u64 = 1024 * 1024;
 
 /// The longest pause. With the time for two wipes, an erased text has left the files within ten minutes.
 const WIPE_PAUSE_MAX: Duration = Duration::from_secs(7 * 60);
@@ -66,9 +66,11 @@ impl Store {
     }
 }
 
-/// Returns how long to wait after a wipe that took this long.
-pub(crate) fn pause_after_wipe(took: Duration) -> Duration {
-    (took * WIPE_REST_FACTOR).min(WIPE_PAUSE_MAX)
+/// Returns how long to wait after a wipe of the connection's file.
+pub(super) fn pause_after_wipe(conn: &Connection) -> Result<Duration, StoreError> {
+    let number = |name| conn.pragma_query_value(None, name, |row| row.get::<_, u32>(0));
+    let bytes = u64::from(number("page_count")?) * u64::from(number("page_size")?);
+    Ok(Duration::from_millis(1000 * bytes / WIPED_BYTES_PER_S).min(WIPE_PAUSE_MAX))
 }
 
 /// Returns whether the event may have made a text obsolete, or has brought one that is obsolete already.

@@ -6,11 +6,11 @@
 //! looks for such pages, and the writer cleans them in short transactions.
 
 use std::ops::Range;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use rusqlite::{Connection, OptionalExtension};
 
-use super::{meta_number, set_meta_number};
+use super::{meta_number, pause_after_wipe, set_meta_number};
 use crate::node::store::writing::log::Log;
 use crate::node::store::writing::writer::WriteRequest;
 use crate::node::store::{Reader, Store, StoreError};
@@ -90,12 +90,11 @@ fn pragma(conn: &Connection, name: &str) -> Result<i64, StoreError> {
 
 impl Store {
     /// Wipes the log's files if anything was erased since the last wipe, and tells the search index to do the same.
-    /// Returns how long the work took, without the wait for readers.
+    /// Returns how long to wait before the next wipe.
     ///
     /// # Errors
     /// `Unavailable`, `Damaged`, `Closed`.
     pub(crate) async fn wipe(&self) -> Result<Duration, StoreError> {
-        let began = Instant::now();
         let state = self.read(|reader| {
             let conn = reader.conn();
             let counts = (erasure_count(conn)?, meta_number(conn, WIPED_KEY)?);
@@ -121,14 +120,13 @@ impl Store {
         let clear_wal =
             |vacuum| self.send_request(move |reply| WriteRequest::ClearWal { vacuum, reply });
         let mut cleared = clear_wal(!can_clean_pages).await;
-        let took = began.elapsed();
         while matches!(cleared, Err(StoreError::Busy)) {
             tokio::time::sleep(WAL_RETRY_AFTER).await;
             cleared = clear_wal(false).await;
         }
         cleared?;
         self.wipe_step(WipeStep::Finish(erasures)).await?;
-        Ok(took)
+        self.read(|reader| pause_after_wipe(reader.conn())).await
     }
 
     async fn wipe_step(&self, step: WipeStep) -> Result<bool, StoreError> {

@@ -4,6 +4,7 @@
 //! matter, and indexing an event twice does no harm.
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::time::Duration;
 
 use rusqlite::{Connection, OptionalExtension, Transaction, TransactionBehavior};
 
@@ -109,7 +110,7 @@ impl Index {
     }
 
     /// See [`purge`].
-    pub(super) fn purge(&mut self, log: &Reader, erasures: i64) -> Result<(), IndexError> {
+    pub(super) fn purge(&mut self, log: &Reader, erasures: i64) -> Result<Duration, IndexError> {
         self.terms.clear();
         purge(&self.conn, log, erasures)
     }

@@ -30,7 +30,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
 
 pub use query::Query;
 
-use super::erasing::{erasure_count, pause_after_wipe};
+use super::erasing::erasure_count;
 use super::error::StoreError;
 use super::reading::pages::Page;
 use super::reading::reader::Reader;
@@ -334,9 +334,8 @@ impl SearchState {
         log: &Reader,
         erasures: i64,
     ) -> Result<Instant, IndexError> {
-        let began = Instant::now();
-        let pause_min = match index.purge(log, erasures) {
-            Ok(()) => Duration::ZERO,
+        let pause = match index.purge(log, erasures) {
+            Ok(pause) => pause,
             Err(IndexError::Unavailable(error)) => {
                 tracing::warn!(%error, "cannot remove deleted words from the search index; trying again");
                 lock(&self.signals).erased = true;
@@ -344,7 +343,7 @@ impl SearchState {
             }
             Err(error) => return Err(error),
         };
-        Ok(Instant::now() + pause_after_wipe(began.elapsed()).max(pause_min))
+        Ok(Instant::now() + pause)
     }
 
     /// Pauses after some work, to leave the processor and the disk to the rest of the node. If a search begins to wait

@@ -4,9 +4,12 @@
 //! file's unused space when the file is rewritten. That takes time in proportion to the index, so one purge serves many
 //! erasures. Searches go on meanwhile, but lack the newest messages.
 
+use std::time::Duration;
+
 use rusqlite::{Connection, OptionalExtension, Transaction, TransactionBehavior};
 
 use super::index_file::IndexError;
+use crate::node::store::erasing::pause_after_wipe;
 use crate::node::store::error::StoreError;
 use crate::node::store::reading::reader::Reader;
 
@@ -14,12 +17,16 @@ use crate::node::store::reading::reader::Reader;
 const CHECKED_AT_ONCE: usize = 4 * 1024;
 
 /// Purges the index, unless it was purged at this number of the log's erasures. The index must contain all edits and
-/// deletions that the log had at that number.
-pub(super) fn purge(conn: &Connection, log: &Reader, erasures: i64) -> Result<(), IndexError> {
+/// deletions that the log had at that number. Returns how long to wait before the next purge.
+pub(super) fn purge(
+    conn: &Connection,
+    log: &Reader,
+    erasures: i64,
+) -> Result<Duration, IndexError> {
     conn.execute_batch("CREATE TABLE IF NOT EXISTS purged (erasures INTEGER NOT NULL)")?;
     let purged = conn.query_row("SELECT erasures FROM purged", [], |row| row.get(0));
     if purged.optional()? == Some(erasures) {
-        return Ok(());
+        return Ok(Duration::ZERO);
     }
     let rewritten = rewrite(conn, log);
     // After a failure too, because the write-ahead log may have filled the disk.
@@ -32,7 +39,7 @@ pub(super) fn purge(conn: &Connection, log: &Reader, erasures: i64) -> Result<()
     conn.execute_batch(&format!(
         "BEGIN; DELETE FROM purged; INSERT INTO purged VALUES ({erasures}); COMMIT;"
     ))?;
-    Ok(())
+    Ok(pause_after_wipe(conn)?)
 }
 
 fn rewrite(conn: &Connection, log: &Reader) -> Result<(), IndexError> {
