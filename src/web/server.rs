@@ -193,15 +193,16 @@ mod tests {
     use crate::listen::Counts;
 
     #[test]
-    fn an_address_has_256_connections_and_this_machine_any_number() {
+    fn an_address_has_a_limit_of_connections_and_this_machine_none() {
+        let (max, more) = (ADDRESS_WEB_CONNECTIONS_MAX, ADDRESS_WEB_CONNECTIONS_MAX + 1);
         let open = |address: &str| {
             let (counts, address) = (Counts::default(), address.parse().unwrap());
-            let taken = (0..300).map(|_| counts.enter(address, connections_max(address)));
+            let taken = (0..more).map(|_| counts.enter(address, connections_max(address)));
             let taken: Vec<Option<CountedConnection>> = taken.collect();
             taken.iter().flatten().count()
         };
-        assert_eq!((open("10.0.0.1"), open("::ffff:10.0.0.1")), (256, 256));
-        assert_eq!((open("127.0.0.1"), open("::1")), (300, 300));
-        assert_eq!(open("::ffff:127.0.0.1"), 300);
+        assert_eq!((open("10.0.0.1"), open("::ffff:10.0.0.1")), (max, max));
+        assert_eq!((open("127.0.0.1"), open("::1")), (more, more));
+        assert_eq!(open("::ffff:127.0.0.1"), more);
     }
 }

@@ -58,10 +58,10 @@ pub enum PeopleCommand {
         /// Rooms that the invited person enters
         #[arg(value_name = "ROOM", value_parser = room_name)]
         rooms: Vec<RoomName>,
-        /// Days for which it is valid
+        /// Days for which it is valid, 365 at most
         #[arg(long, value_name = "COUNT", default_value_t = 7)]
         days: u32,
-        /// How many people it lets in
+        /// How many people it lets in, 10000 at most
         #[arg(long, value_name = "COUNT", default_value_t = 1)]
         uses: u32,
         #[command(flatten)]
@@ -126,6 +126,7 @@ pub enum PeopleCommand {
     },
     /// Forget a node that is gone for good, so that upgrades and removals of users no longer wait for it
     Forget {
+        /// The node's name, or `all` for every node that is not linked
         node: String,
         #[command(flatten)]
         shell: Shell,

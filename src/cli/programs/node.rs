@@ -300,6 +300,7 @@ pub(crate) async fn start_nodes(
 ) -> Result<Vec<Node>, ExitError> {
     let mut nodes: Vec<Node> = Vec::new();
     for mut config in configs {
+        secret::warn_if_restored_with_another(&config.data, &config.secret);
         let others = nodes.iter().filter_map(|node| node.peer);
         config.join.extend(others.map(|peer| peer.to_string()));
         let (data, secret) = (config.data.clone(), config.secret.clone());

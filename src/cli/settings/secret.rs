@@ -52,6 +52,21 @@ pub(crate) fn find_existing(file: Option<&Path>) -> Result<Option<Secret>, ExitE
     }
 }
 
+/// Warns if `chat restore` has left another secret in the node's data folder than the one with which the node starts.
+pub(crate) fn warn_if_restored_with_another(data: &Path, used: &Secret) {
+    let file = data.join("secret");
+    let restored = std::fs::read(&file)
+        .ok()
+        .and_then(|bytes| Secret::new(&bytes));
+    if restored.is_some_and(|restored| restored.fingerprint() != used.fingerprint()) {
+        let file = file.display();
+        tracing::warn!(
+            "this node starts with another secret than its backup had, so everybody is signed out and the webhooks' addresses \
+             end. To keep them, start it with --secret-file {file}; if the change is wanted, remove that file"
+        );
+    }
+}
+
 fn read(path: &Path) -> Result<Secret, ExitError> {
     let place = format!("--secret-file {}", path.display());
     let bytes = std::fs::read(path)

@@ -274,6 +274,7 @@ fn open(session: &mut NodeSession, request: SignIn) -> Result<Answer, Refusal> {
     let is_refused = is_closed && !figures_only;
     let (record, sign_in) = identify(&shared, session, identity, is_refused, stay, now)?;
     tracing::Span::current().record("uid", record.uid.as_str());
+    tracing::debug!(name = %record.name, is_new_device, "a user has signed in");
     let seen_at = if is_new_device { sign_in.at } else { now };
     let device = session.device(&record.uid, sign_in.at, seen_at);
     if is_new_device {

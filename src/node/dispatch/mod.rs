@@ -200,6 +200,7 @@ impl RequestContext {
     }
 
     fn refusal_response(self, refusal: Refusal) -> Answer {
+        tracing::debug!(code = ?refusal.code, "a request was refused");
         self.shared.metrics.refusals.inc();
         Answer::refused(self.re, refusal)
     }

@@ -30,8 +30,11 @@ const ASK_PAUSE: Duration = Duration::from_millis(100);
 /// Pause between two checks of a node that serves: whether its log is confirmed, and whether its record is up to date.
 const SERVING_POLL: Duration = Duration::from_secs(1);
 
-/// A request waits at most this long for the node, so that the client gets the reason before its connection times out.
+/// A request waits at most this long for the node, and then gets the reason.
 const REQUEST_WAIT_MAX: Duration = Duration::from_secs(20);
+
+/// The same, once the other nodes are late. Clients give up after five seconds, and would never learn the reason.
+const LATE_REQUEST_WAIT_MAX: Duration = Duration::from_secs(4);
 
 /// A node counts as behind if it lacks more events than this. While people write, it always lacks the last few.
 const BEHIND_EVENTS: u64 = 1000;
@@ -68,6 +71,11 @@ struct Status {
 impl CatchUp {
     /// Takes the record of the data folder. Call this before the engine starts, because other nodes ask for the alarm.
     pub(crate) fn begin(&self, record: FolderRecord) {
+        if record.has_lost_log {
+            tracing::warn!(
+                "this node has lost its log, and fetches everything from the other nodes"
+            );
+        }
         let alarm = Readiness::new(record.provenance).waiting_alarm(&Reason::Looking);
         self.status.send_modify(|status| status.alarm = Some(alarm));
         if let Ok(mut saved) = self.saved.try_lock() {
@@ -147,10 +155,11 @@ impl Shared {
     /// `unavailable` with the reason, if that takes long.
     pub(crate) async fn wait_until_current(&self) -> Result<(), Refusal> {
         let mut status = self.catch_up.status.subscribe();
+        let is_late = status.borrow().is_logged;
         tokio::select! {
             () = self.accounts.current() => {}
             _ = status.wait_for(|status| status.is_stuck) => {}
-            () = sleep(REQUEST_WAIT_MAX) => {}
+            () = sleep(if is_late { LATE_REQUEST_WAIT_MAX } else { REQUEST_WAIT_MAX }) => {}
             () = self.stop.cancelled() => {}
         }
         if self.accounts.is_current() {

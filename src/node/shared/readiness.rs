@@ -242,7 +242,8 @@ impl Readiness {
             Reason::Fetching => "it is fetching the other nodes' decisions. If that does not end, see whether one of them reports damage".to_owned(),
             Reason::Silent(places) => format!(
                 "it waits for the other nodes' decisions, and has a connection but no answer at {}. \
-                 If no node will answer there, type `chat forget all` on this node's machine",
+                 If no node will answer there, type `chat forget all` on this node's machine; \
+                 removals that only they know then do not count",
                 places.join(", ")
             ),
             Reason::Unreached(places) => format!(

@@ -1,7 +1,7 @@
 //! `erase`: removes a person, and erases their messages, reactions and devices on all nodes.
 
 use super::moderation::wait_for_confirmations;
-use super::{Actor, find_person};
+use super::{Actor, find_person, forbidden};
 use crate::node::shared::Shared;
 use crate::protocol::accounts::UserRef;
 use crate::protocol::fact::{Change, Rank};
@@ -25,6 +25,11 @@ pub(in crate::node::dispatch) async fn erase(
         )
     });
     actor.require_above(rank, name.as_str())?;
+    if rank == Rank::Owner && !shared.accounts.look(|accounts| accounts.is_removed(&uid)) {
+        return Err(forbidden(format!(
+            "{name} is an owner: end that first, with chat owner {name} --off"
+        )));
+    }
     check_all_nodes_erase(shared)?;
     if is_confirmed && !shared.may_expire() {
         let message =
@@ -82,14 +87,21 @@ async fn decide_and_erase(
     actor: &Actor,
     accounts: Vec<Uid>,
 ) -> Result<(), Refusal> {
-    let changes = accounts.iter().flat_map(|uid| {
-        let removal = Change::Removed {
-            uid: uid.clone(),
-            removed: true,
-        };
-        [removal, Change::erase(uid.clone())]
-    });
-    shared.decide(actor.author(), "", changes.collect()).await?;
+    let erased = shared.people_to_erase();
+    let changes = accounts
+        .iter()
+        .filter(|uid| !erased.contains(uid))
+        .flat_map(|uid| {
+            let removal = Change::Removed {
+                uid: uid.clone(),
+                removed: true,
+            };
+            [removal, Change::erase(uid.clone())]
+        });
+    let changes: Vec<Change> = changes.collect();
+    if !changes.is_empty() {
+        shared.decide(actor.author(), "", changes).await?;
+    }
     // If the client leaves meanwhile, the node's job for erasing does the rest.
     while shared.store.erase_next(shared.people_to_erase()).await? {}
     Ok(())

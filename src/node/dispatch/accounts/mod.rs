@@ -261,9 +261,9 @@ async fn forget_node(
     }
     match shared.forget_node(node).await {
         true => Ok(AccountOutcome::Done),
-        false => Err(Refusal::field(
-            "node",
-            "is up, or no node that this one knows",
+        false => Err(Refusal::new(
+            ErrorCode::BadFrame,
+            format!("{node} is up, or no node that this one knows; chat status lists them"),
         )),
     }
 }
