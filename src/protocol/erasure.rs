@@ -1,4 +1,4 @@
-//! What erasing leaves in events and in facts.
+//! The placeholder for erased texts, and the change that erases a person.
 
 use serde::{Deserialize, Serialize};
 

@@ -111,7 +111,7 @@ pub(crate) const DELETIONS_PER_DAY: usize = 10_000;
 /// Maximum new names of a member in 24 hours. Each former name stays reserved.
 pub(crate) const RENAMES_PER_DAY: usize = 100;
 
-/// Maximum changes of a member's password, with the old one, in 24 hours. Only who knows the password can use them up.
+/// Maximum changes of a member's password, with the old one, in 24 hours. A thief needs the password to use them up.
 pub(crate) const PASSWORD_CHANGES_PER_DAY: usize = 200;
 
 /// Maximum people who use one invitation, and maximum days for which it is valid.

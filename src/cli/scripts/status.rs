@@ -19,7 +19,7 @@ use crate::protocol::text::clean;
 /// Time that each node has to say how far it is. The client port of some may not be reachable from this machine.
 pub(super) const STATE_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// What the nodes that are up say about themselves and each other, by name.
+/// The states that the running nodes report about themselves and each other, by name.
 #[derive(Default)]
 struct Progress {
     waiting: BTreeSet<String>,

@@ -19,7 +19,7 @@ const NEW: &str = "this node is new";
 const RESTORED: &str = "this node has restored data";
 const RESTARTED: &str = "this node has restarted";
 
-/// What a built-in engine has found at the places where it looks for other nodes.
+/// The results of a built-in engine's search for other nodes.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct PeerSearch {
     /// True if the operator has named a place, with `--join` or `--nats`.

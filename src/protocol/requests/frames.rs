@@ -50,7 +50,7 @@ pub enum ExtensionBody {
     },
 }
 
-/// What erasing a person has removed, or would remove.
+/// The result of erasing a person, or of the dry run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub struct Erased {

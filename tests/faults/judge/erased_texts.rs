@@ -10,7 +10,7 @@ use super::history::{Action, NodeSnapshot, Op};
 /// The room in which only users write who are then erased.
 pub const ERASED_ROOM: &str = "erased";
 
-/// What a node stores in place of an erased text.
+/// A node stores this in place of an erased text.
 const ERASED_TEXT: &str = " ";
 
 pub fn check_and_put_back(ops: &[Op], node: &mut NodeSnapshot) -> Vec<Violation> {

@@ -260,7 +260,7 @@ export type Done = { re?: Re,
 ts?: Ts, origin?: Origin, seq?: number, };
 
 /**
- * What erasing a person has removed, or would remove.
+ * The result of erasing a person, or of the dry run.
  */
 export type Erased = { user: string, uid: Uid, 
 /**

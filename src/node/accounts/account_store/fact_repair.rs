@@ -8,7 +8,7 @@ use crate::protocol::fact::Fact;
 use crate::protocol::fact::index::{is_short_form, named};
 use crate::protocol::{Origin, Seq, VersionVector};
 
-/// What the operator and the people read while facts are damaged.
+/// The message for the operator and for users while facts are damaged.
 pub(crate) const DAMAGED_FACTS: &str = "a decision about people is damaged on this node's disk, so the node lets \
     nobody in until another node has sent it again; if no other node has it, stop this one, move its data folder away, \
     and run `chat restore` with a backup";

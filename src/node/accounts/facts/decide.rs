@@ -87,7 +87,7 @@ impl Decision {
     }
 }
 
-/// What judging all facts has found out. [`Judge::accepts`] judges one more fact by it.
+/// The results of judging all facts. [`Judge::accepts`] judges one more fact by it.
 #[derive(Debug)]
 pub(super) struct Judge {
     ranks: RankHistory,

@@ -98,7 +98,7 @@ pub struct AccountProcess {
     /// store facts.
     pub has_facts: bool,
     pub readiness: Readiness,
-    /// What the node tells other nodes about its readiness.
+    /// The state that the node reports to other nodes.
     pub state: PeerState,
 }
 

@@ -32,7 +32,7 @@ const PROGRESS_INTERVAL: Duration = Duration::from_millis(200);
 /// A new file system has this folder, and still counts as empty.
 const LOST_AND_FOUND: &str = "lost+found";
 
-/// What the operator does about a damaged backup.
+/// Advice for an operator with a damaged backup.
 const OTHER_BACKUP: &str =
     "use another backup, or let an empty node fetch everything from a running one";
 

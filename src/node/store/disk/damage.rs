@@ -4,7 +4,7 @@ use std::sync::OnceLock;
 
 use crate::node::store::error::StoreError;
 
-/// What the operator does about a damaged log.
+/// Advice for an operator with a damaged log.
 pub(crate) const WAY_OUT: &str = "move the node's data folder away while it is stopped; then start it with --join or \
     --nats to fetch everything from another node, or use `chat restore` with a backup";
 
