@@ -194,7 +194,7 @@ impl RequestContext {
         let refusal = Refusal::from(error);
         if matches!(refusal.code, ErrorCode::Internal | ErrorCode::Unavailable) {
             self.shared.metrics.faults.inc();
-            tracing::error!(error = %refusal.message, "a request failed");
+            tracing::error!(uid = %self.user.uid, error = %refusal.message, "a request failed");
         }
         self.refusal_response(refusal)
     }

@@ -297,11 +297,11 @@ impl NodeSession {
         Answer::refused(re, Refusal::new(ErrorCode::NoSuchRoom, message))
     }
 
-    /// Returns a span that names the session in the lines of the log. It has the highest level, so that warnings and
-    /// errors name the session too.
+    /// Returns a span that names the session in the lines of the log. It has the level `debug`, because a span that
+    /// is switched on adds a sixth to the processor time of a request. So warnings and errors name the user themselves.
     pub(crate) fn span(&self) -> Span {
         let uid = self.uid().map(Uid::as_str);
-        tracing::error_span!("session", id = self.id.0, address = %self.address, uid)
+        tracing::debug_span!("session", id = self.id.0, address = %self.address, uid)
     }
 
     /// Ends the session. Its user leaves the rooms, and the other users see `reason`.

@@ -52,6 +52,11 @@ const INDEX_BYTES: u64 = 1024 * 1024;
 /// smaller blocks, the rest of the page stays unallocated.
 const INDEX_PAGE_BYTES: u64 = 4096;
 
+/// To clear the write-ahead log, the writer copies at most this many pages itself, and overwrites this many bytes between
+/// two transactions. People's messages wait for both.
+const WRITER_COPIES_PAGES: i64 = 64;
+const ZEROED_AT_ONCE_BYTES: usize = 256 * 1024;
+
 /// The sizes of the headers of the write-ahead log and of each page in it.
 const WAL_HEADER_BYTES: i64 = 32;
 const FRAME_HEADER_BYTES: i64 = 24;
@@ -122,20 +127,16 @@ fn fill_with_zeros(file: &File, from: u64, end: u64) -> io::Result<()> {
     file.sync_all()
 }
 
-/// Overwrites the file with zeros from this position on. Writes only the parts that are not zeros yet.
-fn zero_from(path: &Path, mut at: u64) -> io::Result<()> {
+/// Overwrites a part of the file with zeros, unless it is zeros already. Returns the position behind it; `None` at the end.
+fn zero_next_part(path: &Path, at: u64) -> io::Result<Option<u64>> {
     let file = OpenOptions::new().read(true).write(true).open(path)?;
-    let (zeros, mut part) = (vec![0; 64 * 1024], vec![0; 64 * 1024]);
-    loop {
-        let length = file.read_at(&mut part, at)?;
-        if length == 0 {
-            return file.sync_data();
-        }
-        if part[..length] != zeros[..length] {
-            file.write_all_at(&zeros[..length], at)?;
-        }
-        at += length as u64;
+    let (zeros, mut part) = (vec![0; ZEROED_AT_ONCE_BYTES], vec![0; ZEROED_AT_ONCE_BYTES]);
+    let length = file.read_at(&mut part, at)?;
+    if part[..length] != zeros[..length] {
+        file.write_all_at(&zeros[..length], at)?;
+        file.sync_data()?;
     }
+    Ok((length > 0).then_some(at + length as u64))
 }
 
 /// The writer's handle for starting checkpoints, which copy the write-ahead log into the database file.
@@ -192,32 +193,57 @@ impl Checkpointer {
         })
     }
 
-    /// Copies the whole write-ahead log into the database file, and overwrites its former content with zeros. The writer
-    /// calls this between two transactions, with its own connection. `commit` must commit some change.
+    /// Copies the whole write-ahead log into the database file, and begins it anew. The writer calls this between two
+    /// transactions, with its own connection. `commit` must commit some change.
     ///
     /// # Errors
-    /// `Busy`, if a reader still needs the write-ahead log; `Unavailable`.
-    pub(crate) fn clear(
+    /// `Busy`, if a reader still needs the write-ahead log, or if much is left to copy and `is_urgent` is false;
+    /// `Unavailable`.
+    pub(crate) fn restart(
         &self,
         conn: &Connection,
+        is_urgent: bool,
         commit: impl FnOnce() -> Result<(), StoreError>,
     ) -> Result<(), StoreError> {
-        let _copying = lock(&self.copy_lock);
+        let left = checkpoint(conn, "NOOP")?;
+        let _copying = match self.copy_lock.try_lock() {
+            Ok(copying) if is_urgent || left.total - left.copied <= WRITER_COPIES_PAGES => copying,
+            Err(_) if is_urgent => lock(&self.copy_lock),
+            Ok(_) | Err(_) => {
+                let _ = self.wake.as_ref().map(|wake| wake.try_send(()));
+                return Err(StoreError::Busy);
+            }
+        };
         // This checkpoint does not wait. So a backup, which reads for minutes, does not delay the writer.
         let before = checkpoint(conn, "PASSIVE")?;
         if before.copied < before.total {
             return Err(StoreError::Busy);
         }
-        // If no reader is in the way, the commit begins the file anew, with a header that voids all former frames. Only
-        // then may they be overwritten: after a crash, SQLite would otherwise apply the remaining ones again.
+        // If no reader is in the way, the commit begins the file anew, with a header that voids all former frames.
         commit()?;
-        let after = checkpoint(conn, "NOOP")?;
-        if after.copied > 0 {
-            return Err(StoreError::Busy);
+        match checkpoint(conn, "NOOP")?.copied {
+            0 => Ok(()),
+            _ => Err(StoreError::Busy),
         }
+    }
+
+    /// Overwrites some void frames with zeros, from the position `from` on. Returns the position at which to go on. The
+    /// writer calls this between two transactions.
+    pub(crate) fn zero_void_frames(
+        &self,
+        conn: &Connection,
+        from: u64,
+    ) -> Result<Option<u64>, StoreError> {
         let page_bytes: i64 = conn.pragma_query_value(None, "page_size", |row| row.get(0))?;
-        let used = WAL_HEADER_BYTES + after.total * (FRAME_HEADER_BYTES + page_bytes);
-        zero_from(&sibling_file(&self.path, "-wal"), used as u64)
+        let frames = checkpoint(conn, "NOOP")?.total;
+        // Without frames, the header that voids the former ones may not be on the disk yet.
+        if frames <= 0 {
+            return Err(StoreError::Unavailable(
+                "the write-ahead log has no frames".to_owned(),
+            ));
+        }
+        let used = WAL_HEADER_BYTES + frames * (FRAME_HEADER_BYTES + page_bytes);
+        zero_next_part(&sibling_file(&self.path, "-wal"), from.max(used as u64))
             .map_err(|error| StoreError::Unavailable(error.to_string()))
     }
 

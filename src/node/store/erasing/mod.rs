@@ -19,7 +19,7 @@ use rusqlite::{Connection, OptionalExtension};
 
 pub(super) use self::duplicates::remember_duplicate;
 pub(crate) use self::findings::Findings;
-pub(super) use self::wiping::{WipeStep, count_wal_clearing, erasure_count, prepare_file};
+pub(super) use self::wiping::{WalStep, WipeStep, count_wal_clearing, erasure_count, prepare_file};
 use super::writing::commit::Outcome;
 use super::writing::writer::WriteRequest;
 use super::{Committed, Store, StoreError};

@@ -32,8 +32,23 @@ const LOCK_BYTE: usize = 1 << 30;
 /// An overflow page begins with the number of the next one. From this number on, it could pass for the type of a page.
 const CLEANABLE_PAGES_MAX: u32 = 1 << 25;
 
-/// Time between two attempts to clear the write-ahead log while a reader uses it.
-const WAL_RETRY_AFTER: Duration = Duration::from_millis(250);
+/// Time between two attempts to begin the write-ahead log anew.
+const WAL_RETRY_AFTER: Duration = Duration::from_millis(100);
+
+/// For this many attempts, the writer leaves the copying to the checkpoint thread. Under load, that never catches up.
+const PATIENT_ATTEMPTS: u32 = 50;
+
+/// A part of a wipe that cannot run inside a transaction.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum WalStep {
+    /// Rewrites the whole file, where single pages cannot be cleaned.
+    Vacuum,
+    Restart {
+        is_urgent: bool,
+    },
+    /// Overwrites void frames from this position on.
+    Zero(u64),
+}
 
 /// A part of a wipe, for the writer.
 #[derive(Debug)]
@@ -117,16 +132,33 @@ impl Store {
                 self.wipe_step(WipeStep::Clean(pages)).await?;
             }
         }
-        let clear_wal =
-            |vacuum| self.send_request(move |reply| WriteRequest::ClearWal { vacuum, reply });
-        let mut cleared = clear_wal(!can_clean_pages).await;
-        while matches!(cleared, Err(StoreError::Busy)) {
-            tokio::time::sleep(WAL_RETRY_AFTER).await;
-            cleared = clear_wal(false).await;
+        if !can_clean_pages {
+            self.wal_step(WalStep::Vacuum).await?;
         }
-        cleared?;
+        self.clear_wal().await?;
         self.wipe_step(WipeStep::Finish(erasures)).await?;
         self.read(|reader| pause_after_wipe(reader.conn())).await
+    }
+
+    async fn clear_wal(&self) -> Result<(), StoreError> {
+        let mut attempts = 0;
+        let mut next = loop {
+            attempts += 1;
+            let is_urgent = attempts > PATIENT_ATTEMPTS;
+            match self.wal_step(WalStep::Restart { is_urgent }).await {
+                Err(StoreError::Busy) => tokio::time::sleep(WAL_RETRY_AFTER).await,
+                restarted => break restarted?,
+            }
+        };
+        while let Some(from) = next {
+            next = self.wal_step(WalStep::Zero(from)).await?;
+        }
+        Ok(())
+    }
+
+    async fn wal_step(&self, step: WalStep) -> Result<Option<u64>, StoreError> {
+        self.send_request(|reply| WriteRequest::ClearWal(step, reply))
+            .await
     }
 
     async fn wipe_step(&self, step: WipeStep) -> Result<bool, StoreError> {

@@ -15,7 +15,7 @@ use crate::lock::lock;
 use crate::node::store::day_index::DayIndex;
 use crate::node::store::disk::data_folder::FolderLock;
 use crate::node::store::disk::wal::Checkpointer;
-use crate::node::store::erasing::{self, Findings, WipeStep};
+use crate::node::store::erasing::{self, Findings, WalStep, WipeStep};
 use crate::node::store::error::StoreError;
 use crate::node::store::retirement::{INDEXED_FROM_LOGS, SharedDayIndex};
 use crate::node::store::stats::Counters;
@@ -55,11 +55,8 @@ pub(crate) enum WriteRequest {
     Expire(Option<RoomKey>, Ts, ReplySender<Expired>),
     Erase(Box<Findings>, ReplySender<()>),
     Wipe(WipeStep, ReplySender<bool>),
-    /// Empties the write-ahead log after the commit. With `vacuum`, first rewrites the whole file.
-    ClearWal {
-        vacuum: bool,
-        reply: ReplySender<()>,
-    },
+    /// Runs after the commit, outside of any transaction.
+    ClearWal(WalStep, ReplySender<Option<u64>>),
     /// Ends the writer's thread, which answers after it has closed the log.
     Close(oneshot::Sender<()>),
     #[cfg(test)]
@@ -78,7 +75,7 @@ impl WriteRequest {
             WriteRequest::Expire(..)
             | WriteRequest::Erase(..)
             | WriteRequest::Wipe(..)
-            | WriteRequest::ClearWal { .. } => BATCH_EVENTS_MAX,
+            | WriteRequest::ClearWal(..) => BATCH_EVENTS_MAX,
             WriteRequest::Submit(..) | WriteRequest::BeginNewOrigin(_) | WriteRequest::Close(_) => {
                 1
             }
@@ -131,7 +128,7 @@ struct Batch {
     /// The first error that makes the whole transaction fail. The writer then rolls the transaction back, and answers
     /// all its requests with an error.
     error: Option<StoreError>,
-    clear_wal: Option<(bool, ReplySender<()>)>,
+    clear_wal: Option<(WalStep, ReplySender<Option<u64>>)>,
     close: Option<oneshot::Sender<()>>,
 }
 
@@ -202,19 +199,25 @@ impl Writer {
             self.checkpoints
                 .after_commit(&self.log.conn, written as u64);
         }
-        if let Some((vacuum, reply)) = batch.clear_wal {
-            let _ = reply.send(self.clear_wal(vacuum));
+        if let Some((step, reply)) = batch.clear_wal {
+            let _ = reply.send(self.clear_wal(step));
         }
         batch.close
     }
 
-    fn clear_wal(&self, vacuum: bool) -> Result<(), StoreError> {
-        if vacuum {
-            self.log.conn.execute_batch("VACUUM")?;
-        }
+    /// Returns the position for the next [`WalStep::Zero`], if one has to follow.
+    fn clear_wal(&self, step: WalStep) -> Result<Option<u64>, StoreError> {
         let conn = &self.log.conn;
-        self.checkpoints
-            .clear(conn, || erasing::count_wal_clearing(conn))
+        match step {
+            WalStep::Vacuum => Ok(conn.execute_batch("VACUUM").map(|()| None)?),
+            WalStep::Restart { is_urgent } => {
+                let commit = || erasing::count_wal_clearing(conn);
+                self.checkpoints
+                    .restart(conn, is_urgent, commit)
+                    .map(|()| Some(0))
+            }
+            WalStep::Zero(from) => self.checkpoints.zero_void_frames(conn, from),
+        }
     }
 
     /// Passes this node's new events to the peers before the commit, so that the peers' disks write at the same time as
@@ -320,7 +323,7 @@ impl Writer {
                 batch.run(reply, |events| erase(log, *found, events).map(Ok));
             }
             WriteRequest::Wipe(step, reply) => batch.run(reply, |_| log.wipe(step).map(Ok)),
-            WriteRequest::ClearWal { vacuum, reply } => batch.clear_wal = Some((vacuum, reply)),
+            WriteRequest::ClearWal(step, reply) => batch.clear_wal = Some((step, reply)),
             WriteRequest::Close(reply) => batch.close = Some(reply),
             #[cfg(test)]
             WriteRequest::LimitPages(more, reply) => {
