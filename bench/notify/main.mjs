@@ -12,6 +12,8 @@ import { tcp_client } from "../../tests/e2e/support/tcp-client.mjs";
 const MEMBERS = Number(process.env.MEMBERS ?? 1000);
 const KEYWORDS = 20;
 const TURNS = 9;
+/** Turns that measure processor time differ by a tenth, which is more than the cost that they look for. */
+const COST_TURNS = 35;
 const TURN_MS = 1500;
 /** While it measures delays, the benchmark writes a message at this interval. */
 const PROBE_MS = 5;
@@ -80,17 +82,21 @@ async function cost(node, at_once) {
   return (processor_us(node) - before) / count;
 }
 
-/** Writes `@room`, and returns the delays in ms of further messages on their way to a reader, until `is_over`. */
+/** Writes `@room`, and waits for the three seconds after which the pushes begin. */
+async function mention_everybody(node, token) {
+  const writer = await tcp_client(node.listen, { token }, "lobby");
+  await writer.send("@room checkout is down");
+  writer.close();
+  await sleep(3000);
+}
+
+/** Returns the delays in ms of messages on their way to a reader. They are written until `is_over`. */
 async function delays(node, token, is_over) {
   const found = [];
   const reader = await tcp_client(node.listen, { name: `reader${randomBytes(4).toString("hex")}` }, "probes", ({ type, text }) => {
     if (type === "new_message") found.push(performance.now() - Number(text));
   });
   const writer = await tcp_client(node.listen, { token }, "probes");
-  await writer.expect({ type: "join", room: "lobby", limit: 0 });
-  await writer.send("@room checkout is down", "lobby");
-  // The pushes begin after three seconds.
-  await sleep(3000);
   const [began, acknowledged] = [performance.now(), []];
   while (!is_over(performance.now() - began)) {
     acknowledged.push(writer.send(String(performance.now())));
@@ -120,23 +126,35 @@ try {
   const rows = [];
   for (const at_once of [1, 64]) {
     const costs = [[], []];
-    for (const _ of range(TURNS)) for (const at of [0, 1]) costs[at].push(await cost(nodes[at], at_once));
+    for (const _ of range(COST_TURNS)) for (const at of [0, 1]) costs[at].push(await cost(nodes[at], at_once));
     rows.push([`processor time for a message, ${at_once} at a time, µs`, ...costs.map(median)]);
   }
-  const [calm, busy] = [[], []];
+  const [calm, busy, bystander] = [[], [], []];
+  const [plain, pushing] = nodes;
+  const [token] = tokens;
+  const during_pushes = async (node) => {
+    const all = pushes() + MEMBERS - 1;
+    await mention_everybody(pushing, token);
+    return delays(node, token, (ms) => pushes() >= all || ms > 30_000);
+  };
   for (const turn of range(TURNS)) {
-    busy.push(await delays(nodes[1], tokens[0], (ms) => pushes() >= (turn + 1) * (MEMBERS - 1) || ms > 30_000));
-    calm.push(await delays(nodes[0], tokens[0], (ms) => ms >= busy[turn].took_ms));
+    busy.push(await during_pushes(pushing));
+    // This node shares only the machine with the pushes. What it loses is no waiting inside a node.
+    bystander.push(await during_pushes(plain));
+    await mention_everybody(plain, token);
+    calm.push(await delays(plain, token, (ms) => ms >= busy[turn].took_ms));
   }
-  for (const [name, share] of Object.entries({ median: 0.5, p99: 0.99 })) {
-    const of_turns = (turns) => median(turns.map(({ found }) => quantile(found, share)));
-    rows.push([`delay of a message after \`@room\`, ${name}, ms`, ...[calm, busy].map(of_turns)]);
-  }
+  const delay = (turns, share) => median(turns.map(({ found }) => quantile(found, share)));
+  rows.push(
+    ["delay of a message after `@room`, median, ms", delay(calm, 0.5), delay(busy, 0.5)],
+    ["the same, p99, ms", delay(calm, 0.99), delay(busy, 0.99)],
+    ["p99 of both nodes while the one with targets pushes, ms", delay(bystander, 0.99), delay(busy, 0.99)],
+  );
 
   console.log("| what | without targets | with targets and keywords | ratio |\n|---|---:|---:|---:|");
   for (const [what, without, with_targets] of rows)
     console.log(`| ${what} | ${without.toFixed(2)} | ${with_targets.toFixed(2)} | ${(with_targets / without).toFixed(2)} |`);
-  console.log(`\n\`@room\` made ${pushes() / TURNS} pushes in ${(median(busy.map(({ took_ms }) => took_ms)) / 1000).toFixed(1)} s.`);
+  console.log(`\n\`@room\` made ${pushes() / (2 * TURNS)} pushes in ${(median(busy.map(({ took_ms }) => took_ms)) / 1000).toFixed(1)} s.`);
 } finally {
   for (const node of nodes) await node.kill();
   await service.terminate();
