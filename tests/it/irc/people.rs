@@ -1,4 +1,4 @@
-//! What a client learns of other people.
+//! Tests presence in IRC: `ISON`, `USERHOST` and `AWAY`.
 
 use super::Chat;
 use super::client::{has, text};
