@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use super::cluster::wait_up;
 use super::service::{Service, get};
-use super::{AT_ONCE, Scene, add_topic, member, notify, same_device, sign_in, start_node};
+use super::{AT_ONCE, Scene, add_topic, member, notify, options, same_device, sign_in, start_node};
 use crate::cluster::wait_until;
 use crate::people_support::accepted;
 
@@ -115,6 +115,18 @@ async fn a_request_without_an_answer_ends_and_is_tried_again() {
     assert_eq!(repeated.text, "ann, look");
     let settings = notify(&mut scene.ann, json!({})).await;
     assert_eq!(settings["targets"][0]["problem"], "no answer within 0.5 s");
+}
+
+#[tokio::test]
+async fn a_push_that_is_answered_while_the_node_stops_is_not_repeated_after_the_restart() {
+    let mut scene = Scene::new(AT_ONCE).await;
+    scene.bob.say("ops", "ann, look").await;
+    let unanswered = scene.service.next().await;
+    scene.node.signal("-TERM");
+    scene.bob.read_to_end().await;
+    unanswered.answer("200 OK").await;
+    scene.start_again(&options(AT_ONCE)).await;
+    scene.assert_nothing_is_pushed().await;
 }
 
 #[tokio::test]

@@ -66,6 +66,11 @@ impl Scene {
 
     async fn restart(&mut self, options: &[&str]) {
         self.node.signal("-TERM");
+        self.start_again(options).await;
+    }
+
+    /// Waits until the node has stopped, and starts it again.
+    async fn start_again(&mut self, options: &[&str]) {
         self.node.wait();
         self.node = self.space.node("n1", options);
         self.ann = same_device(&self.node, &self.ann).await;
