@@ -37,6 +37,18 @@ fn the_shown_room_is_joined_first_and_the_others_load_little() {
 }
 
 #[test]
+fn a_refused_count_is_reported_unless_the_user_only_has_to_sign_in() {
+    let refused = |code: &str| {
+        let mut alice = Alice::connected(&["lobby"]);
+        let error = json!({"type": "error", "code": code, "message": "not for you"});
+        alice.answer("unread", error);
+        alice
+    };
+    refused("bad_frame").sees("does not count unread messages");
+    refused("forbidden").does_not_see("does not count unread messages");
+}
+
+#[test]
 fn live_messages_are_added_to_the_count_unless_it_includes_them() {
     let mut alice = with_ops();
     alice.hear(json!({"type": "unread_changed", "room": "ops"}));
