@@ -77,6 +77,28 @@ fn a_configuration_can_be_checked_without_starting_anything() {
 }
 
 #[test]
+fn checking_a_configuration_finds_a_port_that_is_given_twice() {
+    let space = Workspace::new();
+    let (local, wildcard) = ("127.0.0.1:7000", "0.0.0.0:7000");
+    for (command, first, second) in [
+        ("node", "--listen", "--metrics"),
+        ("node", "--listen", "--peer"),
+        ("web", "--listen", "--ssh"),
+        ("up", "--web", "--irc"),
+    ] {
+        let check = |one: &str, other: &str| {
+            space.run(
+                "chat",
+                &[command, "--check-config", first, one, second, other],
+            )
+        };
+        check(local, local).assert_error(2, &[first, second, "the same port"]);
+        check(wildcard, local).assert_error(2, &[first, second, "the same port"]);
+        check(local, "127.0.0.2:7000").assert_success();
+    }
+}
+
+#[test]
 fn the_chat_command_runs_the_other_programs() {
     let space = Workspace::new();
     for (command, program) in [

@@ -8,7 +8,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 
-use super::exit_error::{ExitError, failure};
+use super::exit_error::{ExitError, failure, usage_error};
 use crate::client::query;
 use crate::dial::dialable_address;
 use crate::protocol::text::clean;
@@ -36,6 +36,28 @@ pub(crate) struct PortRequest {
     pub address: SocketAddr,
     pub option: &'static str,
     pub service: Service,
+}
+
+/// Checks that no two of the addresses need the same port. It opens none, so `--check-config` can call it.
+pub(crate) fn check_distinct(wanted: &[PortRequest]) -> Result<(), ExitError> {
+    for (at, later) in wanted.iter().enumerate() {
+        let mut earlier = wanted[..at].iter();
+        if let Some(earlier) = earlier.find(|earlier| overlap(earlier.address, later.address)) {
+            return Err(usage_error(format!(
+                "{} {} and {} {} need the same port: choose another for one of them",
+                earlier.option, earlier.address, later.option, later.address
+            )));
+        }
+    }
+    Ok(())
+}
+
+/// Port 0 is another one each time. Whether `[::]` includes IPv4 depends on the system, so that is left to the bind.
+fn overlap(one: SocketAddr, other: SocketAddr) -> bool {
+    let has_wildcard = one.ip().is_unspecified() || other.ip().is_unspecified();
+    one.port() != 0
+        && one.port() == other.port()
+        && (one == other || (has_wildcard && one.is_ipv4() == other.is_ipv4()))
 }
 
 /// Checks that all addresses are free by binding and releasing them. If another program takes a port after this check,

@@ -43,9 +43,6 @@ const LOCALHOST: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
 pub(crate) async fn run(all: &AnyNodeArgs, ready: ReadyNotifier) -> Result<(), ExitError> {
     let (args, nats) = (&all.released, nats_servers(all)?);
     let configs = node_configs(args)?;
-    if args.check_config {
-        return crate::cli::report_valid_config();
-    }
     let option = if args.ports.is_empty() {
         "--listen"
     } else {
@@ -56,19 +53,15 @@ pub(crate) async fn run(all: &AnyNodeArgs, ready: ReadyNotifier) -> Result<(), E
         .map(|config| client_port_request(config, option))
         .collect();
     wanted.extend(configs.iter().filter_map(peer_port_request));
-    if let Some(metrics) = args.metrics
-        && metrics.port() != 0
-        && wanted.iter().any(|other| other.address == metrics)
-    {
-        return Err(usage_error(format!(
-            "--metrics {metrics} is taken by this node itself: choose another port for it"
-        )));
-    }
     wanted.extend(args.metrics.map(|address| PortRequest {
         address,
         option: "--metrics",
         service: Service::Browsers,
     }));
+    port_check::check_distinct(&wanted)?;
+    if args.check_config {
+        return crate::cli::report_valid_config();
+    }
     port_check::check_free(&wanted).await?;
     let stop = stop_signal::stop_signal()?;
     tls::reload_on_hangup(None, &stop)?;

@@ -27,9 +27,6 @@ pub(crate) async fn run(
         &secret,
     )?;
     let configs = node::configs_for_ports(&args.ports, args.data.as_deref(), &secret)?;
-    if args.check_config {
-        return crate::cli::report_valid_config();
-    }
     let has_bridge = !args.no_web;
     let mut wanted: Vec<PortRequest> = configs
         .iter()
@@ -37,6 +34,10 @@ pub(crate) async fn run(
         .collect();
     if has_bridge {
         wanted.extend(setup.port_requests("--web"));
+    }
+    port_check::check_distinct(&wanted)?;
+    if args.check_config {
+        return crate::cli::report_valid_config();
     }
     port_check::check_free(&wanted).await?;
     let stop = stop_signal::stop_signal()?;

@@ -20,10 +20,12 @@ pub(crate) async fn run(all: &AnyWeb, ready: ReadyNotifier) -> Result<(), ExitEr
     let far = far.map(|address| format!("--node {address}"));
     let secret = secret::find(args.secret_file.as_deref(), far.as_deref())?;
     let setup = BridgeSetup::check(args.listen, &args.reached, &args.https, &all.newer, &secret)?;
+    let wanted = setup.port_requests("--listen");
+    port_check::check_distinct(&wanted)?;
     if args.check_config {
         return crate::cli::report_valid_config();
     }
-    port_check::check_free(&setup.port_requests("--listen")).await?;
+    port_check::check_free(&wanted).await?;
     let stop = stop_signal::stop_signal()?;
     tls::reload_on_hangup(setup.tls.as_ref(), &stop)?;
     let warning = access_notice::at_bridge(setup.is_public(), nodes.clone());
