@@ -12,7 +12,7 @@ import { tcp_client } from "../../tests/e2e/support/tcp-client.mjs";
 const MEMBERS = Number(process.env.MEMBERS ?? 1000);
 const KEYWORDS = 20;
 const TURNS = 9;
-/** Turns that measure processor time differ by a tenth, which is more than the cost that they look for. */
+/** Processor time varies by a tenth from turn to turn, so it needs more turns. */
 const COST_TURNS = 35;
 const TURN_MS = 1500;
 /** While it measures delays, the benchmark writes a message at this interval. */
@@ -139,7 +139,7 @@ try {
   };
   for (const turn of range(TURNS)) {
     busy.push(await during_pushes(pushing));
-    // This node shares only the machine with the pushes. What it loses is no waiting inside a node.
+    // This node sends no pushes, so its extra delay comes only from the shared cores.
     bystander.push(await during_pushes(plain));
     await mention_everybody(plain, token);
     calm.push(await delays(plain, token, (ms) => ms >= busy[turn].took_ms));

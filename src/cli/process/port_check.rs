@@ -52,7 +52,7 @@ pub(crate) fn check_distinct(wanted: &[PortRequest]) -> Result<(), ExitError> {
     Ok(())
 }
 
-/// Port 0 is another one each time. Whether `[::]` includes IPv4 depends on the system, so that is left to the bind.
+/// Port 0 means any free port. Whether `[::]` includes IPv4 depends on the system, so that is left to the bind.
 fn overlap(one: SocketAddr, other: SocketAddr) -> bool {
     let has_wildcard = one.ip().is_unspecified() || other.ip().is_unspecified();
     one.port() != 0
