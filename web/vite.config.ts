@@ -22,10 +22,6 @@ export default defineConfig(({ mode }) => ({
     reportCompressedSize: false,
     // Keeps the initial bundle in a single file, because one file compresses better than several.
     rolldownOptions: { output: { codeSplitting: { groups: [{ name: "first", tags: ["$initial"] }] } } },
-    // Terser's output is about 5% smaller than that of Vite's default minifier. This matters because `budget.mjs`
-    // limits the size of the initial bundle.
-    minify: "terser",
-    terserOptions: { ecma: 2020, module: true, compress: { passes: 3 } },
   },
   server: {
     proxy: {
@@ -34,8 +30,14 @@ export default defineConfig(({ mode }) => ({
       "/poll": bridge,
     },
   },
-  // Some tests try thousands of cases; on a busy machine they take longer than the default of five seconds.
-  test: { environment: "node", include: ["src/**/*.test.ts"], testTimeout: 30_000 },
+  test: {
+    environment: "node",
+    include: ["src/**/*.test.ts"],
+    // Test files share their modules, which more than halves the time. A test must restore the globals that it replaces.
+    isolate: false,
+    // Some tests try thousands of cases; on a busy machine they take longer than the default of five seconds.
+    testTimeout: 30_000,
+  },
 }));
 
 /** Tells the service worker which files make up the page. A changed page thus changes the worker, and browsers update it. */

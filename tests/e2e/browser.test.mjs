@@ -287,7 +287,7 @@ test("hostile messages from other users are shown as plain text", async () => {
   page.on("dialog", (dialog) => seen.push(dialog.message()));
   // The page may load these URLs at any time. A request to any other URL fails the test.
   const own = [`${url.replace("http", "ws")}ws`, `${url}ws`, `${url}favicon.svg`, `${url}favicon-unread.svg`, `${url}manifest.webmanifest`];
-  // On a busy machine, the page may fall back to polling, and then loads the module for that from `assets/`.
+  // The page loads some parts on demand, such as the highlighter, from `assets/`.
   const is_own = (address) => own.includes(address) || address.startsWith(`${url}assets/`);
   page.on("request", (request) => is_own(request.url()) || seen.push(request.url()));
   page.on("console", (message) => message.type() === "error" && seen.push(message.text()));

@@ -344,18 +344,12 @@ test("a refused message shows the reason, and its Retry button sends it again", 
   await page.context().close();
 });
 
-test("a command that is typed while the page still loads runs when it has loaded", async () => {
+test("a command that is typed right after a reload runs without a further download", async () => {
   const page = await join_as(on.browser, `${on.url}#early`, "bo", { serviceWorkers: "block" });
-  let let_through;
-  const waiting = new Promise((resolve) => (let_through = resolve));
-  await page.route(/\/assets\/deferredParts-/, async (route) => {
-    await waiting;
-    await route.continue();
-  });
   await page.reload();
+  await page.route("**/assets/*", (route) => route.abort());
   await is(page, "online");
   await say(page, "/join later");
-  let_through();
   await page.getByRole("heading", { name: "later", level: 1 }).waitFor();
   assert.equal(await page.getByText("could not be fetched").count(), 0);
   await page.context().close();

@@ -1,9 +1,8 @@
-// Takes screenshots of the page for manual review. They show each part of the page in the light and the dark theme, and
-// on screens of several sizes. The test writes them to `pictures/` in cargo's target folder. The test itself checks
-// only that nothing overflows the viewport and that the page logs no errors.
+// Opens each part of the page on screens of several sizes, and checks that nothing overflows the viewport and that the
+// page logs no errors. With `CHAT_E2E_PICTURES=1`, it also takes screenshots in the light and the dark theme for manual
+// review, and writes them to `pictures/` in cargo's target folder.
 
 import assert from "node:assert/strict";
-import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 
@@ -14,6 +13,7 @@ import { account, complaints, enter, new_private_room } from "./support/page-che
 import { DESKTOP, each_team_view, team_at_work, TOUCH_PHONE } from "./support/team.mjs";
 import { each_welcome_view, new_team } from "./support/welcome.mjs";
 
+const TAKES_PICTURES = process.env.CHAT_E2E_PICTURES === "1";
 const folder = join(target, "pictures");
 const SIZES = {
   wide: { width: 1360, height: 860 },
@@ -21,11 +21,11 @@ const SIZES = {
   phone: { width: 390, height: 780 },
   small: { width: 320, height: 568 },
 };
-const SCHEMES = ["light", "dark"];
+/** The themes differ only in colours, so one is enough to find an overflow. */
+const SCHEMES = TAKES_PICTURES ? ["light", "dark"] : ["dark"];
 
 let chat;
 before(async () => {
-  mkdirSync(folder, { recursive: true });
   chat = await stage();
 });
 after(() => chat?.close());
@@ -72,7 +72,7 @@ const outside = (page) =>
       .map((element) => element.outerHTML.slice(0, 120));
   });
 
-async function pictures(page, what, sizes = Object.keys(SIZES), afterwards = "wide") {
+async function check_fit(page, what, sizes = Object.keys(SIZES), afterwards = "wide") {
   for (const size of sizes) {
     await page.setViewportSize(SIZES[size]);
     for (const colorScheme of SCHEMES) {
@@ -80,32 +80,32 @@ async function pictures(page, what, sizes = Object.keys(SIZES), afterwards = "wi
       await page.waitForFunction((theme) => document.documentElement.dataset.theme === theme, colorScheme);
       // Waits for the layout to settle, because some elements move after the window has been resized.
       await page.waitForTimeout(150);
-      await page.screenshot({ path: join(folder, `${what}-${size}-${colorScheme}.png`) });
+      if (TAKES_PICTURES) await page.screenshot({ path: join(folder, `${what}-${size}-${colorScheme}.png`) });
     }
     assert.deepEqual(await outside(page), [], `${what}, ${size}`);
   }
   await page.setViewportSize(SIZES[afterwards]);
 }
 
-test("the page fits every screen size, in light and dark", { timeout: 240_000 }, async () => {
+test("the page fits every screen size", { timeout: 240_000 }, async () => {
   const entry = await (await chat.browser.newContext()).newPage();
   await entry.goto(chat.url);
   await entry.getByRole("button", { name: "Join" }).waitFor();
-  await pictures(entry, "name");
+  await check_fit(entry, "name");
   await entry.context().close();
 
   const mia = await join_as(chat.browser, chat.url, "mia", { viewport: SIZES.wide, colorScheme: "light" });
   const complained = complaints(mia);
   const others = await morning(mia);
   await article(mia, "far too long").and(mia.locator('[data-status="sent"]')).waitFor();
-  await pictures(mia, "room");
+  await check_fit(mia, "room");
 
   await article(mia, "Good morning").first().hover();
-  await pictures(mia, "actions", ["wide"]);
+  await check_fit(mia, "actions", ["wide"]);
   for (const [what, keys] of Object.entries({ switcher: "Control+k", keys: "Control+/" })) {
     await composer(mia).press(keys);
     await mia.getByRole("dialog").waitFor();
-    await pictures(mia, what, ["wide", "phone", "small"]);
+    await check_fit(mia, what, ["wide", "phone", "small"]);
     await mia.keyboard.press("Escape");
     await mia.getByRole("dialog").waitFor({ state: "detached" });
   }
@@ -114,19 +114,19 @@ test("the page fits every screen size, in light and dark", { timeout: 240_000 },
   await search.getByRole("textbox", { name: "Words to find" }).fill("disks");
   await mia.keyboard.press("Enter");
   await search.getByText("caught up in 40 s").waitFor();
-  await pictures(mia, "search", ["wide", "phone", "small"]);
+  await check_fit(mia, "search", ["wide", "phone", "small"]);
   await search.getByRole("button", { name: "Close search" }).click();
   await article(mia, "Good morning").first().hover();
   await mia.getByRole("button", { name: "More reactions" }).click();
   await mia.getByRole("dialog", { name: "React with" }).waitFor();
-  await pictures(mia, "emoji", ["wide", "phone", "small"]);
+  await check_fit(mia, "emoji", ["wide", "phone", "small"]);
   await mia.keyboard.press("Escape");
   await composer(mia).fill("");
   await composer(mia).pressSequentially("ask @b");
   await mia.getByRole("listbox").waitFor();
-  await pictures(mia, "completion", ["wide", "phone"]);
+  await check_fit(mia, "completion", ["wide", "phone"]);
   await composer(mia).fill("x".repeat(3950));
-  await pictures(mia, "near-the-limit", ["phone"]);
+  await check_fit(mia, "near-the-limit", ["phone"]);
   assert.deepEqual(complained, []);
   await mia.context().close();
 
@@ -137,48 +137,48 @@ test("the page fits every screen size, in light and dark", { timeout: 240_000 },
     hasTouch: true,
   });
   await article(kim, "far too long").waitFor();
-  await pictures(kim, "touched", ["phone", "small"]);
+  await check_fit(kim, "touched", ["phone", "small"]);
   for (const drawer of ["rooms", "people"]) {
     await kim.setViewportSize(SIZES.phone);
     await kim.getByRole("button", { name: new RegExp(`^Show ${drawer}`) }).click();
-    await pictures(kim, drawer, ["phone"]);
+    await check_fit(kim, drawer, ["phone"]);
     await kim.setViewportSize(SIZES.phone);
     await kim.keyboard.press("Escape");
   }
   await kim.setViewportSize(SIZES.phone);
   await article(kim, "Next:").locator("p").first().tap();
   await kim.getByRole("toolbar").waitFor();
-  await pictures(kim, "touched-actions", ["phone", "small"]);
+  await check_fit(kim, "touched-actions", ["phone", "small"]);
   for (const one of others) one.close();
   await kim.context().close();
 });
 
-test("signing in and out and choosing a password fit every screen size, in light and dark", async () => {
+test("signing in and out and choosing a password fit every screen size", async () => {
   const ina = await join_as(chat.browser, chat.url, "ina-of-the-far-too-long-name-xyz", { viewport: SIZES.wide });
   await account(ina, "Sign out");
   await ina.getByRole("dialog").waitFor();
-  await pictures(ina, "sign-out", ["wide", "phone", "small"]);
+  await check_fit(ina, "sign-out", ["wide", "phone", "small"]);
   await ina.getByRole("button", { name: "Set a password instead" }).click();
   await ina.getByLabel("New password").fill("tea at four");
-  await pictures(ina, "new-password", ["wide", "phone", "small"]);
+  await check_fit(ina, "new-password", ["wide", "phone", "small"]);
   await ina.keyboard.press("Enter");
   await ina.getByRole("dialog").getByText("is yours").waitFor();
-  await pictures(ina, "new-password-accepted", ["wide", "small"]);
+  await check_fit(ina, "new-password-accepted", ["wide", "small"]);
   await ina.keyboard.press("Escape");
   await account(ina, "Change your password");
   await ina.getByLabel("Current password").waitFor();
-  await pictures(ina, "change-password", ["wide", "phone", "small"]);
+  await check_fit(ina, "change-password", ["wide", "phone", "small"]);
   const other = await (await chat.browser.newContext()).newPage();
   await other.goto(chat.url);
   await other.getByRole("textbox", { name: "Your name" }).fill("ina-of-the-far-too-long-name-xyz");
   await other.keyboard.press("Enter");
   await other.getByLabel("Password", { exact: true }).waitFor();
-  await pictures(other, "member", ["wide", "phone", "small"]);
+  await check_fit(other, "member", ["wide", "phone", "small"]);
   await other.context().close();
   await ina.context().close();
 });
 
-test("private rooms and their dialogs fit every screen size, in light and dark", { timeout: 240_000 }, async () => {
+test("private rooms and their dialogs fit every screen size", { timeout: 240_000 }, async () => {
   const ava = await join_as(chat.browser, chat.url, "ava", { viewport: SIZES.wide });
   const others = [];
   for (const name of ["ulf-of-the-far-too-long-name-xyz", "uma", "uli"]) others.push(await chat.writer(name, "lobby"));
@@ -191,16 +191,16 @@ test("private rooms and their dialogs fit every screen size, in light and dark",
   await ava.keyboard.press("Enter");
   await dialog.getByRole("combobox").pressSequentially("u");
   await dialog.getByRole("option").first().waitFor();
-  await pictures(ava, "new-private-room", ["wide", "phone", "small"]);
+  await check_fit(ava, "new-private-room", ["wide", "phone", "small"]);
   await ava.keyboard.press("Enter");
   await dialog.getByRole("button", { name: "Create room" }).click();
   await dialog.waitFor({ state: "detached" });
-  await pictures(ava, "private-room");
+  await check_fit(ava, "private-room");
   await ava.getByRole("button", { name: "Add people" }).click();
   await dialog.getByRole("listitem").nth(2).waitFor();
-  await pictures(ava, "members", ["wide", "phone", "small"]);
+  await check_fit(ava, "members", ["wide", "phone", "small"]);
   await dialog.getByRole("button", { name: "Leave for good" }).click();
-  await pictures(ava, "leave-for-good", ["wide", "small"]);
+  await check_fit(ava, "leave-for-good", ["wide", "small"]);
   for (const one of others) one.close();
   await ava.context().close();
 });
@@ -210,7 +210,7 @@ test("a team's threads, pins, mentions and settings fit the screen", { timeout: 
   for (const [size, device] of Object.entries({ wide: DESKTOP, phone: TOUCH_PHONE })) {
     const page = await team.sign_in("maya", device);
     const complained = complaints(page);
-    await each_team_view(page, (what) => pictures(page, `team-${what.replaceAll(" ", "-")}`, [size], size));
+    await each_team_view(page, (what) => check_fit(page, `team-${what.replaceAll(" ", "-")}`, [size], size));
     assert.deepEqual(complained, []);
     await page.context().close();
   }
@@ -218,7 +218,7 @@ test("a team's threads, pins, mentions and settings fit the screen", { timeout: 
 
 test("the screens of a team's first day fit a desktop and a phone", { timeout: 240_000 }, async (t) => {
   for (const [device, sizes] of [[DESKTOP, ["wide"]], [TOUCH_PHONE, ["phone", "small"]]]) {
-    const look = (page, what) => pictures(page, what.replaceAll(" ", "-"), sizes, sizes[0]);
+    const look = (page, what) => check_fit(page, what.replaceAll(" ", "-"), sizes, sizes[0]);
     await each_welcome_view(await new_team(t), device, look);
   }
 });

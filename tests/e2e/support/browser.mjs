@@ -47,13 +47,11 @@ export async function join_in(context, url, name) {
   return page;
 }
 
-/** Waits until the page is connected, has the messages of its room, and has loaded `deferredParts.tsx`. */
+/** Waits until the page is connected and has the messages of its room. */
 export async function room_is_open(page) {
   const is_up = page.locator('[data-state="online"], [data-state="polling"]');
   await page.getByRole("status", { name: "Connection" }).and(is_up).waitFor();
   await page.locator("[role=log][aria-busy=false]").waitFor();
-  // The typing indicator comes from that file.
-  await page.getByTestId("typing").waitFor({ state: "attached" });
 }
 
 /** Waits until the service worker has saved the page, and returns the worker's scope. */

@@ -8,12 +8,21 @@ import { connect } from "node:net";
  * Opens a proxy to `address` ("host:port"). The proxy adds the headers in `added` to each request. The test controls
  * the proxy through two fields of the result. `sockets` applies to WebSockets: `pass`, `refuse` (403), `cut` (no
  * response) or `mute` (completes the handshake but forwards nothing after it). `requests` applies to `/send` and
- * `/poll`: `pass` or `refuse` (502).
+ * `/poll`: `pass` or `refuse` (502). `downloads` lists the path of each request, and the bytes that the bridge has sent
+ * for it so far, compressed and with headers.
  */
 export async function proxy(address, added = {}) {
   const [host, port] = address.split(":");
   const open = new Set();
-  const self = { sockets: "pass", requests: "pass", tried: 0 };
+  const self = { sockets: "pass", requests: "pass", tried: 0, downloads: [] };
+  /** Counts what arrives on `socket` until `exchange` closes. The next request may use the same socket. */
+  const count = (path, socket, exchange) => {
+    const download = { path, bytes: 0 };
+    const add = (chunk) => (download.bytes += chunk.length);
+    self.downloads.push(download);
+    socket.on("data", add);
+    exchange.on("close", () => socket.off("data", add));
+  };
   const server = createServer((asked, answer) => {
     if (self.requests === "refuse" && /^\/(send|poll)/.test(asked.url)) {
       answer.writeHead(502).end();
@@ -25,6 +34,7 @@ export async function proxy(address, added = {}) {
       answer.writeHead(came.statusCode, came.headers);
       came.pipe(answer);
     });
+    passed.on("socket", (socket) => count(asked.url, socket, passed));
     passed.on("error", () => answer.destroy());
     answer.on("close", () => passed.destroy());
     asked.pipe(passed);
@@ -42,6 +52,7 @@ export async function proxy(address, added = {}) {
       other.write(head);
       socket.pipe(other);
     });
+    count(asked.url, other, other);
     let answered = false;
     other.on("data", (bytes) => {
       if (self.sockets === "mute") {

@@ -1,8 +1,7 @@
 /**
  * Connects alerts with the browser while a user is signed in: sounds, notifications, the service worker and Web Push.
- * The page loads this module shortly after its start.
  */
-import { createEffect, createMemo, on, onCleanup, untrack } from "solid-js";
+import { createEffect, createMemo, on, onCleanup } from "solid-js";
 import { restoreAlertSettings, type SavedAlerts } from "../machine/attention/alertSettings";
 import { onNotifyPermission } from "../machine/attention/notifications";
 import { isReadingNewest } from "../machine/attention/unread";
@@ -30,14 +29,11 @@ const isSettings = check.objectOf({
 const isSaved = check.objectOf({ uid: check.text, stored: isSettings, local: isSettings });
 
 export function watchAlerts(chat: Chat): void {
-  chat.alerts.runEffect = (effect) => runAlertEffect(chat, effect);
-  untrack(() => {
-    chat.run(({ state }) => (state.pageUrl = serverUrl("./")));
-    followStorage(chat);
-    useWorker(chat);
-    keepPushWorking(chat);
-    closeReadNotifications(chat.state);
-  });
+  chat.run(({ state }) => (state.pageUrl = serverUrl("./")));
+  followStorage(chat);
+  useWorker(chat);
+  keepPushWorking(chat);
+  closeReadNotifications(chat.state);
   onCleanup(() => {
     saveValue("alerts", null);
     void unsubscribeAtSignOut(chat);
@@ -45,7 +41,7 @@ export function watchAlerts(chat: Chat): void {
   });
 }
 
-function runAlertEffect(chat: Chat, effect: AlertEffect): void {
+export function runAlertEffect(chat: Chat, effect: AlertEffect): void {
   switch (effect.type) {
     case "play_sound":
       return playSound();

@@ -1,7 +1,6 @@
 /**
  * Remembers the guest account that a person used in this browser before signing in to another account. The browser
- * keeps the guest's token for 30 days, after which the server no longer accepts it. The page loads this module on
- * demand.
+ * keeps the guest's token for 30 days, after which the server no longer accepts it.
  */
 import { NAMESPACE } from "../transport/address";
 import { saveValue } from "./storage";

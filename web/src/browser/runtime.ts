@@ -4,14 +4,14 @@
  */
 import { batch } from "solid-js";
 import { createStore, produce } from "solid-js/store";
-import type { AlertEffect, Effect, Action, Run } from "../machine/model/actionTypes";
+import type { Effect, Action, Run } from "../machine/model/actionTypes";
 import { openRoom } from "../machine/rooms/rooms";
 import { findRoom, initialState, type State, type Transport } from "../machine/model/state";
-import { onCopied, onDeferredPartFailed, setOverlay } from "../machine/panels/ui";
+import { onCopied, setOverlay } from "../machine/panels/ui";
 import { update } from "../machine/update";
 import { CONNECT_TIMEOUT_MS, UNATTENDED_MS } from "../protocol/limits";
 import type { ConnectionEvents, ServerConnection } from "../transport/connection";
-import { preloadPolling, openLazyPolling } from "../transport/lazyPolling";
+import { PollingConnection } from "../transport/polling";
 import { openWebSocket, probeWebSocket } from "../transport/websocket";
 import { copyText } from "./clipboard";
 import { newNonce } from "./nonce";
@@ -22,22 +22,16 @@ import { openMessageLink } from "../machine/rooms/jump";
 import type { ServerFrame } from "../protocol/frames";
 import { linkedMessage, messageLink } from "../text/messageLink";
 import { asSentence } from "../text/sentence";
+import { runAlertEffect } from "./alerts";
+import { followLink } from "./signOn";
 
 const TICK_MS = 500;
-
-/**
- * The delay before the page preloads the polling module, the fallback for WebSockets. The delay lets more urgent files
- * load first.
- */
-const PRELOAD_POLLING_AFTER_MS = 4000;
 
 type Dispatch = (action: Action) => void;
 
 export interface Chat {
   state: State;
   run: Run;
-  /** `alerts.ts` sets `runEffect` when it has loaded. */
-  alerts: { runEffect?: (effect: AlertEffect) => void };
 }
 
 export function startChat(): Chat {
@@ -65,7 +59,7 @@ export function startChat(): Chat {
   const run: Run = (handler, ...args) =>
     dispatch({ type: "run_handler", handler: (context) => handler(context, ...args) });
 
-  const chat: Chat = { state, run, alerts: {} };
+  const chat: Chat = { state, run };
 
   const runUpdate = (action: Action): Effect[] => {
     let effects: Effect[] = [];
@@ -88,7 +82,7 @@ export function startChat(): Chat {
         dispatch({ type: "connection_closed", serial });
       },
     };
-    connections.set(serial, transport === "ws" ? openWebSocket(events) : openLazyPolling(events));
+    connections.set(serial, transport === "ws" ? openWebSocket(events) : new PollingConnection(events));
   };
 
   const listTabs = () => void listOpenTabs().then((tabs) => dispatch({ type: "open_tabs_listed", tabs }));
@@ -131,7 +125,7 @@ export function startChat(): Chat {
       case "focus_composer":
         return focusComposer(effect.evenOnPhones, effect.inThread);
       default:
-        return chat.alerts.runEffect?.(effect);
+        return runAlertEffect(chat, effect);
     }
   };
 
@@ -161,7 +155,6 @@ function withSentence(frame: ServerFrame): ServerFrame {
 }
 
 function listenToBrowser(dispatch: Dispatch, run: Run, state: State, tab: string): void {
-  setTimeout(preloadPolling, PRELOAD_POLLING_AFTER_MS);
   setInterval(() => dispatch({ type: "tick" }), TICK_MS);
   storage.watchOtherTabs((change) => dispatch({ type: "tab_changed", change }));
   const onUse = () => state.activeTab !== tab && dispatch({ type: "tab_used" });
@@ -215,10 +208,7 @@ function readHash(run: Run, state: State): string | null {
   }
   if (/^#(signon|terminal)$/.test(hash) && !findRoom(state, hash.slice(1))) {
     history.replaceState(null, "", pathname + search);
-    import("./signOn").then(
-      (part) => part.followLink({ state, run }, hash.slice(1)),
-      () => run(onDeferredPartFailed),
-    );
+    void followLink({ state, run }, hash.slice(1));
     return null;
   }
   const message = linkedMessage(hash);

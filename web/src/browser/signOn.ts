@@ -1,6 +1,6 @@
 /**
- * Single sign-on: leaves for the provider, and signs in after the return to `#signon`. The page loads this module on
- * demand. Its state is outside the views, because the page may change between the chat and the sign-in page meanwhile.
+ * Single sign-on: leaves for the provider, and signs in after the return to `#signon`.
+ * Its state is outside the views, because the page may change between the chat and the sign-in page meanwhile.
  */
 import { createSignal } from "solid-js";
 import type { Run } from "../machine/model/actionTypes";

@@ -1,4 +1,4 @@
-/** Signs the user out in this browser. The page loads this module on demand. */
+/** Signs the user out in this browser. */
 import { signOut } from "../machine/session/session";
 import type { State } from "../machine/model/state";
 import type { ClientFrame } from "../protocol/frames";

@@ -1,5 +1,4 @@
-/** Asks for the team's name before anybody has signed in. The sign-in page loads this on demand. */
-import { showAppName } from "./appName";
+/** Asks for the team's name before anybody has signed in. */
 import { lookUpTeam } from "./codeRequests";
 import type { Run } from "../machine/model/actionTypes";
 import { setTeamName } from "../machine/session/team";
@@ -7,7 +6,5 @@ import { setTeamName } from "../machine/session/team";
 /** The page goes on with the name that it has, if the node is older or does not answer. */
 export async function loadTeamName(run: Run): Promise<void> {
   const team = await lookUpTeam();
-  if (team.type !== "team") return;
-  run(setTeamName, team.name);
-  showAppName(team.name ?? null);
+  if (team.type === "team") run(setTeamName, team.name);
 }

@@ -7,7 +7,7 @@ import { openRoom, stepRoom } from "./rooms/rooms";
 import { loadMoreResults, startSearch } from "./panels/search";
 import { findOrAddRoom } from "./model/state";
 import { MY_UID, ORIGIN, TestClient, wireMessage, wireMessages } from "./testClient";
-import { onDeferredPartFailed, setOverlay } from "./panels/ui";
+import { onPartLoadFailed, setOverlay } from "./panels/ui";
 
 const takeSentOfType = <T extends string>(client: TestClient, type: T) =>
   client.takeSent().find((frame): frame is Extract<typeof frame, { type: T }> => frame.type === type);
@@ -282,7 +282,7 @@ describe("switching rooms with the keyboard", () => {
 test("if the code of an overlay fails to load, the client closes the overlay and shows a toast", () => {
   const client = TestClient.inLobby();
   client.run(setOverlay, { kind: "switcher" });
-  client.run(onDeferredPartFailed);
+  client.run(onPartLoadFailed);
   expect(client.state.overlay.kind).toBe("none");
   expect(client.state.toasts).toHaveLength(1);
 });

@@ -15,6 +15,7 @@ import { closeChat, onRenamed, onSession, onSessionRefused } from "./session/ses
 import { ALL_ROOMS, findRoom, isPrivate, recount, type PendingRequest } from "./model/state";
 import type { UpdateContext } from "./model/updateContext";
 import { onDirectoryChanged } from "./session/directory";
+import { onRareFrame } from "./rareFrames";
 
 export function onFrame(context: UpdateContext, frame: ServerFrame): void {
   updateNodeReachable(context, frame);
@@ -94,17 +95,8 @@ export function onFrame(context: UpdateContext, frame: ServerFrame): void {
     case "stats":
       context.state.connection.node = frame.node;
       return;
-    case "notify":
-    case "team":
-    case "signed_in":
-    case "invited":
-    case "kept":
-    case "muted":
-    case "successor":
-    case "password_replaced":
-    case "retention":
-    case "expired":
-      context.state.rareFrames.push(frame);
+    default:
+      return onRareFrame(context, frame);
   }
 }
 

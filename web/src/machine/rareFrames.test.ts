@@ -1,20 +1,12 @@
 import { expect, test } from "vitest";
-import { handleRareFrames } from "./rareFrames";
 import { TestClient } from "./testClient";
 
-test("a rare frame waits until the page has loaded its handler", () => {
+test("toasts tell of a chat that became invite-only and of a sign-in on another device", () => {
   const client = TestClient.inLobby();
-  const { serial } = client.state.connection;
-  for (const frame of [
-    { type: "kept" },
-    { type: "signed_in", device: "phone", address: "10.0.0.7" },
-  ] as const)
-    client.dispatch({ type: "connection_frame", serial, frame });
-  expect(client.state.toasts).toEqual([]);
-  client.run(handleRareFrames);
+  client.receive({ type: "kept" });
+  client.receive({ type: "signed_in", device: "phone", address: "10.0.0.7" });
   expect(client.state.toasts.map(({ text }) => text)).toEqual([
     "This chat is invite-only now. You may stay: set a password to come back.",
     "phone (10.0.0.7) has signed in as you.",
   ]);
-  expect(client.state.rareFrames).toEqual([]);
 });

@@ -1,8 +1,5 @@
-/**
- * Handles frames that the server rarely sends, most of which only need a toast. The page loads this module shortly
- * after its first render. Frames that arrive earlier wait in `state.rareFrames`.
- */
-import type { Frame } from "../protocol/frames";
+/** Handles frames that the server rarely sends, most of which only need a toast. */
+import type { Frame, ServerFrame } from "../protocol/frames";
 import { sanitizeLine } from "../text/sanitize";
 import { momentText } from "../text/time";
 import { isSilenced } from "./attention/alertRules";
@@ -12,15 +9,10 @@ import { onRetentionNotice } from "./commands/retention";
 import { onExpired } from "./rooms/expiry";
 import { openInBackground } from "./rooms/roomNotices";
 import { onTeam } from "./session/team";
-import { findOrAddRoom, isWatched, nodeTime, signedName, isActiveTab, type RareFrame } from "./model/state";
+import { findOrAddRoom, isWatched, nodeTime, signedName, isActiveTab } from "./model/state";
 import type { UpdateContext } from "./model/updateContext";
 
-/** Handles the frames that arrived before this module was loaded, oldest first. */
-export function handleRareFrames(context: UpdateContext): void {
-  for (const frame of context.state.rareFrames.splice(0)) handleRareFrame(context, frame);
-}
-
-function handleRareFrame(context: UpdateContext, frame: RareFrame): void {
+export function onRareFrame(context: UpdateContext, frame: ServerFrame): void {
   switch (frame.type) {
     case "notify":
       if (context.state.isMember) onNotifySettings(context, frame);

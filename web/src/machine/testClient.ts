@@ -2,8 +2,6 @@
 import type { ClientFrame, Frame, WireMessage, ServerFrame } from "../protocol/frames";
 import { RESPONSE_TIMEOUT_MS } from "../protocol/limits";
 import { changeDraft } from "./messages/composer";
-import "./attention/notifications";
-import { handleRareFrames } from "./rareFrames";
 import { submitComposer } from "./commands/slashCommands";
 import type { Effect, Action, Handler } from "./model/actionTypes";
 import {
@@ -65,14 +63,9 @@ export class TestClient {
     });
   }
 
-  /**
-   * Receives a frame on the current connection. A `RareFrame` is handled immediately, unlike in the real page, which
-   * first has to load `rareFrames.ts`.
-   */
+  /** Receives a frame on the current connection. */
   receive(frame: ServerFrame): Effect[] {
-    const effects = this.dispatch({ type: "connection_frame", serial: this.state.connection.serial, frame });
-    if (this.state.rareFrames.length === 0) return effects;
-    return [...effects, ...this.run(handleRareFrames)];
+    return this.dispatch({ type: "connection_frame", serial: this.state.connection.serial, frame });
   }
 
   /** Returns the frames sent since the last call. */

@@ -3,7 +3,6 @@ import { findMentions } from "./findMentions";
 import { sanitizeText } from "./sanitize";
 import type { Inline } from "./inlineMarkdown";
 import { parseMarkdown, type Block, type ListItem } from "./markdown";
-import { setMentionMatcher } from "./mentionMatcher";
 
 export function toPlainText(blocks: Block[]): string {
   return blocks.map(blockText).join("\n");
@@ -61,8 +60,9 @@ export function mentionableTexts(nodes: (Block | Inline)[]): string[] {
   });
 }
 
-setMentionMatcher((text, name) => {
+/** Returns whether a text has the name as a whole word, outside code and links. */
+export function mentionsName(text: string, name: string): boolean {
   const hasMention = (piece: string) => findMentions(piece, name).length > 0;
   // Checks the raw text first. This is cheap, and most messages then need no parsing.
   return hasMention(text) && mentionableTexts(parseMarkdown(sanitizeText(text))).some(hasMention);
-});
+}

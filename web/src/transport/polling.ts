@@ -38,7 +38,10 @@ export class PollingConnection implements ServerConnection {
   private session: string | null = null;
   private isClosed = false;
 
-  constructor(private readonly events: ConnectionEvents) {}
+  constructor(private readonly events: ConnectionEvents) {
+    // Polling needs no handshake, so the connection opens as soon as the caller holds it.
+    queueMicrotask(() => this.isClosed || events.opened());
+  }
 
   send(frame: ClientFrame): void {
     if (this.isClosed) return;

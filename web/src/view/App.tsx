@@ -7,9 +7,10 @@ import { sanitizeLine } from "../text/sanitize";
 import { ChatPage } from "./ChatPage";
 import { ChatContext } from "./context";
 import { SignInPage } from "./account/SignInPage";
-import { deferredParts } from "./loadDeferred";
 import { Toasts } from "./parts/Toasts";
 import { linkedMessage } from "../text/messageLink";
+import { showAppName } from "../browser/appName";
+import { showUnreadBadge } from "./status/badge";
 
 /**
  * The delay between opening a room and writing its name into the URL. Changing the URL is slow in Chromium, which even
@@ -35,12 +36,12 @@ export function App(props: { chat: Chat }): JSX.Element {
     document.title = pageTitle(props.chat);
   });
   createEffect(() =>
-    deferredParts()?.showUnreadBadge(
+    showUnreadBadge(
       unseenCount(state),
       state.rooms.some((room) => unreadCount(state, room) > 0),
     ),
   );
-  createEffect(() => deferredParts()?.showAppName(state.teamName));
+  createEffect(() => showAppName(state.teamName));
   let knownHash = location.hash;
   addEventListener("hashchange", () => (knownHash = location.hash));
   createEffect(() => {

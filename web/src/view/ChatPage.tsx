@@ -2,8 +2,8 @@
  * The chat page: the list of rooms, the current room and its people. On narrow screens, the two lists are drawers over
  * the room.
  */
-import { createEffect, createMemo, createSignal, onCleanup, Show, type JSX } from "solid-js";
-import { currentRoom, isDirect, type Room } from "../machine/model/state";
+import { createEffect, createMemo, createSignal, onCleanup, onMount, Show, type JSX } from "solid-js";
+import { currentRoom } from "../machine/model/state";
 import { toggleDrawer } from "../machine/panels/ui";
 import { Composer } from "./composer/Composer";
 import { useChat } from "./context";
@@ -12,31 +12,26 @@ import { Overlays } from "./Overlays";
 import { RoomHeader } from "./rooms/RoomHeader";
 import { RoomsPanel } from "./rooms/RoomsPanel";
 import { listenForKeys } from "./shortcuts";
-import { loadDeferredParts, deferredParts } from "./loadDeferred";
 import { Toasts } from "./parts/Toasts";
 import { onRoomCovered } from "../machine/attention/unread";
 import { openMessageLink } from "../machine/rooms/jump";
 import { linkedMessage } from "../text/messageLink";
-import { lazyView } from "./lazyView";
 import { keepColoursApart } from "./parts/colours";
-
-const Panels = lazyView(() => import("./Panels").then((part) => part.Panels));
+import { watchAlerts } from "../browser/alerts";
+import { NoRoom } from "./rooms/NoRoom";
+import { NotifyOffer } from "./notifications/NotifyOffer";
+import { OfflineBar } from "./status/OfflineBar";
+import { OpenChatBar } from "./team/OpenChatBar";
+import { PeoplePanel } from "./people/PeoplePanel";
+import { UnsentTexts } from "./rooms/UnsentTexts";
+import { Panels } from "./Panels";
 
 export function ChatPage(): JSX.Element {
   const chat = useChat();
   const { state, run } = chat;
   listenForKeys(chat);
   keepColoursApart(state);
-  void loadDeferredParts();
-  createEffect(() => {
-    const parts = deferredParts();
-    if (!parts) return;
-    // This restores the saved notification settings, so it comes before the frames that change them.
-    parts.watchAlerts(chat);
-    createEffect(() => {
-      if (state.rareFrames.length > 0) run(parts.handleRareFrames);
-    });
-  });
+  onMount(() => watchAlerts(chat));
   const room = createMemo(() => currentRoom(state));
   let opener: Element | null = null;
   createEffect<string>((previous) => {
@@ -51,7 +46,8 @@ export function ChatPage(): JSX.Element {
         ?.focus();
     } else if (previous !== "none" && opener instanceof HTMLElement) {
       const back = opener;
-      queueMicrotask(() => back.focus());
+      // A panel that the user has opened from the drawer keeps the focus.
+      queueMicrotask(() => document.activeElement?.closest("aside[tabindex]") || back.focus());
     }
     return state.drawer;
   }, "none");
@@ -94,13 +90,13 @@ export function ChatPage(): JSX.Element {
       <RoomsPanel />
       <div class="flex min-w-0 flex-1 flex-col">
         <main class="contents" inert={state.drawer !== "none" || isCovered()}>
-          <Show when={room()} keyed fallback={deferredParts()?.NoRoom()}>
+          <Show when={room()} keyed fallback={<NoRoom />}>
             {(open) => (
               <>
                 <RoomHeader room={open} />
-                {deferredParts()?.OfflineBar()}
-                {deferredParts()?.OpenChatBar()}
-                {deferredParts()?.NotifyOffer()}
+                <OfflineBar />
+                <OpenChatBar />
+                <NotifyOffer />
                 <MessageLog room={open} />
                 <Composer room={open} />
               </>
@@ -108,7 +104,7 @@ export function ChatPage(): JSX.Element {
           </Show>
           {/* The unsent texts and the toasts have the class `order-1`, and the composer has `order-2`. So they appear
               between the messages and the composer, and cover neither. */}
-          {deferredParts()?.UnsentTexts()}
+          <UnsentTexts />
           <div class="sr-only" aria-live="polite">
             {state.announcement}
           </div>
@@ -119,22 +115,9 @@ export function ChatPage(): JSX.Element {
         <Panels />
       </Show>
       <Show when={!hasPanel() && room()} keyed>
-        {(open) => <PeopleColumn room={open} />}
+        {(open) => <PeoplePanel room={open} />}
       </Show>
       <Overlays />
     </div>
   );
-}
-
-/**
- * Shows the people panel. Until the code of the panel has loaded, an empty column takes its place, so that the messages
- * keep their width.
- */
-function PeopleColumn(props: { room: Room }): JSX.Element {
-  const placeholder = () => (
-    <Show when={!isDirect(props.room.name)}>
-      <div class="w-56 flex-none border-l border-line bg-shade max-lg:hidden" />
-    </Show>
-  );
-  return <>{deferredParts()?.PeoplePanel(props) ?? placeholder()}</>;
 }

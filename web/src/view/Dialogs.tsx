@@ -29,9 +29,6 @@ import { NotificationsDialog } from "./notifications/NotificationsDialog";
 import { JoinRoomDialog } from "./rooms/JoinRoomDialog";
 import { TeamDialog } from "./team/TeamDialog";
 
-// The sign-in page shows this form too, and loads it from this file.
-export { CodeForm };
-
 export function Dialogs(): JSX.Element {
   const { state } = useChat();
   return (

@@ -1,4 +1,4 @@
-/** Chooses the panel beside the room for `state.panel`. The page loads these panels together, as one file. */
+/** Chooses the panel beside the room for `state.panel`. */
 import { Match, Switch, type JSX } from "solid-js";
 import { currentRoom } from "../machine/model/state";
 import { MentionsPanel } from "./catchUp/MentionsPanel";

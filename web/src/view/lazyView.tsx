@@ -1,6 +1,6 @@
 /** Views whose code is loaded on first use. */
 import { createSignal, onMount, Show, type JSX } from "solid-js";
-import { onDeferredPartFailed } from "../machine/panels/ui";
+import { onPartLoadFailed } from "../machine/panels/ui";
 import { useChat } from "./context";
 
 type View<P> = (props: P) => JSX.Element;
@@ -16,7 +16,7 @@ export function lazyView<P extends object>(load: () => Promise<View<P>>): View<P
     onMount(() => {
       load().then(
         (loaded) => setView(() => loaded),
-        () => run(onDeferredPartFailed),
+        () => run(onPartLoadFailed),
       );
     });
     return (

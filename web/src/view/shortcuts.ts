@@ -4,7 +4,7 @@ import { stepRoom } from "../machine/rooms/rooms";
 import type { Overlay } from "../machine/model/state";
 import { setOverlay, setPanel } from "../machine/panels/ui";
 import type { ViewContext } from "./context";
-import { deferredParts } from "./loadDeferred";
+import { markAsRead, openNextUnread } from "../machine/rooms/catchingUp";
 
 /** The letters that the user has typed while an overlay was loading. The switcher begins with them. */
 let typedAhead = "";
@@ -36,15 +36,14 @@ export function listenForKeys({ state, run }: ViewContext): void {
       ? event.code.replace("Key", "").toLowerCase()
       : event.key.toLowerCase();
     const direction = key === "arrowup" ? -1 : key === "arrowdown" ? 1 : 0;
-    const parts = isUnderDialog() ? null : deferredParts();
     if (isCommandKey && !event.shiftKey && key === "k") toggle("switcher");
     else if (isCommandKey && event.shiftKey && key === "f") toggle("search");
     else if (isCommandKey && key === "/") toggle("keys");
     else if (isCommandKey && key === ",") toggle("settings");
-    else if (parts && event.altKey && event.shiftKey && event.code === "KeyM")
+    else if (!isUnderDialog() && event.altKey && event.shiftKey && event.code === "KeyM")
       run(setPanel, state.panel === "mentions" ? "none" : "mentions");
-    else if (parts && event.altKey && event.shiftKey && event.code === "KeyN") run(parts.openNextUnread);
-    else if (parts && event.shiftKey && key === "escape") run(parts.markAsRead);
+    else if (!isUnderDialog() && event.altKey && event.shiftKey && event.code === "KeyN") run(openNextUnread);
+    else if (!isUnderDialog() && event.shiftKey && key === "escape") run(markAsRead);
     else if (direction !== 0 && event.altKey && !event.ctrlKey && !event.metaKey && !isUnderDialog())
       run(stepRoom, direction, event.shiftKey);
     // While an overlay is still loading, the typed keys are meant for the overlay and must not reach the composer.

@@ -2,8 +2,8 @@
  * The files in the composers, and their uploads. An upload begins at once, and goes on when the user changes rooms.
  * These files are not in the page's state, which is plain data, and they do not outlast a reload.
  */
-import { batch, createEffect, createRoot, createSignal, on } from "solid-js";
-import { unwrap } from "solid-js/store";
+import { batch, createEffect, createRoot, on } from "solid-js";
+import { createMutable, unwrap } from "solid-js/store";
 import { takeReusedNameWarning } from "../../machine/commands/reusedNames";
 import { findComposer, sendWithFiles, showProblem } from "../../machine/files/sending";
 import { focusComposer, messageTextOf } from "../../machine/messages/composer";
@@ -58,7 +58,7 @@ export function uploadsOf(chat: Chat): Uploads {
 }
 
 class Uploads {
-  private readonly all = reactive({ trays: [] as Tray[] });
+  private readonly all = createMutable({ trays: [] as Tray[] });
   private readonly ownCopies = new Map<string, string>();
   private readonly unsent: UnsentFiles;
 
@@ -116,7 +116,7 @@ class Uploads {
     });
     if (fitting.length === 0) return;
     const added = fitting.map((file) =>
-      reactive<Upload>({
+      createMutable<Upload>({
         name: nearestFileName(file.name),
         blob: file,
         imageUrl: /^image\/(png|jpeg|gif|webp)$/.test(file.type) ? URL.createObjectURL(file) : null,
@@ -182,7 +182,7 @@ class Uploads {
 
   private addTray(room: Room): Tray {
     const parent = findRoom(this.chat.state, room.name);
-    const tray = reactive<Tray>({
+    const tray = createMutable<Tray>({
       room: () => room,
       parent,
       nonce: newNonce(),
@@ -304,14 +304,4 @@ function textBeside({ uploads }: Tray, typed: string): string | null {
 function release({ status, imageUrl }: Upload): void {
   if (status.is === "running") status.abort();
   if (imageUrl !== null) URL.revokeObjectURL(imageUrl);
-}
-
-/** Makes a signal of each field. Solid's `createMutable` would add its code to the page's first load. */
-function reactive<T extends object>(fields: T): T {
-  for (const [key, first] of Object.entries(fields)) {
-    const [read, write] = createSignal<unknown>(first);
-    const set = (value: unknown) => write(() => value);
-    Object.defineProperty(fields, key, { get: () => read(), set });
-  }
-  return fields;
 }

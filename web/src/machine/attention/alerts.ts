@@ -1,19 +1,5 @@
-/**
- * The part of alerting that the page needs from its start. `notifications.ts` decides about sounds and notifications;
- * it loads shortly afterwards, and then sets `alertFor`.
- */
-import type { WireMessage } from "../../protocol/frames";
-import type { Room } from "../model/state";
+/** Tracks which alerts the user has seen. `notifications.ts` decides about sounds and notifications. */
 import type { UpdateContext } from "../model/updateContext";
-
-/** `isLive` is false for a message that the page has missed while it had no connection. */
-type Alerter = (context: UpdateContext, room: Room, message: WireMessage, isLive: boolean) => void;
-
-export let alertFor: Alerter = () => undefined;
-
-export function setAlerter(alerter: Alerter): void {
-  alertFor = alerter;
-}
 
 /** A key, a click or a touch proves that the user is here, and so has seen the alerts. */
 export function onPressed({ state }: UpdateContext): void {

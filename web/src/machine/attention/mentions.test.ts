@@ -1,7 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { Frame } from "../../protocol/frames";
 import { findMentionsOf } from "../../text/findMentions";
-import "../../text/plainText";
 import { unseenCount } from "./mentions";
 import { toggleIgnore, toggleMute } from "../rooms/muting";
 import { onNotifyPermission } from "./notifications";

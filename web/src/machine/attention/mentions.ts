@@ -1,7 +1,7 @@
 /** Tells which messages call the user, by the node's rules. */
 import type { WireMessage } from "../../protocol/frames";
 import { IGNORED_MAX } from "../../protocol/limits";
-import { mentionsName } from "../../text/mentionMatcher";
+import { mentionsName } from "../../text/plainText";
 import { isConversation, mentionCount, ownNames, type ListName, type Room, type State } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 

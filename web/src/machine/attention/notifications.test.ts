@@ -1,6 +1,5 @@
 import { describe, expect, test } from "vitest";
 import type { Effect } from "../model/actionTypes";
-import "../../text/plainText";
 import { onNotifyPermission, toggleNotify } from "./notifications";
 import { openRoom } from "../rooms/rooms";
 import { findRoom } from "../model/state";

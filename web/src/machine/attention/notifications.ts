@@ -4,7 +4,6 @@ import { sanitizeLine, sanitizeText } from "../../text/sanitize";
 import { withFileNames } from "../../text/linkLabels";
 import { toOneLine } from "../../text/oneLine";
 import { alertsAt, isSilenced, levelOf } from "./alertRules";
-import { setAlerter } from "./alerts";
 import { callsUser, isMention } from "./mentions";
 import { canBeUnread, isReadingNewest } from "./unread";
 import { advance } from "../model/versionVector";
@@ -47,7 +46,8 @@ export function onNotifyPermission(context: UpdateContext, notify: NotifySetting
   explainUnavailable(context);
 }
 
-function alertForMessage(context: UpdateContext, room: Room, message: WireMessage, isLive: boolean): void {
+/** `isLive` is false for a message that the page has missed while it had no connection. */
+export function alertFor(context: UpdateContext, room: Room, message: WireMessage, isLive: boolean): void {
   const { state } = context;
   const level = levelOf(state, room.name);
   if (level === "none" || !canBeUnread(state, message)) return;
@@ -61,8 +61,6 @@ function alertForMessage(context: UpdateContext, room: Room, message: WireMessag
   if (sounds && isLive && (!isInView || isDirect(room.name))) context.addEffect({ type: "play_sound" });
   if (alerts && state.notify === "on" && !isInView) showNotification(context, room, message);
 }
-
-setAlerter(alertForMessage);
 
 /** The room's badge is an alert too, so the page notes the message even if it makes no sound and no notification. */
 function noteAlert(context: UpdateContext, room: Room, message: WireMessage): void {

@@ -1,5 +1,4 @@
 import { expect, test } from "vitest";
-import "../../text/plainText";
 import { isIgnored } from "../attention/ignoring";
 import { titleOf } from "../model/state";
 import { openRoom } from "../rooms/rooms";

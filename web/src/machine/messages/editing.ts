@@ -1,4 +1,4 @@
-/** Puts a message of the user into the composer, to edit it. The page loads this module on demand. */
+/** Puts a message of the user into the composer, to edit it. */
 import { splitLinks } from "../../text/fileLinks";
 import { findMessage } from "../model/mergeMessages";
 import { composerRoom, type Message } from "../model/state";

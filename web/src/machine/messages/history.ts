@@ -39,7 +39,7 @@ import {
 } from "../model/updateContext";
 import { advance, covers } from "../model/versionVector";
 import { fromWire, changeOf } from "../model/wireMessages";
-import { alertFor } from "../attention/alerts";
+import { alertFor } from "../attention/notifications";
 
 type HistoryRequest = Extract<PendingRequest, { kind: "history" }>;
 

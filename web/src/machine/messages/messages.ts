@@ -10,7 +10,7 @@ import {
 import { isIgnored } from "../attention/ignoring";
 import { addToThreads, changeMessage, noteWithoutReplies } from "./threadUpdates";
 import { requestMissed } from "./history";
-import { alertFor } from "../attention/alerts";
+import { alertFor } from "../attention/notifications";
 import { withFileNames } from "../../text/linkLabels";
 import { sanitizeLine } from "../../text/sanitize";
 import { findOutboxEntry, confirmEntry } from "./outbox";

@@ -72,10 +72,7 @@ export type Action =
 /** A function that changes the state and adds effects, such as `openRoom`. */
 export type Handler<Args extends unknown[]> = (context: UpdateContext, ...args: Args) => void;
 
-/**
- * Runs a handler as one action, as in `run(openRoom, "lobby")`. The caller imports the handler, so the handlers of a
- * lazily loaded view can stay out of the initial bundle.
- */
+/** Runs a handler as one action, as in `run(openRoom, "lobby")`. */
 export type Run = <Args extends unknown[]>(handler: Handler<Args>, ...args: Args) => void;
 
 export type Effect =

@@ -56,20 +56,6 @@ export interface Toast {
   until: number;
 }
 
-/** Frames that the server rarely sends. `rareFrames.ts` handles them. */
-export type RareFrame = Frame<
-  | "notify"
-  | "team"
-  | "signed_in"
-  | "invited"
-  | "kept"
-  | "muted"
-  | "successor"
-  | "password_replaced"
-  | "retention"
-  | "expired"
->;
-
 export type MuteAction = "mute_ten_minutes" | "mute_hour" | "mute_day" | "unmute";
 
 export type PersonAction =
@@ -319,8 +305,6 @@ export interface State {
   overlay: Overlay;
   search: SearchState;
   toasts: Toast[];
-  /** Frames from the server that wait until the page has loaded the code that handles them. */
-  rareFrames: RareFrame[];
   /** The text for screen readers to announce: the newest message of the open room. */
   announcement: string;
 }
@@ -436,7 +420,6 @@ export function initialState(): State {
       problem: null,
     },
     toasts: [],
-    rareFrames: [],
     announcement: "",
   };
 }

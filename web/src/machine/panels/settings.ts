@@ -1,5 +1,5 @@
 /**
- * Changes the user's settings: theme, sound, keywords and profile. The page loads this code on demand.
+ * Changes the user's settings: theme, sound, keywords and profile.
  */
 import type { Theme } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";

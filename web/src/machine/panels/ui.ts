@@ -26,7 +26,7 @@ export function setPanel({ state }: UpdateContext, panel: Exclude<Panel, "thread
   if (state.overlay.kind === "search") state.overlay = { kind: "none" };
 }
 
-export function onDeferredPartFailed(context: UpdateContext): void {
+export function onPartLoadFailed(context: UpdateContext): void {
   closePanel(context.state);
   context.state.overlay = { kind: "none" };
   const isUp = context.state.connection.phase === "up";

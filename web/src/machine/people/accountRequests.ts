@@ -1,6 +1,5 @@
 /**
- * Sends the requests of the dialogs that manage users, for example to invite or remove somebody. The page loads this
- * module on demand.
+ * Sends the requests of the dialogs that manage users, for example to invite or remove somebody.
  */
 import type { ClientFrame, Frame, ServerFrame } from "../../protocol/frames";
 import type { DeviceInfo, PersonInfo } from "../../protocol/generated";

@@ -1,6 +1,5 @@
 /** Tests that the page shows the node's counts and rooms, and adds only what arrives afterwards. */
 import { describe, expect, test } from "vitest";
-import "../../text/plainText";
 import { onScrolled } from "../attention/unread";
 import { MY_UID, newMessageFrame, ORIGIN, wireMessage, wireMessages } from "../testClient";
 import { BOB, entry, LENA, only, TestNode } from "../testNode";

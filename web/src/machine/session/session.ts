@@ -254,7 +254,6 @@ export function resetUser(state: State): void {
     reportedPartners: [],
     hasRoomList: false,
     outbox: [],
-    rareFrames: [],
     lists: { ...state.lists, unsent: [] },
     drawer: "none",
     overlay: initial.overlay,

@@ -1,4 +1,4 @@
-/** The team's name and settings, the owner's welcome, and the first steps of a new member. The page loads this on demand. */
+/** The team's name and settings, the owner's welcome, and the first steps of a new member. */
 import type { TeamInfo } from "../../protocol/generated";
 import { sanitizeLine } from "../../text/sanitize";
 import type { UpdateContext } from "../model/updateContext";

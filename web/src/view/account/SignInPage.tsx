@@ -6,23 +6,19 @@ import { sanitizeText } from "../../text/sanitize";
 import { ConnectionStatus } from "../status/ConnectionStatus";
 import { useChat } from "../context";
 import { Logo } from "../parts/icons";
-import { lazyView } from "../lazyView";
-
-const CodeForm = lazyView(() => import("../Dialogs").then((part) => part.CodeForm));
-const SignOnSection = lazyView(() => import("../signOn/SignOnSection").then((part) => part.SignOnSection));
-const PasswordField = lazyView(() => import("./PasswordField").then((part) => part.PasswordField));
-const NameProposal = lazyView(() => import("./NameProposal").then((part) => part.NameProposal));
-const ThemeButton = lazyView(() => import("./ThemeButton").then((part) => part.ThemeButton));
+import { loadTeamName } from "../../browser/teamName";
+import { CodeForm } from "./CodeForm";
+import { SignOnSection } from "../signOn/SignOnSection";
+import { PasswordField } from "./PasswordField";
+import { NameProposal } from "./NameProposal";
+import { ThemeButton } from "./ThemeButton";
 
 export function SignInPage(): JSX.Element {
   const { state, run } = useChat();
-  import("../../browser/teamName").then(
-    (part) => part.loadTeamName(run),
-    () => undefined,
-  );
+  void loadTeamName(run);
   return (
     <main class="flex h-full flex-col overflow-y-auto bg-shade">
-      <div class="flex min-h-15 justify-end p-3 pointer-coarse:min-h-17">
+      <div class="flex justify-end p-3">
         <ThemeButton />
       </div>
       <div class="m-auto w-full max-w-sm px-5 pb-24">

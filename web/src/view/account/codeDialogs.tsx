@@ -2,7 +2,7 @@
  * The dialogs that show a new sign-in code, either for adding another of the user's devices or for inviting somebody.
  */
 import { createSignal, onCleanup, onMount, Show, type JSX } from "solid-js";
-import { onDeferredPartFailed, setOverlay } from "../../machine/panels/ui";
+import { onPartLoadFailed, setOverlay } from "../../machine/panels/ui";
 import type { NewTicket } from "../../protocol/generated";
 import { serverUrl } from "../../transport/address";
 import { AccountDialog, LoadProblem, MAIN_BUTTON, QUIET_BUTTON, useRequests } from "../parts/accountParts";
@@ -148,7 +148,7 @@ export function QrPicture(props: { text: string; class: string }): JSX.Element {
   onMount(() => {
     import("./qrCode").then(
       ({ qrCode }) => setCode(qrCode(props.text)),
-      () => run(onDeferredPartFailed),
+      () => run(onPartLoadFailed),
     );
   });
   return (

@@ -8,8 +8,8 @@ import type { PersonInfo } from "../../protocol/generated";
 import { foldText } from "../../text/fuzzy";
 import { AccountDialog, formatEnd, LoadProblem, QUIET_BUTTON, useRequests } from "../parts/accountParts";
 import { useChat } from "../context";
-import { deferredParts } from "../loadDeferred";
 import { describeSeen, PersonLine } from "../people/PersonLine";
+import { PersonMenu } from "../people/PersonMenu";
 
 /** How many people to show at most. Nobody would scroll through a longer list instead of using the filter. */
 const SHOWN_MAX = 100;
@@ -73,9 +73,7 @@ export function PeopleDialog(props: { filter: string }): JSX.Element {
 
 function PersonButton(props: { person: PersonInfo; filter: string }): JSX.Element {
   const { state } = useChat();
-  // `deferredParts` has loaded by now, because it contains the menu and the command that open this dialog.
-  const PersonMenu = deferredParts()?.PersonMenu;
-  if (!PersonMenu || props.person.uid === state.me?.uid) return null;
+  if (props.person.uid === state.me?.uid) return null;
   return (
     <PersonMenu
       person={props.person}

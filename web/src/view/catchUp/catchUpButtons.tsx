@@ -4,8 +4,7 @@ import { isConversation, titleOf, unreadCount, type Room } from "../../machine/m
 import { markAsRead, openNextUnread } from "../../machine/rooms/catchingUp";
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
-import { Down } from "../parts/deferredIcons";
-import { Close } from "../parts/icons";
+import { Close, Down } from "../parts/icons";
 import { countText } from "../rooms/UnreadBadge";
 
 const BUTTON =

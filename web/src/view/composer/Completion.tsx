@@ -9,7 +9,7 @@ import { insertCompletion } from "./insertText";
 import { useChat } from "../context";
 import { RoomSign } from "../parts/icons";
 
-export interface CompletionProps {
+interface CompletionProps {
   room: Room;
   trigger: Trigger;
   area: HTMLTextAreaElement;

@@ -1,13 +1,7 @@
 /** The composer: the text field, the length counter and the typing indicator. */
 import { createEffect, createSignal, on, onCleanup, onMount, Show, type JSX } from "solid-js";
 import { newNonce } from "../../browser/nonce";
-import {
-  cancelReplyOrEdit,
-  changeDraft,
-  closeNote,
-  messageTextOf,
-  submitDraft,
-} from "../../machine/messages/composer";
+import { cancelReplyOrEdit, changeDraft, closeNote } from "../../machine/messages/composer";
 import {
   currentRoom,
   isDirect,
@@ -17,15 +11,20 @@ import {
   wholeText,
   type Room,
 } from "../../machine/model/state";
-import { onDeferredPartFailed, setOverlay } from "../../machine/panels/ui";
+import { setOverlay } from "../../machine/panels/ui";
 import { countScalars } from "../../text/countScalars";
 import { sanitizeLine } from "../../text/sanitize";
 import { findTrigger, type Trigger } from "../../text/trigger";
-import type { CompletionProps } from "./Completion";
 import { useChat } from "../context";
 import { Send, Smile } from "../parts/icons";
-import { lazyView } from "../lazyView";
-import { deferredParts, loadDeferredParts } from "../loadDeferred";
+import { submitComposer } from "../../machine/commands/slashCommands";
+import { editLastMessage } from "../../machine/messages/editing";
+import { uploadsOf } from "../../browser/files/uploads";
+import { AttachButton } from "../files/AttachButton";
+import { DraftFiles } from "../files/DraftFiles";
+import { ComposerBars } from "./ComposerBars";
+import { TypingIndicator } from "./TypingIndicator";
+import { Completion } from "./Completion";
 
 /** The length counter shows a warning once the text reaches this fraction of the limit. */
 const WARN_FROM = 0.9;
@@ -44,8 +43,6 @@ function isSendKey(event: KeyboardEvent): boolean {
   return !IS_TOUCH_DEVICE || event.code === "Enter" || event.code === "NumpadEnter";
 }
 
-const Completion = lazyView<CompletionProps>(() => import("./Completion").then((part) => part.Completion));
-
 export function Composer(props: { room: Room }): JSX.Element {
   const chat = useChat();
   const { state, run } = chat;
@@ -59,34 +56,17 @@ export function Composer(props: { room: Room }): JSX.Element {
   const nearLimit = () => count() >= state.limits.text * WARN_FROM;
   /** Whether the server has removed the user from the chat. The field is then read-only, so the draft can be copied. */
   const isClosed = () => state.connection.phase === "ended";
-  const uploads = () => deferredParts()?.uploadsOf(chat);
+  const uploads = uploadsOf(chat);
   const cannotSend = () =>
-    isClosed() || (!uploads()?.canSend(props.room) && (wholeText(draft()).trim() === "" || tooLong()));
+    isClosed() || (!uploads.canSend(props.room) && (wholeText(draft()).trim() === "" || tooLong()));
   const submit = () => {
     area.focus();
-    if (uploads()?.canSend(props.room)) return uploads()?.send(props.room);
+    if (uploads.canSend(props.room)) return uploads.send(props.room);
     // A text that is too long is not sent. Instead, the focus moves to the button that sends the text as several
     // messages.
     if (tooLong() && !inThread()) document.getElementById("send-parts")?.focus();
     if (cannotSend()) return;
-    const { text, editing } = draft();
-    const parts = deferredParts();
-    if (parts) run(parts.submitComposer, newNonce(), inThread());
-    // Messages and edits can be sent before the deferred parts have loaded; commands must wait.
-    else if (editing !== null || messageTextOf(text) !== null) run(submitDraft, newNonce(), inThread());
-    else void submitWhenLoaded(text);
-  };
-  let submissions = 0;
-  /** Runs a command once its code has loaded, unless the user has changed the text or the room by then. */
-  const submitWhenLoaded = async (command: string) => {
-    const submission = ++submissions;
-    await loadDeferredParts();
-    // Only the last Enter counts. Otherwise an impatient second one would confirm a warning that nobody has seen.
-    if (submission < submissions) return;
-    const parts = deferredParts();
-    if (!parts) run(onDeferredPartFailed);
-    else if (state.current === props.room.name && draft().text === command)
-      run(parts.submitComposer, newNonce(), inThread());
+    run(submitComposer, newNonce(), inThread());
   };
   const [trigger, setTrigger] = createSignal<Trigger | null>(null);
   let dismissed: number | null = null;
@@ -117,8 +97,7 @@ export function Composer(props: { room: Room }): JSX.Element {
       run(cancelReplyOrEdit, inThread());
     } else if (event.key === "ArrowUp" && draft().text === "" && !event.altKey && !event.shiftKey) {
       event.preventDefault();
-      const parts = deferredParts();
-      if (parts) run(parts.editLastMessage, inThread());
+      run(editLastMessage, inThread());
     }
   };
   /**
@@ -184,8 +163,8 @@ export function Composer(props: { room: Room }): JSX.Element {
           />
         )}
       </Show>
-      {deferredParts()?.ComposerBars(props)}
-      {deferredParts()?.DraftFiles(props)}
+      <ComposerBars room={props.room} />
+      <DraftFiles room={props.room} />
       <form
         ref={form}
         class="field flex items-end gap-1 p-1 has-[textarea:read-only]:bg-shade"
@@ -216,9 +195,7 @@ export function Composer(props: { room: Room }): JSX.Element {
           onClick={() => trigger() !== null && lookForTrigger()}
           onBlur={() => setTrigger(null)}
         />
-        <span class="flex min-w-9 flex-none pointer-coarse:min-w-11">
-          {deferredParts()?.AttachButton(props)}
-        </span>
+        <AttachButton room={props.room} />
         <button
           type="button"
           class="icon-button"
@@ -239,7 +216,7 @@ export function Composer(props: { room: Room }): JSX.Element {
         </button>
       </form>
       <div class="flex h-6 items-center gap-3 px-1.5 text-xs text-muted pointer-coarse:h-4">
-        {inThread() ? <span class="flex-1" /> : deferredParts()?.TypingIndicator(props)}
+        {inThread() ? <span class="flex-1" /> : <TypingIndicator room={props.room} />}
         <span
           id={countId()}
           data-testid={countId()}

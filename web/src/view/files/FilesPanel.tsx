@@ -12,11 +12,11 @@ import { sanitizeLine } from "../../text/sanitize";
 import { serverUrl } from "../../transport/address";
 import { useChat } from "../context";
 import { useRequests } from "../parts/accountParts";
-import { Bubble } from "../parts/deferredIcons";
 import { formatClock, formatDay } from "../parts/displayTime";
 import { MessageCards, type CardPage } from "../parts/MessageCards";
 import { SidePanel } from "../parts/SidePanel";
 import { DownloadLink, isPlainClick, Thumbnail, viewImage } from "./fileParts";
+import { Bubble } from "../parts/icons";
 
 const filesOf = ({ id, text = "" }: { id: string; text?: string | undefined }) => attachmentsOf(id, text);
 

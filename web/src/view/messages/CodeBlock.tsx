@@ -3,7 +3,7 @@ import { createSignal, onMount, type JSX } from "solid-js";
 import { requestCopy } from "../../machine/panels/ui";
 import type { Token } from "../../text/codeHighlight";
 import { useChat } from "../context";
-import { Copy } from "../parts/deferredIcons";
+import { Copy } from "../parts/icons";
 
 export function CodeBlock(props: { language: string; text: string }): JSX.Element {
   const { run } = useChat();

@@ -7,8 +7,7 @@ import { removeSeenLine } from "../../machine/rooms/catchingUp";
 import { jumpToMessage } from "../../machine/rooms/jump";
 import { isWatched, type Room } from "../../machine/model/state";
 import { useChat } from "../context";
-import { Up } from "../parts/deferredIcons";
-import { Close } from "../parts/icons";
+import { Close, Up } from "../parts/icons";
 import type { VirtualList } from "./list/types";
 
 export function FirstUnreadButton(props: {

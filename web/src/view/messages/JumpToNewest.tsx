@@ -7,9 +7,9 @@ import { goToNewest } from "../../machine/messages/history";
 import type { Room } from "../../machine/model/state";
 import { inCurrentRoom } from "../../machine/model/updateContext";
 import { useChat } from "../context";
-import { Down } from "../parts/deferredIcons";
 import { markAsRead, unreadFrom } from "../../machine/rooms/catchingUp";
 import { countText } from "../rooms/UnreadBadge";
+import { Down } from "../parts/icons";
 
 export function JumpToNewest(props: {
   room: Room;

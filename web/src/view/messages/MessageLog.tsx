@@ -27,8 +27,11 @@ import { createVirtualList } from "./list/virtualList";
 import type { RowEntry, VirtualList, RenderedRows } from "./list/types";
 import { MessageRow } from "./MessageRow";
 import { createJumpEffect } from "./jumpToMessage";
-import { deferredParts } from "../loadDeferred";
 import { createStagedRender } from "./stagedRender";
+import { copyMessages } from "./copyMessages";
+import { onListKey } from "./list/keyboard";
+import { JumpButtons } from "./JumpButtons";
+import { NoticeRow } from "./NoticeRow";
 
 export function MessageLog(props: { room: Room }): JSX.Element {
   const { state, run } = useChat();
@@ -135,10 +138,8 @@ export function MessageLog(props: { room: Room }): JSX.Element {
         aria-busy={props.room.phase === "loading"}
         class="relative h-full overflow-x-hidden overflow-y-auto [overflow-anchor:none]"
         onScroll={list.onScroll}
-        onCopy={(event) => deferredParts()?.copyMessages(event, state, props.room)}
-        onKeyDown={(event) =>
-          deferredParts()?.onListKey(event, toNavigableList(props.room, list, view, run, isMessage))
-        }
+        onCopy={(event) => copyMessages(event, state, props.room)}
+        onKeyDown={(event) => onListKey(event, toNavigableList(props.room, list, view, run, isMessage))}
         onPointerOver={(event) => event.pointerType === "mouse" && setActiveId(messageIdOf(event.target))}
         onPointerLeave={(event) => event.pointerType === "mouse" && setActiveId(null)}
         onClick={(event) => {
@@ -162,12 +163,12 @@ export function MessageLog(props: { room: Room }): JSX.Element {
           <div ref={content} class="mt-2 mb-3" />
         </div>
       </div>
-      {deferredParts()?.JumpButtons({
-        room: props.room,
-        view: () => view,
-        list,
-        focusNewest: () => list.scrollToIndex(newestIndex(props.room, isMessage), "nearest"),
-      })}
+      <JumpButtons
+        room={props.room}
+        view={() => view}
+        list={list}
+        focusNewest={() => list.scrollToIndex(newestIndex(props.room, isMessage), "nearest")}
+      />
     </div>
   );
 }
@@ -290,7 +291,7 @@ function Row(props: {
           isTabStop={props.isStop(item().id)}
         />
       ) : (
-        deferredParts()?.NoticeRow({ notice: item() as PresenceNotice })
+        <NoticeRow notice={item() as PresenceNotice} />
       )}
     </div>
   );

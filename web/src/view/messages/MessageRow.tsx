@@ -6,8 +6,7 @@ import { callsUser } from "../../machine/attention/mentions";
 import type { TimelineItem, Message, Room } from "../../machine/model/state";
 import { findMessage } from "../../machine/model/mergeMessages";
 import { MESSAGE_GROUP_US } from "../../protocol/limits";
-import { withFileNames } from "../../text/linkLabels";
-import { sanitizeLine } from "../../text/sanitize";
+import { sanitizeLine, sanitizeText } from "../../text/sanitize";
 import { personColour } from "../parts/colours";
 import { fullTime, isoTime } from "../../text/time";
 import { Avatar } from "../parts/Avatar";
@@ -15,7 +14,12 @@ import { formatClock } from "../parts/displayTime";
 import { useChat } from "../context";
 import { Check, Clock } from "../parts/icons";
 import { MessageText } from "./MessageText";
-import { excerpt, deferredParts } from "../loadDeferred";
+import { toPreview } from "../../text/oneLine";
+import { ThreadSummaryLine } from "../threads/ThreadSummaryLine";
+import { Attachments, textWithoutLinks } from "../files/Attachments";
+import { MessageActions } from "./MessageActions";
+import { Reactions } from "./Reactions";
+import { SendFailure } from "./SendFailure";
 
 interface MessageRowProps {
   room: Room;
@@ -37,9 +41,7 @@ export function MessageRow(props: MessageRowProps): JSX.Element {
   const inThread = () => props.room.threadId !== null;
   const quoted = () => (inThread() ? null : message().replyTo);
   const summary = () => props.room.threads.summaries[message().id];
-  // Highlights no mentions until `deferredParts` has loaded, because it contains the whole-word matcher for names.
-  const mentionsMe = () =>
-    !own() && deferredParts() !== null && !message().deleted && callsUser(state, message().text, quoted());
+  const mentionsMe = () => !own() && !message().deleted && callsUser(state, message().text, quoted());
   const hasFiles = () => !message().deleted && message().text.includes("files/");
   const grouped = createMemo(() => quoted() === null && continuesGroup(props.previous, message()));
   return (
@@ -62,21 +64,16 @@ export function MessageRow(props: MessageRowProps): JSX.Element {
         {message().deleted ? (
           <p class="text-muted italic">This message was deleted.</p>
         ) : (
-          <MessageText
-            text={deferredParts()?.textWithoutLinks(message()) ?? withFileNames(message().text)}
-            edited={message().edited}
-          />
+          <MessageText text={textWithoutLinks(message())} edited={message().edited} />
         )}
-        {hasFiles() && deferredParts()?.Attachments(props)}
+        {hasFiles() && <Attachments room={props.room} message={message()} />}
         {own() && !message().deleted && <DeliveryStatus message={message()} />}
       </div>
-      {message().status === "failed" && deferredParts()?.SendFailure(props)}
-      {deferredParts()?.Reactions(props)}
-      {(summary()?.replies ?? 0) > 0 && deferredParts()?.ThreadSummaryLine(props)}
+      {message().status === "failed" && <SendFailure message={message()} />}
+      <Reactions message={message()} />
+      {(summary()?.replies ?? 0) > 0 && <ThreadSummaryLine room={props.room} message={message()} />}
       {props.active && message().status === "sent" && !message().deleted && (
-        <Show when={deferredParts()} keyed>
-          {({ MessageActions }) => <MessageActions message={message()} own={own()} inThread={inThread()} />}
-        </Show>
+        <MessageActions message={message()} own={own()} inThread={inThread()} />
       )}
     </article>
   );
@@ -173,7 +170,7 @@ function ReplyQuote(props: { room: Room; id: string }): JSX.Element {
           {(message) => (
             <>
               <span class={`font-medium ${personColour(message().uid)}`}>{sanitizeLine(message().from)}</span>{" "}
-              {message().deleted ? "deleted message" : excerpt(message().text, "toPreview")}
+              {message().deleted ? "deleted message" : toPreview(sanitizeText(message().text))}
             </>
           )}
         </Show>

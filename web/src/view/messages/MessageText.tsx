@@ -2,7 +2,8 @@
 import { createMemo, type JSX } from "solid-js";
 import { sanitizeText } from "../../text/sanitize";
 import { fullTime, isoTime } from "../../text/time";
-import { deferredParts } from "../loadDeferred";
+import { MarkdownBlocks } from "./Markdown";
+import { parseMarkdown } from "../../text/markdown";
 
 /** Matches one to three emoji without other text; these are shown large. */
 const FEW_EMOJI =
@@ -13,7 +14,7 @@ export function MessageText(props: { text: string; edited: number | null }): JSX
   const large = () => text().length < 50 && FEW_EMOJI.test(text());
   return (
     <div class={`remote message-text ${large() ? "text-3xl leading-snug" : ""}`} dir="auto">
-      {deferredParts()?.renderMarkdown(text()) ?? text()}
+      {renderMarkdown(text())}
       {props.edited !== null && (
         <time
           class="ml-1.5 text-xs text-muted"
@@ -25,4 +26,9 @@ export function MessageText(props: { text: string; edited: number | null }): JSX
       )}
     </div>
   );
+}
+
+/** `MarkdownBlocks` reads its blocks only once, so each new text needs a new instance. */
+function renderMarkdown(text: string): JSX.Element {
+  return <MarkdownBlocks blocks={parseMarkdown(text)} />;
 }

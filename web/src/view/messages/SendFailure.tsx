@@ -4,7 +4,7 @@ import { discardEntry, retryEntry } from "../../machine/messages/outbox";
 import type { Message } from "../../machine/model/state";
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
-import { Warning } from "../parts/deferredIcons";
+import { Warning } from "../parts/icons";
 
 export function SendFailure(props: { message: Message }): JSX.Element {
   const { run } = useChat();

@@ -4,13 +4,13 @@ import { placeName } from "../../machine/model/state";
 import { setPanel } from "../../machine/panels/ui";
 import { jumpToMessage } from "../../machine/rooms/jump";
 import type { WireMessage } from "../../protocol/frames";
-import { sanitizeLine } from "../../text/sanitize";
+import { sanitizeLine, sanitizeText } from "../../text/sanitize";
 import { fullTime, isoTime } from "../../text/time";
 import { useChat } from "../context";
-import { excerpt } from "../loadDeferred";
 import { Avatar } from "./Avatar";
 import { personColour } from "./colours";
 import { formatClock, formatDay } from "./displayTime";
+import { toOneLine } from "../../text/oneLine";
 
 export function MessageCard(props: {
   message: WireMessage;
@@ -52,7 +52,7 @@ export function MessageCard(props: {
           </time>
         </span>
         <span class="remote line-clamp-4 text-sm" dir="auto">
-          {excerpt(props.message.text ?? "")}
+          {toOneLine(sanitizeText(props.message.text ?? ""))}
         </span>
       </span>
     </button>

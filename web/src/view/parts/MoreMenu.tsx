@@ -266,7 +266,11 @@ export function MoreMenu(props: {
                   <button
                     role="menuitem"
                     class="remote block min-h-9 w-full rounded-lg px-3 py-1.5 text-left text-sm hover:bg-hover focus-visible:bg-hover pointer-coarse:min-h-11"
-                    onClick={() => run(entry.run)}
+                    onClick={() => {
+                      // A panel that the entry opens later returns the focus to this button.
+                      button.focus();
+                      run(entry.run);
+                    }}
                   >
                     {entry.label}
                   </button>

@@ -4,7 +4,7 @@ import { uploadsOf } from "../../browser/files/uploads";
 import { showsDraftMark } from "../../machine/messages/drafts";
 import type { Room } from "../../machine/model/state";
 import { useChat } from "../context";
-import { Pencil } from "../parts/deferredIcons";
+import { Pencil } from "../parts/icons";
 
 export function DraftMark(props: { room: Room }): JSX.Element {
   const chat = useChat();

@@ -13,8 +13,10 @@ import { sanitizeLine } from "../../text/sanitize";
 import { ConnectionStatus } from "../status/ConnectionStatus";
 import { useChat } from "../context";
 import { Magnifier, Menu, People, Pin } from "../parts/icons";
-import { deferredParts } from "../loadDeferred";
 import { ConversationSign, RoomName } from "./RoomTitle";
+import { RetentionLabel } from "./RetentionLabel";
+import { RoomMenu } from "../parts/MoreMenu";
+import { TopicField } from "./TopicField";
 
 export function RoomHeader(props: { room: Room }): JSX.Element {
   const { state, run } = useChat();
@@ -84,7 +86,9 @@ export function RoomHeader(props: { room: Room }): JSX.Element {
           <People />
         </button>
       </Show>
-      <span class="flex min-w-9 flex-none pointer-coarse:min-w-11">{deferredParts()?.RoomMenu(props)}</span>
+      <span class="flex flex-none">
+        <RoomMenu room={props.room} />
+      </span>
     </header>
   );
 }
@@ -93,8 +97,7 @@ function Topic(props: { room: Room }): JSX.Element {
   const [isEditing, setEditing] = createSignal(false);
   return (
     <Show
-      when={isEditing() && deferredParts()}
-      keyed
+      when={isEditing()}
       fallback={
         <div
           class={`flex items-baseline gap-x-2 max-sm:flex-wrap sm:flex-1 ${props.room.retention > 0 ? "sm:min-w-40" : "min-w-0"}`}
@@ -106,11 +109,11 @@ function Topic(props: { room: Room }): JSX.Element {
           >
             {props.room.topic === "" ? "Set a topic" : sanitizeLine(props.room.topic)}
           </button>
-          {deferredParts()?.RetentionLabel(props)}
+          <RetentionLabel room={props.room} />
         </div>
       }
     >
-      {({ TopicField }) => <TopicField topic={props.room.topic} close={() => setEditing(false)} />}
+      <TopicField topic={props.room.topic} close={() => setEditing(false)} />
     </Show>
   );
 }

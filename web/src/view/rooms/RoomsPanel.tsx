@@ -5,9 +5,11 @@ import { isConversation, titleOf, unreadCount, type Overlay, type Room } from ".
 import { setOverlay, setPanel, toggleDrawer } from "../../machine/panels/ui";
 import { useChat } from "../context";
 import { At, Close, Logo, Magnifier, Plus, RoomSign, Sliders } from "../parts/icons";
-import { deferredParts } from "../loadDeferred";
 import { ConversationSign, RoomName } from "./RoomTitle";
 import { UnreadBadge } from "./UnreadBadge";
+import { CatchUpRow, DismissButton, MentionsBadge } from "../catchUp/catchUpButtons";
+import { DraftMark } from "./DraftMark";
+import { UserMenu } from "../parts/MoreMenu";
 
 const ROW = "flex min-w-0 flex-1 items-center gap-2 rounded-lg px-2 py-1 pointer-coarse:min-h-11";
 const QUIET = "text-muted hover:bg-hover hover:text-ink";
@@ -63,7 +65,9 @@ export function RoomsPanel(): JSX.Element {
         </Show>
       </nav>
       <div class="flex items-center gap-1 border-t border-line p-2">
-        <div class="min-h-10 min-w-0 flex-1 pointer-coarse:min-h-11">{deferredParts()?.UserMenu()}</div>
+        <div class="min-w-0 flex-1">
+          <UserMenu />
+        </div>
         <button
           class="flex h-10 flex-none items-center gap-1.5 rounded-lg px-2 text-sm text-muted hover:bg-hover hover:text-ink pointer-coarse:h-11"
           aria-haspopup="dialog"
@@ -100,9 +104,9 @@ function Shortcuts(): JSX.Element {
       >
         <At class="size-4" />
         Mentions and replies
-        {deferredParts()?.MentionsBadge()}
+        <MentionsBadge />
       </button>
-      <div class="min-h-7.5 pointer-coarse:min-h-11">{deferredParts()?.CatchUpRow()}</div>
+      <CatchUpRow />
     </div>
   );
 }
@@ -146,10 +150,10 @@ function RoomLink(props: { room: Room }): JSX.Element {
         <span class="remote min-w-0 flex-1 truncate">
           <RoomName title={titleOf(props.room)} />
         </span>
-        {deferredParts()?.DraftMark(props)}
+        <DraftMark room={props.room} />
         <UnreadBadge room={props.room} />
       </a>
-      {!props.room.joined && deferredParts()?.DismissButton(props)}
+      {!props.room.joined && <DismissButton room={props.room} />}
     </li>
   );
 }

@@ -14,7 +14,7 @@ import { Avatar } from "../parts/Avatar";
 import { formatClock, formatDay } from "../parts/displayTime";
 import { useChat } from "../context";
 import { Close, Magnifier } from "../parts/icons";
-import { excerpt } from "../loadDeferred";
+import { toOneLine } from "../../text/oneLine";
 
 export function SearchPanel(): JSX.Element {
   const { state, run } = useChat();
@@ -196,7 +196,7 @@ function SearchResult(props: { message: WireMessage; query: string }): JSX.Eleme
     <li>
       <button
         class="flex w-full gap-2.5 rounded-lg px-2 py-2 text-left hover:bg-hover"
-        aria-label={`${sanitizeLine(message.from)} in ${room()}, ${fullTime(message.ts)}: ${excerpt(message.text ?? "")}`}
+        aria-label={`${sanitizeLine(message.from)} in ${room()}, ${fullTime(message.ts)}: ${toOneLine(sanitizeText(message.text ?? ""))}`}
         onClick={go}
       >
         <Avatar uid={message.uid} name={message.from} class="mt-0.5 size-7 text-xs leading-7" />
@@ -215,7 +215,7 @@ function SearchResult(props: { message: WireMessage; query: string }): JSX.Eleme
             </time>
           </span>
           <span class="remote line-clamp-4 text-sm" dir="auto">
-            <For each={highlightMatches(excerpt(message.text ?? ""), props.query)}>
+            <For each={highlightMatches(toOneLine(sanitizeText(message.text ?? "")), props.query)}>
               {(segment) => (segment.isMatch ? <mark>{segment.text}</mark> : segment.text)}
             </For>
           </span>

@@ -3,9 +3,7 @@ import { Show, type JSX } from "solid-js";
 import type { State } from "../../machine/model/state";
 import { momentText } from "../../text/time";
 import { useChat } from "../context";
-import { lazyView } from "../lazyView";
-
-const SignOnLink = lazyView(() => import("./SignOnLink").then((part) => part.SignOnLink));
+import { SignOnLink } from "./SignOnLink";
 
 const LINK = "font-semibold underline pointer-coarse:min-h-11 pointer-coarse:content-center";
 

@@ -1,1 +1,0 @@
-function t(t){const e=document.querySelector('link[rel="manifest"]'),[r]=(e?.getAttribute("href")??"").split("?"),n=null===t?`${r}`:`${r}?${new URLSearchParams({name:t})}`;e?.getAttribute("href")!==n&&e?.setAttribute("href",n)}export{t};

@@ -1,1 +1,0 @@
-import{t as a}from"./appName-CgHB69BG.js";import{n as t}from"./codeRequests-CjFvEwde.js";import{r as m}from"./team-45fG66fl.js";async function e(e){const o=await t();"team"===o.type&&(e(m,o.name),a(o.name??null))}export{e as loadTeamName};
