@@ -13,23 +13,7 @@
 #[cfg(test)]
 mod architecture_tests;
 pub mod cli;
-pub mod client;
 mod deprecated_aliases;
-mod dial;
-mod gateway;
-mod irc;
-pub mod listen;
-mod lock;
-mod markup;
-mod nearest_word;
-pub mod node;
-mod outbound;
-mod private_file;
-pub mod protocol;
-mod slack_markup;
-mod spawn;
-mod ssh;
-pub mod starttls;
-mod text_file;
-pub mod tui;
-pub mod web;
+mod public_api;
+
+pub use public_api::{client, listen, node, protocol, starttls, tui, web};

@@ -1,8 +1,8 @@
-//! Finds the modules of this library that a source file uses.
+//! Finds the modules of its own crate that a source file uses.
 
 use std::path::Path;
 
-/// Returns the path of the module in `file`, below the crate: `["node", "store"]` for `src/node/store/mod.rs`.
+/// Returns the path of the module in `file`, below `src`: `["node", "store"]` for `src/node/store/mod.rs`.
 pub(super) fn module_of(file: &Path) -> Vec<String> {
     let path = file.with_extension("");
     let names = path.iter().skip(1).map(|name| name.to_string_lossy());
@@ -10,11 +10,14 @@ pub(super) fn module_of(file: &Path) -> Vec<String> {
     names.map(String::from).collect()
 }
 
-/// Returns every path in the code of `module` that begins with `crate` or `super`, as a path below the crate. A group
+/// Returns every path in the code of `module` that begins with `crate` or `super`, as a path below `src`. A group
 /// such as `super::{a, b::C}` gives one path for each member.
 pub(super) fn used_paths(module: &[String], code: &str) -> Vec<Vec<String>> {
     let mut paths = Vec::new();
-    for (keyword, start) in [("crate::", &[][..]), ("super::", module)] {
+    for (keyword, start) in [
+        ("crate::", &module[..module.len().min(1)]),
+        ("super::", module),
+    ] {
         for (at, _) in code.match_indices(keyword) {
             if !code[..at].ends_with("::") && !code[..at].ends_with("pub(in ") {
                 read_tree(&mut &code[at..], start.to_vec(), &mut paths);
@@ -54,13 +57,13 @@ fn read_tree(rest: &mut &str, mut path: Vec<String>, paths: &mut Vec<Vec<String>
 #[test]
 fn paths_are_found_in_groups_and_in_expressions() {
     let module = module_of(Path::new("src/node/jobs/publish.rs"));
-    let code = "use super::{import, forwarding::{self, Problems as P},\n}; fn f() { crate::lock::lock(super::super::x) }";
+    let code = "use super::{import, forwarding::{self, Problems as P},\n}; fn f() { crate::rooms::lock(super::super::x) }";
     let paths = used_paths(&module, code);
     let paths: Vec<String> = paths.iter().map(|path| path.join("::")).collect();
     assert_eq!(
         paths,
         [
-            "lock::lock",
+            "node::rooms::lock",
             "node::jobs::import",
             "node::jobs::forwarding",
             "node::jobs::forwarding::Problems",

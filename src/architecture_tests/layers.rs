@@ -77,12 +77,15 @@ fn modules_use_only_modules_in_lower_layers() {
     for file in source_files() {
         let module = module_of(&file);
         let is_test = |name: &String| name.ends_with("tests") || name == "test_support";
-        if module.iter().any(is_test) {
+        if module.iter().any(is_test) || is_alias(&module) {
             continue;
         }
         let code = code_without_comments(&file);
         let code = code.split("#[cfg(test)]\nmod tests {").next().unwrap();
         for used in used_paths(&module, code) {
+            if is_alias(&used) {
+                continue;
+            }
             for (folder, layers) in LAYERS {
                 let heights = [&module, &used].map(|path| height(path, folder, layers));
                 if matches!(heights, [Some(own), Some(other)] if other > own) {
@@ -92,6 +95,11 @@ fn modules_use_only_modules_in_lower_layers() {
         }
     }
     assert!(upward.is_empty(), "imports from above: {upward:#?}");
+}
+
+/// Former names are in no layer.
+fn is_alias(path: &[String]) -> bool {
+    path.iter().any(|name| name == "deprecated_aliases")
 }
 
 /// Returns the layer of the module of `folder` in which `path` lies, if it lies in one.

@@ -1,5 +1,5 @@
-//! Architecture rules that the compiler does not check: which part may use which other part or library. Compiled for
-//! tests only.
+//! Architecture rules that the compiler does not check: which module of a crate may use which other module or
+//! library. Compiled for tests only.
 
 mod imports;
 mod layers;
@@ -7,111 +7,13 @@ mod layers;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// The parts of the library, each with the other parts that it may use. A part may use only parts that come earlier in
-/// this list, so that there are no cycles.
-const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
-    ("protocol", &[]),
-    ("private_file", &[]),
-    ("text_file", &[]),
-    ("lock", &[]),
-    ("listen", &[]),
-    ("dial", &[]),
-    ("spawn", &[]),
-    ("nearest_word", &[]),
-    ("outbound", &["dial", "protocol"]),
-    ("markup", &["protocol"]),
-    ("slack_markup", &["markup"]),
-    ("starttls", &["protocol"]),
-    ("client", &["dial", "starttls", "protocol"]),
-    (
-        "gateway",
-        &[
-            "lock", "dial", "listen", "spawn", "starttls", "client", "protocol",
-        ],
-    ),
-    (
-        "irc",
-        &["lock", "listen", "spawn", "markup", "gateway", "protocol"],
-    ),
-    (
-        "ssh",
-        &[
-            "private_file",
-            "lock",
-            "listen",
-            "spawn",
-            "gateway",
-            "protocol",
-        ],
-    ),
-    (
-        "node",
-        &[
-            "lock", "dial", "spawn", "outbound", "markup", "starttls", "listen", "protocol",
-        ],
-    ),
-    (
-        "tui",
-        &[
-            "private_file",
-            "text_file",
-            "nearest_word",
-            "markup",
-            "client",
-            "protocol",
-        ],
-    ),
-    (
-        "web",
-        &[
-            "private_file",
-            "text_file",
-            "dial",
-            "outbound",
-            "spawn",
-            "starttls",
-            "listen",
-            "lock",
-            "markup",
-            "slack_markup",
-            "gateway",
-            "client",
-            "protocol",
-        ],
-    ),
-    (
-        "cli",
-        &[
-            "private_file",
-            "text_file",
-            "dial",
-            "outbound",
-            "nearest_word",
-            "markup",
-            "slack_markup",
-            "node",
-            "tui",
-            "web",
-            "irc",
-            "ssh",
-            "client",
-            "protocol",
-        ],
-    ),
-    ("bin", &["cli", "node", "tui", "web", "client", "protocol"]),
-];
-
 /// Libraries, and the only folders or files that may use them.
 const LIBRARY_FOLDERS: &[(&str, &[&str])] = &[
     ("rusqlite::", &["src/node/store/"]),
-    ("axum::", &["src/web/"]),
     (
         "tungstenite::",
         &["src/web/ws.rs", "src/client/bridge_stream.rs"],
     ),
-    ("ratatui::", &["src/tui/"]),
-    ("crossterm::", &["src/tui/"]),
-    ("russh::", &["src/ssh/"]),
     ("async_nats::", &["src/node/cluster/nats/"]),
     ("chitchat::", &["src/node/cluster/mesh/legacy_gossip.rs"]),
 ];
@@ -119,22 +21,21 @@ const LIBRARY_FOLDERS: &[(&str, &[&str])] = &[
 /// Modules that the replication code in `src/node/cluster` must not use directly. It must go through the interface in
 /// `node::replicator` instead.
 const HIDDEN_FROM_ENGINES: &[&str] = &[
-    "node::replicator::node_handle",
-    "node::online::people",
-    "node::online::presence",
-    "node::people",
-    "node::presence",
-    "node::shared",
-    "node::stats",
+    "crate::replicator::node_handle",
+    "crate::online::people",
+    "crate::online::presence",
+    "crate::people",
+    "crate::presence",
+    "crate::shared",
+    "crate::stats",
 ];
 
 /// The only file in `src/node` that may use the `cluster` module without being part of it. The file contains
 /// `Node::start`, which picks `cluster` as the default replication engine.
-const DEFAULT_ENGINE_FILE: &str = "src/node/mod.rs";
+const DEFAULT_ENGINE_FILE: &str = "src/node/lib.rs";
 
 /// Names that must not occur in `src/protocol`, because that module does no I/O and reads no clock.
 const BANNED_IN_PROTOCOL: &[&str] = &[
-    "tokio::",
     "std::net::Tcp",
     "std::fs",
     "SystemTime::now",
@@ -159,36 +60,6 @@ fn every_path_named_in_the_developer_pages_exists() {
         };
         for path in text.split('`').filter(is_path) {
             assert!(repository_root().join(path).exists(), "{page} names {path}");
-        }
-    }
-}
-
-#[test]
-fn each_part_uses_only_the_parts_allowed_for_it() {
-    for file in source_files() {
-        let text = code_without_comments(&file);
-        let Some((_, allowed)) = ALLOWED_DEPENDENCIES
-            .iter()
-            .find(|(part, _)| is_in_part(&file, part))
-        else {
-            continue;
-        };
-        let own = file
-            .components()
-            .nth(1)
-            .unwrap()
-            .as_os_str()
-            .to_string_lossy()
-            .into_owned();
-        for (other, _) in ALLOWED_DEPENDENCIES {
-            let named = text.contains(&format!("crate::{other}::"))
-                || (is_in_part(&file, "bin") && text.contains(&format!("chat::{other}::")));
-            let ok = own.trim_end_matches(".rs") == *other || allowed.contains(other);
-            assert!(
-                !named || ok,
-                "{} uses {other}, which does not stand below it",
-                file.display()
-            );
         }
     }
 }
@@ -248,7 +119,7 @@ fn live_code_only_re_exports_the_deprecated_aliases() {
             .filter(|line| line.contains("deprecated_aliases::"));
         let is_re_export = |line: &str| line.starts_with("pub use crate::deprecated_aliases::");
         assert!(
-            is_in_part(&file, "deprecated_aliases") || lines.all(is_re_export),
+            file.iter().any(|name| name == "deprecated_aliases") || lines.all(is_re_export),
             "{} uses a deprecated alias",
             file.display()
         );

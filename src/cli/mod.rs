@@ -19,6 +19,7 @@ use std::path::{Path, PathBuf};
 use std::pin::Pin;
 use std::process::ExitCode;
 
+use chat_client::bridge_stream;
 use clap::CommandFactory;
 
 use self::admin::{backup, erase, files, import, import_files, manage_people, operator, team};
@@ -32,7 +33,6 @@ use self::programs::{node, tui, up, web};
 use self::scripts::files::get;
 use self::scripts::{export, send, status, tail};
 use self::settings::config_layers::{self, ConfigLayers};
-use crate::client::bridge_stream;
 pub use crate::deprecated_aliases::cli::*;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -9,6 +9,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 
+use chat_common::{dial, starttls};
 use futures_util::stream::{SplitSink, SplitStream};
 use futures_util::{SinkExt, StreamExt};
 use rustls::pki_types::pem::PemObject;
@@ -26,7 +27,6 @@ use url::Url;
 
 use super::node_stream::NodeStream;
 use super::ssh_bridge::SshBridge;
-use crate::{dial, starttls};
 
 /// Size in bytes of the buffer between the WebSocket and the rest of the client, in each direction.
 const BUFFER_BYTES: usize = 64 * 1024;
@@ -115,7 +115,7 @@ pub(super) async fn open(url: &Url) -> io::Result<(Box<dyn Stream>, bool)> {
 }
 
 /// Returns the certificates of the https server at this address, its own first.
-pub(crate) async fn certificates(address: &str) -> io::Result<Vec<CertificateDer<'static>>> {
+pub async fn certificates(address: &str) -> io::Result<Vec<CertificateDer<'static>>> {
     let url = Url::parse(address).map_err(io::Error::other)?;
     let host = url.host_str().unwrap_or_default().trim_matches(['[', ']']);
     let stream = dial::connect((host, url.port().unwrap_or(443))).await?;

@@ -10,8 +10,16 @@ use std::path::Path;
 use std::sync::atomic::{AtomicI64, Ordering};
 use std::time::{Duration, Instant};
 
+use chat_common::dial;
+use chat_common::starttls;
+use chat_protocol::bridge::NO_NODE_FRAME;
+use chat_protocol::limits::SERVER_LINE_BYTES_MAX;
+use chat_protocol::line::{Line, LineBuffer};
+use chat_protocol::requests::{AnyFrame, AnyRequest};
+use chat_protocol::{ClientFrame, Nonce, Request, RoomRef, ServerFrame, Ts};
 use futures_util::future::BoxFuture;
 use jiff::Timestamp;
+use keys::SeenKeys;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::sync::mpsc;
@@ -25,14 +33,6 @@ use super::extensions::{AnyCommand, AnyEffect, AnyEvent, AnyInput};
 use super::machine::{Machine, PROBE_TIMEOUT_MS, SILENCE_MS};
 use super::node_stream::{Expectations, NodeStream, Reader, Writer};
 use super::ssh_bridge::{self, SshBridge};
-use crate::dial;
-use crate::protocol::bridge::NO_NODE_FRAME;
-use crate::protocol::limits::SERVER_LINE_BYTES_MAX;
-use crate::protocol::line::{Line, LineBuffer};
-use crate::protocol::requests::{AnyFrame, AnyRequest};
-use crate::protocol::{ClientFrame, Nonce, Request, RoomRef, ServerFrame, Ts};
-use crate::starttls;
-use keys::SeenKeys;
 
 /// Capacity of the channel that carries commands to the client's task.
 const COMMANDS_MAX: usize = 256;
@@ -95,16 +95,6 @@ impl Client {
         Client::start(options, Some(seek), true, EventSender::Released)
     }
 
-    /// Starts a client that also reports the frames that came after version 0.2.0. `brief` is as in
-    /// [`Client::connect_briefly`].
-    pub(crate) fn connect_with_extensions(
-        options: Options,
-        seek: Option<Box<dyn Seek>>,
-        brief: bool,
-    ) -> (Handle, mpsc::Receiver<AnyEvent>) {
-        Client::start(options, seek, brief, EventSender::Any)
-    }
-
     fn start<E>(
         options: Options,
         seek: Option<Box<dyn Seek>>,
@@ -143,6 +133,27 @@ impl Client {
     }
 }
 
+/// Methods of [`Client`] that are not in the public API.
+pub trait ClientExt {
+    /// Starts a client that also reports the frames that came after version 0.2.0. `brief` is as in
+    /// [`Client::connect_briefly`].
+    fn connect_with_extensions(
+        options: Options,
+        seek: Option<Box<dyn Seek>>,
+        brief: bool,
+    ) -> (Handle, mpsc::Receiver<AnyEvent>);
+}
+
+impl ClientExt for Client {
+    fn connect_with_extensions(
+        options: Options,
+        seek: Option<Box<dyn Seek>>,
+        brief: bool,
+    ) -> (Handle, mpsc::Receiver<AnyEvent>) {
+        Client::start(options, seek, brief, EventSender::Any)
+    }
+}
+
 impl Handle {
     /// Passes a command to the client, and does not wait for its result.
     ///
@@ -150,10 +161,6 @@ impl Handle {
     /// If too many commands wait already, or the client has ended.
     pub fn command(&self, command: Command) -> Result<(), Busy> {
         self.command_any(AnyCommand::Released(command))
-    }
-
-    pub(crate) fn command_any(&self, command: AnyCommand) -> Result<(), Busy> {
-        self.commands.try_send(command).map_err(|_| Busy)
     }
 
     /// Sends a request that writes an event: send, edit, delete, react or topic. Gives the frame a nonce if it has
@@ -175,15 +182,6 @@ impl Handle {
         self.ask_any(frame.into())
     }
 
-    pub(crate) fn ask_any(&self, request: AnyRequest) -> Result<i64, Busy> {
-        let re = self.last_re.fetch_add(1, Ordering::Relaxed) + 1;
-        let command = match request {
-            AnyRequest::Released(frame) => AnyCommand::Released(Command::Ask { re, frame }),
-            AnyRequest::Extension(request) => AnyCommand::Ask { re, request },
-        };
-        self.command_any(command).map(|()| re)
-    }
-
     /// Joins a room and, after a reconnect, joins it again.
     ///
     /// # Errors
@@ -200,6 +198,28 @@ impl Handle {
             // task holds only a socket.
             let _ = timeout(CLOSE_TIMEOUT * 2, task).await;
         }
+    }
+}
+
+/// Methods of [`Handle`] that are not in the public API.
+pub trait HandleExt {
+    fn command_any(&self, command: AnyCommand) -> Result<(), Busy>;
+
+    fn ask_any(&self, request: AnyRequest) -> Result<i64, Busy>;
+}
+
+impl HandleExt for Handle {
+    fn command_any(&self, command: AnyCommand) -> Result<(), Busy> {
+        self.commands.try_send(command).map_err(|_| Busy)
+    }
+
+    fn ask_any(&self, request: AnyRequest) -> Result<i64, Busy> {
+        let re = self.last_re.fetch_add(1, Ordering::Relaxed) + 1;
+        let command = match request {
+            AnyRequest::Released(frame) => AnyCommand::Released(Command::Ask { re, frame }),
+            AnyRequest::Extension(request) => AnyCommand::Ask { re, request },
+        };
+        self.command_any(command).map(|()| re)
     }
 }
 

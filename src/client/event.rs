@@ -4,11 +4,12 @@ use std::collections::BTreeMap;
 use std::io;
 use std::time::Duration;
 
+use chat_protocol::accounts::{SessionToken, TicketCode};
+use chat_protocol::password::Password;
+use chat_protocol::server::{ErrorFrame, Place, Sent, Session};
+use chat_protocol::{ClientFrame, Nonce, RoomRef, ServerFrame, Ts, UserName};
+
 use super::known_keys::KnownKeys;
-use crate::protocol::accounts::{SessionToken, TicketCode};
-use crate::protocol::password::Password;
-use crate::protocol::server::{ErrorFrame, Place, Sent, Session};
-use crate::protocol::{ClientFrame, Nonce, RoomRef, ServerFrame, Ts, UserName};
 
 /// A client's settings.
 #[derive(Clone, Debug)]

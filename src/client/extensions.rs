@@ -1,8 +1,9 @@
 //! The client's inputs and outputs, widened by the requests and frames that came after version 0.2.0. The public enums
 //! of [`event`](super::event) cannot get variants for them. Other programs see such a frame as [`Input::Noise`].
 
+use chat_protocol::requests::{AnyFrame, ExtensionFrame, ExtensionRequest};
+
 use super::event::{ClientEvent, Command, Effect, Input};
-use crate::protocol::requests::{AnyFrame, ExtensionFrame, ExtensionRequest};
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum AnyCommand {

@@ -8,6 +8,10 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
+use chat_common::dial::is_loopback;
+use chat_protocol::files::{FileLink, FileName, FilesAnswer};
+use chat_protocol::limits::LINE_BYTES_MAX;
+use chat_protocol::{ErrorCode, Nonce, RoomRef, ServerFrame};
 use futures_util::{StreamExt, stream};
 use http::request::Builder;
 use http::{Method, Request, Response, StatusCode, header};
@@ -17,10 +21,6 @@ use hyper::body::Incoming;
 use super::bridge_stream::is_bridge;
 use super::files::{ByteStream, FileConnection, FilesError};
 use super::query;
-use crate::dial::is_loopback;
-use crate::protocol::files::{FileLink, FileName, FilesAnswer};
-use crate::protocol::limits::LINE_BYTES_MAX;
-use crate::protocol::{ErrorCode, Nonce, RoomRef, ServerFrame};
 
 /// Bytes of one read of a file.
 const READ_BYTES: u64 = 256 * 1024;
@@ -33,10 +33,10 @@ const STALL_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 const PREVIEW_BYTES_MAX: usize = 4 << 20;
 
 /// The bytes that a transfer has moved so far.
-pub(crate) type BytesDone = Arc<AtomicU64>;
+pub type BytesDone = Arc<AtomicU64>;
 
 /// The servers that a client tries in turn, and what it needs to use them.
-pub(crate) struct FileServers {
+pub struct FileServers {
     /// The server of the session comes first.
     addresses: Vec<String>,
     /// The fingerprint of the cluster's TLS key.
@@ -45,7 +45,7 @@ pub(crate) struct FileServers {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub(crate) enum TransferError {
+pub enum TransferError {
     #[error("{}", FilesError::TooOld)]
     TooOld,
     /// The server cannot be reached, or the connection has broken.
@@ -59,14 +59,14 @@ pub(crate) enum TransferError {
     Final(String),
 }
 
-pub(crate) struct LocalFile {
+pub struct LocalFile {
     pub name: FileName,
     pub file: Arc<File>,
     pub size: u64,
 }
 
 /// The message that a file is uploaded for.
-pub(crate) struct UploadTarget {
+pub struct UploadTarget {
     pub room: RoomRef,
     pub nonce: Nonce,
     /// Whether an image keeps its metadata.
@@ -75,7 +75,7 @@ pub(crate) struct UploadTarget {
 
 impl FileServers {
     /// Begins with the server at which the session with this token was opened.
-    pub(crate) async fn of_session(address: &str, key: Option<String>, token: String) -> Self {
+    pub async fn of_session(address: &str, key: Option<String>, token: String) -> Self {
         let key = match key {
             None if !is_bridge(address) && is_loopback(address) => {
                 let greeting = query::greeting(address).await;
@@ -91,11 +91,11 @@ impl FileServers {
     }
 
     /// Only a known key shows that another address belongs to the same chat, and may see the token.
-    pub(crate) fn takes_other_nodes(&self) -> bool {
+    pub fn takes_other_nodes(&self) -> bool {
         self.key.is_some() && !self.addresses.iter().any(|address| is_bridge(address))
     }
 
-    pub(crate) fn add_nodes<'a>(&mut self, nodes: impl Iterator<Item = &'a String>) {
+    pub fn add_nodes<'a>(&mut self, nodes: impl Iterator<Item = &'a String>) {
         for node in nodes.filter(|node| !is_bridge(node)) {
             if self.takes_other_nodes() && !self.addresses.contains(node) {
                 self.addresses.push(node.clone());
@@ -104,7 +104,7 @@ impl FileServers {
     }
 
     /// Returns the line for the message.
-    pub(crate) async fn upload(
+    pub async fn upload(
         &self,
         file: &LocalFile,
         target: &UploadTarget,
@@ -115,7 +115,7 @@ impl FileServers {
     }
 
     /// Writes the file to `target`, and checks it against the hash in its link.
-    pub(crate) async fn download(
+    pub async fn download(
         &self,
         link: &FileLink,
         target: &mut (dyn Write + Send),
@@ -135,17 +135,13 @@ impl FileServers {
         download.target.flush().map_err(TransferError::for_good)
     }
 
-    pub(crate) async fn preview(&self, link: &FileLink) -> Result<Bytes, TransferError> {
+    pub async fn preview(&self, link: &FileLink) -> Result<Bytes, TransferError> {
         let mut excerpt = Excerpt { link, first: None };
         self.try_each(&mut excerpt, &BytesDone::default()).await
     }
 
     /// Returns at most `count` bytes from the start of a file that is not empty.
-    pub(crate) async fn first_bytes(
-        &self,
-        link: &FileLink,
-        count: usize,
-    ) -> Result<Bytes, TransferError> {
+    pub async fn first_bytes(&self, link: &FileLink, count: usize) -> Result<Bytes, TransferError> {
         let first = Some(count);
         self.try_each(&mut Excerpt { link, first }, &BytesDone::default())
             .await
@@ -326,7 +322,7 @@ async fn exchange(
 }
 
 impl TransferError {
-    pub(crate) fn for_good(reason: impl ToString) -> TransferError {
+    pub fn for_good(reason: impl ToString) -> TransferError {
         TransferError::Final(reason.to_string())
     }
 

@@ -6,6 +6,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use chat_common::{dial, starttls};
+use chat_protocol::ServerFrame;
+use chat_protocol::files::{FilesAnswer, FilesHello};
 use futures_util::stream::{self, BoxStream};
 use futures_util::{StreamExt, TryStreamExt};
 use http::header::{self, HeaderValue};
@@ -24,9 +27,6 @@ use url::{Position, Url};
 use super::bridge_stream::{self, Stream};
 use super::connection::describe_io_error;
 use super::ssh_bridge::SshBridge;
-use crate::protocol::ServerFrame;
-use crate::protocol::files::{FilesAnswer, FilesHello};
-use crate::{dial, starttls};
 
 /// How long a server may take until it is ready for requests.
 const OPEN_TIMEOUT: Duration = Duration::from_secs(5);
@@ -40,17 +40,17 @@ const LINE_BYTES_MAX: usize = 4096;
 /// Maximum bytes in each of a connection's buffers.
 const BUFFER_BYTES_MAX: usize = 256 * 1024;
 
-pub(crate) type ByteStream = BoxStream<'static, io::Result<Bytes>>;
+pub type ByteStream = BoxStream<'static, io::Result<Bytes>>;
 
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum FilesError {
+pub enum FilesError {
     #[error("{}", describe_io_error(.0))]
     Connection(#[from] io::Error),
     #[error("no reachable node has files: they need version 0.3.0")]
     TooOld,
 }
 
-pub(crate) struct FileConnection {
+pub struct FileConnection {
     sender: SendRequest<UnsyncBoxBody<Bytes, io::Error>>,
     host: String,
     /// The path below which a proxy shows the chat, without its last slash.
@@ -60,7 +60,7 @@ pub(crate) struct FileConnection {
 impl FileConnection {
     /// Connects to a node, which must show the TLS key with the fingerprint `key`. Without one, the node must be on this
     /// machine. A bridge passes the `bridge_key`.
-    pub(crate) async fn to_node(
+    pub async fn to_node(
         address: &str,
         key: Option<&str>,
         bridge_key: Option<String>,
@@ -71,7 +71,7 @@ impl FileConnection {
         Ok(FileConnection::start(stream, "node", "").await?)
     }
 
-    pub(crate) async fn to_bridge(address: &str) -> Result<FileConnection, FilesError> {
+    pub async fn to_bridge(address: &str) -> Result<FileConnection, FilesError> {
         if let Some(bridge) = SshBridge::of_process() {
             let stream = Box::new(UnixStream::connect(&bridge.files).await?);
             return Ok(FileConnection::start(stream, "bridge", "").await?);
@@ -98,7 +98,7 @@ impl FileConnection {
     }
 
     /// Sends one request. Its `body` is read only once the server has accepted the headers.
-    pub(crate) async fn send(
+    pub async fn send(
         mut self,
         request: Request<()>,
         body: Option<ByteStream>,

@@ -3,12 +3,12 @@
 
 use std::io;
 
+use chat_common::starttls;
+use chat_protocol::ServerFrame;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::TcpStream;
 
 use super::known_keys::{ExpectedKey, KeyError, KnownKeys};
-use crate::protocol::ServerFrame;
-use crate::starttls;
 
 pub(super) type Reader = Box<dyn AsyncRead + Send + Unpin>;
 pub(super) type Writer = Box<dyn AsyncWrite + Send + Unpin>;

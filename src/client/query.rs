@@ -2,18 +2,18 @@
 
 use std::time::Duration;
 
+use chat_common::dial;
+use chat_protocol::limits::SERVER_LINE_BYTES_MAX;
+use chat_protocol::requests::{AnyFrame, ExtensionBody};
+use chat_protocol::server::Connect;
+use chat_protocol::stats::Stats;
+use chat_protocol::{ClientFrame, Request, ServerFrame};
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::time::timeout;
 
 use super::bridge_stream;
 use super::connection::describe_io_error;
 use super::node_stream::{Reader, Writer};
-use crate::dial;
-use crate::protocol::limits::SERVER_LINE_BYTES_MAX;
-use crate::protocol::requests::{AnyFrame, ExtensionBody};
-use crate::protocol::server::Connect;
-use crate::protocol::stats::Stats;
-use crate::protocol::{ClientFrame, Request, ServerFrame};
 
 /// Maximum time for a node to respond.
 pub const QUERY_TIMEOUT: Duration = Duration::from_secs(3);
@@ -70,7 +70,7 @@ pub async fn stats(address: &str) -> Result<Stats, QueryError> {
 }
 
 /// Returns a node's answer to `node_state`; `None` if it gives none in time, as nodes up to version 0.2.0 do.
-pub(crate) async fn node_state(address: &str, within: Duration) -> Option<ExtensionBody> {
+pub async fn node_state(address: &str, within: Duration) -> Option<ExtensionBody> {
     let question = async {
         let (mut reader, mut writer, _) = open(address).await.ok()?;
         writer

@@ -1,7 +1,7 @@
 //! The position in a room's events from which a client resumes after a lost connection.
 
-use crate::protocol::server::{History, Room};
-use crate::protocol::{Origin, Seq, Ts, VersionVector};
+use chat_protocol::server::{History, Room};
+use chat_protocol::{Origin, Seq, Ts, VersionVector};
 
 /// The position up to which the client has reported the events of a room.
 #[derive(Clone, Debug, Default, PartialEq)]

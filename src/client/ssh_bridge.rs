@@ -11,7 +11,7 @@ use tokio::net::UnixStream;
 use super::node_stream::NodeStream;
 
 /// What stands for the bridge wherever the client shows an address.
-pub(crate) const ADDRESS: &str = "ssh";
+pub const ADDRESS: &str = "ssh";
 
 /// The client's name in the user's list of devices. The usual one would tell the server's host name.
 pub(super) const DEVICE_NAME: &str = "SSH";
@@ -21,7 +21,7 @@ static ONLY_SERVER: OnceLock<SshBridge> = OnceLock::new();
 static IS_GONE: AtomicBool = AtomicBool::new(false);
 
 #[derive(Debug)]
-pub(crate) struct SshBridge {
+pub struct SshBridge {
     /// Carries frames, one in each line.
     pub frames: PathBuf,
     /// Carries HTTP requests for files.
@@ -30,7 +30,7 @@ pub(crate) struct SshBridge {
 
 impl SshBridge {
     /// Makes this bridge the only server of all clients in this process.
-    pub(crate) fn use_only(self) {
+    pub fn use_only(self) {
         // `set` fails only on a second call, and a process serves one SSH session.
         let _ = ONLY_SERVER.set(self);
     }
@@ -40,7 +40,7 @@ impl SshBridge {
     }
 
     /// Returns whether nobody listens at the socket any more. No later bridge will, because it was for this process alone.
-    pub(crate) fn is_gone() -> bool {
+    pub fn is_gone() -> bool {
         IS_GONE.load(Ordering::Relaxed)
     }
 

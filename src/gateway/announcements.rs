@@ -3,13 +3,14 @@
 
 use std::sync::Arc;
 
+use chat_protocol::BridgeReadyExt;
+use chat_protocol::bridge::entrances::{EntranceFigures, write_entrances};
+use chat_protocol::bridge::{BridgeReady, ToNode};
+use chat_protocol::public_url::PublicUrl;
 use tokio::sync::watch;
 
 use super::entrance::OpenPorts;
 use super::{Certificate, Gateway};
-use crate::protocol::bridge::entrances::{EntranceFigures, write_entrances};
-use crate::protocol::bridge::{BridgeReady, ToNode};
-use crate::protocol::public_url::PublicUrl;
 
 /// Tracks what the web bridge has to tell the linked node.
 pub struct Announcements {
@@ -38,7 +39,9 @@ impl Announcements {
             certificate: gateway.certificate.clone().filter(|_| ready.certificate),
             told_expiry: None,
             public_url,
-            ports: ready.entrances.then(|| Arc::clone(&gateway.ports)),
+            ports: ready
+                .accepts_entrances()
+                .then(|| Arc::clone(&gateway.ports)),
             told_ports: Vec::new(),
         }
     }
@@ -72,7 +75,7 @@ impl Announcements {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::gateway::nodes::Nodes;
+    use crate::nodes::Nodes;
 
     fn ready(line: &str) -> BridgeReady {
         serde_json::from_str(line).unwrap()

@@ -2,15 +2,16 @@
 
 use std::net::Ipv4Addr;
 
+use chat_protocol::BridgeReadyExt;
+use chat_protocol::ErrorCode;
+use chat_protocol::bridge::asks::AskLine;
+use chat_protocol::bridge::{BridgeHello, BridgeReady, Challenge, LinkNonce};
+use chat_protocol::cluster_secret::Secret;
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::{TcpListener, TcpStream};
 
 use super::switchboard::LinkState;
 use super::*;
-use crate::protocol::ErrorCode;
-use crate::protocol::bridge::asks::AskLine;
-use crate::protocol::bridge::{BridgeHello, BridgeReady, Challenge, LinkNonce};
-use crate::protocol::cluster_secret::Secret;
 
 #[derive(Clone, Copy, PartialEq)]
 enum Kind {
@@ -50,7 +51,9 @@ async fn serve(stream: TcpStream, name: &str, kind: Kind) -> Option<()> {
     let nonce = LinkNonce::new([1; 16]);
     let challenge = Challenge { nonce };
     let mut ready = BridgeReady::new(&secret(), &hello, &challenge, name);
-    ready.asks.retain(|_| kind != Kind::Old);
+    if kind == Kind::Old {
+        ready.take_asks();
+    }
     let (challenge, ready) = (serde_json::json!(challenge), serde_json::json!(ready));
     writer
         .write_all(format!("{challenge}\n{ready}\n").as_bytes())

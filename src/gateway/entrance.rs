@@ -4,16 +4,16 @@ use std::net::{IpAddr, SocketAddr};
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, Mutex};
 
+use chat_common::listen::{self, Counts};
+use chat_common::lock::lock;
+use chat_common::spawn::SpawnBoxed;
+use chat_protocol::bridge::entrances::{EntranceFigures, EntranceKind};
 use tokio::net::{TcpListener, TcpStream};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use tracing::Instrument;
 
 use super::Gateway;
-use crate::listen::{self, Counts};
-use crate::lock::lock;
-use crate::protocol::bridge::entrances::{EntranceFigures, EntranceKind};
-use crate::spawn::SpawnBoxed;
 
 /// What the bridge gives to the server of one port.
 #[derive(Debug)]

@@ -8,25 +8,26 @@ use std::collections::BTreeSet;
 use std::io;
 use std::time::{Duration, Instant};
 
+use chat_common::dial;
+use chat_common::starttls::{self, cluster_fingerprint};
+use chat_protocol::BridgeReadyExt;
+use chat_protocol::accounts::Access;
+use chat_protocol::bridge::NO_NODE_FRAME;
+use chat_protocol::bridge::handshake::{ACCESS_MARK, ROOMS_MARK, TLS_MARK};
+use chat_protocol::bridge::{
+    Auth, BridgeHello, BridgeReady, Challenge, LINK_LINE_BYTES_MAX, LINK_PING_EVERY_MS,
+    LINK_SILENCE_MAX_MS, LinkNonce,
+};
+use chat_protocol::cluster_secret::Secret;
+use chat_protocol::requests::answer_too_long;
+use chat_protocol::server::Connect;
+use chat_protocol::{ErrorCode, Re, Refusal, ServerFrame};
 use tokio::io::{AsyncBufReadExt, AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, BufReader};
 use tokio::time::{MissedTickBehavior, interval, timeout};
 
 use super::Gateway;
 use super::announcements::Announcements;
 use super::switchboard::{LinkState, LinkTerms, Switchboard};
-use crate::dial;
-use crate::protocol::accounts::Access;
-use crate::protocol::bridge::NO_NODE_FRAME;
-use crate::protocol::bridge::handshake::{ACCESS_MARK, ROOMS_MARK, TLS_MARK};
-use crate::protocol::bridge::{
-    Auth, BridgeHello, BridgeReady, Challenge, LINK_LINE_BYTES_MAX, LINK_PING_EVERY_MS,
-    LINK_SILENCE_MAX_MS, LinkNonce,
-};
-use crate::protocol::cluster_secret::Secret;
-use crate::protocol::requests::answer_too_long;
-use crate::protocol::server::Connect;
-use crate::protocol::{ErrorCode, Re, Refusal, ServerFrame};
-use crate::starttls::{self, cluster_fingerprint};
 
 /// How long a node may take to accept the link and prove that it knows the secret. After this time, the web bridge
 /// tries the next node.
@@ -246,7 +247,7 @@ async fn open(gateway: &Gateway, address: &str, secret: &Secret) -> Result<OpenL
     write_json(&mut writer, &hello).await?;
     let challenge: Challenge = read_json(&mut reader).await?;
     write_json(&mut writer, &Auth::new(secret, &hello, &challenge)).await?;
-    let ready: BridgeReady = read_json(&mut reader).await?;
+    let mut ready: BridgeReady = read_json(&mut reader).await?;
     if !ready.proves(secret, &hello, &challenge) {
         return Err(OpenError::Refused);
     }
@@ -254,9 +255,13 @@ async fn open(gateway: &Gateway, address: &str, secret: &Secret) -> Result<OpenL
         reader,
         writer,
         announcements: Announcements::new(gateway, &ready),
-        node: ready.node,
+        node: ready.node.clone(),
         // Questions and answers have passwords and tokens in them.
-        asks: if is_private { ready.asks } else { Vec::new() },
+        asks: if is_private {
+            ready.take_asks()
+        } else {
+            Vec::new()
+        },
         terms: LinkTerms {
             has_stats: ready.figures,
             accepts_secure: ready.secure && is_private,

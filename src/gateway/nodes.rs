@@ -4,14 +4,14 @@
 use std::net::SocketAddr;
 use std::time::Duration;
 
+use chat_client::query;
+use chat_common::dial::is_loopback;
+use chat_protocol::stats::Stats;
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 
 use super::Gateway;
 use super::switchboard::LinkState;
-use crate::client::query;
-use crate::dial::is_loopback;
-use crate::protocol::stats::Stats;
 
 /// How often the web bridge asks the linked node for other nodes.
 const DISCOVERY_INTERVAL: Duration = Duration::from_secs(2);
@@ -139,8 +139,9 @@ pub async fn discover_nodes(gateway: &Gateway, reached: impl Fn() -> Vec<(String
 
 #[cfg(test)]
 mod tests {
+    use chat_protocol::stats::NodeInfo;
+
     use super::*;
-    use crate::protocol::stats::NodeInfo;
 
     fn told(by: &str, nodes: &[(&str, &str)]) -> Stats {
         let node = |(name, address): &(&str, &str)| NodeInfo {

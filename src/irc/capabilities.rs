@@ -1,6 +1,6 @@
 //! The IRCv3 capabilities that the gateway offers.
 
-use crate::protocol::limits::TEXT_CHARS_MAX;
+use chat_protocol::limits::TEXT_CHARS_MAX;
 
 /// Maximum lines of a multiline batch from a client.
 pub const MULTILINE_LINES_MAX: usize = 1_000;

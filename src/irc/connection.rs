@@ -10,12 +10,12 @@ use std::sync::atomic::Ordering::Relaxed;
 use std::task::{Poll, ready};
 use std::time::{Duration, Instant};
 
+use chat_gateway::switchboard::outbox::BrowserOutbox;
+use chat_gateway::switchboard::{BrowserSession, RequestError, now};
 use tokio::io::{AsyncRead, AsyncWrite, AsyncWriteExt, ReadBuf};
 use tokio::time::{sleep, sleep_until, timeout};
 
 use super::translator::{Now, Peer, Shared, Translator};
-use crate::gateway::switchboard::outbox::BrowserOutbox;
-use crate::gateway::switchboard::{BrowserSession, RequestError, now};
 
 /// Bytes that are read from the socket at a time, into the stack.
 const READ_BYTES: usize = 16 * 1024;

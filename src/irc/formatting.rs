@@ -1,6 +1,6 @@
 //! Converts a text from an IRC client to Markdown.
 
-use crate::protocol::text::clean_to_edit;
+use chat_protocol::text::clean_to_edit;
 
 /// IRC's codes that turn a style on and off, each with its mark in Markdown, from the outermost to the innermost.
 const STYLES: [(char, &str); 4] = [
@@ -55,7 +55,7 @@ fn push_run(markdown: &mut String, run: &str, styles: [bool; STYLES.len()]) {
 }
 
 /// Skips the number of a foreground colour, and that of a background colour after a comma.
-pub(crate) fn after_colours(text: &str, digits_max: usize, radix: u32) -> &str {
+pub fn after_colours(text: &str, digits_max: usize, radix: u32) -> &str {
     let digits = |text: &str| {
         let start = text.chars().take(digits_max);
         start.take_while(|c| c.is_digit(radix)).count()

@@ -5,14 +5,15 @@
 use std::collections::{HashMap, VecDeque};
 use std::sync::{Arc, Mutex, OnceLock};
 
+use chat_common::lock::lock;
+use chat_gateway::switchboard::outbox::{BYTES_MAX, FRAMES_MAX, Frame};
+use chat_protocol::ServerFrame;
+use chat_protocol::requests::AnyFrame;
+use chat_protocol::server::Message;
+
 use super::names::target_of;
 use super::render::{Post, Style};
 use super::room::{KnownMessage, Reactions};
-use crate::gateway::switchboard::outbox::{BYTES_MAX, FRAMES_MAX, Frame};
-use crate::lock::lock;
-use crate::protocol::ServerFrame;
-use crate::protocol::requests::AnyFrame;
-use crate::protocol::server::Message;
 
 /// A frame, with what all its readers derive from it.
 #[derive(Debug)]
@@ -152,7 +153,7 @@ fn address(frame: &Frame) -> usize {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::irc::test_client::message;
+    use crate::test_client::message;
 
     #[test]
     fn readers_share_a_parsed_frame_in_any_order_until_nobody_waits_for_it() {

@@ -1,9 +1,8 @@
 //! How people, rooms, message ids and times are written in IRC.
 
+use chat_protocol::{ErrorCode, MessageId, Refusal, RoomName, RoomRef, Ts, Uid};
 use jiff::Timestamp;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
-
-use crate::protocol::{ErrorCode, MessageId, Refusal, RoomName, RoomRef, Ts, Uid};
 
 /// The host of every person. IRC clients never learn an address.
 pub const HOST: &str = "chat";

@@ -1,6 +1,8 @@
 //! Properties of the grammar and the translator, tried with generated input. The seed is fixed; `PROPTEST_RNG_SEED`
 //! sets another.
 
+use chat_protocol::requests::AnyRequest;
+use chat_protocol::text::clean_to_edit;
 use proptest::prelude::*;
 use proptest::sample::select;
 use proptest::test_runner::RngSeed;
@@ -8,8 +10,6 @@ use serde_json::json;
 
 use super::line::{Command, Line, SENT_BYTES_MAX, Splitter, split_text};
 use super::test_client::{NOON, TestClient, message, sent};
-use crate::protocol::requests::AnyRequest;
-use crate::protocol::text::clean_to_edit;
 
 const SEED: u64 = 19_880_816;
 

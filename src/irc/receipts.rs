@@ -5,8 +5,8 @@
 use std::collections::HashMap;
 use std::sync::Mutex;
 
-use crate::lock::lock;
-use crate::protocol::{Uid, VersionVector};
+use chat_common::lock::lock;
+use chat_protocol::{Uid, VersionVector};
 
 /// Maximum clients with receipts, as many as a bridge has sessions. The one that has been silent longest is evicted.
 const CLIENTS_MAX: usize = 10_000;

@@ -2,13 +2,14 @@
 
 use std::borrow::Cow;
 
+use chat_protocol::files::FileMessage;
+use chat_protocol::server::Message;
+use chat_protocol::text::clean_to_edit;
+use chat_protocol::{MessageId, Ts};
+
 use super::capabilities::{Capabilities, Capability};
 use super::line::{ACTION_BYTES, Line, split_text};
 use super::names::{format_id, format_time, mask};
-use crate::protocol::files::FileMessage;
-use crate::protocol::server::Message;
-use crate::protocol::text::clean_to_edit;
-use crate::protocol::{MessageId, Ts};
 
 pub const MULTILINE_BATCH: &str = "draft/multiline";
 pub const CONCAT_TAG: &str = "draft/multiline-concat";
@@ -201,7 +202,7 @@ fn file_line(message: &FileMessage, line: &str) -> Option<String> {
     is_file.then(|| format!("{label} {address}"))
 }
 
-/// Reverses [`act`](crate::protocol::text::act).
+/// Reverses [`act`](chat_protocol::text::act).
 fn without_action_marks(text: &str) -> Option<&str> {
     let within = |mark| text.strip_prefix(mark)?.strip_suffix(mark);
     within('*').or_else(|| within('_'))

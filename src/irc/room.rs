@@ -4,10 +4,11 @@ use std::collections::{BTreeMap, VecDeque};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
 
+use chat_protocol::server::Message;
+use chat_protocol::{MessageId, Origin, RoomRef, Seq, Ts, Uid, VersionVector};
+
 use super::names::target_of;
 use super::roster::{People, Roster};
-use crate::protocol::server::Message;
-use crate::protocol::{MessageId, Origin, RoomRef, Seq, Ts, Uid, VersionVector};
 
 /// Maximum messages of a room that a connection remembers. It asks the node about older ones.
 const RECENT_MAX: usize = 200;

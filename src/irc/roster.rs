@@ -6,11 +6,10 @@
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
 
+use chat_common::lock::lock;
+use chat_protocol::Uid;
+use chat_protocol::server::UserInfo;
 use smallvec::SmallVec;
-
-use crate::lock::lock;
-use crate::protocol::Uid;
-use crate::protocol::server::UserInfo;
 
 /// The people in the rosters of all connections. An entry ends with the last roster that has it.
 #[derive(Debug, Default)]

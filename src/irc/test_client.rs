@@ -3,11 +3,11 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use chat_protocol::Ts;
 use serde_json::{Value, json};
 
 use super::frame_cache::ParsedFrame;
 use super::translator::{Now, Peer, Shared, Translator};
-use crate::protocol::Ts;
 
 pub const NOON: i64 = 1_800_014_400_000_000;
 

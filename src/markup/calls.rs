@@ -1,12 +1,13 @@
 //! Decides whom a text calls. Node and terminal client use this rule, and the page has the same; `tests/cases/mentions.json`
 //! has the cases.
 
+use chat_protocol::is_name_char;
+use chat_protocol::limits::NAME_CHARS_MAX;
+use chat_protocol::names::is_letter;
+use chat_protocol::text::clean;
+
 use super::extract::prose;
 use super::mention_match::{is_unspaced, mentions_in};
-use crate::protocol::is_name_char;
-use crate::protocol::limits::NAME_CHARS_MAX;
-use crate::protocol::names::is_letter;
-use crate::protocol::text::clean;
 
 /// With an `@`, these words call all members of the room.
 const ROOM_WORDS: [&str; 4] = ["room", "channel", "all", "everyone"];

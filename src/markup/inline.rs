@@ -7,9 +7,10 @@
 
 use std::collections::HashMap;
 
+use chat_protocol::names::is_letter;
+
 use super::links;
 use super::mention_match::{is_mention_start, is_unspaced};
-use crate::protocol::names::is_letter;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Inline {

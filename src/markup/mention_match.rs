@@ -3,9 +3,8 @@
 
 use std::ops::Range;
 
+use chat_protocol::names::is_letter;
 use unicode_script::{Script, UnicodeScript};
-
-use crate::protocol::names::is_letter;
 
 /// Maximum number of characters that are examined before a name, so that the time is linear in the length of the text.
 const CONTEXT_CHARS_MAX: usize = 64;

@@ -1,11 +1,11 @@
 //! Tests that a message shows the output of a program unchanged, after the function `verbatim` has prepared it as
 //! Markdown.
 
+use chat_protocol::outgoing_text::{code, verbatim};
 use proptest::prelude::*;
 
 use super::blocks::{Block, parse_blocks};
 use super::inline::Inline;
-use crate::protocol::outgoing_text::{code, verbatim};
 
 /// Returns the displayed text, or `None` if any of it would look different from what was written.
 fn displayed_text(text: &str) -> Option<String> {

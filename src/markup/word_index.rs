@@ -2,10 +2,11 @@
 
 use std::collections::HashMap;
 
+use chat_protocol::names::is_letter;
+use chat_protocol::text::clean;
+
 use super::extract::prose;
 use super::mention_match::{fold_case, is_unspaced, mentions_in};
-use crate::protocol::names::is_letter;
-use crate::protocol::text::clean;
 
 /// Words, each with the values of those who listen for it.
 pub struct WordIndex<T> {
@@ -86,7 +87,7 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::markup::Calls;
+    use crate::Calls;
 
     fn assert_same_as_the_rule(word: &str, text: &str) {
         let mut index = WordIndex::default();

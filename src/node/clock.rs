@@ -12,10 +12,11 @@ use std::sync::Mutex;
 use std::sync::atomic::{AtomicI64, AtomicUsize, Ordering};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
+use chat_common::lock::lock;
+use chat_protocol::Ts;
+use chat_protocol::limits::CLOCK_AHEAD_MAX_US;
+
 use super::store::Clock;
-use crate::lock::lock;
-use crate::protocol::Ts;
-use crate::protocol::limits::CLOCK_AHEAD_MAX_US;
 
 /// Time since the node's start.
 type Moment = Duration;

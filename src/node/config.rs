@@ -3,7 +3,7 @@
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
-use crate::protocol::cluster_secret::Secret;
+use chat_protocol::cluster_secret::Secret;
 
 /// The settings of one node. [`crate::cli`] reads them from command-line options, environment variables and files.
 #[derive(Clone, Debug)]

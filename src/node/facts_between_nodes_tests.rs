@@ -5,15 +5,16 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use chat_protocol::cluster_secret::Secret;
+use chat_protocol::fact::{Author, Change, Fact, PasswordHash};
+use chat_protocol::peer::Incarnation;
+use chat_protocol::{Origin, Ts, Uid, VersionVector};
+
 use super::accounts::account_store::{DAMAGED_FACTS, FactLog};
 use super::config::{Config, PeerPort};
 use super::replicator::node_handle::NodeHandle;
 use super::store::StoreError;
 use super::{Node, Tuning};
-use crate::protocol::cluster_secret::Secret;
-use crate::protocol::fact::{Author, Change, Fact, PasswordHash};
-use crate::protocol::peer::Incarnation;
-use crate::protocol::{Origin, Ts, Uid, VersionVector};
 
 /// The test fails if a decision about a person takes longer than this to reach another node.
 const DEADLINE: Duration = Duration::from_secs(10);
@@ -148,7 +149,7 @@ async fn without_a_fact_the_log_keeps_the_format_that_earlier_versions_open() {
 async fn a_password_for_an_unknown_name_takes_as_long_as_a_wrong_one() {
     let passwords = super::accounts::passwords::Passwords::default();
     let from = std::net::IpAddr::from([192, 0, 2, 1]);
-    let password = |text: &str| crate::protocol::password::Password::parse(text).unwrap();
+    let password = |text: &str| chat_protocol::password::Password::parse(text).unwrap();
     let hash = passwords.hash(password("tea at four"), from).await.unwrap();
     let mut times = Vec::new();
     for hashes in [vec![hash], Vec::new()] {

@@ -6,6 +6,12 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
+use chat_common::spawn::SpawnBoxed;
+use chat_common::starttls::{ClusterKey, KeyCreationError};
+use chat_protocol::Uid;
+use chat_protocol::peer::Incarnation;
+use chat_protocol::presence::UserRecord;
+use chat_protocol::register::Preference;
 use tokio::net::TcpListener;
 use tokio::time::timeout;
 use tokio_util::task::TaskTracker;
@@ -33,12 +39,6 @@ use super::store::provenance::{FolderRecord, Provenance};
 use super::store::{Clock, Commits, SoftRow, Store, StoreError};
 use super::support::critical_task;
 use super::transport::{accept, control_socket};
-use crate::protocol::Uid;
-use crate::protocol::peer::Incarnation;
-use crate::protocol::presence::UserRecord;
-use crate::protocol::register::Preference;
-use crate::spawn::SpawnBoxed;
-use crate::starttls::{ClusterKey, KeyCreationError};
 
 /// How long a starting node waits, at most, to synchronize its clock with the other nodes. The node serves clients only
 /// after this wait, so that their messages get correct timestamps.
@@ -73,7 +73,7 @@ pub enum StartError {
 
 /// The operator's settings that the public [`Config`] lacks.
 #[derive(Clone, Default)]
-pub(crate) struct Features {
+pub struct Features {
     pub files: FileSettings,
     pub notify: NotifyOptions,
     /// The value of `--team`.

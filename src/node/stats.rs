@@ -2,14 +2,15 @@
 
 use std::sync::{Mutex, OnceLock};
 
+use chat_common::lock::lock;
+use chat_protocol::checkup::Checkup;
+use chat_protocol::limits::SINCE_ORIGINS_MAX;
+use chat_protocol::stats::{NodeFigures, NodeInfo, Quantiles, RoomFigures, Stats};
+use chat_protocol::{AccessExt, RoomName};
 use sysinfo::{Pid, ProcessRefreshKind, ProcessesToUpdate, System};
 
 use super::shared::{SERVER, Shared};
-use crate::lock::lock;
-use crate::protocol::RoomName;
-use crate::protocol::checkup::Checkup;
-use crate::protocol::limits::SINCE_ORIGINS_MAX;
-use crate::protocol::stats::{NodeFigures, NodeInfo, Quantiles, RoomFigures, Stats};
+use crate::SharedTeam;
 
 /// The node raises an alarm if a client has to name more than this many origins. The value is half the maximum number
 /// of entries in a client's version vector. Each node has one origin, and gets a new one when its data is copied or

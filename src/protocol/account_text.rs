@@ -14,7 +14,7 @@ pub fn lines(answer: &AccountAnswer, time: impl Fn(Ts) -> String) -> Vec<String>
 }
 
 /// Like [`lines`], with the team's name in an invitation.
-pub(crate) fn lines_in_team(
+pub fn lines_in_team(
     answer: &AccountAnswer,
     team: Option<&str>,
     time: impl Fn(Ts) -> String,

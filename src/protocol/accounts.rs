@@ -228,8 +228,13 @@ pub enum Access {
     Closed,
 }
 
-impl Access {
-    pub(crate) fn is_open(&self) -> bool {
+/// Methods of [`Access`] that are not in the public API.
+pub trait AccessExt {
+    fn is_open(&self) -> bool;
+}
+
+impl AccessExt for Access {
+    fn is_open(&self) -> bool {
         *self == Access::Open
     }
 }

@@ -95,7 +95,7 @@ fn room_change(did: &str, user: &str, by: &str) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::protocol::Ts;
+    use crate::Ts;
 
     #[test]
     fn entries_are_sentences_and_unknown_ones_are_shown_as_they_are() {

@@ -9,6 +9,7 @@ use super::ids::{MessageId, Nonce, Ts, VersionVector};
 use super::names::{RoomRef, UserName};
 use super::requests::Rate;
 use super::text::Text;
+use crate::ClientFrameExt;
 
 /// The id that a client gives to a request (the field `re`). The response to the request carries the same id.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

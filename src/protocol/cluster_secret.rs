@@ -73,45 +73,9 @@ impl Secret {
         self.derive("chat 2026 client port v1")
     }
 
-    /// Returns the seed of the SSH host key, which all bridges share.
-    pub(crate) fn ssh_host_seed(&self) -> [u8; 32] {
-        self.derive("chat 2026 ssh host key v1")
-    }
-
     /// Returns the key that authenticates UDP gossip, which only nodes of old versions still use.
     pub fn gossip_key(&self) -> [u8; 32] {
         self.derive("chat 2026 gossip v1")
-    }
-
-    /// Returns the key that encrypts what nodes publish on NATS.
-    pub(crate) fn nats_key(&self) -> [u8; 32] {
-        self.derive("chat 2026 nats message v1")
-    }
-
-    /// Returns the key that a bridge shows to a node, inside TLS, on a connection for files.
-    pub(crate) fn files_key(&self) -> blake3::Hash {
-        self.derive("chat 2026 bridge files v1").into()
-    }
-
-    /// Returns the key from which the ids of members follow who come by single sign-on.
-    pub(crate) fn sign_on_key(&self) -> [u8; 32] {
-        self.derive("chat 2026 sign-on user v1")
-    }
-
-    /// Returns the key that signs the cookies with which browsers read files.
-    pub(crate) fn file_pass_key(&self) -> [u8; 32] {
-        self.derive("chat 2026 file pass v1")
-    }
-
-    /// Returns the key with which the nodes sign the requests of the outgoing webhook `id`.
-    pub(crate) fn webhook_key(&self, id: &str) -> [u8; 32] {
-        let key = self.derive("chat 2026 outgoing webhook v1");
-        blake3::keyed_hash(&key, id.as_bytes()).into()
-    }
-
-    /// Returns the secret itself, for a backup.
-    pub(crate) fn as_bytes(&self) -> &[u8] {
-        &self.bytes
     }
 
     /// Returns 16 hexadecimal digits that identify the cluster without revealing its secret.
@@ -122,6 +86,61 @@ impl Secret {
 
     fn derive(&self, context: &str) -> [u8; 32] {
         blake3::derive_key(context, &self.bytes)
+    }
+}
+
+/// Methods of [`Secret`] that are not in the public API.
+pub trait SecretKeys {
+    /// Returns the seed of the SSH host key, which all bridges share.
+    fn ssh_host_seed(&self) -> [u8; 32];
+
+    /// Returns the key that encrypts what nodes publish on NATS.
+    fn nats_key(&self) -> [u8; 32];
+
+    /// Returns the key that a bridge shows to a node, inside TLS, on a connection for files.
+    fn files_key(&self) -> blake3::Hash;
+
+    /// Returns the key from which the ids of members follow who come by single sign-on.
+    fn sign_on_key(&self) -> [u8; 32];
+
+    /// Returns the key that signs the cookies with which browsers read files.
+    fn file_pass_key(&self) -> [u8; 32];
+
+    /// Returns the key with which the nodes sign the requests of the outgoing webhook `id`.
+    fn webhook_key(&self, id: &str) -> [u8; 32];
+
+    /// Returns the secret itself, for a backup.
+    fn as_bytes(&self) -> &[u8];
+}
+
+impl SecretKeys for Secret {
+    fn ssh_host_seed(&self) -> [u8; 32] {
+        self.derive("chat 2026 ssh host key v1")
+    }
+
+    fn nats_key(&self) -> [u8; 32] {
+        self.derive("chat 2026 nats message v1")
+    }
+
+    fn files_key(&self) -> blake3::Hash {
+        self.derive("chat 2026 bridge files v1").into()
+    }
+
+    fn sign_on_key(&self) -> [u8; 32] {
+        self.derive("chat 2026 sign-on user v1")
+    }
+
+    fn file_pass_key(&self) -> [u8; 32] {
+        self.derive("chat 2026 file pass v1")
+    }
+
+    fn webhook_key(&self, id: &str) -> [u8; 32] {
+        let key = self.derive("chat 2026 outgoing webhook v1");
+        blake3::keyed_hash(&key, id.as_bytes()).into()
+    }
+
+    fn as_bytes(&self) -> &[u8] {
+        &self.bytes
     }
 }
 

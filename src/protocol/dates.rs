@@ -177,9 +177,17 @@ pub fn parse_time(text: &str, zone: &TimeZone, now: Ts) -> Option<Ts> {
     Some(Ts(at.map_or(SEARCH_TS_MAX, Timestamp::as_microsecond)))
 }
 
-impl Ts {
+/// Methods of [`Ts`] that are not in the public API.
+pub trait TsExt {
     /// Returns the time as a clock in `zone` shows it, or `None` if it is outside the years that a calendar has.
-    pub(crate) fn in_zone(self, zone: &TimeZone) -> Option<Zoned> {
+    fn in_zone(self, zone: &TimeZone) -> Option<Zoned>;
+
+    /// Formats the time in `zone`. `form` is a pattern of `strftime`, such as `%H:%M`.
+    fn format(self, zone: &TimeZone, form: &str) -> String;
+}
+
+impl TsExt for Ts {
+    fn in_zone(self, zone: &TimeZone) -> Option<Zoned> {
         Some(
             Timestamp::from_microsecond(self.0)
                 .ok()?
@@ -187,8 +195,7 @@ impl Ts {
         )
     }
 
-    /// Formats the time in `zone`. `form` is a pattern of `strftime`, such as `%H:%M`.
-    pub(crate) fn format(self, zone: &TimeZone, form: &str) -> String {
+    fn format(self, zone: &TimeZone, form: &str) -> String {
         self.in_zone(zone)
             .map_or("--:--".to_owned(), |at| at.strftime(form).to_string())
     }

@@ -10,7 +10,7 @@ use super::golden_tests::{CLIENT, SERVER, type_of};
 use super::requests::{AnyFrame, AnyRequest};
 
 fn page() -> String {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/PROTOCOL.md");
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/PROTOCOL.md");
     std::fs::read_to_string(path).unwrap()
 }
 

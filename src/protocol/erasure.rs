@@ -4,6 +4,7 @@ use super::event::Body;
 use super::fact::Change;
 use super::fact::extensions::ExtensionChange;
 use super::ids::Uid;
+use crate::ChangeExt;
 
 /// Stands in an event for a text or an emoji that was erased. No user can send it, because it has no visible character.
 /// It is not empty, because an empty message is a tombstone, which has no id.
@@ -12,13 +13,20 @@ pub const ERASED_TEXT: &str = " ";
 /// Readers see this for a message whose text was erased, until the edit or deletion reaches their node too.
 const TEXT_TO_FOLLOW: &str = "…";
 
-impl Change {
-    pub(crate) fn erase(uid: Uid) -> Change {
+/// Methods of [`Change`] that are not in the public API.
+pub trait ChangeErasure {
+    fn erase(uid: Uid) -> Change;
+
+    /// Returns the user whom this change erases.
+    fn erased_user(&self) -> Option<Uid>;
+}
+
+impl ChangeErasure for Change {
+    fn erase(uid: Uid) -> Change {
         ExtensionChange::Erased { uid }.into_change()
     }
 
-    /// Returns the user whom this change erases.
-    pub(crate) fn erased_user(&self) -> Option<Uid> {
+    fn erased_user(&self) -> Option<Uid> {
         match self.extension()? {
             ExtensionChange::Erased { uid } => Some(uid),
             _ => None,
@@ -26,9 +34,14 @@ impl Change {
     }
 }
 
-impl Body {
+/// Methods of [`Body`] that are not in the public API.
+pub trait BodyErasure {
     /// Returns whether the event's text or emoji was erased.
-    pub(crate) fn is_erased(&self) -> bool {
+    fn is_erased(&self) -> bool;
+}
+
+impl BodyErasure for Body {
+    fn is_erased(&self) -> bool {
         match self {
             Body::Message { text, .. } | Body::Edit { text, .. } => text.as_str() == ERASED_TEXT,
             Body::React { emoji, .. } => emoji == ERASED_TEXT,

@@ -46,17 +46,24 @@ pub enum Body {
     Topic { topic: String },
 }
 
-impl Body {
+/// Methods of [`Body`] that are not in the public API.
+pub trait Tombstone {
     /// Returns the body that replaces an expired event's content. The event itself stays, because a log has no gaps. No
     /// real message has an empty text.
-    pub(crate) fn tombstone() -> Body {
+    fn tombstone() -> Body;
+
+    fn is_tombstone(&self) -> bool;
+}
+
+impl Tombstone for Body {
+    fn tombstone() -> Body {
         Body::Message {
             text: Text::stored(String::new()),
             reply_to: None,
         }
     }
 
-    pub(crate) fn is_tombstone(&self) -> bool {
+    fn is_tombstone(&self) -> bool {
         matches!(self, Body::Message { text, .. } if text.as_str().is_empty())
     }
 }

@@ -18,7 +18,7 @@ pub struct ExtraFigures {
     /// The ports for SSH and IRC of the bridges that are linked with the node.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(test, ts(skip))]
-    pub(crate) entrances: Vec<EntranceFigures>,
+    pub entrances: Vec<EntranceFigures>,
 }
 
 /// The counts are since the node's start.

@@ -5,9 +5,9 @@
 //! facts came later, even if the nodes' clocks are wrong. If neither fact records the other, two nodes decided without
 //! knowing of each other: the facts are concurrent.
 
-pub(crate) mod extensions;
-pub(crate) mod index;
-pub(crate) mod targets;
+pub mod extensions;
+pub mod index;
+pub mod targets;
 
 use serde::{Deserialize, Serialize};
 
@@ -295,19 +295,6 @@ impl Change {
         }
     }
 
-    /// Returns whether an unknown change is rather a damaged one: its kind is missing, known, or one letter from a known
-    /// one. Only for facts that were stored without a checksum.
-    pub(crate) fn looks_damaged(&self) -> bool {
-        let Change::Unknown(fields) = self else {
-            return false;
-        };
-        let is_alike = |kind: &str| {
-            let mut known = KINDS_WITHOUT_CHECKSUM.split_whitespace();
-            known.any(|known| strsim::hamming(known, kind).is_ok_and(|letters| letters <= 1))
-        };
-        fields["kind"].as_str().is_none_or(is_alike)
-    }
-
     /// If the change resets a lost password, returns the user and the sign-in time of the device that made the reset.
     pub fn replaced_lost_password(&self) -> Option<(&Uid, Ts)> {
         match self {
@@ -318,6 +305,26 @@ impl Change {
             } => Some((uid, *device)),
             _ => None,
         }
+    }
+}
+
+/// Methods of [`Change`] that are not in the public API.
+pub trait ChangeDamage {
+    /// Returns whether an unknown change is rather a damaged one: its kind is missing, known, or one letter from a known
+    /// one. Only for facts that were stored without a checksum.
+    fn looks_damaged(&self) -> bool;
+}
+
+impl ChangeDamage for Change {
+    fn looks_damaged(&self) -> bool {
+        let Change::Unknown(fields) = self else {
+            return false;
+        };
+        let is_alike = |kind: &str| {
+            let mut known = KINDS_WITHOUT_CHECKSUM.split_whitespace();
+            known.any(|known| strsim::hamming(known, kind).is_ok_and(|letters| letters <= 1))
+        };
+        fields["kind"].as_str().is_none_or(is_alike)
     }
 }
 

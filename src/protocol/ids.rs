@@ -138,20 +138,29 @@ text_id!(
 /// The prefix of logs that hold another chat's history. No node's name contains a colon.
 const IMPORT_PREFIX: &str = "import:";
 
-impl Origin {
+/// Methods of [`Origin`] that are not in the public API.
+pub trait OriginExt {
     /// Returns the name of the log into which one import writes. `id` makes the name unique.
-    pub(crate) fn of_import(id: &Uid) -> Origin {
-        Origin(format!("{IMPORT_PREFIX}{id}").into())
-    }
+    fn of_import(id: &Uid) -> Origin;
 
     /// Returns the id from which [`Origin::of_import`] has made this name.
-    pub(crate) fn import_id(&self) -> Option<&str> {
-        self.0.strip_prefix(IMPORT_PREFIX)
-    }
+    fn import_id(&self) -> Option<&str>;
 
     /// Returns whether the log holds another chat's history. Its events appear in pages and searches, but they are not
     /// delivered live, and never count as missed or unread.
-    pub(crate) fn is_of_import(&self) -> bool {
+    fn is_of_import(&self) -> bool;
+}
+
+impl OriginExt for Origin {
+    fn of_import(id: &Uid) -> Origin {
+        Origin(format!("{IMPORT_PREFIX}{id}").into())
+    }
+
+    fn import_id(&self) -> Option<&str> {
+        self.0.strip_prefix(IMPORT_PREFIX)
+    }
+
+    fn is_of_import(&self) -> bool {
         self.0.starts_with(IMPORT_PREFIX)
     }
 }
@@ -205,11 +214,6 @@ impl VersionVector {
         self.0.advance(origin, seq);
     }
 
-    /// Makes clones of this vector cheap: they share most entries with it.
-    pub(crate) fn share(&mut self) {
-        self.0.share();
-    }
-
     /// Adds all events that `other` covers to this vector.
     pub fn merge(&mut self, other: &VersionVector) {
         for (origin, seq) in other.iter() {
@@ -248,6 +252,18 @@ impl VersionVector {
             return Err(Refusal::field("since", "has a place of 2^53 or more"));
         }
         Ok(self)
+    }
+}
+
+/// Methods of [`VersionVector`] that are not in the public API.
+pub trait VersionVectorExt {
+    /// Makes clones of this vector cheap: they share most entries with it.
+    fn share(&mut self);
+}
+
+impl VersionVectorExt for VersionVector {
+    fn share(&mut self) {
+        self.0.share();
     }
 }
 

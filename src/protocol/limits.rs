@@ -84,107 +84,107 @@ pub const LATE_AFTER_US: i64 = 5_000_000;
 
 /// Maximum connections from one address to a node. A team of 1,000 may share the address of its office, each person with
 /// a terminal and some tabs.
-pub(crate) const ADDRESS_CONNECTIONS_MAX: usize = 4_096;
+pub const ADDRESS_CONNECTIONS_MAX: usize = 4_096;
 
 /// Maximum connections from one address to a bridge. A tab that polls needs two.
-pub(crate) const ADDRESS_WEB_CONNECTIONS_MAX: usize = 2 * ADDRESS_CONNECTIONS_MAX;
+pub const ADDRESS_WEB_CONNECTIONS_MAX: usize = 2 * ADDRESS_CONNECTIONS_MAX;
 
 /// Maximum bytes of a password, after its normalization.
 pub(crate) const PASSWORD_BYTES_MAX: usize = 256;
 
 /// Maximum guests from one address who choose their first password in a day. Every node keeps each member forever.
-pub(crate) const FIRST_PASSWORDS_PER_DAY: u32 = 5_000;
+pub const FIRST_PASSWORDS_PER_DAY: u32 = 5_000;
 
 /// Maximum decisions of a member in 24 hours, such as adding somebody to a private room. Every node keeps each decision
 /// forever. The number is enough to fill several rooms for a team of 1,000.
-pub(crate) const MEMBER_DECISIONS_PER_DAY: usize = 5_000;
+pub const MEMBER_DECISIONS_PER_DAY: usize = 5_000;
 
 /// Maximum decisions of a guest in 24 hours.
-pub(crate) const GUEST_DECISIONS_PER_DAY: usize = 2_000;
+pub const GUEST_DECISIONS_PER_DAY: usize = 2_000;
 
 /// Maximum decisions of all guests together in 24 hours, because a guest can come back under another name.
-pub(crate) const ALL_GUESTS_DECISIONS_PER_DAY: usize = 20_000;
+pub const ALL_GUESTS_DECISIONS_PER_DAY: usize = 20_000;
 
 /// Maximum messages of others that a manager deletes in 24 hours: enough to clean up after a spammer.
-pub(crate) const DELETIONS_PER_DAY: usize = 10_000;
+pub const DELETIONS_PER_DAY: usize = 10_000;
 
 /// Maximum new names of a member in 24 hours. Each former name stays reserved.
-pub(crate) const RENAMES_PER_DAY: usize = 100;
+pub const RENAMES_PER_DAY: usize = 100;
 
 /// Maximum changes of a member's full name, status and notification settings in 24 hours.
-pub(crate) const SETTINGS_PER_DAY: usize = 200;
+pub const SETTINGS_PER_DAY: usize = 200;
 
 /// Maximum changes of a member's password, with the old one, in 24 hours. A thief needs the password to use them up.
-pub(crate) const PASSWORD_CHANGES_PER_DAY: usize = 200;
+pub const PASSWORD_CHANGES_PER_DAY: usize = 200;
 
 /// Maximum people who use one invitation, and maximum days for which it is valid.
-pub(crate) const INVITATION_USES_MAX: u32 = 10_000;
-pub(crate) const INVITATION_DAYS_MAX: u32 = 365;
+pub const INVITATION_USES_MAX: u32 = 10_000;
+pub const INVITATION_DAYS_MAX: u32 = 365;
 
 /// Maximum rooms of an invitation. The invited person's session enters them, and the first room too.
-pub(crate) const INVITATION_ROOMS_MAX: usize = SESSION_ROOMS_MAX - 1;
+pub const INVITATION_ROOMS_MAX: usize = SESSION_ROOMS_MAX - 1;
 
 /// Maximum characters of a team's name, which has to fit into titles.
 pub(crate) const TEAM_NAME_CHARS_MAX: usize = 60;
 
 /// Maximum rooms in which new members land. Each costs a write while the person waits to get in.
-pub(crate) const TEAM_ROOMS_MAX: usize = 20;
+pub const TEAM_ROOMS_MAX: usize = 20;
 
 /// Maximum devices on which a member is signed in. Their list fits into one line.
-pub(crate) const DEVICES_MAX: usize = 2_000;
+pub const DEVICES_MAX: usize = 2_000;
 
 /// A device that was used for less than [`DEVICE_IN_USE_US`] is signed out after this many later sign-ins of its user.
 /// Otherwise a script that keeps signing in with a password would use up [`DEVICES_MAX`].
-pub(crate) const ABANDONED_DEVICE_SIGN_INS: usize = 1_000;
+pub const ABANDONED_DEVICE_SIGN_INS: usize = 1_000;
 
 /// Microseconds between a device's sign-in and its last use from which the device counts as being in use: an hour.
-pub(crate) const DEVICE_IN_USE_US: i64 = 3600 * 1_000_000;
+pub const DEVICE_IN_USE_US: i64 = 3600 * 1_000_000;
 
 /// Maximum reactions to one message, and maximum bytes of their emoji and names. A page with the message fits into a
 /// line.
-pub(crate) const REACTIONS_MAX: usize = 5_000;
-pub(crate) const REACTIONS_BYTES_MAX: usize = 256 * 1024;
+pub const REACTIONS_MAX: usize = 5_000;
+pub const REACTIONS_BYTES_MAX: usize = 256 * 1024;
 
 /// Maximum rooms to which an app may send.
-pub(crate) const APP_ROOMS_MAX: usize = 50;
+pub const APP_ROOMS_MAX: usize = 50;
 
 /// Maximum minutes for which somebody can be muted: a year.
-pub(crate) const MUTE_MINUTES_MAX: u32 = 365 * 24 * 60;
+pub const MUTE_MINUTES_MAX: u32 = 365 * 24 * 60;
 
 /// Maximum entries on a page of the audit log.
-pub(crate) const AUDIT_PAGE_MAX: usize = 200;
+pub const AUDIT_PAGE_MAX: usize = 200;
 
 /// Counting a room's unread messages stops at this number, which means "so many or more".
-pub(crate) const UNREAD_MAX: u32 = 1_000;
+pub const UNREAD_MAX: u32 = 1_000;
 
 /// Counting a thread's replies stops at this number, which means "so many or more".
-pub(crate) const THREAD_REPLIES_COUNTED: u32 = 1_000;
+pub const THREAD_REPLIES_COUNTED: u32 = 1_000;
 
 /// Maximum keywords of a user, and maximum characters of one. The node looks for each in every unread message.
-pub(crate) const KEYWORDS_MAX: usize = 20;
-pub(crate) const KEYWORD_CHARS_MAX: usize = 64;
+pub const KEYWORDS_MAX: usize = 20;
+pub const KEYWORD_CHARS_MAX: usize = 64;
 
 /// Maximum notification targets of a user. Each message can cause a request for each.
-pub(crate) const TARGETS_MAX: usize = 10;
+pub const TARGETS_MAX: usize = 10;
 
 /// Maximum bytes of a target's URL. Those of Microsoft's push service have up to about 1,000.
-pub(crate) const TARGET_URL_BYTES_MAX: usize = 2048;
+pub const TARGET_URL_BYTES_MAX: usize = 2048;
 
 /// Maximum codes that a member has mailed in 24 hours, because the address may be a stranger's.
-pub(crate) const MAIL_CODES_PER_DAY: usize = 3;
+pub const MAIL_CODES_PER_DAY: usize = 3;
 
 /// Maximum minutes of "do not disturb": 30 days.
-pub(crate) const PAUSE_MINUTES_MAX: u32 = 30 * 24 * 60;
+pub const PAUSE_MINUTES_MAX: u32 = 30 * 24 * 60;
 
 /// Maximum people whom a user ignores. Every node keeps each version of the list forever.
-pub(crate) const IGNORED_MAX: usize = 200;
+pub const IGNORED_MAX: usize = 200;
 
 /// Maximum characters of a full name and of a status text. Both fit into a row of the list of people.
-pub(crate) const FULL_NAME_CHARS_MAX: usize = 64;
-pub(crate) const STATUS_CHARS_MAX: usize = 100;
+pub const FULL_NAME_CHARS_MAX: usize = 64;
+pub const STATUS_CHARS_MAX: usize = 100;
 
 /// Maximum people in a conversation. More would not be told apart by their names; they need a private room.
-pub(crate) const CONVERSATION_PEOPLE_MAX: usize = 12;
+pub const CONVERSATION_PEOPLE_MAX: usize = 12;
 
 /// The limits that `connect` reports to a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -24,6 +24,7 @@ use super::limits::{NAME_CHARS_MAX, ROOM_CHARS_MAX};
 use super::text::is_visible;
 use letters::{JOINER, NON_JOINER};
 pub use letters::{is_letter, is_name_char};
+pub use proposal::NameProposal;
 
 /// The room that users enter if they have not chosen one.
 pub const FIRST_ROOM: &str = "lobby";
@@ -98,19 +99,6 @@ impl UserName {
         }
     }
 
-    /// Parses a name in the encoded form in which nodes store and exchange it.
-    pub(crate) fn from_stored(text: &str) -> Result<UserName, Refusal> {
-        match parse_legacy(text, NAME_CHARS_MAX) {
-            Some(name) => Ok(UserName(name.into())),
-            None => UserName::parse(text),
-        }
-    }
-
-    /// Returns the name in the encoded form in which nodes store and exchange it.
-    pub(crate) fn stored(&self) -> Cow<'_, str> {
-        stored_encoding::encode(&self.0)
-    }
-
     pub fn as_str(&self) -> &str {
         &self.0
     }
@@ -154,6 +142,28 @@ impl UserName {
     }
 }
 
+/// Methods of [`UserName`] that are not in the public API.
+pub trait UserNameExt {
+    /// Parses a name in the encoded form in which nodes store and exchange it.
+    fn from_stored(text: &str) -> Result<UserName, Refusal>;
+
+    /// Returns the name in the encoded form in which nodes store and exchange it.
+    fn stored(&self) -> Cow<'_, str>;
+}
+
+impl UserNameExt for UserName {
+    fn from_stored(text: &str) -> Result<UserName, Refusal> {
+        match parse_legacy(text, NAME_CHARS_MAX) {
+            Some(name) => Ok(UserName(name.into())),
+            None => UserName::parse(text),
+        }
+    }
+
+    fn stored(&self) -> Cow<'_, str> {
+        stored_encoding::encode(&self.0)
+    }
+}
+
 impl RoomName {
     /// Checks length and characters, normalizes the text, and converts it to lower case.
     pub fn parse(text: &str) -> Result<RoomName, Refusal> {
@@ -184,54 +194,6 @@ impl RoomName {
         }
     }
 
-    /// Returns a private room's name in the log: `&` and a random id. Nobody can type such a name, because
-    /// [`RoomName::parse`] refuses it. The members of the room see a label instead.
-    pub(crate) fn of_private_room(id: &Uid) -> RoomName {
-        RoomName(format!("{PRIVATE_PREFIX}{id}").into())
-    }
-
-    /// Returns whether this is a private room's random name in the log. Returns false for a room that was created open
-    /// and made private later, because the log keeps that room's old name.
-    pub(crate) fn is_of_private_room(&self) -> bool {
-        self.0.starts_with(PRIVATE_PREFIX)
-    }
-
-    /// Returns the name in the log of the conversation of exactly these people. It is the same on every node, so that
-    /// two people who begin the conversation at once get one room.
-    pub(crate) fn of_conversation(people: &BTreeSet<Uid>) -> RoomName {
-        let ids: Vec<&str> = people.iter().map(Uid::as_str).collect();
-        let hash = blake3::hash(ids.join(" ").as_bytes()).to_hex();
-        RoomName(format!("{CONVERSATION_PREFIX}{}", &hash[..19]).into())
-    }
-
-    /// Returns whether this is the name in the log of a conversation of three or more people.
-    pub(crate) fn is_of_conversation(&self) -> bool {
-        self.0.starts_with(CONVERSATION_PREFIX)
-    }
-
-    /// Returns the name by which a node and a web bridge identify a private room, such as `&k7q2m4zt5a3c&leads`. It
-    /// joins the room's random name in the log with the label that the browsers show.
-    pub(crate) fn with_label(&self, label: &RoomName) -> RoomName {
-        RoomName(format!("{self}{PRIVATE_PREFIX}{label}").into())
-    }
-
-    /// Splits a name from [`RoomName::with_label`] into two parts: the room's name in the log, and the label that
-    /// members see, such as `&leads`. For a room that is not private, both parts are the room's name.
-    pub(crate) fn split_label(&self) -> (RoomName, &str) {
-        match self.0.rfind(PRIVATE_PREFIX).filter(|at| *at > 0) {
-            Some(at) => (RoomName(self.0[..at].into()), &self.0[at..]),
-            None => (self.clone(), &self.0),
-        }
-    }
-
-    /// Returns another label for a private room whose label is taken: `leads-2` for `leads`, shortened if necessary.
-    pub(crate) fn numbered(&self, number: u32) -> RoomName {
-        let tail = format!("-{number}");
-        let kept: String = self.0.chars().take(ROOM_CHARS_MAX - tail.len()).collect();
-        let kept = kept.trim_end_matches([JOINER, NON_JOINER]);
-        RoomName(format!("{kept}{tail}").into())
-    }
-
     /// Parses a name in the encoded form in which nodes store and exchange it.
     pub(crate) fn from_stored(text: &str) -> Result<RoomName, Refusal> {
         match text.rsplit_once(PRIVATE_PREFIX) {
@@ -254,6 +216,73 @@ impl RoomName {
 
     pub fn as_str(&self) -> &str {
         &self.0
+    }
+}
+
+/// Methods of [`RoomName`] that are not in the public API.
+pub trait RoomNameExt {
+    /// Returns a private room's name in the log: `&` and a random id. Nobody can type such a name, because
+    /// [`RoomName::parse`] refuses it. The members of the room see a label instead.
+    fn of_private_room(id: &Uid) -> RoomName;
+
+    /// Returns whether this is a private room's random name in the log. Returns false for a room that was created open
+    /// and made private later, because the log keeps that room's old name.
+    fn is_of_private_room(&self) -> bool;
+
+    /// Returns the name in the log of the conversation of exactly these people. It is the same on every node, so that
+    /// two people who begin the conversation at once get one room.
+    fn of_conversation(people: &BTreeSet<Uid>) -> RoomName;
+
+    /// Returns whether this is the name in the log of a conversation of three or more people.
+    fn is_of_conversation(&self) -> bool;
+
+    /// Returns the name by which a node and a web bridge identify a private room, such as `&k7q2m4zt5a3c&leads`. It
+    /// joins the room's random name in the log with the label that the browsers show.
+    fn with_label(&self, label: &RoomName) -> RoomName;
+
+    /// Splits a name from [`RoomName::with_label`] into two parts: the room's name in the log, and the label that
+    /// members see, such as `&leads`. For a room that is not private, both parts are the room's name.
+    fn split_label(&self) -> (RoomName, &str);
+
+    /// Returns another label for a private room whose label is taken: `leads-2` for `leads`, shortened if necessary.
+    fn numbered(&self, number: u32) -> RoomName;
+}
+
+impl RoomNameExt for RoomName {
+    fn of_private_room(id: &Uid) -> RoomName {
+        RoomName(format!("{PRIVATE_PREFIX}{id}").into())
+    }
+
+    fn is_of_private_room(&self) -> bool {
+        self.0.starts_with(PRIVATE_PREFIX)
+    }
+
+    fn of_conversation(people: &BTreeSet<Uid>) -> RoomName {
+        let ids: Vec<&str> = people.iter().map(Uid::as_str).collect();
+        let hash = blake3::hash(ids.join(" ").as_bytes()).to_hex();
+        RoomName(format!("{CONVERSATION_PREFIX}{}", &hash[..19]).into())
+    }
+
+    fn is_of_conversation(&self) -> bool {
+        self.0.starts_with(CONVERSATION_PREFIX)
+    }
+
+    fn with_label(&self, label: &RoomName) -> RoomName {
+        RoomName(format!("{self}{PRIVATE_PREFIX}{label}").into())
+    }
+
+    fn split_label(&self) -> (RoomName, &str) {
+        match self.0.rfind(PRIVATE_PREFIX).filter(|at| *at > 0) {
+            Some(at) => (RoomName(self.0[..at].into()), &self.0[at..]),
+            None => (self.clone(), &self.0),
+        }
+    }
+
+    fn numbered(&self, number: u32) -> RoomName {
+        let tail = format!("-{number}");
+        let kept: String = self.0.chars().take(ROOM_CHARS_MAX - tail.len()).collect();
+        let kept = kept.trim_end_matches([JOINER, NON_JOINER]);
+        RoomName(format!("{kept}{tail}").into())
     }
 }
 
@@ -327,22 +356,6 @@ impl RoomKey {
         RoomKey::Direct(low.clone(), high.clone())
     }
 
-    /// Parses a room's key in the form that nodes store and exchange.
-    pub(crate) fn from_stored(text: &str) -> Result<RoomKey, Refusal> {
-        match text.strip_prefix('@') {
-            None => RoomName::from_stored(text).map(RoomKey::Room),
-            Some(pair) => RoomKey::parse_pair(pair),
-        }
-    }
-
-    /// Returns the key in the form that nodes store and exchange.
-    pub(crate) fn stored(&self) -> String {
-        match self {
-            RoomKey::Room(name) => name.stored().into_owned(),
-            RoomKey::Direct(..) => self.to_string(),
-        }
-    }
-
     fn parse_pair(pair: &str) -> Result<RoomKey, Refusal> {
         let (low, high) = pair
             .split_once(':')
@@ -357,6 +370,31 @@ impl RoomKey {
             RoomKey::Direct(low, high) if low == uid => Some(high),
             RoomKey::Direct(low, high) if high == uid => Some(low),
             RoomKey::Direct(..) | RoomKey::Room(_) => None,
+        }
+    }
+}
+
+/// Methods of [`RoomKey`] that are not in the public API.
+pub trait RoomKeyExt {
+    /// Parses a room's key in the form that nodes store and exchange.
+    fn from_stored(text: &str) -> Result<RoomKey, Refusal>;
+
+    /// Returns the key in the form that nodes store and exchange.
+    fn stored(&self) -> String;
+}
+
+impl RoomKeyExt for RoomKey {
+    fn from_stored(text: &str) -> Result<RoomKey, Refusal> {
+        match text.strip_prefix('@') {
+            None => RoomName::from_stored(text).map(RoomKey::Room),
+            Some(pair) => RoomKey::parse_pair(pair),
+        }
+    }
+
+    fn stored(&self) -> String {
+        match self {
+            RoomKey::Room(name) => name.stored().into_owned(),
+            RoomKey::Direct(..) => self.to_string(),
         }
     }
 }
@@ -392,7 +430,7 @@ fn parse_legacy(stored: &str, chars_max: usize) -> Option<String> {
 
 /// Decodes a stored name into the name that users see. The log stores names in an encoded form, so that older versions
 /// can read them.
-pub(crate) fn name_from_stored(stored: &str) -> String {
+pub fn name_from_stored(stored: &str) -> String {
     stored_encoding::decode(stored).unwrap_or_else(|| stored.to_owned())
 }
 

@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 use super::accounts::UserRef;
 use super::requests::{ExtensionRequest, IgnoredUser};
 use super::{RoomKey, RoomRef, Ts};
+use crate::RoomNameExt;
 
 /// Which messages of a room notify a user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

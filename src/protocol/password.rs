@@ -72,8 +72,23 @@ impl Password {
         self.check_new_with(user, PASSWORD_CHARS_MIN)
     }
 
+    pub fn as_str(&self) -> &str {
+        &self.0
+    }
+
+    pub fn as_bytes(&self) -> &[u8] {
+        self.0.as_bytes()
+    }
+}
+
+/// Methods of [`Password`] that are not in the public API.
+pub trait PasswordExt {
     /// Does the same with another least length.
-    pub(crate) fn check_new_with(&self, user: &UserName, chars_min: usize) -> Result<(), Refusal> {
+    fn check_new_with(&self, user: &UserName, chars_min: usize) -> Result<(), Refusal>;
+}
+
+impl PasswordExt for Password {
+    fn check_new_with(&self, user: &UserName, chars_min: usize) -> Result<(), Refusal> {
         if self.0.chars().count() < chars_min {
             let message = format!(
                 "a password has at least {chars_min} characters; a few words in a row are good"
@@ -100,14 +115,6 @@ impl Password {
             return Err(refusal("a password may not be your own name".to_owned()));
         }
         Ok(())
-    }
-
-    pub fn as_str(&self) -> &str {
-        &self.0
-    }
-
-    pub fn as_bytes(&self) -> &[u8] {
-        self.0.as_bytes()
     }
 }
 

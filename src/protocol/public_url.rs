@@ -28,20 +28,6 @@ impl PublicUrl {
         self.0.origin().ascii_serialization()
     }
 
-    pub(crate) fn host(&self) -> &str {
-        self.0.host_str().unwrap_or_default()
-    }
-
-    /// Returns whether the URL leads only to the machine on which somebody opens it.
-    pub(crate) fn is_local(&self) -> bool {
-        match self.0.host() {
-            Some(url::Host::Domain(name)) => name == "localhost",
-            Some(url::Host::Ipv4(address)) => address.is_loopback(),
-            Some(url::Host::Ipv6(address)) => address.is_loopback(),
-            None => false,
-        }
-    }
-
     /// Returns the link that opens the page with this ticket. The ticket is in the URL's fragment, so the browser sends
     /// it to no server.
     pub fn link_to(&self, ticket: &TicketCode) -> String {
@@ -59,6 +45,29 @@ impl PublicUrl {
     pub fn choose(urls: impl IntoIterator<Item = PublicUrl>) -> Option<PublicUrl> {
         let urls = urls.into_iter();
         urls.min_by_key(|url| (url.0.scheme() != "https", url.to_string()))
+    }
+}
+
+/// Methods of [`PublicUrl`] that are not in the public API.
+pub trait PublicUrlExt {
+    fn host(&self) -> &str;
+
+    /// Returns whether the URL leads only to the machine on which somebody opens it.
+    fn is_local(&self) -> bool;
+}
+
+impl PublicUrlExt for PublicUrl {
+    fn host(&self) -> &str {
+        self.0.host_str().unwrap_or_default()
+    }
+
+    fn is_local(&self) -> bool {
+        match self.0.host() {
+            Some(url::Host::Domain(name)) => name == "localhost",
+            Some(url::Host::Ipv4(address)) => address.is_loopback(),
+            Some(url::Host::Ipv6(address)) => address.is_loopback(),
+            None => false,
+        }
     }
 }
 

@@ -186,7 +186,7 @@ fn constant<T>(parsed: Result<T, Refusal>) -> T {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::protocol::RoomName;
+    use crate::RoomName;
 
     #[test]
     fn a_switch_counts_only_real_changes() {

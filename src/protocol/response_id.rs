@@ -3,9 +3,14 @@
 use super::client::Re;
 use super::server::ServerFrame;
 
-impl ServerFrame {
+/// Methods of [`ServerFrame`] that are not in the public API.
+pub trait ServerFrameExt {
     /// Returns the id of the request that the frame responds to.
-    pub(crate) fn re(&self) -> Option<&Re> {
+    fn re(&self) -> Option<&Re>;
+}
+
+impl ServerFrameExt for ServerFrame {
+    fn re(&self) -> Option<&Re> {
         match self {
             ServerFrame::Session(answer) => answer.re.as_ref(),
             ServerFrame::Room(answer) => answer.re.as_ref(),

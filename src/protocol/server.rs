@@ -13,6 +13,7 @@ use super::ids::{MessageId, Nonce, Origin, Seq, Ts, Uid, VersionVector};
 use super::limits::Limits;
 use super::names::RoomRef;
 use super::stats::Stats;
+use crate::AccessExt;
 
 /// A frame from a server, one line of JSON. The field `type` names the variant.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

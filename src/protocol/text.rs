@@ -48,7 +48,7 @@ pub fn parse_reason(text: &str) -> Result<String, Refusal> {
 }
 
 /// Checks a single-line text. `field` names the frame's field that holds it, and `what` names it in error messages.
-pub(crate) fn parse_line(
+pub fn parse_line(
     text: &str,
     field: &str,
     what: &str,

@@ -3,13 +3,13 @@
 
 use std::ops::RangeInclusive;
 
+use chat_protocol::UserName;
+use chat_protocol::bridge::ssh_session::KeyFingerprint;
 use russh::keys::{Algorithm, HashAlg, PublicKey};
 use russh::server::{Auth, PublicKeyOffer};
 use russh::{MethodKind, MethodSet};
 
 use super::Server;
-use crate::protocol::UserName;
-use crate::protocol::bridge::ssh_session::KeyFingerprint;
 
 /// Maximum number of keys that one connection may offer. The visitor then gets in as one whose keys are not known.
 pub(super) const KEYS_MAX: usize = 20;

@@ -6,6 +6,8 @@ use std::process::{ExitStatus, Stdio};
 use std::sync::Mutex;
 use std::time::Duration;
 
+use chat_common::lock::lock;
+use chat_protocol::bridge::ssh_session::{PROGRAM_NAME, START_VARIABLE, Start, Task};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use pty_process::{OwnedWritePty, Size};
@@ -16,8 +18,6 @@ use tokio::process::{self, ChildStdin};
 use tokio::time::timeout;
 
 use super::request::{Request, Window};
-use crate::lock::lock;
-use crate::protocol::bridge::ssh_session::{PROGRAM_NAME, START_VARIABLE, Start, Task};
 
 /// How long a child has after SIGHUP to save its drafts, before it is killed.
 const HANG_UP_DEADLINE: Duration = Duration::from_secs(5);

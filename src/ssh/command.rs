@@ -1,9 +1,9 @@
 //! Parses the words after `ssh HOST`. No shell and no parser of the programs' options sees them, so quotes and `$` are
 //! ordinary characters.
 
-use crate::protocol::RoomRef;
-use crate::protocol::bridge::ssh_session::Task;
-use crate::protocol::text::clean;
+use chat_protocol::RoomRef;
+use chat_protocol::bridge::ssh_session::Task;
+use chat_protocol::text::clean;
 
 pub(super) const HELP: &str = "\
 ssh HOST                 open the chat; needs a terminal

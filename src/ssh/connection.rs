@@ -7,6 +7,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use chat_common::spawn::SpawnBoxed;
 use russh::server::{
     self, Auth, ChannelOpenHandle, Config, Msg, PublicKeyOffer, Response, Session,
     VerifiedPublicKey,
@@ -19,7 +20,6 @@ use tracing::Instrument;
 use super::authentication::{Authentication, KEYS_MAX};
 use super::open_count::OpenCount;
 use super::{HostKey, Server, request, session};
-use crate::spawn::SpawnBoxed;
 
 /// How long a connection may have no session. At the first visit, a person compares the host key and types a passphrase
 /// in this time. OpenSSH's server allows as much.
@@ -59,7 +59,7 @@ struct Handler {
     channels_opened: usize,
 }
 
-/// The kernel's keep-alive finds dead clients (see [`crate::listen`]). That of `russh` stays off, because it is also sent
+/// The kernel's keep-alive finds dead clients (see [`chat_common::listen`]). That of `russh` stays off, because it is also sent
 /// while a person types a passphrase, and OpenSSH's client then gives up.
 pub(super) fn config(host_key: HostKey) -> Config {
     let mut config = Config::default();

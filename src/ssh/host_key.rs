@@ -1,15 +1,15 @@
 //! The host key. It follows from the cluster's secret, so any bridge may answer for the chat's name.
 
+use chat_protocol::SecretKeys;
+use chat_protocol::cluster_secret::Secret;
 use russh::keys::ssh_key::private::Ed25519Keypair;
 use russh::keys::{HashAlg, PrivateKey};
 
-use crate::protocol::cluster_secret::Secret;
-
 #[derive(Debug)]
-pub(crate) struct HostKey(pub(super) PrivateKey);
+pub struct HostKey(pub(super) PrivateKey);
 
 impl HostKey {
-    pub(crate) fn of(secret: &Secret) -> HostKey {
+    pub fn of(secret: &Secret) -> HostKey {
         HostKey(Ed25519Keypair::from_seed(&secret.ssh_host_seed()).into())
     }
 

@@ -7,9 +7,9 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, SystemTime};
 
-use crate::lock::lock;
-use crate::private_file::{self, OnDisk};
-use crate::protocol::bridge::ssh_session::{KeyFingerprint, TOKEN_FILE};
+use chat_common::lock::lock;
+use chat_common::private_file::{self, OnDisk};
+use chat_protocol::bridge::ssh_session::{KeyFingerprint, TOKEN_FILE};
 
 /// Maximum number of folders. Beyond it, the one that has been unused for the longest time is removed.
 const FOLDERS_MAX: usize = 10_000;

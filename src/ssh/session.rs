@@ -6,6 +6,8 @@ use std::os::unix::fs::PermissionsExt;
 use std::sync::Arc;
 use std::time::Duration;
 
+use chat_common::private_file::create_private_dir;
+use chat_protocol::bridge::ssh_session::{Start, Task};
 use futures_util::future::{join, join3};
 use russh::server::Msg;
 use russh::{Channel, ChannelReadHalf};
@@ -22,8 +24,6 @@ use super::output::{Output, Stream};
 use super::request::Request;
 use super::session_limits::StrangerPermit;
 use super::socket::{Relay, Sockets};
-use crate::private_file::create_private_dir;
-use crate::protocol::bridge::ssh_session::{Start, Task};
 
 pub(super) const STOPPING: &str = "the bridge is being stopped";
 

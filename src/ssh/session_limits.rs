@@ -3,9 +3,8 @@
 
 use std::net::IpAddr;
 
+use chat_common::listen::{CountedConnection, Counts};
 use tokio::sync::{Semaphore, SemaphorePermit};
-
-use crate::listen::{CountedConnection, Counts};
 
 /// Maximum number of sessions without a member's key that have not signed in.
 const STRANGERS_MAX: usize = 50;

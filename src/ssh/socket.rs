@@ -7,6 +7,10 @@ use std::io;
 use std::net::IpAddr;
 use std::time::Duration;
 
+use chat_gateway::switchboard::{BrowserSession, RequestError};
+use chat_protocol::bridge::ssh_session::{KeyFingerprint, RememberKey};
+use chat_protocol::limits::LINE_BYTES_MAX;
+use chat_protocol::server::CloseReason;
 use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
 use serde_json::value::RawValue;
@@ -16,10 +20,6 @@ use tokio_util::codec::{FramedRead, LinesCodec};
 
 use super::Server;
 use super::open_count::OpenCount;
-use crate::gateway::switchboard::{BrowserSession, RequestError};
-use crate::protocol::bridge::ssh_session::{KeyFingerprint, RememberKey};
-use crate::protocol::limits::LINE_BYTES_MAX;
-use crate::protocol::server::CloseReason;
 
 /// Maximum number of connections on one socket. The child needs three; further ones wait.
 const CONNECTIONS_MAX: usize = 4;

@@ -1,10 +1,11 @@
 //! The table of slash commands.
 
+use chat_common::nearest_word::nearest;
+
 use self::support::{reject, split_word};
 pub use crate::deprecated_aliases::shared_type_names::commands::*;
-use crate::nearest_word::nearest;
-pub use crate::tui::model::outcome::Outcome;
-use crate::tui::model::state::State;
+pub use crate::model::outcome::Outcome;
+use crate::model::state::State;
 
 mod administration;
 mod messages;

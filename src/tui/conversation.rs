@@ -6,13 +6,14 @@
 //!
 //! Invariant: no two conversations share a label or a user.
 
-use crate::protocol::server::{Message, MessageUpdate, UserInfo};
-use crate::protocol::{ClientFrame, Nonce, Uid};
-use crate::tui::model::event::Effect;
-use crate::tui::model::room::TuiRoom;
-use crate::tui::model::state::{PendingRequest, State, same_name};
-use crate::tui::model::unsent;
-use crate::tui::text::sanitize::sanitize_text;
+use chat_protocol::server::{Message, MessageUpdate, UserInfo};
+use chat_protocol::{ClientFrame, Nonce, Uid};
+
+use crate::model::event::Effect;
+use crate::model::room::TuiRoom;
+use crate::model::state::{PendingRequest, State, same_name};
+use crate::model::unsent;
+use crate::text::sanitize::sanitize_text;
 
 /// The other user of a conversation, as a frame from the node describes them.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -6,6 +6,11 @@
 
 use std::time::Duration;
 
+use chat_client::Command;
+use chat_protocol::requests::ExtensionRequest;
+use chat_protocol::server::ErrorFrame;
+use chat_protocol::stats::Stats;
+use chat_protocol::{ClientFrame, Ts};
 use crossterm::event::KeyEvent;
 
 use super::input::keys::{Action, MonitorAction};
@@ -17,12 +22,8 @@ pub use super::model::monitor::{
 use super::model::state::extensions::Purpose;
 use super::model::state::{ConnectionState, PendingRequest, State};
 use super::view::monitor::detail;
-use crate::client::Command;
+use crate::ClusterExt;
 pub use crate::deprecated_aliases::tui_monitor::root::*;
-use crate::protocol::requests::ExtensionRequest;
-use crate::protocol::server::ErrorFrame;
-use crate::protocol::stats::Stats;
-use crate::protocol::{ClientFrame, Ts};
 
 /// Milliseconds between two updates of the nodes' statistics.
 pub const UPDATE_INTERVAL_MS: u64 = 1_000;

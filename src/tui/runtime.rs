@@ -5,6 +5,10 @@ use std::collections::{BTreeMap, VecDeque};
 use std::io::Write;
 use std::time::Duration;
 
+use chat_client::extensions::{AnyCommand, AnyEvent};
+use chat_client::{Client, ClientExt, Command, Handle, HandleExt, Options};
+use chat_protocol::accounts::TicketCode;
+use chat_protocol::{MessageId, Ts};
 use crossterm::event::{Event as TerminalEvent, EventStream, KeyEventKind};
 use futures_util::StreamExt;
 use jiff::Timestamp;
@@ -28,14 +32,10 @@ use super::tty::graphics::ImageSetting;
 use super::tty::keyboard::Keyboard;
 use super::tty::terminal::{self, Guard, Screen, Speaks, TerminalError};
 use super::{update, view};
-use crate::client::extensions::{AnyCommand, AnyEvent};
-use crate::client::{Client, Command, Handle, Options};
-use crate::protocol::accounts::TicketCode;
-use crate::protocol::{MessageId, Ts};
-use crate::tui::dialogs::former_user;
-use crate::tui::model::device_settings::DeviceSettings;
-use crate::tui::model::draft::Draft;
-use crate::tui::model::former_user::FormerUsers;
+use crate::dialogs::former_user;
+use crate::model::device_settings::DeviceSettings;
+use crate::model::draft::Draft;
+use crate::model::former_user::FormerUsers;
 
 mod config;
 mod confinement;
@@ -46,8 +46,8 @@ mod state_files;
 mod zone;
 
 pub use self::config::{Config, KeptFiles};
-pub(crate) use self::confinement::{Confinement, KeyEvent, KeyNotice};
-pub(crate) use self::zone::LocalZone;
+pub use self::confinement::{Confinement, KeyEvent, KeyNotice};
+pub use self::zone::LocalZone;
 
 /// The interval between two clock ticks.
 const TICK: Duration = Duration::from_millis(250);
@@ -73,7 +73,7 @@ pub async fn run(config: Config) -> Result<(), TerminalError> {
 /// Additional startup options. They are not in [`Config`], because adding a field to that public struct would break
 /// other programs that construct it.
 #[derive(Debug, Default)]
-pub(crate) struct StartOptions {
+pub struct StartOptions {
     /// Whether to open the rooms that the user has joined on other devices while this client was not running.
     pub opens_own_rooms: bool,
     /// The one-time code to sign in with, from another device or from an invitation.
@@ -90,7 +90,7 @@ pub(crate) struct StartOptions {
 ///
 /// # Errors
 /// If there is no terminal, if it fails, or if the state cannot be saved for the next start.
-pub(crate) async fn run_with(config: Config, options: StartOptions) -> Result<(), TerminalError> {
+pub async fn run_with(config: Config, options: StartOptions) -> Result<(), TerminalError> {
     let (guard, screen) = Guard::take(config.mouse)?;
     let mut runtime = Runtime::new(config, screen, options.images, options.confinement)?;
     runtime.state.opens_own_rooms = options.opens_own_rooms;

@@ -4,6 +4,17 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use chat_client::extensions::AnyCommand;
+use chat_client::{ClientEvent, Command};
+use chat_protocol::fact::Rank;
+use chat_protocol::requests::{AnyFrame, AnyRequest, ExtensionRequest};
+use chat_protocol::server::{
+    ErrorFrame, Message, Role, Room, Sent, ServerFrame, Session, UserInfo,
+};
+use chat_protocol::{
+    ClientFrame, ErrorCode, HistoryRange, MessageId, Nonce, Origin, Re, Refusal, RoomRef, Ts, Uid,
+    VersionVector,
+};
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseEvent, MouseEventKind};
 use jiff::tz::TimeZone;
 use ratatui::Terminal;
@@ -16,18 +27,7 @@ use super::model::state::State;
 use super::text::theme::{Ground, Theme};
 use super::update::update;
 use super::view;
-use crate::client::extensions::AnyCommand;
-use crate::client::{ClientEvent, Command};
-use crate::protocol::fact::Rank;
-use crate::protocol::requests::{AnyFrame, AnyRequest, ExtensionRequest};
-use crate::protocol::server::{
-    ErrorFrame, Message, Role, Room, Sent, ServerFrame, Session, UserInfo,
-};
-use crate::protocol::{
-    ClientFrame, ErrorCode, HistoryRange, MessageId, Nonce, Origin, Re, Refusal, RoomRef, Ts, Uid,
-    VersionVector,
-};
-use crate::tui::model::draft::Draft;
+use crate::model::draft::Draft;
 
 /// 22 November 2026, 09:00 UTC.
 pub const MORNING: Ts = Ts(1_795_338_000_000_000);

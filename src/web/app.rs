@@ -2,6 +2,9 @@
 
 use std::sync::Arc;
 
+use chat_common::listen::Counts;
+use chat_gateway::Gateway;
+use chat_gateway::nodes::Nodes;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
@@ -19,9 +22,6 @@ use super::proxy_warnings::ProxyWarnings;
 use super::signon::SignOn;
 use super::tls::Tls;
 use super::trusted_proxies::TrustedProxies;
-use crate::gateway::Gateway;
-use crate::gateway::nodes::Nodes;
-use crate::listen::Counts;
 
 /// The shared state of the web bridge.
 #[derive(Debug)]

@@ -8,11 +8,11 @@ use axum::body::Body;
 use axum::http::{HeaderMap, HeaderValue, Response, StatusCode, Uri, header};
 use axum::response::IntoResponse;
 use bytes::Bytes;
+use chat_protocol::requests::parse_team_name;
 use flate2::Compression;
 use flate2::read::GzEncoder;
 
 use super::accept_encoding::{Coding, best_coding};
-use crate::protocol::requests::parse_team_name;
 
 /// A file as `build.rs` lists it. The program contains one form of each file, to stay small.
 #[derive(Debug)]
@@ -241,7 +241,7 @@ mod tests {
     #[test]
     fn each_form_of_a_file_decompresses_to_the_original() {
         for (path, asset) in Assets::load().0 {
-            let dist = concat!(env!("CARGO_MANIFEST_DIR"), "/web/dist");
+            let dist = concat!(env!("CARGO_MANIFEST_DIR"), "/../../web/dist");
             let original = std::fs::read(format!("{dist}/{path}")).unwrap();
             assert!(asset.bytes(Coding::Plain) == original, "{path}");
             if asset.file.coding == Coding::Brotli {

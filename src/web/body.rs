@@ -5,12 +5,12 @@ use std::time::Duration;
 
 use axum::body::{Body, to_bytes};
 use axum::http::{HeaderMap, StatusCode, header};
+use chat_protocol::ErrorCode;
 use flate2::read::{DeflateDecoder, MultiGzDecoder, ZlibDecoder};
 use serde_json::{Map, Value};
 use tokio::time::timeout;
 
 use super::http_error::HttpError;
-use crate::protocol::ErrorCode;
 
 /// The accepted encodings, in the form of `Accept-Encoding`.
 const ACCEPTED_ENCODINGS: &str = "gzip, deflate, br";
@@ -214,11 +214,11 @@ mod tests {
     use std::io::Write;
 
     use axum::response::IntoResponse;
+    use chat_protocol::limits::LINE_BYTES_MAX;
     use flate2::Compression;
     use flate2::write::{DeflateEncoder, GzEncoder, ZlibEncoder};
 
     use super::*;
-    use crate::protocol::limits::LINE_BYTES_MAX;
 
     const CALL: &str = r#"{"name":"cron","room":"ops","text":"backup done"}"#;
 

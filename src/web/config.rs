@@ -3,14 +3,14 @@
 use std::net::SocketAddr;
 use std::time::Duration;
 
+use chat_common::listen::VANISHED_AFTER;
+use chat_protocol::cluster_secret::Secret;
 use ipnet::IpNet;
 
 use super::acme::Acme;
 use super::base_path::BasePath;
 use super::signon;
 use super::tls::Tls;
-use crate::listen::VANISHED_AFTER;
-use crate::protocol::cluster_secret::Secret;
 
 /// The required settings of a web bridge. [`crate::cli`] builds them from command-line options, environment variables
 /// and files such as the secret file.
@@ -46,7 +46,7 @@ pub struct BridgeOptions {
 
 /// The settings that came after version 0.2.0, since the public structs get no new field.
 #[derive(Debug, Default)]
-pub(crate) struct BridgeFeatures {
+pub struct BridgeFeatures {
     /// Orders the certificates of [`Config::tls`].
     pub acme: Option<Acme>,
     pub signon: Option<signon::Settings>,

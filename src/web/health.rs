@@ -6,6 +6,11 @@ use std::time::Duration;
 use axum::body::Body;
 use axum::extract::State;
 use axum::http::{Response, StatusCode};
+use chat_common::dial;
+use chat_common::lock::lock;
+use chat_gateway::switchboard::LinkState;
+use chat_protocol::ServerFrame;
+use chat_protocol::stats::NodeInfo;
 use futures_util::future::join_all;
 use serde::Serialize;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
@@ -14,11 +19,6 @@ use tokio::time::{Instant, timeout};
 
 use super::app::App;
 use super::http_error::json_response;
-use crate::dial;
-use crate::gateway::switchboard::LinkState;
-use crate::lock::lock;
-use crate::protocol::ServerFrame;
-use crate::protocol::stats::NodeInfo;
 
 /// How often each node is probed.
 const PROBE_EVERY: Duration = Duration::from_secs(1);

@@ -6,10 +6,9 @@ use std::time::Duration;
 use axum::body::Body;
 use axum::http::{HeaderName, HeaderValue, Response, StatusCode, header};
 use axum::response::IntoResponse;
+use chat_protocol::server::ErrorFrame;
+use chat_protocol::{ErrorCode, Refusal, ServerFrame};
 use serde::Deserialize;
-
-use crate::protocol::server::ErrorFrame;
-use crate::protocol::{ErrorCode, Refusal, ServerFrame};
 
 /// The delay after which a webhook's sender should retry a request that a node could not handle.
 const HOOK_RETRY_AFTER: Duration = Duration::from_secs(5);
@@ -181,7 +180,7 @@ mod tests {
     /// Checks that the table of statuses in `docs/PROTOCOL.md` lists every error code under the right HTTP status.
     #[test]
     fn the_http_statuses_match_the_protocol_page() {
-        let page = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/PROTOCOL.md");
+        let page = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/PROTOCOL.md");
         let page = std::fs::read_to_string(page).unwrap();
         let table = page.split("| status | codes |").nth(1).unwrap();
         let rows = table

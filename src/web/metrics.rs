@@ -8,6 +8,8 @@ use axum::body::Body;
 use axum::extract::State;
 use axum::http::{HeaderMap, Response, StatusCode, header};
 use axum::response::IntoResponse;
+use chat_gateway::switchboard::LinkState;
+use chat_protocol::bridge::entrances::EntranceKind;
 use prometheus_client::encoding::text::encode;
 use prometheus_client::metrics::counter::Counter;
 use prometheus_client::metrics::family::Family;
@@ -16,8 +18,7 @@ use prometheus_client::registry::Registry;
 
 use super::app::App;
 use super::{files, node_metrics};
-use crate::gateway::switchboard::LinkState;
-use crate::protocol::bridge::entrances::EntranceKind;
+use crate::TlsExt;
 
 /// The content type for readers that ask for OpenMetrics, as Prometheus does.
 const OPEN_METRICS: &str = "application/openmetrics-text; version=1.0.0; charset=utf-8";

@@ -4,13 +4,12 @@
 
 use std::sync::atomic::AtomicU64;
 
+use chat_protocol::stats::{NodeFigures, PeerFigures, Quantiles, Stats};
+use chat_protocol::text::clean;
 use prometheus_client::metrics::counter::Counter;
 use prometheus_client::metrics::family::Family;
 use prometheus_client::metrics::gauge::Gauge;
 use prometheus_client::registry::{Registry, Unit};
-
-use crate::protocol::stats::{NodeFigures, PeerFigures, Quantiles, Stats};
-use crate::protocol::text::clean;
 
 type IntGauge = Gauge<i64>;
 type FloatGauge = Gauge<f64, AtomicU64>;

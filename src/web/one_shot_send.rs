@@ -5,6 +5,10 @@ use std::net::IpAddr;
 use std::sync::Mutex;
 use std::time::Duration;
 
+use chat_common::lock::lock;
+use chat_gateway::switchboard::{BrowserSession, add_field, without_token};
+use chat_protocol::outgoing_text::verbatim;
+use chat_protocol::{ErrorCode, NameKey, Nonce, Refusal, ServerFrame, UserName};
 use serde::Deserialize;
 use serde_json::json;
 use tokio::time::Instant;
@@ -13,10 +17,6 @@ use super::app::App;
 use super::http_error::HttpError;
 use super::send::{ask_first, error_to_result, open_session, request, sign_in_briefly};
 use super::trusted_proxies::{AddressSource, Caller};
-use crate::gateway::switchboard::{BrowserSession, add_field, without_token};
-use crate::lock::lock;
-use crate::protocol::outgoing_text::verbatim;
-use crate::protocol::{ErrorCode, NameKey, Nonce, Refusal, ServerFrame, UserName};
 
 /// How long requests with the same sender name and IP address count as the same user. A script retries within minutes
 /// after a lost response.

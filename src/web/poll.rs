@@ -10,15 +10,15 @@ use axum::extract::State;
 use axum::http::{HeaderMap, HeaderName, Response, Uri, header};
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
+use chat_common::lock::lock;
+use chat_gateway::switchboard::BrowserSession;
+use chat_gateway::switchboard::outbox::Polled;
+use chat_protocol::ErrorCode;
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep_until};
 
 use super::app::App;
 use super::http_error::HttpError;
 use super::router::frames_response;
-use crate::gateway::switchboard::BrowserSession;
-use crate::gateway::switchboard::outbox::Polled;
-use crate::lock::lock;
-use crate::protocol::ErrorCode;
 
 /// Maximum number of poll sessions at a time.
 pub const POLL_SESSIONS_MAX: usize = 10_000;
@@ -260,9 +260,10 @@ pub fn session_gone() -> HttpError {
 
 #[cfg(test)]
 mod tests {
+    use chat_gateway::switchboard::Switchboard;
+
     use super::*;
-    use crate::gateway::switchboard::Switchboard;
-    use crate::web::config::Tuning;
+    use crate::config::Tuning;
 
     #[test]
     fn a_poll_waits_25_s_by_default_and_at_most_30_s() {

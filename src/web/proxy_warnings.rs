@@ -6,8 +6,8 @@ use std::net::IpAddr;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use crate::listen::counted_address;
-use crate::lock::lock;
+use chat_common::listen::counted_address;
+use chat_common::lock::lock;
 
 /// Maximum number of addresses to warn of. Any client can look like a proxy, and could otherwise fill the log.
 const ADDRESSES_MAX: usize = 16;

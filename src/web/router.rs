@@ -12,13 +12,13 @@ use axum::http::{
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::IntoResponse;
 use axum::routing::{any, get, post};
+use chat_protocol::ErrorCode;
 
 use super::app::App;
 use super::base_path::BasePath;
 use super::http_error::{HttpError, json_response};
 use super::trusted_proxies::Caller;
 use super::{files, health, hooks, metrics, poll, send, signon, ws};
-use crate::protocol::ErrorCode;
 
 /// The page may load only its own files, and no other page may show it in a frame.
 const CONTENT_SECURITY_POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; \

@@ -7,6 +7,12 @@ use axum::Extension;
 use axum::body::Body;
 use axum::extract::State;
 use axum::http::{HeaderMap, Response};
+use chat_gateway::switchboard::outbox::encode_frame as encoded;
+use chat_gateway::switchboard::{BrowserSession, RequestError, add_field, unavailable_frame};
+use chat_protocol::accounts::APP_TOKEN_PREFIX;
+use chat_protocol::limits::LINE_BYTES_MAX;
+use chat_protocol::server::{CloseReason, Disconnect, ErrorFrame};
+use chat_protocol::{ErrorCode, Refusal, ServerFrame};
 use futures_util::future::join_all;
 use serde::Deserialize;
 use serde_json::value::RawValue;
@@ -20,12 +26,6 @@ use super::one_shot_send::send_one_shot;
 use super::poll::{self, authorization_bearer, session_gone};
 use super::router::frames_response;
 use super::trusted_proxies::Caller;
-use crate::gateway::switchboard::outbox::encode_frame as encoded;
-use crate::gateway::switchboard::{BrowserSession, RequestError, add_field, unavailable_frame};
-use crate::protocol::accounts::APP_TOKEN_PREFIX;
-use crate::protocol::limits::LINE_BYTES_MAX;
-use crate::protocol::server::{CloseReason, Disconnect, ErrorFrame};
-use crate::protocol::{ErrorCode, Refusal, ServerFrame};
 
 /// How long an answer may take before the web bridge answers `unavailable`.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(10);

@@ -9,6 +9,10 @@ use std::sync::Arc;
 
 use axum::Router;
 use axum::response::{IntoResponse, Response};
+use chat_common::listen::{self, CountedConnection};
+use chat_common::spawn::SpawnBoxed;
+use chat_protocol::ErrorCode;
+use chat_protocol::limits::ADDRESS_WEB_CONNECTIONS_MAX;
 use hyper::body::Incoming;
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
@@ -26,10 +30,6 @@ use super::http_error::HttpError;
 use super::lingering_close::LingeringClose;
 use super::tls::Tls;
 use super::trusted_proxies::{AddressSource, Caller};
-use crate::listen::{self, CountedConnection};
-use crate::protocol::ErrorCode;
-use crate::protocol::limits::ADDRESS_WEB_CONNECTIONS_MAX;
-use crate::spawn::SpawnBoxed;
 
 /// Maximum number of bytes of a request's headers.
 const HEADER_BYTES_MAX: usize = 32 * 1024;
@@ -191,8 +191,9 @@ fn count_request(app: &App, caller: &Caller) -> Result<CountedConnection, HttpEr
 
 #[cfg(test)]
 mod tests {
+    use chat_common::listen::Counts;
+
     use super::*;
-    use crate::listen::Counts;
 
     #[test]
     fn an_address_has_a_limit_of_connections_and_this_machine_none() {

@@ -14,6 +14,8 @@ use std::sync::{Arc, Mutex};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use std::{fmt, io};
 
+use chat_common::lock::lock;
+use chat_gateway::Certificate;
 use rustls::ServerConfig;
 use rustls::crypto::{CryptoProvider, ring};
 use rustls::pki_types::PrivateKeyDer;
@@ -25,13 +27,10 @@ use tokio::time::timeout;
 use tokio_rustls::TlsAcceptor;
 
 use self::chain::{CertificateWarning, Chain, ChainError};
-use self::pem::PemFile;
-use self::stream::TlsConnection;
-use crate::gateway::Certificate;
-use crate::lock::lock;
-
 pub use self::error::{FileContent, TlsError};
 pub(crate) use self::ordered::Ordered;
+use self::pem::PemFile;
+use self::stream::TlsConnection;
 
 /// The first byte of every TLS connection: the type of a handshake record.
 const HANDSHAKE_RECORD: u8 = 22;
@@ -121,19 +120,6 @@ impl Tls {
         }
     }
 
-    /// Shows the same certificate on a port of another protocol, which has this name in ALPN.
-    pub(crate) fn acceptor_for(&self, protocol: &[u8]) -> TlsAcceptor {
-        TlsAcceptor::from(server_config(self.resolver.clone(), protocol))
-    }
-
-    /// Returns `None` if the certificate comes from the operator's files.
-    pub(crate) fn as_ordered(&self) -> Option<&Ordered> {
-        match &self.source {
-            Source::Files(_) => None,
-            Source::Ordered(ordered) => Some(ordered),
-        }
-    }
-
     /// Reloads the files. Only later connections use the loaded certificate.
     ///
     /// # Errors
@@ -185,6 +171,28 @@ impl Tls {
                 tracing::debug!("a handshake took too long");
                 None
             }
+        }
+    }
+}
+
+/// Methods of [`Tls`] that are not in the public API.
+pub trait TlsExt {
+    /// Shows the same certificate on a port of another protocol, which has this name in ALPN.
+    fn acceptor_for(&self, protocol: &[u8]) -> TlsAcceptor;
+
+    /// Returns `None` if the certificate comes from the operator's files.
+    fn as_ordered(&self) -> Option<&Ordered>;
+}
+
+impl TlsExt for Tls {
+    fn acceptor_for(&self, protocol: &[u8]) -> TlsAcceptor {
+        TlsAcceptor::from(server_config(self.resolver.clone(), protocol))
+    }
+
+    fn as_ordered(&self) -> Option<&Ordered> {
+        match &self.source {
+            Source::Files(_) => None,
+            Source::Ordered(ordered) => Some(ordered),
         }
     }
 }

@@ -8,9 +8,8 @@ use std::net::{IpAddr, SocketAddr};
 use axum::http::header::{self, HeaderName, HeaderValue};
 use axum::http::uri::Authority;
 use axum::http::{HeaderMap, Version};
+use chat_gateway::browser_name::BrowserName;
 use ipnet::IpNet;
-
-use crate::gateway::browser_name::BrowserName;
 
 const FORWARDED_FOR: HeaderName = HeaderName::from_static("x-forwarded-for");
 const FORWARDED_PROTO: HeaderName = HeaderName::from_static("x-forwarded-proto");

@@ -8,6 +8,12 @@ use axum::body::Body;
 use axum::extract::{Request, State};
 use axum::http::{HeaderMap, HeaderName, HeaderValue, Method, Response, StatusCode, header};
 use axum::response::IntoResponse;
+use chat_common::spawn::SpawnBoxed;
+use chat_gateway::switchboard::outbox::{BrowserOutbox, Frame, encode_frame};
+use chat_gateway::switchboard::{BrowserSession, RequestError};
+use chat_protocol::limits::LINE_BYTES_MAX;
+use chat_protocol::server::{CloseReason, ErrorFrame};
+use chat_protocol::{ErrorCode, Refusal, ServerFrame};
 use futures_util::{SinkExt, StreamExt};
 use hyper::upgrade::{OnUpgrade, Upgraded};
 use hyper_util::rt::TokioIo;
@@ -25,12 +31,6 @@ use super::app::App;
 use super::http_error::HttpError;
 use super::send::open_session;
 use super::trusted_proxies::{AddressSource, Caller};
-use crate::gateway::switchboard::outbox::{BrowserOutbox, Frame, encode_frame};
-use crate::gateway::switchboard::{BrowserSession, RequestError};
-use crate::protocol::limits::LINE_BYTES_MAX;
-use crate::protocol::server::{CloseReason, ErrorFrame};
-use crate::protocol::{ErrorCode, Refusal, ServerFrame};
-use crate::spawn::SpawnBoxed;
 
 /// The web bridge reads at most this many bytes from a WebSocket at a time. Each WebSocket keeps a buffer of this size,
 /// which grows only for longer messages.

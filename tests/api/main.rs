@@ -4,18 +4,23 @@
 //!
 //! The list is made here from rustdoc's JSON. `cargo public-api` does not fit: it names a type by the file that defines
 //! it, so moving a file would change the list, and it leaves out types that are public without having a public name.
+//! Neither it nor `cargo semver-checks` follows a `pub use` into another crate.
 
+mod crates;
 mod items;
 mod paths;
+mod program;
 mod signatures;
 
 use std::collections::BTreeSet;
 use std::path::Path;
-use std::process::{Command, ExitCode};
+use std::process::{Command, ExitCode, Stdio};
 use std::{env, fs};
 
 use anyhow::{Context, Result, bail, ensure};
 use serde_json::Value;
+
+use crate::paths::{list, text};
 
 const LIST: &str = "tests/api/public-api.txt";
 
@@ -48,24 +53,78 @@ fn compare() -> Result<()> {
         fs::write(LIST, text)?;
     } else if !added.is_empty() {
         bail!(
-            "the lines with + are new in the public API; make them pub(crate), or promise them for good \
-             with CHAT_BLESS=1 cargo test --test api"
+            "the lines with + are new in the public API; make them pub(crate), leave them out of \
+             src/public_api/, or promise them for good with CHAT_BLESS=1 cargo test --test api"
         );
     }
     println!("the public API is as listed: {} lines", public.len());
+    compile(&program::source(&public))?;
+    println!("a program that names every listed path compiles");
     Ok(())
 }
 
 fn rustdoc_json() -> Result<Value> {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).with_file_name("doc");
-    // Cargo does not run rustdoc while the HTML pages are up to date.
-    let _ = fs::remove_file(folder.join("chat/index.html"));
+    let workspace = cargo_json(&["metadata", "--no-deps", "--format-version=1"])?;
+    // `chat` sorts first.
+    let names: BTreeSet<String> = list(&workspace[0]["packages"])
+        .iter()
+        .map(|package| text(&package["name"]).replace('-', "_"))
+        .collect();
+    for name in &names {
+        // Cargo does not run rustdoc while the HTML pages are up to date.
+        let _ = fs::remove_file(folder.join(name).join("index.html"));
+    }
     let status = Command::new(env!("CARGO"))
         .args(["doc", "--quiet", "--locked", "--lib", "--no-deps"])
         .env("RUSTDOC", fs::canonicalize("tests/api/rustdoc")?)
         .status()?;
     ensure!(status.success(), "rustdoc failed");
-    let path = folder.join("chat.json");
-    let json = fs::read(&path).with_context(|| format!("cannot read {}", path.display()))?;
-    Ok(serde_json::from_slice(&json)?)
+    let mut described = Vec::new();
+    for name in &names {
+        let path = folder.join(name).with_extension("json");
+        let json = fs::read(&path).with_context(|| format!("cannot read {}", path.display()))?;
+        described.push(serde_json::from_slice(&json)?);
+    }
+    Ok(crates::join(described))
+}
+
+/// Checks the code and the links of a program that knows no crate but `chat`.
+fn compile(source: &str) -> Result<()> {
+    let built = cargo_json(&["check", "--lib", "--message-format=json"])?;
+    let library = built.iter().rfind(|line| line["target"]["name"] == "chat");
+    let library = Path::new(text(
+        &library.context("chat was not built")?["filenames"][0],
+    ));
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR"));
+    let file = folder.join("every_path.rs");
+    fs::write(&file, source)?;
+    for (tool, option) in [
+        ("rustc", "--emit=metadata"),
+        ("rustdoc", "--crate-type=bin"),
+    ] {
+        let status = Command::new(tool)
+            .args([option, "--edition=2024", "--out-dir"])
+            .args([folder, &file])
+            .arg(format!("--extern=chat={}", library.display()))
+            .arg(format!(
+                "-Ldependency={}",
+                library.with_file_name("").display()
+            ))
+            .status()?;
+        ensure!(status.success(), "{tool} rejects {}", file.display());
+    }
+    Ok(())
+}
+
+/// Runs cargo, and returns the lines of JSON that it prints.
+fn cargo_json(arguments: &[&str]) -> Result<Vec<Value>> {
+    let output = Command::new(env!("CARGO"))
+        .args(arguments)
+        .args(["--quiet", "--locked"])
+        .stderr(Stdio::inherit())
+        .output()?;
+    ensure!(output.status.success(), "cargo {} failed", arguments[0]);
+    let lines = serde_json::Deserializer::from_slice(&output.stdout).into_iter();
+    Ok(lines.collect::<Result<_, _>>()?)
 }

@@ -28,7 +28,7 @@ impl<'a> Library<'a> {
         library
     }
 
-    /// Returns the item, or null if it belongs to another crate.
+    /// Returns the item, or null if it belongs to a crate outside the workspace.
     pub fn item(&self, id: u64) -> &'a Value {
         &self.json["index"][id.to_string()]
     }
@@ -47,7 +47,7 @@ impl<'a> Library<'a> {
         let last = text(path.last().unwrap_or(&self.item(id)["name"]));
         match path.first().map_or("chat", text) {
             "std" | "core" | "alloc" => last.to_owned(),
-            "chat" => format!("{UNNAMED}::{last}"),
+            own if own == "chat" || own.starts_with("chat_") => format!("{UNNAMED}::{last}"),
             other_crate => format!("{other_crate}::{last}"),
         }
     }

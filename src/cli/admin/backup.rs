@@ -5,19 +5,20 @@ use std::io::{IsTerminal, Write};
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::Path;
 
+use chat_common::private_file;
+use chat_node::cluster::common::seen_nodes::SeenNodes;
+use chat_node::cluster::mesh::saved_peers::SavedPeers;
+use chat_node::store::backup::{self, Label, OtherNodes, SavedFiles};
+use chat_protocol::cluster_secret::Secret;
+use chat_protocol::text::clean;
+use chat_protocol::{SecretKeys, Ts};
+
 use super::{files, service_restore};
 use crate::cli::args::{Backup, BackupFiles, Restore};
 use crate::cli::discovery::local_nodes;
 use crate::cli::process::exit_error::{ExitError, failure, print_notice, usage_error};
 use crate::cli::process::how_to_run::shell_word;
 use crate::cli::settings::{dirs, secret};
-use crate::node::cluster::common::seen_nodes::SeenNodes;
-use crate::node::cluster::mesh::saved_peers::SavedPeers;
-use crate::node::store::backup::{self, Label, OtherNodes, SavedFiles};
-use crate::private_file;
-use crate::protocol::Ts;
-use crate::protocol::cluster_secret::Secret;
-use crate::protocol::text::clean;
 
 const NO_CHECKSUM: &str = "this backup is of an earlier version and has no checksum, so only its structure was checked. \
     If the chat has other nodes, add --join or --nats";

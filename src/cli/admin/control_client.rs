@@ -2,16 +2,16 @@
 
 use std::path::PathBuf;
 
+use chat_node::CONTROL_SOCKET;
+use chat_protocol::accounts::AccountRequest;
+use chat_protocol::control::{ControlAnswer, ControlRequest};
+use chat_protocol::requests::{AnyFrame, AnyRequest};
+use chat_protocol::{ClientFrame, ServerFrame};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::UnixStream;
 
 use crate::cli::discovery::local_nodes;
 use crate::cli::process::exit_error::{ExitError, failure};
-use crate::node::CONTROL_SOCKET;
-use crate::protocol::accounts::AccountRequest;
-use crate::protocol::control::{ControlAnswer, ControlRequest};
-use crate::protocol::requests::{AnyFrame, AnyRequest};
-use crate::protocol::{ClientFrame, ServerFrame};
 
 pub(crate) struct ControlClient(BufReader<UnixStream>);
 

@@ -2,13 +2,14 @@
 
 use std::io::Write;
 
+use chat_protocol::requests::{AnyFrame, ExtensionRequest};
+use chat_protocol::text::clean;
+use chat_protocol::{ErrorCode, ServerFrame};
+
 use super::control_client::ControlClient;
 use super::manage_people::local_time;
 use crate::cli::args::EraseArgs;
 use crate::cli::process::exit_error::{ExitError, failure};
-use crate::protocol::requests::{AnyFrame, ExtensionRequest};
-use crate::protocol::text::clean;
-use crate::protocol::{ErrorCode, ServerFrame};
 
 pub(crate) async fn run(args: &EraseArgs) -> Result<(), ExitError> {
     let mut node = ControlClient::connect(args.shell.data.as_ref()).await?;

@@ -2,12 +2,13 @@
 
 use std::cmp::Reverse;
 
+use chat_node::store::backup::{BackupError, LOG_FILE};
+use chat_node::store::file_folder::FileFolder;
+use chat_protocol::files::{ByteSize, FileKey};
+
 use crate::cli::args::FilesArgs;
 use crate::cli::discovery::local_nodes;
 use crate::cli::process::exit_error::{ExitError, failure, print_output};
-use crate::node::store::backup::{BackupError, LOG_FILE};
-use crate::node::store::file_folder::FileFolder;
-use crate::protocol::files::{ByteSize, FileKey};
 
 /// So many files of each list are shown without `--all`.
 const LISTED_MAX: usize = 10;

@@ -7,14 +7,14 @@ use std::path::{Path, PathBuf};
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use chat_node::store::file_folder::is_intact;
+use chat_protocol::control::{ControlAnswer, ControlRequest};
+use chat_protocol::files::FileKey;
 
 use super::control_client::ControlClient;
 use super::files::count;
 use crate::cli::args::{Import, ImportFiles, ImportFormat};
 use crate::cli::process::exit_error::{ExitError, failure, print_output, usage_error};
-use crate::node::store::file_folder::is_intact;
-use crate::protocol::control::{ControlAnswer, ControlRequest};
-use crate::protocol::files::FileKey;
 
 /// Bytes of a file in one request.
 const PART_BYTES: u64 = 1024 * 1024;

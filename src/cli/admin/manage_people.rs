@@ -3,16 +3,16 @@
 
 use std::io::{ErrorKind, Write};
 
+use chat_protocol::accounts::{Access, AccountAnswer, AccountRequest, AuditEntry, NewTicket};
+use chat_protocol::fact::Rank;
+use chat_protocol::text::clean;
+use chat_protocol::{ServerFrame, Ts, TsExt, account_text};
 use jiff::tz::TimeZone;
 
 use super::control_client::ControlClient;
 use crate::cli::args::PeopleCommand;
 use crate::cli::process::exit_error::{ExitError, failure, print_notice};
 use crate::cli::scripts::message_format::frame_line;
-use crate::protocol::accounts::{Access, AccountAnswer, AccountRequest, AuditEntry, NewTicket};
-use crate::protocol::fact::Rank;
-use crate::protocol::text::clean;
-use crate::protocol::{ServerFrame, Ts, account_text};
 
 const HOOK_NEEDS_HTTPS: &str = "the address is a secret, so other machines can use it only by https; on the machine of a \
      bridge, http://127.0.0.1:PORT works too";

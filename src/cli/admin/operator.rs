@@ -1,15 +1,16 @@
 //! `chat forward`, `chat claim` and `chat signon`. Each sends one request to a node on this machine, and prints the answer.
 
+use chat_protocol::account_text;
+use chat_protocol::accounts::AccountAnswer;
+use chat_protocol::control::{
+    ControlAnswer, ControlRequest, ForwardInfo, ImportedPersonInfo, SignOnInfo, SignOnState,
+};
+use chat_protocol::text::clean;
+
 use super::control_client::ControlClient;
 use super::manage_people::local_time;
 use crate::cli::args::{ClaimArgs, ForwardArgs, Shell, SignOnLinksArgs};
 use crate::cli::process::exit_error::{ExitError, failure, print_output};
-use crate::protocol::account_text;
-use crate::protocol::accounts::AccountAnswer;
-use crate::protocol::control::{
-    ControlAnswer, ControlRequest, ForwardInfo, ImportedPersonInfo, SignOnInfo, SignOnState,
-};
-use crate::protocol::text::clean;
 
 pub(crate) async fn forward(args: &ForwardArgs) -> Result<(), ExitError> {
     let request = match (args.name.clone(), args.room.clone(), args.to.clone()) {

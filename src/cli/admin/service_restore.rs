@@ -4,13 +4,14 @@ use std::fs;
 use std::os::unix::fs::{MetadataExt, lchown};
 use std::path::{Path, PathBuf};
 
+use chat_common::text_file;
+use chat_node::store::backup::{self, BackupError, BackupInfo, LOG_FILE};
+use chat_node::store::file_folder::FileFolder;
+use chat_node::store::provenance::PROVENANCE_FILE;
+
 use super::backup::write_secret;
 use crate::cli::process::exit_error::{ExitError, failure};
 use crate::cli::settings::{dirs, path_expansion};
-use crate::node::store::backup::{self, BackupError, BackupInfo, LOG_FILE};
-use crate::node::store::file_folder::FileFolder;
-use crate::node::store::provenance::PROVENANCE_FILE;
-use crate::text_file;
 
 /// Returns whether root runs this program on a machine where a package has installed the node.
 pub(super) fn is_for_service() -> bool {

@@ -2,16 +2,17 @@
 
 use std::io::{IsTerminal, Write};
 
+use chat_protocol::accounts::{AccountAnswer, TicketInfo};
+use chat_protocol::control::{ControlAnswer, ControlRequest};
+use chat_protocol::requests::{AnyFrame, ExtensionBody, ExtensionRequest, team_request};
+use chat_protocol::text::clean;
+use chat_protocol::{ErrorCode, ServerFrame};
+
 use super::control_client::ControlClient;
 use super::manage_people::local_time;
 use crate::cli::args::{Shell, TeamCommandArgs};
 use crate::cli::process::exit_error::{ExitError, failure, usage_error};
 use crate::cli::process::{how_to_run, qr_code};
-use crate::protocol::accounts::{AccountAnswer, TicketInfo};
-use crate::protocol::control::{ControlAnswer, ControlRequest};
-use crate::protocol::requests::{AnyFrame, ExtensionBody, ExtensionRequest, team_request};
-use crate::protocol::text::clean;
-use crate::protocol::{ErrorCode, ServerFrame};
 
 const OLDER_NODE: &str = "the node has an older version: restart it with this one";
 

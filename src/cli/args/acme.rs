@@ -2,13 +2,13 @@
 
 use std::path::PathBuf;
 
+use chat_web::acme::{Directory, HostName, Settings};
 use clap::builder::ArgPredicate;
 use clap::{Arg, Args};
 use socket2::{Domain, Socket, Type};
 
 use crate::cli::process::exit_error::{ExitError, failure, usage_error};
 use crate::cli::settings::dirs;
-use crate::web::acme::{Directory, HostName, Settings};
 
 // It has no doc comment, which would replace the help of its commands.
 #[derive(Debug, Default, Args)]

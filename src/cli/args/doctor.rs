@@ -2,10 +2,10 @@
 
 use std::path::PathBuf;
 
+use chat_protocol::public_url::PublicUrl;
 use clap::Args;
 
 use super::Shell;
-use crate::protocol::public_url::PublicUrl;
 
 /// Check this machine's chat for common mistakes, and say how to fix them
 ///

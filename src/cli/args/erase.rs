@@ -1,10 +1,10 @@
 //! The options of `chat erase`.
 
+use chat_protocol::accounts::UserRef;
 use clap::Args;
 
 use super::people::Shell;
 use crate::cli::settings::value_parsers::user;
-use crate::protocol::accounts::UserRef;
 
 /// Remove a person, and erase their messages, reactions, devices and settings on all nodes; this cannot be undone
 #[derive(Debug, Args)]

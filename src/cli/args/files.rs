@@ -2,11 +2,11 @@
 
 use std::path::PathBuf;
 
+use chat_node::files::FileSettings;
+use chat_protocol::files::{ByteSize, FileLink};
 use clap::{ArgMatches, Args, Command, FromArgMatches};
 
 use super::{BridgeArgs, Common, NotifyArgs, Person, TeamArgs};
-use crate::node::files::FileSettings;
-use crate::protocol::files::{ByteSize, FileLink};
 
 /// Fetch the file of a message
 ///

@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 
+use chat_protocol::RoomName;
 use clap::error::ErrorKind;
 use clap::{Arg, ArgMatches, Args, Command, FromArgMatches, Subcommand, ValueEnum};
 use encoding_rs::Encoding;
@@ -10,7 +11,6 @@ use jiff::tz::TimeZone;
 use super::Common;
 use crate::cli::scripts::stdin::parse_encoding;
 use crate::cli::settings::value_parsers::room_name;
-use crate::protocol::RoomName;
 
 /// Bring in the history of Slack, Mattermost, IRC, or `chat export`
 ///

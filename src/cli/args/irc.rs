@@ -3,11 +3,12 @@
 use std::net::SocketAddr;
 use std::sync::OnceLock;
 
+use chat_irc::Settings;
+use chat_protocol::PublicUrlExt;
 use clap::Args;
 
 use super::Reached;
 use crate::cli::settings::value_parsers::listen_address;
-use crate::irc::Settings;
 
 const DEFAULT_NAME: &str = "chat.internal";
 

@@ -27,6 +27,7 @@ use std::ffi::OsString;
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
+use chat_protocol::UserName;
 use clap::{Args, Parser, Subcommand};
 
 pub(crate) use self::acme::AcmeArgs;
@@ -54,8 +55,7 @@ pub use self::tui::Tui;
 pub(crate) use self::web::{AnyWeb, BridgeArgs};
 pub use self::web::{Https, Reached, Web};
 use super::settings::value_parsers::{listen_address, log_filter, node_or_bridge_address, port};
-pub use crate::deprecated_aliases::shared_type_names::args::*;
-use crate::protocol::UserName;
+pub use crate::deprecated_aliases::args::*;
 
 /// A chat for small teams that stays up: any node serves everyone, and each holds every message.
 #[derive(Debug, Parser)]

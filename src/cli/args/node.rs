@@ -3,12 +3,12 @@
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
+use chat_node::cluster::nats::NatsServer;
+use chat_protocol::files::ByteSize;
 use clap::Parser;
 
 use super::{Common, FileLimits, NotifyArgs, Ready, TeamArgs};
 use crate::cli::settings::value_parsers::{listen_address, node_name, peer_address, port};
-use crate::node::cluster::nats::NatsServer;
-use crate::protocol::files::ByteSize;
 
 /// A chat node: it keeps every message, and shares them with the other nodes.
 #[derive(Debug, Parser)]

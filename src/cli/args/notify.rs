@@ -1,11 +1,10 @@
 //! The options about notifications, which `chat-node` and `chat up` share.
 
+use chat_common::outbound::parse_network;
+use chat_node::notify::{MailOptions, MailServer, NotifyOptions, Waits};
 use clap::Args;
 use ipnet::IpNet;
 use lettre::message::Mailbox;
-
-use crate::node::notify::{MailOptions, MailServer, NotifyOptions, Waits};
-use crate::outbound::parse_network;
 
 // It has no doc comment, which would replace the help of its commands.
 #[derive(Debug, Default, Args)]

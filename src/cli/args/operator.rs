@@ -1,11 +1,11 @@
 //! The options of `chat forward` and `chat claim`.
 
+use chat_protocol::accounts::UserRef;
+use chat_protocol::{RoomName, UserName};
 use clap::Args;
 
 use super::people::Shell;
 use crate::cli::settings::value_parsers::{room_name, user};
-use crate::protocol::accounts::UserRef;
-use crate::protocol::{RoomName, UserName};
 
 /// Post the messages of a room to a URL (an outgoing webhook); without NAME, list these webhooks
 #[derive(Debug, Args)]

@@ -2,12 +2,12 @@
 
 use std::path::PathBuf;
 
+use chat_protocol::accounts::UserRef;
+use chat_protocol::{RoomName, RoomRef, UserName};
 use clap::{Args, Subcommand};
 
 use super::Common;
 use crate::cli::settings::value_parsers::{retention_days, room, room_name, user};
-use crate::protocol::accounts::UserRef;
-use crate::protocol::{RoomName, RoomRef, UserName};
 
 /// The commands that manage people. They go to a local node that the same OS user runs, and need no password.
 #[derive(Debug, Subcommand)]

@@ -2,13 +2,13 @@
 
 use std::path::PathBuf;
 
+use chat_protocol::{RoomRef, Ts};
 use clap::{Args, ValueEnum};
 use encoding_rs::Encoding;
 
 use super::{Common, Person, Ready};
 use crate::cli::scripts::stdin::parse_encoding;
 use crate::cli::settings::value_parsers::{date, node_or_bridge_address, room};
-use crate::protocol::{RoomRef, Ts};
 
 /// Send one message, and exit once it is stored
 ///

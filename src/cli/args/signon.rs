@@ -5,16 +5,16 @@
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
+use chat_common::text_file;
+use chat_web::signon::{
+    Client, Issuer, Provider, ProxyHeaders, Rule, Rules, Settings, Source, is_secure,
+};
 use clap::Args;
 use http::HeaderName;
 use url::Url;
 
 use super::Reached;
 use crate::cli::process::exit_error::{ExitError, usage_error};
-use crate::text_file;
-use crate::web::signon::{
-    Client, Issuer, Provider, ProxyHeaders, Rule, Rules, Settings, Source, is_secure,
-};
 
 const DAYS_DEFAULT: u32 = 14;
 

@@ -1,10 +1,10 @@
 //! The options of `chat signon`.
 
+use chat_protocol::accounts::UserRef;
 use clap::Args;
 
 use super::people::Shell;
 use crate::cli::settings::value_parsers::user;
-use crate::protocol::accounts::UserRef;
 
 /// List the members who use single sign-on, or end a member's link with their provider
 #[derive(Debug, Args)]

@@ -2,13 +2,13 @@
 
 use std::net::SocketAddr;
 
+use chat_protocol::cluster_secret::Secret;
+use chat_ssh::{HostKey, Settings};
 use clap::Args;
 
 use crate::cli::process::exit_error::ExitError;
 use crate::cli::settings::dirs;
 use crate::cli::settings::value_parsers::listen_address;
-use crate::protocol::cluster_secret::Secret;
-use crate::ssh::{HostKey, Settings};
 
 // It has no doc comment, which would replace the help of its commands.
 #[derive(Debug, Default, Args)]

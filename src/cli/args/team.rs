@@ -1,10 +1,10 @@
 //! The options about the team: `--team` and `--password-min` of `chat-node` and `chat up`, `chat team`, and `chat owner` without a name.
 
+use chat_protocol::requests::parse_team_name;
 use clap::error::ErrorKind;
 use clap::{ArgMatches, Args, Command, FromArgMatches, Subcommand};
 
 use super::people::{PeopleCommand, Shell};
-use crate::protocol::requests::parse_team_name;
 
 // It has no doc comment, which would replace the help of its commands.
 #[derive(Debug, Default, Args)]

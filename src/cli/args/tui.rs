@@ -1,14 +1,14 @@
 //! The options of `chat-tui`.
 
+use chat_protocol::RoomRef;
+use chat_tui::input::keymap::Rebinding;
+use chat_tui::text::sanitize::Emoji;
+use chat_tui::text::theme::Ground;
+use chat_tui::tty::graphics::ImageSetting;
 use clap::Parser;
 
 use super::{Common, Person};
 use crate::cli::settings::value_parsers::{highlight, node_or_bridge_address, room};
-use crate::protocol::RoomRef;
-use crate::tui::input::keymap::Rebinding;
-use crate::tui::text::sanitize::Emoji;
-use crate::tui::text::theme::Ground;
-use crate::tui::tty::graphics::ImageSetting;
 
 /// The chat in a terminal.
 #[derive(Debug, Parser)]

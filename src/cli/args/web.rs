@@ -5,14 +5,13 @@
 use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
 
+use chat_protocol::public_url::PublicUrl;
+use chat_web::{BasePath, Bridge, BridgeOptions};
 use clap::{Args, Parser};
-
 use ipnet::IpNet;
 
 use super::{AcmeArgs, Common, IrcArgs, Ready, SignOnArgs, SshArgs};
 use crate::cli::settings::value_parsers::{address, listen_address, origin};
-use crate::protocol::public_url::PublicUrl;
-use crate::web::{BasePath, Bridge, BridgeOptions};
 
 /// The bridge from browsers and HTTP to the nodes.
 #[derive(Debug, Parser)]

@@ -2,10 +2,11 @@
 
 use std::io::{BufRead, Write};
 
+use chat_client::query;
+use chat_protocol::text::clean;
+
 use crate::cli::process::exit_error::{ExitError, failure};
 use crate::cli::settings::value_parsers;
-use crate::client::query;
-use crate::protocol::text::clean;
 
 /// Asks for an address until a node answers there, and returns that address. If the user just presses Enter, returns
 /// the last address typed, so that the client keeps trying it. If the user has typed no address, returns `None`, and

@@ -6,14 +6,14 @@ use std::path::{Path, PathBuf};
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use chat_common::private_file;
+use chat_node::accounts::tokens::TOKEN_VALID_US;
+use chat_protocol::limits::NAME_CHARS_MAX;
+use chat_protocol::{Uid, UserName, is_name_char};
 use jiff::Timestamp;
 use serde::Deserialize;
 
 use crate::cli::settings::dirs;
-use crate::node::accounts::tokens::TOKEN_VALID_US;
-use crate::private_file;
-use crate::protocol::limits::NAME_CHARS_MAX;
-use crate::protocol::{Uid, UserName, is_name_char};
 
 /// The user name to use if the OS login name cannot be turned into a valid one.
 const NAME_DEFAULT: &str = "guest";

@@ -8,9 +8,10 @@
 
 use std::path::PathBuf;
 
+use chat_client::machine::NODES_MAX;
+use chat_common::private_file::{self, OnDisk};
+
 use crate::cli::settings::dirs;
-use crate::client::machine::NODES_MAX;
-use crate::private_file::{self, OnDisk};
 
 /// Maximum number of remembered clusters. Above it, the oldest cluster other than the default one is dropped.
 const CLUSTERS_MAX: usize = 32;

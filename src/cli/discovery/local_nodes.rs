@@ -14,16 +14,16 @@ use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
+use chat_common::dial::dialable_address;
+use chat_common::private_file;
+use chat_node::CONTROL_SOCKET;
+use chat_node::accounts::admin::FILE_NAME as ADMIN_TOKEN;
+use chat_protocol::cluster_secret::Secret;
 use nix::sys::socket::SockaddrStorage;
 use serde::{Deserialize, Serialize};
 
 use crate::cli::process::exit_error::{ExitError, failure};
 use crate::cli::settings::dirs;
-use crate::dial::dialable_address;
-use crate::node::CONTROL_SOCKET;
-use crate::node::accounts::admin::FILE_NAME as ADMIN_TOKEN;
-use crate::private_file;
-use crate::protocol::cluster_secret::Secret;
 
 /// Maximum number of nodes to read from the registry. The same limit applies to the nodes' folders in the default data
 /// folder.

@@ -9,6 +9,9 @@ use std::io;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use chat_client::{Found, KnownKeys, Seek, query};
+use chat_common::text_file;
+use chat_web::config::NODES_DEFAULT;
 use futures_util::StreamExt;
 use futures_util::stream::FuturesOrdered;
 use tokio::time::timeout;
@@ -18,9 +21,6 @@ use super::local_nodes::{self, LocalNode};
 use super::{address_prompt, identity, node_keys, token_issuers};
 use crate::cli::process::exit_error::{ExitError, print_notice};
 use crate::cli::settings::{dirs, value_parsers};
-use crate::client::{Found, KnownKeys, Seek, query};
-use crate::text_file;
-use crate::web::config::NODES_DEFAULT;
 
 /// To find out which nodes are running, a program waits at most this long for their greetings. If no greeting arrives
 /// in time, the terminal UI starts anyway and shows that it is waiting for a node.

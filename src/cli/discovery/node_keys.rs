@@ -3,9 +3,10 @@
 
 use std::io;
 
+use chat_client::KnownKeys;
+use chat_common::{private_file, text_file};
+
 use crate::cli::settings::dirs;
-use crate::client::KnownKeys;
-use crate::{private_file, text_file};
 
 /// The file's name in the state folder.
 const FILE_NAME: &str = "known_keys";

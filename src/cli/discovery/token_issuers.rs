@@ -1,8 +1,9 @@
 //! Remembers which cluster has issued each saved token. The programs send a token only to its issuer, because the
 //! operator of another cluster could use the token to impersonate the user.
 
+use chat_common::{private_file, text_file};
+
 use crate::cli::settings::dirs;
-use crate::{private_file, text_file};
 
 /// The file's name in the state folder. Each line has a user id and the cluster that issued the tokens for that id.
 const FILE_NAME: &str = "token_issuers";

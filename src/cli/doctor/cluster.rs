@@ -2,13 +2,14 @@
 
 use std::collections::BTreeMap;
 
+use chat_node::shared::SERVER;
+use chat_protocol::checkup::Checkup;
+use chat_protocol::files::ByteSize;
+use chat_protocol::public_url::PublicUrl;
+use chat_protocol::{PublicUrlExt, Ts};
+
 use super::page;
 use super::report::{Finding, Topic, counted};
-use crate::node::shared::SERVER;
-use crate::protocol::Ts;
-use crate::protocol::checkup::Checkup;
-use crate::protocol::files::ByteSize;
-use crate::protocol::public_url::PublicUrl;
 
 /// The alarms that have a topic of their own: words in the alarm, its topic, and the fix.
 const KNOWN_ALARMS: [(&str, Topic, &str); 3] = [
@@ -164,9 +165,10 @@ fn bridges(checkup: &Checkup, url: Option<&PublicUrl>, now: Ts) -> Vec<Finding> 
 
 #[cfg(test)]
 mod tests {
+    use chat_protocol::stats::NodeFigures;
+
     use super::super::report::Level;
     use super::*;
-    use crate::protocol::stats::NodeFigures;
 
     fn cluster_of(versions: &[&str]) -> Checkup {
         let mut checkup = Checkup::default();

@@ -1,15 +1,16 @@
 //! Checks the bridges' ports for SSH and IRC under the host name of the public address.
 
+use chat_client::query::QUERY_TIMEOUT;
+use chat_common::dial;
+use chat_protocol::PublicUrlExt;
+use chat_protocol::bridge::entrances::{EntranceFigures, EntranceKind};
+use chat_protocol::checkup::Checkup;
+use chat_protocol::public_url::PublicUrl;
 use futures_util::future::join_all;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, BufReader};
 use tokio::time::timeout;
 
 use super::report::{Finding, Topic, counted};
-use crate::client::query::QUERY_TIMEOUT;
-use crate::dial;
-use crate::protocol::bridge::entrances::{EntranceFigures, EntranceKind};
-use crate::protocol::checkup::Checkup;
-use crate::protocol::public_url::PublicUrl;
 
 /// The longest first line of an SSH server (RFC 4253, section 4.2).
 const SSH_BANNER_BYTES_MAX: u64 = 255;

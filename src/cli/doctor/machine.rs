@@ -3,13 +3,14 @@
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
+use chat_protocol::Ts;
+
 use super::DAY_US;
 use super::report::{Finding, Topic, counted};
 use crate::cli::admin::backup;
 use crate::cli::discovery::local_nodes;
 use crate::cli::process::how_to_run::shell_word;
 use crate::cli::settings::{dirs, secret};
-use crate::protocol::Ts;
 
 /// A backup that is older than this is a warning. A weekly backup stays below it.
 const BACKUP_DAYS_MAX: i64 = 8;

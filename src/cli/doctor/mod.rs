@@ -12,15 +12,16 @@ mod report;
 
 use std::path::PathBuf;
 
+use chat_protocol::Ts;
+use chat_protocol::checkup::Checkup;
+use chat_protocol::control::{ControlAnswer, ControlRequest};
+
 use self::report::{Finding, Level, Topic};
 use super::admin::control_client::ControlClient;
 use super::args::DoctorArgs;
 use super::discovery::local_nodes;
 use super::process::exit_error::{ExitError, failure, print_output};
 use super::process::how_to_run;
-use crate::protocol::Ts;
-use crate::protocol::checkup::Checkup;
-use crate::protocol::control::{ControlAnswer, ControlRequest};
 
 const DAY_US: i64 = 24 * 60 * 60 * 1_000_000;
 

@@ -4,6 +4,13 @@ use std::io::{self, ErrorKind};
 use std::time::Duration;
 
 use bytes::Bytes;
+use chat_client::files::{ByteStream, FileConnection, FilesError};
+use chat_client::{bridge_stream, query};
+use chat_node::files::FileSettings;
+use chat_protocol::checkup::Checkup;
+use chat_protocol::files::ByteSize;
+use chat_protocol::public_url::PublicUrl;
+use chat_protocol::{PublicUrlExt, Ts};
 use futures_util::{StreamExt, stream};
 use http::{Request, StatusCode, header};
 use http_body_util::{BodyExt, Limited};
@@ -13,13 +20,6 @@ use url::Url;
 
 use super::DAY_US;
 use super::report::{Finding, Topic, counted};
-use crate::client::files::{ByteStream, FileConnection, FilesError};
-use crate::client::{bridge_stream, query};
-use crate::node::files::FileSettings;
-use crate::protocol::Ts;
-use crate::protocol::checkup::Checkup;
-use crate::protocol::files::ByteSize;
-use crate::protocol::public_url::PublicUrl;
 
 /// How long a request may take. A proxy may want a whole upload before it answers.
 const REQUEST_WAIT: Duration = Duration::from_secs(30);

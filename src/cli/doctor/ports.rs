@@ -3,14 +3,14 @@
 use std::io::ErrorKind;
 use std::net::SocketAddr;
 
+use chat_client::query::{self, QUERY_TIMEOUT};
+use chat_common::dial::{self, dialable_address, is_loopback};
+use chat_protocol::checkup::Checkup;
+use chat_protocol::stats::{NodeInfo, PeerFigures};
 use futures_util::future::join_all;
 use tokio::time::timeout;
 
 use super::report::{Finding, Topic};
-use crate::client::query::{self, QUERY_TIMEOUT};
-use crate::dial::{self, dialable_address, is_loopback};
-use crate::protocol::checkup::Checkup;
-use crate::protocol::stats::{NodeInfo, PeerFigures};
 
 pub(super) async fn check(checkup: &Checkup) -> Vec<Finding> {
     let stats = &checkup.stats;
@@ -133,8 +133,9 @@ fn port_of(address: &str) -> &str {
 
 #[cfg(test)]
 mod tests {
+    use chat_protocol::stats::NodeFigures;
+
     use super::*;
-    use crate::protocol::stats::NodeFigures;
 
     #[test]
     fn a_missing_link_between_two_other_nodes_is_named_but_not_a_node_that_is_down() {

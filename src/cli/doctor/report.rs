@@ -2,9 +2,8 @@
 
 use std::fmt::Write;
 
+use chat_protocol::text::clean;
 use serde_json::json;
-
-use crate::protocol::text::clean;
 
 /// What a finding is about, in the order of the report.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -2,7 +2,7 @@
 
 use std::process::ExitCode;
 
-use crate::protocol::text::clean;
+use chat_protocol::text::clean;
 
 /// The reason why a program ends early.
 #[derive(Debug)]

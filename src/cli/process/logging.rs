@@ -2,16 +2,16 @@
 
 use std::io::{self, Write};
 
+use chat_protocol::text::clean;
 use tracing_subscriber::EnvFilter;
 
 use super::moved_modules::with_current_paths;
-use crate::protocol::text::clean;
 
 /// Sends the diagnostic log to standard error. Each entry is one line without control characters.
 pub(crate) fn start_log(filter: &str) {
     // The operator of `chat up --https` waits for the certificate, and so reads how the order goes.
     let filter = match filter {
-        "warn" => "warn,chat::web::acme=info",
+        "warn" => "warn,chat_web::acme=info",
         other => other,
     };
     let filter = with_current_paths(filter);

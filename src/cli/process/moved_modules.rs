@@ -1,8 +1,10 @@
 //! Keeps the meaning of released log filters. A filter such as `chat::node::bridge=debug` names a module by its path,
-//! and some modules have moved since version 0.2.0.
+//! and some modules have moved: first into folders, then into crates.
 
-/// The released path and today's path of each moved module that writes to the log.
-const MOVED: &[(&str, &str)] = &[
+/// The former path and the next path of each moved module that writes to the log.
+type Moves = &'static [(&'static str, &'static str)];
+
+const INTO_FOLDERS: Moves = &[
     (
         "chat::cli::known_nodes",
         "chat::cli::discovery::known_nodes",
@@ -59,14 +61,29 @@ const MOVED: &[(&str, &str)] = &[
     ("chat::web::switchboard", "chat::gateway::switchboard"),
 ];
 
+const INTO_CRATES: Moves = &[
+    ("chat::client", "chat_client"),
+    ("chat::gateway", "chat_gateway"),
+    ("chat::irc", "chat_irc"),
+    ("chat::listen", "chat_common::listen"),
+    ("chat::node", "chat_node"),
+    ("chat::ssh", "chat_ssh"),
+    ("chat::tui", "chat_tui"),
+    ("chat::web", "chat_web"),
+];
+
 /// Returns the filter with further directives for the moved modules that it names.
 pub(super) fn with_current_paths(filter: &str) -> String {
+    after_moves(&after_moves(filter, INTO_FOLDERS), INTO_CRATES)
+}
+
+fn after_moves(filter: &str, moves: Moves) -> String {
     let mut directives: Vec<(&str, &str)> = filter.split(',').map(split_directive).collect();
     // Of two directives for one path, the later wins. That has to be the one that was more specific.
     directives.sort_by_key(|(path, _)| path.len());
     let mut current = filter.to_owned();
     for (path, rest) in &directives {
-        for moved in current_paths(path) {
+        for moved in next_paths(path, moves) {
             if directives.iter().all(|(named, _)| *named != moved) {
                 current += &format!(",{moved}{rest}");
             }
@@ -80,9 +97,9 @@ fn split_directive(directive: &str) -> (&str, &str) {
     directive.split_at(directive.find(['[', '=']).unwrap_or(directive.len()))
 }
 
-/// Returns today's paths of the modules that `path` matched, and matches no longer. A path matches by its prefix.
-fn current_paths(path: &str) -> impl Iterator<Item = String> {
-    MOVED.iter().filter_map(
+/// Returns the next paths of the modules that `path` matched, and matches no longer. A path matches by its prefix.
+fn next_paths(path: &str, moves: Moves) -> impl Iterator<Item = String> {
+    moves.iter().filter_map(
         move |(released, current)| match path.strip_prefix(released) {
             Some(below) => Some(format!("{current}{below}")),
             None => (released.starts_with(path) && !current.starts_with(path))
@@ -107,7 +124,7 @@ mod tests {
 
     #[test]
     fn a_released_filter_selects_the_same_modules() {
-        let bridge_link = "chat::node::transport::bridge::link";
+        let bridge_link = "chat_node::transport::bridge::link";
         assert!(logs("warn,chat::node::bridge=debug", bridge_link));
         assert!(logs("warn,chat::node::bridge::link=debug", bridge_link));
         assert!(!logs(
@@ -115,7 +132,12 @@ mod tests {
             bridge_link
         ));
         assert!(!logs("debug,chat::node::bridge=off", bridge_link));
-        assert!(logs("warn,chat::web=debug", "chat::gateway::link"));
+        assert!(logs("warn,chat::node::transport=debug", bridge_link));
+        assert!(logs("warn,chat::node=debug", bridge_link));
+        assert!(logs("warn,chat=debug", bridge_link));
+        assert!(!logs("chat=debug,chat::node=warn", bridge_link));
+        assert!(logs("warn,chat::listen=debug", "chat_common::listen"));
+        assert!(logs("warn,chat::web=debug", "chat_gateway::link"));
     }
 
     #[test]
@@ -125,18 +147,14 @@ mod tests {
             "chat::web=debug,chat::web::link=off",
             "chat::gateway::link=off,chat::web=debug",
         ] {
-            assert!(!logs(filter, "chat::gateway::link"), "{filter}");
-            assert!(logs(filter, "chat::gateway::nodes"), "{filter}");
+            assert!(!logs(filter, "chat_gateway::link"), "{filter}");
+            assert!(logs(filter, "chat_gateway::nodes"), "{filter}");
         }
     }
 
     #[test]
     fn a_filter_that_names_no_moved_module_stays_as_it_is() {
-        for filter in [
-            "info",
-            "warn,chat=debug",
-            "chat::node=trace,async_nats=info",
-        ] {
+        for filter in ["info", "warn,chat=debug", "chat_node=trace,async_nats=info"] {
             assert_eq!(with_current_paths(filter), filter);
         }
     }
@@ -144,8 +162,9 @@ mod tests {
     #[test]
     fn every_current_path_is_a_module() {
         let sources = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
-        for (_, current) in MOVED {
-            let path = sources.join(current.replace("chat::", "").replace("::", "/"));
+        for (_, current) in [INTO_FOLDERS, INTO_CRATES].concat() {
+            let module = current.replace("chat::", "").replace("chat_", "");
+            let path = sources.join(module.replace("::", "/"));
             assert!(
                 path.is_dir() || path.with_extension("rs").is_file(),
                 "{current}"

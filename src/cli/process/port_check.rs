@@ -4,14 +4,14 @@ use std::io;
 use std::net::{SocketAddr, TcpListener, UdpSocket};
 use std::time::Duration;
 
+use chat_client::query;
+use chat_common::dial::dialable_address;
+use chat_protocol::text::clean;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 
 use super::exit_error::{ExitError, failure, usage_error};
-use crate::client::query;
-use crate::dial::dialable_address;
-use crate::protocol::text::clean;
 
 /// If the port for browsers is taken, the program sends a request to that port to find out whether a web bridge runs
 /// there. It waits at most this long for the response.

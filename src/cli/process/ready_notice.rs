@@ -6,12 +6,12 @@ use std::io::{self, Write};
 use std::net::SocketAddr;
 use std::os::fd::FromRawFd;
 
+use chat_protocol::bridge::entrances::EntranceKind;
 use serde::Serialize;
 
 use super::exit_error::{ExitError, failure, usage_error};
 use super::service_notice;
 use crate::cli::args::Ready;
-use crate::protocol::bridge::entrances::EntranceKind;
 
 /// The addresses at which a program serves.
 #[derive(Debug, Default, Serialize)]

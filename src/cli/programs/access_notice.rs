@@ -4,17 +4,18 @@ use std::io::Write;
 use std::net::SocketAddr;
 use std::time::Duration;
 
+use chat_client::query::{self, QUERY_TIMEOUT};
+use chat_node::accounts::facts::Accounts;
+use chat_node::{AccountsExt, Shared, SharedTeam, dispatch};
+use chat_protocol::accounts::TicketCode;
+use chat_protocol::public_url::PublicUrl;
+use chat_protocol::requests::{ExtensionBody, OPEN_WARNING};
+use chat_protocol::text::clean;
+use chat_protocol::{AccessExt, PublicUrlExt};
 use tokio::time::{sleep, timeout};
 
 use crate::cli::admin::team::owner_link_text;
 use crate::cli::process::how_to_run::chat_command;
-use crate::client::query::{self, QUERY_TIMEOUT};
-use crate::node::accounts::facts::Accounts;
-use crate::node::{Shared, dispatch};
-use crate::protocol::accounts::TicketCode;
-use crate::protocol::public_url::PublicUrl;
-use crate::protocol::requests::{ExtensionBody, OPEN_WARNING};
-use crate::protocol::text::clean;
 
 /// How long a node waits for a bridge to tell it the public address, before it prints the owner's link without one.
 const PUBLIC_URL_WAIT: Duration = Duration::from_secs(3);

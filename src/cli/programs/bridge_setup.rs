@@ -4,15 +4,16 @@ use std::collections::BTreeMap;
 use std::iter;
 use std::net::SocketAddr;
 
+use chat_protocol::bridge::entrances::EntranceKind;
+use chat_protocol::cluster_secret::Secret;
+use chat_web::acme::Acme;
+use chat_web::{Bridge, BridgeExt, BridgeFeatures, BridgeOptions, Config, Tls};
+
 use super::entrances::EntranceSetup;
 use super::{access_notice, tls};
 use crate::cli::args::{BridgeArgs, Https, Reached};
 use crate::cli::process::exit_error::{ExitError, failure};
 use crate::cli::process::port_check::{PortRequest, Service};
-use crate::protocol::bridge::entrances::EntranceKind;
-use crate::protocol::cluster_secret::Secret;
-use crate::web::acme::Acme;
-use crate::web::{Bridge, BridgeFeatures, BridgeOptions, Config, Tls};
 
 /// The checked options of a bridge. Making it opens no port and contacts nobody.
 pub(super) struct BridgeSetup {

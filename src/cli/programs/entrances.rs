@@ -2,16 +2,15 @@
 
 use std::net::SocketAddr;
 
+use chat_protocol::bridge::entrances::EntranceKind;
+use chat_protocol::cluster_secret::Secret;
+use chat_web::{Bridge, BridgeExt, SshDownloads, Tls, TlsExt};
 use tokio::net::TcpListener;
 use tokio_rustls::TlsAcceptor;
 
 use crate::cli::args::{BridgeArgs, Reached};
 use crate::cli::process::exit_error::{ExitError, usage_error};
 use crate::cli::process::port_check::{self, PortRequest, Service};
-use crate::protocol::bridge::entrances::EntranceKind;
-use crate::protocol::cluster_secret::Secret;
-use crate::web::{Bridge, Tls};
-use crate::{irc, ssh};
 
 /// The checked options of one port.
 pub(super) struct EntranceSetup {
@@ -20,8 +19,8 @@ pub(super) struct EntranceSetup {
 }
 
 enum Server {
-    Ssh(Box<ssh::Settings>),
-    Irc(irc::Settings, Option<TlsAcceptor>),
+    Ssh(Box<chat_ssh::Settings>),
+    Irc(chat_irc::Settings, Option<TlsAcceptor>),
 }
 
 impl EntranceSetup {
@@ -73,13 +72,13 @@ impl EntranceSetup {
         let address = listener.local_addr().unwrap_or(self.address);
         let entrance = bridge.add_entrance(self.kind(), address);
         match self.server {
-            Server::Ssh(settings) => ssh::serve(
+            Server::Ssh(settings) => chat_ssh::serve(
                 &entrance,
                 listener,
                 *settings,
                 Box::new(bridge.downloads_over_ssh()),
             ),
-            Server::Irc(settings, tls) => irc::serve(&entrance, listener, tls, settings),
+            Server::Irc(settings, tls) => chat_irc::serve(&entrance, listener, tls, settings),
         }
         Ok(())
     }

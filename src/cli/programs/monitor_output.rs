@@ -2,6 +2,11 @@
 
 use std::time::Duration;
 
+use chat_client::ClientEvent;
+use chat_protocol::{Re, ServerFrame, Ts};
+use chat_tui::ClusterExt;
+use chat_tui::monitor::cluster::Cluster;
+use chat_tui::monitor::{UPDATE_INTERVAL_MS, json, report};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use tokio::time::{Instant, timeout, timeout_at};
@@ -10,10 +15,6 @@ use crate::cli::args::Tui;
 use crate::cli::process::exit_error::{ExitError, failure, print_output};
 use crate::cli::scripts::message_format;
 use crate::cli::scripts::script_client::{ScriptClient, SignIn};
-use crate::client::ClientEvent;
-use crate::protocol::{Re, ServerFrame, Ts};
-use crate::tui::monitor::cluster::Cluster;
-use crate::tui::monitor::{UPDATE_INTERVAL_MS, json, report};
 
 const PROGRAM: &str = "chat-tui";
 

@@ -6,6 +6,16 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use chat_client::query;
+use chat_common::dial::{dialable_address, is_loopback};
+use chat_node::cluster::nats::NatsServer;
+use chat_node::config::{Config, PeerPort};
+use chat_node::store::MARKS;
+use chat_node::{Features, NatsServerExt, Node, NodeExt, Tuning};
+use chat_protocol::cluster_secret::Secret;
+use chat_protocol::text::clean;
+use chat_web::Bridge;
+
 use super::{access_notice, tls};
 use crate::cli::args::{AnyNodeArgs, NodeArgs};
 use crate::cli::discovery::local_nodes;
@@ -15,15 +25,6 @@ use crate::cli::process::ready_notice::{ReadyNotifier, ServingInfo, ServingNode}
 use crate::cli::process::stop_signal;
 use crate::cli::settings::address::PEER_PORT;
 use crate::cli::settings::{dirs, secret};
-use crate::client::query;
-use crate::dial::{dialable_address, is_loopback};
-use crate::node::cluster::nats::NatsServer;
-use crate::node::config::{Config, PeerPort};
-use crate::node::store::MARKS;
-use crate::node::{Features, Node, Tuning};
-use crate::protocol::cluster_secret::Secret;
-use crate::protocol::text::clean;
-use crate::web::{self, Bridge};
 
 /// The client port of the node named n1. n2 has the next port, and so on.
 const FIRST_NUMBERED_PORT: u16 = 9001;
@@ -158,7 +159,7 @@ async fn serve_metrics(
     nodes: &[Node],
     secret: Secret,
 ) -> Result<Bridge, ExitError> {
-    let figures = Bridge::start_figures(web::Config {
+    let figures = Bridge::start_figures(chat_web::Config {
         listen,
         nodes: nodes
             .iter()

@@ -3,17 +3,19 @@
 use std::fmt::Write as _;
 use std::net::SocketAddr;
 
+use chat_common::dial::dialable_address;
+use chat_node::accounts::facts::Accounts;
+use chat_node::{Node, SharedCatchUp, SharedTeam};
+use chat_protocol::bridge::entrances::EntranceKind;
+use chat_protocol::public_url::PublicUrl;
+use chat_protocol::{AccessExt, PublicUrlExt};
+use chat_web::Bridge;
+use chat_web::acme::certified_hosts;
+
 use super::access_notice;
 use super::bridge_setup::entrance_addresses;
 use crate::cli::args::AcmeArgs;
 use crate::cli::process::how_to_run;
-use crate::dial::dialable_address;
-use crate::node::Node;
-use crate::node::accounts::facts::Accounts;
-use crate::protocol::bridge::entrances::EntranceKind;
-use crate::protocol::public_url::PublicUrl;
-use crate::web::Bridge;
-use crate::web::acme::certified_hosts;
 
 pub(super) struct Started<'a> {
     pub nodes: &'a [Node],

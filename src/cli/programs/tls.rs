@@ -1,12 +1,12 @@
 //! Loads the web bridge's TLS certificate and key at startup and at each SIGHUP. `--tls-cert` and `--tls-key` name the
 //! files.
 
+use chat_web::{Tls, TlsError, TlsExt};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio_util::sync::CancellationToken;
 
 use crate::cli::args::Https;
 use crate::cli::process::exit_error::{ExitError, failure, usage_error};
-use crate::web::{Tls, TlsError};
 
 /// Loads the files that `--tls-cert` and `--tls-key` name. Returns `None` if neither option is set.
 ///

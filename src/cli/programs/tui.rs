@@ -3,19 +3,19 @@
 use std::ffi::OsString;
 use std::io::{BufRead, IsTerminal, Write};
 
+use chat_protocol::accounts::TicketCode;
+use chat_protocol::message_link;
+use chat_protocol::{MessageId, UserName};
+use chat_tui::input::keymap::Keymap;
+use chat_tui::runtime::Confinement;
+use chat_tui::tty::graphics::ImageSetting;
+
 use super::{monitor_output, tui_state};
 use crate::cli::args::Tui;
 use crate::cli::discovery::identity::{SavedIdentity, login_name};
 use crate::cli::discovery::{local_nodes, node_choice};
 use crate::cli::process::exit_error::{ExitError, failure, usage_error};
 use crate::cli::settings::dirs;
-use crate::protocol::accounts::TicketCode;
-use crate::protocol::message_link;
-use crate::protocol::{MessageId, UserName};
-use crate::tui;
-use crate::tui::input::keymap::Keymap;
-use crate::tui::runtime::Confinement;
-use crate::tui::tty::graphics::ImageSetting;
 
 /// Runs the program. `ticket` is the one-time sign-in code from a link on the command line, and `message` the message
 /// that such a link leads to.
@@ -46,7 +46,7 @@ pub(crate) async fn run(
     let key = identity.name.key();
     let saved = tui_state::load(&dirs::state_dir()?, key.as_str(), name, &args.room);
     let mut keeper = identity.clone();
-    let config = tui::Config {
+    let config = chat_tui::Config {
         nodes: search.start_nodes.clone(),
         seek: Some(Box::new(search)),
         token: identity.token,
@@ -62,7 +62,7 @@ pub(crate) async fn run(
         keys,
         ..saved
     };
-    let options = tui::StartOptions {
+    let options = chat_tui::StartOptions {
         // With `--room`, the client opens only the named rooms, and not those that the user has joined on other devices.
         opens_own_rooms: args.room.is_empty(),
         ticket,
@@ -71,7 +71,7 @@ pub(crate) async fn run(
         images,
         confinement: Confinement::None,
     };
-    tui::run_with(config, options).await.map_err(failure)
+    chat_tui::run_with(config, options).await.map_err(failure)
 }
 
 /// Returns the one-time code if one of the arguments is a link with a code, such as `https://chat.example/#code=K7QF2M4Z`.
@@ -134,8 +134,8 @@ fn check_terminal_and_keys(args: &Tui) -> Result<Keymap, ExitError> {
         ));
     }
     let keys = Keymap::rebound(&args.keys).map_err(|why| usage_error(format!("--keys: {why}")))?;
-    if !tui::terminal::is_here() {
-        return Err(failure(tui::TerminalError::NotATerminal));
+    if !chat_tui::terminal::is_here() {
+        return Err(failure(chat_tui::TerminalError::NotATerminal));
     }
     Ok(keys)
 }

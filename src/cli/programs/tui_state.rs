@@ -5,17 +5,21 @@ use std::fmt::Display;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use crate::private_file::{self, OnDisk};
-use crate::protocol::{FIRST_ROOM, Refusal, RoomRef, UserName};
-use crate::text_file;
-use crate::tui;
-use crate::tui::input::keymap::Keymap;
-use crate::tui::reading::attention::Quiet;
-use crate::tui::text::theme::Ground;
+use chat_common::private_file::{self, OnDisk};
+use chat_common::text_file;
+use chat_protocol::{FIRST_ROOM, Refusal, RoomRef, UserName};
+use chat_tui::input::keymap::Keymap;
+use chat_tui::reading::attention::Quiet;
+use chat_tui::text::theme::Ground;
 
 /// Returns a configuration with the files of `user` below the folder `state`. It has the default settings, and no nodes
 /// and no tokens. `named` are the rooms of `--room`.
-pub(crate) fn load(state: &Path, user: &str, name: UserName, named: &[RoomRef]) -> tui::Config {
+pub(crate) fn load(
+    state: &Path,
+    user: &str,
+    name: UserName,
+    named: &[RoomRef],
+) -> chat_tui::Config {
     let file = |kind: &str| state.join(kind).join(user);
     let (rooms_file, shown_file, quiet_file) = (file("rooms"), file("shown"), file("quiet"));
     // With `--room`, the client opens only the named rooms, but the other saved rooms must stay in `rooms_file`. So
@@ -24,7 +28,7 @@ pub(crate) fn load(state: &Path, user: &str, name: UserName, named: &[RoomRef]) 
     before.retain(|room| named.is_empty() || named.contains(room));
     let muted = read_rooms(&file("muted"));
     let ignored = read_lines(&file("ignored"), UserName::parse);
-    tui::Config {
+    chat_tui::Config {
         nodes: Vec::new(),
         seek: None,
         name,
@@ -35,7 +39,7 @@ pub(crate) fn load(state: &Path, user: &str, name: UserName, named: &[RoomRef]) 
         keep_shown: Box::new(move |room| {
             private_file::replace_with_sync(&shown_file, &format!("{room}\n"), OnDisk::Later)
         }),
-        kept: tui::KeptFiles {
+        kept: chat_tui::KeptFiles {
             unsent: file("unsent"),
             drafts: file("drafts"),
         },

@@ -2,6 +2,8 @@
 
 use std::io::Write as _;
 
+use chat_node::{Features, SharedTeam};
+
 use super::bridge_setup::{BridgeSetup, entrance_addresses};
 use super::start_text::Started;
 use super::{node, tls};
@@ -11,7 +13,6 @@ use crate::cli::process::port_check::{self, PortRequest};
 use crate::cli::process::ready_notice::{ReadyNotifier, ServingInfo};
 use crate::cli::process::stop_signal;
 use crate::cli::settings::secret;
-use crate::node::Features;
 
 pub(crate) async fn run(
     args: &Up,

@@ -1,5 +1,6 @@
 //! `chat-web`: runs the web bridge between browsers and nodes, but no node.
 
+use chat_common::dial::is_loopback;
 use tokio::sync::watch;
 
 use super::bridge_setup::{BridgeSetup, entrance_addresses};
@@ -11,7 +12,6 @@ use crate::cli::process::port_check;
 use crate::cli::process::ready_notice::{ReadyNotifier, ServingInfo};
 use crate::cli::process::stop_signal;
 use crate::cli::settings::secret;
-use crate::dial::is_loopback;
 
 pub(crate) async fn run(all: &AnyWeb, ready: ReadyNotifier) -> Result<(), ExitError> {
     let args = &all.released;

@@ -3,6 +3,13 @@
 use std::io::{self, BufWriter, ErrorKind, Write};
 use std::time::Duration;
 
+use chat_client::Command;
+use chat_protocol::limits::HISTORY_MAX;
+use chat_protocol::requests::{
+    AnyFrame, AnyRequest, ExtensionBody, ExtensionFrame, ExtensionRequest, may_be_cut,
+};
+use chat_protocol::server::{History, RoomInfo};
+use chat_protocol::{ClientFrame, ErrorCode, HistoryRange, RoomRef, ServerFrame, Ts};
 use tokio::time::sleep;
 
 use super::export_format::ExportWriter;
@@ -10,13 +17,6 @@ use super::files::export::FileExport;
 use super::script_client::{ScriptClient, SignIn};
 use crate::cli::args::{Export, ExportFiles};
 use crate::cli::process::exit_error::{ExitError, failure, print_notice};
-use crate::client::Command;
-use crate::protocol::limits::HISTORY_MAX;
-use crate::protocol::requests::{
-    AnyFrame, AnyRequest, ExtensionBody, ExtensionFrame, ExtensionRequest, may_be_cut,
-};
-use crate::protocol::server::{History, RoomInfo};
-use crate::protocol::{ClientFrame, ErrorCode, HistoryRange, RoomRef, ServerFrame, Ts};
 
 const PROGRAM: &str = "chat export";
 

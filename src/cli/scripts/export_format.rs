@@ -4,6 +4,10 @@ use std::fmt::Write as _;
 use std::io::{self, Write};
 use std::path::PathBuf;
 
+use chat_markup::{Alignment, Block, Inline, Link, Mark, Table, parse_blocks};
+use chat_protocol::ServerFrame;
+use chat_protocol::server::{Message, RoomInfo, RoomList};
+use chat_protocol::text::{clean, clean_to_edit};
 use jiff::Timestamp;
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
@@ -12,10 +16,6 @@ use super::export_markdown::{escape, quoted, quoted_blocks};
 use super::files::export::link_into;
 use super::message_format::frame_line;
 use crate::cli::args::ExportFormat;
-use crate::markup::{Alignment, Block, Inline, Link, Mark, Table, parse_blocks};
-use crate::protocol::ServerFrame;
-use crate::protocol::server::{Message, RoomInfo, RoomList};
-use crate::protocol::text::{clean, clean_to_edit};
 
 /// The beginning of an HTML page. It contains no script and loads nothing.
 const HTML_HEAD: &str = "<!doctype html>
@@ -292,8 +292,9 @@ fn escape_html(text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
+    use chat_protocol::{MessageId, Nonce, Origin, Ts, Uid};
+
     use super::*;
-    use crate::protocol::{MessageId, Nonce, Origin, Ts, Uid};
 
     fn message(text: Option<&str>) -> Message {
         let (uid, nonce) = (Uid::parse("aaaa").unwrap(), Nonce::parse("1").unwrap());

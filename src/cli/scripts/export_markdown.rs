@@ -1,7 +1,7 @@
 //! Writes a message's text as CommonMark that shows what the chat shows. The chat knows less markup than other programs:
 //! HTML and images are plain text in it, so they must be escaped here.
 
-use crate::markup::{Alignment, Block, Inline, Link, Mark, Table, parse_blocks};
+use chat_markup::{Alignment, Block, Inline, Link, Mark, Table, parse_blocks};
 
 /// The characters that begin markup inside a line.
 const SPECIAL: &str = "\\`*_~[]<&|";

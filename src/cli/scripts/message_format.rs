@@ -3,12 +3,11 @@
 
 use std::fmt::Write;
 
+use chat_protocol::server::Message;
+use chat_protocol::text::{clean, clean_to_edit};
+use chat_protocol::{ServerFrame, TsExt, outgoing_text};
 use jiff::Zoned;
 use jiff::civil::Date;
-
-use crate::protocol::server::Message;
-use crate::protocol::text::{clean, clean_to_edit};
-use crate::protocol::{ServerFrame, outgoing_text};
 
 /// The indent of all lines of a message after its first. Without the indent, a line of a message could look like
 /// another message.

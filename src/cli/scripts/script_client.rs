@@ -5,6 +5,17 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use chat_client::extensions::AnyEvent;
+use chat_client::ssh_bridge::{self, SshBridge};
+use chat_client::{Client, ClientEvent, ClientExt, Handle, HandleExt, Options, Seek};
+use chat_common::nearest_word::nearest;
+use chat_protocol::accounts::APP_TOKEN_PREFIX;
+use chat_protocol::requests::{AnyFrame, AnyRequest};
+use chat_protocol::server::{Role, RoomList, Session};
+use chat_protocol::{
+    ClientFrame, ErrorCode, FIRST_ROOM, HistoryRange, Re, RoomRef, ServerFrame, UserName,
+};
+use chat_tui::monitor::{NOT_ADMIN_TEXT, UPDATE_INTERVAL_MS};
 use tokio::sync::mpsc;
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
@@ -14,17 +25,6 @@ use crate::cli::discovery::identity::{SavedIdentity, TokenStored, token_user};
 use crate::cli::discovery::{address_prompt, local_nodes, node_choice};
 use crate::cli::process::exit_error::{ExitError, failure, print_notice, usage_error};
 use crate::cli::process::stop_signal;
-use crate::client::extensions::AnyEvent;
-use crate::client::ssh_bridge::{self, SshBridge};
-use crate::client::{Client, ClientEvent, Handle, Options, Seek};
-use crate::nearest_word::nearest;
-use crate::protocol::accounts::APP_TOKEN_PREFIX;
-use crate::protocol::requests::{AnyFrame, AnyRequest};
-use crate::protocol::server::{Role, RoomList, Session};
-use crate::protocol::{
-    ClientFrame, ErrorCode, FIRST_ROOM, HistoryRange, Re, RoomRef, ServerFrame, UserName,
-};
-use crate::tui::monitor::{NOT_ADMIN_TEXT, UPDATE_INTERVAL_MS};
 
 /// How long to wait for the list of rooms, in which the client looks for a room with a similar name.
 const LIST_TIMEOUT: Duration = Duration::from_secs(2);

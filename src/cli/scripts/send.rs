@@ -3,6 +3,11 @@
 use std::io::IsTerminal;
 use std::time::Duration;
 
+use chat_client::ClientEvent;
+use chat_protocol::accounts::AccountAnswer;
+use chat_protocol::outgoing_text::{messages, verbatim};
+use chat_protocol::printed::printed;
+use chat_protocol::{ClientFrame, Nonce, RoomRef, ServerFrame, Text, account_text};
 use tokio::time::{Instant, timeout, timeout_at};
 
 use super::files::upload;
@@ -10,11 +15,6 @@ use super::script_client::{ScriptClient, SignIn};
 use super::stdin;
 use crate::cli::args::{Send, SendFiles};
 use crate::cli::process::exit_error::{ExitError, failure, print_notice};
-use crate::client::ClientEvent;
-use crate::protocol::accounts::AccountAnswer;
-use crate::protocol::outgoing_text::{messages, verbatim};
-use crate::protocol::printed::printed;
-use crate::protocol::{ClientFrame, Nonce, RoomRef, ServerFrame, Text, account_text};
 
 const PROGRAM: &str = "chat send";
 

@@ -5,16 +5,16 @@ use std::io::Write;
 use std::net::SocketAddr;
 use std::time::Duration;
 
+use chat_client::query;
+use chat_protocol::requests::{ExtensionBody, NATS_REFUSES};
+use chat_protocol::stats::{NodeInfo, Stats};
+use chat_protocol::text::clean;
 use futures_util::future::join_all;
 
 use super::status_wait;
 use crate::cli::args::Status;
 use crate::cli::discovery::{address_prompt, node_choice};
 use crate::cli::process::exit_error::{ExitError, failure, print_output};
-use crate::client::query;
-use crate::protocol::requests::{ExtensionBody, NATS_REFUSES};
-use crate::protocol::stats::{NodeInfo, Stats};
-use crate::protocol::text::clean;
 
 /// Time that each node has to say how far it is. The client port of some may not be reachable from this machine.
 pub(super) const STATE_TIMEOUT: Duration = Duration::from_secs(1);

@@ -4,6 +4,11 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::time::{Duration, Instant};
 
+use chat_client::{ClientEvent, query};
+use chat_protocol::ServerFrame;
+use chat_protocol::requests::{ExtensionBody, NATS_REFUSES, is_waiting_alarm};
+use chat_protocol::stats::{NodeFigures, Stats};
+use chat_protocol::text::clean;
 use tokio::time::sleep;
 
 use super::script_client::{ScriptClient, SignIn};
@@ -11,11 +16,6 @@ use super::status::STATE_TIMEOUT;
 use crate::cli::args::{Person, Status};
 use crate::cli::discovery::{local_nodes, node_choice};
 use crate::cli::process::exit_error::{ExitError, print_notice};
-use crate::client::{ClientEvent, query};
-use crate::protocol::ServerFrame;
-use crate::protocol::requests::{ExtensionBody, NATS_REFUSES, is_waiting_alarm};
-use crate::protocol::stats::{NodeFigures, Stats};
-use crate::protocol::text::clean;
 
 const PROGRAM: &str = "chat status";
 
@@ -188,8 +188,9 @@ fn what_is_missing(stats: &Stats, recent: &EventCounts) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
+    use chat_protocol::stats::{NodeInfo, PeerFigures};
+
     use super::*;
-    use crate::protocol::stats::{NodeInfo, PeerFigures};
 
     #[test]
     fn all_nodes_must_be_up_linked_and_have_everything() {

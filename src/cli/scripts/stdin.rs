@@ -2,10 +2,10 @@
 
 use std::io::Read;
 
+use chat_common::text_file;
 use encoding_rs::{Encoding, UTF_8};
 
 use crate::cli::process::exit_error::{ExitError, failure};
-use crate::text_file;
 
 /// Maximum number of bytes read from standard input. This is enough for 100 messages of the maximum length, 4,000
 /// letters each.

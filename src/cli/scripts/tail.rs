@@ -4,6 +4,12 @@ use std::fs::File;
 use std::os::fd::AsFd;
 use std::time::{Duration, Instant};
 
+use chat_client::ClientEvent;
+use chat_protocol::accounts::AccountAnswer;
+use chat_protocol::limits::HISTORY_MAX;
+use chat_protocol::server::Message;
+use chat_protocol::{ClientFrame, ErrorCode, HistoryRange, RoomRef, ServerFrame};
+use chat_tui::runtime::LocalZone;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 
@@ -13,12 +19,6 @@ use super::tail_dedup::TailDedup;
 use crate::cli::args::Tail;
 use crate::cli::process::exit_error::{ExitError, failure, print_notice, print_output};
 use crate::cli::process::ready_notice::{ReadyNotifier, ServingInfo};
-use crate::client::ClientEvent;
-use crate::protocol::accounts::AccountAnswer;
-use crate::protocol::limits::HISTORY_MAX;
-use crate::protocol::server::Message;
-use crate::protocol::{ClientFrame, ErrorCode, HistoryRange, RoomRef, ServerFrame};
-use crate::tui::runtime::LocalZone;
 
 const PROGRAM: &str = "chat tail";
 

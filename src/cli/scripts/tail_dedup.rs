@@ -3,9 +3,9 @@
 
 use std::collections::{HashSet, VecDeque};
 
-use crate::client::ResumePoint;
-use crate::protocol::server::{Gap, History, Message, MessageUpdate, Room};
-use crate::protocol::{MessageId, VersionVector};
+use chat_client::ResumePoint;
+use chat_protocol::server::{Gap, History, Message, MessageUpdate, Room};
+use chat_protocol::{MessageId, VersionVector};
 
 /// The ids of this many printed messages are remembered. A node sends a message again if its position in the room
 /// changes, and `chat tail` must not print it twice.
@@ -123,8 +123,9 @@ impl RecentIds {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use serde_json::{Value, json};
+
+    use super::*;
 
     fn message(seq: u64) -> Value {
         json!({"room": "ops", "id": format!("aaaa.{seq}"), "from": "alice", "uid": "aaaa", "ts": seq * 10,
@@ -175,7 +176,7 @@ mod tests {
         let at_another_place = |seq: u64| {
             let mut again = live(seq);
             (again.ts.0, again.seq) = (again.ts.0 - 5, seq + 1);
-            again.origin = crate::protocol::Origin::parse("n2-b").unwrap();
+            again.origin = chat_protocol::Origin::parse("n2-b").unwrap();
             again
         };
         assert_eq!(seqs(&roll.take_live(live(6))), [6]);
@@ -194,7 +195,7 @@ mod tests {
         let mut roll = TailDedup::default();
         roll.start_at(room(5, &[], true).since);
         let mut answer = room(7, &[2, 6], false);
-        answer.messages[0].edited = Some(crate::protocol::Ts(70));
+        answer.messages[0].edited = Some(chat_protocol::Ts(70));
         assert_eq!(seqs(&roll.take_rejoin(answer)), [6]);
     }
 }

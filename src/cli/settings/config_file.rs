@@ -7,6 +7,10 @@ use std::any::TypeId;
 use std::borrow::Cow;
 use std::path::{Path, PathBuf};
 
+use chat_common::nearest_word::nearest;
+use chat_common::text_file;
+use chat_protocol::files::ByteSize;
+use chat_tui::input::keymap::{Keymap, Rebinding};
 use clap::{Arg, ArgAction, Command};
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
@@ -15,10 +19,6 @@ use super::config_layers::{ONLY_TYPED, subcommands};
 use super::{option_values, toml_hints};
 use crate::cli::Program;
 use crate::cli::process::exit_error::{ExitError, usage_error};
-use crate::nearest_word::nearest;
-use crate::protocol::files::ByteSize;
-use crate::text_file;
-use crate::tui::input::keymap::{Keymap, Rebinding};
 
 /// Options that cannot be set in the configuration file.
 const EXCLUDED_OPTIONS: [&str; 5] = ["config", "ready-fd", "check-config", "help", "version"];

@@ -5,11 +5,12 @@ use std::io;
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 
+use chat_common::private_file;
+use chat_common::text_file;
+use chat_protocol::cluster_secret::{SECRET_BYTES_MIN, Secret};
+
 use super::dirs;
 use crate::cli::process::exit_error::{ExitError, failure, usage_error};
-use crate::private_file;
-use crate::protocol::cluster_secret::{SECRET_BYTES_MIN, Secret};
-use crate::text_file;
 
 pub const SECRET_VARIABLE: &str = "CHAT_SECRET_KEY";
 

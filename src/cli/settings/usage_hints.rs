@@ -2,11 +2,11 @@
 
 use std::ffi::OsString;
 
+use chat_common::nearest_word::nearest;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 
 use super::config_layers::subcommands;
 use crate::cli::Program;
-use crate::nearest_word::nearest;
 
 /// Option names that users may know from other software, each with the equivalent option of this project.
 const OPTION_SYNONYMS: &[(&[&str], &str)] = &[

@@ -2,13 +2,13 @@
 
 use std::net::Ipv4Addr;
 
+use chat_protocol::accounts::UserRef;
+use chat_protocol::dates::parse_time;
+use chat_protocol::{RoomName, RoomRef, Ts, is_name_char};
 use tracing_subscriber::EnvFilter;
 
 use super::address::QUOTES;
 pub(crate) use super::address::{address, listen_address, node_or_bridge_address, peer_address};
-use crate::protocol::accounts::UserRef;
-use crate::protocol::dates::parse_time;
-use crate::protocol::{RoomName, RoomRef, Ts, is_name_char};
 
 /// Maximum number of characters of a node's name. The name must be short because every event contains it, as the prefix
 /// of the event's log id.

@@ -5,10 +5,11 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
+use chat_client::connection::new_nonce;
+use chat_common::private_file;
+use chat_protocol::bridge::ssh_session::TOKEN_FILE;
+
 use crate::cli::discovery::identity::{read_token, token_user, write_token};
-use crate::client::connection::new_nonce;
-use crate::private_file;
-use crate::protocol::bridge::ssh_session::TOKEN_FILE;
 
 /// Has the id of the token's user, a space, and the name of their subfolder. The client opens its files before a new
 /// user has an id.

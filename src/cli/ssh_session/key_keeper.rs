@@ -5,6 +5,11 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use chat_protocol::bridge::ssh_session::{KeyFingerprint, RememberKey};
+use chat_protocol::limits::SERVER_LINE_BYTES_MAX;
+use chat_protocol::server::Session;
+use chat_protocol::{ErrorCode, Uid};
+use chat_tui::runtime::{KeyEvent, KeyNotice};
 use futures_util::StreamExt;
 use tokio::io::AsyncWriteExt;
 use tokio::net::UnixStream;
@@ -14,11 +19,6 @@ use tokio_util::codec::{FramedRead, LinesCodec};
 
 use super::key_folder::KeyFolder;
 use crate::cli::discovery::identity::decode_payload;
-use crate::protocol::bridge::ssh_session::{KeyFingerprint, RememberKey};
-use crate::protocol::limits::SERVER_LINE_BYTES_MAX;
-use crate::protocol::server::Session;
-use crate::protocol::{ErrorCode, Uid};
-use crate::tui::runtime::{KeyEvent, KeyNotice};
 
 /// How long the bridge may take for a tie. It gives up on its node earlier.
 const TIE_TIMEOUT: Duration = Duration::from_secs(15);

@@ -13,6 +13,10 @@ use std::ffi::OsString;
 use std::path::Path;
 use std::process::ExitCode;
 
+use chat_client::ssh_bridge::{self, SshBridge};
+use chat_protocol::bridge::ssh_session::{PROGRAM_NAME, START_VARIABLE, Start, TOKEN_FILE, Task};
+use chat_protocol::outgoing_text::messages;
+use chat_tui::runtime::Confinement;
 use nix::sys::signal::Signal;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::mpsc;
@@ -25,11 +29,6 @@ use super::process::ready_notice::ReadyNotifier;
 use super::programs::tui_state;
 use super::scripts::script_client::ScriptClient;
 use super::scripts::{send, stdin, tail};
-use crate::client::ssh_bridge::{self, SshBridge};
-use crate::protocol::bridge::ssh_session::{PROGRAM_NAME, START_VARIABLE, Start, TOKEN_FILE, Task};
-use crate::protocol::outgoing_text::messages;
-use crate::tui;
-use crate::tui::runtime::Confinement;
 
 /// The name in front of the messages that a visitor gets.
 const PROGRAM: &str = "chat";
@@ -120,19 +119,19 @@ async fn serve(start: Start) -> Result<(), ExitError> {
 
 async fn run_terminal(start: Start, identity: SavedIdentity) -> Result<(), ExitError> {
     let folder = KeyFolder::open(Path::new(FOLDER), identity.token.clone());
-    let config = tui::Config {
+    let config = chat_tui::Config {
         nodes: vec![ssh_bridge::ADDRESS.to_owned()],
         token: identity.token,
         ..tui_state::load(&folder.client_files(), "client", identity.name, &[])
     };
     let (events, told) = mpsc::channel(KEY_EVENTS_MAX);
     let (tell, notices) = mpsc::channel(KEY_EVENTS_MAX);
-    let options = tui::StartOptions {
+    let options = chat_tui::StartOptions {
         opens_own_rooms: true,
         confinement: Confinement::Ssh { events, notices },
-        ..tui::StartOptions::default()
+        ..chat_tui::StartOptions::default()
     };
     let keeper = KeyKeeper::new(start.key, folder, start.socket, tell);
-    let (result, ()) = tokio::join!(tui::run_with(config, options), keeper.run(told));
+    let (result, ()) = tokio::join!(chat_tui::run_with(config, options), keeper.run(told));
     result.map_err(failure)
 }

@@ -3,9 +3,8 @@
 
 use std::io;
 
+use chat_protocol::bridge::ssh_session::Start;
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
-
-use crate::protocol::bridge::ssh_session::Start;
 
 /// Maximum bytes of each file, such as that of the drafts. Keys cost nothing, and each has its files.
 const FILE_BYTES_MAX: u64 = 1 << 20;
@@ -73,10 +72,10 @@ mod tests {
     use std::net::{TcpListener, TcpStream};
     use std::os::unix::net::{UnixListener, UnixStream};
 
+    use chat_protocol::bridge::ssh_session::Task;
     use landlock::{ABI, Access, AccessFs, CompatLevel, Compatible, Ruleset, RulesetAttr};
 
     use super::*;
-    use crate::protocol::bridge::ssh_session::Task;
 
     fn kernel_has(abi: ABI) -> bool {
         let strict = Ruleset::default().set_compatibility(CompatLevel::HardRequirement);
@@ -101,7 +100,7 @@ mod tests {
         let port = TcpListener::bind("127.0.0.1:0").unwrap();
         let confined = || {
             restrict_access(&start).unwrap();
-            crate::private_file::replace(&path("key/drafts/client"), "text").unwrap();
+            chat_common::private_file::replace(&path("key/drafts/client"), "text").unwrap();
             UnixStream::connect(&start.socket).unwrap();
             [
                 (ABI::V1, fs::read(path("other")).is_err()),

@@ -3,13 +3,14 @@
 
 use std::io;
 
+use chat_protocol::server::Connect;
+use chat_protocol::stats::Stats;
+
 use super::ClientTask;
-use crate::client::bridge_stream::is_bridge;
-use crate::client::known_keys::KnownKeys;
-use crate::client::machine::is_reachable;
-use crate::client::node_stream::Expectations;
-use crate::protocol::server::Connect;
-use crate::protocol::stats::Stats;
+use crate::bridge_stream::is_bridge;
+use crate::known_keys::KnownKeys;
+use crate::machine::is_reachable;
+use crate::node_stream::Expectations;
 
 /// The keys that a client has seen since its start.
 #[derive(Debug, Default)]
@@ -25,7 +26,7 @@ pub(super) struct SeenKeys {
     pub(super) chat: String,
     /// The key of the last node that has opened a session over TLS.
     cluster: Option<String>,
-    /// Holds the known keys in memory if the client has no [`Seek`](crate::client::Seek) to save them in a file.
+    /// Holds the known keys in memory if the client has no [`Seek`](crate::Seek) to save them in a file.
     unsaved: KnownKeys,
     /// The list of nodes that the client saved last, kept so that it does not save an unchanged list again. Each
     /// address has a flag that is true if the node offers no TLS.

@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
-use super::*;
-use crate::client::Found;
+use chat_protocol::{RoomRef, Text, UserName};
 use serde_json::{Value, json};
 use tokio::io::{AsyncBufReadExt, BufReader};
 use tokio::net::TcpListener;
 
-use crate::protocol::{RoomRef, Text, UserName};
+use super::*;
+use crate::Found;
 
 /// Time limit for everything that a test waits for.
 const DEADLINE: Duration = Duration::from_secs(20);

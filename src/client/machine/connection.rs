@@ -4,12 +4,13 @@
 //! that they try is unresponsive too. A client sends a ping after three seconds of silence, waits three seconds for the
 //! response, and then gives the next node three seconds before it tries a third one.
 
+use chat_protocol::accounts::APP_TOKEN_PREFIX;
+use chat_protocol::limits::PROTOCOL_VERSION;
+use chat_protocol::server::{CloseReason, Connect, Disconnect, ErrorFrame};
+use chat_protocol::{Claim, ClientFrame, ErrorCode, Refusal};
+
 use super::{ClientPhase, Machine, RequestPurpose};
-use crate::client::event::{ClientEvent, Effect, Moment};
-use crate::protocol::accounts::APP_TOKEN_PREFIX;
-use crate::protocol::limits::PROTOCOL_VERSION;
-use crate::protocol::server::{CloseReason, Connect, Disconnect, ErrorFrame};
-use crate::protocol::{Claim, ClientFrame, ErrorCode, Refusal};
+use crate::event::{ClientEvent, Effect, Moment};
 
 /// Time limit in milliseconds for opening the socket, and the same limit again for the server's first line.
 pub const DIAL_TIMEOUT_MS: u64 = 3_000;
@@ -197,7 +198,7 @@ impl Machine {
         );
     }
 
-    /// Returns the map key under which [`Options::admin`](crate::client::Options::admin) holds the node's admin token:
+    /// Returns the map key under which [`Options::admin`](crate::Options::admin) holds the node's admin token:
     /// `ADDRESS NAME` or `NAME`. The key `NAME` matches only a node on this machine, because a remote node may have the
     /// same name.
     pub(super) fn admin_token_key(&self, node: &str) -> Option<String> {

@@ -1,5 +1,5 @@
 //! Searches for more nodes if those in the client's settings do not respond. Before each new round through its nodes,
-//! the client asks [`Seek`](crate::client::Seek) for further addresses, and tries these last.
+//! the client asks [`Seek`](crate::Seek) for further addresses, and tries these last.
 //!
 //! A search may also find nodes of other clusters. The client therefore disconnects from a found node that refuses the
 //! user's token.
@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 
 use super::{ClientPhase, Machine};
-use crate::client::event::{Effect, Found};
+use crate::event::{Effect, Found};
 
 #[derive(Debug, Default)]
 pub(super) struct DiscoveryState {
@@ -88,11 +88,11 @@ impl Machine {
 mod tests {
     use std::collections::BTreeMap;
 
+    use chat_protocol::{ServerFrame, UserName};
     use serde_json::json;
 
     use super::*;
-    use crate::client::event::{ClientEvent, Input, Moment, Options};
-    use crate::protocol::{ServerFrame, UserName};
+    use crate::event::{ClientEvent, Input, Moment, Options};
 
     struct DiscoveryHarness {
         machine: Machine,

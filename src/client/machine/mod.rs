@@ -19,25 +19,25 @@ mod tests;
 
 use std::collections::BTreeMap;
 
-use super::event::{ClientEvent, Command, Effect, Input, Moment, Options};
-use super::extensions::{AnyEffect, AnyInput};
-use crate::protocol::accounts::TicketCode;
-use crate::protocol::error::ErrorCode;
-use crate::protocol::password::Password;
-use crate::protocol::requests::{AnyRequest, Rate, Relay, RoomUse};
-use crate::protocol::server::ErrorFrame;
-use crate::protocol::{ClientFrame, Nonce, Re, Refusal, RoomRef, Uid, UserName};
-use discovery::DiscoveryState;
-use node_addresses::NodeAddresses;
-use outbox::WriteOutbox;
-use rooms::{RoomRequestKind, Rooms};
-
+use chat_protocol::accounts::TicketCode;
+use chat_protocol::error::ErrorCode;
+use chat_protocol::password::Password;
+use chat_protocol::requests::{AnyRequest, Rate, Relay, RoomUse};
+use chat_protocol::server::ErrorFrame;
+use chat_protocol::{ClientFrame, Nonce, Re, Refusal, RoomRef, Uid, UserName};
 pub use connection::{
     ANSWER_TIMEOUT_MS, DIAL_TIMEOUT_MS, LASTING_MS, OPEN_TIMEOUT_MS, PROBE_TIMEOUT_MS, SILENCE_MS,
     WAKE_PROBE_TIMEOUT_MS, WAKE_STEP_MS,
 };
+use discovery::DiscoveryState;
+use node_addresses::NodeAddresses;
 pub use node_addresses::{NODES_MAX, RETRY_DELAY_MAX, RETRY_DELAY_MIN, is_reachable};
 pub use outbox::PENDING_MAX;
+use outbox::WriteOutbox;
+use rooms::{RoomRequestKind, Rooms};
+
+use super::event::{ClientEvent, Command, Effect, Input, Moment, Options};
+use super::extensions::{AnyEffect, AnyInput};
 
 /// The whole state of a client.
 #[derive(Debug)]

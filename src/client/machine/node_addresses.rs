@@ -3,8 +3,9 @@
 use std::net::SocketAddr;
 use std::time::Duration;
 
-use crate::client::bridge_stream::is_bridge;
-use crate::dial::is_loopback;
+use chat_common::dial::is_loopback;
+
+use crate::bridge_stream::is_bridge;
 
 /// Shortest pause after a round in which all nodes have failed.
 pub const RETRY_DELAY_MIN: Duration = Duration::from_millis(100);

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use crate::protocol::{ClientFrame, Nonce, RoomRef, Ts, Uid, UserName};
+use chat_protocol::{ClientFrame, Nonce, RoomRef, Ts, Uid, UserName};
 
 /// Maximum number of queued writes. A person does not reach this limit even during a long outage, but a script may.
 pub const PENDING_MAX: usize = 1000;

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::protocol::RoomRef;
+use chat_protocol::RoomRef;
 
 #[derive(Debug, Default)]
 pub(super) struct PendingLeaves {

@@ -2,13 +2,14 @@
 
 use std::collections::BTreeMap;
 
+use chat_protocol::limits::HISTORY_MAX;
+use chat_protocol::limits::SINCE_ORIGINS_MAX;
+use chat_protocol::server::ServerFrame;
+use chat_protocol::{ClientFrame, HistoryRange, Origin, RoomRef, Seq, Ts, Uid, VersionVector};
+
 use super::outbox::REFUSALS_MAX;
 use super::pending_leaves::PendingLeaves;
-use crate::client::resume_point::ResumePoint;
-use crate::protocol::limits::HISTORY_MAX;
-use crate::protocol::limits::SINCE_ORIGINS_MAX;
-use crate::protocol::server::ServerFrame;
-use crate::protocol::{ClientFrame, HistoryRange, Origin, RoomRef, Seq, Ts, Uid, VersionVector};
+use crate::resume_point::ResumePoint;
 
 /// Milliseconds before the client repeats a request about a room that the node could not handle yet, if the node does
 /// not say how long to wait.

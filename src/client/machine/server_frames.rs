@@ -1,15 +1,16 @@
 //! Handles the frames from the server: responses to requests, and new events.
 
+use chat_protocol::accounts::AccountAnswer;
+use chat_protocol::error::ErrorCode;
+use chat_protocol::requests::ExtensionFrame;
+use chat_protocol::server::{Done, ErrorFrame, Place, Sent, ServerFrame, Session, TopicChanged};
+use chat_protocol::{ClientFrame, Nonce, Re, Refusal, RoomRef, ServerFrameExt, Uid, UserName};
+
 use super::outbox::RETRY_WRITE_MS;
 use super::rooms::{PartnerStatus, RETRY_JOIN_MS, RoomRequestKind};
 use super::{ClientPhase, Machine, RequestPurpose};
-use crate::client::event::{ClientEvent, room_of};
-use crate::client::extensions::AnyEffect;
-use crate::protocol::accounts::AccountAnswer;
-use crate::protocol::error::ErrorCode;
-use crate::protocol::requests::ExtensionFrame;
-use crate::protocol::server::{Done, ErrorFrame, Place, Sent, ServerFrame, Session, TopicChanged};
-use crate::protocol::{ClientFrame, Nonce, Re, Refusal, RoomRef, Uid, UserName};
+use crate::event::{ClientEvent, room_of};
+use crate::extensions::AnyEffect;
 
 /// If a name is taken, the node suggests another one, but somebody may take that too before the client joins. After
 /// this number of suggestions in a row, the client asks the user.

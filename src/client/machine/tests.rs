@@ -1,10 +1,10 @@
 //! Tests the client's state machine: each test passes inputs and checks the effects.
 
+use chat_protocol::{ServerFrame, Ts, UserName};
 use serde_json::{Value, json};
 
 use super::*;
-use crate::client::event::{Effect, Input, Moment};
-use crate::protocol::{ServerFrame, Ts, UserName};
+use crate::event::{Effect, Input, Moment};
 
 mod closed_rooms;
 mod conversations;
@@ -109,7 +109,7 @@ impl ClientHarness {
 
     fn send(&mut self, text: &str, nonce: &str) {
         let line = json!({"type": "send", "room": "lobby", "text": text, "nonce": nonce});
-        let request = crate::protocol::decode::decode(&line.to_string()).unwrap();
+        let request = chat_protocol::decode::decode(&line.to_string()).unwrap();
         self.apply(Input::Command(Command::Write(request.frame)));
     }
 
@@ -372,7 +372,7 @@ fn after_a_reconnect_edits_reactions_and_deletions_are_resent_in_order() {
         json!({"type": "delete", "room": "lobby", "id": "aaaa.n", "nonce": "three"}),
     ];
     for line in &writes {
-        let request = crate::protocol::decode::decode(&line.to_string()).unwrap();
+        let request = chat_protocol::decode::decode(&line.to_string()).unwrap();
         harness.apply(Input::Command(Command::Write(request.frame)));
     }
     // The connection breaks after the client has sent the first write and before the response. So the client must send

@@ -4,12 +4,12 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use chat_protocol::ServerFrame;
+use chat_protocol::bridge::ToNode;
+use chat_protocol::stats::Stats;
 use tokio::sync::watch;
 
 use super::core::Core;
-use crate::protocol::ServerFrame;
-use crate::protocol::bridge::ToNode;
-use crate::protocol::stats::Stats;
 
 /// How long a response is reused for later callers.
 const CACHE_TTL: Duration = Duration::from_secs(1);
@@ -63,9 +63,10 @@ impl Core {
 
 #[cfg(test)]
 mod tests {
+    use chat_protocol::Ts;
+
     use super::*;
-    use crate::gateway::switchboard::LinkTerms;
-    use crate::protocol::Ts;
+    use crate::switchboard::LinkTerms;
 
     #[test]
     fn the_bridge_requests_statistics_once_a_second_however_many_browsers_ask() {

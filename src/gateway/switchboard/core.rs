@@ -10,6 +10,14 @@ use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use chat_protocol::bridge::{Handle, LINK_SESSIONS_MAX, SessionId, ToNode};
+use chat_protocol::decode::before_user_join;
+use chat_protocol::requests::{AnyRequest, Rate, Relay};
+use chat_protocol::server::{CloseReason, ErrorFrame, Pong};
+use chat_protocol::{
+    ClientFrame, ErrorCode, Refusal, RoomName, ServerFrame, Ts, Uid, VersionVector,
+};
+
 use super::RequestError;
 use super::cluster_stats::StatsRequests;
 use super::frame_edit::{self, add_field};
@@ -17,14 +25,7 @@ use super::node_lines::is_private;
 use super::open_asks::OpenAsks;
 use super::outbox::{BrowserOutbox, Frame, encode_frame};
 use super::session::{DirectReplay, ForwardedRequest, RelayedSession, ReplyTarget};
-use crate::gateway::browser_name::BrowserName;
-use crate::protocol::bridge::{Handle, LINK_SESSIONS_MAX, SessionId, ToNode};
-use crate::protocol::decode::before_user_join;
-use crate::protocol::requests::{AnyRequest, Rate, Relay};
-use crate::protocol::server::{CloseReason, ErrorFrame, Pong};
-use crate::protocol::{
-    ClientFrame, ErrorCode, Refusal, RoomName, ServerFrame, Ts, Uid, VersionVector,
-};
+use crate::browser_name::BrowserName;
 
 /// How long a request waits for a node before the web bridge answers `unavailable`. Failing over to another node takes
 /// less than a second, and the restart of a crashed node a little more.

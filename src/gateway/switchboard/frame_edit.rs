@@ -127,9 +127,10 @@ fn deserialize_present<'de, D: Deserializer<'de>>(
 
 #[cfg(test)]
 mod tests {
+    use chat_protocol::decode::decode;
+    use chat_protocol::{ClientFrame, Re};
+
     use super::*;
-    use crate::protocol::decode::decode;
-    use crate::protocol::{ClientFrame, Re};
 
     fn marked(frame: &str) -> (String, Option<String>) {
         let marked = tag_request(frame, 7, Some("N")).unwrap();

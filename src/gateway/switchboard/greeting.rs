@@ -2,14 +2,14 @@
 
 use std::time::Duration;
 
+use chat_protocol::ServerFrame;
+use chat_protocol::accounts::Access;
+use chat_protocol::limits::{Limits, PROTOCOL_VERSION};
+use chat_protocol::server::Connect;
 use tokio::time::timeout;
 
 use super::outbox::{Frame, encode_frame};
 use super::{LinkState, Switchboard, now};
-use crate::protocol::ServerFrame;
-use crate::protocol::accounts::Access;
-use crate::protocol::limits::{Limits, PROTOCOL_VERSION};
-use crate::protocol::server::Connect;
 
 /// How long a new client waits for a link to a node. Moving to another node takes less.
 const LINK_TIMEOUT: Duration = Duration::from_secs(1);

@@ -19,24 +19,23 @@ use std::net::IpAddr;
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
+use chat_common::lock::lock;
+use chat_protocol::bridge::SessionId;
+use chat_protocol::bridge::asks::Ask;
+use chat_protocol::server::CloseReason;
+use chat_protocol::stats::Stats;
+use chat_protocol::{Refusal, Ts};
 use tokio::sync::{Notify, oneshot, watch};
 use tokio::time::timeout;
 use ulid::Ulid;
 
 use self::core::Core;
-use self::outbox::{BrowserOutbox, Frame};
-use self::session::ReplyTarget;
-use crate::gateway::browser_name::BrowserName;
-use crate::lock::lock;
-use crate::protocol::bridge::SessionId;
-use crate::protocol::bridge::asks::Ask;
-use crate::protocol::server::CloseReason;
-use crate::protocol::stats::Stats;
-use crate::protocol::{Refusal, Ts};
-
 use self::core::unavailable;
 pub use self::core::{LinkTerms, unavailable_frame};
 pub use self::frame_edit::{add_field, without_token};
+use self::outbox::{BrowserOutbox, Frame};
+use self::session::ReplyTarget;
+use crate::browser_name::BrowserName;
 
 /// How long a request for stats may take. The linked node waits up to a second for the other nodes.
 const STATS_TIMEOUT: Duration = Duration::from_secs(3);

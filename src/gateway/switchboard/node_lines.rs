@@ -4,6 +4,13 @@
 use std::collections::{HashMap, HashSet};
 use std::time::Instant;
 
+use chat_protocol::accounts::AccountAnswer;
+use chat_protocol::bridge::asks::AskLine;
+use chat_protocol::bridge::{EventPosition, Handle, SessionId, ToBridge};
+use chat_protocol::names::PRIVATE_PREFIX;
+use chat_protocol::requests::Relay;
+use chat_protocol::server::{self, CloseReason, Renamed};
+use chat_protocol::{RoomName, RoomNameExt, ServerFrame, VersionVector};
 use serde::Deserialize;
 
 use super::core::{BridgeRoom, Core, LinkedRoom, deliver_answer};
@@ -13,13 +20,6 @@ use super::room_events::EventRun;
 use super::session::{
     BrowserUser, DirectReplay, ForwardedRequest, RelayedSession, StatsSubscription,
 };
-use crate::protocol::accounts::AccountAnswer;
-use crate::protocol::bridge::asks::AskLine;
-use crate::protocol::bridge::{EventPosition, Handle, SessionId, ToBridge};
-use crate::protocol::names::PRIVATE_PREFIX;
-use crate::protocol::requests::Relay;
-use crate::protocol::server::{self, CloseReason, Renamed};
-use crate::protocol::{RoomName, ServerFrame, VersionVector};
 
 /// The error for a line from the node that the web bridge does not understand.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

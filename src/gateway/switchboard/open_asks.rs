@@ -3,10 +3,9 @@
 
 use std::collections::BTreeMap;
 
+use chat_protocol::Refusal;
+use chat_protocol::bridge::asks::{Ask, AskLine, OPEN_ASKS_MAX, encode_refusal, too_many_asks};
 use tokio::sync::oneshot;
-
-use crate::protocol::Refusal;
-use crate::protocol::bridge::asks::{Ask, AskLine, OPEN_ASKS_MAX, encode_refusal, too_many_asks};
 
 #[derive(Debug, Default)]
 pub struct OpenAsks {

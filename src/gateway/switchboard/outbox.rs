@@ -11,13 +11,12 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Mutex, MutexGuard};
 
+use chat_common::lock::lock;
+use chat_protocol::bridge::EventPosition;
+use chat_protocol::line::names_room;
+use chat_protocol::server::{CloseReason, Disconnect, Gap};
+use chat_protocol::{ServerFrame, VersionVector};
 use tokio::sync::Notify;
-
-use crate::lock::lock;
-use crate::protocol::bridge::EventPosition;
-use crate::protocol::line::names_room;
-use crate::protocol::server::{CloseReason, Disconnect, Gap};
-use crate::protocol::{ServerFrame, VersionVector};
 
 /// An encoded frame. All browsers that get it share one allocation.
 pub type Frame = Arc<str>;
@@ -368,8 +367,9 @@ pub fn encode_frame(frame: &ServerFrame) -> Frame {
 
 #[cfg(test)]
 mod tests {
+    use chat_protocol::Origin;
+
     use super::*;
-    use crate::protocol::Origin;
 
     fn held(seq: u64) -> VersionVector {
         [(Origin::parse("n1-a").unwrap(), seq)]

@@ -1,11 +1,12 @@
 //! Delivers a room's lines to its sessions. Events that the node has sent together reach each outbox together, so that
 //! its connection wakes once and sends them in one write.
 
+use chat_protocol::bridge::{EventPosition, Handle, SessionId, ToBridge};
+use chat_protocol::{RoomNameExt, VersionVector};
+
 use super::core::{BridgeRoom, Core, LinkedRoom};
 use super::node_lines::is_private;
 use super::outbox::{BrowserOutbox, Frame, RoomEvent};
-use crate::protocol::VersionVector;
-use crate::protocol::bridge::{EventPosition, Handle, SessionId, ToBridge};
 
 /// Events of one room that follow each other on the link, and that the same sessions must not get.
 pub(super) struct EventRun {

@@ -6,12 +6,12 @@ use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Instant;
 
+use chat_protocol::requests::Relay;
+use chat_protocol::{RoomName, Uid, VersionVector};
 use tokio::sync::oneshot;
 
 use super::outbox::{BrowserOutbox, Frame};
-use crate::gateway::browser_name::BrowserName;
-use crate::protocol::requests::Relay;
-use crate::protocol::{RoomName, Uid, VersionVector};
+use crate::browser_name::BrowserName;
 
 /// Maximum number of unanswered requests of one session. At this number, the web bridge reads nothing more from the
 /// WebSocket until a request is answered.

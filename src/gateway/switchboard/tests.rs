@@ -4,12 +4,13 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use chat_protocol::Ts;
+use chat_protocol::bridge::SessionId;
+
 use super::RequestError;
 use super::core::{Core, LinkTerms, REQUEST_TIMEOUT};
 use super::outbox::{BrowserOutbox, FRAMES_MAX};
 use super::session::{IN_FLIGHT_MAX, ReplyTarget};
-use crate::protocol::Ts;
-use crate::protocol::bridge::SessionId;
 
 /// A web bridge without sockets, with a clock that the test moves.
 struct TestBridge {

@@ -1,17 +1,18 @@
 //! Joining and leaving channels, and their topics.
 
+use chat_protocol::limits::SESSION_ROOMS_MAX;
+use chat_protocol::requests::ExtensionRequest;
+use chat_protocol::server::{self, TopicChanged};
+use chat_protocol::{ClientFrame, ErrorCode, Refusal, RoomRef, ServerFrame};
+
 use super::playback::Unread;
 use super::replies::numeric::*;
 use super::requests::unexpected_answer;
 use super::{OwnChange, Translator};
-use crate::irc::capabilities::Capability;
-use crate::irc::formatting::to_markdown;
-use crate::irc::line::{Command, Line};
-use crate::irc::names::{channel_of, target_of};
-use crate::protocol::limits::SESSION_ROOMS_MAX;
-use crate::protocol::requests::ExtensionRequest;
-use crate::protocol::server::{self, TopicChanged};
-use crate::protocol::{ClientFrame, ErrorCode, Refusal, RoomRef, ServerFrame};
+use crate::capabilities::Capability;
+use crate::formatting::to_markdown;
+use crate::line::{Command, Line};
+use crate::names::{channel_of, target_of};
 
 /// Why the client joins a room.
 #[derive(Clone, Copy)]

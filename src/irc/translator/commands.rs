@@ -1,11 +1,12 @@
 //! The table of all commands, from which `HELP` is made too.
 
+use chat_protocol::ClientFrame;
+
 use super::Translator as T;
 use super::replies::numeric::*;
-use crate::irc::capabilities::Capability;
-use crate::irc::line::{Command, Fault, RECEIVED_BYTES_MAX, TAGS_BYTES_MAX};
-use crate::irc::names::SERVICE;
-use crate::protocol::ClientFrame;
+use crate::capabilities::Capability;
+use crate::line::{Command, Fault, RECEIVED_BYTES_MAX, TAGS_BYTES_MAX};
+use crate::names::SERVICE;
 
 /// Maximum bytes of a label, as IRCv3 defines it.
 const LABEL_BYTES_MAX: usize = 64;

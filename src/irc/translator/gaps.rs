@@ -2,12 +2,13 @@
 
 use std::sync::Arc;
 
+use chat_protocol::limits::HISTORY_MAX;
+use chat_protocol::server::{Gap, History, RoomInfo};
+use chat_protocol::{ClientFrame, HistoryRange, ServerFrame};
+
 use super::Translator;
 use super::live::Age;
-use crate::irc::room::KnownMessage;
-use crate::protocol::limits::HISTORY_MAX;
-use crate::protocol::server::{Gap, History, RoomInfo};
-use crate::protocol::{ClientFrame, HistoryRange, ServerFrame};
+use crate::room::KnownMessage;
 
 /// How often, a second apart, a node is asked for skipped events that it lacks. It may have just taken over from the node
 /// that sent them.

@@ -1,16 +1,17 @@
 //! `CHATHISTORY`. IRC's times have milliseconds, so a page never ends within one: the next page would skip the rest.
 
+use chat_protocol::limits::HISTORY_MAX;
+use chat_protocol::server::{Message, RoomInfo};
+use chat_protocol::{
+    ClientFrame, ErrorCode, HistoryRange, MessageId, Refusal, RoomRef, ServerFrame, Ts,
+};
+
 use super::Translator;
 use super::live::Age;
-use crate::irc::capabilities::Capability;
-use crate::irc::line::Command;
-use crate::irc::names::{
+use crate::capabilities::Capability;
+use crate::line::Command;
+use crate::names::{
     format_time, millisecond_end, millisecond_start, parse_id, parse_timestamp, target_of,
-};
-use crate::protocol::limits::HISTORY_MAX;
-use crate::protocol::server::{Message, RoomInfo};
-use crate::protocol::{
-    ClientFrame, ErrorCode, HistoryRange, MessageId, Refusal, RoomRef, ServerFrame, Ts,
 };
 
 /// Maximum pages that one walk reads. It needs more than two only among deleted messages.

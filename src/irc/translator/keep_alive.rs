@@ -2,10 +2,11 @@
 
 use std::time::{Duration, Instant};
 
+use chat_protocol::ClientFrame;
+
 use super::Translator;
-use crate::irc::line::{Command, Line};
-use crate::irc::receipts::{ClientKey, Receipt};
-use crate::protocol::ClientFrame;
+use crate::line::{Command, Line};
+use crate::receipts::{ClientKey, Receipt};
 
 const REGISTRATION_TIMEOUT: Duration = Duration::from_secs(30);
 

@@ -2,16 +2,17 @@
 
 use std::sync::Arc;
 
+use chat_protocol::accounts::AccountAnswer;
+use chat_protocol::requests::{AnyFrame, ExtensionBody};
+use chat_protocol::server::{CloseReason, Disconnect, Message};
+use chat_protocol::{MessageId, ServerFrame, Uid, account_text};
+
 use super::replies::numeric::YOUREBANNEDCREEP;
 use super::{OwnChange, Translator};
-use crate::irc::frame_cache::ParsedFrame;
-use crate::irc::names::{clock_time, target_of};
-use crate::irc::render::Post;
-use crate::irc::room::KnownMessage;
-use crate::protocol::accounts::AccountAnswer;
-use crate::protocol::requests::{AnyFrame, ExtensionBody};
-use crate::protocol::server::{CloseReason, Disconnect, Message};
-use crate::protocol::{MessageId, ServerFrame, Uid, account_text};
+use crate::frame_cache::ParsedFrame;
+use crate::names::{clock_time, target_of};
+use crate::render::Post;
+use crate::room::KnownMessage;
 
 /// Whether a message is shown when it is written, or later. A client without `server-time` gets the time of an old one
 /// in its text.

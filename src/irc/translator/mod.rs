@@ -33,6 +33,9 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::Instant;
 
+use chat_protocol::fact::Rank;
+use chat_protocol::{MessageId, RoomRef, Ts, Uid};
+
 use self::keep_alive::KeepAlive;
 use self::multiline::Draft;
 use self::pipelining::Pace;
@@ -48,8 +51,6 @@ use super::receipts::{ClientKey, Receipts};
 use super::render::Style;
 use super::room::Room;
 use super::roster::People;
-use crate::protocol::fact::Rank;
-use crate::protocol::{MessageId, RoomRef, Ts, Uid};
 
 /// Maximum jobs that wait. A session has 200 rooms at most, and each may need one.
 const JOBS_MAX: usize = 512;

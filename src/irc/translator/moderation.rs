@@ -1,14 +1,15 @@
 //! Operators, and what they do in a private room: `INVITE`, `KICK` and `MODE +o`.
 
+use chat_protocol::accounts::{AccountRequest, UserRef};
+use chat_protocol::fact::Rank;
+use chat_protocol::server::MemberInfo;
+use chat_protocol::{ClientFrame, ErrorCode, RoomRef, Uid};
+
 use super::Translator;
 use super::channels::Joining;
 use super::replies::numeric::*;
-use crate::irc::line::{Command, Line};
-use crate::irc::names::{HOST, is_channel, target_of};
-use crate::protocol::accounts::{AccountRequest, UserRef};
-use crate::protocol::fact::Rank;
-use crate::protocol::server::MemberInfo;
-use crate::protocol::{ClientFrame, ErrorCode, RoomRef, Uid};
+use crate::line::{Command, Line};
+use crate::names::{HOST, is_channel, target_of};
 
 /// What becomes of somebody in a private room.
 #[derive(Clone, Copy, PartialEq)]

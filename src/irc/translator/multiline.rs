@@ -1,11 +1,12 @@
 //! Collects a `draft/multiline` batch from the client into one message.
 
+use chat_protocol::limits::TEXT_CHARS_MAX;
+
 use super::Translator;
 use super::sending::{Outgoing, reply_tag};
-use crate::irc::capabilities::MULTILINE_LINES_MAX;
-use crate::irc::line::Command;
-use crate::irc::render::{CONCAT_TAG, MULTILINE_BATCH};
-use crate::protocol::limits::TEXT_CHARS_MAX;
+use crate::capabilities::MULTILINE_LINES_MAX;
+use crate::line::Command;
+use crate::render::{CONCAT_TAG, MULTILINE_BATCH};
 
 /// The batch that the client has begun.
 pub(super) struct Draft {

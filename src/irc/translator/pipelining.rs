@@ -6,11 +6,12 @@
 
 use std::time::{Duration, Instant};
 
+use chat_protocol::requests::{AnyRequest, Rate};
+use chat_protocol::{ClientFrame, Text};
+
 use super::Translator;
 use super::sending::{Outgoing, is_nickserv};
-use crate::irc::line::Command;
-use crate::protocol::requests::{AnyRequest, Rate};
-use crate::protocol::{ClientFrame, Text};
+use crate::line::Command;
 
 /// Maximum messages that wait for their acknowledgements; half of what the switchboard takes from a session.
 const IN_FLIGHT_MAX: usize = 32;

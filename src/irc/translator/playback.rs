@@ -1,18 +1,19 @@
 //! Joins the rooms that the user belongs to, and gives the client the messages that are unread.
 
+use chat_protocol::limits::HISTORY_MAX;
+use chat_protocol::requests::{Membership, RoomUnread};
+use chat_protocol::server::{Message, RoomInfo};
+use chat_protocol::{
+    ClientFrame, FIRST_ROOM, HistoryRange, OriginExt, RoomRef, ServerFrame, Ts, VersionVector,
+};
+
 use super::Translator;
 use super::channels::Joining;
 use super::live::Age;
 use super::requests::unread_request;
-use crate::irc::names::target_of;
-use crate::irc::render::Post;
-use crate::irc::room::KnownMessage;
-use crate::protocol::limits::HISTORY_MAX;
-use crate::protocol::requests::{Membership, RoomUnread};
-use crate::protocol::server::{Message, RoomInfo};
-use crate::protocol::{
-    ClientFrame, FIRST_ROOM, HistoryRange, RoomRef, ServerFrame, Ts, VersionVector,
-};
+use crate::names::target_of;
+use crate::render::Post;
+use crate::room::KnownMessage;
 
 /// The messages that are fetched of a room without unread ones, in case some arrive while the client joins.
 const NEWEST_MESSAGES: usize = 20;

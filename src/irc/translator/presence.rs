@@ -3,14 +3,15 @@
 use std::collections::HashSet;
 use std::time::{Duration, Instant};
 
+use chat_protocol::accounts::AccountRequest;
+use chat_protocol::server::{MemberInfo, UserInfo, UserListUpdate};
+use chat_protocol::{ClientFrame, RoomRef, Uid, UserName};
+
 use super::replies::numeric::*;
 use super::{OwnChange, Translator};
-use crate::irc::capabilities::Capability;
-use crate::irc::line::{Command, Line};
-use crate::irc::names::mask;
-use crate::protocol::accounts::AccountRequest;
-use crate::protocol::server::{MemberInfo, UserInfo, UserListUpdate};
-use crate::protocol::{ClientFrame, RoomRef, Uid, UserName};
+use crate::capabilities::Capability;
+use crate::line::{Command, Line};
+use crate::names::mask;
 
 /// The text of everybody who is away. Nodes keep no other.
 pub(super) const AWAY_TEXT: &str = "away";
@@ -225,7 +226,7 @@ impl Translator {
         match self.rooms[at].roster.by_name(name) {
             Some(person) => mask(name, &person.uid),
             None if name == self.nick() => self.own_mask(),
-            None => format!("{name}!*@{}", crate::irc::names::HOST),
+            None => format!("{name}!*@{}", crate::names::HOST),
         }
     }
 }

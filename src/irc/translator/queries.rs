@@ -1,13 +1,14 @@
 //! Questions about people and rooms: `NAMES`, `WHO`, `WHOIS`, `ISON`, `USERHOST` and `LIST`.
 
+use chat_protocol::server::{RoomInfo, UserInfo};
+use chat_protocol::{ClientFrame, RoomRef, ServerFrame, Ts};
+
 use super::Translator;
 use super::presence::AWAY_TEXT;
 use super::replies::numeric::*;
-use crate::irc::capabilities::Capability;
-use crate::irc::line::Command;
-use crate::irc::names::{HOST, is_channel, mask, matches_pattern, room_of, target_of};
-use crate::protocol::server::{RoomInfo, UserInfo};
-use crate::protocol::{ClientFrame, RoomRef, ServerFrame, Ts};
+use crate::capabilities::Capability;
+use crate::line::Command;
+use crate::names::{HOST, is_channel, mask, matches_pattern, room_of, target_of};
 
 /// Maximum nicks in `ISON` or `USERHOST`, as many as a line of IRC can have. Each may cost a request.
 const NICKS_MAX: usize = 250;

@@ -1,14 +1,15 @@
 //! `MARKREAD`. IRC's marker is a time, and the chat's is a version vector, so each direction looks at messages.
 
+use chat_protocol::limits::HISTORY_MAX;
+use chat_protocol::server::Sent;
+use chat_protocol::{ClientFrame, HistoryRange, RoomRef, Ts, VersionVector};
+
 use super::Translator;
-use crate::irc::capabilities::Capability;
-use crate::irc::line::Command;
-use crate::irc::names::{
+use crate::capabilities::Capability;
+use crate::line::Command;
+use crate::names::{
     format_time, millisecond_end, millisecond_start, parse_timestamp, room_of, target_of,
 };
-use crate::protocol::limits::HISTORY_MAX;
-use crate::protocol::server::Sent;
-use crate::protocol::{ClientFrame, HistoryRange, RoomRef, Ts, VersionVector};
 
 /// Maximum markers that a connection remembers. It asks the node about the others.
 const MARKERS_MAX: usize = 400;

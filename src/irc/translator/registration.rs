@@ -3,18 +3,19 @@
 use std::net::IpAddr;
 use std::sync::Arc;
 
+use chat_protocol::RoomRef;
+use chat_protocol::limits::{
+    HISTORY_MAX, NAME_CHARS_MAX, ROOM_CHARS_MAX, SESSION_ROOMS_MAX, TOPIC_CHARS_MAX,
+};
+
 use super::Translator;
 use super::replies::numeric::*;
 use super::sending::MESSAGE_TARGETS_MAX;
-use crate::irc::capabilities::{Capability, offered};
-use crate::irc::frame_cache::ParsedFrame;
-use crate::irc::line::Command;
-use crate::irc::names::{SERVICE, format_time};
-use crate::irc::receipts::ClientKey;
-use crate::protocol::RoomRef;
-use crate::protocol::limits::{
-    HISTORY_MAX, NAME_CHARS_MAX, ROOM_CHARS_MAX, SESSION_ROOMS_MAX, TOPIC_CHARS_MAX,
-};
+use crate::capabilities::{Capability, offered};
+use crate::frame_cache::ParsedFrame;
+use crate::line::Command;
+use crate::names::{SERVICE, format_time};
+use crate::receipts::ClientKey;
 
 const VERSION: &str = concat!("chat-", env!("CARGO_PKG_VERSION"));
 

@@ -1,9 +1,10 @@
 //! The lines that the server itself sends: numerics, notices, failures, and the last line.
 
+use chat_protocol::Ts;
+
 use super::Translator;
-use crate::irc::line::{Line, split_text};
-use crate::irc::names::clock_time;
-use crate::protocol::Ts;
+use crate::line::{Line, split_text};
+use crate::names::clock_time;
 
 /// The numerics, by their names in the RFCs and on modern.ircdocs.horse.
 pub(super) mod numeric {

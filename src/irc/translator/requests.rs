@@ -4,13 +4,14 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::Translator;
-use crate::irc::frame_cache::ParsedFrame;
-use crate::protocol::requests::{
+use chat_protocol::requests::{
     AnyFrame, AnyRequest, ExtensionBody, ExtensionRequest, Rate, Relay, RoomUnread,
 };
-use crate::protocol::server::{ErrorFrame, History};
-use crate::protocol::{ClientFrame, ErrorCode, HistoryRange, Re, Refusal, RoomRef, ServerFrame};
+use chat_protocol::server::{ErrorFrame, History};
+use chat_protocol::{ClientFrame, ErrorCode, HistoryRange, Re, Refusal, RoomRef, ServerFrame};
+
+use super::Translator;
+use crate::frame_cache::ParsedFrame;
 
 /// How long a request is repeated before the client gets the refusal.
 const PATIENCE: Duration = Duration::from_secs(60);

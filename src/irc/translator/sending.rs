@@ -3,22 +3,23 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use chat_protocol::server::{Message, Sent};
+use chat_protocol::text::act;
+use chat_protocol::{
+    ClientFrame, ErrorCode, MessageId, Nonce, Refusal, RoomRef, ServerFrame, Text, Ts, UserName,
+};
+
 use super::presence::AWAY_TEXT;
 use super::replies::numeric::*;
 use super::requests::unexpected_answer;
 use super::updates::{Reaction, typing_line};
 use super::{OwnChange, Translator};
-use crate::irc::capabilities::Capability;
-use crate::irc::formatting::to_markdown;
-use crate::irc::line::{Command, Line, split_text};
-use crate::irc::names::{SERVICE, is_channel, parse_id, target_of};
-use crate::irc::render::{Kind, Post};
-use crate::irc::room::KnownMessage;
-use crate::protocol::server::{Message, Sent};
-use crate::protocol::text::act;
-use crate::protocol::{
-    ClientFrame, ErrorCode, MessageId, Nonce, Refusal, RoomRef, ServerFrame, Text, Ts, UserName,
-};
+use crate::capabilities::Capability;
+use crate::formatting::to_markdown;
+use crate::line::{Command, Line, split_text};
+use crate::names::{SERVICE, is_channel, parse_id, target_of};
+use crate::render::{Kind, Post};
+use crate::room::KnownMessage;
 
 /// Maximum targets of one message.
 pub(super) const MESSAGE_TARGETS_MAX: usize = 4;

@@ -1,16 +1,17 @@
 //! `*chat`, the nick of the gateway itself. It takes the requests for which IRC has no command.
 
+use chat_protocol::accounts::{AccountRequest, UserRef};
+use chat_protocol::server::{Results, UserListUpdate};
+use chat_protocol::{ClientFrame, ErrorCode, Refusal, RoomRef, ServerFrame, account_text};
+
 use super::Translator;
 use super::channels::Joining;
 use super::presence::readers_text;
 use super::replies::wrapped;
-use crate::irc::capabilities::Capability;
-use crate::irc::line::Line;
-use crate::irc::names::{HOST, SERVICE, channel_of, clock_time, is_channel, target_of};
-use crate::irc::render::{Kind, readable};
-use crate::protocol::accounts::{AccountRequest, UserRef};
-use crate::protocol::server::{Results, UserListUpdate};
-use crate::protocol::{ClientFrame, ErrorCode, Refusal, RoomRef, ServerFrame, account_text};
+use crate::capabilities::Capability;
+use crate::line::Line;
+use crate::names::{HOST, SERVICE, channel_of, clock_time, is_channel, target_of};
+use crate::render::{Kind, readable};
 
 /// The number of messages that a search shows.
 const SEARCH_RESULTS: usize = 10;

@@ -2,17 +2,17 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use chat_gateway::switchboard::add_field;
+use chat_protocol::accounts::{APP_TOKEN_PREFIX, TicketCode};
+use chat_protocol::password::PASSWORD_CHARS_MIN;
+use chat_protocol::requests::AnyRequest;
+use chat_protocol::server::Session;
+use chat_protocol::{Claim, ClientFrame, ErrorCode, Refusal, ServerFrame, UserName};
 
 use super::replies::numeric::*;
 use super::requests::unexpected_answer;
 use super::{Me, Translator};
-use crate::gateway::switchboard::add_field;
-use crate::irc::line::{Command, Line};
-use crate::protocol::accounts::{APP_TOKEN_PREFIX, TicketCode};
-use crate::protocol::password::PASSWORD_CHARS_MIN;
-use crate::protocol::requests::AnyRequest;
-use crate::protocol::server::Session;
-use crate::protocol::{Claim, ClientFrame, ErrorCode, Refusal, ServerFrame, UserName};
+use crate::line::{Command, Line};
 
 /// The length of each part of a SASL response but the last, in bytes.
 const SASL_PART_BYTES: usize = 400;

@@ -2,14 +2,15 @@
 
 use std::sync::Arc;
 
+use chat_protocol::server::{Message, MessageUpdate, Typing};
+use chat_protocol::{ErrorCode, HistoryRange, MessageId, Ts};
+
 use super::Translator;
-use crate::irc::capabilities::Capability;
-use crate::irc::line::Line;
-use crate::irc::names::{format_id, mask};
-use crate::irc::render::{Kind, Post, readable, replying};
-use crate::irc::room::{KnownMessage, Reactions};
-use crate::protocol::server::{Message, MessageUpdate, Typing};
-use crate::protocol::{ErrorCode, HistoryRange, MessageId, Ts};
+use crate::capabilities::Capability;
+use crate::line::Line;
+use crate::names::{format_id, mask};
+use crate::render::{Kind, Post, readable, replying};
+use crate::room::{KnownMessage, Reactions};
 
 /// What an update says about a message. An absent part has not changed.
 struct Change<'a> {

@@ -5,23 +5,24 @@ mod write;
 
 use std::rc::Rc;
 
+use chat_protocol::limits::TEXT_CHARS_MAX;
+
 use super::inline::Mark;
 use super::links;
-use crate::protocol::limits::TEXT_CHARS_MAX;
 
 /// Fewest backticks around a code block.
 const FENCE_TICKS_MIN: usize = 3;
 
 /// Paragraphs and blocks, in their order.
 #[derive(Default)]
-pub(crate) struct Document {
+pub struct Document {
     blocks: Vec<String>,
     paragraph: Styled,
 }
 
 /// Text with marks, inline code and links.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Styled(Vec<Cell>);
+pub struct Styled(Vec<Cell>);
 
 /// A character with its style.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -37,7 +38,7 @@ struct Cell {
 
 impl Document {
     /// Adds text on a new line. Blank text adds nothing.
-    pub(crate) fn line(&mut self, text: Styled) {
+    pub fn line(&mut self, text: Styled) {
         if text.is_blank() {
             return;
         }
@@ -48,7 +49,7 @@ impl Document {
     }
 
     /// Adds text that is Markdown already.
-    pub(crate) fn markdown(&mut self, markdown: &str) {
+    pub fn markdown(&mut self, markdown: &str) {
         if !markdown.trim().is_empty() {
             self.end_paragraph();
             let markdown = markdown.trim_start_matches(['\r', '\n']).trim_end();
@@ -56,7 +57,7 @@ impl Document {
         }
     }
 
-    pub(crate) fn code(&mut self, code: &str) {
+    pub fn code(&mut self, code: &str) {
         self.code_in("", code);
     }
 
@@ -72,11 +73,11 @@ impl Document {
     }
 
     /// Adds an item of a list. `marker` is its indent, its dash or number, and a space.
-    pub(crate) fn item(&mut self, marker: &str, item: Document) {
+    pub fn item(&mut self, marker: &str, item: Document) {
         self.with_prefixes(marker, &" ".repeat(marker.len()), item);
     }
 
-    pub(crate) fn is_empty(&self) -> bool {
+    pub fn is_empty(&self) -> bool {
         self.blocks.is_empty() && self.paragraph.0.is_empty()
     }
 
@@ -87,7 +88,7 @@ impl Document {
     }
 
     /// Puts `lead` before the first line, or on a line above if the document begins with a block other than a paragraph.
-    pub(crate) fn after(mut self, mut lead: Styled) -> Document {
+    pub fn after(mut self, mut lead: Styled) -> Document {
         match self.blocks.first_mut() {
             None => {
                 lead.push(self.paragraph);
@@ -105,7 +106,7 @@ impl Document {
         self
     }
 
-    pub(crate) fn into_markdown(mut self) -> String {
+    pub fn into_markdown(mut self) -> String {
         self.end_paragraph();
         self.blocks.join("\n")
     }
@@ -135,20 +136,20 @@ impl From<Styled> for Document {
 }
 
 impl Styled {
-    pub(crate) fn plain(text: &str) -> Styled {
+    pub fn plain(text: &str) -> Styled {
         let mut styled = Styled::default();
         styled.push_str(text);
         styled
     }
 
-    pub(crate) fn code(text: &str) -> Styled {
+    pub fn code(text: &str) -> Styled {
         let mut styled = Styled::plain(text);
         styled.0.iter_mut().for_each(|cell| cell.is_code = true);
         styled
     }
 
     /// Returns the pieces that are not blank, with `separator` between them.
-    pub(crate) fn joined(pieces: impl IntoIterator<Item = Styled>, separator: &str) -> Styled {
+    pub fn joined(pieces: impl IntoIterator<Item = Styled>, separator: &str) -> Styled {
         let mut all = Styled::default();
         for piece in pieces.into_iter().filter(|piece| !piece.is_blank()) {
             if !all.0.is_empty() {
@@ -159,11 +160,11 @@ impl Styled {
         all
     }
 
-    pub(crate) fn bold(self) -> Styled {
+    pub fn bold(self) -> Styled {
         self.marked(Mark::Strong)
     }
 
-    pub(crate) fn marked(mut self, mark: Mark) -> Styled {
+    pub fn marked(mut self, mark: Mark) -> Styled {
         self.0.iter_mut().for_each(|cell| cell.marks |= bit(mark));
         self
     }
@@ -178,7 +179,7 @@ impl Styled {
 
     /// Makes the text the label of a link. A blank text is replaced by the address. An address that clients do not
     /// open, such as `ftp://…`, follows the text in parentheses.
-    pub(crate) fn linked(mut self, address: &str) -> Styled {
+    pub fn linked(mut self, address: &str) -> Styled {
         let address = address.trim();
         if address.is_empty() {
             return self;
@@ -199,11 +200,11 @@ impl Styled {
         self
     }
 
-    pub(crate) fn push(&mut self, mut other: Styled) {
+    pub fn push(&mut self, mut other: Styled) {
         self.0.append(&mut other.0);
     }
 
-    pub(crate) fn push_str(&mut self, text: &str) {
+    pub fn push_str(&mut self, text: &str) {
         text.chars().for_each(|c| self.push_char(c));
     }
 
@@ -227,11 +228,11 @@ impl Styled {
         Styled(self.0.split_off(at))
     }
 
-    pub(crate) fn is_blank(&self) -> bool {
+    pub fn is_blank(&self) -> bool {
         self.0.iter().all(|cell| cell.c.is_whitespace())
     }
 
-    pub(crate) fn into_markdown(self) -> String {
+    pub fn into_markdown(self) -> String {
         let paragraph = write::paragraph(&self.0);
         let cells = self.0.split(|cell| cell.c == '\n');
         let lines = paragraph.split('\n').zip(cells).map(|(line, cells)| {
@@ -267,7 +268,7 @@ impl Styled {
 
 /// Returns the number of characters of the web address at the start of `text`, if there is one. In italics, an
 /// underscore at its end does not belong to it.
-pub(crate) fn address_length(text: &[char], is_in_italics: bool) -> Option<usize> {
+pub fn address_length(text: &[char], is_in_italics: bool) -> Option<usize> {
     links::parse_bare_link(text, 0, is_in_italics).map(|link| link.end)
 }
 

@@ -7,7 +7,7 @@
 use std::ops::Range;
 
 use super::{Cell, Styled, address_length, bit, longest_backtick_run};
-use crate::markup::inline::{Inline, Mark, delimiter_roles, is_spaced, parse_inline};
+use crate::inline::{Inline, Mark, delimiter_roles, is_spaced, parse_inline};
 
 /// Maximum number of styled pieces that are tried one by one in a line that cannot have all its styles. The limit keeps
 /// the time linear.

@@ -8,19 +8,19 @@ use std::future::Future;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 
+use affected_users::{AffectedUsers, affects_nobody};
+use chat_common::lock::lock;
+use chat_protocol::fact::index::IndexedFact;
+use chat_protocol::fact::{Author, Change, Fact};
+use chat_protocol::{Origin, Ts, Uid, VersionVector};
+pub(crate) use fact_repair::DAMAGED_FACTS;
+use fact_repair::{FactPool, FactRepair};
 use tokio::sync::{Notify, watch};
 
 use super::daily_limits;
 use super::facts::{Accounts, Facts, State, plain};
-use crate::lock::lock;
-use crate::node::store::{Store, StoreError};
-use crate::node::support::injected_faults::{InjectedFault, is_injected};
-use crate::protocol::fact::index::IndexedFact;
-use crate::protocol::fact::{Author, Change, Fact};
-use crate::protocol::{Origin, Ts, Uid, VersionVector};
-use affected_users::{AffectedUsers, affects_nobody};
-pub(crate) use fact_repair::DAMAGED_FACTS;
-use fact_repair::{FactPool, FactRepair};
+use crate::store::{Store, StoreError};
+use crate::support::injected_faults::{InjectedFault, is_injected};
 
 /// Why a node does not store a fact.
 #[derive(Debug, thiserror::Error)]

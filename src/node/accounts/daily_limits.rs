@@ -2,14 +2,15 @@
 
 use std::sync::Arc;
 
-use super::facts::{Accounts, Facts};
-use crate::protocol::fact::extensions::ExtensionChange;
-use crate::protocol::fact::{Author, Change, Fact, RoomRole};
-use crate::protocol::limits::{
+use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::{Author, Change, Fact, RoomRole};
+use chat_protocol::limits::{
     ALL_GUESTS_DECISIONS_PER_DAY, DELETIONS_PER_DAY, GUEST_DECISIONS_PER_DAY, MAIL_CODES_PER_DAY,
     MEMBER_DECISIONS_PER_DAY, PASSWORD_CHANGES_PER_DAY, RENAMES_PER_DAY, SETTINGS_PER_DAY,
 };
-use crate::protocol::{ErrorCode, Refusal, Ts, Uid};
+use chat_protocol::{ChangeExt, ErrorCode, Refusal, Ts, Uid};
+
+use super::facts::{Accounts, Facts};
 
 const DAY_US: i64 = 24 * 3600 * 1_000_000;
 
@@ -38,7 +39,7 @@ pub(super) fn is_exceeded(facts: &Facts, uid: &Uid, now: Ts, changes: &[Change])
 ///
 /// # Errors
 /// `rate_limited`, with the limit and the time until the user may make the fact.
-pub(in crate::node) fn check(
+pub(crate) fn check(
     all: &[Arc<Fact>],
     accounts: &Accounts,
     uid: &Uid,
@@ -166,9 +167,10 @@ fn is_unlimited(change: &Change) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use chat_protocol::fact::{PasswordHash, TicketId};
+    use chat_protocol::{MessageId, Nonce, Origin, RoomName, UserName};
+
     use super::*;
-    use crate::protocol::fact::{PasswordHash, TicketId};
-    use crate::protocol::{MessageId, Nonce, Origin, RoomName, UserName};
 
     const HOUR_US: i64 = DAY_US / 24;
 

@@ -4,7 +4,7 @@
 
 use std::collections::HashMap;
 
-use crate::protocol::{ErrorCode, NameKey, Refusal, Ts, Uid};
+use chat_protocol::{ErrorCode, NameKey, Refusal, Ts, Uid};
 
 /// Number of wrong passwords in a row that are allowed before sign-in is blocked.
 const FREE_TRIES: u32 = 10;
@@ -20,7 +20,7 @@ const FORGOTTEN_AFTER_US: i64 = 24 * 3600 * 1_000_000;
 const NAMES_MAX: usize = 50_000;
 
 /// Returns the key under which a user's tries to change the password are counted. No user name has this key.
-pub(in crate::node) fn password_change_key(uid: &Uid) -> NameKey {
+pub(crate) fn password_change_key(uid: &Uid) -> NameKey {
     NameKey::from(format!("={uid}"))
 }
 
@@ -107,8 +107,9 @@ impl FailedSignIns {
 
 #[cfg(test)]
 mod tests {
+    use chat_protocol::UserName;
+
     use super::*;
-    use crate::protocol::UserName;
 
     const SECOND: i64 = 1_000_000;
 

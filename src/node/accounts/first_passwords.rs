@@ -4,9 +4,9 @@
 use std::collections::HashMap;
 use std::net::IpAddr;
 
-use crate::listen::counted_address;
-use crate::protocol::limits::FIRST_PASSWORDS_PER_DAY;
-use crate::protocol::{ErrorCode, Refusal, Ts};
+use chat_common::listen::counted_address;
+use chat_protocol::limits::FIRST_PASSWORDS_PER_DAY;
+use chat_protocol::{ErrorCode, Refusal, Ts};
 
 const DAY_US: i64 = 24 * 3600 * 1_000_000;
 

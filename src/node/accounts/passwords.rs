@@ -8,14 +8,13 @@ use std::time::Duration;
 
 use argon2::password_hash::{self, Output, PasswordHash as ParsedHash, Salt, SaltString};
 use argon2::{Algorithm, Argon2, Block, Params, Version};
+use chat_common::listen::{CountedConnection, Counts};
+use chat_common::lock::lock;
+use chat_protocol::fact::PasswordHash;
+use chat_protocol::password::{PASSWORD_CHARS_MIN, Password};
+use chat_protocol::{ErrorCode, Refusal};
 use tokio::sync::Semaphore;
 use tokio::time::{Instant, sleep_until};
-
-use crate::listen::{CountedConnection, Counts};
-use crate::lock::lock;
-use crate::protocol::fact::PasswordHash;
-use crate::protocol::password::{PASSWORD_CHARS_MIN, Password};
-use crate::protocol::{ErrorCode, Refusal};
 
 /// Returns how many passwords may be hashed at the same time: two, or one on a machine with fewer than four cores. The
 /// limit keeps a flood of wrong passwords from taking the CPU time that messages need.

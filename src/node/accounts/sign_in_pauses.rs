@@ -5,8 +5,8 @@ use std::collections::HashMap;
 use std::net::{IpAddr, Ipv4Addr};
 use std::time::Duration;
 
-use crate::listen::counted_address;
-use crate::protocol::{ErrorCode, Refusal, Ts};
+use chat_common::listen::counted_address;
+use chat_protocol::{ErrorCode, Refusal, Ts};
 
 /// How long further sign-in attempts from an IP address must wait after a wrong code or password, in microseconds. The
 /// pause is short, because many people may share the address of a proxy.

@@ -7,13 +7,13 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use chat_protocol::cluster_secret::Secret;
+use chat_protocol::names::UserName;
+use chat_protocol::presence::UserRecord;
+use chat_protocol::{ErrorCode, Refusal, SecretKeys, Ts, Uid};
 use serde::{Deserialize, Serialize};
 
 use super::facts::DeviceSignIn;
-use crate::protocol::cluster_secret::Secret;
-use crate::protocol::names::UserName;
-use crate::protocol::presence::UserRecord;
-use crate::protocol::{ErrorCode, Refusal, Ts, Uid};
 
 /// A token's lifetime in microseconds. It counts from when the token was issued or its user was last online, whichever
 /// is later.

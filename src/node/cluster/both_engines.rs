@@ -5,18 +5,18 @@ use std::collections::BTreeSet;
 use std::net::SocketAddr;
 use std::sync::Arc;
 
+use chat_protocol::VersionVector;
+use chat_protocol::accounts::UnconfirmedNode;
+use chat_protocol::presence::PresenceChanges;
+use chat_protocol::public_url::PublicUrl;
+use chat_protocol::soft::SoftRow;
+use chat_protocol::stats::{NodeFigures, NodeInfo, PeerFigures};
 use futures_util::future::{Either, join, select};
 
 use super::mesh::MeshEngine;
 use super::nats::NatsEngine;
-use crate::node::replicator::{Engine, EngineError, Later, NodeHandle, Replicator, Typist};
-use crate::node::store::{Committed, WriteReceipt};
-use crate::protocol::VersionVector;
-use crate::protocol::accounts::UnconfirmedNode;
-use crate::protocol::presence::PresenceChanges;
-use crate::protocol::public_url::PublicUrl;
-use crate::protocol::soft::SoftRow;
-use crate::protocol::stats::{NodeFigures, NodeInfo, PeerFigures};
+use crate::replicator::{Engine, EngineError, Later, NodeHandle, Replicator, Typist};
+use crate::store::{Committed, WriteReceipt};
 
 pub struct BothEngines {
     pub mesh: MeshEngine,

@@ -10,7 +10,7 @@
 //! [`Replicator`]: super::replicator::Replicator
 
 pub mod both_engines;
-pub(crate) mod common;
+pub mod common;
 pub mod links;
 pub mod mesh;
 pub mod nats;

@@ -2,17 +2,18 @@
 
 use std::sync::Arc;
 
+use chat_protocol::notify::{NotifyChange, TargetChange};
+use chat_protocol::requests::{ExtensionBody, ExtensionFrame, ExtensionRequest};
+use chat_protocol::{ErrorCode, Re, Refusal};
+
 use super::team::{conversations, directory, room_members, settings, targets};
 use super::unread::{self, MessageFilter};
 use super::{
     Actor, RequestContext, RequestError, accounts, message_links, node_status, pins, room_list,
     search, threads,
 };
-use crate::node::session::{Handling, NodeSession, PendingReply, Reply, Rights};
-use crate::node::shared::Shared;
-use crate::protocol::notify::{NotifyChange, TargetChange};
-use crate::protocol::requests::{ExtensionBody, ExtensionFrame, ExtensionRequest};
-use crate::protocol::{ErrorCode, Re, Refusal};
+use crate::session::{Handling, NodeSession, PendingReply, Reply, Rights};
+use crate::shared::Shared;
 
 /// Runs the request, and returns the frame that answers it.
 async fn answer(
@@ -145,7 +146,7 @@ async fn change_notifications(
 }
 
 /// Runs a request that needs no session, so that it can also come from a shell on the node's machine.
-pub(in crate::node) async fn administrate_extension(
+pub(crate) async fn administrate_extension(
     shared: &Arc<Shared>,
     actor: &Actor,
     request: ExtensionRequest,

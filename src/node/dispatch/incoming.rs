@@ -1,19 +1,18 @@
 //! Incoming lines of a session: parses them into requests, and enforces the limits.
 
+use chat_protocol::accounts::{Access, AccountRequest};
+use chat_protocol::decode::{Rejected, before_user_join};
+use chat_protocol::fact::Rank;
+use chat_protocol::presence::LeaveReason;
+use chat_protocol::requests::{AnyRequest, Rate, Right, Rule};
+use chat_protocol::server::CloseReason;
+use chat_protocol::{
+    ClientFrame, ClientFrameExt, ErrorCode, Re, Refusal, Request, RoomKey, RoomRef, ServerFrame,
+};
+
 use super::extensions;
 use super::node_status::stats;
-use crate::node::session::{
-    Answer, Handling, Kind, NodeSession, PendingReply, StatsEvery, Verdict,
-};
-use crate::protocol::accounts::{Access, AccountRequest};
-use crate::protocol::decode::{Rejected, before_user_join};
-use crate::protocol::fact::Rank;
-use crate::protocol::presence::LeaveReason;
-use crate::protocol::requests::{AnyRequest, Rate, Right, Rule};
-use crate::protocol::server::CloseReason;
-use crate::protocol::{
-    ClientFrame, ErrorCode, Re, Refusal, Request, RoomKey, RoomRef, ServerFrame,
-};
+use crate::session::{Answer, Handling, Kind, NodeSession, PendingReply, StatsEvery, Verdict};
 
 /// Parses one line and handles the request in it.
 pub(crate) fn handle_line(session: &mut NodeSession, line: &str) -> PendingReply {

@@ -5,25 +5,27 @@ use std::net::IpAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU8, Ordering};
 
+use chat_protocol::accounts::{Access, AccountAnswer, TicketCode};
+use chat_protocol::fact::{Author, Rank};
+use chat_protocol::password::Password;
+use chat_protocol::presence::UserRecord;
+use chat_protocol::server::{self, CloseReason, Role};
+use chat_protocol::{Claim, ErrorCode, Re, Refusal, ServerFrame, Ts, Uid, UserName};
+
 use super::accounts::{
     WRONG_TICKET_PAUSE, app_of_token, check_secure, look_up, make_room_for_device, random_uid,
     redeem, return_to_guest, returning_guest, undo_until, when_queue_has_room,
 };
-use crate::node::accounts::facts::{Accounts, DeviceSignIn, SignedOut};
-use crate::node::accounts::tokens::TokenUser;
-use crate::node::online::names::Stay;
-use crate::node::rooms::ChannelKey;
-use crate::node::session::{
+use crate::accounts::facts::{Accounts, DeviceSignIn, SignedOut};
+use crate::accounts::tokens::TokenUser;
+use crate::online::names::Stay;
+use crate::rooms::ChannelKey;
+use crate::session::{
     Answer, Effect, Handling, Identity, NodeSession, Rights, SignIn, User, VerifiedUser,
     signed_out_message,
 };
-use crate::node::shared::Shared;
-use crate::protocol::accounts::{Access, AccountAnswer, TicketCode};
-use crate::protocol::fact::{Author, Rank};
-use crate::protocol::password::Password;
-use crate::protocol::presence::UserRecord;
-use crate::protocol::server::{self, CloseReason, Role};
-use crate::protocol::{Claim, ErrorCode, Re, Refusal, ServerFrame, Ts, Uid, UserName};
+use crate::shared::Shared;
+use crate::{SharedCatchUp, SharedTeam};
 
 /// After this many wrong tickets, the session ends.
 const WRONG_TICKETS_MAX: u8 = 3;

@@ -6,12 +6,13 @@
 
 use std::collections::BTreeSet;
 
-use crate::node::accounts::facts::{Accounts, DeviceSignIn, PrivateRoomMember};
-use crate::node::accounts::tokens::TOKEN_VALID_US;
-use crate::node::online::people::People;
-use crate::node::shared::Shared;
-use crate::protocol::fact::{Change, RoomRole};
-use crate::protocol::{RoomName, Ts, Uid};
+use chat_protocol::fact::{Change, RoomRole};
+use chat_protocol::{RoomName, RoomNameExt, Ts, Uid};
+
+use crate::accounts::facts::{Accounts, DeviceSignIn, PrivateRoomMember};
+use crate::accounts::tokens::TOKEN_VALID_US;
+use crate::online::people::People;
+use crate::shared::Shared;
 
 /// For this many seconds after its start, a node may not have heard yet when the other nodes last saw a guest.
 const LAST_SEEN_KNOWN_AFTER_S: u64 = 60;

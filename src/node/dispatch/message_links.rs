@@ -1,9 +1,10 @@
 //! The request `locate`, by which a client follows or makes a link to a message.
 
+use chat_protocol::message_link::link_to;
+use chat_protocol::requests::ExtensionBody;
+use chat_protocol::{ErrorCode, MessageId, Refusal, RoomKey};
+
 use super::{RequestContext, RequestError};
-use crate::protocol::message_link::link_to;
-use crate::protocol::requests::ExtensionBody;
-use crate::protocol::{ErrorCode, MessageId, Refusal, RoomKey};
 
 /// The refusal is the same for a message that does not exist and for one that the user may not read.
 pub(super) async fn locate(

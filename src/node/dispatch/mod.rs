@@ -31,9 +31,14 @@ mod writes;
 use std::sync::Arc;
 
 use accounts::deleter;
-pub(crate) use accounts::team::owner_link;
+pub use accounts::team::owner_link;
 pub(super) use accounts::{Actor, administrate, claim, import_people, imported_people, random_uid};
 pub(super) use accounts::{sign_on, sign_on_links, ssh_key, unlink};
+use chat_protocol::accounts::AccountRequest;
+use chat_protocol::server::{CloseReason, Done};
+use chat_protocol::{
+    Body, ClientFrame, ErrorCode, Re, Refusal, Request, RoomKey, RoomName, RoomRef, ServerFrame,
+};
 pub(super) use extensions::administrate_extension;
 pub(crate) use incoming::{
     handle_line, handle_rejected, handle_request, handle_skipped, repeated_stats,
@@ -45,11 +50,6 @@ use super::online::people::RoomView;
 use super::session::{Answer, Handling, NodeSession, User};
 use super::shared::Shared;
 use super::store::StoreError;
-use crate::protocol::accounts::AccountRequest;
-use crate::protocol::server::{CloseReason, Done};
-use crate::protocol::{
-    Body, ClientFrame, ErrorCode, Re, Refusal, Request, RoomKey, RoomName, RoomRef, ServerFrame,
-};
 
 /// The data of a session that the handler of a request needs. The future of a pending response owns it.
 #[derive(Clone)]
@@ -161,7 +161,7 @@ fn handle_without_user(session: &mut NodeSession, re: Option<Re>, frame: ClientF
         }
         ClientFrame::Stats { every, node } => node_status::request_stats(session, re, every, node),
         ClientFrame::Quit => {
-            session.close(crate::protocol::presence::LeaveReason::Quit);
+            session.close(chat_protocol::presence::LeaveReason::Quit);
             Handling::last(Answer::close(CloseReason::Quit, "good-bye"))
         }
         ClientFrame::Ping => node_status::pong(session.shared(), re),

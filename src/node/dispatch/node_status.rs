@@ -4,15 +4,16 @@ use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 use std::time::Duration;
 
+use chat_common::dial::{advertised_address, dialable_address};
+use chat_protocol::requests::ExtensionBody;
+use chat_protocol::server::Pong;
+use chat_protocol::stats::{NodeInfo, Stats};
+use chat_protocol::{ErrorCode, Re, Refusal, ServerFrame};
+
 use super::RequestContext;
-use crate::dial::{advertised_address, dialable_address};
-use crate::node::session::{Answer, Effect, Handling, NodeSession, StatsEvery};
-use crate::node::shared::Shared;
-use crate::node::stats::{for_anyone, in_full};
-use crate::protocol::requests::ExtensionBody;
-use crate::protocol::server::Pong;
-use crate::protocol::stats::{NodeInfo, Stats};
-use crate::protocol::{ErrorCode, Re, Refusal, ServerFrame};
+use crate::session::{Answer, Effect, Handling, NodeSession, StatsEvery};
+use crate::shared::Shared;
+use crate::stats::{for_anyone, in_full};
 
 /// The minimum interval between periodic `stats` frames, in milliseconds. A shorter requested interval is raised to
 /// this value.
@@ -54,7 +55,7 @@ pub(super) fn request_stats(
     }))
 }
 
-pub(in crate::node) fn stats(
+pub(crate) fn stats(
     session: &NodeSession,
     admin: bool,
     re: Option<Re>,

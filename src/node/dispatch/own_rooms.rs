@@ -1,13 +1,14 @@
 //! A user's "own rooms" are the rooms that the user has joined on any device and has not left since. Every device of the
 //! user opens them. Everybody is a member of the lobby and of their private rooms until they leave them.
 
+use chat_protocol::register::{Register, Switch};
+use chat_protocol::{RoomKey, RoomName, RoomNameExt, VersionVector};
+
 use super::RequestContext;
-use crate::node::online::names::Stay;
-use crate::node::session::Rights;
-pub(super) use crate::node::shared::own_rooms::make_member;
-use crate::node::shared::own_rooms::{Stored, read, store_member};
-use crate::protocol::register::{Register, Switch};
-use crate::protocol::{RoomKey, RoomName, VersionVector};
+use crate::online::names::Stay;
+use crate::session::Rights;
+pub(super) use crate::shared::own_rooms::make_member;
+use crate::shared::own_rooms::{Stored, read, store_member};
 
 /// Makes the user a member after a `join`, if a person has asked for it. Devices rejoin their rooms at each start, so a
 /// `join` alone counts only if it is the user's first, or if the same session has left the room.

@@ -1,8 +1,7 @@
 //! Cuts a long list into pages that each fit into a line.
 
+use chat_protocol::limits::SERVER_LINE_BYTES_MAX;
 use serde::Serialize;
-
-use crate::protocol::limits::SERVER_LINE_BYTES_MAX;
 
 /// Maximum bytes of the items on one page. A bridge's other sessions wait while its link carries the line, so a page
 /// stays well below the limit of a line.

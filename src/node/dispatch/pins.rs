@@ -1,11 +1,14 @@
 //! The requests `pins` and `unpin`. A pin is the reaction [`PIN`], so older clients show and set pins too.
 
+use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::requests::{ExtensionBody, PIN};
+use chat_protocol::{
+    Body, ErrorCode, MessageId, Refusal, RoomKey, RoomName, RoomNameExt, RoomRef, Ts, Uid,
+};
+
 use super::writes::new_nonce;
 use super::{RequestContext, RequestError, deleter};
-use crate::node::store::{HeldLogs, NewEvent, Reader, StoreError};
-use crate::protocol::fact::extensions::ExtensionChange;
-use crate::protocol::requests::{ExtensionBody, PIN};
-use crate::protocol::{Body, ErrorCode, MessageId, Refusal, RoomKey, RoomName, RoomRef, Ts, Uid};
+use crate::store::{HeldLogs, NewEvent, Reader, StoreError};
 
 pub(super) async fn page(
     context: &RequestContext,

@@ -6,10 +6,11 @@
 
 use std::sync::Arc;
 
-use crate::node::rooms::{Channel, ChannelKey, Cursor, Reach, RingLine, SubscriptionStart};
-use crate::node::shared::Shared;
-use crate::protocol::server::{Message, MessageUpdate};
-use crate::protocol::{RoomKey, ServerFrame, Uid, VersionVector};
+use chat_protocol::server::{Message, MessageUpdate};
+use chat_protocol::{RoomKey, ServerFrame, Uid, VersionVector};
+
+use crate::rooms::{Channel, ChannelKey, Cursor, Reach, RingLine, SubscriptionStart};
+use crate::shared::Shared;
 
 /// The ring buffers through which a session gets edits, deletions and reactions. Each cursor marks where its ring
 /// buffer ended before the page was read.

@@ -2,13 +2,14 @@
 
 use std::sync::Arc;
 
+use chat_protocol::limits::{HISTORY_DEFAULT, HISTORY_MAX};
+use chat_protocol::server::{History, Message, MessageUpdate, OtherSide};
+use chat_protocol::{HistoryRange, RoomKey, RoomNameExt, RoomRef, ServerFrame, Uid, VersionVector};
+
 use super::published_changes::PublishedChanges;
 use super::{RequestContext, RequestError, own_rooms, unread};
-use crate::node::session::{Answer, Handling};
-use crate::node::store::{HeldLogs, Page, Reader, SoftRow, StoreError};
-use crate::protocol::limits::{HISTORY_DEFAULT, HISTORY_MAX};
-use crate::protocol::server::{History, Message, MessageUpdate, OtherSide};
-use crate::protocol::{HistoryRange, RoomKey, RoomRef, ServerFrame, Uid, VersionVector};
+use crate::session::{Answer, Handling};
+use crate::store::{HeldLogs, Page, Reader, SoftRow, StoreError};
 
 pub(super) fn history(
     context: &RequestContext,

@@ -2,16 +2,17 @@
 
 use std::cmp::Reverse;
 
+use chat_protocol::limits::{SERVER_LINE_BYTES_MAX, UNREAD_MAX};
+use chat_protocol::requests::ExtensionBody;
+use chat_protocol::server::{RoomInfo, RoomList};
+use chat_protocol::{FIRST_ROOM, RoomKey, RoomName, ServerFrame};
+
 use super::pages::{self, Page};
 use super::unread::{Counter, MessageFilter, with_counter};
 use super::{RequestContext, RequestError};
-use crate::node::rooms::ChannelKey;
-use crate::node::session::Answer;
-use crate::node::store::{RoomSummary, StoreError};
-use crate::protocol::limits::{SERVER_LINE_BYTES_MAX, UNREAD_MAX};
-use crate::protocol::requests::ExtensionBody;
-use crate::protocol::server::{RoomInfo, RoomList};
-use crate::protocol::{FIRST_ROOM, RoomKey, RoomName, ServerFrame};
+use crate::rooms::ChannelKey;
+use crate::session::Answer;
+use crate::store::{RoomSummary, StoreError};
 
 /// The list of rooms counts the unread messages of this many rooms, those with the newest messages. Beyond them, it counts
 /// only in the rooms that concern the user, because each client asks for the list when it connects.
@@ -142,7 +143,7 @@ fn room_name(room: &RoomKey) -> Option<&RoomName> {
 
 /// Returns the number of online users in the room. For a direct conversation, returns how many of its two users are
 /// online.
-fn online_count(people: &crate::node::online::people::People, room: &RoomKey) -> u32 {
+fn online_count(people: &crate::online::people::People, room: &RoomKey) -> u32 {
     match room {
         RoomKey::Room(name) => people.presence.total(name),
         RoomKey::Direct(one, other) => {
@@ -158,9 +159,10 @@ fn online_count(people: &crate::node::online::people::People, room: &RoomKey) ->
 
 #[cfg(test)]
 mod tests {
+    use chat_protocol::Ts;
+    use chat_protocol::requests::may_be_cut;
+
     use super::*;
-    use crate::protocol::Ts;
-    use crate::protocol::requests::may_be_cut;
 
     #[test]
     fn a_long_room_list_is_shortened_to_joined_and_recent_rooms() {

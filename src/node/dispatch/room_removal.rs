@@ -1,13 +1,14 @@
 //! `remove_room`: removes a room that nobody needs.
 
+use chat_protocol::register::Register;
+use chat_protocol::{Body, ErrorCode, Refusal, RoomKey, RoomName, RoomRef};
+
 use super::rooms::leave_room;
 use super::writes::new_nonce;
 use super::{RequestContext, RequestError};
-use crate::node::rooms::ChannelKey;
-use crate::node::session::{Answer, Effect, Handling};
-use crate::node::store::{NewEvent, Reader, StoreError};
-use crate::protocol::register::Register;
-use crate::protocol::{Body, ErrorCode, Refusal, RoomKey, RoomName, RoomRef};
+use crate::rooms::ChannelKey;
+use crate::session::{Answer, Effect, Handling};
+use crate::store::{NewEvent, Reader, StoreError};
 
 /// Removes the room from the room list, if nobody else is in it and it has no messages.
 pub(super) fn remove(context: &RequestContext, room: RoomRef) -> Result<Handling, RequestError> {

@@ -2,24 +2,25 @@
 
 use std::sync::Arc;
 
+use chat_protocol::limits::{
+    HISTORY_DEFAULT, HISTORY_MAX, ROOM_USERS_LISTED, SERVER_LINE_BYTES_MAX, SESSION_ROOMS_MAX,
+};
+use chat_protocol::register::{Register, Switch};
+use chat_protocol::server::{self, MemberInfo, Message, MessageUpdate, UserInfo, UserListUpdate};
+use chat_protocol::{
+    ErrorCode, OriginExt, Refusal, RoomKey, RoomName, RoomRef, ServerFrame, Uid, VersionVector,
+};
+
 use super::managers::appoint_manager;
 use super::published_changes::PublishedChanges;
 use super::{RequestContext, RequestError, own_rooms};
-use crate::node::online::names::Stay;
-use crate::node::online::people::RoomView;
-use crate::node::rooms::{ChannelKey, SubscriptionStart};
-use crate::node::session::{Answer, Effect, Handling, User};
-use crate::node::shared::Shared;
-use crate::node::shared::replicator_trait::Typist;
-use crate::node::store::{HeldLogs, Reader, SincePage, SoftRow, StoreError};
-use crate::protocol::limits::{
-    HISTORY_DEFAULT, HISTORY_MAX, ROOM_USERS_LISTED, SERVER_LINE_BYTES_MAX, SESSION_ROOMS_MAX,
-};
-use crate::protocol::register::{Register, Switch};
-use crate::protocol::server::{self, MemberInfo, Message, MessageUpdate, UserInfo, UserListUpdate};
-use crate::protocol::{
-    ErrorCode, Refusal, RoomKey, RoomName, RoomRef, ServerFrame, Uid, VersionVector,
-};
+use crate::online::names::Stay;
+use crate::online::people::RoomView;
+use crate::rooms::{ChannelKey, SubscriptionStart};
+use crate::session::{Answer, Effect, Handling, User};
+use crate::shared::Shared;
+use crate::shared::replicator_trait::Typist;
+use crate::store::{HeldLogs, Reader, SincePage, SoftRow, StoreError};
 
 /// Maximum bytes of one entry in a list of users: a name of 32 four-byte characters, and the JSON around it.
 const USER_BYTES_MAX: usize = 256;
@@ -280,11 +281,7 @@ fn subscribe(
 /// Subscribes a session that was in the room on another node and has moved to this node. The client gets no response.
 /// Returns `None` if the session is already in the maximum number of rooms, or if it belongs to an app that may only
 /// send.
-pub(in crate::node) fn resume(
-    shared: &Shared,
-    user: &User,
-    room: &RoomName,
-) -> Option<SubscriptionStart> {
+pub(crate) fn resume(shared: &Shared, user: &User, room: &RoomName) -> Option<SubscriptionStart> {
     shared.visible_channel(room, &user.uid)?;
     let channel = channel_to_enter(shared, user, room);
     let may = user.enter_room(&channel, SESSION_ROOMS_MAX) && !user.rights.only_sends();
@@ -362,11 +359,7 @@ pub(super) fn leave(context: &RequestContext, room: RoomRef) -> Result<Handling,
 }
 
 /// Takes the session out of a room. Returns the channel from which the session has read the room.
-pub(in crate::node) fn leave_room(
-    shared: &Shared,
-    user: &User,
-    room: &RoomName,
-) -> Option<ChannelKey> {
+pub(crate) fn leave_room(shared: &Shared, user: &User, room: &RoomName) -> Option<ChannelKey> {
     let channel = user.leave_room(room);
     shared.change_people(|people| ((), people.presence.leave(user.session, room)));
     channel

@@ -1,12 +1,13 @@
 //! `search` finds messages, and `room_files` those with files.
 
+use chat_protocol::limits::{HISTORY_DEFAULT, SEARCH_DEFAULT};
+use chat_protocol::requests::ExtensionBody;
+use chat_protocol::server::Results;
+use chat_protocol::{RoomKey, RoomRef, ServerFrame, Ts};
+
 use super::{RequestContext, RequestError};
-use crate::node::session::{Answer, Handling};
-use crate::node::store::{Query, Scope, SearchHits, StoreError};
-use crate::protocol::limits::{HISTORY_DEFAULT, SEARCH_DEFAULT};
-use crate::protocol::requests::ExtensionBody;
-use crate::protocol::server::Results;
-use crate::protocol::{RoomKey, RoomRef, ServerFrame, Ts};
+use crate::session::{Answer, Handling};
+use crate::store::{Query, Scope, SearchHits, StoreError};
 
 pub(super) fn search(
     context: &RequestContext,

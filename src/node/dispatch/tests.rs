@@ -3,11 +3,12 @@
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::time::Duration;
 
+use chat_protocol::ServerFrame;
+use chat_protocol::cluster_secret::Secret;
+
 use super::{handle_line, sign_in};
-use crate::node::session::{Answer, AnswerFuture, Effect, Handling, NodeSession, PendingReply};
-use crate::node::{Config, Node, Tuning};
-use crate::protocol::ServerFrame;
-use crate::protocol::cluster_secret::Secret;
+use crate::session::{Answer, AnswerFuture, Effect, Handling, NodeSession, PendingReply};
+use crate::{Config, Node, Tuning};
 
 async fn start(folder: &std::path::Path) -> Node {
     let config = Config {

@@ -2,11 +2,12 @@
 
 use std::collections::BTreeSet;
 
+use chat_protocol::limits::{HISTORY_MAX, THREAD_REPLIES_COUNTED};
+use chat_protocol::requests::{ExtensionBody, NamedUser, ThreadSummary};
+use chat_protocol::{MessageId, Refusal, RoomRef, Ts};
+
 use super::{RequestContext, RequestError};
-use crate::node::store::{HeldLogs, Reader, StoreError, ThreadMessage};
-use crate::protocol::limits::{HISTORY_MAX, THREAD_REPLIES_COUNTED};
-use crate::protocol::requests::{ExtensionBody, NamedUser, ThreadSummary};
-use crate::protocol::{MessageId, Refusal, RoomRef, Ts};
+use crate::store::{HeldLogs, Reader, StoreError, ThreadMessage};
 
 /// A summary names this many of the people who have replied.
 const PEOPLE_NAMED: usize = 5;

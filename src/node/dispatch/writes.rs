@@ -3,18 +3,19 @@
 //! Each event is queued in the store immediately, so a session's events are stored in the order of its requests. The
 //! response is sent once enough nodes have written the event to disk.
 
-use super::{RequestContext, RequestError, deleter};
-use crate::node::accounts::facts::{DeviceSignIn, SignedOut};
-use crate::node::online::names::Stay;
-use crate::node::session::{Answer, Handling};
-use crate::node::store::{NewEvent, StoreError, WriteReceipt};
-use crate::protocol::accounts::AccountAnswer;
-use crate::protocol::fact::{Author, Change};
-use crate::protocol::limits::{REACTIONS_BYTES_MAX, REACTIONS_MAX};
-use crate::protocol::server::{Done, Message, Sent, TopicChanged};
-use crate::protocol::{
+use chat_protocol::accounts::AccountAnswer;
+use chat_protocol::fact::{Author, Change};
+use chat_protocol::limits::{REACTIONS_BYTES_MAX, REACTIONS_MAX};
+use chat_protocol::server::{Done, Message, Sent, TopicChanged};
+use chat_protocol::{
     Body, ErrorCode, MessageId, Nonce, Refusal, RoomKey, RoomRef, ServerFrame, Ts, UserName,
 };
+
+use super::{RequestContext, RequestError, deleter};
+use crate::accounts::facts::{DeviceSignIn, SignedOut};
+use crate::online::names::Stay;
+use crate::session::{Answer, Handling};
+use crate::store::{NewEvent, StoreError, WriteReceipt};
 
 /// The response that a write gets. `Message` and `Topic` hold the value that is echoed back to the client.
 enum ResponseKind {

@@ -8,6 +8,10 @@ use std::sync::{Arc, Mutex, Weak};
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
+use chat_common::lock::lock;
+use chat_protocol::files::FileKey;
+use chat_protocol::files::peer::{FileFrame, PART_BYTES_MAX};
+use chat_protocol::peer::Incarnation;
 use futures_util::future::BoxFuture;
 use futures_util::stream::BoxStream;
 use futures_util::{FutureExt, StreamExt, stream};
@@ -20,10 +24,6 @@ use super::part_size::PartSize;
 use super::peers::{PARTS_IN_FLIGHT, Received};
 use super::reading::read_at;
 use super::tidying::WithoutMessage;
-use crate::lock::lock;
-use crate::protocol::files::FileKey;
-use crate::protocol::files::peer::{FileFrame, PART_BYTES_MAX};
-use crate::protocol::peer::Incarnation;
 
 /// A request to all peers ends after this much silence. Nodes up to version 0.2.0 never answer.
 const SILENCE_MAX: Duration = Duration::from_secs(2);

@@ -3,11 +3,11 @@
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
+use chat_protocol::extra_figures::ExtraFigures;
+use chat_protocol::files::peer::FileFrame;
 use tokio::time::{Instant, sleep};
 
 use super::Files;
-use crate::protocol::extra_figures::ExtraFigures;
-use crate::protocol::files::peer::FileFrame;
 
 /// A peer that takes longer to answer is left out.
 const ANSWER_WAIT_MAX: Duration = Duration::from_millis(500);

@@ -6,11 +6,11 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::{Duration, Instant};
 
+use chat_protocol::{Origin, Seq, VersionVector};
 use tokio::time::sleep;
 
 use super::Files;
 use super::tidying::{SweepRules, WithoutMessage};
-use crate::protocol::{Origin, Seq, VersionVector};
 
 /// Time between two looks for new events.
 const FOLLOW_INTERVAL: Duration = Duration::from_millis(500);

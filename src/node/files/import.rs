@@ -7,15 +7,15 @@ use std::sync::Arc;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use chat_protocol::Refusal;
+use chat_protocol::control::ControlAnswer;
+use chat_protocol::files::{FileId, FileKey};
 
 use super::incoming::IncomingFile;
 use super::space::Reservation;
 use super::uploads::not_stored;
 use super::{FileKind, Files, images};
-use crate::node::store::Attachments;
-use crate::protocol::Refusal;
-use crate::protocol::control::ControlAnswer;
-use crate::protocol::files::{FileId, FileKey};
+use crate::store::Attachments;
 
 /// The file that is arriving on one connection.
 #[derive(Default)]
@@ -56,7 +56,7 @@ impl FileImport {
 }
 
 /// Turns a file of another chat into what an upload would store, so that its link is known before a node has it. Blocks.
-pub(crate) fn prepare_import(mut file: File) -> io::Result<(File, FileId)> {
+pub fn prepare_import(mut file: File) -> io::Result<(File, FileId)> {
     let mut pixels = None;
     if let FileKind::Image(format) = FileKind::of(&file)? {
         let clean = tempfile::tempfile()?;

@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use std::sync::Arc;
 
 use super::{Files, Job};
-use crate::node::store::file_folder::Draft;
+use crate::store::file_folder::Draft;
 
 /// Pieces are gathered up to this many bytes, because each write changes to another thread. A file has two such buffers.
 const WRITE_BYTES: usize = 128 * 1024;

@@ -30,9 +30,12 @@ use std::io;
 use std::sync::atomic::{AtomicBool, AtomicU64};
 use std::sync::{Arc, Mutex, OnceLock, Weak};
 
+use chat_protocol::extra_figures::ExtraFigures;
+use chat_protocol::files::FileKey;
 use tokio::sync::{Semaphore, oneshot};
 
-pub(crate) use self::import::{FileImport, prepare_import};
+pub(crate) use self::import::FileImport;
+pub use self::import::prepare_import;
 pub(crate) use self::kind::FileKind;
 pub(crate) use self::peers::{FileChannel, FilePeers, PeerRegistration};
 pub(crate) use self::quota::{Payer, Uploader};
@@ -41,12 +44,10 @@ pub(crate) use self::tidying::{SweepRules, WithoutMessage};
 use super::config::Config;
 use super::store::Store;
 use super::store::file_folder::FileFolder;
-use crate::protocol::extra_figures::ExtraFigures;
-use crate::protocol::files::FileKey;
 
 /// The operator's limits, in bytes.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct FileSettings {
+pub struct FileSettings {
     /// The size of the largest upload; 0 turns uploads off.
     pub max: u64,
     /// What a user may upload in a day; 0 for no limit.

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use crate::protocol::files::peer::PART_BYTES_MAX;
+use chat_protocol::files::peer::PART_BYTES_MAX;
 
 /// The size of a part on a slow or busy link.
 const PART_BYTES_MIN: u64 = 64 * 1024;

@@ -9,15 +9,14 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use bytes::Bytes;
+use chat_common::lock::lock;
+use chat_protocol::extra_figures::ExtraFigures;
+use chat_protocol::files::FileKey;
+use chat_protocol::files::peer::FileFrame;
+use chat_protocol::peer::Incarnation;
 use futures_util::stream::{self, BoxStream, StreamExt};
 use tokio::sync::{Semaphore, mpsc};
 use tokio::time::{Instant, timeout_at};
-
-use crate::lock::lock;
-use crate::protocol::extra_figures::ExtraFigures;
-use crate::protocol::files::FileKey;
-use crate::protocol::files::peer::FileFrame;
-use crate::protocol::peer::Incarnation;
 
 /// Maximum parts on their way from one peer, so that events do not wait behind them.
 pub(super) const PARTS_IN_FLIGHT: usize = 2;

@@ -4,8 +4,8 @@ use std::collections::HashMap;
 use std::net::IpAddr;
 use std::time::{Duration, Instant};
 
-use crate::protocol::files::ByteSize;
-use crate::protocol::{ErrorCode, Refusal, Uid};
+use chat_protocol::files::ByteSize;
+use chat_protocol::{ErrorCode, Refusal, Uid};
 
 /// Maximum uploads of a user at the same time.
 const UPLOADS_MAX: usize = 4;

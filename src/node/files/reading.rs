@@ -9,15 +9,15 @@ use std::sync::Arc;
 use std::time::{Duration, Instant, SystemTime};
 
 use bytes::Bytes;
+use chat_common::lock::lock;
+use chat_protocol::files::FileKey;
+use chat_protocol::{ErrorCode, Refusal};
 use futures_util::stream::{self, BoxStream, StreamExt};
 use tokio::sync::OwnedSemaphorePermit;
 
 use super::tidying::WithoutMessage;
 use super::{FileKind, Files, blocking, images};
-use crate::lock::lock;
-use crate::node::store::file_folder::{is_intact, unless_missing};
-use crate::protocol::files::FileKey;
-use crate::protocol::{ErrorCode, Refusal};
+use crate::store::file_folder::{is_intact, unless_missing};
 
 /// A preview can be far larger than its image, but not larger than its 800 × 800 pixels of four bytes.
 const PREVIEW_BYTES_MAX: u64 = 3 << 20;

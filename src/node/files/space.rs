@@ -3,9 +3,10 @@
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 
+use chat_protocol::files::ByteSize;
+use chat_protocol::{ErrorCode, Refusal};
+
 use super::Files;
-use crate::protocol::files::ByteSize;
-use crate::protocol::{ErrorCode, Refusal};
 
 /// Space for a file that is being received. Dropping it gives the space back.
 pub(super) struct Reservation {

@@ -4,14 +4,14 @@ use std::net::{Ipv4Addr, SocketAddr};
 use std::time::Duration;
 
 use bytes::Bytes;
+use chat_protocol::ErrorCode;
+use chat_protocol::cluster_secret::Secret;
+use chat_protocol::peer::Incarnation;
 use futures_util::FutureExt;
 
 use super::reading::DOWNLOADS_MAX;
 use super::*;
-use crate::node::{Node, Tuning};
-use crate::protocol::ErrorCode;
-use crate::protocol::cluster_secret::Secret;
-use crate::protocol::peer::Incarnation;
+use crate::{Node, Tuning};
 
 /// The link to a node up to version 0.2.0, which ignores all frames about files.
 struct ReleasedPeer;

@@ -6,12 +6,13 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
+use chat_common::lock::lock;
+use chat_protocol::Uid;
+use chat_protocol::files::{FileId, FileKey, FileMessage};
+
 use super::Files;
-use crate::lock::lock;
-use crate::node::store::Attachments;
-use crate::node::store::file_folder::{Draft, FileFolder, Listing};
-use crate::protocol::Uid;
-use crate::protocol::files::{FileId, FileKey, FileMessage};
+use crate::store::Attachments;
+use crate::store::file_folder::{Draft, FileFolder, Listing};
 
 /// An upload waits this long for its message. A client keeps unsent messages while it is offline.
 const UPLOAD_KEPT: Duration = Duration::from_secs(7 * 24 * 3600);
@@ -139,7 +140,7 @@ impl Files {
         }
         let mut lacking = linked;
         lacking.retain(|file| !kept.contains(file) && self.settings().cache.is_none());
-        lacking.truncate(crate::protocol::files::MESSAGE_FILES_MAX);
+        lacking.truncate(chat_protocol::files::MESSAGE_FILES_MAX);
         for file in listing.wanted.iter().filter(|file| !lacking.contains(file)) {
             self.wanted.remove(&message.key(*file));
             self.folder.remove_wanted(&message.key(*file))?;

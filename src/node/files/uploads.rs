@@ -5,6 +5,9 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
+use chat_common::lock::lock;
+use chat_protocol::files::{ByteSize, FileKey, FileMessage};
+use chat_protocol::{ErrorCode, Refusal};
 use futures_util::StreamExt;
 use futures_util::stream::BoxStream;
 use tokio::time::timeout;
@@ -13,10 +16,7 @@ use super::incoming::IncomingFile;
 use super::quota::Uploader;
 use super::space::Reservation;
 use super::{FileKind, Files, images};
-use crate::lock::lock;
-use crate::node::store::file_folder::Draft;
-use crate::protocol::files::{ByteSize, FileKey, FileMessage};
-use crate::protocol::{ErrorCode, Refusal};
+use crate::store::file_folder::Draft;
 
 /// An upload ends if no byte arrives for this long.
 const STALL_MAX: Duration = Duration::from_secs(30);

@@ -5,9 +5,9 @@ use std::collections::HashMap;
 use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
-use crate::lock::lock;
-use crate::protocol::Ts;
-use crate::protocol::files::FileKey;
+use chat_common::lock::lock;
+use chat_protocol::Ts;
+use chat_protocol::files::FileKey;
 
 /// The pause between two attempts doubles from the first to the second value.
 const PAUSE_MIN: Duration = Duration::from_secs(1);

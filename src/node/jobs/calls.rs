@@ -7,15 +7,15 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use chat_markup::{Calls, signed_names};
+use chat_protocol::register::Register;
+use chat_protocol::requests::ExtensionBody;
+use chat_protocol::server::Message;
+use chat_protocol::{RoomKey, RoomName, RoomNameExt, Ts, Uid, UserName};
 use tokio::sync::mpsc;
 
-use crate::markup::{Calls, signed_names};
-use crate::node::shared::Shared;
-use crate::node::store::{Committed, Outcome, Reader, UpdateKind};
-use crate::protocol::register::Register;
-use crate::protocol::requests::ExtensionBody;
-use crate::protocol::server::Message;
-use crate::protocol::{RoomKey, RoomName, Ts, Uid, UserName};
+use crate::shared::Shared;
+use crate::store::{Committed, Outcome, Reader, UpdateKind};
 
 /// Maximum messages that wait. Beyond it, all watchers are told to ask for their counts again.
 const QUEUE_MAX: usize = 1024;

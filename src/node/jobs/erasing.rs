@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use tokio::time::sleep;
 
-use crate::node::shared::Shared;
+use crate::shared::Shared;
 
 /// Time between two searches for work of which no commit tells, such as late messages of an erased person.
 const SWEEP_INTERVAL: Duration = Duration::from_secs(60);

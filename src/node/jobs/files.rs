@@ -5,9 +5,9 @@ use std::time::Duration;
 
 use futures_util::FutureExt;
 
-use crate::node::files::{SweepRules, WithoutMessage};
-use crate::node::shared::Shared;
-use crate::node::shared::catching_up::writers_of;
+use crate::files::{SweepRules, WithoutMessage};
+use crate::shared::Shared;
+use crate::shared::catching_up::writers_of;
 
 /// A node of a cluster counts as caught up once it has run, and has fetched no backlog, for this long.
 const CAUGHT_UP_AFTER: Duration = Duration::from_secs(600);

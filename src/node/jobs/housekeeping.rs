@@ -4,12 +4,12 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use chat_common::spawn::SpawnBoxed;
 use tokio::time::MissedTickBehavior;
 
-use crate::node::online::presence::Notice;
-use crate::node::rooms::ChannelKey;
-use crate::node::shared::Shared;
-use crate::spawn::SpawnBoxed;
+use crate::online::presence::Notice;
+use crate::rooms::ChannelKey;
+use crate::shared::Shared;
 
 /// The interval of the periodic work. Large rooms get a presence update at every second tick.
 const TICK: Duration = Duration::from_millis(500);

@@ -4,14 +4,15 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use chat_protocol::{RoomKey, RoomName, VersionVector};
+
 use super::calls::CallQueue;
 use super::notifying::MessageQueue;
-use crate::node::online::people::RoomView;
-use crate::node::rooms::ring::RING_LINES_MAX;
-use crate::node::rooms::{ChannelKey, Publishing, RingLine, render};
-use crate::node::shared::Shared;
-use crate::node::store::{Commits, Committed, Outcome};
-use crate::protocol::{RoomKey, RoomName, VersionVector};
+use crate::online::people::RoomView;
+use crate::rooms::ring::RING_LINES_MAX;
+use crate::rooms::{ChannelKey, Publishing, RingLine, render};
+use crate::shared::Shared;
+use crate::store::{Commits, Committed, Outcome};
 
 /// The task combines commits into one batch until the batch has this many events. The limit is half the capacity of a
 /// room's ring buffer, so that one batch cannot overwrite frames before even a fast reader has read them.

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::node::shared::Shared;
-use crate::node::store::StoreError;
+use crate::shared::Shared;
+use crate::store::StoreError;
 
 /// Time between two searches for expired messages.
 const SWEEP_INTERVAL: Duration = Duration::from_secs(60);

@@ -4,10 +4,11 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use crate::node::shared::Shared;
-use crate::node::store::Reader;
-use crate::protocol::register::Register;
-use crate::protocol::{RoomKey, RoomName};
+use chat_protocol::register::Register;
+use chat_protocol::{RoomKey, RoomName};
+
+use crate::shared::Shared;
+use crate::store::Reader;
 
 /// How many times the node looks for unused rooms in each period of `Tuning::unused_room`. It removes a room that has
 /// been unused for a whole period.

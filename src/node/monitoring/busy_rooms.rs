@@ -7,8 +7,8 @@ use std::collections::HashMap;
 use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
-use crate::lock::lock;
-use crate::protocol::RoomName;
+use chat_common::lock::lock;
+use chat_protocol::RoomName;
 
 /// The messages of the last minute are counted in this many buckets of ten seconds. A new bucket replaces the oldest
 /// one.

@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
-use crate::lock::lock;
-use crate::protocol::Ts;
-use crate::protocol::bridge::entrances::EntranceFigures;
-use crate::protocol::public_url::PublicUrl;
-use crate::protocol::stats::BridgeFigures;
+use chat_common::lock::lock;
+use chat_protocol::Ts;
+use chat_protocol::bridge::entrances::EntranceFigures;
+use chat_protocol::public_url::PublicUrl;
+use chat_protocol::stats::BridgeFigures;
 
 /// The web bridges that are linked with this node. Clones share one list.
 #[derive(Clone, Debug, Default)]

@@ -8,6 +8,8 @@ use std::sync::atomic::AtomicU64;
 use std::sync::{Mutex, OnceLock};
 use std::time::{Duration, Instant};
 
+use chat_common::lock::lock;
+use chat_protocol::stats::Quantiles;
 use prometheus_client::encoding::text::encode;
 use prometheus_client::metrics::counter::Counter;
 use prometheus_client::metrics::gauge::Gauge;
@@ -15,9 +17,7 @@ use prometheus_client::registry::Registry;
 
 use super::busy_rooms::BusyRooms;
 use super::linked_bridges::LinkedBridges;
-use crate::lock::lock;
-use crate::node::support::latencies;
-use crate::protocol::stats::Quantiles;
+use crate::support::latencies;
 
 /// With this many connections or more, the node measures the latency of only some writes. Measuring every reader of a
 /// large room would cost 2 % of the processor time.

@@ -3,13 +3,13 @@
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 
+use chat_markup::WordIndex;
+use chat_protocol::fact::targets::{Target, TargetId};
+use chat_protocol::notify::QuietHours;
+use chat_protocol::{MessageId, Ts, Uid, UserName};
 use jiff::tz::TimeZone;
 
-use crate::markup::WordIndex;
-use crate::node::accounts::facts::{Accounts, PersonalSettings};
-use crate::protocol::fact::targets::{Target, TargetId};
-use crate::protocol::notify::QuietHours;
-use crate::protocol::{MessageId, Ts, Uid, UserName};
+use crate::accounts::facts::{Accounts, PersonalSettings};
 
 #[derive(Default)]
 pub struct Audience {

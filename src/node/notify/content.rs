@@ -1,11 +1,10 @@
 //! What a notification says. A target that may not read a message learns neither its room, its author nor its text.
 
+use chat_markup::plain_text;
+use chat_protocol::notify::TargetText;
+use chat_protocol::text::clean;
+use chat_protocol::{RoomKey, Uid};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
-
-use crate::markup::plain_text;
-use crate::protocol::notify::TargetText;
-use crate::protocol::text::clean;
-use crate::protocol::{RoomKey, Uid};
 
 /// Maximum characters of a message's text. A lock screen shows no more.
 const TEXT_CHARS_MAX: usize = 200;
@@ -106,8 +105,9 @@ impl Alert {
 
 #[cfg(test)]
 pub(super) mod tests {
+    use chat_protocol::RoomName;
+
     use super::*;
-    use crate::protocol::RoomName;
 
     pub fn excerpt(label: &str, text: &str) -> Excerpt {
         Excerpt {

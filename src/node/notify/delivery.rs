@@ -2,16 +2,16 @@
 
 use std::time::Duration;
 
+use chat_common::outbound::{self, Answer, Destination, Proxy};
+use chat_protocol::fact::targets::{PushKey, Target, TargetAddress};
+use chat_protocol::notify::TargetKind;
+use chat_protocol::{ErrorCode, Refusal, Ts};
 use http::StatusCode;
 use tokio::time::timeout;
 
 use super::content::Content;
 use super::options::MAIL_PATIENCE;
 use super::{Notifier, mail, ntfy, web_push};
-use crate::outbound::{self, Answer, Destination, Proxy};
-use crate::protocol::fact::targets::{PushKey, Target, TargetAddress};
-use crate::protocol::notify::TargetKind;
-use crate::protocol::{ErrorCode, Refusal, Ts};
 
 /// The pause for a push service that throttles without saying how long, as Google asks for it.
 const THROTTLED_PAUSE: Duration = Duration::from_secs(60);

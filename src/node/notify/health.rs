@@ -5,11 +5,12 @@ use std::sync::Mutex;
 use std::sync::atomic::AtomicU64;
 use std::sync::atomic::Ordering::Relaxed;
 
+use chat_common::lock::lock;
+use chat_protocol::extra_figures::NotifyFigures;
+use chat_protocol::fact::targets::TargetId;
+use chat_protocol::{Ts, Uid};
+
 use super::delivery::{Failure, FailureKind};
-use crate::lock::lock;
-use crate::protocol::extra_figures::NotifyFigures;
-use crate::protocol::fact::targets::TargetId;
-use crate::protocol::{Ts, Uid};
 
 /// A target that has failed for this many microseconds raises an alarm: five minutes. A service's restart takes less.
 const FAILING_ALARM_US: i64 = 300 * 1_000_000;

@@ -4,6 +4,10 @@ use std::fmt;
 use std::str::FromStr;
 use std::time::Duration;
 
+use chat_common::dial::is_loopback;
+use chat_common::outbound::BoxError;
+use chat_protocol::Refusal;
+use chat_protocol::text::clean;
 use lettre::message::Mailbox;
 use lettre::message::header::{ContentType, HeaderName, HeaderValue};
 use lettre::transport::smtp::authentication::Credentials;
@@ -17,10 +21,6 @@ use url::Url;
 use super::content::Content;
 use super::delivery::{Failure, FailureKind, Sending};
 use super::options::MailOptions;
-use crate::dial::is_loopback;
-use crate::outbound::BoxError;
-use crate::protocol::Refusal;
-use crate::protocol::text::clean;
 
 /// Maximum messages that one mail lists. It counts the others.
 const LISTED_MAX: usize = 50;

@@ -19,17 +19,19 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Instant;
 
+use chat_common::lock::lock;
+use chat_protocol::register::Preference;
+use chat_protocol::{ErrorCode, Refusal, Uid};
+
 pub(crate) use self::audience::{Audience, QuietTime, Reason, Recipient};
 pub(crate) use self::content::{Content, Excerpt};
 pub(crate) use self::delivery::{Failure, FailureKind, Sending};
-pub(crate) use self::mail::{MailServer, check_mail_address};
-pub(crate) use self::options::{MailOptions, NotifyOptions, Waits};
+pub use self::mail::MailServer;
+pub(crate) use self::mail::check_mail_address;
+pub use self::options::{MailOptions, NotifyOptions, Waits};
 pub(crate) use self::preferences::Preferences;
 pub(crate) use self::schedule::{Attempt, MAIL_FRESH_US, Note, QueueKey, Schedule};
 pub(crate) use self::web_push::{check_subscription, new_push_key};
-use crate::lock::lock;
-use crate::protocol::register::Preference;
-use crate::protocol::{ErrorCode, Refusal, Uid};
 
 /// A node's state about notifications.
 #[derive(Default)]

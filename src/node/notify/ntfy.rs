@@ -1,11 +1,11 @@
 //! Builds the request for an ntfy server.
 
 use bytes::Bytes;
+use chat_common::outbound::{self, BoxError, Destination};
 use http::Request;
 use http::header::CONTENT_TYPE;
 
 use super::delivery::Sending;
-use crate::outbound::{self, BoxError, Destination};
 
 /// The title and the link go into the query, because headers cannot carry all names.
 pub fn request(

@@ -3,11 +3,11 @@
 use std::str::FromStr;
 use std::time::Duration;
 
+use chat_protocol::notify::TargetKind;
 use ipnet::IpNet;
 use lettre::message::Mailbox;
 
 use super::mail::MailServer;
-use crate::protocol::notify::TargetKind;
 
 /// Mail servers are slower than push services. Requests and turns for mail last this many times as long.
 pub const MAIL_PATIENCE: u32 = 6;

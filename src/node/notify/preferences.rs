@@ -3,10 +3,10 @@
 use std::collections::{HashMap, HashSet};
 use std::sync::Mutex;
 
-use crate::lock::lock;
-use crate::protocol::notify::NotifyLevel;
-use crate::protocol::register::{Preference, Stamped};
-use crate::protocol::{RoomKey, Uid};
+use chat_common::lock::lock;
+use chat_protocol::notify::NotifyLevel;
+use chat_protocol::register::{Preference, Stamped};
+use chat_protocol::{RoomKey, Uid};
 
 #[derive(Default)]
 pub struct Preferences(Mutex<Tables>);

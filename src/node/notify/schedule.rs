@@ -13,11 +13,12 @@ mod tests;
 use std::collections::{BTreeSet, HashMap};
 use std::time::Duration;
 
+use chat_protocol::fact::targets::TargetId;
+use chat_protocol::{MessageId, Origin, RoomKey, Seq, Ts, Uid};
+
 use self::attempt::Outcome;
 pub use self::attempt::{Attempt, MAIL_FRESH_US};
 use super::options::{MAIL_PATIENCE, Waits};
-use crate::protocol::fact::targets::TargetId;
-use crate::protocol::{MessageId, Origin, RoomKey, Seq, Ts, Uid};
 
 /// Maximum notes. Beyond it, the oldest tenth is dropped.
 const NOTES_MAX: usize = 100_000;

@@ -7,6 +7,10 @@ use std::sync::Mutex;
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;
 use bytes::Bytes;
+use chat_common::lock::lock;
+use chat_common::outbound::{self, BoxError, Destination};
+use chat_protocol::fact::targets::{PushKey, TargetAddress};
+use chat_protocol::{Refusal, Ts};
 use http::Request;
 use http::header::{CONTENT_ENCODING, CONTENT_TYPE};
 use ring::aead::{AES_128_GCM, Aad, LessSafeKey, Nonce, UnboundKey};
@@ -20,10 +24,6 @@ use serde_json::json;
 use super::Notifier;
 use super::content::Alert;
 use super::delivery::Sending;
-use crate::lock::lock;
-use crate::outbound::{self, BoxError, Destination};
-use crate::protocol::fact::targets::{PushKey, TargetAddress};
-use crate::protocol::{Refusal, Ts};
 
 /// Seconds for which a service keeps a push while the device is off: a day.
 const TTL_S: u32 = 86_400;
@@ -214,11 +214,11 @@ fn authorization(key: &PushKey, service: &str, contact: Option<&str>, now: Ts) -
 
 #[cfg(test)]
 mod tests {
+    use chat_protocol::notify::TargetText;
     use ring::signature::{self, ECDSA_P256_SHA256_FIXED};
 
     use super::*;
-    use crate::node::notify::content::tests::excerpt;
-    use crate::protocol::notify::TargetText;
+    use crate::notify::content::tests::excerpt;
 
     /// The browser's keys in the example of RFC 8291.
     const P256DH: &str =

@@ -1,10 +1,11 @@
 //! Keeps presence and user names under one lock, so that a user claims a name and appears online in one atomic step.
 
+use chat_protocol::limits::ROOM_USERS_LISTED;
+use chat_protocol::server::{Message, MessageUpdate, UserListUpdate};
+use chat_protocol::{RoomKey, RoomName, ServerFrame, Uid, UserName};
+
 use super::names::Names;
 use super::presence::Presence;
-use crate::protocol::limits::ROOM_USERS_LISTED;
-use crate::protocol::server::{Message, MessageUpdate, UserListUpdate};
-use crate::protocol::{RoomKey, RoomName, ServerFrame, Uid, UserName};
 
 /// Everything that this node knows of users.
 #[derive(Debug)]

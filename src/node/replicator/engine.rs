@@ -2,7 +2,7 @@
 //!
 //! A node is started with an [`Engine`]. The engine creates a [`Replicator`], through which the node sends data to the
 //! other nodes. The engine also gets a [`NodeHandle`], through which it delivers the data that the other nodes send.
-//! The mesh in [`cluster`](crate::node::cluster) is the built-in engine; [`Alone`] is for a standalone node. Every engine has
+//! The mesh in [`cluster`](crate::cluster) is the built-in engine; [`Alone`] is for a standalone node. Every engine has
 //! to pass the tests in `tests/it/seam`, which use nothing but this interface.
 //!
 //! An engine has these duties:
@@ -26,7 +26,7 @@ use std::future::{Future, ready};
 use std::sync::Arc;
 
 use super::node_handle::NodeHandle;
-use crate::node::shared::replicator_trait::{Alone, Replicator};
+use crate::shared::replicator_trait::{Alone, Replicator};
 
 /// Replicates data between this node and the other nodes. The engine is passed to the node at startup.
 pub trait Engine: Send {

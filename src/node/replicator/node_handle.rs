@@ -11,31 +11,32 @@ use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::sync::Arc;
 
-use crate::node::clock::NodeClock;
-use crate::node::config::Config;
-use crate::node::files::FilePeers;
-use crate::node::monitoring::metrics::PeerPortRefusals;
-use crate::node::online::presence::Heard;
-use crate::node::rooms::ChannelKey;
-use crate::node::shared::readiness::PeerSearch;
-use crate::node::shared::replicator_trait::Typist;
-use crate::node::shared::{SERVER, Shared, Tuning};
-use crate::node::stats::own_figures;
-use crate::node::store::{BeforeCommit, Ingested, Reader, StoreError};
-use crate::protocol::fact::Fact;
-use crate::protocol::peer::Incarnation;
-use crate::protocol::presence::{PresenceChanges, PresencePlace, PresenceSnapshot};
-use crate::protocol::public_url::PublicUrl;
-use crate::protocol::register::Register;
-use crate::protocol::soft::{SoftPage, SoftRow};
-use crate::protocol::stats::NodeFigures;
-use crate::protocol::{Event, Origin, RoomKey, Seq, Ts, Uid, VersionVector};
+use chat_protocol::fact::Fact;
+use chat_protocol::peer::Incarnation;
+use chat_protocol::presence::{PresenceChanges, PresencePlace, PresenceSnapshot};
+use chat_protocol::public_url::PublicUrl;
+use chat_protocol::register::Register;
+use chat_protocol::soft::{SoftPage, SoftRow};
+use chat_protocol::stats::NodeFigures;
+use chat_protocol::{Event, Origin, RoomKey, Seq, Ts, Uid, VersionVector};
+
+use crate::clock::NodeClock;
+use crate::config::Config;
+use crate::files::FilePeers;
+use crate::monitoring::metrics::PeerPortRefusals;
+use crate::online::presence::Heard;
+use crate::rooms::ChannelKey;
+use crate::shared::readiness::PeerSearch;
+use crate::shared::replicator_trait::Typist;
+use crate::shared::{SERVER, Shared, Tuning};
+use crate::stats::own_figures;
+use crate::store::{BeforeCommit, Ingested, Reader, StoreError};
 
 /// The replication engine's handle to the node. Clones are cheap and refer to the same node; each of them keeps the
 /// node's memory alive.
 ///
 /// Functions that are not `async` return at once. The functions about users and typing lock the node's list of users.
-/// Never call them from within [`Replicator::presence`](crate::node::shared::replicator_trait::Replicator::presence), because the
+/// Never call them from within [`Replicator::presence`](crate::shared::replicator_trait::Replicator::presence), because the
 /// node holds that lock there.
 #[derive(Clone)]
 pub struct NodeHandle {
@@ -224,8 +225,8 @@ impl NodeHandle {
 
     #[expect(deprecated, reason = "for engines that were written against it")]
     #[deprecated(note = "answers are written as they come; holding it does nothing")]
-    pub fn answer_together(&self) -> crate::node::shared::replicator_trait::Together {
-        crate::node::shared::replicator_trait::Together
+    pub fn answer_together(&self) -> crate::shared::replicator_trait::Together {
+        crate::shared::replicator_trait::Together
     }
 
     /// Registers the callback `early`, which gets each event that this node creates while the local disk is still
@@ -286,7 +287,7 @@ impl NodeHandle {
     }
 
     /// Applies a batch of presence changes that the node `other` passed to its
-    /// [`Replicator::presence`](crate::node::shared::replicator_trait::Replicator::presence). Batches must arrive in order; a
+    /// [`Replicator::presence`](crate::shared::replicator_trait::Replicator::presence). Batches must arrive in order; a
     /// repeated one is skipped. Returns whether an earlier batch was missed; the engine must then request a snapshot of
     /// that node's online users and pass it to [`NodeHandle::everybody_there`].
     #[must_use = "users who were missed are missing until they are asked for"]

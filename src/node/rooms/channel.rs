@@ -6,16 +6,16 @@ use std::future::poll_fn;
 use std::sync::{Arc, Mutex};
 use std::task::Poll;
 
+// Programs import `lock` from here, its former place.
+pub use chat_common::lock::lock;
+use chat_protocol::names::PRIVATE_PREFIX;
+use chat_protocol::{RoomName, Uid, VersionVector};
 use futures_util::task::AtomicWaker;
 use smallvec::SmallVec;
 
 use super::ring::{Cursor, Reach, Ring, RingLine};
 use super::subscriptions::SubscriptionId;
 pub use crate::deprecated_aliases::node::rooms::{Member, Slots};
-// Programs import `lock` from here, its former place.
-pub use crate::lock::lock;
-use crate::protocol::names::PRIVATE_PREFIX;
-use crate::protocol::{RoomName, Uid, VersionVector};
 
 /// Identifies a channel.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

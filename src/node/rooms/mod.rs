@@ -21,14 +21,14 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
 
 pub use channel::{Channel, ChannelKey, Signal};
+pub use chat_common::lock::lock;
+use chat_protocol::{RoomName, ServerFrame, VersionVector};
 pub use ring::{Cursor, Except, Reach, RingLine};
 pub use subscriptions::{Drained, SubscriptionId, SubscriptionStart, Subscriptions};
 
 // Programs import `lock` from here, its former place.
 pub use crate::deprecated_aliases::node::rooms::*;
 pub use crate::deprecated_aliases::shared_type_names::rooms::*;
-pub use crate::lock::lock;
-use crate::protocol::{RoomName, ServerFrame, VersionVector};
 
 /// The channels of this node, and the version vector of the events that were published in them.
 ///

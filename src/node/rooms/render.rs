@@ -1,13 +1,12 @@
 //! Converts committed events to the frames that clients get. This module does no I/O.
 
-use crate::node::online::people::RoomView;
-use crate::node::store::{Outcome, UpdateKind};
-use crate::protocol::server::{Message, MessageUpdate, TopicChanged};
-use crate::protocol::{Body, Event, ServerFrame};
+use chat_protocol::server::{Message, MessageUpdate, TopicChanged};
+use chat_protocol::{Body, Event, ServerFrame};
 
 use super::ring::RingLine;
-
 pub use crate::deprecated_aliases::signatures::render::*;
+use crate::online::people::RoomView;
+use crate::store::{Outcome, UpdateKind};
 
 /// Encodes the frame that announces a committed event to clients; `None` if the event is invisible to clients. `view`
 /// is the room as these clients see it.

@@ -9,12 +9,12 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use bytes::Bytes;
+use chat_protocol::{Origin, Seq, Uid, VersionVector};
 
 pub use crate::deprecated_aliases::node::rooms::Piece;
 #[allow(deprecated)]
 pub use crate::deprecated_aliases::shared_type_names::rooms::Line;
-use crate::node::online::presence::SessionId;
-use crate::protocol::{Origin, Seq, Uid, VersionVector};
+use crate::online::presence::SessionId;
 
 /// Maximum frames that the ring buffer of a room or a user keeps. Readers that need older ones read the log. At 50
 /// messages a second, the buffer is enough for a client that stalls for twenty seconds.

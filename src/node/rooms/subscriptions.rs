@@ -9,11 +9,11 @@ use std::collections::{HashMap, VecDeque};
 use std::sync::Arc;
 use std::task::Waker;
 
+use chat_protocol::VersionVector;
 use smallvec::SmallVec;
 
 use super::channel::{Channel, ChannelKey, Signal};
 use super::ring::{Cursor, Reach, RingLine};
-use crate::protocol::VersionVector;
 
 /// The index of a connection's subscription to a channel. The index is reused after the connection has left the
 /// channel.
@@ -280,8 +280,9 @@ impl Drop for Subscriptions {
 
 #[cfg(test)]
 mod tests {
+    use chat_protocol::{Origin, RoomName};
+
     use super::*;
-    use crate::protocol::{Origin, RoomName};
 
     fn channel(name: &str) -> Arc<Channel> {
         let room = RoomName::parse(name).unwrap();

@@ -3,10 +3,10 @@
 use std::collections::VecDeque;
 use std::task::{Context, Poll, ready};
 
+use chat_protocol::requests::ExtensionFrame;
 use futures_util::future::BoxFuture;
 
 use super::response::{Answer, Handling};
-use crate::protocol::requests::ExtensionFrame;
 
 /// Maximum pending requests per session. At this limit the node accepts no further requests from the session. The limit
 /// is high enough for a single sender to fill a whole store transaction.
@@ -98,12 +98,13 @@ impl AnswerQueue {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-    use crate::node::session::AnswerFuture;
-    use crate::protocol::server::Pong;
-    use crate::protocol::{ServerFrame, Ts};
+    use chat_protocol::server::Pong;
+    use chat_protocol::{ServerFrame, Ts};
     use futures_util::FutureExt;
     use tokio::sync::oneshot;
+
+    use super::*;
+    use crate::session::AnswerFuture;
 
     fn pong(time: i64) -> Answer {
         let time = Ts(time);

@@ -3,10 +3,9 @@
 use std::num::NonZeroU32;
 use std::time::{Duration, Instant};
 
+use chat_protocol::{ErrorCode, Refusal};
 use governor::clock::{Clock, DefaultClock};
 use governor::{DefaultDirectRateLimiter, Quota, RateLimiter};
-
-use crate::protocol::{ErrorCode, Refusal};
 
 /// The maximum burst of messages, as a multiple of the allowed messages per second.
 pub const MESSAGE_BURST: NonZeroU32 = NonZeroU32::new(4).expect("not 0");

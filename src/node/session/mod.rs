@@ -17,18 +17,22 @@ use std::net::{IpAddr, Ipv4Addr};
 use std::sync::atomic::{AtomicBool, AtomicU8, Ordering};
 use std::sync::{Arc, Mutex};
 
-use smallvec::SmallVec;
-use tracing::Span;
-
 pub use answer_queue::{AnswerQueue, IN_FLIGHT_MAX};
 pub(crate) use answer_queue::{PendingReply, Reply};
+use chat_common::lock::lock;
+use chat_protocol::accounts::AccountAnswer;
+use chat_protocol::limits::SESSION_ROOMS_MAX;
+use chat_protocol::presence::LeaveReason;
+use chat_protocol::soft::DeviceRecord;
+use chat_protocol::{ErrorCode, Refusal, RoomName, ServerFrame, Ts, Uid};
 pub use limits::{FLOOD_REFUSALS, FLOOD_WINDOW, Kind, SessionLimits, Verdict};
 pub use response::{
     Answer, AnswerFuture, Effect, Handling, Identity, SignIn, StatsEvery, VerifiedUser,
     signed_out_answer, signed_out_message, too_many_connections,
 };
-
 pub use rights::Rights;
+use smallvec::SmallVec;
+use tracing::Span;
 
 use super::accounts::facts::{Accounts, DeviceSignIn, SignedOut};
 use super::monitoring::metrics::GaugeGuard;
@@ -37,12 +41,6 @@ use super::online::presence::{Notice, SessionId};
 use super::rooms::{ChannelKey, Except};
 use super::shared::Shared;
 pub use crate::deprecated_aliases::shared_type_names::session::*;
-use crate::lock::lock;
-use crate::protocol::accounts::AccountAnswer;
-use crate::protocol::limits::SESSION_ROOMS_MAX;
-use crate::protocol::presence::LeaveReason;
-use crate::protocol::soft::DeviceRecord;
-use crate::protocol::{ErrorCode, Refusal, RoomName, ServerFrame, Ts, Uid};
 
 /// Maximum entries in a session's `known_former_users`. When a user first writes to a guest who has moved to another
 /// account, the node sends a notice and adds the guest to that list. Once the list is full, the notice is repeated for

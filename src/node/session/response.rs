@@ -4,11 +4,12 @@ use std::future::Future;
 use std::pin::Pin;
 use std::time::Duration;
 
-use crate::node::accounts::facts::SignedOut;
-use crate::node::online::names::Stay;
-use crate::node::rooms::{ChannelKey, SubscriptionStart};
-use crate::protocol::server::{CloseReason, Disconnect, ErrorFrame};
-use crate::protocol::{ErrorCode, Re, Refusal, RoomRef, ServerFrame, Ts, Uid, UserName};
+use chat_protocol::server::{CloseReason, Disconnect, ErrorFrame};
+use chat_protocol::{ErrorCode, Re, Refusal, RoomRef, ServerFrame, Ts, Uid, UserName};
+
+use crate::accounts::facts::SignedOut;
+use crate::online::names::Stay;
+use crate::rooms::{ChannelKey, SubscriptionStart};
 
 /// Milliseconds after which a client that was rejected for too many connections may try again.
 const TOO_MANY_RETRY_MS: u64 = 5_000;

@@ -1,8 +1,8 @@
 //! Restricts which requests a session may make, independently of the user's rank. Most sessions may make every request.
 //! An app may only write to some rooms and perhaps read them.
 
-use crate::protocol::requests::{Right, Rule};
-use crate::protocol::{ClientFrame, ErrorCode, Refusal, RoomName, RoomRef};
+use chat_protocol::requests::{Right, Rule};
+use chat_protocol::{ClientFrame, ClientFrameExt, ErrorCode, Refusal, RoomName, RoomRef};
 
 /// The requests that a session may make.
 #[derive(Clone, Debug, PartialEq, Eq)]

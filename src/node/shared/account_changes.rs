@@ -9,22 +9,23 @@ use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::Shared;
-use crate::lock::lock;
-use crate::node::accounts::account_store::DecideError;
-use crate::node::accounts::daily_limits;
-use crate::node::accounts::facts::Accounts;
-use crate::node::accounts::failed_sign_ins::password_change_key;
-use crate::node::rooms::ChannelKey;
-use crate::protocol::accounts::{Access, AccountAnswer};
-use crate::protocol::fact::{Author, Change, Fact, Rank, RoomRole};
-use crate::protocol::limits::ROOM_USERS_LISTED;
-use crate::protocol::presence::UserRecord;
-use crate::protocol::server::UserListUpdate;
-use crate::protocol::{
-    ErrorCode, NameKey, Refusal, RoomKey, RoomName, ServerFrame, Ts, Uid, UserName,
+use chat_common::lock::lock;
+use chat_common::spawn::SpawnBoxed;
+use chat_protocol::accounts::{Access, AccountAnswer};
+use chat_protocol::fact::{Author, Change, Fact, Rank, RoomRole};
+use chat_protocol::limits::ROOM_USERS_LISTED;
+use chat_protocol::presence::UserRecord;
+use chat_protocol::server::UserListUpdate;
+use chat_protocol::{
+    ErrorCode, NameKey, Refusal, RoomKey, RoomName, RoomNameExt, ServerFrame, Ts, Uid, UserName,
 };
-use crate::spawn::SpawnBoxed;
+
+use super::Shared;
+use crate::accounts::account_store::DecideError;
+use crate::accounts::daily_limits;
+use crate::accounts::facts::Accounts;
+use crate::accounts::failed_sign_ins::password_change_key;
+use crate::rooms::ChannelKey;
 
 /// When a guest moves to another account, that account inherits the guest's direct conversations. The account's devices
 /// open at most this many of them.

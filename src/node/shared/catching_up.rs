@@ -6,6 +6,9 @@ use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
+use chat_common::lock::lock;
+use chat_protocol::requests::{ExtensionBody, NATS_REFUSES};
+use chat_protocol::{ErrorCode, OriginExt, Refusal, VersionVector};
 use tokio::sync::{Notify, watch};
 use tokio::time::{sleep, timeout};
 
@@ -14,12 +17,9 @@ use super::readiness::{
     ALONE_WAIT, PeerSearch, PeerState, Readiness, Reason, Surroundings, Verdict, unconfirmed_alarm,
 };
 use super::replicator_trait::Replicator;
-use crate::lock::lock;
-use crate::node::accounts::account_store::{AccountStore, DAMAGED_FACTS};
-use crate::node::store::Store;
-use crate::node::store::provenance::{Content, FolderRecord, Provenance};
-use crate::protocol::requests::{ExtensionBody, NATS_REFUSES};
-use crate::protocol::{ErrorCode, Refusal, VersionVector};
+use crate::accounts::account_store::{AccountStore, DAMAGED_FACTS};
+use crate::store::Store;
+use crate::store::provenance::{Content, FolderRecord, Provenance};
 
 /// How often a starting node checks whether it has caught up with the other nodes' facts.
 const CATCH_UP_POLL: Duration = Duration::from_millis(10);
@@ -147,27 +147,6 @@ impl Shared {
         let mut status = self.catch_up.status.subscribe();
         // The sender lives as long as `self`, so this cannot fail.
         let _ = status.wait_for(|status| status.alarm.is_none()).await;
-    }
-
-    /// Waits until people may sign in, and the operator may decide about them.
-    ///
-    /// # Errors
-    /// `unavailable` with the reason, if that takes long.
-    pub(crate) async fn wait_until_current(&self) -> Result<(), Refusal> {
-        let mut status = self.catch_up.status.subscribe();
-        let is_late = status.borrow().is_logged;
-        tokio::select! {
-            () = self.accounts.current() => {}
-            _ = status.wait_for(|status| status.is_stuck) => {}
-            () = sleep(if is_late { LATE_REQUEST_WAIT_MAX } else { REQUEST_WAIT_MAX }) => {}
-            () = self.stop.cancelled() => {}
-        }
-        if self.accounts.is_current() {
-            return Ok(());
-        }
-        let reason = self.catch_up.alarm();
-        let reason = reason.unwrap_or_else(|| "the node is starting".to_owned());
-        Err(Refusal::new(ErrorCode::Unavailable, reason))
     }
 
     /// Returns the answer to `node_state`.
@@ -372,6 +351,34 @@ impl Shared {
             Err(_) => return false,
         }
         true
+    }
+}
+
+/// Methods of [`Shared`] that are not in the public API.
+pub trait SharedCatchUp {
+    /// Waits until people may sign in, and the operator may decide about them.
+    ///
+    /// # Errors
+    /// `unavailable` with the reason, if that takes long.
+    fn wait_until_current(&self) -> impl Future<Output = Result<(), Refusal>> + Send;
+}
+
+impl SharedCatchUp for Shared {
+    async fn wait_until_current(&self) -> Result<(), Refusal> {
+        let mut status = self.catch_up.status.subscribe();
+        let is_late = status.borrow().is_logged;
+        tokio::select! {
+            () = self.accounts.current() => {}
+            _ = status.wait_for(|status| status.is_stuck) => {}
+            () = sleep(if is_late { LATE_REQUEST_WAIT_MAX } else { REQUEST_WAIT_MAX }) => {}
+            () = self.stop.cancelled() => {}
+        }
+        if self.accounts.is_current() {
+            return Ok(());
+        }
+        let reason = self.catch_up.alarm();
+        let reason = reason.unwrap_or_else(|| "the node is starting".to_owned());
+        Err(Refusal::new(ErrorCode::Unavailable, reason))
     }
 }
 

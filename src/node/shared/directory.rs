@@ -3,23 +3,21 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::{Change, Fact, Rank};
+use chat_protocol::requests::{ExtensionBody, NamedUser, Person, PersonPresence};
+use chat_protocol::{ChangeExt, RoomKey, RoomName, RoomNameExt, Ts, Uid};
+
 use super::Shared;
-use crate::node::accounts::facts::Accounts;
-use crate::node::online::people::People;
-use crate::protocol::fact::extensions::ExtensionChange;
-use crate::protocol::fact::{Change, Fact, Rank};
-use crate::protocol::requests::{ExtensionBody, NamedUser, Person, PersonPresence};
-use crate::protocol::{RoomKey, RoomName, Ts, Uid};
+use crate::accounts::facts::Accounts;
+use crate::online::people::People;
 
 /// Maximum people in one notice, so that it fits into a line. A node that catches up learns of many at once.
 const NOTICE_PEOPLE_MAX: usize = 500;
 
 impl Shared {
     /// Returns the directory's entries of these users. Leaves out apps, and users whose name is unknown.
-    pub(in crate::node) fn persons<'a>(
-        &self,
-        users: impl IntoIterator<Item = &'a Uid>,
-    ) -> Vec<Person> {
+    pub(crate) fn persons<'a>(&self, users: impl IntoIterator<Item = &'a Uid>) -> Vec<Person> {
         let people = self.people();
         let mut persons: Vec<Person> = self.accounts.look(|accounts| {
             let users = users.into_iter().filter(|uid| !accounts.is_app(uid));
@@ -34,7 +32,7 @@ impl Shared {
         persons
     }
 
-    pub(in crate::node) fn named_user(&self, uid: &Uid) -> NamedUser {
+    pub(crate) fn named_user(&self, uid: &Uid) -> NamedUser {
         let name = self.people().name(uid).map(ToString::to_string);
         NamedUser {
             name: name.unwrap_or_else(|| format!("={uid}")),
@@ -43,7 +41,7 @@ impl Shared {
     }
 
     /// Returns the names by which others mention the user: the present one, and the one before while it is reserved.
-    pub(in crate::node) fn mention_names(&self, uid: &Uid) -> Vec<String> {
+    pub(crate) fn mention_names(&self, uid: &Uid) -> Vec<String> {
         let now = self.now();
         let former = self
             .accounts
@@ -57,11 +55,7 @@ impl Shared {
     }
 
     /// Returns the other people of a conversation, in the order of their names; `None` for a room.
-    pub(in crate::node) fn conversation_people(
-        &self,
-        room: &RoomKey,
-        uid: &Uid,
-    ) -> Option<Vec<NamedUser>> {
+    pub(crate) fn conversation_people(&self, room: &RoomKey, uid: &Uid) -> Option<Vec<NamedUser>> {
         let others: Vec<Uid> = match room {
             RoomKey::Direct(..) => vec![self.people().partner(room, uid)?.clone()],
             RoomKey::Room(name) if name.is_of_conversation() => {
@@ -77,13 +71,13 @@ impl Shared {
     }
 
     /// Returns when the user was added to a private room; `None` for an open room, and for an outsider.
-    pub(in crate::node) fn member_since(&self, room: &RoomName, uid: &Uid) -> Option<Ts> {
+    pub(crate) fn member_since(&self, room: &RoomName, uid: &Uid) -> Option<Ts> {
         self.accounts
             .look(|accounts| Some(accounts.rooms.get(room)?.member(uid)?.since))
     }
 
     /// Returns the ids of a private room's members.
-    pub(in crate::node) fn private_members(&self, room: &RoomName) -> Vec<Uid> {
+    pub(crate) fn private_members(&self, room: &RoomName) -> Vec<Uid> {
         self.accounts.look(|accounts| {
             let members = accounts
                 .rooms
@@ -95,7 +89,7 @@ impl Shared {
     }
 
     /// Sends the watchers the entries of these users.
-    pub(in crate::node) fn announce_persons(&self, users: &BTreeSet<Uid>) {
+    pub(crate) fn announce_persons(&self, users: &BTreeSet<Uid>) {
         if users.is_empty() {
             return;
         }
@@ -167,7 +161,7 @@ impl Shared {
 
     /// Tells the user's own devices that the user has joined or left a room. If the room is open and the user has a
     /// password, also tells the people who are online in it.
-    pub(in crate::node) fn announce_membership(&self, uid: &Uid, room: &RoomName, member: bool) {
+    pub(crate) fn announce_membership(&self, uid: &Uid, room: &RoomName, member: bool) {
         let key = RoomKey::Room(room.clone());
         let mut users = self.watchers.all();
         if users.is_empty() || !self.may_see(&key, uid) {

@@ -2,9 +2,10 @@
 
 use std::time::Duration;
 
+use chat_protocol::fact::Fact;
+use chat_protocol::{ErrorCode, Origin, Refusal, Uid};
+
 use super::Shared;
-use crate::protocol::fact::Fact;
-use crate::protocol::{ErrorCode, Origin, Refusal, Uid};
 
 /// The node that has decided to erase a person deletes the messages for all. The others wait this long for its deletions,
 /// and then delete what that node did not have.

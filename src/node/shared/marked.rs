@@ -1,7 +1,7 @@
 //! The placeholder for a released field of [`Shared`](super::Shared).
 
-use crate::protocol::Uid;
-use crate::protocol::soft::SoftRow;
+use chat_protocol::Uid;
+use chat_protocol::soft::SoftRow;
 
 /// The type of `Shared.marked`. It was a filter of the users who have read markers, and now lets everybody pass.
 #[doc(hidden)]

@@ -1,6 +1,8 @@
 //! The state that all parts of one node share. The node creates it once, at the start, and passes it around
 //! in an [`Arc`].
 
+pub use self::catching_up::SharedCatchUp;
+pub use self::team::SharedTeam;
 pub(super) mod account_changes;
 pub(super) mod catching_up;
 mod directory;
@@ -23,6 +25,18 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, Weak};
 use std::time::{Duration, Instant};
 
+use chat_common::listen::VANISHED_AFTER;
+use chat_common::lock::lock;
+use chat_common::spawn::SpawnBoxed;
+use chat_common::starttls::ClusterKey;
+use chat_protocol::accounts::AccountAnswer;
+use chat_protocol::fact::Rank;
+use chat_protocol::limits::ADDRESS_CONNECTIONS_MAX;
+use chat_protocol::presence::UserRecord;
+use chat_protocol::public_url::PublicUrl;
+use chat_protocol::server::Typing;
+use chat_protocol::soft::DeviceRecord;
+use chat_protocol::{RoomKey, RoomName, ServerFrame, Ts, Uid, VersionVector};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
@@ -44,18 +58,6 @@ use super::online::presence::{NODE_SILENT_US_MAX, Notice, SessionId};
 use super::rooms::{ChannelKey, Except, Hub};
 use super::store::{Clock, SoftRow, Store, StoreError, WriteReceipt};
 use super::support::warning_limiter::Warnings;
-use crate::listen::VANISHED_AFTER;
-use crate::lock::lock;
-use crate::protocol::accounts::AccountAnswer;
-use crate::protocol::fact::Rank;
-use crate::protocol::limits::ADDRESS_CONNECTIONS_MAX;
-use crate::protocol::presence::UserRecord;
-use crate::protocol::public_url::PublicUrl;
-use crate::protocol::server::Typing;
-use crate::protocol::soft::DeviceRecord;
-use crate::protocol::{RoomKey, RoomName, ServerFrame, Ts, Uid, VersionVector};
-use crate::spawn::SpawnBoxed;
-use crate::starttls::ClusterKey;
 
 /// The name and version of this program, as the node sends them to clients.
 pub const SERVER: &str = concat!("chat/", env!("CARGO_PKG_VERSION"));
@@ -575,7 +577,7 @@ impl Shared {
         except: Option<SessionId>,
     ) {
         let room = self.room_label(room, uid);
-        let frame = ServerFrame::Read(crate::protocol::server::ReadMoved { room, since });
+        let frame = ServerFrame::Read(chat_protocol::server::ReadMoved { room, since });
         let key = ChannelKey::Personal(uid.clone());
         self.hub.say(&key, &frame, except.map(Except::Session));
     }

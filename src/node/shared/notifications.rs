@@ -2,20 +2,21 @@
 
 use std::collections::BTreeSet;
 
+use chat_protocol::fact::Author;
+use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::targets::{Target, TargetAddress, TargetId};
+use chat_protocol::notify::{NotifySettings, TargetInfo};
+use chat_protocol::register::Preference;
+use chat_protocol::requests::{ExtensionBody, IgnoredUser};
+use chat_protocol::soft::SoftRow;
+use chat_protocol::{Ts, Uid};
+
 use super::Shared;
-use crate::node::notify::{Content, Failure, FailureKind, QuietTime, Sending};
-use crate::protocol::fact::Author;
-use crate::protocol::fact::extensions::ExtensionChange;
-use crate::protocol::fact::targets::{Target, TargetAddress, TargetId};
-use crate::protocol::notify::{NotifySettings, TargetInfo};
-use crate::protocol::register::Preference;
-use crate::protocol::requests::{ExtensionBody, IgnoredUser};
-use crate::protocol::soft::SoftRow;
-use crate::protocol::{Ts, Uid};
+use crate::notify::{Content, Failure, FailureKind, QuietTime, Sending};
 
 impl Shared {
     /// `device` is the sign-in time of the device that asks.
-    pub(in crate::node) fn notify_settings(&self, uid: &Uid, device: Option<Ts>) -> NotifySettings {
+    pub(crate) fn notify_settings(&self, uid: &Uid, device: Option<Ts>) -> NotifySettings {
         let (settings, targets, key) = self.accounts.look(|accounts| {
             let key = accounts
                 .push_keys
@@ -65,7 +66,7 @@ impl Shared {
     }
 
     /// Returns the end of the user's pause, if one is running.
-    pub(in crate::node) fn paused_until(&self, uid: &Uid) -> Option<Ts> {
+    pub(crate) fn paused_until(&self, uid: &Uid) -> Option<Ts> {
         let pause = self.notifier.preferences.pause(uid);
         // The node that has ended a pause may have a later clock.
         let end = Some(pause.end_of_pause());
@@ -81,7 +82,7 @@ impl Shared {
     }
 
     /// Sends the user's sessions their settings.
-    pub(in crate::node) fn announce_notify_settings(&self, uid: &Uid) {
+    pub(crate) fn announce_notify_settings(&self, uid: &Uid) {
         if self.watchers.contains(uid) {
             let settings = Box::new(self.notify_settings(uid, None));
             self.tell_watchers([uid], ExtensionBody::Notify(settings));
@@ -89,7 +90,7 @@ impl Shared {
     }
 
     /// Applies the levels and pauses among these newly stored rows, and tells the clients.
-    pub(in crate::node) fn take_preferences(&self, rows: &[SoftRow]) {
+    pub(crate) fn take_preferences(&self, rows: &[SoftRow]) {
         let (mut changed, mut paused) = (BTreeSet::new(), BTreeSet::new());
         for (uid, preference) in rows.iter().filter_map(Preference::in_row) {
             if matches!(preference, Preference::Pause(_)) {
@@ -105,7 +106,7 @@ impl Shared {
     }
 
     /// Makes one attempt, and returns the service's answer. Removes the target if the service says that it has ended.
-    pub(in crate::node) async fn send_to_target(
+    pub(crate) async fn send_to_target(
         &self,
         uid: &Uid,
         (id, target): (&TargetId, &Target),
@@ -148,7 +149,7 @@ impl Shared {
     }
 
     /// Forgets the problems of targets that have ended.
-    pub(in crate::node) fn sweep_target_problems(&self) {
+    pub(crate) fn sweep_target_problems(&self) {
         for (uid, id) in self.notifier.health.failing() {
             let target = self
                 .accounts

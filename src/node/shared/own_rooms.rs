@@ -1,13 +1,14 @@
 //! Stores that a user has become a member of a room, and tells the user's devices.
 
+use chat_protocol::register::{Register, Switch, UnreadMarks};
+use chat_protocol::{FIRST_ROOM, RoomKey, RoomName, Ts, Uid, VersionVector};
+
 use super::Shared;
-use crate::node::online::presence::SessionId;
-use crate::node::store::{Reader, StoreError};
-use crate::protocol::register::{Register, Switch, UnreadMarks};
-use crate::protocol::{FIRST_ROOM, RoomKey, RoomName, Ts, Uid, VersionVector};
+use crate::online::presence::SessionId;
+use crate::store::{Reader, StoreError};
 
 /// What the store says about a user and a room.
-pub(in crate::node) struct Stored {
+pub(crate) struct Stored {
     pub marker: VersionVector,
     pub own: Switch,
     pub marks: UnreadMarks,
@@ -16,7 +17,7 @@ pub(in crate::node) struct Stored {
 }
 
 /// Adds the room to the user's own rooms, and tells the user's sessions except `except`.
-pub(in crate::node) async fn make_member(
+pub(crate) async fn make_member(
     shared: &Shared,
     uid: &Uid,
     room: &RoomName,
@@ -29,7 +30,7 @@ pub(in crate::node) async fn make_member(
     }
 }
 
-pub(in crate::node) async fn store_member(
+pub(crate) async fn store_member(
     shared: &Shared,
     uid: &Uid,
     room: &RoomName,
@@ -62,7 +63,7 @@ pub(in crate::node) async fn store_member(
     Ok(())
 }
 
-pub(in crate::node) async fn read(
+pub(crate) async fn read(
     shared: &Shared,
     uid: &Uid,
     room: &RoomName,

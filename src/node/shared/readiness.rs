@@ -3,8 +3,9 @@
 
 use std::time::Duration;
 
-use crate::node::store::provenance::Provenance;
-use crate::protocol::requests::LETS_NOBODY_IN;
+use chat_protocol::requests::LETS_NOBODY_IN;
+
+use crate::store::provenance::Provenance;
 
 /// A node stops waiting for the others after this long without any of them in reach.
 pub(crate) const ALONE_WAIT: Duration = Duration::from_secs(5);

@@ -7,14 +7,15 @@ use std::net::SocketAddr;
 use std::pin::Pin;
 use std::time::Duration;
 
-use crate::node::store::{Committed, WriteReceipt};
-use crate::protocol::accounts::UnconfirmedNode;
-use crate::protocol::peer::PeerFrame;
-use crate::protocol::presence::PresenceChanges;
-use crate::protocol::public_url::PublicUrl;
-use crate::protocol::soft::SoftRow;
-use crate::protocol::stats::{NodeFigures, NodeInfo, PeerFigures};
-use crate::protocol::{RoomKey, Uid, UserName, VersionVector};
+use chat_protocol::accounts::UnconfirmedNode;
+use chat_protocol::peer::PeerFrame;
+use chat_protocol::presence::PresenceChanges;
+use chat_protocol::public_url::PublicUrl;
+use chat_protocol::soft::SoftRow;
+use chat_protocol::stats::{NodeFigures, NodeInfo, PeerFigures};
+use chat_protocol::{RoomKey, Uid, UserName, VersionVector};
+
+use crate::store::{Committed, WriteReceipt};
 
 /// After storing an event, the node waits at most this long for other nodes to store it too, before it acknowledges the
 /// event to the client.

@@ -2,13 +2,14 @@
 
 use std::sync::Arc;
 
+use chat_protocol::accounts::AccountAnswer;
+use chat_protocol::fact::{Change, Fact};
+use chat_protocol::requests::{ExtensionBody, ExtensionFrame};
+use chat_protocol::{RoomKey, RoomName, ServerFrame, Ts, VersionVector};
+
 use super::Shared;
-use crate::node::accounts::facts::RetentionLimit;
-use crate::node::rooms::{ChannelKey, RingLine};
-use crate::protocol::accounts::AccountAnswer;
-use crate::protocol::fact::{Change, Fact};
-use crate::protocol::requests::{ExtensionBody, ExtensionFrame};
-use crate::protocol::{RoomKey, RoomName, ServerFrame, Ts, VersionVector};
+use crate::accounts::facts::RetentionLimit;
+use crate::rooms::{ChannelKey, RingLine};
 
 /// A new limit waits until all nodes know it, because a node that is cut off may have demoted its author or set a longer
 /// limit. After this many microseconds, the limit applies anyway.

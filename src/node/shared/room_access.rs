@@ -5,12 +5,13 @@
 //! member sees it; for anybody else, the room does not exist. A direct conversation appears to each of its two users
 //! under the other user's name.
 
+use chat_protocol::server::MemberInfo;
+use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, RoomNameExt, RoomRef, Uid};
+
 use super::Shared;
-use crate::node::accounts::facts::PrivateRoomMember;
-use crate::node::online::people::{People, RoomView};
-use crate::node::rooms::ChannelKey;
-use crate::protocol::server::MemberInfo;
-use crate::protocol::{ErrorCode, Refusal, RoomKey, RoomName, RoomRef, Uid};
+use crate::accounts::facts::PrivateRoomMember;
+use crate::online::people::{People, RoomView};
+use crate::rooms::ChannelKey;
 
 impl Shared {
     pub fn may_see(&self, room: &RoomKey, uid: &Uid) -> bool {
@@ -27,7 +28,7 @@ impl Shared {
 
     /// Counts the open rooms for the node's figures, which cannot wait for the store. The number must not tell
     /// administrators that a private room exists. Keeps the last count if the store fails.
-    pub(in crate::node) async fn count_open_rooms(&self) {
+    pub(crate) async fn count_open_rooms(&self) {
         let Ok(mut rooms) = self.store.read(|reader| reader.room_names()).await else {
             return;
         };

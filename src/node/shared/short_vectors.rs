@@ -3,9 +3,10 @@
 
 use std::sync::Arc;
 
+use chat_protocol::VersionVector;
+
 use super::Shared;
-use crate::node::store::{HeldLogs, Retirement};
-use crate::protocol::VersionVector;
+use crate::store::{HeldLogs, Retirement};
 
 impl Shared {
     pub(crate) fn retirement(&self) -> Retirement {

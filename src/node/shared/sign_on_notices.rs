@@ -3,23 +3,24 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use chat_protocol::fact::{Change, Fact};
+use chat_protocol::requests::{ExtensionBody, ExtensionFrame};
+use chat_protocol::{ChangeExt, Uid};
+
 use super::Shared;
-use crate::node::accounts::facts::SignOnLimit;
-use crate::node::rooms::{ChannelKey, RingLine};
-use crate::protocol::Uid;
-use crate::protocol::fact::{Change, Fact};
-use crate::protocol::requests::{ExtensionBody, ExtensionFrame};
+use crate::accounts::facts::SignOnLimit;
+use crate::rooms::{ChannelKey, RingLine};
 
 impl Shared {
     /// Tells the user's sessions if the limit is near. Call it when a session has opened.
-    pub(in crate::node) fn warn_of_sign_on_limit(&self, uid: &Uid) {
+    pub(crate) fn warn_of_sign_on_limit(&self, uid: &Uid) {
         if let Some(limit) = self.near_sign_on_limit(uid) {
             self.send_sign_on_due(uid, Some(limit));
         }
     }
 
     /// Repeats the warning for sessions that stay open. Call it once an hour.
-    pub(in crate::node) fn remind_of_sign_on_limits(&self) {
+    pub(crate) fn remind_of_sign_on_limits(&self) {
         for key in self.hub.keys() {
             if let ChannelKey::Personal(uid) = &key
                 && let Some(limit) = self.near_sign_on_limit(uid)

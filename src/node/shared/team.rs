@@ -3,17 +3,17 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 
+use chat_common::dial::is_loopback;
+use chat_protocol::accounts::Access;
+use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::{Author, Change, Fact, Rank};
+use chat_protocol::requests::{ExtensionBody, TeamInfo};
+use chat_protocol::{AccessExt, ChangeExt, ErrorCode, PublicUrlExt, Refusal, RoomName, Uid};
 use tokio::time::timeout;
 
 use super::readiness::ALONE_WAIT;
 use super::{Shared, own_rooms};
-use crate::dial::is_loopback;
-use crate::node::accounts::facts::Accounts;
-use crate::protocol::accounts::Access;
-use crate::protocol::fact::extensions::ExtensionChange;
-use crate::protocol::fact::{Author, Change, Fact, Rank};
-use crate::protocol::requests::{ExtensionBody, TeamInfo};
-use crate::protocol::{ErrorCode, Refusal, RoomName, Uid};
+use crate::accounts::facts::Accounts;
 
 /// `--team` leaves a chat with more guests open, because one fact has to name all who may stay.
 const KEPT_GUESTS_MAX: usize = 1000;
@@ -28,7 +28,7 @@ pub(crate) struct TeamSetup {
 
 impl Shared {
     /// Takes the value of `--team`. Call this before the node catches up.
-    pub(in crate::node) fn prepare_team(&self, name: Option<String>) {
+    pub(crate) fn prepare_team(&self, name: Option<String>) {
         if let Some(name) = name {
             self.team.name.get_or_init(|| name);
         }
@@ -90,27 +90,22 @@ impl Shared {
     }
 
     /// Returns who gets in. With `--team`, a node that is still starting lets nobody expect an open chat.
-    pub(in crate::node) fn announced_access(&self) -> Access {
+    pub(crate) fn announced_access(&self) -> Access {
         match self.team.name.get().is_some() && !self.accounts.is_current() {
             true => Access::Closed,
             false => self.accounts.look(Accounts::access),
         }
     }
 
-    pub(crate) fn team_name(&self) -> Option<String> {
-        self.accounts
-            .look(|accounts| accounts.team.name().map(str::to_owned))
-    }
-
     /// Returns the rooms in which new members land, without those that have become private.
-    pub(in crate::node) fn landing_rooms(&self) -> Vec<RoomName> {
+    pub(crate) fn landing_rooms(&self) -> Vec<RoomName> {
         let mut rooms = self.accounts.look(|accounts| accounts.team.rooms.clone());
         rooms.retain(|room| !self.is_private(room));
         rooms
     }
 
     /// Returns what a user of this rank may know; `None` stands for somebody who has not signed in.
-    pub(in crate::node) fn team_info(&self, rank: Option<Rank>) -> TeamInfo {
+    pub(crate) fn team_info(&self, rank: Option<Rank>) -> TeamInfo {
         let rooms = rank.map(|_| self.landing_rooms()).unwrap_or_default();
         let is_due = |accounts: &Accounts| accounts.team.is_started() && !accounts.team.is_welcomed;
         TeamInfo {
@@ -119,18 +114,6 @@ impl Shared {
             welcome: rank == Some(Rank::Owner) && self.accounts.look(is_due),
             exposed: rank >= Some(Rank::Administrator) && self.is_exposed(),
         }
-    }
-
-    /// Records that other machines can reach the chat.
-    pub(crate) fn set_reachable(&self) {
-        if !self.team.is_reachable.swap(true, Ordering::Relaxed) && self.is_exposed() {
-            self.tell_of_team(|_, rank| rank >= Rank::Administrator);
-        }
-    }
-
-    /// Returns whether the chat is open, and other machines can reach it.
-    pub(crate) fn is_exposed(&self) -> bool {
-        self.accounts.look(Accounts::access).is_open() && self.is_reachable()
     }
 
     fn is_reachable(&self) -> bool {
@@ -199,11 +182,39 @@ impl Shared {
     }
 
     /// Makes the user a member of these rooms. A failure is only logged, because the user can join them later.
-    pub(in crate::node) async fn land(&self, uid: &Uid, rooms: &[RoomName]) {
+    pub(crate) async fn land(&self, uid: &Uid, rooms: &[RoomName]) {
         for room in rooms {
             if let Err(error) = own_rooms::make_member(self, uid, room, None).await {
                 tracing::warn!(%uid, %room, %error, "cannot add a member to a room of the team");
             }
         }
+    }
+}
+
+/// Methods of [`Shared`] that are not in the public API.
+pub trait SharedTeam {
+    fn team_name(&self) -> Option<String>;
+
+    /// Records that other machines can reach the chat.
+    fn set_reachable(&self);
+
+    /// Returns whether the chat is open, and other machines can reach it.
+    fn is_exposed(&self) -> bool;
+}
+
+impl SharedTeam for Shared {
+    fn team_name(&self) -> Option<String> {
+        self.accounts
+            .look(|accounts| accounts.team.name().map(str::to_owned))
+    }
+
+    fn set_reachable(&self) {
+        if !self.team.is_reachable.swap(true, Ordering::Relaxed) && self.is_exposed() {
+            self.tell_of_team(|_, rank| rank >= Rank::Administrator);
+        }
+    }
+
+    fn is_exposed(&self) -> bool {
+        self.accounts.look(Accounts::access).is_open() && self.is_reachable()
     }
 }

@@ -4,15 +4,16 @@
 use std::collections::{HashMap, HashSet};
 use std::sync::Mutex;
 
+use chat_common::lock::lock;
+use chat_protocol::requests::{ExtensionBody, ExtensionFrame};
+use chat_protocol::{RoomKey, RoomName, Uid};
+
 use super::Shared;
-use crate::lock::lock;
-use crate::node::rooms::{ChannelKey, RingLine};
-use crate::protocol::requests::{ExtensionBody, ExtensionFrame};
-use crate::protocol::{RoomKey, RoomName, Uid};
+use crate::rooms::{ChannelKey, RingLine};
 
 /// Each watcher, with the rooms in which the user has an unread mention without being in them.
 #[derive(Default)]
-pub(in crate::node) struct Watchers(Mutex<HashMap<Uid, HashSet<RoomName>>>);
+pub(crate) struct Watchers(Mutex<HashMap<Uid, HashSet<RoomName>>>);
 
 impl Watchers {
     pub fn add(&self, uid: &Uid) {
@@ -47,13 +48,13 @@ impl Watchers {
 
 impl Shared {
     /// Forgets the watchers who have no session here any more.
-    pub(in crate::node) fn sweep_watchers(&self) {
+    pub(crate) fn sweep_watchers(&self) {
         let is_connected = |uid: &Uid| self.hub.find(&ChannelKey::Personal(uid.clone())).is_some();
         lock(&self.watchers.0).retain(|uid, _| is_connected(uid));
     }
 
     /// Sends a notice to those of these users who are watchers.
-    pub(in crate::node) fn tell_watchers<'a>(
+    pub(crate) fn tell_watchers<'a>(
         &self,
         users: impl IntoIterator<Item = &'a Uid>,
         body: ExtensionBody,
@@ -67,7 +68,7 @@ impl Shared {
     }
 
     /// Tells the user's sessions to ask for the counts of a room again; of all rooms, if `room` is `None`.
-    pub(in crate::node) fn show_unread_changed(&self, uid: &Uid, room: Option<&RoomKey>) {
+    pub(crate) fn show_unread_changed(&self, uid: &Uid, room: Option<&RoomKey>) {
         if self.watchers.contains(uid) && room.is_none_or(|room| self.may_see(room, uid)) {
             let room = room.map(|room| self.room_label(room, uid));
             self.tell_watchers([uid], ExtensionBody::UnreadChanged { room });

@@ -3,11 +3,11 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
+use chat_protocol::retired::EpochDay;
+use chat_protocol::{Event, Origin, OriginExt, Seq, Ts, VersionVector};
 use rusqlite::Connection;
 
 use super::error::StoreError;
-use crate::protocol::retired::EpochDay;
-use crate::protocol::{Event, Origin, Seq, Ts, VersionVector};
 
 /// Maximum entries in [`DayIndex::backdated`].
 const BACKDATED_RUNS_MAX: usize = 4096;

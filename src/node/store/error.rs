@@ -2,8 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
+use chat_protocol::{ErrorCode, Refusal};
+
 use super::disk::damage::WAY_OUT;
-use crate::protocol::{ErrorCode, Refusal};
 
 /// Why the store does not open, or did not carry out a request.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

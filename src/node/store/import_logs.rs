@@ -2,13 +2,14 @@
 
 use std::collections::HashSet;
 
+use chat_protocol::control::ImportRun;
+use chat_protocol::{MessageId, Nonce, Origin, OriginExt, RoomKey, Ts, Uid};
+
 use super::tables::event_rows::kind;
 use super::tables::interner::{Oid, Rid, all_oids};
 use super::writing::merge::update_position;
 use super::writing::writer::WriteRequest;
 use super::{Expired, Reader, Store, StoreError};
-use crate::protocol::control::ImportRun;
-use crate::protocol::{MessageId, Nonce, Origin, RoomKey, Ts, Uid};
 
 /// The rooms with a message or a topic, and the authors of events: in one log, and in the others that stay.
 #[derive(Debug, Default)]

@@ -29,7 +29,7 @@
 //!   (statistics) do not read the database.
 //! - [`Store::close`] shuts the store down cleanly.
 //!
-//! Messages have the protocol's type [`Message`](crate::protocol::server::Message), but their field `room` contains the
+//! Messages have the protocol's type [`Message`](chat_protocol::server::Message), but their field `room` contains the
 //! text of a [`RoomKey`]. For a direct conversation, this text is not the name that users
 //! see.
 //!
@@ -47,7 +47,7 @@ mod reading;
 mod retirement;
 mod search;
 #[cfg(test)]
-pub(in crate::node) mod simulated;
+pub(crate) mod simulated;
 mod soft;
 mod stats;
 mod tables;
@@ -60,14 +60,14 @@ use std::sync::{Arc, Mutex, OnceLock};
 use std::task::{Context, Poll};
 use std::time::Instant;
 
-use tokio::sync::{Notify, mpsc, oneshot, watch};
-
-pub use self::disk::backup;
-pub(crate) use self::disk::{damage, file_folder, provenance};
-pub use self::writing::{by_hand, clock};
-pub use crate::deprecated_aliases::node::store::*;
-pub use crate::deprecated_aliases::shared_type_names::store::*;
+use chat_common::lock::lock;
+use chat_protocol::fact::Fact;
+pub use chat_protocol::soft::{SoftPage, SoftRow};
+use chat_protocol::{Event, Origin, RoomKey, Seq, Ts, VersionVector};
+use disk::data_folder;
+use disk::high_water_mark::HighWaterMark;
 pub use disk::high_water_mark::MARKS;
+use disk::wal::Checkpointer;
 pub use error::StoreError;
 pub(crate) use import_logs::LogUse;
 pub(crate) use reading::attachments::Attachments;
@@ -76,12 +76,16 @@ pub(crate) use reading::message_scan::ScannedMessage;
 pub use reading::missed_messages::SincePage;
 pub use reading::pages::Page;
 pub use reading::reader::{Reader, RoomSummary, Topic};
+use reading::reader_pool::ReaderPool;
 pub use reading::slow_reader_replay::{Replay, Replayed};
 pub(crate) use reading::threads::ThreadMessage;
 pub use retirement::Retirement;
+use search::SearchService;
 pub use search::{Query, Scope, SearchHits};
 pub use soft::read_markers::HeldLogs;
 pub use stats::Figures;
+use tables::schema;
+use tokio::sync::{Notify, mpsc, oneshot, watch};
 pub use writing::clock::{Clock, ManualClock};
 pub use writing::commit::BeforeCommit;
 #[doc(hidden)]
@@ -90,19 +94,14 @@ pub use writing::commit::{
     Commits, Committed, Ingested, NewEvent, Outcome, UpdateKind, WriteReceipt,
 };
 pub use writing::expiry::Expired;
-
-use crate::lock::lock;
-use crate::protocol::fact::Fact;
-pub use crate::protocol::soft::{SoftPage, SoftRow};
-use crate::protocol::{Event, Origin, RoomKey, Seq, Ts, VersionVector};
-use disk::data_folder;
-use disk::high_water_mark::HighWaterMark;
-use disk::wal::Checkpointer;
-use reading::reader_pool::ReaderPool;
-use search::SearchService;
-use tables::schema;
 use writing::log::Log;
 use writing::writer::{self, COMMITS_WAITING_MAX, QUEUE_MAX, SharedState, WriteRequest, Writer};
+
+pub(crate) use self::disk::damage;
+pub use self::disk::{backup, file_folder, provenance};
+pub use self::writing::{by_hand, clock};
+pub use crate::deprecated_aliases::node::store::*;
+pub use crate::deprecated_aliases::shared_type_names::store::*;
 
 /// A handle to the store. Clones are cheap and refer to the same store.
 #[derive(Clone)]

@@ -3,10 +3,11 @@
 
 use std::sync::{Arc, Mutex};
 
+use chat_common::lock::lock;
+use chat_protocol::retired::{EpochDay, RETIRED, RetiredEntry};
+use chat_protocol::{Origin, Seq, Ts, VersionVector};
+
 use super::day_index::DayIndex;
-use crate::lock::lock;
-use crate::protocol::retired::{EpochDay, RETIRED, RetiredEntry};
-use crate::protocol::{Origin, Seq, Ts, VersionVector};
 
 /// A node retires logs only if it has more than this many. Smaller clusters never see the entry.
 const RETIRED_FROM_LOGS: usize = 128;

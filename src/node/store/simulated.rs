@@ -4,25 +4,24 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use chat_protocol::fact::Fact;
+use chat_protocol::{Event, Origin, Ts, VersionVector};
 use tempfile::TempDir;
-
-pub(in crate::node) use super::disk::origin::chosen;
 
 use super::disk::data_folder::LOG_FILE;
 use super::disk::high_water_mark::HighWaterMark;
+pub(crate) use super::disk::origin::chosen;
 use super::error::StoreError;
 use super::reading::reader::Reader;
 use super::tables::schema;
 use super::writing::clock::Clock;
 use super::writing::commit::{Committed, Ingested, NewEvent, WriteReceipt};
 use super::writing::log::Log;
-use crate::protocol::fact::Fact;
-use crate::protocol::{Event, Origin, Ts, VersionVector};
 
 /// The storage of a simulated machine. `dir` is its disk. `marks_dir` simulates the tmpfs folder that holds the
 /// high-water marks and is cleared by a reboot. A high-water mark records a store's last event that peers may have
 /// received.
-pub(in crate::node) struct SimulatedDisk {
+pub(crate) struct SimulatedDisk {
     dir: TempDir,
     marks_dir: TempDir,
     /// The simulated inode of the log's file, which changes when a new file replaces the log. A store that starts with
@@ -32,19 +31,19 @@ pub(in crate::node) struct SimulatedDisk {
 }
 
 /// A copy of the event log's files on a simulated disk: the database and its write-ahead log.
-pub(in crate::node) struct DiskSnapshot {
+pub(crate) struct DiskSnapshot {
     file: Vec<u8>,
     wal: Vec<u8>,
 }
 
 /// The store of a simulated process, from its start until it ends.
-pub(in crate::node) struct SimulatedStore {
+pub(crate) struct SimulatedStore {
     log: Log,
     reader: Reader,
 }
 
 impl SimulatedDisk {
-    pub(in crate::node) fn new() -> SimulatedDisk {
+    pub(crate) fn new() -> SimulatedDisk {
         SimulatedDisk {
             dir: memory_dir(),
             marks_dir: memory_dir(),
@@ -58,7 +57,7 @@ impl SimulatedDisk {
     }
 
     /// Opens the store on this disk, as a process does when it starts.
-    pub(in crate::node) fn start(&self, node: &str, clock: Arc<dyn Clock>) -> SimulatedStore {
+    pub(crate) fn start(&self, node: &str, clock: Arc<dyn Clock>) -> SimulatedStore {
         let path = self.file();
         if !path.exists() {
             std::fs::write(&path, "").unwrap();
@@ -78,12 +77,12 @@ impl SimulatedDisk {
     }
 
     /// Opens another connection to the log, only for reading.
-    pub(in crate::node) fn reader(&self) -> Reader {
+    pub(crate) fn reader(&self) -> Reader {
         Reader::new(schema::open_reader(&self.file()).unwrap())
     }
 
     /// Reboots the machine, which clears everything that was only in memory.
-    pub(in crate::node) fn reboot(&mut self) {
+    pub(crate) fn reboot(&mut self) {
         self.boot_id += 1;
         for folder in std::fs::read_dir(self.marks_dir.path()).unwrap() {
             std::fs::remove_dir_all(folder.unwrap().path()).unwrap();
@@ -95,7 +94,7 @@ impl SimulatedDisk {
     }
 
     /// Returns a copy of the log. Only committed transactions are in it.
-    pub(in crate::node) fn snapshot(&self) -> DiskSnapshot {
+    pub(crate) fn snapshot(&self) -> DiskSnapshot {
         DiskSnapshot {
             file: std::fs::read(self.file()).unwrap(),
             wal: std::fs::read(self.sibling_file("-wal")).unwrap_or_default(),
@@ -104,7 +103,7 @@ impl SimulatedDisk {
 
     /// Restores the log from a copy, either into the same file or as a new file that replaces it. No store may be open
     /// on the disk.
-    pub(in crate::node) fn restore(&mut self, snapshot: &DiskSnapshot, in_place: bool) {
+    pub(crate) fn restore(&mut self, snapshot: &DiskSnapshot, in_place: bool) {
         let _ = std::fs::remove_file(self.sibling_file("-shm"));
         std::fs::write(self.sibling_file("-wal"), &snapshot.wal).unwrap();
         std::fs::write(self.file(), &snapshot.file).unwrap();
@@ -123,27 +122,27 @@ fn memory_dir() -> TempDir {
 }
 
 impl SimulatedStore {
-    pub(in crate::node) fn origin(&self) -> Origin {
+    pub(crate) fn origin(&self) -> Origin {
         self.log.origin().clone()
     }
 
-    pub(in crate::node) fn last_written(&self) -> Ts {
+    pub(crate) fn last_written(&self) -> Ts {
         self.log.last_written()
     }
 
-    pub(in crate::node) fn held(&self) -> VersionVector {
+    pub(crate) fn held(&self) -> VersionVector {
         self.reader.held().unwrap()
     }
 
-    pub(in crate::node) fn begin(&mut self) {
+    pub(crate) fn begin(&mut self) {
         self.log.begin().unwrap();
     }
 
-    pub(in crate::node) fn begin_new_origin(&mut self) {
+    pub(crate) fn begin_new_origin(&mut self) {
         self.log.begin_new_origin().unwrap();
     }
 
-    pub(in crate::node) fn submit(
+    pub(crate) fn submit(
         &mut self,
         event: NewEvent,
     ) -> Result<(WriteReceipt, Option<Committed>), StoreError> {
@@ -151,10 +150,7 @@ impl SimulatedStore {
         Ok((placed, appended.map(|event| committed(event, true))))
     }
 
-    pub(in crate::node) fn ingest(
-        &mut self,
-        events: Vec<Arc<Event>>,
-    ) -> (Ingested, Vec<Committed>) {
+    pub(crate) fn ingest(&mut self, events: Vec<Arc<Event>>) -> (Ingested, Vec<Committed>) {
         let mut appended = Vec::new();
         let report = self.log.ingest(events, &mut appended).unwrap();
         let stored = appended.into_iter().map(|event| committed(event, false));
@@ -163,25 +159,25 @@ impl SimulatedStore {
 
     /// Stores facts. `is_own` is true for a fact that this node has made. Returns false if the store refuses such a
     /// fact, for example because its `seq` is already taken.
-    pub(in crate::node) fn store_facts(&mut self, facts: &[Arc<Fact>], is_own: bool) -> bool {
+    pub(crate) fn store_facts(&mut self, facts: &[Arc<Fact>], is_own: bool) -> bool {
         self.log.store_facts(facts, is_own).unwrap()
     }
 
-    pub(in crate::node) fn reserve_positions(&mut self) {
+    pub(crate) fn reserve_positions(&mut self) {
         self.log.reserve_positions();
     }
 
-    pub(in crate::node) fn commit(&mut self) {
+    pub(crate) fn commit(&mut self) {
         self.log.flush_positions().unwrap();
         self.log.commit().unwrap();
     }
 
-    pub(in crate::node) fn roll_back(&mut self) {
+    pub(crate) fn roll_back(&mut self) {
         self.log.roll_back();
     }
 
     /// Simulates a full or broken disk: rolls the open transaction back instead of committing it.
-    pub(in crate::node) fn fail_commit(&mut self) {
+    pub(crate) fn fail_commit(&mut self) {
         self.log
             .message_positions
             .flush_some(&self.log.conn)
@@ -191,11 +187,11 @@ impl SimulatedStore {
 
     /// Returns the number of cached message positions that are not yet flushed to the database, and whether a flush is
     /// in progress.
-    pub(in crate::node) fn unflushed_positions(&self) -> (usize, bool) {
+    pub(crate) fn unflushed_positions(&self) -> (usize, bool) {
         self.log.message_positions.unflushed()
     }
 
-    pub(in crate::node) fn reader(&self) -> &Reader {
+    pub(crate) fn reader(&self) -> &Reader {
         &self.reader
     }
 }

@@ -4,9 +4,10 @@ use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 use std::time::Instant;
 
+use chat_common::lock::lock;
+
 use super::disk::damage::Damage;
-use crate::lock::lock;
-use crate::node::support::latencies::Latencies;
+use crate::support::latencies::Latencies;
 
 /// The store's statistics at one moment.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]

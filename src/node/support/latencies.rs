@@ -3,9 +3,8 @@
 
 use std::time::{Duration, Instant};
 
+use chat_protocol::stats::Quantiles;
 use hdrhistogram::Histogram;
-
-use crate::protocol::stats::Quantiles;
 
 const WINDOW: Duration = Duration::from_secs(60);
 

@@ -5,8 +5,8 @@ use std::collections::HashMap;
 use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
-use crate::listen::counted_address;
-use crate::lock::lock;
+use chat_common::listen::counted_address;
+use chat_common::lock::lock;
 
 /// Time between two warnings about the same address or node.
 const WARN_EVERY: Duration = Duration::from_secs(60);

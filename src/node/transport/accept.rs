@@ -3,12 +3,12 @@
 use std::net::SocketAddr;
 use std::sync::Arc;
 
+use chat_common::listen::{self, Counts};
 use tokio::net::{TcpListener, TcpStream};
 
 use super::connection;
-use crate::listen::{self, Counts};
-use crate::node::session::too_many_connections;
-use crate::node::shared::Shared;
+use crate::session::too_many_connections;
+use crate::shared::Shared;
 
 /// Accepts connections until the node stops.
 pub async fn run(shared: Arc<Shared>, listener: TcpListener) {

@@ -2,7 +2,7 @@
 //! command `chat owner`. Requests on this socket need no password, because only the folder's owner can open it.
 //!
 //! A client sends requests as lines of JSON, and gets one line as the answer to each: either requests about people from
-//! the client protocol, or those of [`crate::protocol::control`].
+//! the client protocol, or those of [`chat_protocol::control`].
 
 use std::io;
 use std::os::unix::fs::PermissionsExt;
@@ -10,23 +10,23 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
+use chat_common::spawn::SpawnBoxed;
+use chat_protocol::accounts::{AccountRequest, UserRef};
+use chat_protocol::control::{ControlAnswer, ControlRequest, REQUEST_BYTES_MAX};
+use chat_protocol::files::DEFAULT_PAGE;
+use chat_protocol::requests::{AnyFrame, AnyRequest, ExtensionFrame};
+use chat_protocol::server::ErrorFrame;
+use chat_protocol::{ClientFrame, ErrorCode, Refusal, ServerFrame};
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::{UnixListener, UnixStream};
 use tokio::time::{sleep, timeout};
 
-use crate::node::dispatch::{self, Actor, administrate};
-use crate::node::files::FileImport;
-use crate::node::jobs::forwarding::{self, Problems};
-use crate::node::jobs::import::{self, ImportState, undo};
-use crate::node::shared::Shared;
-use crate::node::stats;
-use crate::protocol::accounts::{AccountRequest, UserRef};
-use crate::protocol::control::{ControlAnswer, ControlRequest, REQUEST_BYTES_MAX};
-use crate::protocol::files::DEFAULT_PAGE;
-use crate::protocol::requests::{AnyFrame, AnyRequest, ExtensionFrame};
-use crate::protocol::server::ErrorFrame;
-use crate::protocol::{ClientFrame, ErrorCode, Refusal, ServerFrame};
-use crate::spawn::SpawnBoxed;
+use crate::dispatch::{self, Actor, administrate};
+use crate::files::FileImport;
+use crate::jobs::forwarding::{self, Problems};
+use crate::jobs::import::{self, ImportState, undo};
+use crate::shared::Shared;
+use crate::{SharedCatchUp, stats};
 
 /// The name of the socket's file in the node's data folder.
 pub const FILE_NAME: &str = "control.sock";

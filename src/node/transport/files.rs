@@ -8,6 +8,10 @@ use std::sync::Arc;
 use std::task::{Context, Poll, ready};
 use std::time::Duration;
 
+use chat_common::listen::CountedConnection;
+use chat_protocol::files::{FilesAnswer, FilesHello};
+use chat_protocol::server::ErrorFrame;
+use chat_protocol::{ErrorCode, Refusal, SecretKeys, ServerFrame};
 use futures_util::FutureExt;
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
@@ -16,12 +20,8 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::time::{Sleep, sleep};
 
 use super::client_socket::{ClientSocket, ReceiveOutcome};
-use crate::listen::CountedConnection;
-use crate::node::dispatch::files::{FileClient, respond};
-use crate::node::shared::Shared;
-use crate::protocol::files::{FilesAnswer, FilesHello};
-use crate::protocol::server::ErrorFrame;
-use crate::protocol::{ErrorCode, Refusal, ServerFrame};
+use crate::dispatch::files::{FileClient, respond};
+use crate::shared::Shared;
 
 /// A connection ends if no request comes for this long.
 const IDLE_MAX: Duration = Duration::from_secs(30);

@@ -4,12 +4,12 @@
 use std::cell::Cell;
 use std::io;
 
+use chat_protocol::line::names_room;
+use chat_protocol::server::ErrorFrame;
+use chat_protocol::{ErrorCode, Re, Refusal, ServerFrame};
 use serde::Deserialize;
 
 use super::client_socket::ClientSocket;
-use crate::protocol::line::names_room;
-use crate::protocol::server::ErrorFrame;
-use crate::protocol::{ErrorCode, Re, Refusal, ServerFrame};
 
 thread_local! {
     /// The buffer that was last emptied on this thread, kept for the next connection that writes.

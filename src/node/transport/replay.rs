@@ -11,17 +11,15 @@ use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 
+use chat_protocol::server::Gap;
+use chat_protocol::{RoomKey, ServerFrame, Uid, VersionVector};
 use futures_util::stream::{self, BoxStream, StreamExt};
 
-use crate::node::monitoring::metrics::GaugeGuard;
-use crate::node::online::people::RoomView;
-use crate::node::rooms::{
-    Channel, ChannelKey, Cursor, RingLine, SubscriptionId, Subscriptions, render,
-};
-use crate::node::shared::Shared;
-use crate::node::store::{Replay, StoreError};
-use crate::protocol::server::Gap;
-use crate::protocol::{RoomKey, ServerFrame, Uid, VersionVector};
+use crate::monitoring::metrics::GaugeGuard;
+use crate::online::people::RoomView;
+use crate::rooms::{Channel, ChannelKey, Cursor, RingLine, SubscriptionId, Subscriptions, render};
+use crate::shared::Shared;
+use crate::store::{Replay, StoreError};
 
 /// Maximum events of a room that a slow reader gets from the log. A reader that has missed more gets a `gap` frame, and
 /// must request the missed events itself.

@@ -15,28 +15,28 @@ use serde_json::json;
 
 use super::lines::{after_space, frame, parse_head};
 use super::ssh_session::KeyFingerprint;
-use crate::protocol::server::ErrorFrame;
-use crate::protocol::{ErrorCode, Refusal, ServerFrame};
+use crate::server::ErrorFrame;
+use crate::{ErrorCode, Refusal, ServerFrame};
 
 const SIGN_ON: &str = "sign_on";
-pub(crate) const SSH_KEY: &str = "ssh_key";
+pub const SSH_KEY: &str = "ssh_key";
 
 /// The questions that this version answers.
 pub(crate) const ASKS: [&str; 2] = [SIGN_ON, SSH_KEY];
 
 /// Maximum questions of one link that wait for their answers.
-pub(crate) const OPEN_ASKS_MAX: usize = 256;
+pub const OPEN_ASKS_MAX: usize = 256;
 
 /// A question or its answer, with the number that pairs them.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) struct AskLine<'a> {
+pub struct AskLine<'a> {
     pub number: u32,
     pub json: &'a str,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(tag = "ask", rename_all = "snake_case")]
-pub(crate) enum Ask {
+pub enum Ask {
     SignOn(SignOn),
     SshKey(SshKey),
 }
@@ -44,21 +44,21 @@ pub(crate) enum Ask {
 /// Somebody has signed with this SSH key. With a token, the key is tied to the token's device. Without one, the answer has
 /// a token of the device that the key is tied to.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
-pub(crate) struct SshKey {
+pub struct SshKey {
     pub key: KeyFingerprint,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub token: Option<String>,
 }
 
 #[derive(Serialize, Deserialize)]
-pub(crate) struct SshKeyAnswer {
+pub struct SshKeyAnswer {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub token: Option<String>,
 }
 
 /// A provider or a proxy has vouched for a person, who needs a token.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub(crate) struct SignOn {
+pub struct SignOn {
     pub issuer: String,
     pub subject: String,
     /// The name or mail address at the provider. It is only the proposal for a new member's name.
@@ -87,7 +87,7 @@ pub(crate) struct SignOn {
 /// Who an unknown person wants to be.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 #[serde(untagged)]
-pub(crate) enum SignOnChoice {
+pub enum SignOnChoice {
     /// The member with this name. It stands before `Name`, which would match its fields too.
     Password { name: String, password: String },
     /// The guest with this token.
@@ -97,7 +97,7 @@ pub(crate) enum SignOnChoice {
 }
 
 #[derive(Clone, PartialEq)]
-pub(crate) enum SignOnAnswer {
+pub enum SignOnAnswer {
     Token(String),
     /// The person is unknown, and has to choose. `name` is empty if the proposal yields no name.
     New {
@@ -108,7 +108,7 @@ pub(crate) enum SignOnAnswer {
 
 impl<'a> AskLine<'a> {
     /// Parses a line without its line end; `None` if it is another kind of line.
-    pub(crate) fn read(line: &'a str) -> Option<AskLine<'a>> {
+    pub fn read(line: &'a str) -> Option<AskLine<'a>> {
         let (b'k', number, rest) = parse_head(line)? else {
             return None;
         };
@@ -117,14 +117,14 @@ impl<'a> AskLine<'a> {
     }
 
     /// Appends the line with its line end.
-    pub(crate) fn write(&self, to: &mut Vec<u8>) {
+    pub fn write(&self, to: &mut Vec<u8>) {
         writeln!(to, "k{} {}", self.number, self.json).expect("writing to a `Vec` cannot fail");
     }
 }
 
 impl Ask {
     /// Returns the name under which `bridge_ready` lists the question.
-    pub(crate) fn name(&self) -> &'static str {
+    pub fn name(&self) -> &'static str {
         match self {
             Ask::SignOn(_) => SIGN_ON,
             Ask::SshKey(_) => SSH_KEY,
@@ -133,19 +133,19 @@ impl Ask {
 
     /// Returns whether the question waits for a node that knows it, and moves the link there. Any stranger causes questions
     /// about SSH keys, and the bridge can do without their answers.
-    pub(crate) fn seeks_node(&self) -> bool {
+    pub fn seeks_node(&self) -> bool {
         matches!(self, Ask::SignOn(_))
     }
 }
 
 impl SshKeyAnswer {
-    pub(crate) fn encode(&self) -> String {
+    pub fn encode(&self) -> String {
         json!(self).to_string()
     }
 
     /// # Errors
     /// The node's refusal, if it has answered with one.
-    pub(crate) fn decode(json: &str) -> Result<SshKeyAnswer, Refusal> {
+    pub fn decode(json: &str) -> Result<SshKeyAnswer, Refusal> {
         let answer = serde_json::from_str(json).ok();
         let answer = answer.filter(|_| ServerFrame::decode(json).is_err());
         answer.ok_or_else(|| decode_refusal(json))
@@ -153,7 +153,7 @@ impl SshKeyAnswer {
 }
 
 impl SignOnAnswer {
-    pub(crate) fn encode(&self) -> String {
+    pub fn encode(&self) -> String {
         match self {
             SignOnAnswer::Token(token) => json!({"token": token}),
             SignOnAnswer::New { name, taken } => json!({"new": true, "name": name, "taken": taken}),
@@ -163,7 +163,7 @@ impl SignOnAnswer {
 
     /// # Errors
     /// The node's refusal, if it has answered with one.
-    pub(crate) fn decode(json: &str) -> Result<SignOnAnswer, Refusal> {
+    pub fn decode(json: &str) -> Result<SignOnAnswer, Refusal> {
         #[derive(Deserialize)]
         #[serde(untagged)]
         enum Fields {
@@ -179,7 +179,7 @@ impl SignOnAnswer {
 }
 
 /// Returns the refusal for a question beyond [`OPEN_ASKS_MAX`].
-pub(crate) fn too_many_asks() -> Refusal {
+pub fn too_many_asks() -> Refusal {
     let message = "too many people are signing in at once; try again in a moment";
     Refusal {
         retry_after_ms: Some(1_000),
@@ -187,7 +187,7 @@ pub(crate) fn too_many_asks() -> Refusal {
     }
 }
 
-pub(crate) fn encode_refusal(refusal: Refusal) -> String {
+pub fn encode_refusal(refusal: Refusal) -> String {
     let frame = ServerFrame::Error(ErrorFrame::new(None, refusal)).encode();
     String::from_utf8_lossy(&frame).trim_end().to_owned()
 }

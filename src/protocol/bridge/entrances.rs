@@ -17,14 +17,14 @@ const ENTRANCES_MAX: usize = 16;
 /// The protocol that a port of the bridge speaks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub(crate) enum EntranceKind {
+pub enum EntranceKind {
     Ssh,
     Irc,
     IrcTls,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct EntranceFigures {
+pub struct EntranceFigures {
     pub kind: EntranceKind,
     pub address: SocketAddr,
     pub sessions: usize,
@@ -32,7 +32,7 @@ pub(crate) struct EntranceFigures {
 
 /// Parses a line without its line end; `None` if it is another kind of line. Leaves out the ports of a protocol that only
 /// a later version knows.
-pub(crate) fn read_entrances(line: &str) -> Option<Vec<EntranceFigures>> {
+pub fn read_entrances(line: &str) -> Option<Vec<EntranceFigures>> {
     let (b'e', _, rest) = parse_head(line)? else {
         return None;
     };
@@ -42,7 +42,7 @@ pub(crate) fn read_entrances(line: &str) -> Option<Vec<EntranceFigures>> {
 }
 
 /// Appends the line with its line end.
-pub(crate) fn write_entrances(entrances: &[EntranceFigures], to: &mut Vec<u8>) {
+pub fn write_entrances(entrances: &[EntranceFigures], to: &mut Vec<u8>) {
     let json = serde_json::to_string(entrances).expect("plain data becomes JSON");
     writeln!(to, "e1 {json}").expect("writing to a `Vec` cannot fail");
 }

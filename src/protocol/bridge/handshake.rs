@@ -18,8 +18,8 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 use super::asks::ASKS;
-pub use crate::deprecated_aliases::shared_type_names::bridge::*;
-use crate::protocol::cluster_secret::Secret;
+use crate::cluster_secret::Secret;
+pub use crate::deprecated_aliases::bridge::*;
 
 /// A web bridge appends this to its name if it wanted TLS on this connection, but saw no offer of TLS from the node. If
 /// the node did offer TLS, the suffix reveals that an attacker has stripped the offer. The attacker cannot strip the
@@ -97,6 +97,25 @@ pub struct BridgeReady {
     /// Whether the web bridge may report its ports for SSH and IRC (the `e` line).
     #[serde(default)]
     pub(crate) entrances: bool,
+}
+
+/// Fields of [`BridgeReady`] that are not in the public API.
+pub trait BridgeReadyExt {
+    /// Removes and returns the questions that the node answers.
+    fn take_asks(&mut self) -> Vec<String>;
+
+    /// Returns whether the web bridge may report its ports for SSH and IRC.
+    fn accepts_entrances(&self) -> bool;
+}
+
+impl BridgeReadyExt for BridgeReady {
+    fn take_asks(&mut self) -> Vec<String> {
+        std::mem::take(&mut self.asks)
+    }
+
+    fn accepts_entrances(&self) -> bool {
+        self.entrances
+    }
 }
 
 impl LinkNonce {

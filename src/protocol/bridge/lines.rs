@@ -46,9 +46,9 @@ use std::io::Write as _;
 use std::net::IpAddr;
 
 pub use crate::deprecated_aliases::protocol_bridge::*;
-use crate::protocol::ids::{Origin, Seq, VersionVector};
-use crate::protocol::limits::PEER_ORIGINS_MAX;
-use crate::protocol::names::RoomName;
+use crate::ids::{Origin, Seq, VersionVector};
+use crate::limits::PEER_ORIGINS_MAX;
+use crate::names::RoomName;
 
 /// The number that stands for one browser session on the link between a web bridge and a node.
 pub type SessionId = u32;

@@ -4,19 +4,19 @@
 //!
 //! The node sends a room's frame over the link only once, however many of the web bridge's sessions are in the room.
 
-pub(crate) mod asks;
-pub(crate) mod entrances;
+pub mod asks;
+pub mod entrances;
 pub mod handshake;
 pub mod lines;
-pub(crate) mod ssh_session;
+pub mod ssh_session;
 
 pub use handshake::{Auth, BridgeHello, BridgeReady, Challenge, LinkNonce};
 pub use lines::{EventPosition, Handle, SessionId, ToBridge, ToNode};
 
 use super::limits::SERVER_LINE_BYTES_MAX;
 
+pub use crate::deprecated_aliases::bridge::*;
 pub use crate::deprecated_aliases::protocol_bridge::*;
-pub use crate::deprecated_aliases::shared_type_names::bridge::*;
 
 /// Greatest length in bytes of a line on the link, in either direction: the longest frame plus the ids of the sessions
 /// that receive it.
@@ -38,4 +38,4 @@ pub const BRIDGE_SILENCE_MAX_MS: u64 = 10_000;
 
 /// The frame that a web bridge sends to all its sessions when it can reach no node. It is not an `error` frame, because
 /// clients could mistake an `error` for the answer to a request.
-pub(crate) const NO_NODE_FRAME: &str = r#"{"type":"no_node"}"#;
+pub const NO_NODE_FRAME: &str = r#"{"type":"no_node"}"#;

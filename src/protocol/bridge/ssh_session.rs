@@ -7,22 +7,22 @@ use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
 
-use crate::protocol::{Refusal, RoomRef, UserName};
+use crate::{Refusal, RoomRef, UserName};
 
 /// The child's `argv[0]`.
-pub(crate) const PROGRAM_NAME: &str = "chat-ssh-session";
+pub const PROGRAM_NAME: &str = "chat-ssh-session";
 
 /// The environment variable that holds the [`Start`] as JSON.
-pub(crate) const START_VARIABLE: &str = "CHAT_SSH_SESSION";
+pub const START_VARIABLE: &str = "CHAT_SSH_SESSION";
 
 /// The file in [`Start::folder`] with the token that the key signs in with.
-pub(crate) const TOKEN_FILE: &str = "token";
+pub const TOKEN_FILE: &str = "token";
 
 /// Characters of a SHA-256 hash in base64 without padding.
 const HASH_CHARS: usize = 43;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub(crate) struct Start {
+pub struct Start {
     /// Each connection to this Unix socket is one session at the bridge's node.
     pub socket: PathBuf,
     /// The only folder that the child may use: the key's, or a temporary one.
@@ -36,7 +36,7 @@ pub(crate) struct Start {
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub(crate) enum Task {
+pub enum Task {
     Terminal,
     Send {
         room: RoomRef,
@@ -60,7 +60,7 @@ pub struct KeyFingerprint(String);
 
 /// The child asks the bridge to tie the session's key to the device of this token.
 #[derive(PartialEq, Eq)]
-pub(crate) struct RememberKey {
+pub struct RememberKey {
     pub token: String,
 }
 
@@ -73,20 +73,20 @@ enum Line {
 
 impl Start {
     /// Returns the Unix socket at which the bridge answers `GET /files/…`, for the previews of images.
-    pub(crate) fn files_socket(&self) -> PathBuf {
+    pub fn files_socket(&self) -> PathBuf {
         self.socket.with_extension("files")
     }
 }
 
 impl KeyFingerprint {
-    pub(crate) fn parse(text: &str) -> Option<KeyFingerprint> {
+    pub fn parse(text: &str) -> Option<KeyFingerprint> {
         let hash = text.strip_prefix("SHA256:")?;
         let is_base64 = |byte: u8| byte.is_ascii_alphanumeric() || b"+/".contains(&byte);
         (hash.len() == HASH_CHARS && hash.bytes().all(is_base64))
             .then(|| KeyFingerprint(text.to_owned()))
     }
 
-    pub(crate) fn as_str(&self) -> &str {
+    pub fn as_str(&self) -> &str {
         &self.0
     }
 }
@@ -107,12 +107,12 @@ impl fmt::Display for KeyFingerprint {
 
 impl RememberKey {
     /// Returns the request without a line end.
-    pub(crate) fn encode(self) -> String {
+    pub fn encode(self) -> String {
         Line::SshRememberKey { token: self.token }.encode()
     }
 
     /// Returns `None` for any other line of the child.
-    pub(crate) fn read(line: &str) -> Option<RememberKey> {
+    pub fn read(line: &str) -> Option<RememberKey> {
         match serde_json::from_str(line).ok()? {
             Line::SshRememberKey { token } => Some(RememberKey { token }),
             Line::SshKeyRemembered { .. } => None,
@@ -120,13 +120,13 @@ impl RememberKey {
     }
 
     /// Returns the answer without a line end. `Ok(false)` says that no linked node can store the tie.
-    pub(crate) fn answer(result: Result<bool, Refusal>) -> String {
+    pub fn answer(result: Result<bool, Refusal>) -> String {
         let result = result.map_err(|refusal| refusal.message);
         Line::SshKeyRemembered { result }.encode()
     }
 
     /// Returns `None` for any other line of the bridge.
-    pub(crate) fn read_answer(line: &str) -> Option<Result<bool, String>> {
+    pub fn read_answer(line: &str) -> Option<Result<bool, String>> {
         match serde_json::from_str(line).ok()? {
             Line::SshKeyRemembered { result } => Some(result),
             Line::SshRememberKey { .. } => None,

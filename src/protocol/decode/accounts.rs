@@ -1,14 +1,12 @@
 //! Parses account requests: passwords, invitations, ranks, removals and the like.
 
 use super::{RawFrame, optional, required, time};
-use crate::protocol::accounts::{
-    Access, AccountRequest, NewTicket, SessionToken, TicketCode, UserRef,
-};
-use crate::protocol::error::{ErrorCode, Refusal};
-use crate::protocol::fact::Rank;
-use crate::protocol::names::{RoomName, RoomRef, UserName};
-use crate::protocol::password::Password;
-use crate::protocol::text::parse_reason;
+use crate::accounts::{Access, AccountRequest, NewTicket, SessionToken, TicketCode, UserRef};
+use crate::error::{ErrorCode, Refusal};
+use crate::fact::Rank;
+use crate::names::{RoomName, RoomRef, UserName};
+use crate::password::Password;
+use crate::text::parse_reason;
 
 /// Parses a frame of the type `kind`; returns `None` if it is not an [`AccountRequest`].
 pub(super) fn account_request(

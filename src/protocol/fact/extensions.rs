@@ -5,8 +5,8 @@ use serde::{Deserialize, Serialize};
 
 use super::targets::{PushKey, Target, TargetId};
 use super::{Change, Fact, TicketId};
-use crate::protocol::bridge::ssh_session::KeyFingerprint;
-use crate::protocol::{Origin, RoomName, Ts, Uid, UserName};
+use crate::bridge::ssh_session::KeyFingerprint;
+use crate::{Origin, RoomName, Ts, Uid, UserName};
 
 /// Ends the id of an owner's link. Older nodes do not find such a ticket by its code, so they let nobody in with it.
 const OWNER_LINK_MARK: &str = "-owner";
@@ -184,28 +184,42 @@ impl ExtensionChange {
     }
 }
 
-impl TicketId {
+/// Methods of [`TicketId`] that are not in the public API.
+pub trait TicketIdExt {
     /// Returns the id of a ticket whose first user becomes the owner. `hash` is that of its code.
-    pub(crate) fn of_owner_link(hash: &str) -> TicketId {
+    fn of_owner_link(hash: &str) -> TicketId;
+
+    fn is_of_owner_link(&self) -> bool;
+}
+
+impl TicketIdExt for TicketId {
+    fn of_owner_link(hash: &str) -> TicketId {
         TicketId(format!("{hash}{OWNER_LINK_MARK}"))
     }
 
-    pub(crate) fn is_of_owner_link(&self) -> bool {
+    fn is_of_owner_link(&self) -> bool {
         self.0.ends_with(OWNER_LINK_MARK)
     }
 }
 
-impl Change {
+/// Methods of [`Change`] that are not in the public API.
+pub trait ChangeExt {
     /// Returns `None` for a released kind of change, and for one that only a newer version knows.
-    pub(crate) fn extension(&self) -> Option<ExtensionChange> {
+    fn extension(&self) -> Option<ExtensionChange>;
+
+    /// Returns the user who signs on by this change, or whose links it ends.
+    fn sign_on_user(&self) -> Option<Uid>;
+}
+
+impl ChangeExt for Change {
+    fn extension(&self) -> Option<ExtensionChange> {
         match self {
             Change::Unknown(fields) => ExtensionChange::deserialize(fields).ok(),
             _ => None,
         }
     }
 
-    /// Returns the user who signs on by this change, or whose links it ends.
-    pub(crate) fn sign_on_user(&self) -> Option<Uid> {
+    fn sign_on_user(&self) -> Option<Uid> {
         match self.extension()? {
             ExtensionChange::SignOn(SignedOn { uid, .. })
             | ExtensionChange::SignOnUnlinked { uid } => Some(uid),
@@ -214,9 +228,14 @@ impl Change {
     }
 }
 
-impl Fact {
+/// Methods of [`Fact`] that are not in the public API.
+pub trait FactExt {
     /// Returns whether a sign-on has caused this fact: the member's own, or for a lapse somebody else's.
-    pub(crate) fn is_of_sign_on(&self) -> bool {
+    fn is_of_sign_on(&self) -> bool;
+}
+
+impl FactExt for Fact {
+    fn is_of_sign_on(&self) -> bool {
         let mut changes = self.changes.iter().filter_map(Change::extension);
         changes.any(|it| {
             matches!(

@@ -8,42 +8,43 @@ use std::collections::HashMap;
 use std::sync::{Arc, LazyLock};
 
 use super::Fact;
-use crate::protocol::ids::{Origin, Seq, VersionVector};
+use crate::VersionVectorExt;
+use crate::ids::{Origin, Seq, VersionVector};
 
 /// No node's name contains a colon, so no log has this name.
 static MARK: LazyLock<Origin> =
     LazyLock::new(|| Origin::parse(":earlier").expect("a valid origin"));
 
 /// Adds to the vector of a request for facts that the sender reads the short form.
-pub(crate) fn ask_for_short_form(mut held: VersionVector) -> VersionVector {
+pub fn ask_for_short_form(mut held: VersionVector) -> VersionVector {
     held.advance(&MARK, 1);
     held
 }
 
 /// Returns whether this is a `knew` in the short form, or the vector of a request for that form.
-pub(crate) fn is_short_form(vector: &VersionVector) -> bool {
+pub fn is_short_form(vector: &VersionVector) -> bool {
     vector.covers(&MARK, 1)
 }
 
 /// Returns the facts that a `knew` in either form names.
-pub(crate) fn named(knew: &VersionVector) -> impl Iterator<Item = (&Origin, Seq)> {
+pub fn named(knew: &VersionVector) -> impl Iterator<Item = (&Origin, Seq)> {
     knew.iter()
         .filter(|(origin, seq)| *seq > 0 && **origin != *MARK)
 }
 
 /// A fact in the long form, with what it takes to write the short one.
 #[derive(Clone, Debug)]
-pub(crate) struct IndexedFact {
-    pub(crate) fact: Arc<Fact>,
+pub struct IndexedFact {
+    pub fact: Arc<Fact>,
     /// The number of facts that it knew.
-    pub(crate) known: u64,
+    pub known: u64,
     /// The entries of the short form; `None` if that would not be shorter.
     short: Option<Box<[(Origin, Seq)]>>,
 }
 
 /// Facts without gaps: it has every fact that one of them knew.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct FactIndex(HashMap<Origin, Vec<IndexedFact>>);
+pub struct FactIndex(HashMap<Origin, Vec<IndexedFact>>);
 
 /// An index together with the facts that are about to be added to it.
 struct Extended<'a> {
@@ -54,7 +55,7 @@ struct Extended<'a> {
 }
 
 impl IndexedFact {
-    pub(crate) fn short_form(&self) -> Arc<Fact> {
+    pub fn short_form(&self) -> Arc<Fact> {
         let Some(short) = &self.short else {
             return Arc::clone(&self.fact);
         };
@@ -65,7 +66,7 @@ impl IndexedFact {
     }
 
     /// Returns the short form of a `knew` that covers exactly this fact and all that it knew.
-    pub(crate) fn as_knew(&self) -> VersionVector {
+    pub fn as_knew(&self) -> VersionVector {
         let places = [(self.fact.origin.clone(), self.fact.seq), (MARK.clone(), 1)];
         places.into_iter().collect()
     }
@@ -79,12 +80,12 @@ impl IndexedFact {
 }
 
 impl FactIndex {
-    pub(crate) fn get(&self, origin: &Origin, seq: Seq) -> Option<&IndexedFact> {
+    pub fn get(&self, origin: &Origin, seq: Seq) -> Option<&IndexedFact> {
         self.log(origin).get(place(seq)?)
     }
 
     /// Adds a fact that [`FactIndex::select_new`] has returned, or replaces one.
-    pub(crate) fn insert(&mut self, new: IndexedFact) {
+    pub fn insert(&mut self, new: IndexedFact) {
         let log = self.0.entry(new.fact.origin.clone()).or_default();
         match place(new.fact.seq).and_then(|at| log.get_mut(at)) {
             Some(known) => *known = new,
@@ -94,10 +95,7 @@ impl FactIndex {
 
     /// Takes facts in either form and any order, and returns those that continue the index, sorted by position. Leaves
     /// out facts that it has already, and facts that depend on a missing one.
-    pub(crate) fn select_new(
-        &self,
-        facts: impl IntoIterator<Item = Arc<Fact>>,
-    ) -> Vec<IndexedFact> {
+    pub fn select_new(&self, facts: impl IntoIterator<Item = Arc<Fact>>) -> Vec<IndexedFact> {
         let mut facts: Vec<Arc<Fact>> = facts.into_iter().collect();
         facts.sort_by(|one, other| one.position().cmp(&other.position()));
         let mut extended = Extended {

@@ -2,8 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::protocol::notify::{TargetKind, TargetText};
-use crate::protocol::{Ts, Uid};
+use crate::notify::{TargetKind, TargetText};
+use crate::{Ts, Uid};
 
 /// The id of a target: 24 random hexadecimal digits, which tell nothing about its address. It has the form of a user's id,
 /// because it names registers.

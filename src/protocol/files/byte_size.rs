@@ -12,11 +12,11 @@ const BINARY_UNITS: [(&str, u64); 4] = [
 
 /// A number of bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct ByteSize(pub u64);
+pub struct ByteSize(pub u64);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("a size is a whole number with a unit, like 50MiB, 2GiB or 500kB")]
-pub(crate) struct BadByteSize;
+pub struct BadByteSize;
 
 impl FromStr for ByteSize {
     type Err = BadByteSize;

@@ -5,7 +5,7 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 use super::name::FileName;
-use crate::protocol::{ErrorCode, MessageId, Nonce, Refusal, Uid};
+use crate::{ErrorCode, MessageId, Nonce, Refusal, Uid};
 
 const FOLDER: &str = "files/";
 
@@ -14,11 +14,11 @@ const NONCE_BYTES_MAX: usize = 32;
 
 /// The id of a message that can have files. Its nonce has only ASCII letters and digits, so the id is safe in a path.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(crate) struct FileMessage(MessageId);
+pub struct FileMessage(MessageId);
 
 /// Says which bytes a file has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(crate) struct FileId {
+pub struct FileId {
     /// The first half of the bytes' BLAKE3.
     hash: u128,
     pub size: u64,
@@ -29,19 +29,19 @@ pub(crate) struct FileId {
 /// Names a stored file, as `MESSAGE/FILE`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
-pub(crate) struct FileKey {
+pub struct FileKey {
     pub message: FileMessage,
     pub file: FileId,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct FileLink {
+pub struct FileLink {
     pub key: FileKey,
     pub name: FileName,
 }
 
 impl FileMessage {
-    pub(crate) fn new(uid: &Uid, nonce: &str) -> Result<FileMessage, Refusal> {
+    pub fn new(uid: &Uid, nonce: &str) -> Result<FileMessage, Refusal> {
         if !(1..=NONCE_BYTES_MAX).contains(&nonce.len())
             || !nonce.bytes().all(|byte| byte.is_ascii_alphanumeric())
         {
@@ -53,22 +53,22 @@ impl FileMessage {
         Ok(FileMessage(MessageId::new(uid, &Nonce::parse(nonce)?)))
     }
 
-    pub(crate) fn parse(id: &str) -> Option<FileMessage> {
+    pub fn parse(id: &str) -> Option<FileMessage> {
         let (uid, nonce) = id.split_once('.')?;
         FileMessage::new(&Uid::parse(uid).ok()?, nonce).ok()
     }
 
-    pub(crate) fn id(&self) -> &MessageId {
+    pub fn id(&self) -> &MessageId {
         &self.0
     }
 
-    pub(crate) fn key(&self, file: FileId) -> FileKey {
+    pub fn key(&self, file: FileId) -> FileKey {
         let message = self.clone();
         FileKey { message, file }
     }
 
     /// Returns the files of this message if it has this text, each once. A link to a file of another message is none.
-    pub(crate) fn attachments(&self, text: &str) -> Vec<FileLink> {
+    pub fn attachments(&self, text: &str) -> Vec<FileLink> {
         let mut found: Vec<FileLink> = Vec::new();
         for link in FileLink::all_in(text) {
             if link.key.message == *self && found.iter().all(|known| known.key != link.key) {
@@ -79,7 +79,7 @@ impl FileMessage {
     }
 
     /// Returns the text with only the labels of this message's files.
-    pub(crate) fn without_addresses(&self, text: &str) -> String {
+    pub fn without_addresses(&self, text: &str) -> String {
         let mut pieces = text.split("](");
         let mut kept = pieces.next().unwrap_or_default().to_owned();
         for piece in pieces {
@@ -94,14 +94,14 @@ impl FileMessage {
 }
 
 impl FileId {
-    pub(crate) fn new(hash: &blake3::Hash, size: u64, pixels: Option<(u32, u32)>) -> FileId {
+    pub fn new(hash: &blake3::Hash, size: u64, pixels: Option<(u32, u32)>) -> FileId {
         let half = hash.as_bytes().first_chunk().copied().unwrap_or_default();
         let hash = u128::from_be_bytes(half);
         FileId { hash, size, pixels }
     }
 
     /// Accepts only the form that this type writes, so that a file has one path.
-    pub(crate) fn parse(text: &str) -> Option<FileId> {
+    pub fn parse(text: &str) -> Option<FileId> {
         let mut parts = text.splitn(3, '-');
         let hash = u128::from_str_radix(parts.next()?, 16).ok()?;
         let size = parts.next()?.parse().ok()?;
@@ -117,13 +117,13 @@ impl FileId {
     }
 
     /// Returns whether the bytes that `hasher` has read are this file.
-    pub(crate) fn matches(&self, hasher: &blake3::Hasher) -> bool {
+    pub fn matches(&self, hasher: &blake3::Hasher) -> bool {
         *self == FileId::new(&hasher.finalize(), hasher.count(), self.pixels)
     }
 }
 
 impl FileKey {
-    pub(crate) fn parse(text: &str) -> Option<FileKey> {
+    pub fn parse(text: &str) -> Option<FileKey> {
         let (message, file) = text.split_once('/')?;
         Some(FileMessage::parse(message)?.key(FileId::parse(file)?))
     }
@@ -131,13 +131,13 @@ impl FileKey {
 
 impl FileLink {
     /// Returns the links in a text, whatever their base.
-    pub(crate) fn all_in(text: &str) -> impl Iterator<Item = FileLink> {
+    pub fn all_in(text: &str) -> impl Iterator<Item = FileLink> {
         let starts = text.match_indices(FOLDER);
         starts.filter_map(|(at, _)| FileLink::at_start(&text[at + FOLDER.len()..]))
     }
 
     /// Reads `MESSAGE/FILE/NAME` at the start of a text. An edit that spoils the name does not lose the file.
-    pub(crate) fn at_start(text: &str) -> Option<FileLink> {
+    pub fn at_start(text: &str) -> Option<FileLink> {
         let mut parts = text.splitn(3, '/');
         let message = FileMessage::parse(parts.next()?)?;
         let key = message.key(FileId::parse(parts.next()?)?);
@@ -148,12 +148,12 @@ impl FileLink {
     }
 
     /// Returns the path below the address of the page.
-    pub(crate) fn path(&self) -> String {
+    pub fn path(&self) -> String {
         format!("{FOLDER}{}/{}", self.key, self.name.encoded())
     }
 
     /// Returns the line for the message. `base` is the address of the page, with its last slash.
-    pub(crate) fn markdown(&self, base: &str) -> String {
+    pub fn markdown(&self, base: &str) -> String {
         format!("[{}]({base}{})", self.name.label(), self.path())
     }
 }

@@ -6,33 +6,33 @@
 mod byte_size;
 mod link;
 mod name;
-pub(crate) mod peer;
-pub(crate) mod range;
+pub mod peer;
+pub mod range;
 #[cfg(test)]
 mod tests;
 
 use serde::{Deserialize, Serialize};
 
-pub(crate) use self::byte_size::ByteSize;
-pub(crate) use self::link::{FileId, FileKey, FileLink, FileMessage};
-pub(crate) use self::name::FileName;
+pub use self::byte_size::ByteSize;
+pub use self::link::{FileId, FileKey, FileLink, FileMessage};
+pub use self::name::FileName;
 
 /// Maximum files that a client attaches to one message. Their links have to fit into its text.
-pub(crate) const MESSAGE_FILES_MAX: usize = 10;
+pub const MESSAGE_FILES_MAX: usize = 10;
 
 /// The base of links if neither a public URL nor a bridge says where the page is.
-pub(crate) const DEFAULT_PAGE: &str = "http://localhost:8080/";
+pub const DEFAULT_PAGE: &str = "http://localhost:8080/";
 
 /// A bridge sets this header to the address at which it was asked, such as `https://chat.example/`.
-pub(crate) const PAGE_HEADER: &str = "chat-page";
+pub const PAGE_HEADER: &str = "chat-page";
 
 /// A bridge sets this header if nobody can eavesdrop between it and its client.
-pub(crate) const SECURE_HEADER: &str = "chat-secure";
+pub const SECURE_HEADER: &str = "chat-secure";
 
 /// The first line of a connection for files. After the node's answer, both sides speak HTTP.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "type", rename_all = "snake_case")]
-pub(crate) enum FilesHello {
+pub enum FilesHello {
     Files {
         /// Shows that the client is a bridge of this cluster.
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -42,7 +42,7 @@ pub(crate) enum FilesHello {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "type", rename_all = "snake_case")]
-pub(crate) enum FilesAnswer {
+pub enum FilesAnswer {
     /// Answers [`FilesHello`]. `max` is the size of the largest file that the node takes, in bytes.
     Files { max: u64 },
     /// Answers an upload. `link` is Markdown, and `copies` counts the disks that have the file.
@@ -50,20 +50,20 @@ pub(crate) enum FilesAnswer {
 }
 
 /// A bridge gets a list of `ExtraFigures` at this path of a node.
-pub(crate) const FIGURES_PATH: &str = "/figures";
+pub const FIGURES_PATH: &str = "/figures";
 
 impl FilesHello {
-    pub(crate) fn read(line: &str) -> Option<FilesHello> {
+    pub fn read(line: &str) -> Option<FilesHello> {
         serde_json::from_str(line).ok()
     }
 
-    pub(crate) fn encode(&self) -> String {
+    pub fn encode(&self) -> String {
         serde_json::to_string(self).expect("plain data always becomes JSON") + "\n"
     }
 }
 
 impl FilesAnswer {
-    pub(crate) fn encode(&self) -> String {
+    pub fn encode(&self) -> String {
         serde_json::to_string(self).expect("plain data always becomes JSON") + "\n"
     }
 }

@@ -4,8 +4,8 @@ use std::fmt;
 
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
 
-use crate::protocol::text::{is_direction_mark, is_visible};
-use crate::protocol::{ErrorCode, Refusal};
+use crate::text::{is_direction_mark, is_visible};
+use crate::{ErrorCode, Refusal};
 
 /// Maximum bytes of a name. Encoded, it may be three times as long, and several links share one message.
 pub(super) const NAME_BYTES_MAX: usize = 100;
@@ -16,7 +16,7 @@ const ENDING_BYTES_MAX: usize = 16;
 const ENCODED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'.').remove(b'-').remove(b'_');
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct FileName(String);
+pub struct FileName(String);
 
 impl FileName {
     pub(crate) fn parse(name: &str) -> Result<FileName, Refusal> {
@@ -30,13 +30,13 @@ impl FileName {
     }
 
     /// Parses a segment of a URL's path.
-    pub(crate) fn decode(encoded: &str) -> Result<FileName, Refusal> {
+    pub fn decode(encoded: &str) -> Result<FileName, Refusal> {
         let name = percent_decode_str(encoded).decode_utf8();
         FileName::parse(&name.map_err(|_| bad_name())?)
     }
 
     /// Returns the valid name that is nearest to any text.
-    pub(crate) fn nearest(text: &str) -> FileName {
+    pub fn nearest(text: &str) -> FileName {
         let mut name = text.replace(is_forbidden, "-");
         if name.len() > NAME_BYTES_MAX {
             let ending = name.rfind('.').map(|dot| &name[dot..]);
@@ -48,11 +48,11 @@ impl FileName {
         FileName::parse(&name).unwrap_or_else(|_| FileName("file".to_owned()))
     }
 
-    pub(crate) fn as_str(&self) -> &str {
+    pub fn as_str(&self) -> &str {
         &self.0
     }
 
-    pub(crate) fn encoded(&self) -> String {
+    pub fn encoded(&self) -> String {
         utf8_percent_encode(&self.0, ENCODED).to_string()
     }
 

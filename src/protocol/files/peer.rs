@@ -1,4 +1,4 @@
-//! The frames with which nodes copy files. They travel like those of [`PeerFrame`](crate::protocol::peer::PeerFrame), and
+//! The frames with which nodes copy files. They travel like those of [`PeerFrame`](crate::peer::PeerFrame), and
 //! nodes up to version 0.2.0 ignore them.
 //!
 //! A frame is JSON. In `file_part`, a line end and the raw bytes follow. An old node could not skip that, but only a
@@ -8,16 +8,16 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
 use super::FileKey;
-use crate::protocol::extra_figures::ExtraFigures;
+use crate::extra_figures::ExtraFigures;
 
 /// Maximum bytes of a file in one frame.
-pub(crate) const PART_BYTES_MAX: u64 = 256 * 1024;
+pub const PART_BYTES_MAX: u64 = 256 * 1024;
 
 const START: &[u8] = br#"{"file_"#;
 
 /// An answer repeats the `id` and the `file` of its request.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum FileFrame {
+pub enum FileFrame {
     /// Asks for a part. With a `length` of 0, it asks only whether the node has the file.
     #[serde(rename = "file_ask")]
     Ask {
@@ -50,7 +50,7 @@ pub(crate) enum FileFrame {
 
 impl FileFrame {
     /// Returns the length field and the frame.
-    pub(crate) fn encode(&self) -> Bytes {
+    pub fn encode(&self) -> Bytes {
         let head = serde_json::to_vec(self).expect("plain data always becomes JSON");
         let (gap, bytes): (&[u8], &[u8]) = match self {
             FileFrame::Part { bytes, .. } => (b"\n", bytes),
@@ -63,7 +63,7 @@ impl FileFrame {
     }
 
     /// Parses a frame without its length field. Returns `None` for all other frames.
-    pub(crate) fn decode(frame: &Bytes) -> Option<FileFrame> {
+    pub fn decode(frame: &Bytes) -> Option<FileFrame> {
         frame.starts_with(START).then_some(())?;
         let end = frame.iter().position(|byte| *byte == b'\n');
         let mut decoded = serde_json::from_slice(&frame[..end.unwrap_or(frame.len())]).ok()?;

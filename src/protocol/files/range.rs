@@ -4,7 +4,7 @@ use std::ops::Range;
 
 /// The part of a file that answers a request.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Selection {
+pub enum Selection {
     /// The header names several ranges, or cannot be read. A server may ignore it then.
     Whole,
     Part(Range<u64>),
@@ -12,7 +12,7 @@ pub(crate) enum Selection {
 }
 
 /// Returns the part that the header selects of a file with `size` bytes.
-pub(crate) fn select(header: &str, size: u64) -> Selection {
+pub fn select(header: &str, size: u64) -> Selection {
     match parse(header, size) {
         None => Selection::Whole,
         Some(range) if range.is_empty() => Selection::Unsatisfiable,

@@ -9,7 +9,7 @@ use super::name::NAME_BYTES_MAX;
 use super::peer::FileFrame;
 use super::range::{Selection, select};
 use super::*;
-use crate::protocol::peer::PeerFrame;
+use crate::peer::PeerFrame;
 
 const BASE: &str = "https://chat.example/files/";
 

@@ -3,19 +3,26 @@
 
 use super::letters::{self, is_name_char};
 use super::{UserName, name_error};
-use crate::protocol::limits::NAME_CHARS_MAX;
-use crate::protocol::text::is_visible;
+use crate::limits::NAME_CHARS_MAX;
+use crate::text::is_visible;
 
-impl UserName {
+/// Methods of [`UserName`] that are not in the public API.
+pub trait NameProposal {
     /// Returns the name that comes closest to a full name, an e-mail address or the like.
-    pub(crate) fn propose(text: &str) -> Option<UserName> {
+    fn propose(text: &str) -> Option<UserName>;
+
+    /// Returns the full name to keep for somebody who has typed this text and accepts the proposal.
+    fn full_name_in(text: &str) -> Option<String>;
+}
+
+impl NameProposal for UserName {
+    fn propose(text: &str) -> Option<UserName> {
         let end = text.char_indices().skip(1).find(|(_, c)| *c == '@');
         let before_host = end.map_or(text, |(at, _)| &text[..at]);
         joined(before_host, ".", NAME_CHARS_MAX).map(|name| UserName(name.into()))
     }
 
-    /// Returns the full name to keep for somebody who has typed this text and accepts the proposal.
-    pub(crate) fn full_name_in(text: &str) -> Option<String> {
+    fn full_name_in(text: &str) -> Option<String> {
         let words: Vec<&str> = text.split_whitespace().collect();
         let is_full_name = words.len() > 1 && !text.contains('@');
         (is_full_name && UserName::propose(text).is_some()).then(|| words.join(" "))

@@ -1,9 +1,9 @@
 use super::*;
-use crate::protocol::fact::{Author, Change, Rank};
-use crate::protocol::presence::UserRecord;
-use crate::protocol::soft::SoftRow;
-use crate::protocol::text::Text;
-use crate::protocol::{MessageId, Nonce, RoomName};
+use crate::fact::{Author, Change, Rank};
+use crate::presence::UserRecord;
+use crate::soft::SoftRow;
+use crate::text::Text;
+use crate::{MessageId, Nonce, RoomName};
 use proptest::prelude::*;
 
 fn message(text: &str) -> Arc<Event> {

@@ -3,10 +3,10 @@
 use std::sync::LazyLock;
 
 use super::{Register, Value, constant, dummy_user};
-use crate::protocol::fact::targets::TargetId;
-use crate::protocol::notify::NotifyLevel;
-use crate::protocol::soft::SoftRow;
-use crate::protocol::{FIRST_ROOM, Origin, RoomKey, RoomName, Seq, Ts, Uid, VersionVector};
+use crate::fact::targets::TargetId;
+use crate::notify::NotifyLevel;
+use crate::soft::SoftRow;
+use crate::{FIRST_ROOM, Origin, RoomKey, RoomName, Seq, Ts, Uid, VersionVector};
 
 const PREFERENCES_PREFIX: &str = "notifyof";
 const SEEN_PREFIX: &str = "seenby";

@@ -3,8 +3,8 @@
 use std::sync::LazyLock;
 
 use super::{Register, Value, constant, dummy_user};
-use crate::protocol::soft::SoftRow;
-use crate::protocol::{Origin, RoomKey, Seq, Ts, Uid, VersionVector};
+use crate::soft::SoftRow;
+use crate::{Origin, RoomKey, Seq, Ts, Uid, VersionVector};
 
 /// The rows belong to a dummy user whose id has this prefix, so that no node shows them to a client as a read marker.
 const USER_PREFIX: &str = "unreadmarksof";
@@ -114,7 +114,7 @@ fn number(ts: Ts) -> Seq {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::protocol::RoomName;
+    use crate::RoomName;
 
     const NOON: i64 = 1_763_800_000_000_000;
 

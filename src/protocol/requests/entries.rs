@@ -4,7 +4,7 @@ use std::ops::Not;
 
 use serde::{Deserialize, Serialize};
 
-use crate::protocol::{MessageId, Ts, Uid};
+use crate::{MessageId, Ts, Uid};
 
 /// The reaction that pins a message.
 pub const PIN: &str = "📌";

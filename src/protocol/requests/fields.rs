@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use serde_json::value::RawValue;
 
 use super::InvitationAction;
-use crate::protocol::accounts::UserRef;
-use crate::protocol::decode::{not_json, required, time};
-use crate::protocol::notify::{NotifyLevel, TargetKind, TargetText};
-use crate::protocol::{MessageId, Refusal, RoomRef, Ts, VersionVector};
+use crate::accounts::UserRef;
+use crate::decode::{not_json, required, time};
+use crate::notify::{NotifyLevel, TargetKind, TargetText};
+use crate::{MessageId, Refusal, RoomRef, Ts, VersionVector};
 
 /// The fields of a line, with their values still unparsed.
 pub struct Fields<'a>(BTreeMap<String, Option<&'a RawValue>>);

@@ -8,12 +8,12 @@ use super::{
     NamedUser, PeopleList, Person, RoomUnread, TeamInfo, TeamInvitation, ThreadSummary,
     devices_answer,
 };
-use crate::protocol::accounts::{Access, DeviceInfo, PersonInfo, UnconfirmedNode};
-use crate::protocol::extra_figures::ExtraFigures;
-use crate::protocol::limits::SERVER_LINE_BYTES_MAX;
-use crate::protocol::notify::NotifySettings;
-use crate::protocol::server::{MemberInfo, Message, RoomInfo};
-use crate::protocol::{MessageId, Re, Ts, Uid, VersionVector, account_text};
+use crate::accounts::{Access, DeviceInfo, PersonInfo, UnconfirmedNode};
+use crate::extra_figures::ExtraFigures;
+use crate::limits::SERVER_LINE_BYTES_MAX;
+use crate::notify::NotifySettings;
+use crate::server::{MemberInfo, Message, RoomInfo};
+use crate::{MessageId, Re, Ts, Uid, VersionVector, account_text};
 
 /// The type and the fields of a frame that came after version 0.2.0. Older clients ignore it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

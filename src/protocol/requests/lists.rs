@@ -3,10 +3,10 @@
 use std::cmp::Reverse;
 
 use super::ExtensionRequest;
-use crate::protocol::accounts::{Access, AccountAnswer, AccountRequest, DeviceInfo, PersonInfo};
-use crate::protocol::limits::SERVER_LINE_BYTES_MAX;
-use crate::protocol::server::{ErrorFrame, RoomInfo};
-use crate::protocol::{ErrorCode, Re, Refusal, ServerFrame, Ts};
+use crate::accounts::{Access, AccountAnswer, AccountRequest, DeviceInfo, PersonInfo};
+use crate::limits::SERVER_LINE_BYTES_MAX;
+use crate::server::{ErrorFrame, RoomInfo};
+use crate::{ErrorCode, Re, Refusal, ServerFrame, ServerFrameExt, Ts};
 
 /// Returns whether an answer to `rooms` may lack rooms. Nodes of version 0.2.0 cut the list when this estimate of its
 /// bytes reaches the length of a line. The estimate is never too low, so it also covers nodes that count exactly.
@@ -99,8 +99,8 @@ pub fn answer_too_long(re: Option<Re>) -> ServerFrame {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::protocol::server::CloseReason;
-    use crate::protocol::server::Disconnect;
+    use crate::server::CloseReason;
+    use crate::server::Disconnect;
 
     #[test]
     fn a_frame_one_byte_past_a_line_becomes_an_error() {

@@ -25,10 +25,12 @@ use serde::Serialize;
 pub use self::entries::*;
 pub use self::frames::*;
 pub use self::lists::*;
+pub use self::table::ClientFrameExt;
 pub use self::table::*;
 pub use self::team::*;
 use super::decode::{Rejected, decode};
 use super::{ClientFrame, ErrorCode, Re, RoomName, RoomRef, ServerFrame};
+use crate::ServerFrameExt;
 
 /// A request's row in the table.
 #[derive(Clone, Debug, PartialEq)]

@@ -8,10 +8,10 @@ use super::Relay::Forward;
 use super::RoomUse::{Joined, Names, NoRoom};
 use super::fields::{Field, Fields};
 use super::{InvitationAction, Rate, Relay, Right, Rule};
-use crate::protocol::ClientFrame::*;
-use crate::protocol::accounts::{AccountRequest as A, UserRef};
-use crate::protocol::notify::{NotifyLevel, TargetKind, TargetText};
-use crate::protocol::{ClientFrame, MessageId, Refusal, RoomRef, Ts, VersionVector};
+use crate::ClientFrame::*;
+use crate::accounts::{AccountRequest as A, UserRef};
+use crate::notify::{NotifyLevel, TargetKind, TargetText};
+use crate::{ClientFrame, MessageId, Refusal, RoomRef, Ts, VersionVector};
 
 requests! {
     released {

@@ -17,9 +17,14 @@ macro_rules! requests {
             $(($name, Right::$right),)*
         ];
 
-        impl ClientFrame {
+        /// Methods of [`ClientFrame`] that are not in the public API.
+        pub trait ClientFrameExt {
+            fn rule(&self) -> Rule<'_>;
+        }
+
+        impl ClientFrameExt for ClientFrame {
             #[inline]
-            pub(crate) fn rule(&self) -> Rule<'_> {
+            fn rule(&self) -> Rule<'_> {
                 match self {$(
                     $pattern => Rule {
                         right: Right::$old_right,

@@ -3,9 +3,9 @@
 use serde::{Deserialize, Serialize};
 
 use super::ExtensionRequest;
-use crate::protocol::limits::TEAM_NAME_CHARS_MAX;
-use crate::protocol::text::parse_line;
-use crate::protocol::{Refusal, RoomRef, Ts};
+use crate::limits::TEAM_NAME_CHARS_MAX;
+use crate::text::parse_line;
+use crate::{Refusal, RoomRef, Ts};
 
 /// What administrators read if the chat is open, and other machines can reach it.
 pub const OPEN_WARNING: &str = "This chat is open: everybody who can reach it can read and write.";

@@ -67,7 +67,9 @@ fn generated() -> String {
 
 #[test]
 fn the_generated_typescript_types_are_up_to_date() {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(PATH);
+    let path = Path::new(env!("CARGO_MANIFEST_DIR"))
+        .join("../..")
+        .join(PATH);
     let made = generated();
     if std::env::var_os("CHAT_BLESS").is_some() {
         std::fs::write(&path, &made).unwrap();

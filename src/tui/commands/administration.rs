@@ -1,16 +1,17 @@
 //! Commands about people: sign-in codes, invitations, ranks, bans, and access to the chat.
 
+use chat_client::Command;
+use chat_protocol::accounts::{Access, AccountRequest, NewTicket, TicketCode, UserRef};
+use chat_protocol::fact::Rank;
+use chat_protocol::requests::{ExtensionRequest, PeopleList, team_request};
+use chat_protocol::{ClientFrame, Refusal, RoomName, RoomRef, UserName};
+
 use super::support::{reject, send_if_online, split_word};
-use crate::client::Command;
-use crate::protocol::accounts::{Access, AccountRequest, NewTicket, TicketCode, UserRef};
-use crate::protocol::fact::Rank;
-use crate::protocol::requests::{ExtensionRequest, PeopleList, team_request};
-use crate::protocol::{ClientFrame, Refusal, RoomName, RoomRef, UserName};
-use crate::tui::dialogs::former_user;
-use crate::tui::model::event::Effect;
-use crate::tui::model::outcome::Outcome;
-use crate::tui::model::state::extensions::{Asked, Purpose};
-use crate::tui::model::state::{PendingRequest, State, by_name};
+use crate::dialogs::former_user;
+use crate::model::event::Effect;
+use crate::model::outcome::Outcome;
+use crate::model::state::extensions::{Asked, Purpose};
+use crate::model::state::{PendingRequest, State, by_name};
 
 /// Handles `/code` and `/code CODE`. `/code` requests a new code, with which the user can sign in on another device.
 /// `/code CODE` at first only asks the node what the code is for, because signing in ends the current session.

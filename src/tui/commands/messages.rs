@@ -1,16 +1,17 @@
 //! Slash commands that send, change, delete or find messages, such as `/reply` and `/search`.
 
+use chat_protocol::server::Message;
+use chat_protocol::{MessageId, text};
+
 use super::support::reject;
-use crate::protocol::server::Message;
-use crate::protocol::{MessageId, text};
-use crate::tui::dialogs::message_list;
-use crate::tui::files::attaching;
-use crate::tui::model::event::Effect;
-use crate::tui::model::outcome::Outcome;
-use crate::tui::model::state::{State, same_name};
-use crate::tui::model::unsent;
-use crate::tui::text::emoji;
-use crate::tui::writing::{outbox, sending};
+use crate::dialogs::message_list;
+use crate::files::attaching;
+use crate::model::event::Effect;
+use crate::model::outcome::Outcome;
+use crate::model::state::{State, same_name};
+use crate::model::unsent;
+use crate::text::emoji;
+use crate::writing::{outbox, sending};
 
 /// Maximum number of similar emoji to suggest if the typed name is unknown.
 const SUGGESTIONS_MAX: usize = 3;
@@ -128,7 +129,7 @@ pub(super) fn discard(state: &mut State, _: &str) -> Outcome {
 }
 
 pub(super) fn search(state: &mut State, arguments: &str) -> Outcome {
-    Ok(crate::tui::dialogs::search::open(state, arguments))
+    Ok(crate::dialogs::search::open(state, arguments))
 }
 
 /// Explains that an emoji is unknown, and suggests similar ones.

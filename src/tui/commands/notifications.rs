@@ -1,15 +1,15 @@
 //! The commands `/notify`, `/dnd` and `/quiet`.
 
+use chat_protocol::notify::{NotifyLevel, TargetText};
 use jiff::tz::TimeZone;
 
 use super::support::{reject, split_word};
-use crate::protocol::notify::{NotifyLevel, TargetText};
-use crate::tui::model::outcome::Outcome;
-use crate::tui::model::quiet::Quiet;
-use crate::tui::model::state::State;
-use crate::tui::notifications::{settings, targets};
-use crate::tui::people::notify;
-use crate::tui::text::sanitize::sanitize_text;
+use crate::model::outcome::Outcome;
+use crate::model::quiet::Quiet;
+use crate::model::state::State;
+use crate::notifications::{settings, targets};
+use crate::people::notify;
+use crate::text::sanitize::sanitize_text;
 
 const USAGE: &str = "/notify all|mentions|none, words WORD…, ntfy URL [TOKEN], mail ADDRESS, code CODE, \
     text NUMBER all|open|none, off NUMBER, or test";

@@ -1,15 +1,16 @@
 //! The slash commands `/whois`, `/whoami` and `/ignore`.
 
+use chat_protocol::requests::PersonPresence;
+use chat_protocol::server::Message;
+use chat_protocol::{ClientFrame, UserName};
+
 use super::support::reject;
-use crate::protocol::requests::PersonPresence;
-use crate::protocol::server::Message;
-use crate::protocol::{ClientFrame, UserName};
-use crate::tui::model::outcome::Outcome;
-use crate::tui::model::room::TuiRoom;
-use crate::tui::model::state::{ConnectionState, RoomRequest, State, by_name, same_name};
-use crate::tui::people::notify;
-use crate::tui::reading::selection;
-use crate::tui::text::sanitize::sanitize_text;
+use crate::model::outcome::Outcome;
+use crate::model::room::TuiRoom;
+use crate::model::state::{ConnectionState, RoomRequest, State, by_name, same_name};
+use crate::people::notify;
+use crate::reading::selection;
+use crate::text::sanitize::sanitize_text;
 
 /// Shows what is known about a user. The time of that user's last message comes from the node; the shared rooms come
 /// from the lists of people in this client's open rooms.

@@ -1,12 +1,13 @@
 //! Commands for private rooms, and the command that forbids a user to write for some time.
 
+use chat_protocol::accounts::AccountRequest;
+use chat_protocol::{ClientFrame, RoomRef};
+
 use super::administration::{ask, parse_user, parse_users, shown_private_room};
 use super::support::{reject, send_if_online, split_word};
-use crate::protocol::accounts::AccountRequest;
-use crate::protocol::{ClientFrame, RoomRef};
-use crate::tui::model::outcome::Outcome;
-use crate::tui::model::state::{Me, PendingRequest, State, same_name};
-use crate::tui::people::groups;
+use crate::model::outcome::Outcome;
+use crate::model::state::{Me, PendingRequest, State, same_name};
+use crate::people::groups;
 
 /// Creates a private room, and adds the people whose names follow the room's name.
 pub(super) fn create(state: &mut State, arguments: &str) -> Outcome {

@@ -1,9 +1,10 @@
 //! The commands for the user's full name and status.
 
-use crate::protocol::requests::{ExtensionRequest, Person};
-use crate::tui::model::outcome::Outcome;
-use crate::tui::model::state::State;
-use crate::tui::model::state::extensions::Asked;
+use chat_protocol::requests::{ExtensionRequest, Person};
+
+use crate::model::outcome::Outcome;
+use crate::model::state::State;
+use crate::model::state::extensions::Asked;
 
 pub(super) fn full_name(state: &mut State, arguments: &str) -> Outcome {
     match new_text(arguments) {

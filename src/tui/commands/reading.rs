@@ -1,18 +1,19 @@
 //! Commands for catching up, threads, pins and links. Those about one message take the selected one, if there is any.
 
+use chat_protocol::MessageId;
+use chat_protocol::server::Message;
+
 use super::rooms::find_open_room;
 use super::support::reject;
-use crate::protocol::MessageId;
-use crate::protocol::server::Message;
-use crate::tui::dialogs::message_list;
-use crate::tui::model::outcome::Outcome;
-use crate::tui::model::selection::SelectedMessage;
-use crate::tui::model::state::State;
-use crate::tui::reading::{navigation, selection};
-use crate::tui::rooms::links;
-use crate::tui::threads::{pane, summaries};
-use crate::tui::unread::marks;
-use crate::tui::writing::{pins, sending};
+use crate::dialogs::message_list;
+use crate::model::outcome::Outcome;
+use crate::model::selection::SelectedMessage;
+use crate::model::state::State;
+use crate::reading::{navigation, selection};
+use crate::rooms::links;
+use crate::threads::{pane, summaries};
+use crate::unread::marks;
+use crate::writing::{pins, sending};
 
 const NO_MESSAGE: &str = "there is no message here";
 

@@ -1,10 +1,11 @@
 //! The command `/retain`, which shows or sets how long messages are kept.
 
+use chat_protocol::ClientFrame;
+use chat_protocol::accounts::AccountRequest;
+
 use super::support::{reject, send_if_online};
-use crate::protocol::ClientFrame;
-use crate::protocol::accounts::AccountRequest;
-use crate::tui::model::outcome::Outcome;
-use crate::tui::model::state::{RoomRequest, State};
+use crate::model::outcome::Outcome;
+use crate::model::state::{RoomRequest, State};
 
 const USAGE: &str =
     "for how many days? /retain 30, or /retain forever; add everywhere for the whole chat";

@@ -1,24 +1,25 @@
 //! Slash commands for rooms, such as `/join` and `/topic`, and `/msg`, which opens a direct conversation.
 
+use chat_protocol::fact::Rank;
+use chat_protocol::names::PRIVATE_PREFIX;
+use chat_protocol::requests::ExtensionRequest;
+use chat_protocol::text::parse_topic;
+use chat_protocol::{ClientFrame, RoomName, RoomRef, UserName};
+
 use super::administration;
 use super::support::{reject, send_if_online, split_word};
-use crate::protocol::fact::Rank;
-use crate::protocol::names::PRIVATE_PREFIX;
-use crate::protocol::requests::ExtensionRequest;
-use crate::protocol::text::parse_topic;
-use crate::protocol::{ClientFrame, RoomName, RoomRef, UserName};
-use crate::tui::conversation;
-use crate::tui::dialogs::switcher;
-use crate::tui::model::event::OutboxChange;
-use crate::tui::model::outcome::Outcome;
-use crate::tui::model::room::{JoinPlan, Membership, room_title};
-use crate::tui::model::state::extensions::Asked;
-use crate::tui::model::state::{RoomRequest, State, same_name};
-use crate::tui::people::groups;
-use crate::tui::reading::navigation;
-use crate::tui::rooms::membership;
-use crate::tui::unread::marks;
-use crate::tui::writing::{changes, sending};
+use crate::conversation;
+use crate::dialogs::switcher;
+use crate::model::event::OutboxChange;
+use crate::model::outcome::Outcome;
+use crate::model::room::{JoinPlan, Membership, room_title};
+use crate::model::state::extensions::Asked;
+use crate::model::state::{RoomRequest, State, same_name};
+use crate::people::groups;
+use crate::reading::navigation;
+use crate::rooms::membership;
+use crate::unread::marks;
+use crate::writing::{changes, sending};
 
 pub(super) fn join(state: &mut State, arguments: &str) -> Outcome {
     let name = arguments.trim_start_matches('#');

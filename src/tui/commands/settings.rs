@@ -1,16 +1,17 @@
 //! Commands about the user's own account, presence and display.
 
+use chat_protocol::accounts::AccountRequest;
+use chat_protocol::{ClientFrame, RoomRef};
+
 use super::administration::ask;
 use super::private_rooms;
 use super::rooms::find_open_room;
 use super::support::{reject, send_if_online};
-use crate::protocol::accounts::AccountRequest;
-use crate::protocol::{ClientFrame, RoomRef};
-use crate::tui::dialogs::password_prompt;
-use crate::tui::model::event::Effect;
-use crate::tui::model::outcome::Outcome;
-use crate::tui::model::state::{Overlay, PendingRequest, State};
-use crate::tui::text::theme::Ground;
+use crate::dialogs::password_prompt;
+use crate::model::event::Effect;
+use crate::model::outcome::Outcome;
+use crate::model::state::{Overlay, PendingRequest, State};
+use crate::text::theme::Ground;
 
 pub(super) fn password(state: &mut State, arguments: &str) -> Outcome {
     if arguments == "undo" {

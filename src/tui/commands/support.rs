@@ -1,8 +1,9 @@
 //! Helpers for the handlers of commands.
 
-use crate::protocol::ClientFrame;
-use crate::tui::model::outcome::Outcome;
-use crate::tui::model::state::{PendingRequest, State};
+use chat_protocol::ClientFrame;
+
+use crate::model::outcome::Outcome;
+use crate::model::state::{PendingRequest, State};
 
 pub(super) fn reject(text: impl Into<String>) -> Outcome {
     Err(text.into())

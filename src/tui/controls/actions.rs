@@ -2,19 +2,19 @@
 
 use super::submit::submit;
 use super::{completion, message_actions, switcher_list};
-use crate::tui::commands;
-use crate::tui::dialogs::{message_list, search};
-use crate::tui::files::{attaching, reading};
-use crate::tui::input::bindings::{FeatureAction, KeyAction};
-use crate::tui::input::composer::Purpose;
-use crate::tui::input::keys::Action;
-use crate::tui::model::event::Effect;
-use crate::tui::model::room::TuiRoom;
-use crate::tui::model::state::{Overlay, State};
-use crate::tui::monitor;
-use crate::tui::reading::{folding, jump, navigation, reader, selection};
-use crate::tui::rows::screen;
-use crate::tui::writing::sending;
+use crate::commands;
+use crate::dialogs::{message_list, search};
+use crate::files::{attaching, reading};
+use crate::input::bindings::{FeatureAction, KeyAction};
+use crate::input::composer::Purpose;
+use crate::input::keys::Action;
+use crate::model::event::Effect;
+use crate::model::room::TuiRoom;
+use crate::model::state::{Overlay, State};
+use crate::monitor;
+use crate::reading::{folding, jump, navigation, reader, selection};
+use crate::rows::screen;
+use crate::writing::sending;
 
 /// A second Ctrl+C within this many microseconds quits.
 const DOUBLE_INTERRUPT_US: i64 = 2_000_000;

@@ -2,15 +2,15 @@
 
 use std::collections::HashSet;
 
+use chat_protocol::text::clean;
 use unicode_segmentation::UnicodeSegmentation;
 
-use crate::protocol::text::clean;
-use crate::tui::commands::{self, COMMANDS};
-use crate::tui::files::attaching;
-use crate::tui::input::composer::Composer;
-use crate::tui::model::state::{Candidate, Completion, State};
-use crate::tui::people::members;
-use crate::tui::text::emoji;
+use crate::commands::{self, COMMANDS};
+use crate::files::attaching;
+use crate::input::composer::Composer;
+use crate::model::state::{Candidate, Completion, State};
+use crate::people::members;
+use crate::text::emoji;
 
 /// Maximum number of candidates for one word.
 const WORDS_MAX: usize = 50;

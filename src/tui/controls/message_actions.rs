@@ -1,20 +1,21 @@
 //! The actions that single keys perform on the selected message, such as a reply.
 
-use crate::markup::link_addresses;
-use crate::private_file::OnDisk;
-use crate::protocol::text::clean_to_edit;
-use crate::protocol::{MessageId, Nonce};
-use crate::tui::dialogs::reaction_picker;
-use crate::tui::files::attaching;
-use crate::tui::input::keys::MessageAction;
-use crate::tui::model::event::Effect;
-use crate::tui::model::outcome::Outcome;
-use crate::tui::model::selection::{MessageTarget, SelectedMessage};
-use crate::tui::model::state::{Destination, State};
-use crate::tui::model::timeline::{HistoryEdge, Post};
-use crate::tui::reading::selection::{choose, chosen, leave, move_by, move_page};
-use crate::tui::reading::{jump, reader};
-use crate::tui::writing::{outbox, pins, sending};
+use chat_common::private_file::OnDisk;
+use chat_markup::link_addresses;
+use chat_protocol::text::clean_to_edit;
+use chat_protocol::{MessageId, Nonce};
+
+use crate::dialogs::reaction_picker;
+use crate::files::attaching;
+use crate::input::keys::MessageAction;
+use crate::model::event::Effect;
+use crate::model::outcome::Outcome;
+use crate::model::selection::{MessageTarget, SelectedMessage};
+use crate::model::state::{Destination, State};
+use crate::model::timeline::{HistoryEdge, Post};
+use crate::reading::selection::{choose, chosen, leave, move_by, move_page};
+use crate::reading::{jump, reader};
+use crate::writing::{outbox, pins, sending};
 
 /// Maximum number of bytes to copy: more than a message can have, and no more than terminals accept.
 const COPY_BYTES_MAX: usize = 32 * 1024;

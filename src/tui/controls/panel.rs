@@ -1,11 +1,11 @@
 //! Passes the user's input to the open [`Panel`].
 
-use crate::tui::dialogs::{key_question, message_list};
-use crate::tui::files::reading;
-use crate::tui::input::keys::{Action, ListAction};
-use crate::tui::model::event::Effect;
-use crate::tui::model::panel::{Panel, PanelInput};
-use crate::tui::model::state::State;
+use crate::dialogs::{key_question, message_list};
+use crate::files::reading;
+use crate::input::keys::{Action, ListAction};
+use crate::model::event::Effect;
+use crate::model::panel::{Panel, PanelInput};
+use crate::model::state::State;
 
 /// Handles the keys that close, quit and redraw in every panel, and leaves all other input to the panel's handler.
 pub(crate) fn handle(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {

@@ -5,13 +5,13 @@ use crossterm::event::KeyEvent;
 use super::actions::{interrupt_twice, perform};
 use super::message_actions;
 pub use crate::deprecated_aliases::tui::selection::*;
-use crate::tui::input::bindings::FeatureAction;
-use crate::tui::input::bindings::KeyAction::{Feature, Released};
-use crate::tui::input::keys::{Action, MessageAction, typed};
-use crate::tui::model::event::Effect;
-pub use crate::tui::model::selection::{MessageTarget, SelectedMessage, Selection};
-use crate::tui::model::state::State;
-pub use crate::tui::reading::selection::{begin, chosen, click, follow, keep_visible, leave, rows};
+use crate::input::bindings::FeatureAction;
+use crate::input::bindings::KeyAction::{Feature, Released};
+use crate::input::keys::{Action, MessageAction, typed};
+use crate::model::event::Effect;
+pub use crate::model::selection::{MessageTarget, SelectedMessage, Selection};
+use crate::model::state::State;
+pub use crate::reading::selection::{begin, chosen, click, follow, keep_visible, leave, rows};
 
 const LEAVE: Action = Action::Deed(MessageAction::Leave);
 

@@ -1,16 +1,17 @@
 //! Enter in the composer: sends its text or runs its command.
 
-use crate::private_file::OnDisk;
-use crate::protocol::MessageId;
-use crate::protocol::password::Password;
-use crate::tui::commands;
-use crate::tui::files::attaching;
-use crate::tui::input::composer::Purpose;
-use crate::tui::model::event::Effect;
-use crate::tui::model::files::FileJob;
-use crate::tui::model::outcome::Outcome;
-use crate::tui::model::state::State;
-use crate::tui::writing::sending;
+use chat_common::private_file::OnDisk;
+use chat_protocol::MessageId;
+use chat_protocol::password::Password;
+
+use crate::commands;
+use crate::files::attaching;
+use crate::input::composer::Purpose;
+use crate::model::event::Effect;
+use crate::model::files::FileJob;
+use crate::model::outcome::Outcome;
+use crate::model::state::State;
+use crate::writing::sending;
 
 /// Handles Enter: sends the composer's text or runs its command. If that fails, the text stays in the composer and the
 /// user sees the reason.

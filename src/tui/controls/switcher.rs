@@ -4,6 +4,7 @@
 //!
 //! Typing rebuilds the list, but arriving messages do not, so that the selected entry stays in place.
 
+use chat_protocol::{RoomRef, UserName};
 use crossterm::event::KeyEvent;
 use ratatui::layout::Position;
 
@@ -12,18 +13,17 @@ use super::switcher_list::update_switcher;
 pub use super::switcher_list::{apply_rooms, in_sight, open, open_with};
 pub use crate::deprecated_aliases::shared_type_names::switcher::*;
 pub use crate::deprecated_aliases::tui::switcher::*;
-use crate::protocol::{RoomRef, UserName};
-use crate::tui::input::bindings::KeyAction;
-use crate::tui::input::keys::Action;
-use crate::tui::model::event::Effect;
-use crate::tui::model::outcome::Outcome;
-use crate::tui::model::picker::PickerAction;
-use crate::tui::model::state::{Overlay, State};
-pub use crate::tui::model::switcher::{EntryTarget, Switcher, SwitcherEntry};
-use crate::tui::people::groups;
-use crate::tui::reading::navigation;
-use crate::tui::rooms::membership;
-use crate::tui::{commands, conversation, layout};
+use crate::input::bindings::KeyAction;
+use crate::input::keys::Action;
+use crate::model::event::Effect;
+use crate::model::outcome::Outcome;
+use crate::model::picker::PickerAction;
+use crate::model::state::{Overlay, State};
+pub use crate::model::switcher::{EntryTarget, Switcher, SwitcherEntry};
+use crate::people::groups;
+use crate::reading::navigation;
+use crate::rooms::membership;
+use crate::{commands, conversation, layout};
 
 pub fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
     let Overlay::Switcher(switcher) = &mut state.overlay else {

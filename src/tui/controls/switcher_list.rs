@@ -1,14 +1,15 @@
 //! Opens the switcher, and fills its list: rooms and people, and below them the actions and commands.
 
-use crate::protocol::server::RoomInfo;
-use crate::tui::commands::{self, COMMANDS};
-use crate::tui::dialogs::switcher::{ENTRIES_MAX, entry, find_places, rank_matches, show};
-use crate::tui::input::keys::{Action, HelpSection};
-use crate::tui::layout;
-use crate::tui::model::event::Effect;
-use crate::tui::model::state::{Overlay, State};
-use crate::tui::model::switcher::{EntryTarget, Switcher, SwitcherEntry};
-use crate::tui::text::fuzzy::FuzzyQuery;
+use chat_protocol::server::RoomInfo;
+
+use crate::commands::{self, COMMANDS};
+use crate::dialogs::switcher::{ENTRIES_MAX, entry, find_places, rank_matches, show};
+use crate::input::keys::{Action, HelpSection};
+use crate::layout;
+use crate::model::event::Effect;
+use crate::model::state::{Overlay, State};
+use crate::model::switcher::{EntryTarget, Switcher, SwitcherEntry};
+use crate::text::fuzzy::FuzzyQuery;
 
 impl Switcher {
     /// Moves the selection. A single step past an end of the list wraps around.

@@ -5,16 +5,17 @@
 use std::io;
 use std::path::Path;
 
-use crate::client::Command;
-use crate::private_file;
-use crate::protocol::accounts::{AccountRequest, SessionToken, TicketInfo};
-use crate::protocol::server::{ErrorFrame, Session};
-use crate::protocol::{ClientFrame, UserName};
-use crate::text_file;
-use crate::tui::model::event::Effect;
-use crate::tui::model::former_user::{FormerUser, FormerUsers};
-use crate::tui::model::room::TuiRoom;
-use crate::tui::model::state::{PendingRequest, State};
+use chat_client::Command;
+use chat_common::private_file;
+use chat_common::text_file;
+use chat_protocol::accounts::{AccountRequest, SessionToken, TicketInfo};
+use chat_protocol::server::{ErrorFrame, Session};
+use chat_protocol::{ClientFrame, UserName};
+
+use crate::model::event::Effect;
+use crate::model::former_user::{FormerUser, FormerUsers};
+use crate::model::room::TuiRoom;
+use crate::model::state::{PendingRequest, State};
 
 /// How long the user can switch back to a guest account, in microseconds (30 days). Nodes reject a guest's session
 /// token that has not been used for this long.

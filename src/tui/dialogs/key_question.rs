@@ -1,13 +1,13 @@
 //! Asks a member who has signed in over SSH whether their key shall do that from now on. The client cannot assume it,
 //! because the first key of an agent may be one that several people share.
 
+use chat_protocol::Uid;
+use chat_protocol::bridge::ssh_session::KeyFingerprint;
 use crossterm::event::{KeyCode, KeyModifiers};
 
-use crate::protocol::Uid;
-use crate::protocol::bridge::ssh_session::KeyFingerprint;
-use crate::tui::model::event::Effect;
-use crate::tui::model::panel::{Panel, PanelInput};
-use crate::tui::model::state::State;
+use crate::model::event::Effect;
+use crate::model::panel::{Panel, PanelInput};
+use crate::model::state::State;
 
 pub(crate) fn ask(state: &mut State, key: KeyFingerprint, uid: Uid) {
     state.panel = Some(Panel::KeyQuestion(key, uid));

@@ -1,22 +1,23 @@
 //! The panel that lists the user's mentions and replies in all rooms, or the pins or files of the shown room.
 
-use crate::protocol::requests::ExtensionRequest;
-use crate::protocol::server::{Message, MessageUpdate};
-use crate::protocol::{MessageId, Ts};
-use crate::tui::files::reading;
-use crate::tui::input::bindings::{FeatureAction, KeyAction};
-use crate::tui::input::keys::{Action, ListAction, MessageAction};
-use crate::tui::layout;
-use crate::tui::model::event::Effect;
-use crate::tui::model::message_list::{ListKind, MessageList};
-use crate::tui::model::outcome::Outcome;
-use crate::tui::model::panel::{Panel, PanelInput};
-use crate::tui::model::picker::{Picker, PickerAction};
-use crate::tui::model::state::State;
-use crate::tui::model::state::extensions::Asked;
-use crate::tui::people::notify;
-use crate::tui::rooms::links;
-use crate::tui::writing::pins;
+use chat_protocol::requests::ExtensionRequest;
+use chat_protocol::server::{Message, MessageUpdate};
+use chat_protocol::{MessageId, Ts};
+
+use crate::files::reading;
+use crate::input::bindings::{FeatureAction, KeyAction};
+use crate::input::keys::{Action, ListAction, MessageAction};
+use crate::layout;
+use crate::model::event::Effect;
+use crate::model::message_list::{ListKind, MessageList};
+use crate::model::outcome::Outcome;
+use crate::model::panel::{Panel, PanelInput};
+use crate::model::picker::{Picker, PickerAction};
+use crate::model::state::State;
+use crate::model::state::extensions::Asked;
+use crate::people::notify;
+use crate::rooms::links;
+use crate::writing::pins;
 
 pub fn open_mentions(state: &mut State) -> Outcome {
     open(state, ListKind::Mentions)

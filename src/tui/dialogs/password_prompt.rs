@@ -1,16 +1,17 @@
 //! The prompt for a password: to sign in as a member, or to choose a new password. The screen shows a dot for each
 //! character. The client does not write the text into the input history, a draft or a file.
 
-use crate::client::Command;
-use crate::protocol::accounts::{AccountRequest, TicketCode};
-use crate::protocol::error::ErrorCode;
-use crate::protocol::password::{PASSWORD_CHARS_MIN, Password};
-use crate::protocol::server::{ErrorFrame, Session};
-use crate::protocol::{ClientFrame, UserName};
-use crate::tui::input::keys::{Action, TextEdit};
-use crate::tui::model::event::Effect;
-use crate::tui::model::password_prompt::{PasswordPrompt, PasswordPurpose};
-use crate::tui::model::state::{Overlay, PendingRequest, State};
+use chat_client::Command;
+use chat_protocol::accounts::{AccountRequest, TicketCode};
+use chat_protocol::error::ErrorCode;
+use chat_protocol::password::{PASSWORD_CHARS_MIN, Password};
+use chat_protocol::server::{ErrorFrame, Session};
+use chat_protocol::{ClientFrame, UserName};
+
+use crate::input::keys::{Action, TextEdit};
+use crate::model::event::Effect;
+use crate::model::password_prompt::{PasswordPrompt, PasswordPurpose};
+use crate::model::state::{Overlay, PendingRequest, State};
 
 const NOT_SECURE: &str = "others could read a password on the way to this node; \
     choose it on the node's own machine or on the page, if that is https";

@@ -1,20 +1,20 @@
 //! The reaction picker. A digit chooses one of the first entries, and typing a name finds any emoji.
 
+use chat_protocol::MessageId;
 use crossterm::event::KeyEvent;
 use ratatui::layout::{Position, Rect};
 
-use crate::protocol::MessageId;
-use crate::tui::input::keys::{Action, typed};
-use crate::tui::layout::{PickerParts, reaction_picker};
-use crate::tui::model::event::Effect;
-use crate::tui::model::picker::{Picker, PickerAction};
-pub use crate::tui::model::reaction_picker::{ReactionOption, ReactionPicker};
-use crate::tui::model::selection::MessageTarget;
-use crate::tui::model::state::{Overlay, State};
-use crate::tui::reading::selection;
-use crate::tui::rows::screen;
-use crate::tui::text::emoji;
-use crate::tui::writing::sending;
+use crate::input::keys::{Action, typed};
+use crate::layout::{PickerParts, reaction_picker};
+use crate::model::event::Effect;
+use crate::model::picker::{Picker, PickerAction};
+pub use crate::model::reaction_picker::{ReactionOption, ReactionPicker};
+use crate::model::selection::MessageTarget;
+use crate::model::state::{Overlay, State};
+use crate::reading::selection;
+use crate::rows::screen;
+use crate::text::emoji;
+use crate::writing::sending;
 
 /// Maximum number of emoji to list. The user finds others by typing more of the name.
 const FOUND_MAX: usize = 40;

@@ -3,22 +3,22 @@
 
 use std::collections::HashSet;
 
+use chat_protocol::dates::in_microseconds;
+use chat_protocol::error::ErrorCode;
+use chat_protocol::server::{ErrorFrame, Results};
+use chat_protocol::{ClientFrame, Ts};
 use crossterm::event::KeyEvent;
 use ratatui::layout::Position;
 
 pub use crate::deprecated_aliases::tui::search::*;
-use crate::protocol::dates::in_microseconds;
-use crate::protocol::error::ErrorCode;
-use crate::protocol::server::{ErrorFrame, Results};
-use crate::protocol::{ClientFrame, Ts};
-use crate::tui::input::keys::Action;
-use crate::tui::layout;
-use crate::tui::model::event::Effect;
-use crate::tui::model::picker::PickerAction;
-pub use crate::tui::model::search::{Phase, Search};
-use crate::tui::model::state::{Overlay, PendingRequest, State};
-use crate::tui::reading::jump;
-use crate::tui::text::search_prefixes::as_prefixes;
+use crate::input::keys::Action;
+use crate::layout;
+use crate::model::event::Effect;
+use crate::model::picker::PickerAction;
+pub use crate::model::search::{Phase, Search};
+use crate::model::state::{Overlay, PendingRequest, State};
+use crate::reading::jump;
+use crate::text::search_prefixes::as_prefixes;
 
 /// The number of results that the client requests at once.
 const PAGE_SIZE: usize = 30;

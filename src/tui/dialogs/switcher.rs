@@ -3,18 +3,19 @@
 use std::cmp::Reverse;
 use std::collections::{HashMap, HashSet};
 
-use crate::protocol::requests::PersonPresence;
-use crate::protocol::server::RoomInfo;
-use crate::protocol::{ClientFrame, RoomName, Uid, UserName};
-use crate::tui::model::directory::{group_title, presence_of};
-use crate::tui::model::event::Effect;
-use crate::tui::model::room::{TuiRoom, former_title, room_title};
-use crate::tui::model::state::{Overlay, PendingRequest, State, same_name};
-use crate::tui::model::switcher::EntryTarget;
-pub use crate::tui::model::switcher::{Switcher, SwitcherEntry};
-use crate::tui::people::directory;
-use crate::tui::text::fuzzy::FuzzyQuery;
-use crate::tui::text::sanitize::sanitize_text;
+use chat_protocol::requests::PersonPresence;
+use chat_protocol::server::RoomInfo;
+use chat_protocol::{ClientFrame, RoomName, Uid, UserName};
+
+use crate::model::directory::{group_title, presence_of};
+use crate::model::event::Effect;
+use crate::model::room::{TuiRoom, former_title, room_title};
+use crate::model::state::{Overlay, PendingRequest, State, same_name};
+use crate::model::switcher::EntryTarget;
+pub use crate::model::switcher::{Switcher, SwitcherEntry};
+use crate::people::directory;
+use crate::text::fuzzy::FuzzyQuery;
+use crate::text::sanitize::sanitize_text;
 
 /// Maximum number of entries that are listed. To find the others, the user types more letters.
 pub const ENTRIES_MAX: usize = 300;

@@ -1,19 +1,20 @@
 //! Puts files into the composer, takes them out again, and sends them with its text.
 
-use crate::protocol::files::MESSAGE_FILES_MAX;
-use crate::protocol::limits::TEXT_CHARS_MAX;
-use crate::protocol::{MessageId, Nonce};
-use crate::tui::input::bindings::{FeatureAction, KeyAction};
-use crate::tui::input::composer::{self, Purpose};
-use crate::tui::input::keys::Action;
-use crate::tui::model::event::Effect;
-use crate::tui::model::files::uploads::{Attachment, MessageFiles, Upload};
-use crate::tui::model::files::{FileJob, Pasted, Source, Trigger};
-use crate::tui::model::outcome::Outcome;
-use crate::tui::model::state::State;
-use crate::tui::model::unsent;
-use crate::tui::text::{dragged_paths, file_lines};
-use crate::tui::writing::{outbox, sending};
+use chat_protocol::files::MESSAGE_FILES_MAX;
+use chat_protocol::limits::TEXT_CHARS_MAX;
+use chat_protocol::{MessageId, Nonce};
+
+use crate::input::bindings::{FeatureAction, KeyAction};
+use crate::input::composer::{self, Purpose};
+use crate::input::keys::Action;
+use crate::model::event::Effect;
+use crate::model::files::uploads::{Attachment, MessageFiles, Upload};
+use crate::model::files::{FileJob, Pasted, Source, Trigger};
+use crate::model::outcome::Outcome;
+use crate::model::state::State;
+use crate::model::unsent;
+use crate::text::{dragged_paths, file_lines};
+use crate::writing::{outbox, sending};
 
 /// Handles `/file PATH`.
 pub(crate) fn attach_typed(state: &mut State, typed: &str) -> Outcome {

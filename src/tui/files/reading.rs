@@ -1,22 +1,22 @@
 //! What the user does with the files of a stored message: previews, the viewer, and saving.
 
+use chat_protocol::files::{FileKey, FileLink, FileMessage};
+use chat_protocol::server::{Message, MessageUpdate};
 use crossterm::event::KeyCode;
 
-use crate::protocol::files::{FileKey, FileLink, FileMessage};
-use crate::protocol::server::{Message, MessageUpdate};
-use crate::tui::input::bindings::FeatureAction;
-use crate::tui::input::bindings::KeyAction::{Feature, Released};
-use crate::tui::input::keys::{Action, MessageAction};
-use crate::tui::model::event::Effect;
-use crate::tui::model::files::previews::{
+use crate::input::bindings::FeatureAction;
+use crate::input::bindings::KeyAction::{Feature, Released};
+use crate::input::keys::{Action, MessageAction};
+use crate::model::event::Effect;
+use crate::model::files::previews::{
     CachedPreview, Graphics, PREVIEWS_MAX, Preview, Shape, Viewer,
 };
-use crate::tui::model::files::{FileJob, TransferId};
-use crate::tui::model::outcome::Outcome;
-use crate::tui::model::panel::{Panel, PanelInput};
-use crate::tui::model::selection::SelectedMessage;
-use crate::tui::model::state::State;
-use crate::tui::reading::selection::chosen;
+use crate::model::files::{FileJob, TransferId};
+use crate::model::outcome::Outcome;
+use crate::model::panel::{Panel, PanelInput};
+use crate::model::selection::SelectedMessage;
+use crate::model::state::State;
+use crate::reading::selection::chosen;
 
 /// Maximum previews that are being fetched at a time.
 const LOADING_MAX: usize = 3;

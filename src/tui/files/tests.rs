@@ -1,20 +1,20 @@
 //! Tests attaching, uploading and showing files. The tests answer the jobs in place of the runtime.
 
+use chat_client::file_transfer::TransferError;
+use chat_protocol::requests::AnyFrame;
+use chat_protocol::server::Message;
+use chat_protocol::{ClientFrame, MessageId, Nonce};
 use crossterm::event::KeyCode;
 use insta::assert_snapshot;
 use ratatui::text::Line;
 use serde_json::json;
 
-use crate::client::file_transfer::TransferError;
-use crate::protocol::requests::AnyFrame;
-use crate::protocol::server::Message;
-use crate::protocol::{ClientFrame, MessageId, Nonce};
-use crate::tui::files::{reading, uploading};
-use crate::tui::model::event::TuiEvent;
-use crate::tui::model::files::previews::{Graphics, Preview, Shape};
-use crate::tui::model::files::uploads::Attachment;
-use crate::tui::model::files::{FileEvent, FileJob, Source, TransferId};
-use crate::tui::test_support::{TestClient, message, uid};
+use crate::files::{reading, uploading};
+use crate::model::event::TuiEvent;
+use crate::model::files::previews::{Graphics, Preview, Shape};
+use crate::model::files::uploads::Attachment;
+use crate::model::files::{FileEvent, FileJob, Source, TransferId};
+use crate::test_support::{TestClient, message, uid};
 
 const IMAGE: &str = "9f2c4e0a7d3b92c68e15f0a4b7d6c392-48213-1280x720";
 const OTHER: &str = "0000000a7d3b92c68e15f0a4b7d6c392-3000";

@@ -1,15 +1,16 @@
 //! Starts uploads, handles their results, and lets a message go once nodes have all its files.
 
+use chat_client::file_transfer::TransferError;
+use chat_protocol::files::{FileLink, MESSAGE_FILES_MAX};
+use chat_protocol::{MessageId, RoomRef, Ts};
+
 use super::attaching::describe_failure;
-use crate::client::file_transfer::TransferError;
-use crate::protocol::files::{FileLink, MESSAGE_FILES_MAX};
-use crate::protocol::{MessageId, RoomRef, Ts};
-use crate::tui::model::event::Effect;
-use crate::tui::model::files::uploads::{Attachment, MessageFiles, Stored, Upload};
-use crate::tui::model::files::{FileJob, TransferId};
-use crate::tui::model::state::State;
-use crate::tui::model::unsent;
-use crate::tui::writing::outbox;
+use crate::model::event::Effect;
+use crate::model::files::uploads::{Attachment, MessageFiles, Stored, Upload};
+use crate::model::files::{FileJob, TransferId};
+use crate::model::state::State;
+use crate::model::unsent;
+use crate::writing::outbox;
 
 /// Maximum uploads at a time. A node allows a user four, on all devices together.
 const UPLOADS_MAX: usize = 2;

@@ -6,15 +6,15 @@
 
 use std::cell::RefCell;
 
+use chat_protocol::MessageId;
+use chat_protocol::text::clean_to_edit;
 use ratatui_textarea::TextArea;
 use serde::{Deserialize, Serialize};
 
 use self::rows::RowCountCache;
 use self::snapshot::StashedText;
 pub use crate::deprecated_aliases::tui::composer::*;
-use crate::protocol::MessageId;
-use crate::protocol::text::clean_to_edit;
-use crate::tui::text::file_lines::{self, FileLine};
+use crate::text::file_lines::{self, FileLine};
 
 mod editing;
 mod rows;

@@ -2,12 +2,12 @@
 
 use std::fmt;
 
+use chat_common::nearest_word::nearest;
 use crossterm::event::{KeyCode, KeyEvent};
 
 use super::bindings::{ALL_BINDINGS, KeyAction, KeyBinding};
 pub use super::key::Key;
 use super::keys::{Action, BINDINGS, Binding, HelpSection, ListAction};
-use crate::nearest_word::nearest;
 
 /// Maximum number of keys that help shows for an action.
 const LABELS_MAX: usize = 2;
@@ -263,8 +263,8 @@ mod tests {
     use crossterm::event::KeyModifiers;
 
     use super::*;
-    use crate::tui::input::keys::TextEdit;
-    use crate::tui::input::keys::{MonitorAction, typed};
+    use crate::input::keys::TextEdit;
+    use crate::input::keys::{MonitorAction, typed};
 
     fn pressed(code: KeyCode, modifiers: KeyModifiers) -> KeyEvent {
         KeyEvent::new(code, modifiers)

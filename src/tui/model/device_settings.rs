@@ -2,10 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use chat_protocol::notify::NotifyLevel;
+use chat_protocol::{Ts, Uid};
 use serde::{Deserialize, Serialize};
-
-use crate::protocol::notify::NotifyLevel;
-use crate::protocol::{Ts, Uid};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]

@@ -2,8 +2,8 @@
 
 use std::collections::{HashMap, HashSet};
 
-use crate::protocol::requests::{NamedUser, Person, PersonPresence, TeamInfo};
-use crate::protocol::{Ts, Uid, UserName};
+use chat_protocol::requests::{NamedUser, Person, PersonPresence, TeamInfo};
+use chat_protocol::{Ts, Uid, UserName};
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Directory {

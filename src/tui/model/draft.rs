@@ -1,9 +1,9 @@
 //! A draft as the client saves it.
 
+use chat_protocol::{Nonce, Ts, Uid};
 use serde::{Deserialize, Serialize};
 
-use crate::protocol::{Nonce, Ts, Uid};
-use crate::tui::input::composer::ComposerSnapshot;
+use crate::input::composer::ComposerSnapshot;
 
 /// Unsent text from a room's composer (the text field), as the client saves it in a file.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

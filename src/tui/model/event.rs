@@ -1,17 +1,17 @@
 //! The events that the terminal client handles, and the effects that it requests.
 
+use chat_client::{ClientEvent, Command};
+use chat_common::private_file::OnDisk;
+use chat_protocol::text::{parse_emoji, parse_topic};
+use chat_protocol::{ClientFrame, MessageId, Nonce, RoomRef, Text, Ts, Uid, UserName};
 use crossterm::event::{KeyEvent, MouseEvent};
 use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
 
 use super::former_user::FormerUser;
 use super::quiet::Quiet;
-use crate::client::{ClientEvent, Command};
 pub use crate::deprecated_aliases::shared_type_names::event::*;
 pub use crate::deprecated_aliases::tui::event::*;
-use crate::private_file::OnDisk;
-use crate::protocol::text::{parse_emoji, parse_topic};
-use crate::protocol::{ClientFrame, MessageId, Nonce, RoomRef, Text, Ts, Uid, UserName};
 
 /// An input of the state machine, `update`. The state machine reads no clock: it learns the time from
 /// [`TuiEvent::Tick`].

@@ -1,9 +1,8 @@
 //! The guest account that the user has left for another account.
 
+use chat_protocol::accounts::SessionToken;
+use chat_protocol::{Ts, UserName};
 use serde::{Deserialize, Serialize};
-
-use crate::protocol::accounts::SessionToken;
-use crate::protocol::{Ts, UserName};
 
 /// The guest account that the user has left for another account, with the token for switching back.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::protocol::{NameKey, Uid, UserName};
+use chat_protocol::{NameKey, Uid, UserName};
 
 /// The ignored names, spelled as the user typed them. Names that look alike, such as `Bob` and `bob`, have the same
 /// key.

@@ -2,9 +2,10 @@
 
 use std::collections::HashSet;
 
+use chat_protocol::server::Message;
+use chat_protocol::{MessageId, RoomRef, Ts};
+
 use super::picker::Picker;
-use crate::protocol::server::Message;
-use crate::protocol::{MessageId, RoomRef, Ts};
 
 #[derive(Clone, Debug)]
 pub(crate) struct MessageList {

@@ -1,13 +1,13 @@
 //! The panels of later features. [`Overlay`](super::state::Overlay) is public, and a new variant would break programs
 //! that match on it.
 
+use chat_protocol::Uid;
+use chat_protocol::bridge::ssh_session::KeyFingerprint;
 use crossterm::event::KeyEvent;
 use ratatui::layout::Position;
 
 use super::files::previews::Viewer;
 use super::message_list::MessageList;
-use crate::protocol::Uid;
-use crate::protocol::bridge::ssh_session::KeyFingerprint;
 
 /// A panel with its data. It covers the chat and the monitoring pane, and takes the user's input. An overlay, such as
 /// the prompt for a password, can open on top of it.

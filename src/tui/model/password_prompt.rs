@@ -1,9 +1,10 @@
 //! The state of the prompt for a password.
 
-use crate::protocol::UserName;
-use crate::protocol::accounts::TicketCode;
-use crate::protocol::password::Password;
-use crate::tui::text::sanitize::{sanitize_text, truncate};
+use chat_protocol::UserName;
+use chat_protocol::accounts::TicketCode;
+use chat_protocol::password::Password;
+
+use crate::text::sanitize::{sanitize_text, truncate};
 
 /// Maximum number of characters of a typed password.
 const CHARS_MAX: usize = 200;

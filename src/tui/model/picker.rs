@@ -1,14 +1,14 @@
 //! A dialog with an input line and a list. The switcher, the search and the reaction picker use it.
 
+use chat_protocol::limits::QUERY_CHARS_MAX;
 use crossterm::event::KeyEvent;
 use ratatui::layout::Position;
 
 use super::event::Effect;
-use crate::protocol::limits::QUERY_CHARS_MAX;
-use crate::tui::input::composer::Composer;
-use crate::tui::input::keymap::Keymap;
-use crate::tui::input::keys::{Action, ListAction, typed};
-use crate::tui::layout::PickerParts;
+use crate::input::composer::Composer;
+use crate::input::keymap::Keymap;
+use crate::input::keys::{Action, ListAction, typed};
+use crate::layout::PickerParts;
 
 #[derive(Clone, Debug)]
 pub struct Picker<T> {

@@ -2,10 +2,9 @@
 
 use std::fmt;
 
+use chat_protocol::Ts;
+use chat_protocol::notify::QuietHours;
 use jiff::tz::TimeZone;
-
-use crate::protocol::Ts;
-use crate::protocol::notify::QuietHours;
 
 /// The hours of each day without bell and notifications.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,7 +1,8 @@
 //! The state of the reaction picker.
 
-use crate::protocol::MessageId;
-use crate::tui::model::picker::Picker;
+use chat_protocol::MessageId;
+
+use crate::model::picker::Picker;
 
 #[derive(Clone, Debug)]
 pub struct ReactionPicker {

@@ -2,6 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
+use chat_protocol::names::PRIVATE_PREFIX;
+use chat_protocol::requests::NamedUser;
+use chat_protocol::server::{MemberInfo, UserInfo};
+use chat_protocol::{MessageId, Nonce, Origin, RoomRef, Seq, Text, Ts, Uid, VersionVector};
+
 use super::directory::group_title;
 use super::draft::Draft;
 use super::ignored::IgnoredUsers;
@@ -10,12 +15,8 @@ use super::timeline::{HistoryEdge, ItemPosition, Timeline};
 use super::unread::UnreadCount;
 pub use crate::deprecated_aliases::shared_type_names::room::*;
 pub use crate::deprecated_aliases::tui::room::*;
-use crate::protocol::names::PRIVATE_PREFIX;
-use crate::protocol::requests::NamedUser;
-use crate::protocol::server::{MemberInfo, UserInfo};
-use crate::protocol::{MessageId, Nonce, Origin, RoomRef, Seq, Text, Ts, Uid, VersionVector};
-use crate::tui::input::composer::Composer;
-use crate::tui::text::sanitize::sanitize_text;
+use crate::input::composer::Composer;
+use crate::text::sanitize::sanitize_text;
 
 /// A typing notice expires after this many microseconds.
 pub const TYPING_ENDS_US: i64 = 6_000_000;

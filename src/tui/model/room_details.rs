@@ -3,9 +3,10 @@
 use std::cell::RefCell;
 use std::collections::HashMap;
 
-use crate::protocol::requests::{NamedUser, ThreadSummary};
-use crate::protocol::{MessageId, Uid};
-use crate::tui::text::theme::{NAME_COLOURS, usual_name_colour};
+use chat_protocol::requests::{NamedUser, ThreadSummary};
+use chat_protocol::{MessageId, Uid};
+
+use crate::text::theme::{NAME_COLOURS, usual_name_colour};
 
 /// A room remembers the colours of this many people, and then begins anew.
 const COLOURED_PEOPLE_MAX: usize = 4096;

@@ -1,7 +1,8 @@
 //! The state of the message search.
 
-use crate::protocol::server::Message;
-use crate::tui::model::picker::Picker;
+use chat_protocol::server::Message;
+
+use crate::model::picker::Picker;
 
 #[derive(Clone, Debug, Default)]
 pub struct Search {

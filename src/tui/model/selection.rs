@@ -1,9 +1,10 @@
 //! The selected message.
 
+use chat_protocol::{MessageId, Nonce, Ts};
+
 use super::event::OutboxEntry;
 use super::room::ScrollPosition;
 use super::timeline::Post;
-use crate::protocol::{MessageId, Nonce, Ts};
 
 /// Identifies a message that can be selected.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

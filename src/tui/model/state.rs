@@ -1,10 +1,16 @@
-//! The state of the terminal client, as plain data. [`crate::tui::update`] changes the state.
-//! [`crate::tui::runtime`] changes the state only when it starts the client, collects the drafts, or shows that data
+//! The state of the terminal client, as plain data. [`crate::update`] changes the state.
+//! [`crate::runtime`] changes the state only when it starts the client, collects the drafts, or shows that data
 //! could not be saved.
 
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
+use chat_protocol::accounts::TicketCode;
+use chat_protocol::fact::Rank;
+use chat_protocol::names::PRIVATE_PREFIX;
+use chat_protocol::password::Password;
+use chat_protocol::server::{Message, UserInfo};
+use chat_protocol::{ClientFrame, MessageId, Ts, TsExt, Uid, UserName};
 use jiff::tz::TimeZone;
 
 use super::device_settings::DeviceSettings;
@@ -27,17 +33,11 @@ use super::switcher::Switcher;
 use super::timeline::HistoryEdge;
 use super::unread::{CountSource, Counting, Mention};
 pub use crate::deprecated_aliases::tui::state::*;
-use crate::protocol::accounts::TicketCode;
-use crate::protocol::fact::Rank;
-use crate::protocol::names::PRIVATE_PREFIX;
-use crate::protocol::password::Password;
-use crate::protocol::server::{Message, UserInfo};
-use crate::protocol::{ClientFrame, MessageId, Ts, Uid, UserName};
-use crate::tui::input::composer::Composer;
-use crate::tui::input::input_history::InputHistory;
-use crate::tui::input::keymap::Keymap;
-use crate::tui::text::markup::cache::MarkupCache;
-use crate::tui::text::theme::Theme;
+use crate::input::composer::Composer;
+use crate::input::input_history::InputHistory;
+use crate::input::keymap::Keymap;
+use crate::text::markup::cache::MarkupCache;
+use crate::text::theme::Theme;
 
 mod attached;
 mod drafts;

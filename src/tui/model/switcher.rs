@@ -1,9 +1,10 @@
 //! The state of the switcher, and its entries.
 
-use crate::protocol::server::RoomInfo;
-use crate::tui::input::bindings::{ALL_BINDINGS, KeyAction, KeyBinding};
-use crate::tui::input::keys::Action;
-use crate::tui::model::picker::Picker;
+use chat_protocol::server::RoomInfo;
+
+use crate::input::bindings::{ALL_BINDINGS, KeyAction, KeyBinding};
+use crate::input::keys::Action;
+use crate::model::picker::Picker;
 
 #[derive(Clone, Debug, Default)]
 pub struct Switcher {

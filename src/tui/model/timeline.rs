@@ -6,11 +6,12 @@
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 
+use chat_protocol::server::Message;
+use chat_protocol::{MessageId, Origin, Ts};
+
 use self::live_buffer::LiveBuffer;
 use super::ignored::IgnoredUsers;
 pub use crate::deprecated_aliases::tui::timeline::*;
-use crate::protocol::server::Message;
-use crate::protocol::{MessageId, Origin, Ts};
 
 mod live_buffer;
 mod notices;

@@ -3,11 +3,10 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use chat_protocol::requests::FirstUnread;
+use chat_protocol::server::Message;
+use chat_protocol::{MessageId, Origin, Seq, Ts, Uid, VersionVector};
 use serde::{Deserialize, Serialize};
-
-use crate::protocol::requests::FirstUnread;
-use crate::protocol::server::Message;
-use crate::protocol::{MessageId, Origin, Seq, Ts, Uid, VersionVector};
 
 /// A room's unread messages: the node's last count, and the messages that it does not include.
 #[derive(Clone, Debug, Default)]

@@ -1,8 +1,9 @@
 //! Looks up the user's messages and changes that no node has acknowledged.
 
+use chat_protocol::{MessageId, Nonce};
+
 use super::event::{OutboxChange, OutboxContent, OutboxEntry};
 use super::state::State;
-use crate::protocol::{MessageId, Nonce};
 
 /// A node usually responds within this many microseconds. Only after this time does the screen label a change as
 /// pending.

@@ -1,9 +1,10 @@
 //! Tells the node that the user has noticed a notification here, so that no phone has to ring for it.
 
-use crate::protocol::RoomRef;
-use crate::protocol::requests::ExtensionRequest;
-use crate::tui::model::state::State;
-use crate::tui::model::state::extensions::Asked;
+use chat_protocol::RoomRef;
+use chat_protocol::requests::ExtensionRequest;
+
+use crate::model::state::State;
+use crate::model::state::extensions::Asked;
 
 /// Confirms all notifications so far, because the user has just made an input.
 pub fn confirm(state: &mut State) {

@@ -1,18 +1,18 @@
 //! The levels of rooms, "do not disturb" and the quiet hours. The node keeps them for all devices. The device keeps what
 //! the node cannot: all of them at a node of version 0.2.0, and a guest's quiet hours.
 
+use chat_protocol::notify::{NotifyChange, NotifyLevel, NotifySettings};
+use chat_protocol::requests::ExtensionRequest;
+use chat_protocol::{RoomRef, Ts};
 use jiff::tz::{Offset, TimeZone};
 
-use crate::protocol::notify::{NotifyChange, NotifyLevel, NotifySettings};
-use crate::protocol::requests::ExtensionRequest;
-use crate::protocol::{RoomRef, Ts};
-use crate::tui::model::event::Effect;
-use crate::tui::model::outcome::Outcome;
-use crate::tui::model::quiet::Quiet;
-use crate::tui::model::state::State;
-use crate::tui::model::state::extensions::Asked;
-use crate::tui::model::state::notifications::default_level;
-use crate::tui::people::notify;
+use crate::model::event::Effect;
+use crate::model::outcome::Outcome;
+use crate::model::quiet::Quiet;
+use crate::model::state::State;
+use crate::model::state::extensions::Asked;
+use crate::model::state::notifications::default_level;
+use crate::people::notify;
 
 const MINUTE_US: i64 = 60_000_000;
 

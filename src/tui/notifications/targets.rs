@@ -1,11 +1,12 @@
 //! Adds, tests and removes the addresses to which the nodes send notifications.
 
-use crate::protocol::notify::{NotifySettings, TargetChange, TargetInfo, TargetKind, TargetText};
-use crate::protocol::requests::ExtensionRequest;
-use crate::tui::model::outcome::Outcome;
-use crate::tui::model::state::State;
-use crate::tui::model::state::extensions::{Asked, TargetStep};
-use crate::tui::text::sanitize::sanitize_text;
+use chat_protocol::notify::{NotifySettings, TargetChange, TargetInfo, TargetKind, TargetText};
+use chat_protocol::requests::ExtensionRequest;
+
+use crate::model::outcome::Outcome;
+use crate::model::state::State;
+use crate::model::state::extensions::{Asked, TargetStep};
+use crate::text::sanitize::sanitize_text;
 
 pub fn add_ntfy(state: &mut State, url: &str, token: Option<&str>) -> Outcome {
     let change = TargetChange {

@@ -1,14 +1,15 @@
 //! Loads the directory, and follows people through new names.
 
+use chat_protocol::Uid;
+use chat_protocol::requests::{ExtensionRequest, Person, PersonPresence};
+use chat_protocol::server::UserInfo;
+
 use super::notify;
-use crate::protocol::Uid;
-use crate::protocol::requests::{ExtensionRequest, Person, PersonPresence};
-use crate::protocol::server::UserInfo;
-use crate::tui::conversation;
-use crate::tui::model::directory::presence_of;
-use crate::tui::model::event::Effect;
-use crate::tui::model::state::State;
-use crate::tui::model::state::extensions::Asked;
+use crate::conversation;
+use crate::model::directory::presence_of;
+use crate::model::event::Effect;
+use crate::model::state::State;
+use crate::model::state::extensions::Asked;
 
 /// The node reports presence only for shared rooms. So the switcher asks again after this many microseconds.
 const PRESENCE_LASTS_US: i64 = 60_000_000;

@@ -1,15 +1,16 @@
 //! Conversations of three or more. The node keeps one as a private room, and the client shows it by its people.
 
-use crate::protocol::RoomRef;
-use crate::protocol::accounts::UserRef;
-use crate::protocol::requests::{ExtensionRequest, NamedUser};
-use crate::tui::conversation::{self, OtherUser};
-use crate::tui::model::event::Effect;
-use crate::tui::model::outcome::Outcome;
-use crate::tui::model::state::State;
-use crate::tui::model::state::extensions::Asked;
-use crate::tui::rooms::membership;
-use crate::tui::writing::sending;
+use chat_protocol::RoomRef;
+use chat_protocol::accounts::UserRef;
+use chat_protocol::requests::{ExtensionRequest, NamedUser};
+
+use crate::conversation::{self, OtherUser};
+use crate::model::event::Effect;
+use crate::model::outcome::Outcome;
+use crate::model::state::State;
+use crate::model::state::extensions::Asked;
+use crate::rooms::membership;
+use crate::writing::sending;
 
 /// Asks for the conversation with the people in `names`, such as `ivo,lena`. Nothing opens before the node agrees.
 pub fn open(state: &mut State, names: &str, text: &str) -> Outcome {

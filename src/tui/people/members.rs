@@ -1,15 +1,16 @@
 //! The members of rooms, online or not, and the user's own membership.
 
-use crate::client::Command;
-use crate::protocol::requests::{ExtensionRequest, NamedUser, PersonPresence};
-use crate::protocol::{RoomRef, Uid};
-use crate::tui::model::directory::presence_of;
-use crate::tui::model::event::Effect;
-use crate::tui::model::room::{JoinPlan, TuiRoom};
-use crate::tui::model::state::State;
-use crate::tui::model::state::extensions::Asked;
-use crate::tui::model::unread::CountSource;
-use crate::tui::rooms::membership;
+use chat_client::Command;
+use chat_protocol::requests::{ExtensionRequest, NamedUser, PersonPresence};
+use chat_protocol::{RoomRef, Uid};
+
+use crate::model::directory::presence_of;
+use crate::model::event::Effect;
+use crate::model::room::{JoinPlan, TuiRoom};
+use crate::model::state::State;
+use crate::model::state::extensions::Asked;
+use crate::model::unread::CountSource;
+use crate::rooms::membership;
 
 /// An entry of a room's list of people.
 pub struct Listed<'a> {

@@ -3,19 +3,20 @@
 
 use std::collections::HashSet;
 
-use crate::protocol::accounts::UserRef;
-use crate::protocol::limits::{KEYWORD_CHARS_MAX, KEYWORDS_MAX};
-use crate::protocol::notify::NotifyChange;
-use crate::protocol::requests::{ExtensionRequest, IgnoredUser};
-use crate::protocol::text::parse_line;
-use crate::protocol::{Uid, UserName};
-use crate::tui::model::event::Effect;
-use crate::tui::model::ignored::IgnoredUsers;
-use crate::tui::model::outcome::Outcome;
-use crate::tui::model::state::State;
-use crate::tui::model::state::extensions::Asked;
-use crate::tui::model::timeline::HistoryEdge;
-use crate::tui::reading::unread;
+use chat_protocol::accounts::UserRef;
+use chat_protocol::limits::{KEYWORD_CHARS_MAX, KEYWORDS_MAX};
+use chat_protocol::notify::NotifyChange;
+use chat_protocol::requests::{ExtensionRequest, IgnoredUser};
+use chat_protocol::text::parse_line;
+use chat_protocol::{Uid, UserName};
+
+use crate::model::event::Effect;
+use crate::model::ignored::IgnoredUsers;
+use crate::model::outcome::Outcome;
+use crate::model::state::State;
+use crate::model::state::extensions::Asked;
+use crate::model::timeline::HistoryEdge;
+use crate::reading::unread;
 
 pub fn are_kept_by_node(state: &State) -> bool {
     state.has_current_node() && state.is_secure && state.me.as_ref().is_some_and(|me| me.member)

@@ -1,10 +1,11 @@
 //! The team's name and settings, the owner's welcome, and the warning of an open chat.
 
-use crate::protocol::fact::Rank;
-use crate::protocol::requests::{ExtensionRequest, OPEN_WARNING, TeamInfo, TeamInvitation};
-use crate::tui::model::state::extensions::Asked;
-use crate::tui::model::state::{NewLink, Overlay, State};
-use crate::tui::text::sanitize::sanitize_text;
+use chat_protocol::fact::Rank;
+use chat_protocol::requests::{ExtensionRequest, OPEN_WARNING, TeamInfo, TeamInvitation};
+
+use crate::model::state::extensions::Asked;
+use crate::model::state::{NewLink, Overlay, State};
+use crate::text::sanitize::sanitize_text;
 
 const FIRST_STEPS: &str = "/team rooms general ops   the rooms in which new members land
 /team invite              one invitation link for everybody

@@ -1,16 +1,17 @@
 //! Notifications: the window's title, the bell and desktop notifications.
 
+use chat_protocol::notify::NotifyLevel;
+use chat_protocol::server::Message;
+
 use super::visibility;
-use crate::protocol::notify::NotifyLevel;
-use crate::protocol::server::Message;
-use crate::tui::model::event::{DesktopNotification, Effect};
-pub use crate::tui::model::held_back::HeldBack;
-pub use crate::tui::model::quiet::Quiet;
-use crate::tui::model::room::total_attention;
-use crate::tui::model::state::State;
-use crate::tui::text::file_lines;
-use crate::tui::text::sanitize::truncate;
-use crate::tui::text::unread_label::unread_label;
+use crate::model::event::{DesktopNotification, Effect};
+pub use crate::model::held_back::HeldBack;
+pub use crate::model::quiet::Quiet;
+use crate::model::room::total_attention;
+use crate::model::state::State;
+use crate::text::file_lines;
+use crate::text::sanitize::truncate;
+use crate::text::unread_label::unread_label;
 
 /// The shortest time between two bells, in microseconds, so that many messages at once ring the bell only once.
 const RING_INTERVAL_US: i64 = 2_000_000;
@@ -101,7 +102,7 @@ fn rang_recently(state: &State) -> bool {
 pub fn title(state: &mut State) -> Option<Effect> {
     let (unread, urgent) = total_attention(&state.rooms);
     let counts = unread_label(unread, urgent, false);
-    let room = state.room().map(crate::tui::model::room::TuiRoom::title);
+    let room = state.room().map(crate::model::room::TuiRoom::title);
     let team = state.directory.team.name.as_deref().unwrap_or("chat");
     let shown = match (&room, unread) {
         (Some(room), 0) => format!("{room} · {team}"),

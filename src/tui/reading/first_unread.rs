@@ -1,13 +1,14 @@
 //! Opens a room at its first unread message. The timeline shows a line with the word "new" above this message.
 
+use chat_protocol::MessageId;
+use chat_protocol::server::{History, Message};
+
 use super::{paging, reader, visibility};
-use crate::protocol::MessageId;
-use crate::protocol::server::{History, Message};
-use crate::tui::model::event::Effect;
-use crate::tui::model::room::{ScrollPosition, TuiRoom};
-use crate::tui::model::state::State;
-use crate::tui::model::timeline::{HistoryEdge, ItemPosition, WINDOW_ITEMS_MAX};
-use crate::tui::model::unread::{CountSource, Opening};
+use crate::model::event::Effect;
+use crate::model::room::{ScrollPosition, TuiRoom};
+use crate::model::state::State;
+use crate::model::timeline::{HistoryEdge, ItemPosition, WINDOW_ITEMS_MAX};
+use crate::model::unread::{CountSource, Opening};
 
 /// Goes to the first unread message when the user begins to look at a room, as soon as its count and messages have
 /// arrived. The client calls this after each event.

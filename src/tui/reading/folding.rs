@@ -1,8 +1,8 @@
 //! Unfolds the long blocks of the selected message, and folds them again.
 
 use super::reader;
-use crate::tui::model::selection::MessageTarget;
-use crate::tui::model::state::State;
+use crate::model::selection::MessageTarget;
+use crate::model::state::State;
 
 /// Shows the long blocks of the selected message in full, or folds them if they are shown in full.
 pub(crate) fn toggle(state: &mut State) {

@@ -1,16 +1,17 @@
 //! Jumping to any message of a room. If the message is not loaded, the client requests a page that ends with it, and
 //! this page replaces the loaded messages.
 
+use chat_protocol::MessageId;
+use chat_protocol::server::History;
+
 use super::reader;
 use super::selection;
 use super::{first_unread, navigation, paging};
-use crate::protocol::MessageId;
-use crate::protocol::server::History;
-use crate::tui::conversation;
-use crate::tui::model::event::Effect;
-use crate::tui::model::room::room_title;
-use crate::tui::model::selection::MessageTarget;
-use crate::tui::model::state::{Destination, State};
+use crate::conversation;
+use crate::model::event::Effect;
+use crate::model::room::room_title;
+use crate::model::selection::MessageTarget;
+use crate::model::state::{Destination, State};
 
 /// Shows the message with this id.
 pub fn to(state: &mut State, room: &str, id: &MessageId) -> Vec<Effect> {

@@ -2,10 +2,10 @@
 
 use super::reader;
 use super::selection;
-use crate::tui::model::event::Effect;
-use crate::tui::model::state::State;
-use crate::tui::model::timeline::HistoryEdge;
-use crate::tui::model::unread::Opening;
+use crate::model::event::Effect;
+use crate::model::state::State;
+use crate::model::timeline::HistoryEdge;
+use crate::model::unread::Opening;
 
 pub fn show_room(state: &mut State, at: usize) -> Vec<Effect> {
     if at >= state.rooms.len() {

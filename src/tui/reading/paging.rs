@@ -1,13 +1,14 @@
 //! Requests pages of history as the user scrolls.
 
-use crate::protocol::limits::HISTORY_MAX;
-use crate::protocol::{ClientFrame, HistoryRange, MessageId};
-use crate::tui::model::event::Effect;
-use crate::tui::model::room::ScrollPosition;
-use crate::tui::model::state::{RoomRequest, State};
-use crate::tui::model::timeline::HistoryEdge;
-use crate::tui::rows::screen::timeline_view;
-use crate::tui::rows::viewport::AHEAD_ITEMS;
+use chat_protocol::limits::HISTORY_MAX;
+use chat_protocol::{ClientFrame, HistoryRange, MessageId};
+
+use crate::model::event::Effect;
+use crate::model::room::ScrollPosition;
+use crate::model::state::{RoomRequest, State};
+use crate::model::timeline::HistoryEdge;
+use crate::rows::screen::timeline_view;
+use crate::rows::viewport::AHEAD_ITEMS;
 
 /// Drops the loaded messages if the user has jumped to the end of the room and the newest message is not loaded. The
 /// newest page then replaces them. Call this only while connected: offline, the user would have nothing left to read.

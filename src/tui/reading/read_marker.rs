@@ -1,13 +1,14 @@
 //! The read marker: how far the user has read a room. The client moves the marker when the user sees new messages, and
 //! sends it to the node.
 
+use chat_protocol::ClientFrame;
+use chat_protocol::retired::RetiredEntry;
+
 use super::unread;
 use super::visibility::is_reading;
-use crate::protocol::ClientFrame;
-use crate::protocol::retired::RetiredEntry;
-use crate::tui::model::event::Effect;
-use crate::tui::model::room::TuiRoom;
-use crate::tui::model::state::{RoomRequest, State};
+use crate::model::event::Effect;
+use crate::model::room::TuiRoom;
+use crate::model::state::{RoomRequest, State};
 
 /// The shortest interval, in microseconds, between two read markers that the client sends while new messages arrive in
 /// the shown room.

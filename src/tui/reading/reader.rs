@@ -1,21 +1,22 @@
 //! Scrolls the shown room. Only this module and `TuiRoom::to_newest` change a room's `position`, `found` and
-//! `new_below`, and the state's `destination`. [`scrolling`](crate::tui::rows::scrolling) computes the
+//! `new_below`, and the state's `destination`. [`scrolling`](crate::rows::scrolling) computes the
 //! positions.
 //!
 //! Invariant: unless the view is at the newest message, the same row stays at the top, whatever arrives below or loads
 //! above.
 
+use chat_protocol::MessageId;
+
 use super::paging::prefetch;
-use crate::protocol::MessageId;
-use crate::tui::model::event::Effect;
-use crate::tui::model::room::{ScrollPosition, TuiRoom};
-use crate::tui::model::selection::MessageTarget;
-use crate::tui::model::state::{Destination, State};
-use crate::tui::model::timeline::ItemPosition;
-use crate::tui::model::unread::Opening;
-use crate::tui::rows::screen::{message_rows, timeline_view};
-use crate::tui::rows::scrolling::position_at;
-use crate::tui::rows::timeline_view::TimelineView;
+use crate::model::event::Effect;
+use crate::model::room::{ScrollPosition, TuiRoom};
+use crate::model::selection::MessageTarget;
+use crate::model::state::{Destination, State};
+use crate::model::timeline::ItemPosition;
+use crate::model::unread::Opening;
+use crate::rows::screen::{message_rows, timeline_view};
+use crate::rows::scrolling::position_at;
+use crate::rows::timeline_view::TimelineView;
 
 /// Scrolls to the newest message, and requests it if it is not loaded.
 pub fn to_newest(state: &mut State) -> Vec<Effect> {

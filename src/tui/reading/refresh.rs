@@ -5,12 +5,13 @@
 //! client already has them. So the client requests the messages again. The refresh is silent: it counts nothing as
 //! unread and keeps the scroll position.
 
-use crate::protocol::limits::HISTORY_MAX;
-use crate::protocol::server::{History, MessageUpdate};
-use crate::protocol::{ClientFrame, HistoryRange, Ts};
-use crate::tui::model::event::Effect;
-use crate::tui::model::room::{Membership, Refresh, TuiRoom};
-use crate::tui::model::state::{RoomRequest, State};
+use chat_protocol::limits::HISTORY_MAX;
+use chat_protocol::server::{History, MessageUpdate};
+use chat_protocol::{ClientFrame, HistoryRange, Ts};
+
+use crate::model::event::Effect;
+use crate::model::room::{Membership, Refresh, TuiRoom};
+use crate::model::state::{RoomRequest, State};
 
 /// Makes the client request the loaded messages of all rooms again. They came from the previous node, whose edits and
 /// reactions may differ from those of the current node.

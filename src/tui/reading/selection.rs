@@ -3,14 +3,15 @@
 //! Invariant: the selection is a message, not a row. The message stays selected and visible while other messages arrive
 //! below it or load above it, and while its own text changes.
 
+use chat_protocol::{MessageId, Ts};
+
 use super::{folding, reader};
-use crate::protocol::{MessageId, Ts};
-use crate::tui::model::event::Effect;
-use crate::tui::model::room::ScrollPosition;
-use crate::tui::model::selection::{MessageTarget, SelectedMessage, Selection};
-use crate::tui::model::state::State;
-use crate::tui::model::unsent;
-use crate::tui::rows::screen;
+use crate::model::event::Effect;
+use crate::model::room::ScrollPosition;
+use crate::model::selection::{MessageTarget, SelectedMessage, Selection};
+use crate::model::state::State;
+use crate::model::unsent;
+use crate::rows::screen;
 
 mod targets;
 

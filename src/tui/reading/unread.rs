@@ -1,11 +1,12 @@
 //! Keeps the counts of unread messages and mentions current between two answers of the node.
 
-use crate::protocol::Ts;
-use crate::protocol::requests::FirstUnread;
-use crate::protocol::server::{Message, MessageUpdate, ReadMoved, RoomInfo};
-use crate::tui::model::room::TuiRoom;
-use crate::tui::model::state::State;
-use crate::tui::model::unread::LiveUnread;
+use chat_protocol::Ts;
+use chat_protocol::requests::FirstUnread;
+use chat_protocol::server::{Message, MessageUpdate, ReadMoved, RoomInfo};
+
+use crate::model::room::TuiRoom;
+use crate::model::state::State;
+use crate::model::unread::LiveUnread;
 
 /// Maximum number of live messages that a room counts one by one. Of older ones it keeps only the number.
 const LIVE_MAX: usize = 2000;

@@ -1,8 +1,8 @@
 //! Whether the user sees a room's messages.
 
-use crate::tui::model::room::ScrollPosition;
-use crate::tui::model::state::{Overlay, State};
-use crate::tui::model::unread::Opening;
+use crate::model::room::ScrollPosition;
+use crate::model::state::{Overlay, State};
+use crate::model::unread::Opening;
 
 /// Returns whether the user sees the newest messages of the room, so that they count as read.
 pub fn is_reading(state: &State, at: usize) -> bool {

@@ -1,15 +1,16 @@
 //! Links to messages: copying one, and going to the message that one leads to.
 
+use chat_protocol::message_link::{link_to, message_of};
+use chat_protocol::requests::ExtensionRequest;
+use chat_protocol::{MessageId, RoomRef};
+
 use super::membership;
-use crate::protocol::message_link::{link_to, message_of};
-use crate::protocol::requests::ExtensionRequest;
-use crate::protocol::{MessageId, RoomRef};
-use crate::tui::model::event::Effect;
-use crate::tui::model::outcome::Outcome;
-use crate::tui::model::state::State;
-use crate::tui::model::state::extensions::Asked;
-use crate::tui::reading::jump;
-use crate::tui::text::sanitize::sanitize_text;
+use crate::model::event::Effect;
+use crate::model::outcome::Outcome;
+use crate::model::state::State;
+use crate::model::state::extensions::Asked;
+use crate::reading::jump;
+use crate::text::sanitize::sanitize_text;
 
 /// Asks the node for the link to a message, to copy it.
 pub fn copy(state: &mut State, id: MessageId) -> Outcome {

@@ -1,13 +1,14 @@
 //! Joining, leaving and closing rooms, and opening conversations.
 
-use crate::client::Command;
-use crate::protocol::server::UserInfo;
-use crate::protocol::{RoomRef, UserName};
-use crate::tui::conversation::{self, OtherUser};
-use crate::tui::model::event::Effect;
-use crate::tui::model::room::{JoinPlan, Membership, TuiRoom};
-use crate::tui::model::state::State;
-use crate::tui::reading::{navigation, read_marker};
+use chat_client::Command;
+use chat_protocol::server::UserInfo;
+use chat_protocol::{RoomRef, UserName};
+
+use crate::conversation::{self, OtherUser};
+use crate::model::event::Effect;
+use crate::model::room::{JoinPlan, Membership, TuiRoom};
+use crate::model::state::State;
+use crate::reading::{navigation, read_marker};
 
 /// The number of messages to load with a joined room: more than a screenful, but quick to load.
 const JOIN_MESSAGES: usize = 100;

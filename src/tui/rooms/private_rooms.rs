@@ -1,16 +1,17 @@
 //! Handles what nodes report about private rooms: the user was added to one, or has lost access to a room.
 
+use chat_client::Command;
+use chat_protocol::account_text::manager_text;
+use chat_protocol::accounts::{AccountRequest, UserRef};
+use chat_protocol::{ClientFrame, RoomRef};
+
 use super::membership;
-use crate::client::Command;
-use crate::protocol::account_text::manager_text;
-use crate::protocol::accounts::{AccountRequest, UserRef};
-use crate::protocol::{ClientFrame, RoomRef};
-use crate::tui::conversation;
-use crate::tui::model::event::Effect;
-use crate::tui::model::room::{JoinPlan, room_title};
-use crate::tui::model::state::{Overlay, RoomRequest, State};
-use crate::tui::reading::navigation;
-use crate::tui::text::sanitize::sanitize_text;
+use crate::conversation;
+use crate::model::event::Effect;
+use crate::model::room::{JoinPlan, room_title};
+use crate::model::state::{Overlay, RoomRequest, State};
+use crate::reading::navigation;
+use crate::text::sanitize::sanitize_text;
 
 /// Enters the private room that the user has just created with `/create`, and shows it. Adds the people whose names the
 /// user has typed after the room's name.

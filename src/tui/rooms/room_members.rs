@@ -2,13 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use crate::markup::{mentions_in, prose};
-use crate::protocol::limits::ROOM_USERS_LISTED;
-use crate::protocol::server::MemberInfo;
-use crate::protocol::{ClientFrame, RoomRef, Uid};
-use crate::tui::model::event::Effect;
-use crate::tui::model::state::{RoomRequest, State, same_name};
-use crate::tui::text::sanitize::sanitize_text;
+use chat_markup::{mentions_in, prose};
+use chat_protocol::limits::ROOM_USERS_LISTED;
+use chat_protocol::server::MemberInfo;
+use chat_protocol::{ClientFrame, RoomRef, Uid};
+
+use crate::model::event::Effect;
+use crate::model::state::{RoomRequest, State, same_name};
+use crate::text::sanitize::sanitize_text;
 
 /// Requests the members of a private room that this client has just joined.
 pub fn request(state: &mut State, room: &str) -> Option<Effect> {

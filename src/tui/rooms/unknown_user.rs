@@ -1,12 +1,13 @@
 //! Handles a direct conversation with a user name that does not exist: closes the conversation, and moves the unsent
 //! text to the composer of the room that was shown before.
 
+use chat_common::private_file::OnDisk;
+
 use super::membership;
-use crate::private_file::OnDisk;
-use crate::tui::input::composer::Composer;
-use crate::tui::model::event::{Effect, OutboxEntry};
-use crate::tui::model::state::State;
-use crate::tui::model::unsent;
+use crate::input::composer::Composer;
+use crate::model::event::{Effect, OutboxEntry};
+use crate::model::state::State;
+use crate::model::unsent;
 
 /// Closes a direct conversation after the node has reported that the recipient does not exist. Moves the unsent text to
 /// the composer of the previously shown room. Returns `None` and does nothing if that composer is not empty, or if the

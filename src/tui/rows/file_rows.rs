@@ -1,15 +1,15 @@
 //! Renders the files of a message: name and size, and below them an image or the first lines.
 
+use chat_protocol::files::{ByteSize, FileLink};
+use chat_protocol::text::clean_to_edit;
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
-use crate::protocol::files::{ByteSize, FileLink};
-use crate::protocol::text::clean_to_edit;
-use crate::tui::model::files::previews::{Graphics, Preview, Shape};
-use crate::tui::model::files::uploads::{Attachment, Upload};
-use crate::tui::model::state::State;
-use crate::tui::text::sanitize::{expand_tabs, truncate};
-use crate::tui::text::wrap::wrap;
+use crate::model::files::previews::{Graphics, Preview, Shape};
+use crate::model::files::uploads::{Attachment, Upload};
+use crate::model::state::State;
+use crate::text::sanitize::{expand_tabs, truncate};
+use crate::text::wrap::wrap;
 
 pub(crate) const FILE_SIGN: &str = "📎 ";
 

@@ -1,9 +1,9 @@
 //! The regions of the screen and the shown room's timeline, for the current state.
 
 use super::timeline_view::TimelineView;
-use crate::tui::input::composer::Purpose;
-use crate::tui::layout::{Regions, composer_width, regions_with_files};
-use crate::tui::model::state::{State, flash};
+use crate::input::composer::Purpose;
+use crate::layout::{Regions, composer_width, regions_with_files};
+use crate::model::state::{State, flash};
 
 /// Returns how many rows Page Up and Page Down scroll: one less than the screen shows, so that one row stays visible
 /// for orientation.

@@ -4,9 +4,9 @@
 //! So their rows count as further rows of the last item.
 
 use super::timeline_view::{ItemContext, TimelineView};
-use crate::tui::model::room::ScrollPosition;
-use crate::tui::model::selection::MessageTarget;
-use crate::tui::model::timeline::{HistoryEdge, ItemPosition};
+use crate::model::room::ScrollPosition;
+use crate::model::selection::MessageTarget;
+use crate::model::timeline::{HistoryEdge, ItemPosition};
 
 impl TimelineView<'_> {
     /// Returns the scroll position `rows` further up.

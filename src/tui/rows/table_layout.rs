@@ -3,12 +3,12 @@
 
 use std::borrow::Cow;
 
+use chat_markup::Alignment;
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
-use crate::markup::Alignment;
-use crate::tui::text::sanitize::{truncate, width};
-use crate::tui::text::wrap::wrap;
+use crate::text::sanitize::{truncate, width};
+use crate::text::wrap::wrap;
 
 /// The text of a table's cell, in pieces of one style.
 pub(super) type CellText<'a> = Vec<(Cow<'a, str>, Style)>;

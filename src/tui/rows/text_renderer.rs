@@ -3,18 +3,18 @@
 
 use std::borrow::Cow;
 
+use chat_markup::name_prefix;
 use ratatui::style::{Modifier, Style};
 use ratatui::text::{Line, Span};
 
 use super::table_layout::{TableLayout, borrowed, line_width};
-use crate::markup::name_prefix;
-use crate::tui::model::state::Me;
-use crate::tui::text::markup::{
+use crate::model::state::Me;
+use crate::text::markup::{
     BlockBody, DisplayBlock, Part, PartKind, StyledText, TextKind, TextStyle, TokenKind,
 };
-use crate::tui::text::sanitize::{truncate, width};
-use crate::tui::text::theme::Theme;
-use crate::tui::text::wrap::{wrap, wrap_anywhere};
+use crate::text::sanitize::{truncate, width};
+use crate::text::theme::Theme;
+use crate::text::wrap::{wrap, wrap_anywhere};
 
 /// The horizontal rules above and below a code block are at least this many cells wide, unless the row is narrower.
 const RULE_CELLS_MIN: usize = 16;

@@ -2,27 +2,26 @@
 
 use std::mem::take;
 
+use chat_protocol::server::Message;
+use chat_protocol::{MessageId, Ts, Uid};
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
 use super::file_rows;
 use super::text_renderer::TextRenderer;
-use crate::markup;
-use crate::protocol::server::Message;
-use crate::protocol::{MessageId, Ts, Uid};
-use crate::tui::input::bindings::{FeatureAction, KeyAction};
-use crate::tui::input::keys::Action;
-use crate::tui::model::event::OutboxEntry;
-use crate::tui::model::room::TuiRoom;
-use crate::tui::model::selection::MessageTarget;
-use crate::tui::model::state::{Me, State};
-use crate::tui::model::timeline::{Item, ItemPosition, Post};
-use crate::tui::model::unsent;
-use crate::tui::text::file_lines;
-use crate::tui::text::sanitize::{expand_tabs, pad, truncate, width};
-use crate::tui::text::theme::Theme;
-use crate::tui::text::wrap::wrap;
+use crate::input::bindings::{FeatureAction, KeyAction};
+use crate::input::keys::Action;
+use crate::model::event::OutboxEntry;
+use crate::model::room::TuiRoom;
+use crate::model::selection::MessageTarget;
+use crate::model::state::{Me, State};
+use crate::model::timeline::{Item, ItemPosition, Post};
+use crate::model::unsent;
+use crate::text::file_lines;
+use crate::text::sanitize::{expand_tabs, pad, truncate, width};
+use crate::text::theme::Theme;
+use crate::text::wrap::wrap;
 
 /// Consecutive messages of one author show the name only once, unless they are at least this many microseconds apart.
 const SAME_AUTHOR_US: i64 = 300_000_000;
@@ -380,7 +379,7 @@ impl<'a> TimelineView<'a> {
         };
         if self.state.plain {
             dress.plain_rows(&expand_tabs(text, &mut 0), tail)
-        } else if markup::is_plain(text) {
+        } else if chat_markup::is_plain(text) {
             dress.plain_rows(text, tail)
         } else {
             let hint = folds.then(|| self.unfold_hint());

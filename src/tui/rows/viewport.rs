@@ -4,10 +4,10 @@
 use ratatui::text::{Line, Span};
 
 use super::timeline_view::{ItemContext, NAME_SPAN, TimelineView};
-use crate::tui::model::room::ScrollPosition;
-use crate::tui::model::selection::MessageTarget;
-use crate::tui::model::timeline::{HistoryEdge, Item, ItemPosition};
-use crate::tui::text::sanitize::{truncate, width};
+use crate::model::room::ScrollPosition;
+use crate::model::selection::MessageTarget;
+use crate::model::timeline::{HistoryEdge, Item, ItemPosition};
+use crate::text::sanitize::{truncate, width};
 
 /// The number of items (messages and notices) to keep loaded above and below the view. With fewer, the client requests
 /// another page.

@@ -6,13 +6,14 @@ use std::fmt;
 use std::io;
 use std::path::PathBuf;
 
-use crate::client::Seek;
-use crate::protocol::server::Session;
-use crate::protocol::{RoomRef, UserName};
-use crate::tui::input::keymap::Keymap;
-use crate::tui::model::quiet::Quiet;
-use crate::tui::text::sanitize::Emoji;
-use crate::tui::text::theme::Ground;
+use chat_client::Seek;
+use chat_protocol::server::Session;
+use chat_protocol::{RoomRef, UserName};
+
+use crate::input::keymap::Keymap;
+use crate::model::quiet::Quiet;
+use crate::text::sanitize::Emoji;
+use crate::text::theme::Ground;
 
 /// A callback that saves the token of a session, so that the next start signs in as the same user.
 pub type KeepSession = Box<dyn FnMut(&Session) -> io::Result<()> + Send>;

@@ -3,24 +3,24 @@
 
 use std::future;
 
+use chat_client::ClientEvent;
+use chat_client::file_transfer::TransferError;
+use chat_protocol::Uid;
+use chat_protocol::bridge::ssh_session::KeyFingerprint;
+use chat_protocol::server::Session;
+use chat_protocol::{ErrorCode, ServerFrame};
 use tokio::sync::mpsc;
 
-use crate::client::ClientEvent;
-use crate::client::file_transfer::TransferError;
-use crate::protocol::Uid;
-use crate::protocol::bridge::ssh_session::KeyFingerprint;
-use crate::protocol::server::Session;
-use crate::protocol::{ErrorCode, ServerFrame};
-use crate::tui::model::files::previews::Graphics;
-use crate::tui::model::files::{FileEvent, FileJob};
-use crate::tui::tty::graphics::{ImageSetting, ImageSupport};
-use crate::tui::tty::terminal::Speaks;
+use crate::model::files::previews::Graphics;
+use crate::model::files::{FileEvent, FileJob};
+use crate::tty::graphics::{ImageSetting, ImageSupport};
+use crate::tty::terminal::Speaks;
 
 const NO_ATTACHING: &str = "attaching files is off over SSH; the page and chat-tui can do it";
 const NO_SAVING: &str = "saving files is off over SSH; the page and chat-tui can do it";
 
 #[derive(Debug, Default)]
-pub(crate) enum Confinement {
+pub enum Confinement {
     /// The machine is the user's own.
     #[default]
     None,
@@ -33,7 +33,7 @@ pub(crate) enum Confinement {
 
 /// What the client tells the task that looks after the visitor's SSH key.
 #[derive(Debug)]
-pub(crate) enum KeyEvent {
+pub enum KeyEvent {
     Session(Box<Session>),
     /// A node has refused to open a session.
     Refused(ErrorCode),
@@ -43,7 +43,7 @@ pub(crate) enum KeyEvent {
 
 /// What that task has the client show.
 #[derive(Debug, PartialEq)]
-pub(crate) enum KeyNotice {
+pub enum KeyNotice {
     /// Asks whether the key shall sign this user in from now on.
     Question(KeyFingerprint, Uid),
     News(String),
@@ -126,10 +126,11 @@ pub(super) fn session_of(event: &ClientEvent) -> Option<&Session> {
 
 #[cfg(test)]
 mod tests {
+    use chat_protocol::{Nonce, RoomRef};
+
     use super::*;
-    use crate::protocol::{Nonce, RoomRef};
-    use crate::tui::model::files::uploads::Attachment;
-    use crate::tui::model::files::{Source, Trigger};
+    use crate::model::files::uploads::Attachment;
+    use crate::model::files::{Source, Trigger};
 
     #[test]
     fn over_ssh_no_job_with_a_path_or_the_clipboard_runs() {

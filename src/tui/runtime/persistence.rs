@@ -3,14 +3,15 @@
 use std::io;
 use std::path::Path;
 
+use chat_common::private_file::{self, OnDisk};
+use chat_common::text_file;
+use chat_protocol::RoomRef;
+
 use super::{KeptFiles, Runtime};
-use crate::private_file::{self, OnDisk};
-use crate::protocol::RoomRef;
-use crate::text_file;
-use crate::tui::model::event::OutboxEntry;
-use crate::tui::model::state::State;
-use crate::tui::reading::read_marker;
-use crate::tui::writing::drafts;
+use crate::model::event::OutboxEntry;
+use crate::model::state::State;
+use crate::reading::read_marker;
+use crate::writing::drafts;
 
 impl Runtime {
     pub(super) fn save_unsent(&mut self, unsent: &[OutboxEntry]) {

@@ -1,10 +1,11 @@
 //! The keys and the checks of the items that the client saves in its state files.
 
+use chat_protocol::RoomRef;
+
 use super::state_files::SavedItem;
-use crate::protocol::RoomRef;
-use crate::tui::model::draft::Draft;
-use crate::tui::model::event::{OutboxContent, OutboxEntry};
-use crate::tui::model::files::uploads::MessageFiles;
+use crate::model::draft::Draft;
+use crate::model::event::{OutboxContent, OutboxEntry};
+use crate::model::files::uploads::MessageFiles;
 
 impl SavedItem for Draft {
     fn key(&self) -> &str {
@@ -42,11 +43,12 @@ impl SavedItem for MessageFiles {
 
 #[cfg(test)]
 mod tests {
+    use chat_protocol::{MessageId, Nonce, Text, Ts};
+
     use super::*;
-    use crate::protocol::{MessageId, Nonce, Text, Ts};
-    use crate::tui::model::event::OutboxChange;
-    use crate::tui::runtime::state_files::SavedItems;
-    use crate::tui::test_support::uid;
+    use crate::model::event::OutboxChange;
+    use crate::runtime::state_files::SavedItems;
+    use crate::test_support::uid;
 
     fn open(path: &std::path::Path) -> (SavedItems<OutboxEntry>, Vec<OutboxEntry>) {
         let (kept, unsent, word) = SavedItems::open(path);

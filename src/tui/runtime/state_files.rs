@@ -11,10 +11,9 @@ use std::marker::PhantomData;
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
+use chat_common::private_file::{self, OnDisk};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-
-use crate::private_file::{self, OnDisk};
 
 /// Maximum number of lines of a file. A longer file cannot have been written by this client.
 pub const LINES_MAX: usize = 10_000;
@@ -235,9 +234,11 @@ impl Lock {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-    use serde::Deserialize;
     use std::os::unix::fs::PermissionsExt;
+
+    use serde::Deserialize;
+
+    use super::*;
 
     #[derive(Debug, PartialEq, Serialize, Deserialize)]
     struct Thing {

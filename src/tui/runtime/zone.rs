@@ -11,7 +11,7 @@ use jiff::tz::TimeZone;
 const LOCAL_TIME: &str = "/etc/localtime";
 
 #[derive(Debug)]
-pub(crate) struct LocalZone {
+pub struct LocalZone {
     /// The file with the time zone, or `None` if the environment variable `TZ` sets the zone. That zone does not change
     /// while the process runs.
     file: Option<PathBuf>,
@@ -23,7 +23,7 @@ pub(crate) struct LocalZone {
 type FileStamp = (u64, u64, i64, i64);
 
 impl LocalZone {
-    pub(crate) fn new() -> LocalZone {
+    pub fn new() -> LocalZone {
         let file = std::env::var_os("TZ").is_none().then(|| LOCAL_TIME.into());
         LocalZone {
             file,
@@ -33,7 +33,7 @@ impl LocalZone {
     }
 
     /// Returns the zone if it has changed since the last call; the first call always returns it.
-    pub(crate) fn take_change(&mut self) -> Option<TimeZone> {
+    pub fn take_change(&mut self) -> Option<TimeZone> {
         let stamp = self.file.as_ref().and_then(|file| {
             let file = fs::metadata(file).ok()?;
             Some((file.dev(), file.ino(), file.mtime(), file.mtime_nsec()))

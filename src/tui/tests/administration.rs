@@ -1,12 +1,12 @@
 //! Tests the commands with which people manage their devices and apps, and with which administrators keep order.
 
+use chat_client::Command;
+use chat_protocol::server::ServerFrame;
+use chat_protocol::{ClientFrame, decode};
 use serde_json::{Value, json};
 
-use crate::client::Command;
-use crate::protocol::server::ServerFrame;
-use crate::protocol::{ClientFrame, decode};
-use crate::tui::model::event::Effect;
-use crate::tui::test_support::{MORNING, TestClient};
+use crate::model::event::Effect;
+use crate::test_support::{MORNING, TestClient};
 
 /// Types a command, and checks that the client sends this request and no other.
 fn assert_asks(client: &mut TestClient, line: &str, request: Value) {

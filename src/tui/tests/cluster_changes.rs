@@ -1,12 +1,11 @@
 //! Tests that the monitoring pane reports correctly even if clocks, networks and processes misbehave.
 
-use crate::protocol::stats::{NodeInfo, Stats};
-use crate::tui::model::monitor::alarms::alarms;
-use crate::tui::model::monitor::cluster::MonitoredNode;
-use crate::tui::test_support::TestClient;
-use crate::tui::tests::monitoring::{
-    admin_story, event_texts, figures, info, receive_stats, stats,
-};
+use chat_protocol::stats::{NodeInfo, Stats};
+
+use crate::model::monitor::alarms::alarms;
+use crate::model::monitor::cluster::MonitoredNode;
+use crate::test_support::TestClient;
+use crate::tests::monitoring::{admin_story, event_texts, figures, info, receive_stats, stats};
 
 fn down(name: &str, down_s: u64) -> NodeInfo {
     NodeInfo {
@@ -53,7 +52,7 @@ fn delayed_statistics_do_not_distort_the_shown_processor_usage() {
     assert!((2.4..2.6).contains(&before), "{before}");
     alice.wait(5);
     for second in 110..115 {
-        let late = crate::protocol::ServerFrame::Stats(Box::new(one_node(second)));
+        let late = chat_protocol::ServerFrame::Stats(Box::new(one_node(second)));
         alice.receive_frame(late);
     }
     let after = monitored_node(&alice, "n1").cpu_percent().unwrap();

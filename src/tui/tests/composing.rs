@@ -1,11 +1,11 @@
 //! Tests the input line: completion, input history and drafts. Also tests the list of rooms beside the messages.
 
+use chat_protocol::server::{Room, RoomInfo, RoomList, ServerFrame};
+use chat_protocol::{ClientFrame, Ts, VersionVector};
 use crossterm::event::KeyCode;
 
-use crate::protocol::server::{Room, RoomInfo, RoomList, ServerFrame};
-use crate::protocol::{ClientFrame, Ts, VersionVector};
-use crate::tui::model::event::{Effect, OutboxEntry};
-use crate::tui::test_support::{MORNING, TestClient, message, origin, user};
+use crate::model::event::{Effect, OutboxEntry};
+use crate::test_support::{MORNING, TestClient, message, origin, user};
 
 fn line(alice: &TestClient) -> String {
     alice.state.room().unwrap().composer.text()
@@ -88,9 +88,7 @@ fn a_name_between_two_colons_becomes_the_emoji_while_it_is_typed() {
     assert_eq!(line(&alice), "let x: std::vec::Vec; at 12:30: :nosuch:");
     // The client does not replace emoji names in pasted text, which may be code.
     clear_line(&mut alice);
-    alice.handle_event(crate::tui::model::event::TuiEvent::Paste(
-        ":tada:".to_owned(),
-    ));
+    alice.handle_event(crate::model::event::TuiEvent::Paste(":tada:".to_owned()));
     assert_eq!(line(&alice), ":tada:");
 }
 
@@ -134,7 +132,7 @@ fn the_react_command_accepts_only_emoji_or_an_existing_reaction() {
         ("/react 🦀", "🦀"),
         ("/react ja", "ja"),
     ] {
-        alice.handle_event(crate::tui::model::event::TuiEvent::Paste(typed.to_owned()));
+        alice.handle_event(crate::model::event::TuiEvent::Paste(typed.to_owned()));
         alice.press(KeyCode::Enter);
         let frames = alice.sent_writes();
         assert!(
@@ -151,7 +149,7 @@ fn the_react_command_accepts_only_emoji_or_an_existing_reaction() {
         ("/react tad", "there is no emoji tad, but there is 🎉 tada"),
         ("/react 日本", "日本 is not an emoji"),
     ] {
-        alice.handle_event(crate::tui::model::event::TuiEvent::Paste(typed.to_owned()));
+        alice.handle_event(crate::model::event::TuiEvent::Paste(typed.to_owned()));
         alice.press(KeyCode::Enter);
         assert_eq!(alice.sent_writes(), []);
         let screen = alice.screen();
@@ -164,7 +162,7 @@ fn the_react_command_accepts_only_emoji_or_an_existing_reaction() {
 #[test]
 fn the_react_command_accepts_an_emoji_name() {
     let mut alice = TestClient::in_lobby(80, 24, vec![message(1, "bob", "x")]);
-    alice.handle_event(crate::tui::model::event::TuiEvent::Paste(
+    alice.handle_event(crate::model::event::TuiEvent::Paste(
         "/react :+1:".to_owned(),
     ));
     alice.press(KeyCode::Enter);
@@ -302,7 +300,7 @@ fn without_a_room_commands_work_but_a_message_is_refused_and_kept() {
     alice.ctrl('u');
     alice.type_text("/j");
     press_tab(&mut alice);
-    alice.handle_event(crate::tui::model::event::TuiEvent::Paste("tea".to_owned()));
+    alice.handle_event(crate::model::event::TuiEvent::Paste("tea".to_owned()));
     assert!(alice.screen().contains("> /join tea"), "{}", alice.screen());
     alice.press(KeyCode::Enter);
     assert_eq!(alice.state.room().unwrap().name, "tea");
@@ -442,7 +440,7 @@ fn mentions_are_counted_separately_from_other_unread_messages() {
     };
     assert_eq!(row(&alice, "1 #lobby"), "1 #lobby       !2 5");
     // On another device, the user reads some of these messages, among them one of the two mentions.
-    alice.receive_frame(ServerFrame::Read(crate::protocol::server::ReadMoved {
+    alice.receive_frame(ServerFrame::Read(chat_protocol::server::ReadMoved {
         room: "lobby".to_owned(),
         since: [(origin(), 4)].into_iter().collect(),
     }));
@@ -451,7 +449,7 @@ fn mentions_are_counted_separately_from_other_unread_messages() {
     // name.
     alice.state.rooms[0].name = "operations".to_owned();
 
-    alice.handle_event(crate::tui::model::event::TuiEvent::Resize(90, 24));
+    alice.handle_event(crate::model::event::TuiEvent::Resize(90, 24));
     assert_eq!(row(&alice, "#operati"), "1 #operati… !1");
     let mut direct = message(20, "bob", "psst");
     direct.room = "@bob".to_owned();

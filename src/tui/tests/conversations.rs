@@ -1,16 +1,16 @@
 //! Tests that each direct conversation stays with the right partner, even after the partner is renamed or somebody else
 //! takes the partner's name.
 
-use crossterm::event::KeyCode;
-
-use crate::client::{ClientEvent, Command};
-use crate::protocol::server::{
+use chat_client::{ClientEvent, Command};
+use chat_protocol::server::{
     ErrorFrame, History, Message, Renamed, RoomInfo, RoomList, ServerFrame, Typing,
 };
-use crate::protocol::{ClientFrame, ErrorCode, MessageId, Nonce, Re, RoomRef, Ts, Uid};
-use crate::tui::model::event::Effect;
-use crate::tui::model::timeline::HistoryEdge;
-use crate::tui::test_support::{TestClient, message, origin, uid};
+use chat_protocol::{ClientFrame, ErrorCode, MessageId, Nonce, Re, RoomRef, Ts, Uid};
+use crossterm::event::KeyCode;
+
+use crate::model::event::Effect;
+use crate::model::timeline::HistoryEdge;
+use crate::test_support::{TestClient, message, origin, uid};
 
 /// Returns a message in the direct conversation that the node calls `label`, such as `@dave`.
 fn direct_message(label: &str, n: u64, from: &str, by: &Uid) -> Message {
@@ -450,7 +450,7 @@ fn an_edit_appears_in_the_conversation_that_contains_the_message() {
     let first = direct_message("@dave", 1, "dave", &uid("dave"));
     alice.receive_message(first.clone());
     alice.receive_message(direct_message("@dave", 2, "dave", &other_bob()));
-    let mut update = crate::protocol::server::MessageUpdate {
+    let mut update = chat_protocol::server::MessageUpdate {
         room: "@=uiddave".to_owned(),
         id: first.id.clone(),
         ts: Ts(first.ts.0 + 1),

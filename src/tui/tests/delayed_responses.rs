@@ -5,20 +5,20 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
+use chat_client::event::{Effect as ClientEffect, Input, Moment};
+use chat_client::machine::Machine;
+use chat_client::{ClientEvent, Command, Options};
+use chat_protocol::decode::decode;
+use chat_protocol::{MessageId, Request, UserName};
 use crossterm::event::KeyCode;
 use proptest::prelude::*;
 
 use self::fake_node::{FakeNode, RETRY_AFTER_MS};
-use crate::client::event::{Effect as ClientEffect, Input, Moment};
-use crate::client::machine::Machine;
-use crate::client::{ClientEvent, Command, Options};
-use crate::protocol::decode::decode;
-use crate::protocol::{MessageId, Request, UserName};
-use crate::tui::model::event::{Effect, TuiEvent};
-use crate::tui::model::room::Membership;
-use crate::tui::model::unsent;
-use crate::tui::test_support::{MORNING, TestClient, uid};
-use crate::tui::writing::sending::newest_first;
+use crate::model::event::{Effect, TuiEvent};
+use crate::model::room::Membership;
+use crate::model::unsent;
+use crate::test_support::{MORNING, TestClient, uid};
+use crate::writing::sending::newest_first;
 
 mod fake_node;
 

@@ -2,15 +2,15 @@
 
 use std::collections::BTreeMap;
 
+use chat_protocol::server::{Message, ServerFrame, UserJoined, UserLeft};
 use crossterm::event::KeyCode;
 use insta::assert_snapshot;
 use ratatui::style::{Color, Modifier};
 
-use crate::protocol::server::{Message, ServerFrame, UserJoined, UserLeft};
-use crate::tui::model::event::TuiEvent;
-use crate::tui::test_support::{TestClient, message, uid, user};
-use crate::tui::text::sanitize::{Emoji, grapheme_width, set_emoji_mode};
-use crate::tui::text::theme::{Ground, Theme};
+use crate::model::event::TuiEvent;
+use crate::test_support::{TestClient, message, uid, user};
+use crate::text::sanitize::{Emoji, grapheme_width, set_emoji_mode};
+use crate::text::theme::{Ground, Theme};
 
 const MARKED: &str = "**Done**: _see_ `make check`, ~~by hand~~\n- first, with words that go on and on\n  - deeper\n2. two\n> quoted\n```rust\nfn main() { // why\n    let x = \"a long line that goes past a narrow screen\";\n}\n```\nand [the docs](https://example.org/d) or https://example.org/a";
 
@@ -206,7 +206,7 @@ fn the_screen_layout_stays_intact_with_emoji_and_any_script() {
 fn check_frame(alice: &TestClient) {
     let buffer = alice.buffer();
     let width = buffer.area.width;
-    let parts = crate::tui::rows::screen::screen_regions(&alice.state);
+    let parts = crate::rows::screen::screen_regions(&alice.state);
     for y in 0..buffer.area.height {
         let mut x = 0;
         while x < width {
@@ -346,6 +346,6 @@ fn a_block_of_more_than_fifteen_lines_is_folded_until_a_key_unfolds_it() {
 fn a_click_unfolds_a_long_block() {
     let mut alice = TestClient::in_lobby(80, 30, vec![message(1, "bob", &log_of(16))]);
     let last_row = alice.message_rows().len() - 1;
-    crate::tui::reading::selection::click(&mut alice.state, last_row);
+    crate::reading::selection::click(&mut alice.state, last_row);
     assert!(!alice.screen().contains("show all"), "{}", alice.screen());
 }

@@ -4,16 +4,16 @@
 
 use std::collections::VecDeque;
 
+use chat_client::Command;
+use chat_protocol::server::{History, Message, ServerFrame};
+use chat_protocol::{ClientFrame, HistoryRange, MessageId, Nonce, Origin, Re, Ts};
 use crossterm::event::KeyCode;
 use proptest::prelude::*;
 
-use crate::client::Command;
-use crate::protocol::server::{History, Message, ServerFrame};
-use crate::protocol::{ClientFrame, HistoryRange, MessageId, Nonce, Origin, Re, Ts};
-use crate::tui::model::event::Effect;
-use crate::tui::model::timeline::HistoryEdge;
-use crate::tui::reading::jump;
-use crate::tui::test_support::{TestClient, message, uid};
+use crate::model::event::Effect;
+use crate::model::timeline::HistoryEdge;
+use crate::reading::jump;
+use crate::test_support::{TestClient, message, uid};
 
 #[derive(Clone, Debug)]
 enum Step {
@@ -170,7 +170,7 @@ impl Simulation {
             Step::PageUp(times) => (0..*times).for_each(|_| self.alice.press(KeyCode::PageUp)),
             Step::PageDown(times) => (0..*times).for_each(|_| self.alice.press(KeyCode::PageDown)),
             Step::ToNewest => {
-                let effects = crate::tui::reading::reader::to_newest(&mut self.alice.state);
+                let effects = crate::reading::reader::to_newest(&mut self.alice.state);
                 self.record_requests(effects);
             }
             Step::Jump(part) => {

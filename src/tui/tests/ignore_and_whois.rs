@@ -2,16 +2,16 @@
 
 use std::time::Duration;
 
-use crossterm::event::KeyCode;
-
-use crate::client::{ClientEvent, Command};
-use crate::protocol::server::{
+use chat_client::{ClientEvent, Command};
+use chat_protocol::server::{
     History, Message, Results, Room, RoomInfo, RoomList, ServerFrame, Typing, UserJoined, UserLeft,
 };
-use crate::protocol::{ClientFrame, HistoryRange, Re, UserName};
-use crate::tui::model::event::{Effect, TuiEvent};
-use crate::tui::model::selection::MessageTarget;
-use crate::tui::test_support::{TestClient, message, origin, uid, user};
+use chat_protocol::{ClientFrame, HistoryRange, Re, UserName};
+use crossterm::event::KeyCode;
+
+use crate::model::event::{Effect, TuiEvent};
+use crate::model::selection::MessageTarget;
+use crate::test_support::{TestClient, message, origin, uid, user};
 
 fn save_ignored(names: &[&str]) -> Effect {
     let names = names.iter().map(|name| UserName::parse(name).unwrap());

@@ -1,12 +1,12 @@
 //! Tests that the client reads lists to their end, and says what an older node cannot do.
 
+use chat_protocol::ClientFrame;
+use chat_protocol::accounts::AccountRequest;
+use chat_protocol::requests::{AnyFrame, ExtensionRequest};
 use serde_json::{Value, json};
 
-use crate::protocol::ClientFrame;
-use crate::protocol::accounts::AccountRequest;
-use crate::protocol::requests::{AnyFrame, ExtensionRequest};
-use crate::tui::model::state::extensions::Purpose;
-use crate::tui::test_support::TestClient;
+use crate::model::state::extensions::Purpose;
+use crate::test_support::TestClient;
 
 fn receive(alice: &mut TestClient, frame: Value) {
     alice.receive_any(AnyFrame::decode(&frame.to_string()).unwrap());

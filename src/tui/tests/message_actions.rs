@@ -2,15 +2,15 @@
 
 use std::collections::BTreeMap;
 
+use chat_client::ClientEvent;
+use chat_protocol::server::ErrorFrame;
+use chat_protocol::{ClientFrame, ErrorCode, Nonce};
 use crossterm::event::KeyCode;
 use insta::assert_snapshot;
 
 use super::selecting::{has_row_starting, keys, sample_story, select};
-use crate::client::ClientEvent;
-use crate::protocol::server::ErrorFrame;
-use crate::protocol::{ClientFrame, ErrorCode, Nonce};
-use crate::tui::model::event::{Effect, TuiEvent};
-use crate::tui::test_support::{TestClient, message};
+use crate::model::event::{Effect, TuiEvent};
+use crate::test_support::{TestClient, message};
 
 #[test]
 fn a_reply_shows_the_answered_message_while_writing_and_after_sending() {
@@ -288,7 +288,7 @@ fn editing_a_failed_message_does_not_replace_another_edit() {
 #[test]
 fn copied_text_keeps_tabs_and_an_unchanged_edit_is_not_sent() {
     let mut mine = message(1, "alice", "all:\n\tcargo build");
-    mine.uid = crate::tui::test_support::uid("alice");
+    mine.uid = crate::test_support::uid("alice");
     let mut alice = TestClient::in_lobby(80, 24, vec![mine]);
     select(&mut alice);
     keys(&mut alice, "y");

@@ -1,19 +1,19 @@
 //! Tests the monitoring pane: its screens, and how it reports nodes that go down and come up.
 
+use chat_client::{ClientEvent, Command};
+use chat_protocol::fact::Rank;
+use chat_protocol::server::{ErrorFrame, Role, ServerFrame, Session};
+use chat_protocol::stats::{
+    BridgeFigures, NodeFigures, NodeInfo, PeerFigures, Quantiles, RoomFigures, Stats,
+};
+use chat_protocol::{ClientFrame, ErrorCode, Re, Ts};
 use crossterm::event::KeyCode;
 use insta::assert_snapshot;
 
-use crate::client::{ClientEvent, Command};
-use crate::protocol::fact::Rank;
-use crate::protocol::server::{ErrorFrame, Role, ServerFrame, Session};
-use crate::protocol::stats::{
-    BridgeFigures, NodeFigures, NodeInfo, PeerFigures, Quantiles, RoomFigures, Stats,
-};
-use crate::protocol::{ClientFrame, ErrorCode, Re, Ts};
-use crate::tui::model::event::{Effect, TuiEvent};
-use crate::tui::model::monitor::report::text_report;
-use crate::tui::model::monitor::{List, json};
-use crate::tui::test_support::{TestClient, uid};
+use crate::model::event::{Effect, TuiEvent};
+use crate::model::monitor::report::text_report;
+use crate::model::monitor::{List, json};
+use crate::test_support::{TestClient, uid};
 
 /// Starts as an administrator, with the monitoring pane open.
 pub fn admin_story(columns: u16, rows: u16) -> TestClient {
@@ -229,7 +229,7 @@ fn the_monitoring_pane_warns_two_weeks_before_a_bridges_certificate_expires() {
             certificate_expires: Some(Ts(alice.state.now.0 + days * 86_400_000_000)),
         }];
         alice.receive_frame(ServerFrame::Stats(Box::new(stats)));
-        let alarms = crate::tui::model::monitor::alarms::alarms(alice.state.monitor.cluster());
+        let alarms = crate::model::monitor::alarms::alarms(alice.state.monitor.cluster());
         let lines = alarms
             .into_iter()
             .map(|alarm| format!("{} {}", alarm.level.label(), alarm.words));

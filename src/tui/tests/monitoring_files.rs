@@ -1,11 +1,11 @@
 //! Tests the figures about files and notifications in the monitoring pane.
 
+use chat_protocol::ServerFrame;
+use chat_protocol::requests::AnyFrame;
 use crossterm::event::KeyCode;
 use serde_json::{Value, json};
 
 use super::monitoring::{admin_story, figures, info, stats};
-use crate::protocol::ServerFrame;
-use crate::protocol::requests::AnyFrame;
 
 /// Opens the details of a node that answers `extra_figures` like this, and returns the screen.
 fn details_with(mut answer: Value) -> String {

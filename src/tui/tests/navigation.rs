@@ -1,13 +1,13 @@
 //! Tests how the user switches between rooms, and what the screen shows when the connection moves to another node.
 
+use chat_client::{ClientEvent, Command};
+use chat_protocol::server::{Renamed, RoomInfo, RoomList, ServerFrame};
+use chat_protocol::{ClientFrame, Re, RoomRef, Ts};
 use crossterm::event::KeyCode;
 
-use crate::client::{ClientEvent, Command};
-use crate::protocol::server::{Renamed, RoomInfo, RoomList, ServerFrame};
-use crate::protocol::{ClientFrame, Re, RoomRef, Ts};
-use crate::tui::model::event::Effect;
-use crate::tui::model::room::Membership;
-use crate::tui::test_support::{TestClient, message, uid};
+use crate::model::event::Effect;
+use crate::model::room::Membership;
+use crate::test_support::{TestClient, message, uid};
 
 fn joins(alice: &mut TestClient) -> Vec<RoomRef> {
     let effects = alice.take_effects().into_iter();
@@ -114,7 +114,7 @@ fn a_new_direct_message_opens_a_conversation_and_counts_as_unread() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
     let mut direct = message(1, "bob", "psst");
     direct.room = "@bob".to_owned();
-    alice.handle_event(crate::tui::model::event::TuiEvent::Focus(false));
+    alice.handle_event(crate::model::event::TuiEvent::Focus(false));
     alice.receive_message(direct);
     assert!(alice.take_effects().contains(&Effect::Bell));
     assert!(alice.screen().contains("@bob"), "{}", alice.screen());
@@ -225,8 +225,8 @@ fn whoami_shows_the_measured_round_trip_time() {
             _ => None,
         });
     let then = Ts(alice.state.now.0 + 1_500);
-    alice.handle_event(crate::tui::model::event::TuiEvent::Tick(then));
-    alice.receive_frame(ServerFrame::Pong(crate::protocol::server::Pong {
+    alice.handle_event(crate::model::event::TuiEvent::Tick(then));
+    alice.receive_frame(ServerFrame::Pong(chat_protocol::server::Pong {
         re: re.map(Re::Number),
         time: then,
         stores: None,
@@ -261,9 +261,9 @@ fn a_rename_is_announced_and_the_conversation_continues_under_the_new_name() {
 fn a_refused_join_leads_back_to_the_room_from_which_the_user_came() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
     alice.submit("/join vault");
-    let error = crate::protocol::server::ErrorFrame {
+    let error = chat_protocol::server::ErrorFrame {
         re: None,
-        code: crate::protocol::ErrorCode::Forbidden,
+        code: chat_protocol::ErrorCode::Forbidden,
         message: "members only".to_owned(),
         retry_after_ms: None,
         suggestion: None,
@@ -284,7 +284,7 @@ fn a_refused_join_leads_back_to_the_room_from_which_the_user_came() {
 #[test]
 fn a_topic_change_that_arrives_twice_is_announced_once() {
     let mut alice = TestClient::in_lobby(80, 24, vec![message(1, "bob", "x")]);
-    let topic = crate::protocol::server::TopicChanged {
+    let topic = chat_protocol::server::TopicChanged {
         re: None,
         room: "lobby".to_owned(),
         topic: "tea only".to_owned(),
@@ -307,14 +307,14 @@ fn a_commands_answer_appears_in_the_room_where_it_was_typed() {
     let re = alice.request_id(|frame| matches!(frame, ClientFrame::Who { .. }));
     alice.submit("/join ops");
     alice.receive_frame(ServerFrame::UserListUpdate(
-        crate::protocol::server::UserListUpdate {
+        chat_protocol::server::UserListUpdate {
             members: None,
             re,
             room: "lobby".to_owned(),
             total: 2,
             joined: Vec::new(),
             left: Vec::new(),
-            users: Some(vec![crate::tui::test_support::user("bob")]),
+            users: Some(vec![crate::test_support::user("bob")]),
         },
     ));
     assert!(!alice.screen().contains("2 here: bob"));

@@ -1,12 +1,12 @@
 //! Tests how the client draws attention to messages: by the window's title, the bell and notifications.
 
+use chat_client::ClientEvent;
+use chat_protocol::RoomRef;
 use crossterm::event::KeyCode;
 
-use crate::client::ClientEvent;
-use crate::protocol::RoomRef;
-use crate::tui::model::event::{DesktopNotification, Effect, TuiEvent};
-use crate::tui::test_support::{TestClient, message};
-use crate::tui::text::sanitize::sanitize_text;
+use crate::model::event::{DesktopNotification, Effect, TuiEvent};
+use crate::test_support::{TestClient, message};
+use crate::text::sanitize::sanitize_text;
 
 fn notifications(alice: &mut TestClient) -> Vec<DesktopNotification> {
     let effects = alice.take_effects();

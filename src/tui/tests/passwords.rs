@@ -1,25 +1,25 @@
 //! Tests passwords in the terminal: the screen shows a dot for each character, and the password appears nowhere else.
 //! Also tests sign-in codes, and the links that contain them.
 
+use chat_client::{ClientEvent, Command};
+use chat_protocol::accounts::{
+    AccountAnswer, AccountRequest, SessionToken, TicketCode, TicketInfo,
+};
+use chat_protocol::password::Password;
+use chat_protocol::server::{ErrorFrame, ServerFrame, Session};
+use chat_protocol::{ClientFrame, ErrorCode, Re, Refusal, RoomRef, UserName};
 use crossterm::event::KeyCode;
 use insta::assert_snapshot;
 use qrcodegen::{QrCode, QrCodeEcc};
 use ratatui::layout::Position;
 use ratatui::style::Color;
 
-use crate::client::{ClientEvent, Command};
-use crate::protocol::accounts::{
-    AccountAnswer, AccountRequest, SessionToken, TicketCode, TicketInfo,
-};
-use crate::protocol::password::Password;
-use crate::protocol::server::{ErrorFrame, ServerFrame, Session};
-use crate::protocol::{ClientFrame, ErrorCode, Re, Refusal, RoomRef, UserName};
-use crate::tui::conversation;
-use crate::tui::dialogs::password_prompt;
-use crate::tui::model::event::Effect;
-use crate::tui::model::state::Overlay;
-use crate::tui::test_support::{MORNING, TestClient};
-use crate::tui::text::theme::{Ground, Theme};
+use crate::conversation;
+use crate::dialogs::password_prompt;
+use crate::model::event::Effect;
+use crate::model::state::Overlay;
+use crate::test_support::{MORNING, TestClient};
+use crate::text::theme::{Ground, Theme};
 
 const PASSWORD: &str = "sesame at four";
 
@@ -83,7 +83,7 @@ fn a_new_password_is_typed_into_a_field_that_shows_only_dots() {
     let Ok(ServerFrame::Session(session)) = ServerFrame::decode(session) else {
         panic!("a session frame");
     };
-    let re = Some(crate::protocol::Re::Number(re));
+    let re = Some(chat_protocol::Re::Number(re));
     alice.receive_frame(ServerFrame::Session(Session { re, ..session }));
     assert!(
         alice.screen().contains("alice is yours now"),
@@ -216,7 +216,7 @@ fn a_link_with_a_code_can_be_pasted_into_the_name_prompt() {
         &mut alice,
         Refusal::new(ErrorCode::NameTaken, "it is taken"),
     );
-    alice.handle_event(crate::tui::model::event::TuiEvent::Paste(LINK.to_owned()));
+    alice.handle_event(crate::model::event::TuiEvent::Paste(LINK.to_owned()));
     alice.press(KeyCode::Enter);
     let uses_code = Effect::Net(Command::UseTicket {
         ticket: TicketCode::parse("K7QF2M4Z").unwrap(),
@@ -487,7 +487,7 @@ fn a_room_that_was_refused_is_joined_again_after_signing_in_as_somebody_else() {
 #[test]
 fn the_next_user_does_not_see_the_direct_messages_of_the_previous_one() {
     let mut client = secure_client();
-    let mut secret = crate::tui::test_support::message(1, "carol", "for alice alone");
+    let mut secret = crate::test_support::message(1, "carol", "for alice alone");
     secret.room = "@carol".to_owned();
     client.receive_message(secret);
     client.submit("/msg carol");

@@ -1,17 +1,17 @@
 //! Tests what the client saves for its next start: unsent messages, drafts, and the room that it showed last.
 
+use chat_client::ClientEvent;
+use chat_common::private_file::OnDisk;
+use chat_protocol::server::{Renamed, ServerFrame};
+use chat_protocol::{ClientFrame, Nonce};
 use crossterm::event::KeyCode;
 
-use crate::client::ClientEvent;
-use crate::private_file::OnDisk;
-use crate::protocol::server::{Renamed, ServerFrame};
-use crate::protocol::{ClientFrame, Nonce};
-use crate::tui::input::composer::Purpose;
-use crate::tui::model::draft::Draft;
-use crate::tui::model::event::{Effect, OutboxEntry, TuiEvent};
-use crate::tui::rooms::membership;
-use crate::tui::test_support::{TestClient, message, uid};
-use crate::tui::writing::drafts;
+use crate::input::composer::Purpose;
+use crate::model::draft::Draft;
+use crate::model::event::{Effect, OutboxEntry, TuiEvent};
+use crate::rooms::membership;
+use crate::test_support::{TestClient, message, uid};
+use crate::writing::drafts;
 
 /// Returns the unsent messages that the client saved last.
 fn saved_unsent(alice: &mut TestClient) -> Vec<OutboxEntry> {
@@ -49,7 +49,7 @@ fn changes_made_offline_are_sent_with_the_same_nonces_after_a_restart() {
     let written: Vec<ClientFrame> = left
         .iter()
         .filter_map(|effect| match effect {
-            Effect::Net(crate::client::Command::Write(frame)) => Some(frame.clone()),
+            Effect::Net(chat_client::Command::Write(frame)) => Some(frame.clone()),
             _ => None,
         })
         .collect();
@@ -133,8 +133,8 @@ fn drafts_are_still_there_after_a_restart() {
     alice.type_text("deploy at");
     alice.alt(KeyCode::Char('1'));
     alice.handle_event(TuiEvent::Paste("two\nlines".to_owned()));
-    let carol = crate::protocol::UserName::parse("carol").unwrap();
-    crate::tui::rooms::membership::open_conversation(&mut alice.state, &carol);
+    let carol = chat_protocol::UserName::parse("carol").unwrap();
+    crate::rooms::membership::open_conversation(&mut alice.state, &carol);
     alice.type_text("psst");
     let mut next = restart(&mut alice, &["lobby", "ops"]);
     let texts: Vec<String> = next

@@ -1,16 +1,16 @@
 //! Tests private rooms in the terminal: how users are added and removed, and how a room that anybody can join becomes
 //! private.
 
-use crossterm::event::KeyCode;
-
-use crate::client::{ClientEvent, Command};
-use crate::protocol::accounts::{AccountAnswer, AccountRequest};
-use crate::protocol::server::{
+use chat_client::{ClientEvent, Command};
+use chat_protocol::accounts::{AccountAnswer, AccountRequest};
+use chat_protocol::server::{
     ErrorFrame, MemberInfo, Room, ServerFrame, UserJoined, UserListUpdate,
 };
-use crate::protocol::{ClientFrame, ErrorCode, Re, Refusal, RoomRef, UserName, VersionVector};
-use crate::tui::model::event::Effect;
-use crate::tui::test_support::{TestClient, user};
+use chat_protocol::{ClientFrame, ErrorCode, Re, Refusal, RoomRef, UserName, VersionVector};
+use crossterm::event::KeyCode;
+
+use crate::model::event::Effect;
+use crate::test_support::{TestClient, user};
 
 fn room_frame(name: &str) -> ServerFrame {
     ServerFrame::Room(Box::new(Room {

@@ -1,13 +1,13 @@
 //! Tests how the client reloads its messages after connecting to another node, because that node may have different
 //! edits and reactions. The reload must not change anything else on the screen.
 
+use chat_client::Command;
+use chat_protocol::server::{History, Message, MessageUpdate, ServerFrame};
+use chat_protocol::{ClientFrame, HistoryRange, Re, Ts};
 use crossterm::event::KeyCode;
 
-use crate::client::Command;
-use crate::protocol::server::{History, Message, MessageUpdate, ServerFrame};
-use crate::protocol::{ClientFrame, HistoryRange, Re, Ts};
-use crate::tui::model::event::Effect;
-use crate::tui::test_support::{TestClient, message, origin};
+use crate::model::event::Effect;
+use crate::test_support::{TestClient, message, origin};
 
 fn numbered(range: std::ops::Range<u64>) -> Vec<Message> {
     range
@@ -223,11 +223,11 @@ fn another_node_change_restarts_the_rereading_and_an_error_ends_it() {
     let mut alice = TestClient::in_lobby(80, 24, numbered(0..3));
     change_node(&mut alice);
     let (re, ..) = history_requests(&mut alice)[0];
-    alice.client_event(crate::client::ClientEvent::Unanswered { re });
+    alice.client_event(chat_client::ClientEvent::Unanswered { re });
     change_node(&mut alice);
     let (re, ..) = history_requests(&mut alice)[0];
-    let refusal = crate::protocol::Refusal::new(crate::protocol::ErrorCode::Internal, "no");
-    let error = crate::protocol::server::ErrorFrame::new(Some(Re::Number(re)), refusal);
+    let refusal = chat_protocol::Refusal::new(chat_protocol::ErrorCode::Internal, "no");
+    let error = chat_protocol::server::ErrorFrame::new(Some(Re::Number(re)), refusal);
     alice.receive_frame(ServerFrame::Error(error));
     assert_eq!(history_requests(&mut alice), []);
 }

@@ -1,14 +1,14 @@
 //! Tests `/remove`. If a user joins a room under a mistyped name, the node creates that room. The client reports the
 //! creation, and `/remove` removes the room again.
 
+use chat_client::Command;
+use chat_protocol::error::ErrorCode;
+use chat_protocol::server::{Done, ErrorFrame, Room, ServerFrame};
+use chat_protocol::{ClientFrame, Re, Refusal, RoomRef, VersionVector};
 use crossterm::event::KeyCode;
 
-use crate::client::Command;
-use crate::protocol::error::ErrorCode;
-use crate::protocol::server::{Done, ErrorFrame, Room, ServerFrame};
-use crate::protocol::{ClientFrame, Re, Refusal, RoomRef, VersionVector};
-use crate::tui::model::event::Effect;
-use crate::tui::test_support::{TestClient, user};
+use crate::model::event::Effect;
+use crate::test_support::{TestClient, user};
 
 /// Starts in a room that the node created when the user joined it.
 fn in_a_new_room() -> TestClient {

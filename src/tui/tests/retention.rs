@@ -1,13 +1,13 @@
 //! Tests how the client shows how long a room keeps its messages, and the commands `/retain`, `/erase` and `/hook`.
 
+use chat_client::Command;
+use chat_protocol::requests::AnyFrame;
+use chat_protocol::{ServerFrame, VersionVector};
 use crossterm::event::KeyCode;
 use serde_json::{Value, json};
 
-use crate::client::Command;
-use crate::protocol::requests::AnyFrame;
-use crate::protocol::{ServerFrame, VersionVector};
-use crate::tui::model::event::{Effect, TuiEvent};
-use crate::tui::test_support::{MORNING, TestClient, message};
+use crate::model::event::{Effect, TuiEvent};
+use crate::test_support::{MORNING, TestClient, message};
 
 /// 10:00 on the day of the tests, in microseconds.
 const IN_AN_HOUR: i64 = MORNING.0 + 3_600_000_000;

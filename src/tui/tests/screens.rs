@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
+use chat_protocol::Ts;
+use chat_protocol::server::{ServerFrame, Typing, UserJoined, UserLeft};
 use crossterm::event::KeyCode;
 use insta::assert_snapshot;
 
-use crate::protocol::Ts;
-use crate::protocol::server::{ServerFrame, Typing, UserJoined, UserLeft};
-use crate::tui::test_support::{MORNING, TestClient, message, uid, user};
+use crate::test_support::{MORNING, TestClient, message, uid, user};
 
 /// Starts in the lobby with messages of every kind, such as replies, edited and deleted messages, and mentions.
 fn a_morning(columns: u16, rows: u16) -> TestClient {
@@ -63,7 +63,7 @@ fn a_morning(columns: u16, rows: u16) -> TestClient {
         reason: "quit".to_owned(),
         total: 4,
     }));
-    alice.receive_frame(ServerFrame::Away(crate::protocol::server::AwayChanged {
+    alice.receive_frame(ServerFrame::Away(chat_protocol::server::AwayChanged {
         room: "lobby".to_owned(),
         user: "carol".to_owned(),
         uid: uid("carol"),
@@ -111,16 +111,16 @@ fn a_message_written_without_a_connection_is_shown_as_waiting() {
 #[test]
 fn when_a_name_is_taken_the_prompt_contains_the_suggested_one() {
     let mut alice = TestClient::new(60, 14);
-    let error = crate::protocol::server::ErrorFrame {
+    let error = chat_protocol::server::ErrorFrame {
         re: None,
-        code: crate::protocol::ErrorCode::NameTaken,
+        code: chat_protocol::ErrorCode::NameTaken,
         message: "the name alice is taken".to_owned(),
         retry_after_ms: None,
         suggestion: Some("alice-2".to_owned()),
         member: false,
     };
-    alice.client_event(crate::client::ClientEvent::NameRefused {
-        name: crate::protocol::UserName::parse("alice").unwrap(),
+    alice.client_event(chat_client::ClientEvent::NameRefused {
+        name: chat_protocol::UserName::parse("alice").unwrap(),
         error,
     });
     assert_snapshot!(alice.screen());
@@ -171,7 +171,7 @@ fn the_chat_can_be_drawn_at_every_screen_size() {
         (300, 100),
     ] {
         let mut alice = a_morning(80, 24);
-        alice.handle_event(crate::tui::model::event::TuiEvent::Resize(columns, rows));
+        alice.handle_event(crate::model::event::TuiEvent::Resize(columns, rows));
         alice.press(KeyCode::PageUp);
         alice.screen();
         alice.press(KeyCode::F(1));

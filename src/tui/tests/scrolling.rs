@@ -1,14 +1,14 @@
 //! Tests scrolling, read markers, and messages that arrive twice.
 
+use chat_client::{ClientEvent, Command};
+use chat_protocol::server::{History, Message, ServerFrame};
+use chat_protocol::{ClientFrame, HistoryRange, Re};
 use crossterm::event::{KeyCode, MouseEventKind};
 
-use crate::client::{ClientEvent, Command};
-use crate::protocol::server::{History, Message, ServerFrame};
-use crate::protocol::{ClientFrame, HistoryRange, Re};
-use crate::tui::model::event::{Effect, TuiEvent};
-use crate::tui::model::room::ScrollPosition;
-use crate::tui::model::timeline::WINDOW_ITEMS_MAX;
-use crate::tui::test_support::{TestClient, message, origin};
+use crate::model::event::{Effect, TuiEvent};
+use crate::model::room::ScrollPosition;
+use crate::model::timeline::WINDOW_ITEMS_MAX;
+use crate::test_support::{TestClient, message, origin};
 
 fn numbered(range: std::ops::Range<u64>) -> Vec<Message> {
     range
@@ -313,7 +313,7 @@ fn a_read_marker_lost_with_the_connection_is_sent_again() {
 fn the_end_key_removes_the_mark_from_a_found_message() {
     let mut alice = TestClient::in_lobby(80, 24, numbered(0..3));
     let id = message(1, "bob", "").id;
-    let _ = crate::tui::reading::jump::to(&mut alice.state, "lobby", &id);
+    let _ = crate::reading::jump::to(&mut alice.state, "lobby", &id);
     assert!(alice.screen().contains('▸'), "{}", alice.screen());
     alice.press(KeyCode::End);
     assert!(!alice.screen().contains('▸'), "{}", alice.screen());

@@ -1,14 +1,14 @@
 //! Tests how the user searches for messages and goes to a result.
 
+use chat_client::Command;
+use chat_protocol::server::{ErrorFrame, History, Message, Results, ServerFrame};
+use chat_protocol::{ClientFrame, ErrorCode, HistoryRange, Re, Ts};
 use crossterm::event::{KeyCode, MouseEventKind};
 use insta::assert_snapshot;
 
-use crate::client::Command;
-use crate::protocol::server::{ErrorFrame, History, Message, Results, ServerFrame};
-use crate::protocol::{ClientFrame, ErrorCode, HistoryRange, Re, Ts};
-use crate::tui::model::event::Effect;
-use crate::tui::model::room::ScrollPosition;
-use crate::tui::test_support::{TestClient, message};
+use crate::model::event::Effect;
+use crate::model::room::ScrollPosition;
+use crate::test_support::{TestClient, message};
 
 /// Returns the search request that the client sent since the last call: its id, its text and its `before` time.
 fn search_request(alice: &mut TestClient) -> Option<(Re, String, Option<Ts>)> {
@@ -265,7 +265,7 @@ fn search_errors_are_shown_in_plain_words() {
     alice.offline();
     let unanswered = alice.state.asked.keys().copied().collect::<Vec<_>>();
     for re in unanswered {
-        alice.client_event(crate::client::ClientEvent::Unanswered { re });
+        alice.client_event(chat_client::ClientEvent::Unanswered { re });
     }
     assert!(
         alice.screen().contains("no answer came"),

@@ -2,18 +2,18 @@
 
 use std::collections::BTreeMap;
 
+use chat_protocol::server::{History, Message, MessageUpdate, ServerFrame};
+use chat_protocol::{HistoryRange, MessageId, Re};
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 use insta::assert_snapshot;
 use ratatui::style::Modifier;
 
-use crate::protocol::server::{History, Message, MessageUpdate, ServerFrame};
-use crate::protocol::{HistoryRange, MessageId, Re};
-use crate::tui::model::event::TuiEvent;
-use crate::tui::model::room::ScrollPosition;
-use crate::tui::model::selection::MessageTarget;
-use crate::tui::model::unsent;
-use crate::tui::rows::screen;
-use crate::tui::test_support::{TestClient, message, origin, uid};
+use crate::model::event::TuiEvent;
+use crate::model::room::ScrollPosition;
+use crate::model::selection::MessageTarget;
+use crate::model::unsent;
+use crate::rows::screen;
+use crate::test_support::{TestClient, message, origin, uid};
 
 fn sample_messages(range: std::ops::Range<u64>) -> Vec<Message> {
     range
@@ -422,7 +422,7 @@ fn changing_rooms_ends_the_selection_but_opening_help_does_not() {
 
 #[test]
 fn the_hints_for_a_selected_message_show_rebound_keys() {
-    use crate::tui::input::keymap::{Keymap, Rebinding};
+    use crate::input::keymap::{Keymap, Rebinding};
     let mut alice = sample_story(80, 24);
     let changes = ["message-reply=f5", "select=f4", "message-last=G"];
     let changes = changes.map(|text| Rebinding::parse(text).unwrap());

@@ -1,12 +1,12 @@
 //! Tests how the user writes, sends and edits messages.
 
+use chat_client::{ClientEvent, Command};
+use chat_protocol::server::{ErrorFrame, Message, ServerFrame, Typing};
+use chat_protocol::{ClientFrame, ErrorCode};
 use crossterm::event::KeyCode;
 
-use crate::client::{ClientEvent, Command};
-use crate::protocol::server::{ErrorFrame, Message, ServerFrame, Typing};
-use crate::protocol::{ClientFrame, ErrorCode};
-use crate::tui::model::event::{Effect, OutboxEntry, TuiEvent};
-use crate::tui::test_support::{TestClient, message, uid};
+use crate::model::event::{Effect, OutboxEntry, TuiEvent};
+use crate::test_support::{TestClient, message, uid};
 
 fn sent_texts(frames: &[ClientFrame]) -> Vec<&str> {
     let texts = frames.iter().filter_map(|frame| match frame {
@@ -36,7 +36,7 @@ fn an_own_message_is_shown_once_whether_event_or_acknowledgement_comes_first() {
         let nonce = alice.pending_messages(0)[0].nonce.clone();
         let mut heard = message(3, "alice", "only once");
         heard.nonce = nonce.clone();
-        heard.id = crate::protocol::MessageId::new(&heard.uid, &nonce);
+        heard.id = chat_protocol::MessageId::new(&heard.uid, &nonce);
         if message_first {
             alice.receive_message(heard.clone());
             alice.acknowledge(&nonce, 3);

@@ -1,10 +1,10 @@
 //! Tests the messages on the bottom line of the screen: how long they stay, and how they fit on small screens.
 
+use chat_client::ClientEvent;
 use crossterm::event::KeyCode;
 
-use crate::client::ClientEvent;
-use crate::tui::model::event::TuiEvent;
-use crate::tui::test_support::{TestClient, message};
+use crate::model::event::TuiEvent;
+use crate::test_support::{TestClient, message};
 
 fn status_line(alice: &TestClient) -> String {
     let screen = alice.screen();

@@ -1,21 +1,21 @@
 //! Tests the switcher (Ctrl+K), which finds rooms, people and commands from a few typed letters.
 
+use chat_client::Command;
+use chat_protocol::server::{RoomInfo, RoomList, ServerFrame, UserJoined};
+use chat_protocol::{ClientFrame, RoomRef, Ts};
 use crossterm::event::{KeyCode, KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 use insta::assert_snapshot;
 use ratatui::style::Modifier;
 
-use crate::client::Command;
-use crate::protocol::server::{RoomInfo, RoomList, ServerFrame, UserJoined};
-use crate::protocol::{ClientFrame, RoomRef, Ts};
-use crate::tui::commands::COMMANDS;
-use crate::tui::input::bindings::ALL_BINDINGS;
-use crate::tui::input::keymap::{Keymap, Rebinding};
-use crate::tui::layout;
-use crate::tui::model::event::{Effect, TuiEvent};
-use crate::tui::model::state::Overlay;
-use crate::tui::model::switcher::EntryTarget;
-use crate::tui::test_support::{TestClient, message, user};
-use crate::tui::tests::monitoring::{admin_story, receive_stats, stats};
+use crate::commands::COMMANDS;
+use crate::input::bindings::ALL_BINDINGS;
+use crate::input::keymap::{Keymap, Rebinding};
+use crate::layout;
+use crate::model::event::{Effect, TuiEvent};
+use crate::model::state::Overlay;
+use crate::model::switcher::EntryTarget;
+use crate::test_support::{TestClient, message, user};
+use crate::tests::monitoring::{admin_story, receive_stats, stats};
 
 fn info(room: &str, total: u32, topic: &str) -> RoomInfo {
     RoomInfo {

@@ -9,15 +9,15 @@ mod welcome;
 
 use std::ops::{Deref, DerefMut};
 
+use chat_client::{ClientEvent, Command};
+use chat_protocol::requests::AnyFrame;
+use chat_protocol::server::{Message, ServerFrame};
+use chat_protocol::{ClientFrame, RoomRef};
 use crossterm::event::KeyCode;
 use serde_json::{Value, json};
 
-use crate::client::{ClientEvent, Command};
-use crate::protocol::requests::AnyFrame;
-use crate::protocol::server::{Message, ServerFrame};
-use crate::protocol::{ClientFrame, RoomRef};
-use crate::tui::model::event::Effect;
-use crate::tui::test_support::{TestClient, message, uid, user};
+use crate::model::event::Effect;
+use crate::test_support::{TestClient, message, uid, user};
 
 /// Alice's client, with the requests that the test has not answered yet.
 struct Alice {

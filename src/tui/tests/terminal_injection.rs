@@ -3,24 +3,24 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use ratatui::buffer::CellWidth;
-
-use crate::client::ClientEvent;
-use crate::protocol::ErrorCode;
-use crate::protocol::accounts::AccountAnswer;
-use crate::protocol::fact::Rank;
-use crate::protocol::requests::{AnyFrame, ExtensionFrame};
-use crate::protocol::server::{
+use chat_client::ClientEvent;
+use chat_protocol::ErrorCode;
+use chat_protocol::accounts::AccountAnswer;
+use chat_protocol::fact::Rank;
+use chat_protocol::requests::{AnyFrame, ExtensionFrame};
+use chat_protocol::server::{
     AwayChanged, ErrorFrame, Renamed, Role, Room, RoomInfo, RoomList, ServerFrame, Session,
     TopicChanged, Typing, UserInfo, UserJoined, UserLeft,
 };
-use crate::protocol::stats::{NodeInfo, Stats};
-use crate::protocol::{ClientFrame, Re, RoomRef, Ts, VersionVector};
-use crate::tui::model::monitor::report::text_report;
-use crate::tui::model::state::extensions::Purpose;
-use crate::tui::test_support::{TestClient, message, origin, uid};
-use crate::tui::tests::monitoring::{admin_story, figures, receive_stats, stats};
-use crate::tui::text::sanitize::sanitize_text;
+use chat_protocol::stats::{NodeInfo, Stats};
+use chat_protocol::{ClientFrame, Re, RoomRef, Ts, VersionVector};
+use ratatui::buffer::CellWidth;
+
+use crate::model::monitor::report::text_report;
+use crate::model::state::extensions::Purpose;
+use crate::test_support::{TestClient, message, origin, uid};
+use crate::tests::monitoring::{admin_story, figures, receive_stats, stats};
+use crate::text::sanitize::sanitize_text;
 
 pub const PAYLOADS: &[&str] = &[
     "\u{1b}[31mred\u{1b}[0m",
@@ -124,13 +124,11 @@ fn check_switcher(alice: &mut TestClient, payload: &str) {
     alice.receive_frame(ServerFrame::Rooms(RoomList { re, rooms }));
     check_screen(alice, payload);
     for line in [">", "#x", "@x"] {
-        alice.handle_event(crate::tui::model::event::TuiEvent::Paste(line.to_owned()));
+        alice.handle_event(crate::model::event::TuiEvent::Paste(line.to_owned()));
         check_screen(alice, payload);
         alice.ctrl('u');
     }
-    alice.handle_event(crate::tui::model::event::TuiEvent::Paste(
-        payload.to_owned(),
-    ));
+    alice.handle_event(crate::model::event::TuiEvent::Paste(payload.to_owned()));
     check_screen(alice, payload);
     alice.press(KeyCode::Esc);
 }
@@ -143,13 +141,13 @@ fn check_search(alice: &mut TestClient, payload: &str) {
         alice.take_effects();
         alice.press(KeyCode::F(3));
         alice.ctrl('u');
-        alice.handle_event(crate::tui::model::event::TuiEvent::Paste(words.to_owned()));
+        alice.handle_event(crate::model::event::TuiEvent::Paste(words.to_owned()));
         alice.press(KeyCode::Enter);
         check_screen(alice, payload);
         let re = alice.request_id(|frame| matches!(frame, ClientFrame::Search { .. }));
         let mut found = message(3, "bob", &format!("**x** `{payload}` x"));
         (found.from, found.room) = (payload.to_owned(), payload.to_owned());
-        let results = crate::protocol::server::Results {
+        let results = chat_protocol::server::Results {
             re,
             messages: vec![found],
             more: false,
@@ -283,7 +281,7 @@ fn fill_rooms(alice: &mut TestClient, payload: &str) {
     let mut reply = message(2, "carol", payload);
     reply.reply_to = Some(loud.id.clone());
     for room in ["lobby", payload, &format!("@{payload}")] {
-        let here = |mut message: crate::protocol::server::Message| {
+        let here = |mut message: chat_protocol::server::Message| {
             message.room = room.to_owned();
             message
         };
@@ -419,7 +417,7 @@ impl TestClient {
     }
 
     fn refused_because(&mut self, payload: &str) {
-        let name = crate::protocol::UserName::parse("alice").unwrap();
+        let name = chat_protocol::UserName::parse("alice").unwrap();
         let error = error(payload);
         self.client_event(ClientEvent::NameRefused { name, error });
     }

@@ -1,16 +1,16 @@
 //! Tests that the client does nothing that the user did not intend: for example, it must not edit an old message
 //! instead of the last one, send a command as a chat message, or mark unseen messages as read.
 
+use chat_client::{ClientEvent, Command};
+use chat_protocol::server::{ErrorFrame, History, Message, ServerFrame};
+use chat_protocol::{ClientFrame, ErrorCode, HistoryRange, Re, RoomRef};
 use crossterm::event::KeyCode;
 
 use super::selecting::{has_row_starting, keys, select};
-use crate::client::{ClientEvent, Command};
-use crate::protocol::server::{ErrorFrame, History, Message, ServerFrame};
-use crate::protocol::{ClientFrame, ErrorCode, HistoryRange, Re, RoomRef};
-use crate::tui::model::event::{Effect, TuiEvent};
-use crate::tui::model::room::ScrollPosition;
-use crate::tui::model::timeline::HistoryEdge;
-use crate::tui::test_support::{TestClient, message};
+use crate::model::event::{Effect, TuiEvent};
+use crate::model::room::ScrollPosition;
+use crate::model::timeline::HistoryEdge;
+use crate::test_support::{TestClient, message};
 
 fn lines(range: std::ops::Range<u64>) -> Vec<Message> {
     let from = |n| if n % 2 == 0 { "alice" } else { "bob" };
@@ -178,7 +178,7 @@ fn a_refused_edit_is_reported_even_while_reading_older_messages() {
         .messages_newest_first()
         .find(|m| m.from == "alice");
     let id = at.unwrap().id.clone();
-    let effects = crate::tui::writing::sending::edit(&mut alice.state, id, "no").unwrap();
+    let effects = crate::writing::sending::edit(&mut alice.state, id, "no").unwrap();
     let nonce = effects.iter().find_map(|effect| match effect {
         Effect::Net(Command::Write(ClientFrame::Edit { nonce, .. })) => nonce.clone(),
         _ => None,
@@ -359,8 +359,8 @@ fn an_empty_conversation_already_belongs_to_one_user_id() {
     alice.receive_frame(ServerFrame::History(History {
         re: Some(Re::Number(re)),
         room: "@dave".to_owned(),
-        with: Some(crate::protocol::server::OtherSide {
-            uid: crate::tui::test_support::uid("dave"),
+        with: Some(chat_protocol::server::OtherSide {
+            uid: crate::test_support::uid("dave"),
             here: false,
         }),
         messages: Vec::new(),

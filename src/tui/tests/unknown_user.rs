@@ -1,9 +1,10 @@
 //! Tests what happens when the user writes to somebody who does not exist.
 
-use crate::client::ClientEvent;
-use crate::protocol::server::{ErrorFrame, ServerFrame};
-use crate::protocol::{ClientFrame, ErrorCode};
-use crate::tui::test_support::{TestClient, message};
+use chat_client::ClientEvent;
+use chat_protocol::server::{ErrorFrame, ServerFrame};
+use chat_protocol::{ClientFrame, ErrorCode};
+
+use crate::test_support::{TestClient, message};
 
 fn unknown_user_error() -> ErrorFrame {
     ErrorFrame {

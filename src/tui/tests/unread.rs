@@ -2,15 +2,15 @@
 
 mod not_loaded;
 
-use crossterm::event::KeyCode;
-
-use crate::client::{ClientEvent, Command};
-use crate::protocol::server::{
+use chat_client::{ClientEvent, Command};
+use chat_protocol::server::{
     Gap, History, Message, MessageUpdate, ReadMoved, RoomInfo, RoomList, ServerFrame,
 };
-use crate::protocol::{ClientFrame, MessageId, Origin, Re, Ts, VersionVector};
-use crate::tui::model::event::{Effect, TuiEvent};
-use crate::tui::test_support::{TestClient, message, origin, uid};
+use chat_protocol::{ClientFrame, MessageId, Origin, Re, Ts, VersionVector};
+use crossterm::event::KeyCode;
+
+use crate::model::event::{Effect, TuiEvent};
+use crate::test_support::{TestClient, message, origin, uid};
 
 /// Starts with the room `ops` on the screen, and the lobby in the background.
 fn in_other_room(messages: Vec<Message>) -> TestClient {

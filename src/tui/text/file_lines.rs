@@ -2,9 +2,9 @@
 
 use std::borrow::Cow;
 
-use crate::protocol::MessageId;
-use crate::protocol::files::{FileLink, MESSAGE_FILES_MAX};
-use crate::protocol::server::Message;
+use chat_protocol::MessageId;
+use chat_protocol::files::{FileLink, MESSAGE_FILES_MAX};
+use chat_protocol::server::Message;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct FileLine {
@@ -55,7 +55,7 @@ pub(crate) fn parse(line: &str) -> Option<FileLink> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::tui::test_support::message;
+    use crate::test_support::message;
 
     #[test]
     fn only_the_last_lines_with_links_of_the_message_itself_are_files() {

@@ -8,12 +8,11 @@
 use std::cell::Cell;
 use std::fmt;
 
+use chat_protocol::text::clean;
 use ratatui::buffer::CellWidth;
 use unicode_normalization::UnicodeNormalization;
 use unicode_segmentation::UnicodeSegmentation;
 use unicode_width::UnicodeWidthChar;
-
-use crate::protocol::text::clean;
 
 /// Maximum number of combining marks on one character. More of them would run into the lines above and below.
 const MARKS_MAX: usize = 3;

@@ -1,8 +1,8 @@
 //! Widens a search that has found nothing to the beginnings of words. The page has the same rule, and
 //! `tests/cases/search-prefixes.json` has the cases.
 
-use crate::markup::is_unspaced;
-use crate::protocol::limits::{QUERY_CHARS_MAX, QUERY_PREFIX_CHARS_MIN};
+use chat_markup::is_unspaced;
+use chat_protocol::limits::{QUERY_CHARS_MAX, QUERY_PREFIX_CHARS_MIN};
 
 const FILTERS: [&str; 5] = ["from:", "room:", "in:", "before:", "after:"];
 

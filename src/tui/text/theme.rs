@@ -2,11 +2,11 @@
 
 use std::fmt;
 
+use chat_protocol::Uid;
 use ratatui::buffer::Buffer;
 use ratatui::style::{Color, Modifier, Style};
 
 use super::markup::TokenKind;
-use crate::protocol::Uid;
 
 /// The number of colours for names.
 pub(crate) const NAME_COLOURS: usize = 7;

@@ -1,15 +1,16 @@
 //! Opens the pane with one thread, and keeps its messages current.
 
-use crate::protocol::MessageId;
-use crate::protocol::requests::ExtensionRequest;
-use crate::protocol::server::{Message, MessageUpdate};
-use crate::tui::model::outcome::Outcome;
-use crate::tui::model::room::{Membership, TuiRoom};
-use crate::tui::model::state::State;
-use crate::tui::model::state::extensions::Asked;
-use crate::tui::model::state::thread_panes::ThreadPane;
-use crate::tui::model::timeline::HistoryEdge;
-use crate::tui::reading::selection;
+use chat_protocol::MessageId;
+use chat_protocol::requests::ExtensionRequest;
+use chat_protocol::server::{Message, MessageUpdate};
+
+use crate::model::outcome::Outcome;
+use crate::model::room::{Membership, TuiRoom};
+use crate::model::state::State;
+use crate::model::state::extensions::Asked;
+use crate::model::state::thread_panes::ThreadPane;
+use crate::model::timeline::HistoryEdge;
+use crate::reading::selection;
 
 /// Opens the thread to which a message of the shown room belongs.
 pub fn open(state: &mut State, id: MessageId) -> Outcome {

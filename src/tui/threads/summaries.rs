@@ -2,14 +2,15 @@
 
 use std::collections::{BTreeMap, HashSet};
 
-use crate::protocol::MessageId;
-use crate::protocol::requests::{ExtensionRequest, ThreadSummary};
-use crate::protocol::server::Message;
-use crate::tui::model::selection::MessageTarget;
-use crate::tui::model::state::State;
-use crate::tui::model::state::extensions::Asked;
-use crate::tui::model::timeline::WINDOW_ITEMS_MAX;
-use crate::tui::reading::reader;
+use chat_protocol::MessageId;
+use chat_protocol::requests::{ExtensionRequest, ThreadSummary};
+use chat_protocol::server::Message;
+
+use crate::model::selection::MessageTarget;
+use crate::model::state::State;
+use crate::model::state::extensions::Asked;
+use crate::model::timeline::WINDOW_ITEMS_MAX;
+use crate::reading::reader;
 
 /// The number of messages in one request, which then stays well below the longest line that a node accepts.
 const ASKED_MAX: usize = 100;

@@ -10,7 +10,7 @@ use std::process::{Command, Stdio};
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 
-use crate::tui::model::event::DesktopNotification;
+use crate::model::event::DesktopNotification;
 
 /// Maximum number of bytes that GNU screen forwards to the terminal in one passthrough string, delimiters included. It
 /// truncates longer strings.

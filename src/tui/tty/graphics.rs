@@ -2,7 +2,7 @@
 
 use std::process::{Command, Stdio};
 
-use crate::tui::model::files::previews::Graphics;
+use crate::model::files::previews::Graphics;
 
 /// The value of `allow-passthrough`, a space, and the names of the terminal around tmux.
 const TMUX_FORMAT: &str = "#{allow-passthrough} #{client_termname} #{client_termtype}";
@@ -12,7 +12,7 @@ const KITTY_MINOR_MIN: u32 = 28;
 
 /// The setting `images`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) enum ImageSetting {
+pub enum ImageSetting {
     #[default]
     Auto,
     Fixed(Graphics),
@@ -28,7 +28,7 @@ pub(crate) struct ImageSupport {
 }
 
 impl ImageSetting {
-    pub(crate) fn parse(text: &str) -> Result<ImageSetting, &'static str> {
+    pub fn parse(text: &str) -> Result<ImageSetting, &'static str> {
         Ok(ImageSetting::Fixed(
             match text.trim().to_lowercase().as_str() {
                 "auto" => return Ok(ImageSetting::Auto),

@@ -2,7 +2,7 @@
 
 pub(super) mod aligned_backend;
 pub(super) mod escape_sequences;
-pub(crate) mod graphics;
+pub mod graphics;
 pub(super) mod keyboard;
 pub(super) mod pictures;
 pub mod terminal;

@@ -16,7 +16,7 @@ use ratatui_image::protocol::kitty::Kitty;
 use ratatui_image::protocol::sixel::Sixel;
 
 use super::graphics::ImageSupport;
-use crate::tui::model::files::previews::{Graphics, Preview};
+use crate::model::files::previews::{Graphics, Preview};
 
 /// Maximum bytes of a decoded image, as on a node.
 const DECODED_BYTES_MAX: u64 = 160 << 20;

@@ -5,19 +5,20 @@
 use std::collections::HashSet;
 use std::sync::Arc;
 
-use crate::protocol::notify::NotifyLevel;
-use crate::protocol::requests::{ExtensionRequest, Membership, RoomUnread};
-use crate::protocol::server::Message;
-use crate::protocol::{ErrorCode, RoomRef, VersionVector};
-use crate::tui::conversation;
-use crate::tui::model::event::Effect;
-use crate::tui::model::room::JoinPlan;
-use crate::tui::model::state::extensions::{Asked, Purpose};
-use crate::tui::model::state::{RoomRequest, State};
-use crate::tui::model::unread::{CountSource, Opening};
-use crate::tui::people::{directory, groups, members, notify};
-use crate::tui::reading::{attention, unread, visibility};
-use crate::tui::rooms::membership;
+use chat_protocol::notify::NotifyLevel;
+use chat_protocol::requests::{ExtensionRequest, Membership, RoomUnread};
+use chat_protocol::server::Message;
+use chat_protocol::{ErrorCode, RoomRef, VersionVector};
+
+use crate::conversation;
+use crate::model::event::Effect;
+use crate::model::room::JoinPlan;
+use crate::model::state::extensions::{Asked, Purpose};
+use crate::model::state::{RoomRequest, State};
+use crate::model::unread::{CountSource, Opening};
+use crate::people::{directory, groups, members, notify};
+use crate::reading::{attention, unread, visibility};
+use crate::rooms::membership;
 
 /// With more stale rooms than this, the client asks for all at once.
 const SINGLE_REQUESTS_MAX: usize = 3;
@@ -155,7 +156,7 @@ pub fn apply(
     if !state.has_current_node() {
         (state.counting.source, state.lists_rooms) = (CountSource::Node, true);
         directory::request(state);
-        crate::tui::people::team::request(state);
+        crate::people::team::request(state);
     }
     let saved = state.save_rooms();
     let (mut effects, mut listed) = (Vec::new(), HashSet::new());

@@ -1,14 +1,15 @@
 //! Marks messages as read or unread at the user's wish.
 
-use crate::protocol::MessageId;
-use crate::protocol::requests::ExtensionRequest;
-use crate::tui::model::event::Effect;
-use crate::tui::model::outcome::Outcome;
-use crate::tui::model::room::JoinPlan;
-use crate::tui::model::state::State;
-use crate::tui::model::state::extensions::Asked;
-use crate::tui::reading::{read_marker, reader, selection, unread};
-use crate::tui::rooms::membership;
+use chat_protocol::MessageId;
+use chat_protocol::requests::ExtensionRequest;
+
+use crate::model::event::Effect;
+use crate::model::outcome::Outcome;
+use crate::model::room::JoinPlan;
+use crate::model::state::State;
+use crate::model::state::extensions::Asked;
+use crate::reading::{read_marker, reader, selection, unread};
+use crate::rooms::membership;
 
 /// Makes a message of the shown room and all later ones unread.
 pub fn mark_unread(state: &mut State, id: MessageId) -> Outcome {

@@ -1,31 +1,32 @@
-//! Handles the events from the network client ([`crate::client`]): changes of the connection, and frames from the node.
+//! Handles the events from the network client ([`chat_client`]): changes of the connection, and frames from the node.
 //! Each type of frame has its own handler.
 
 use std::sync::Arc;
 
+use chat_client::ClientEvent;
+use chat_protocol::accounts::AccountAnswer;
+use chat_protocol::error::ErrorCode;
+use chat_protocol::requests::AnyFrame;
+use chat_protocol::server::{ErrorFrame, Role, Room, ServerFrame, Session};
+use chat_protocol::{ClientFrame, RoomRef, ServerFrameExt, Ts, UserName, VersionVector};
+
 use super::{extensions, incoming, responses, retention, team, user_activity};
-use crate::client::ClientEvent;
-use crate::protocol::accounts::AccountAnswer;
-use crate::protocol::error::ErrorCode;
-use crate::protocol::requests::AnyFrame;
-use crate::protocol::server::{ErrorFrame, Role, Room, ServerFrame, Session};
-use crate::protocol::{ClientFrame, RoomRef, Ts, UserName, VersionVector};
-use crate::tui::commands::people;
-use crate::tui::dialogs::former_user;
-use crate::tui::dialogs::{password_prompt, search};
-use crate::tui::model::event::Effect;
-use crate::tui::model::room::Membership;
-use crate::tui::model::state::extensions::Purpose;
-use crate::tui::model::state::{ConnectionState, Me, Overlay, PendingRequest, RoomRequest, State};
-use crate::tui::model::timeline::HistoryEdge;
-use crate::tui::people::notify;
-use crate::tui::reading::navigation;
-use crate::tui::reading::{read_marker, refresh, unread};
-use crate::tui::rooms::{membership, private_rooms};
-use crate::tui::text::sanitize::sanitize_text;
-use crate::tui::unread::counts;
-use crate::tui::writing::{changes, outbox, sending};
-use crate::tui::{commands, monitor};
+use crate::commands::people;
+use crate::dialogs::former_user;
+use crate::dialogs::{password_prompt, search};
+use crate::model::event::Effect;
+use crate::model::room::Membership;
+use crate::model::state::extensions::Purpose;
+use crate::model::state::{ConnectionState, Me, Overlay, PendingRequest, RoomRequest, State};
+use crate::model::timeline::HistoryEdge;
+use crate::people::notify;
+use crate::reading::navigation;
+use crate::reading::{read_marker, refresh, unread};
+use crate::rooms::{membership, private_rooms};
+use crate::text::sanitize::sanitize_text;
+use crate::unread::counts;
+use crate::writing::{changes, outbox, sending};
+use crate::{commands, monitor};
 
 pub fn handle(state: &mut State, event: ClientEvent) -> Vec<Effect> {
     if state.is_for_left_room(&event) {
@@ -144,7 +145,7 @@ fn connected(state: &mut State, session: Session) -> Vec<Effect> {
     // Send the read markers before the request for the unread counts, which the node computes from them.
     effects.extend(read_marker::resend_markers(state, another));
     counts::session_started(state);
-    crate::tui::people::team::keep_full_name(state);
+    crate::people::team::keep_full_name(state);
     if is_other_user {
         effects.extend(membership::retry_refused(state));
     }

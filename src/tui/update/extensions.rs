@@ -1,19 +1,20 @@
 //! Handles the answers to the requests of [`State::ask_extension`], and the frames that came after version 0.2.0.
 
-use super::{responses, retention, team};
-use crate::protocol::accounts::AccountRequest;
-use crate::protocol::requests::{
+use chat_protocol::accounts::AccountRequest;
+use chat_protocol::requests::{
     AnyFrame, AnyRequest, Erased, ExtensionBody, ExtensionFrame, ExtensionRequest, devices_answer,
     may_be_cut,
 };
-use crate::protocol::server::RoomInfo;
-use crate::protocol::{ClientFrame, ErrorCode, ServerFrame};
-use crate::tui::model::event::Effect;
-use crate::tui::model::room::Membership;
-use crate::tui::model::state::extensions::Purpose;
-use crate::tui::model::state::{PendingRequest, State};
-use crate::tui::model::timeline::HistoryEdge;
-use crate::tui::text::sanitize::sanitize_text;
+use chat_protocol::server::RoomInfo;
+use chat_protocol::{ClientFrame, ErrorCode, ServerFrame};
+
+use super::{responses, retention, team};
+use crate::model::event::Effect;
+use crate::model::room::Membership;
+use crate::model::state::extensions::Purpose;
+use crate::model::state::{PendingRequest, State};
+use crate::model::timeline::HistoryEdge;
+use crate::text::sanitize::sanitize_text;
 
 /// The node repeats `sign_on_due` whenever one of the user's devices connects. The client shows it again only after this
 /// many microseconds.

@@ -1,10 +1,10 @@
 //! Leads the results of the runtime's work on files to their handlers.
 
-use crate::tui::controls::completion;
-use crate::tui::files::{attaching, reading, uploading};
-use crate::tui::model::event::Effect;
-use crate::tui::model::files::FileEvent;
-use crate::tui::model::state::State;
+use crate::controls::completion;
+use crate::files::{attaching, reading, uploading};
+use crate::model::event::Effect;
+use crate::model::files::FileEvent;
+use crate::model::state::State;
 
 pub(super) fn handle(state: &mut State, event: FileEvent) -> Vec<Effect> {
     match event {

@@ -1,20 +1,21 @@
 //! Adds incoming messages to their rooms: the first messages after a join, live messages, missed messages, and pages of
 //! history.
 
+use chat_protocol::server::Room as RoomFrame;
+use chat_protocol::server::{History, Message, MessageUpdate};
+use chat_protocol::{FIRST_ROOM, Ts};
+
 use super::responses;
-use crate::protocol::server::Room as RoomFrame;
-use crate::protocol::server::{History, Message, MessageUpdate};
-use crate::protocol::{FIRST_ROOM, Ts};
-use crate::tui::conversation::{self, OtherUser};
-use crate::tui::dialogs::message_list;
-use crate::tui::model::event::Effect;
-use crate::tui::model::room::{Membership, Refresh, TuiRoom};
-use crate::tui::model::state::{PendingRequest, State};
-use crate::tui::model::timeline::{HistoryEdge, InsertResult};
-use crate::tui::reading::{attention, read_marker, reader, refresh, unread, visibility};
-use crate::tui::rooms::room_members;
-use crate::tui::threads::{pane, summaries};
-use crate::tui::writing::{outbox, pins, sending};
+use crate::conversation::{self, OtherUser};
+use crate::dialogs::message_list;
+use crate::model::event::Effect;
+use crate::model::room::{Membership, Refresh, TuiRoom};
+use crate::model::state::{PendingRequest, State};
+use crate::model::timeline::{HistoryEdge, InsertResult};
+use crate::reading::{attention, read_marker, reader, refresh, unread, visibility};
+use crate::rooms::room_members;
+use crate::threads::{pane, summaries};
+use crate::writing::{outbox, pins, sending};
 
 /// Handles the response to a join: the room's state with its newest messages, or the messages that this client has
 /// missed.
@@ -51,7 +52,7 @@ pub(super) fn room_entered(state: &mut State, frame: RoomFrame) -> Vec<Effect> {
             state.rooms[at].add_passing_note(state.now, word);
         }
         responses::show_replaced_password(state);
-        crate::tui::people::team::show_notes(state);
+        crate::people::team::show_notes(state);
     } else {
         room.held.take_answer(&frame.since);
         // After a history request has failed, the room sends no further ones on the same connection. This is a new

@@ -12,39 +12,37 @@ pub(super) mod retention;
 mod team;
 pub(super) mod user_activity;
 
+use chat_client::{ClientEvent, Command};
+use chat_common::private_file::OnDisk;
+use chat_protocol::accounts::TicketCode;
+use chat_protocol::limits::NAME_CHARS_MAX;
+use chat_protocol::requests::ExtensionFrame;
+use chat_protocol::server::ServerFrame;
+use chat_protocol::{ClientFrame, NameProposal, Ts, UserName};
 use crossterm::event::{KeyEvent, KeyEventKind};
 
 use super::controls::actions::{interrupt_twice, perform};
 use super::input::keys::{Action, ListAction, typed};
 use super::model::event::{Effect, TuiEvent};
 use super::view::help;
-use crate::client::{ClientEvent, Command};
+use crate::controls::{completion, message_actions, panel, selection, switcher};
 pub use crate::deprecated_aliases::tui::update::*;
-use crate::private_file::OnDisk;
-use crate::protocol::accounts::TicketCode;
-use crate::protocol::limits::NAME_CHARS_MAX;
-use crate::protocol::requests::ExtensionFrame;
-use crate::protocol::server::ServerFrame;
-use crate::protocol::{ClientFrame, Ts, UserName};
-use crate::tui::controls::{completion, message_actions, panel, selection, switcher};
-use crate::tui::dialogs::{password_prompt, reaction_picker, search};
-use crate::tui::files::{attaching, uploading};
-use crate::tui::input::bindings::FeatureAction;
-use crate::tui::input::bindings::KeyAction::{self, Feature, Released};
-use crate::tui::model::files::FileEvent;
-use crate::tui::model::panel::PanelInput;
-use crate::tui::model::state::{
-    ConnectionState, Destination, Overlay, PendingRequest, State, flash,
-};
-use crate::tui::notifications::seen;
-use crate::tui::people::members;
-use crate::tui::reading::{attention, first_unread, paging, read_marker, reader, refresh};
-use crate::tui::rooms::{links, membership};
-use crate::tui::rows::screen;
-use crate::tui::threads::summaries;
-use crate::tui::unread::counts;
-use crate::tui::writing::{pins, sending};
-use crate::tui::{conversation, monitor};
+use crate::dialogs::{password_prompt, reaction_picker, search};
+use crate::files::{attaching, uploading};
+use crate::input::bindings::FeatureAction;
+use crate::input::bindings::KeyAction::{self, Feature, Released};
+use crate::model::files::FileEvent;
+use crate::model::panel::PanelInput;
+use crate::model::state::{ConnectionState, Destination, Overlay, PendingRequest, State, flash};
+use crate::notifications::seen;
+use crate::people::members;
+use crate::reading::{attention, first_unread, paging, read_marker, reader, refresh};
+use crate::rooms::{links, membership};
+use crate::rows::screen;
+use crate::threads::summaries;
+use crate::unread::counts;
+use crate::writing::{pins, sending};
+use crate::{conversation, monitor};
 
 /// Microseconds between two measurements of the round trip time to the node.
 const PING_INTERVAL_US: i64 = 5_000_000;

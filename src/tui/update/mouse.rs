@@ -1,20 +1,20 @@
 //! The mouse: wheel and clicks.
 
+use chat_protocol::MessageId;
 use crossterm::event::{MouseButton, MouseEvent, MouseEventKind};
 use ratatui::layout::Position as Cell;
 
-use crate::protocol::MessageId;
-use crate::tui::controls::{panel, switcher};
-use crate::tui::dialogs::{message_list, reaction_picker, search};
-use crate::tui::model::event::Effect;
-use crate::tui::model::panel::PanelInput;
-use crate::tui::model::selection::MessageTarget;
-use crate::tui::model::state::{Overlay, State, flash};
-use crate::tui::reading::{navigation, read_marker, reader, selection};
-use crate::tui::rows::screen;
-use crate::tui::threads::pane;
-use crate::tui::view::help;
-use crate::tui::{monitor, view};
+use crate::controls::{panel, switcher};
+use crate::dialogs::{message_list, reaction_picker, search};
+use crate::model::event::Effect;
+use crate::model::panel::PanelInput;
+use crate::model::selection::MessageTarget;
+use crate::model::state::{Overlay, State, flash};
+use crate::reading::{navigation, read_marker, reader, selection};
+use crate::rows::screen;
+use crate::threads::pane;
+use crate::view::help;
+use crate::{monitor, view};
 
 /// The rows that one step of the wheel scrolls.
 const WHEEL_ROWS: isize = 3;

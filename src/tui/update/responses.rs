@@ -1,29 +1,30 @@
 //! Handles the node's responses to the client's requests.
 
-use crate::client::Command;
-use crate::protocol::accounts::{AccountAnswer, TicketInfo};
-use crate::protocol::error::ErrorCode;
-use crate::protocol::requests::PersonPresence;
-use crate::protocol::server::{ErrorFrame, History, MemberInfo, RoomInfo};
-use crate::protocol::{RoomRef, Ts, account_text};
-use crate::tui::controls::switcher;
-use crate::tui::dialogs::former_user;
-use crate::tui::dialogs::{password_prompt, search};
-use crate::tui::model::event::Effect;
-use crate::tui::model::room::former_title;
-use crate::tui::model::state::{
+use chat_client::Command;
+use chat_protocol::accounts::{AccountAnswer, TicketInfo};
+use chat_protocol::error::ErrorCode;
+use chat_protocol::requests::PersonPresence;
+use chat_protocol::server::{ErrorFrame, History, MemberInfo, RoomInfo};
+use chat_protocol::{RoomRef, Ts, account_text};
+
+use crate::controls::switcher;
+use crate::dialogs::former_user;
+use crate::dialogs::{password_prompt, search};
+use crate::model::event::Effect;
+use crate::model::room::former_title;
+use crate::model::state::{
     ConnectionState, Destination, NewLink, Overlay, PasswordNotice, PendingRequest, RoomRequest,
     State,
 };
-use crate::tui::model::timeline::HistoryEdge;
-use crate::tui::model::unread::{CountSource, Opening};
-use crate::tui::people::members;
-use crate::tui::reading::refresh;
-use crate::tui::reading::{jump, reader, selection, unread};
-use crate::tui::rooms::membership;
-use crate::tui::rooms::{private_rooms, unknown_user};
-use crate::tui::text::sanitize::sanitize_text;
-use crate::tui::{conversation, monitor};
+use crate::model::timeline::HistoryEdge;
+use crate::model::unread::{CountSource, Opening};
+use crate::people::members;
+use crate::reading::refresh;
+use crate::reading::{jump, reader, selection, unread};
+use crate::rooms::membership;
+use crate::rooms::{private_rooms, unknown_user};
+use crate::text::sanitize::sanitize_text;
+use crate::{conversation, monitor};
 
 /// Maximum number of room names to remember for completion with Tab.
 const KNOWN_ROOMS_MAX: usize = 500;

@@ -1,12 +1,13 @@
 //! Handles what nodes report about how long messages are kept: the answer to `/retain`, and the notices that a room's
 //! limit has changed and that messages have expired.
 
+use chat_protocol::Ts;
+use chat_protocol::accounts::AccountAnswer;
+
 use super::responses::account_lines;
-use crate::protocol::Ts;
-use crate::protocol::accounts::AccountAnswer;
-use crate::tui::model::state::{PendingRequest, RoomRequest, State};
-use crate::tui::reading::unread;
-use crate::tui::text::sanitize::sanitize_text;
+use crate::model::state::{PendingRequest, RoomRequest, State};
+use crate::reading::unread;
+use crate::text::sanitize::sanitize_text;
 
 /// Handles a `retention` frame. Ignores all other frames.
 pub fn handle_frame(state: &mut State, frame: &AccountAnswer) {

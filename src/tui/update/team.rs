@@ -2,19 +2,20 @@
 
 use std::sync::Arc;
 
-use crate::protocol::ErrorCode;
-use crate::protocol::requests::{ExtensionBody as Body, ExtensionRequest, NamedUser};
-use crate::tui::controls::switcher;
-use crate::tui::dialogs::message_list;
-use crate::tui::model::event::Effect;
-use crate::tui::model::state::extensions::Asked;
-use crate::tui::model::state::{Overlay, State};
-use crate::tui::notifications::{settings, targets};
-use crate::tui::people::{directory, groups, members, notify, team};
-use crate::tui::rooms::links;
-use crate::tui::threads::{pane, summaries};
-use crate::tui::unread::counts;
-use crate::tui::writing::pins;
+use chat_protocol::ErrorCode;
+use chat_protocol::requests::{ExtensionBody as Body, ExtensionRequest, NamedUser};
+
+use crate::controls::switcher;
+use crate::dialogs::message_list;
+use crate::model::event::Effect;
+use crate::model::state::extensions::Asked;
+use crate::model::state::{Overlay, State};
+use crate::notifications::{settings, targets};
+use crate::people::{directory, groups, members, notify, team};
+use crate::rooms::links;
+use crate::threads::{pane, summaries};
+use crate::unread::counts;
+use crate::writing::pins;
 
 /// Handles a frame that answers no request.
 pub(super) fn notice(state: &mut State, body: Body) -> Vec<Effect> {

@@ -1,20 +1,21 @@
 //! Activity of other users apart from messages: joining and leaving, typing, going away, new names and topics.
 
-use super::responses;
-use crate::protocol::requests::PersonPresence;
-use crate::protocol::server::{
+use chat_protocol::requests::PersonPresence;
+use chat_protocol::server::{
     AwayChanged, MemberInfo, Renamed, TopicChanged, Typing, UserJoined, UserLeft, UserListUpdate,
 };
-use crate::protocol::{Ts, Uid};
-use crate::tui::conversation::{self, OtherUser};
-use crate::tui::model::directory::presence_of;
-use crate::tui::model::event::Effect;
-use crate::tui::model::room::TYPING_ENDS_US;
-use crate::tui::model::state::State;
-use crate::tui::model::unread::CountSource;
-use crate::tui::people::{directory, notify};
-use crate::tui::rooms::room_members;
-use crate::tui::text::sanitize::sanitize_text;
+use chat_protocol::{Ts, Uid};
+
+use super::responses;
+use crate::conversation::{self, OtherUser};
+use crate::model::directory::presence_of;
+use crate::model::event::Effect;
+use crate::model::room::TYPING_ENDS_US;
+use crate::model::state::State;
+use crate::model::unread::CountSource;
+use crate::people::{directory, notify};
+use crate::rooms::room_members;
+use crate::text::sanitize::sanitize_text;
 
 /// Returns whether the timeline should show a notice when the user `uid` comes or goes. It does so only for guests, or for
 /// everybody if the node does not say who is a member.

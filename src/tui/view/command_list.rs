@@ -5,11 +5,11 @@ use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
 use super::drawing::{BORDER, draw_lines, draw_panel, key_hint};
-use crate::tui::commands::{COMMANDS, SlashCommand};
-use crate::tui::input::composer::Purpose;
-use crate::tui::input::keys::Action;
-use crate::tui::model::state::State;
-use crate::tui::text::sanitize::{pad, truncate};
+use crate::commands::{COMMANDS, SlashCommand};
+use crate::input::composer::Purpose;
+use crate::input::keys::Action;
+use crate::model::state::State;
+use crate::text::sanitize::{pad, truncate};
 
 /// Maximum number of commands in the list. Further letters find the others.
 const ROWS_MAX: usize = 10;

@@ -1,18 +1,18 @@
 //! Draws the composer, the field in which the user types messages.
 
+use chat_protocol::limits::TEXT_CHARS_MAX;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 use ratatui::text::{Line, Span};
 use ratatui::widgets::Widget;
 
 use super::drawing::draw_lines;
-use crate::protocol::limits::TEXT_CHARS_MAX;
-use crate::tui::input::composer::Purpose;
-use crate::tui::input::keys::Action;
-use crate::tui::layout::PROMPT_CELLS;
-use crate::tui::model::state::State;
-use crate::tui::text::file_lines::with_names;
-use crate::tui::text::sanitize::{pad, truncate, width};
+use crate::input::composer::Purpose;
+use crate::input::keys::Action;
+use crate::layout::PROMPT_CELLS;
+use crate::model::state::State;
+use crate::text::file_lines::with_names;
+use crate::text::sanitize::{pad, truncate, width};
 
 /// The composer shows a counter of the remaining characters once this many or fewer are left.
 const CHARS_LEFT_SHOWN_FROM: usize = 300;

@@ -7,9 +7,9 @@ use ratatui::text::Line;
 use ratatui::widgets::{Block, Clear, Widget};
 use unicode_segmentation::UnicodeSegmentation;
 
-use crate::tui::input::keys::Action;
-use crate::tui::model::state::State;
-use crate::tui::text::sanitize::terminal_cells;
+use crate::input::keys::Action;
+use crate::model::state::State;
+use crate::text::sanitize::terminal_cells;
 
 /// The cells that a panel's border adds to the width and to the height: one on each side.
 pub(super) const BORDER: u16 = 2;

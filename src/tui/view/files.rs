@@ -6,14 +6,14 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::{Clear, Widget};
 
 use super::drawing::{draw_lines, key_hint};
-use crate::tui::files::attaching::key_of;
-use crate::tui::input::bindings::FeatureAction;
-use crate::tui::input::keys::{Action, ListAction};
-use crate::tui::model::files::previews::{Preview, Shape, Viewer};
-use crate::tui::model::state::{Overlay, State};
-use crate::tui::rows::file_rows::{self, FILE_SIGN};
-use crate::tui::rows::screen::screen_regions;
-use crate::tui::text::sanitize::{pad, sanitize_text, truncate, width};
+use crate::files::attaching::key_of;
+use crate::input::bindings::FeatureAction;
+use crate::input::keys::{Action, ListAction};
+use crate::model::files::previews::{Preview, Shape, Viewer};
+use crate::model::state::{Overlay, State};
+use crate::rows::file_rows::{self, FILE_SIGN};
+use crate::rows::screen::screen_regions;
+use crate::text::sanitize::{pad, sanitize_text, truncate, width};
 
 /// A narrower list has no space for the key that removes a file.
 const HINT_FROM_CELLS: usize = 50;

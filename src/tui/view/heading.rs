@@ -1,5 +1,6 @@
 //! The line above the messages: the room's title and topic, its pins, and who is here.
 
+use chat_protocol::account_text::kept_for;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
@@ -8,14 +9,13 @@ use ratatui::widgets::Widget;
 use super::drawing::{draw_lines, key_hint};
 use super::rooms::room_unread_label;
 use super::{people, status};
-use crate::protocol::account_text::kept_for;
-use crate::tui::input::bindings::{FeatureAction, KeyAction};
-use crate::tui::input::keys::Action;
-use crate::tui::model::room::TuiRoom;
-use crate::tui::model::state::State;
-use crate::tui::rows::screen::screen_regions;
-use crate::tui::text::sanitize::{truncate, width};
-use crate::tui::text::theme::Theme;
+use crate::input::bindings::{FeatureAction, KeyAction};
+use crate::input::keys::Action;
+use crate::model::room::TuiRoom;
+use crate::model::state::State;
+use crate::rows::screen::screen_regions;
+use crate::text::sanitize::{truncate, width};
+use crate::text::theme::Theme;
 
 /// The smallest width, in cells, at which the heading says how many people are here, and names the key for the pins.
 const DETAILS_FROM_CELLS: usize = 60;

@@ -6,13 +6,13 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::Block;
 
 use super::drawing::{draw_lines, draw_panel};
-use crate::tui::commands::{COMMAND_SECTIONS, COMMANDS};
-use crate::tui::input::bindings::{FeatureAction, KeyAction};
-use crate::tui::input::keys::{Action, HelpSection};
-use crate::tui::model::state::State;
-use crate::tui::text::sanitize::{pad, truncate};
-use crate::tui::text::theme::Theme;
-use crate::tui::text::wrap::wrap;
+use crate::commands::{COMMAND_SECTIONS, COMMANDS};
+use crate::input::bindings::{FeatureAction, KeyAction};
+use crate::input::keys::{Action, HelpSection};
+use crate::model::state::State;
+use crate::text::sanitize::{pad, truncate};
+use crate::text::theme::Theme;
+use crate::text::wrap::wrap;
 
 /// Maximum number of columns that the help takes.
 const COLUMNS_MAX: u16 = 76;

@@ -1,13 +1,13 @@
 //! The question whether to remember an SSH key.
 
+use chat_protocol::bridge::ssh_session::KeyFingerprint;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Rect};
 
 use super::drawing::{BORDER, draw_lines, draw_panel};
-use crate::protocol::bridge::ssh_session::KeyFingerprint;
-use crate::tui::model::state::State;
-use crate::tui::text::sanitize::sanitize_text;
-use crate::tui::text::wrap::wrap;
+use crate::model::state::State;
+use crate::text::sanitize::sanitize_text;
+use crate::text::wrap::wrap;
 
 /// Maximum number of columns that the question takes. A fingerprint fits into one row.
 const COLUMNS_MAX: u16 = 60;

@@ -6,9 +6,9 @@ use ratatui::layout::{Constraint, Rect};
 use ratatui::style::{Color, Style};
 
 use super::drawing::{BORDER, draw_lines, draw_panel, key_hint};
-use crate::tui::input::keys::Action;
-use crate::tui::model::state::{NewLink, State};
-use crate::tui::text::wrap::wrap;
+use crate::input::keys::Action;
+use crate::model::state::{NewLink, State};
+use crate::text::wrap::wrap;
 
 /// Maximum number of columns that the panel takes.
 const COLUMNS_MAX: u16 = 76;

@@ -4,9 +4,9 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Rect};
 
 use super::drawing::{BORDER, draw_lines, draw_panel};
-use crate::tui::input::keys::Action;
-use crate::tui::model::state::State;
-use crate::tui::text::wrap::wrap;
+use crate::input::keys::Action;
+use crate::model::state::State;
+use crate::text::wrap::wrap;
 
 /// Maximum number of columns that the notice takes.
 const COLUMNS_MAX: u16 = 60;

@@ -1,23 +1,23 @@
 //! Draws the list of mentions and replies, or that of a room's pins or files.
 
+use chat_protocol::server::Message;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Clear, Widget};
 
 use super::drawing::{draw_lines, draw_panel, key_hint};
-use crate::protocol::server::Message;
-use crate::tui::files::attaching::key_of;
-use crate::tui::files::reading::files_of;
-use crate::tui::input::bindings::{FeatureAction, KeyAction};
-use crate::tui::input::keys::{Action, ListAction};
-use crate::tui::layout;
-use crate::tui::model::message_list::{ListKind, MessageList};
-use crate::tui::model::state::State;
-use crate::tui::rows::file_rows::{self, FILE_SIGN};
-use crate::tui::text::file_lines;
-use crate::tui::text::sanitize::{pad, truncate, width};
-use crate::tui::text::wrap::wrap;
+use crate::files::attaching::key_of;
+use crate::files::reading::files_of;
+use crate::input::bindings::{FeatureAction, KeyAction};
+use crate::input::keys::{Action, ListAction};
+use crate::layout;
+use crate::model::message_list::{ListKind, MessageList};
+use crate::model::state::State;
+use crate::rows::file_rows::{self, FILE_SIGN};
+use crate::text::file_lines;
+use crate::text::sanitize::{pad, truncate, width};
+use crate::text::wrap::wrap;
 
 pub fn draw(state: &State, shown: &MessageList, buffer: &mut Buffer) {
     let (theme, parts) = (state.theme, layout::search(state.size));

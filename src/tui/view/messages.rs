@@ -6,19 +6,19 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::Widget;
 
 use super::drawing::draw_lines;
-use crate::tui::files::attaching::key_of;
-use crate::tui::input::bindings::FeatureAction;
-use crate::tui::input::keys::Action;
-use crate::tui::model::room::{Membership, ScrollPosition, TuiRoom};
-use crate::tui::model::selection::MessageTarget;
-use crate::tui::model::state::{Completion, ConnectionState, State};
-use crate::tui::model::timeline::HistoryEdge;
-use crate::tui::reading::first_unread;
-use crate::tui::rows::screen::timeline_view;
-use crate::tui::rows::viewport::Row;
-use crate::tui::text::sanitize::{truncate, width};
-use crate::tui::text::theme::Theme;
-use crate::tui::text::unread_label::unread_label;
+use crate::files::attaching::key_of;
+use crate::input::bindings::FeatureAction;
+use crate::input::keys::Action;
+use crate::model::room::{Membership, ScrollPosition, TuiRoom};
+use crate::model::selection::MessageTarget;
+use crate::model::state::{Completion, ConnectionState, State};
+use crate::model::timeline::HistoryEdge;
+use crate::reading::first_unread;
+use crate::rows::screen::timeline_view;
+use crate::rows::viewport::Row;
+use crate::text::sanitize::{truncate, width};
+use crate::text::theme::Theme;
+use crate::text::unread_label::unread_label;
 
 /// Maximum number of typing users whose names are shown. If there are more, only their number is shown.
 const TYPING_NAMES_MAX: usize = 3;

@@ -29,7 +29,7 @@ use ratatui::layout::Position;
 use super::layout::split_rows;
 use super::model::panel::Panel;
 use super::model::state::{Overlay, State};
-use crate::tui::rows::screen;
+use crate::rows::screen;
 
 pub use rooms::first_in_sight as first_room_in_sight;
 pub(crate) use status::room_tab_at;

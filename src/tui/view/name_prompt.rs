@@ -5,12 +5,12 @@ use ratatui::layout::{Constraint, Position, Rect};
 use ratatui::text::{Line, Span};
 
 use super::drawing::{draw_lines, draw_panel, key_hint};
-use crate::tui::input::composer::Composer;
-use crate::tui::input::keys::Action;
-use crate::tui::model::password_prompt::{PasswordPrompt, PasswordPurpose};
-use crate::tui::model::state::State;
-use crate::tui::text::sanitize::width;
-use crate::tui::text::wrap::wrap;
+use crate::input::composer::Composer;
+use crate::input::keys::Action;
+use crate::model::password_prompt::{PasswordPrompt, PasswordPurpose};
+use crate::model::state::State;
+use crate::text::sanitize::width;
+use crate::text::wrap::wrap;
 
 /// Maximum number of columns that the prompt takes.
 const COLUMNS_MAX: u16 = 56;

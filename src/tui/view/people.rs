@@ -1,16 +1,16 @@
 //! The list of the room's members, online or not, and of the guests who are in it.
 
+use chat_protocol::requests::PersonPresence;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Borders, Widget};
 
 use super::drawing::draw_lines;
-use crate::protocol::requests::PersonPresence;
-use crate::tui::model::room::TuiRoom;
-use crate::tui::model::state::State;
-use crate::tui::people::members::{self, Listed};
-use crate::tui::text::sanitize::{truncate, width};
+use crate::model::room::TuiRoom;
+use crate::model::state::State;
+use crate::people::members::{self, Listed};
+use crate::text::sanitize::{truncate, width};
 
 /// With fewer cells than this beside a name, nothing of a full name or a status could be read.
 const BESIDE_CELLS_MIN: usize = 4;

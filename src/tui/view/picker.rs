@@ -5,11 +5,11 @@ use ratatui::layout::{Position, Rect};
 use ratatui::text::{Line, Span};
 
 use super::drawing::draw_lines;
-use crate::tui::input::composer::Composer;
-use crate::tui::layout::PickerParts;
-use crate::tui::model::picker::Picker;
-use crate::tui::model::state::State;
-use crate::tui::text::sanitize::truncate;
+use crate::input::composer::Composer;
+use crate::layout::PickerParts;
+use crate::model::picker::Picker;
+use crate::model::state::State;
+use crate::text::sanitize::truncate;
 
 /// Draws the input line and the visible entries, one per row. `hint` appears after the typed text. Returns the cursor's
 /// position on the screen.

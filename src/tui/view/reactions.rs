@@ -6,10 +6,10 @@ use ratatui::text::{Line, Span};
 
 use super::drawing::draw_panel;
 use super::picker;
-use crate::tui::dialogs::reaction_picker::parts;
-use crate::tui::model::reaction_picker::{ReactionOption, ReactionPicker};
-use crate::tui::model::state::State;
-use crate::tui::text::sanitize::{pad, sanitize_text, truncate, width};
+use crate::dialogs::reaction_picker::parts;
+use crate::model::reaction_picker::{ReactionOption, ReactionPicker};
+use crate::model::state::State;
+use crate::text::sanitize::{pad, sanitize_text, truncate, width};
 
 /// The width of the column of emoji, in cells.
 const EMOJI_CELLS: usize = 3;

@@ -8,10 +8,10 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Borders, Widget};
 
 use super::drawing::draw_lines;
-use crate::tui::model::room::{JoinPlan, Membership, TuiRoom};
-use crate::tui::model::state::State;
-use crate::tui::text::sanitize::{pad, truncate, width};
-use crate::tui::text::unread_label::unread_label;
+use crate::model::room::{JoinPlan, Membership, TuiRoom};
+use crate::model::state::State;
+use crate::text::sanitize::{pad, truncate, width};
+use crate::text::unread_label::unread_label;
 
 /// Marks a room with an unsent draft.
 const DRAFT: &str = "✎";

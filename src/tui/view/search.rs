@@ -1,5 +1,7 @@
 //! Draws the search: the input line and the results.
 
+use chat_protocol::server::Message;
+use chat_protocol::{Ts, TsExt};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 use ratatui::style::Style;
@@ -7,16 +9,14 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Clear, Widget};
 
 use super::drawing::draw_lines;
-use crate::protocol::Ts;
-use crate::protocol::server::Message;
-use crate::tui::input::keys::{Action, ListAction};
-use crate::tui::layout::{result_rows, search as regions, visible_results};
-use crate::tui::model::search::Phase;
-use crate::tui::model::state::State;
-use crate::tui::text::file_lines;
-use crate::tui::text::sanitize::{truncate, width};
-use crate::tui::text::search_highlight::{highlight, query_words};
-use crate::tui::text::wrap::wrap;
+use crate::input::keys::{Action, ListAction};
+use crate::layout::{result_rows, search as regions, visible_results};
+use crate::model::search::Phase;
+use crate::model::state::State;
+use crate::text::file_lines;
+use crate::text::sanitize::{truncate, width};
+use crate::text::search_highlight::{highlight, query_words};
+use crate::text::wrap::wrap;
 
 /// Example queries, and what they find.
 const EXAMPLES: [(&str, &str); 7] = [
@@ -115,7 +115,7 @@ fn result_lines(state: &State, area: Rect) -> Vec<Line<'static>> {
         Phase::Done => sentence("nothing was found", theme.quiet()),
         Phase::Idle => {
             let line = |(typed, finds): &(&str, &str)| {
-                let typed = crate::tui::text::sanitize::pad(typed, EXAMPLE_CELLS.min(cells));
+                let typed = crate::text::sanitize::pad(typed, EXAMPLE_CELLS.min(cells));
                 let finds = truncate(finds, cells.saturating_sub(EXAMPLE_CELLS));
                 Line::from(vec![
                     Span::styled(typed, theme.accent()),

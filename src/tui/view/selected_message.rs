@@ -1,20 +1,20 @@
 //! The details of the selected message, and the actions for it.
 
+use chat_protocol::Ts;
 use ratatui::text::{Line, Span};
 
-use crate::protocol::Ts;
-use crate::tui::files::reading::files_of;
-use crate::tui::input::bindings::{FeatureAction, KeyAction};
-use crate::tui::input::keys::{Action, MessageAction};
-use crate::tui::model::event::OutboxEntry;
-use crate::tui::model::selection::SelectedMessage;
-use crate::tui::model::state::State;
-use crate::tui::model::timeline::Post;
-use crate::tui::reading::selection::chosen;
-use crate::tui::rows::screen::screen_regions;
-use crate::tui::text::file_lines::with_names;
-use crate::tui::text::sanitize::{sanitize_text, truncate, width};
-use crate::tui::writing::pins;
+use crate::files::reading::files_of;
+use crate::input::bindings::{FeatureAction, KeyAction};
+use crate::input::keys::{Action, MessageAction};
+use crate::model::event::OutboxEntry;
+use crate::model::selection::SelectedMessage;
+use crate::model::state::State;
+use crate::model::timeline::Post;
+use crate::reading::selection::chosen;
+use crate::rows::screen::screen_regions;
+use crate::text::file_lines::with_names;
+use crate::text::sanitize::{sanitize_text, truncate, width};
+use crate::writing::pins;
 
 /// The label of the key that leaves the selection.
 const LEAVE_LABEL: &str = "back";

@@ -8,10 +8,10 @@ use ratatui::text::{Line, Span};
 
 use super::drawing::draw_lines;
 use super::{rooms, selected_message};
-use crate::tui::model::state::flash::SIGN_CELLS;
-use crate::tui::model::state::{ConnectionState, State, flash};
-use crate::tui::rows::screen::screen_regions;
-use crate::tui::text::sanitize::{sanitize_text, truncate, width};
+use crate::model::state::flash::SIGN_CELLS;
+use crate::model::state::{ConnectionState, State, flash};
+use crate::rows::screen::screen_regions;
+use crate::text::sanitize::{sanitize_text, truncate, width};
 
 const SEPARATOR: &str = " · ";
 

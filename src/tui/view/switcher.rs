@@ -8,12 +8,12 @@ use ratatui::widgets::{Block, Clear, Widget};
 use unicode_segmentation::UnicodeSegmentation;
 
 use super::picker;
-use crate::tui::input::keys::{Action, ListAction};
-use crate::tui::layout::switcher;
-use crate::tui::model::state::State;
-use crate::tui::model::switcher::{Switcher, SwitcherEntry};
-use crate::tui::text::sanitize::{truncate, width};
-use crate::tui::text::unread_label::unread_label;
+use crate::input::keys::{Action, ListAction};
+use crate::layout::switcher;
+use crate::model::state::State;
+use crate::model::switcher::{Switcher, SwitcherEntry};
+use crate::text::sanitize::{truncate, width};
+use crate::text::unread_label::unread_label;
 
 /// The minimum width of the names in cells, so that the descriptions to their right are aligned.
 const LABEL_CELLS: usize = 22;

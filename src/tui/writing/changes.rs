@@ -2,15 +2,16 @@
 //! nonce, an id that the client chooses. If the client sends a change again, nodes recognize the nonce and apply the
 //! change only once.
 
+use chat_protocol::server::{ErrorFrame, MessageUpdate, Place};
+use chat_protocol::{MessageId, Nonce};
+
 use super::outbox;
-use crate::protocol::server::{ErrorFrame, MessageUpdate, Place};
-use crate::protocol::{MessageId, Nonce};
-use crate::tui::model::event::{Effect, OutboxChange, OutboxContent, OutboxEntry};
-use crate::tui::model::outcome::Outcome;
-use crate::tui::model::room::TuiRoom;
-use crate::tui::model::state::State;
-use crate::tui::model::timeline::HistoryEdge;
-use crate::tui::reading::refresh;
+use crate::model::event::{Effect, OutboxChange, OutboxContent, OutboxEntry};
+use crate::model::outcome::Outcome;
+use crate::model::room::TuiRoom;
+use crate::model::state::State;
+use crate::model::timeline::HistoryEdge;
+use crate::reading::refresh;
 
 /// Submits an edit, deletion, reaction or topic change in the shown room.
 ///

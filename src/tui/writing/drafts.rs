@@ -1,8 +1,8 @@
 //! Drafts: unsent text that survives a restart.
 
-use crate::tui::input::composer::Purpose;
-use crate::tui::model::draft::Draft;
-use crate::tui::model::state::State;
+use crate::input::composer::Purpose;
+use crate::model::draft::Draft;
+use crate::model::state::State;
 
 /// Maximum number of drafts to save. If there are more, those of rooms that are not open are dropped first.
 const DRAFTS_MAX: usize = 200;

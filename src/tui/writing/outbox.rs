@@ -2,12 +2,13 @@
 //! first. The client sends them, and saves them in a file. Entries that are still unsent when the program ends are sent
 //! after the next start.
 
-use crate::client::Command;
-use crate::protocol::{ClientFrame, Nonce, RoomRef, Text, Ts};
-use crate::tui::model::event::{Effect, OutboxContent, OutboxEntry};
-use crate::tui::model::files::Files;
-use crate::tui::model::state::State;
-use crate::tui::rooms::membership;
+use chat_client::Command;
+use chat_protocol::{ClientFrame, Nonce, RoomRef, Text, Ts};
+
+use crate::model::event::{Effect, OutboxContent, OutboxEntry};
+use crate::model::files::Files;
+use crate::model::state::State;
+use crate::rooms::membership;
 
 impl OutboxEntry {
     pub(crate) fn room_ref(&self) -> Option<RoomRef> {

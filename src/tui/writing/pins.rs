@@ -1,14 +1,15 @@
 //! Pins. A pin is a reaction, and the room's heading counts the messages that have one.
 
+use chat_protocol::MessageId;
+use chat_protocol::requests::{ExtensionRequest, PIN};
+use chat_protocol::server::{Message, MessageUpdate};
+
 use super::changes;
-use crate::protocol::MessageId;
-use crate::protocol::requests::{ExtensionRequest, PIN};
-use crate::protocol::server::{Message, MessageUpdate};
-use crate::tui::model::event::OutboxChange;
-use crate::tui::model::outcome::Outcome;
-use crate::tui::model::room::TuiRoom;
-use crate::tui::model::state::State;
-use crate::tui::model::state::extensions::Asked;
+use crate::model::event::OutboxChange;
+use crate::model::outcome::Outcome;
+use crate::model::room::TuiRoom;
+use crate::model::state::State;
+use crate::model::state::extensions::Asked;
 
 pub fn is_pinned(message: &Message) -> bool {
     message.reactions.contains_key(PIN)

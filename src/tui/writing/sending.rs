@@ -1,24 +1,25 @@
 //! Sending messages, edits and other changes to a node.
 
+use chat_protocol::error::ErrorCode;
+use chat_protocol::outgoing_text::messages;
+use chat_protocol::server::{ErrorFrame, Message, Sent};
+use chat_protocol::{ClientFrame, MessageId, Nonce, Text};
+
 use super::changes;
 use super::outbox;
-use crate::protocol::error::ErrorCode;
-use crate::protocol::outgoing_text::messages;
-use crate::protocol::server::{ErrorFrame, Message, Sent};
-use crate::protocol::{ClientFrame, MessageId, Nonce, Text};
-use crate::tui::conversation;
-use crate::tui::input::composer::Purpose;
-use crate::tui::input::keys::Action;
-use crate::tui::model::event::{Effect, OutboxChange, OutboxContent};
-use crate::tui::model::outcome::Outcome;
-use crate::tui::model::room::Membership;
-use crate::tui::model::state::State;
-use crate::tui::model::timeline::HistoryEdge;
-use crate::tui::model::unsent;
-use crate::tui::reading::reader;
-use crate::tui::rooms::{room_members, unknown_user};
-use crate::tui::text::file_lines;
-use crate::tui::threads;
+use crate::conversation;
+use crate::input::composer::Purpose;
+use crate::input::keys::Action;
+use crate::model::event::{Effect, OutboxChange, OutboxContent};
+use crate::model::outcome::Outcome;
+use crate::model::room::Membership;
+use crate::model::state::State;
+use crate::model::timeline::HistoryEdge;
+use crate::model::unsent;
+use crate::reading::reader;
+use crate::rooms::{room_members, unknown_user};
+use crate::text::file_lines;
+use crate::threads;
 
 /// Maximum number of messages into which the client splits a long text, such as a log.
 const PARTS_MAX: usize = 10;

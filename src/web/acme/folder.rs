@@ -5,8 +5,9 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
+use chat_common::private_file;
+
 use super::settings::Settings;
-use crate::private_file;
 
 #[derive(Debug)]
 pub(super) struct Folder {
@@ -63,7 +64,7 @@ pub(super) fn remove(path: &Path) {
 }
 
 /// Returns the host names for which `folder` has a certificate, from any authority.
-pub(crate) fn certified_hosts(folder: &Path) -> BTreeSet<String> {
+pub fn certified_hosts(folder: &Path) -> BTreeSet<String> {
     let entries = |folder: &Path| fs::read_dir(folder).into_iter().flatten().flatten();
     let files = entries(folder).flat_map(|authority| entries(&authority.path()));
     let host =

@@ -5,6 +5,7 @@ use std::sync::atomic::{AtomicI64, Ordering};
 use std::time::SystemTime;
 
 use bytes::Bytes;
+use chat_common::outbound::{self, BoxError};
 use futures_util::future::BoxFuture;
 use http::header::CONTENT_TYPE;
 use http::{Method, Request, StatusCode};
@@ -12,7 +13,6 @@ use http_body_util::BodyExt;
 use instant_acme::{BodyWrapper, BytesResponse, Error, HttpClient};
 
 use super::settings::is_private;
-use crate::outbound::{self, BoxError};
 
 /// The client for one order. Clones share what the authority has asked for.
 #[derive(Clone, Default)]

@@ -16,14 +16,14 @@ use std::time::Duration;
 use jiff::Timestamp;
 use tokio::time::timeout;
 
-pub(crate) use self::folder::certified_hosts;
+pub use self::folder::certified_hosts;
 use self::folder::{Folder, Unwritten};
 use self::http::Http;
 use self::order::OrderError;
 use self::pause::Pause;
 use super::tls::{Ordered, Tls, now};
 
-pub(crate) use self::settings::{Directory, HostName, Settings};
+pub use self::settings::{Directory, HostName, Settings};
 
 /// The longest wait between two looks at the clock, in seconds. Timers notice neither a suspend nor a new time.
 const LOOK_EVERY_S: i64 = 60;
@@ -36,7 +36,7 @@ const INTERRUPTED: &str = "the bridge was stopped during the last order";
 
 /// Keeps a bridge supplied with a certificate.
 #[derive(Debug)]
-pub(crate) struct Acme {
+pub struct Acme {
     settings: Settings,
     folder: Folder,
     tls: Arc<Ordered>,
@@ -46,7 +46,7 @@ pub(crate) struct Acme {
 
 impl Acme {
     /// Reads what earlier runs have stored. It writes nothing, and contacts nobody.
-    pub(crate) fn open(settings: Settings) -> (Acme, Tls) {
+    pub fn open(settings: Settings) -> (Acme, Tls) {
         let folder = Folder::of(&settings);
         let (tls, ordered) = Tls::ordered(settings.host.as_str());
         folder::read(&folder.certificate, |pem| ordered.serve(pem));

@@ -12,7 +12,7 @@ use rustls::pki_types::PrivatePkcs8KeyDer;
 use super::folder::{self, Folder, Unwritten};
 use super::http::Http;
 use super::settings::Settings;
-use crate::web::tls::Ordered;
+use crate::tls::Ordered;
 
 /// How often, and for how long, the bridge asks whether the authority has finished a step.
 const POLLING: RetryPolicy = RetryPolicy::new()

@@ -5,9 +5,8 @@ use std::net::IpAddr;
 use std::path::PathBuf;
 use std::str::FromStr;
 
+use chat_protocol::public_url::PublicUrl;
 use url::{Host, Url};
-
-use crate::protocol::public_url::PublicUrl;
 
 const LETS_ENCRYPT: &str = "https://acme-v02.api.letsencrypt.org/directory";
 
@@ -18,7 +17,7 @@ const LABEL_BYTES_MAX: usize = 63;
 const PRIVATE_DOMAINS: &str = "arpa corp example home internal invalid lan local localhost test";
 
 #[derive(Debug)]
-pub(crate) struct Settings {
+pub struct Settings {
     pub host: HostName,
     pub directory: Directory,
     pub email: Option<String>,
@@ -28,13 +27,13 @@ pub(crate) struct Settings {
 
 /// A host name as certificates have it: in lower case and ASCII, without a dot at the end.
 #[derive(Clone, Debug)]
-pub(crate) struct HostName {
+pub struct HostName {
     name: String,
     page: PublicUrl,
 }
 
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
-pub(crate) enum BadHostName {
+pub enum BadHostName {
     #[error("give the host name alone, such as chat.example.org, without https:// or a path")]
     Url,
     #[error("give the host name without a port; the certificate authority always asks at port 443")]
@@ -51,11 +50,11 @@ pub(crate) enum BadHostName {
 
 /// The URL at which a certificate authority lists its ACME services.
 #[derive(Clone, Debug)]
-pub(crate) struct Directory(Url);
+pub struct Directory(Url);
 
 #[derive(Debug, thiserror::Error)]
 #[error("that is no https URL such as https://ca.example.org/acme/directory")]
-pub(crate) struct BadDirectory;
+pub struct BadDirectory;
 
 impl HostName {
     pub(super) fn as_str(&self) -> &str {
@@ -63,12 +62,12 @@ impl HostName {
     }
 
     /// Returns `https://HOST/`.
-    pub(crate) fn page(&self) -> &PublicUrl {
+    pub fn page(&self) -> &PublicUrl {
         &self.page
     }
 
     /// Returns false for a name that the public DNS cannot have.
-    pub(crate) fn may_be_public(&self) -> bool {
+    pub fn may_be_public(&self) -> bool {
         let top = self.name.rsplit_once('.').map(|(_, top)| top);
         top.is_some_and(|top| !PRIVATE_DOMAINS.split(' ').any(|private| private == top))
     }
@@ -114,7 +113,7 @@ impl fmt::Display for HostName {
 }
 
 impl Directory {
-    pub(crate) fn lets_encrypt() -> Directory {
+    pub fn lets_encrypt() -> Directory {
         LETS_ENCRYPT.parse().expect("a fixed URL is valid")
     }
 

@@ -4,6 +4,9 @@ use std::time::Duration;
 
 use axum::body::{Body, to_bytes};
 use axum::http::Request;
+use chat_protocol::extra_figures::ExtraFigures;
+use chat_protocol::files::FIGURES_PATH;
+use chat_protocol::limits::SERVER_LINE_BYTES_MAX;
 use prometheus_client::metrics::counter::Counter;
 use prometheus_client::metrics::family::Family;
 use prometheus_client::metrics::gauge::Gauge;
@@ -11,11 +14,8 @@ use prometheus_client::registry::Registry;
 use tokio::time::timeout;
 
 use super::connect;
-use crate::protocol::extra_figures::ExtraFigures;
-use crate::protocol::files::FIGURES_PATH;
-use crate::protocol::limits::SERVER_LINE_BYTES_MAX;
-use crate::web::app::App;
-use crate::web::node_metrics::node_label;
+use crate::app::App;
+use crate::node_metrics::node_label;
 
 /// After this time, `/metrics` goes without these figures.
 const WAIT_MAX: Duration = Duration::from_secs(2);

@@ -1,6 +1,7 @@
 //! `/files/`: passes uploads and downloads on to a node, each over a connection of its own. The bridge stores nothing,
 //! and the node decides who may do what.
 
+pub use over_ssh::SshDownloads;
 pub(super) mod metrics;
 mod over_ssh;
 mod send;
@@ -14,18 +15,18 @@ use axum::body::Body;
 use axum::extract::{Request, State};
 use axum::http::request::Parts;
 use axum::http::{HeaderName, HeaderValue, Method, Response, header};
+use chat_client::files::{ByteStream, FileConnection, FilesError};
+use chat_common::lock::lock;
+use chat_common::starttls::cluster_fingerprint;
+use chat_gateway::switchboard::LinkState;
+use chat_protocol::cluster_secret::Secret;
+use chat_protocol::files::{PAGE_HEADER, SECURE_HEADER};
+use chat_protocol::{ErrorCode, SecretKeys};
 use futures_util::{StreamExt, TryStreamExt, stream};
 
 use super::app::App;
 use super::http_error::HttpError;
 use super::trusted_proxies::Caller;
-use crate::client::files::{ByteStream, FileConnection, FilesError};
-use crate::gateway::switchboard::LinkState;
-use crate::lock::lock;
-use crate::protocol::ErrorCode;
-use crate::protocol::cluster_secret::Secret;
-use crate::protocol::files::{PAGE_HEADER, SECURE_HEADER};
-use crate::starttls::cluster_fingerprint;
 
 /// The headers of a client that the node gets.
 const PASSED_ON: [HeaderName; 5] = [

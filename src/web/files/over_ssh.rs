@@ -11,14 +11,19 @@ use hyper_util::rt::TokioIo;
 use hyper_util::service::TowerToHyperService;
 use tokio::net::UnixStream;
 
-use crate::web::Bridge;
-use crate::web::trusted_proxies::{AddressSource, Caller};
+use crate::Bridge;
+use crate::trusted_proxies::{AddressSource, Caller};
 
-impl Bridge {
+/// Methods of [`Bridge`] that are not in the public API.
+pub trait SshDownloads {
     /// Returns a function that answers one `GET /files/…` on a connection, for the SSH client with this address.
-    pub(crate) fn downloads_over_ssh(
+    fn downloads_over_ssh(
         &self,
-    ) -> impl Fn(UnixStream, IpAddr) -> BoxFuture<'static, ()> + use<> {
+    ) -> impl Fn(UnixStream, IpAddr) -> BoxFuture<'static, ()> + Send + Sync + use<Self>;
+}
+
+impl SshDownloads for Bridge {
+    fn downloads_over_ssh(&self) -> impl Fn(UnixStream, IpAddr) -> BoxFuture<'static, ()> + use<> {
         let routes = Router::new().route("/files/{*path}", get(super::handle));
         let routes = routes.with_state(Arc::clone(&self.app));
         move |stream, address| {

@@ -4,18 +4,18 @@ use std::collections::BTreeMap;
 
 use axum::body::{Body, to_bytes};
 use axum::http::{HeaderValue, Response, StatusCode, header};
+use chat_client::connection::new_nonce;
+use chat_gateway::switchboard::add_field;
+use chat_protocol::files::FilesAnswer;
+use chat_protocol::limits::LINE_BYTES_MAX;
+use chat_protocol::{ErrorCode, Refusal};
 use serde_json::json;
 
 use super::{FileRequest, unavailable};
-use crate::client::connection::new_nonce;
-use crate::gateway::switchboard::add_field;
-use crate::protocol::files::FilesAnswer;
-use crate::protocol::limits::LINE_BYTES_MAX;
-use crate::protocol::{ErrorCode, Refusal};
-use crate::web::http_error::HttpError;
-use crate::web::one_shot_send::{guest_token, send_one_shot};
-use crate::web::poll::authorization_bearer;
-use crate::web::router::frames_response;
+use crate::http_error::HttpError;
+use crate::one_shot_send::{guest_token, send_one_shot};
+use crate::poll::authorization_bearer;
+use crate::router::frames_response;
 
 pub(super) async fn upload(request: &mut FileRequest) -> Result<Response<Body>, HttpError> {
     let query = request.head.uri.query().unwrap_or_default();

@@ -8,18 +8,17 @@ use std::time::Duration;
 
 use axum::http::HeaderMap;
 use blake3::Hash;
+use chat_gateway::switchboard::BrowserSession;
+use chat_protocol::{ErrorCode, ServerFrame, Ts, Uid};
 use serde_json::{Value, json};
 use tokio::time::{Instant, sleep};
 
 use super::memory::Memory;
 use super::{HookNotice, incidents};
-use crate::gateway::switchboard::BrowserSession;
-
-use crate::protocol::{ErrorCode, ServerFrame, Ts, Uid};
-use crate::web::app::App;
-use crate::web::http_error::HttpError;
-use crate::web::send::{ask_first, error_to_result, open_session, request, sign_in_briefly};
-use crate::web::trusted_proxies::Caller;
+use crate::app::App;
+use crate::http_error::HttpError;
+use crate::send::{ask_first, error_to_result, open_session, request, sign_in_briefly};
+use crate::trusted_proxies::Caller;
 
 /// Headers with an id that a tool repeats in a retry. `X-Request-Id` is not among them: a proxy gives each retry a new
 /// one, and a trace gives the same one to many requests.

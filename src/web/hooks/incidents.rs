@@ -10,12 +10,12 @@
 use std::sync::Arc;
 
 use blake3::Hash;
+use chat_protocol::ErrorCode;
 
 use super::delivery::Hook;
 use super::formats::alerts::{Alert, Report};
 use super::memory::random_number;
-use crate::protocol::ErrorCode;
-use crate::web::http_error::HttpError;
+use crate::http_error::HttpError;
 
 /// Maximum number of messages of one alert that are found again. Beyond that, each report is a new message.
 const MESSAGES_MAX: u8 = 16;

@@ -6,16 +6,16 @@ use std::time::Duration;
 
 use axum::body::{Body, BodyDataStream};
 use axum::http::{HeaderMap, header};
+use chat_protocol::ErrorCode;
+use chat_protocol::limits::LINE_BYTES_MAX;
 use futures_util::StreamExt;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::time::timeout;
 
 use super::HookNotice;
 use super::formats::{self, Markup};
-use crate::protocol::ErrorCode;
-use crate::protocol::limits::LINE_BYTES_MAX;
-use crate::web::body;
-use crate::web::http_error::HttpError;
+use crate::body;
+use crate::http_error::HttpError;
 
 const MIB: usize = 1024 * 1024;
 

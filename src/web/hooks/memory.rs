@@ -6,9 +6,8 @@ use std::sync::Mutex;
 use std::time::Duration;
 
 use blake3::Hash;
+use chat_common::lock::lock;
 use tokio::time::Instant;
-
-use crate::lock::lock;
 
 /// How long after a request that did not get `ok` the same body counts as its retry.
 const RETRY_WITHIN: Duration = Duration::from_secs(60);

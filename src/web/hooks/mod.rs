@@ -21,15 +21,15 @@ use axum::body::Body;
 use axum::extract::{Path, State};
 use axum::http::{HeaderMap, Response, StatusCode, Uri};
 use axum::response::IntoResponse;
-
-use super::app::App;
-use super::http_error::json_response;
-use super::trusted_proxies::Caller;
-use crate::protocol::Text;
+use chat_protocol::Text;
 use delivery::Hook;
 use formats::Markup;
 use formats::alerts::Report;
 use intake::Upload;
+
+use super::app::App;
+use super::http_error::json_response;
+use super::trusted_proxies::Caller;
 
 /// What the incoming webhooks of a web bridge share.
 #[derive(Debug, Default)]

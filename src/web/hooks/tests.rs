@@ -1,12 +1,12 @@
 //! Converts request bodies in the format of each tool, and checks the resulting messages.
 
 use axum::http::{HeaderMap, HeaderName};
+use chat_markup::Calls;
+use chat_protocol::limits::TEXT_CHARS_MAX;
 use serde_json::{Value, json};
 
 use super::HookNotice;
 use super::formats::{Markup, notice};
-use crate::markup::Calls;
-use crate::protocol::limits::TEXT_CHARS_MAX;
 
 const FORM: (&str, &str) = ("content-type", "application/x-www-form-urlencoded");
 

@@ -3,11 +3,11 @@
 use std::fmt;
 use std::str::FromStr;
 
+use chat_protocol::text::clean;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
 use super::failure::Failure;
-use crate::protocol::text::clean;
 
 /// Maximum bytes of a subject, as in the node. OpenID Connect allows 255 characters.
 const SUBJECT_BYTES_MAX: usize = 512;

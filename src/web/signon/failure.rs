@@ -1,9 +1,8 @@
 //! Why a sign-on has failed, in words for the person and for the operator's log.
 
+use chat_protocol::ErrorCode;
+use chat_protocol::text::clean;
 use serde::{Deserialize, Serialize};
-
-use crate::protocol::ErrorCode;
-use crate::protocol::text::clean;
 
 /// Maximum characters of a reason. It may quote the provider, and has to fit into a cookie.
 const REASON_CHARS_MAX: usize = 400;

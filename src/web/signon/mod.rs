@@ -19,19 +19,19 @@ pub(super) mod routes;
 use std::fmt;
 use std::sync::Mutex;
 
-use self::cookie::Cookies;
-use self::limits::{RequestCounts, UsedCookies};
-use crate::protocol::cluster_secret::Secret;
-use crate::protocol::public_url::PublicUrl;
+use chat_protocol::cluster_secret::Secret;
+use chat_protocol::public_url::PublicUrl;
 
-pub(crate) use self::claims::{Rule, Rules};
-pub(crate) use self::discovery::{Issuer, is_secure};
-pub(crate) use self::provider::{Client, Provider};
-pub(crate) use self::proxy::ProxyHeaders;
+pub use self::claims::{Rule, Rules};
+use self::cookie::Cookies;
+pub use self::discovery::{Issuer, is_secure};
+use self::limits::{RequestCounts, UsedCookies};
+pub use self::provider::{Client, Provider};
+pub use self::proxy::ProxyHeaders;
 
 /// The operator's checked options.
 #[derive(Debug)]
-pub(crate) struct Settings {
+pub struct Settings {
     pub source: Source,
     pub rules: Rules,
     /// The word in "Sign in with …".
@@ -42,7 +42,7 @@ pub(crate) struct Settings {
 }
 
 /// Who vouches for people.
-pub(crate) enum Source {
+pub enum Source {
     Provider(Box<Provider>),
     Proxy(ProxyHeaders),
 }

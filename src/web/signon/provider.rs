@@ -6,6 +6,8 @@ use std::time::{Duration, Instant};
 use base64::Engine;
 use base64::engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD};
 use bytes::Bytes;
+use chat_common::lock::lock;
+use chat_common::outbound;
 use http::header::{ACCEPT, AUTHORIZATION, CONTENT_TYPE};
 use http::{Method, Request, Response, StatusCode};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
@@ -20,8 +22,6 @@ use super::discovery::{ClientLogin, Endpoints, Issuer};
 use super::failure::Failure;
 use super::id_token::{self, BadToken, Expected};
 use super::keys::KeySet;
-use crate::lock::lock;
-use crate::outbound;
 
 /// A start asks the provider again after this time. So the page can say that the provider is down, where the browser
 /// would show only its own error.

@@ -11,6 +11,9 @@ use axum::routing::{get, post};
 use axum::{Extension, Router};
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use chat_common::lock::lock;
+use chat_protocol::ErrorCode;
+use chat_protocol::bridge::asks::{self, SignOnAnswer, SignOnChoice};
 use jsonwebtoken::get_current_timestamp as now;
 use serde_json::{Map, Value, json};
 
@@ -19,13 +22,10 @@ use super::cookie::{Attempt, Scheme, Stage};
 use super::failure::Failure;
 use super::provider::Callback;
 use super::{SignOn, Source};
-use crate::lock::lock;
-use crate::protocol::ErrorCode;
-use crate::protocol::bridge::asks::{self, SignOnAnswer, SignOnChoice};
-use crate::web::app::App;
-use crate::web::body;
-use crate::web::http_error::{HttpError, json_response};
-use crate::web::trusted_proxies::{AddressSource, Caller};
+use crate::app::App;
+use crate::body;
+use crate::http_error::{HttpError, json_response};
+use crate::trusted_proxies::{AddressSource, Caller};
 
 /// The page, as seen from `/signon/start` and `/signon/callback` below any path.
 const PAGE: &str = "../#signon";

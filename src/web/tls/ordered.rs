@@ -5,6 +5,8 @@ use std::io;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 
+use chat_common::lock::lock;
+use chat_common::outbound::BoxError;
 use rcgen::{CertificateParams, CustomExtension, KeyPair};
 use rustls::ServerConfig;
 use rustls::crypto::ring::sign::any_supported_type;
@@ -21,8 +23,6 @@ use super::chain::{Chain, EXPIRY_WARNING_S};
 use super::pem::PemFile;
 use super::stream::TlsConnection;
 use super::{CertificateResolver, LoadedCertificate, now, server_config};
-use crate::lock::lock;
-use crate::outbound::BoxError;
 
 /// The protocol that an authority names in ALPN when it checks the name.
 const CHALLENGE_PROTOCOL: &[u8] = b"acme-tls/1";
@@ -32,7 +32,7 @@ const RENEWAL_GRACE_S: i64 = 3600;
 
 /// What the connections and the task that orders certificates share. Times are in seconds since the epoch.
 #[derive(Debug)]
-pub(crate) struct Ordered {
+pub struct Ordered {
     host: String,
     resolver: Arc<CertificateResolver>,
     started_at: i64,

@@ -1,11 +1,11 @@
 //! Reads certificates and keys from a file, and tolerates common damage: editors and shells add byte order marks,
 //! lose the line end between two certificates, or write another encoding.
 
+use chat_common::text_file;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 
 use super::error::FileContent;
-use crate::text_file;
 
 const BYTE_ORDER_MARK: char = '\u{feff}';
 

@@ -2,14 +2,15 @@
 
 use std::collections::{HashMap, HashSet};
 
+use chat_protocol::control::{ControlAnswer, ControlRequest};
+use chat_protocol::{MessageId, RoomKey, RoomNameExt, Uid};
+
 use super::history::{Identity, ImportedHistory, Parent, Posts, StoredPost, Thread};
 use super::skipped::Skipped;
 use super::upload::other_version;
 use crate::cli::admin::control_client::ControlClient;
 use crate::cli::args::ImportFormat;
 use crate::cli::process::exit_error::{ExitError, failure};
-use crate::protocol::control::{ControlAnswer, ControlRequest};
-use crate::protocol::{MessageId, RoomKey, Uid};
 
 /// Maximum ids in one request.
 const IDS_MAX: usize = 1000;

@@ -3,9 +3,10 @@
 
 use std::collections::HashMap;
 
+use chat_node::online::names::new_uid;
+use chat_protocol::{Nonce, Uid};
+
 use super::limits::out_of_memory;
-use crate::node::online::names::new_uid;
-use crate::protocol::{Nonce, Uid};
 
 /// 96 bits make a collision unlikely even among billions of messages.
 const NONCE_HEX_DIGITS: usize = 24;

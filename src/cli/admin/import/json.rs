@@ -3,14 +3,15 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::path::PathBuf;
 
+use chat_protocol::names::PRIVATE_PREFIX;
+use chat_protocol::server::{Message, RoomInfo};
+use chat_protocol::{MessageId, RoomKey, ServerFrame, Ts, Uid};
+
 use super::archive::{Archive, ImportedPost};
 use super::files::{self, JsonFormat, MIB, ReadError};
 use super::history::{ImportedReaction, Parent};
 use super::skipped::Skipped;
 use super::{ids, limits};
-use crate::protocol::names::PRIVATE_PREFIX;
-use crate::protocol::server::{Message, RoomInfo};
-use crate::protocol::{MessageId, RoomKey, ServerFrame, Ts, Uid};
 
 const FORMAT: JsonFormat = JsonFormat {
     name: "chat export --format json",

@@ -2,11 +2,10 @@
 
 use std::collections::HashSet;
 
+use chat_markup::slack_markup;
+use chat_protocol::limits::{NAME_CHARS_MAX, ROOM_CHARS_MAX};
+use chat_protocol::{NameKey, Refusal, RoomName, RoomNameExt, UserName};
 use unicode_normalization::char::is_combining_mark;
-
-use crate::protocol::limits::{NAME_CHARS_MAX, ROOM_CHARS_MAX};
-use crate::protocol::{NameKey, Refusal, RoomName, UserName};
-use crate::slack_markup;
 
 /// Replaces a name that has no letter or digit.
 const FALLBACK_NAME: &str = "unnamed";

@@ -1,11 +1,12 @@
 //! Tells the operator what an import has brought, or will bring.
 
+use chat_protocol::control::ImportCounts;
+use chat_protocol::text::clean;
+use chat_protocol::{RoomKey, RoomNameExt};
+
 use super::history::ImportedHistory;
 use super::skipped::Skipped;
 use super::upload::UploadCounts;
-use crate::protocol::RoomKey;
-use crate::protocol::control::ImportCounts;
-use crate::protocol::text::clean;
 
 /// Maximum renamings that are listed. Years of IRC have thousands.
 const RENAMINGS_MAX: usize = 30;

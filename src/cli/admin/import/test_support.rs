@@ -3,6 +3,8 @@
 use std::fs;
 use std::io::{Cursor, Write};
 
+use chat_protocol::control::ImportedEvent;
+use chat_protocol::{Body, RoomKey};
 use flate2::Compression;
 use flate2::write::GzEncoder;
 use tempfile::TempDir;
@@ -10,8 +12,6 @@ use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
 
 use super::history::ImportedHistory;
-use crate::protocol::control::ImportedEvent;
-use crate::protocol::{Body, RoomKey};
 
 /// Creates a folder with these files, each given by its path and its content.
 pub(super) fn folder_with(files: &[(&str, impl AsRef<[u8]>)]) -> TempDir {

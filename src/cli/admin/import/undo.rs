@@ -1,12 +1,13 @@
 //! `chat import --undo`: lists the runs, or has the nodes take one out again.
 
+use chat_protocol::control::{ControlAnswer, ControlRequest, ImportRun};
+
 use super::summary::section;
 use super::upload::{ProgressLine, other_version};
 use crate::cli::admin::control_client::ControlClient;
 use crate::cli::admin::manage_people::local_time;
 use crate::cli::args::UndoImport;
 use crate::cli::process::exit_error::{ExitError, print_output};
-use crate::protocol::control::{ControlAnswer, ControlRequest, ImportRun};
 
 /// Maximum open rooms that the list names for one run.
 const ROOMS_NAMED_MAX: usize = 5;

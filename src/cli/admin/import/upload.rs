@@ -3,15 +3,16 @@
 use std::collections::BTreeSet;
 use std::io::{IsTerminal, Write};
 
+use chat_protocol::control::{
+    ControlAnswer, ControlRequest, ImportCounts, ImportedEvent, REQUEST_BYTES_MAX,
+};
+use chat_protocol::fact::ImportedPerson;
+use chat_protocol::{Body, RoomKey};
+
 use super::history::ImportedHistory;
 use crate::cli::admin::control_client::ControlClient;
 use crate::cli::admin::import_files::incomplete;
 use crate::cli::process::exit_error::{ExitError, failure};
-use crate::protocol::control::{
-    ControlAnswer, ControlRequest, ImportCounts, ImportedEvent, REQUEST_BYTES_MAX,
-};
-use crate::protocol::fact::ImportedPerson;
-use crate::protocol::{Body, RoomKey};
 
 /// The node stores a batch in one transaction, during which new messages wait.
 const EVENT_BATCH: BatchLimit = BatchLimit {

@@ -3,6 +3,10 @@
 use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
 
+use chat_client::file_transfer::FileServers;
+use chat_markup::{Block, Inline};
+use chat_protocol::files::{FileLink, FileMessage};
+use chat_protocol::server::Message;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_encode};
 use tempfile::NamedTempFile;
 use tokio_util::sync::CancellationToken;
@@ -13,10 +17,6 @@ use super::progress::Progress;
 use crate::cli::args::Person;
 use crate::cli::process::exit_error::{ExitError, failure, print_notice};
 use crate::cli::scripts::script_client::ScriptClient;
-use crate::client::file_transfer::FileServers;
-use crate::markup::{Block, Inline};
-use crate::protocol::files::{FileLink, FileMessage};
-use crate::protocol::server::Message;
 
 const ENCODED_IN_PATH: &AsciiSet = &NON_ALPHANUMERIC
     .remove(b'/')

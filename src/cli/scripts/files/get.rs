@@ -5,13 +5,14 @@ use std::io::{self, IsTerminal, Write};
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
+use chat_client::file_transfer::FileServers;
+use chat_protocol::files::FileLink;
+
 use super::find_servers;
 use super::progress::Progress;
 use crate::cli::args::GetArgs;
 use crate::cli::process::exit_error::{ExitError, failure, print_output, usage_error};
 use crate::cli::scripts::script_client::{ScriptClient, SignIn};
-use crate::client::file_transfer::FileServers;
-use crate::protocol::files::FileLink;
 
 const PROGRAM: &str = "chat get";
 

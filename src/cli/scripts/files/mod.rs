@@ -8,15 +8,15 @@ pub(super) mod upload;
 
 use std::time::Duration;
 
+use chat_client::file_transfer::FileServers;
+use chat_client::machine::is_reachable;
+use chat_common::dial::is_loopback;
+use chat_protocol::{ClientFrame, ServerFrame};
 use tokio::time::timeout;
 
 use super::script_client::ScriptClient;
 use crate::cli::args::Person;
 use crate::cli::process::exit_error::{ExitError, failure};
-use crate::client::file_transfer::FileServers;
-use crate::client::machine::is_reachable;
-use crate::dial::is_loopback;
-use crate::protocol::{ClientFrame, ServerFrame};
 
 /// How long a command waits for its session, and for the list of nodes.
 const SIGN_IN_TIMEOUT: Duration = Duration::from_secs(30);

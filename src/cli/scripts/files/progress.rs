@@ -5,11 +5,10 @@ use std::io::{IsTerminal, Write};
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
+use chat_client::file_transfer::{BytesDone, TransferError};
+use chat_protocol::files::ByteSize;
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
-
-use crate::client::file_transfer::{BytesDone, TransferError};
-use crate::protocol::files::ByteSize;
 
 /// Time between two updates of the line. A shorter transfer shows none.
 const UPDATE_INTERVAL: Duration = Duration::from_millis(200);

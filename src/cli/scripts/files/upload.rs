@@ -5,15 +5,16 @@ use std::io::{self, Read};
 use std::path::Path;
 use std::sync::Arc;
 
+use chat_client::connection::new_nonce;
+use chat_client::file_transfer::{LocalFile, UploadTarget};
+use chat_protocol::files::{ByteSize, FileName, MESSAGE_FILES_MAX};
+use chat_protocol::{Nonce, Text};
+
 use super::find_servers;
 use super::progress::Progress;
 use crate::cli::args::{Send, SendFiles};
 use crate::cli::process::exit_error::{ExitError, failure, print_notice, usage_error};
 use crate::cli::scripts::script_client::ScriptClient;
-use crate::client::connection::new_nonce;
-use crate::client::file_transfer::{LocalFile, UploadTarget};
-use crate::protocol::files::{ByteSize, FileName, MESSAGE_FILES_MAX};
-use crate::protocol::{Nonce, Text};
 
 /// An upload needs its length, so a pipe is first copied to a temporary file. This keeps an endless one from filling
 /// the disk.

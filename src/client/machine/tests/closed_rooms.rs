@@ -1,7 +1,8 @@
 //! Tests that the client stays in a room that becomes private and gets a new name.
 
+use chat_protocol::accounts::AccountAnswer;
+
 use super::*;
-use crate::protocol::accounts::AccountAnswer;
 
 /// Returns the room's old name and its new name, if any, from each `expelled` frame that the client has reported.
 fn told_names(harness: &ClientHarness) -> Vec<(String, Option<String>)> {

@@ -1,13 +1,13 @@
 //! Tests that the client has one direct conversation with each user, even if the name changes or is spelled
 //! differently.
 
+use chat_protocol::RoomRef;
 use serde_json::{Value, json};
 
 use super::{ClientHarness, error, history, message, sent};
-use crate::client::event::{ClientEvent, Command, Input};
-use crate::client::machine::RETRY_DELAY_MAX;
-use crate::client::machine::rooms::RETRY_JOIN_MS;
-use crate::protocol::RoomRef;
+use crate::event::{ClientEvent, Command, Input};
+use crate::machine::RETRY_DELAY_MAX;
+use crate::machine::rooms::RETRY_JOIN_MS;
 
 fn direct_message(label: &str, uid: &str, origin: &str, seq: u64, ts: i64) -> Value {
     let mut said = message(label, origin, seq, ts);
@@ -18,7 +18,7 @@ fn direct_message(label: &str, uid: &str, origin: &str, seq: u64, ts: i64) -> Va
 
 fn send_to(harness: &mut ClientHarness, room: &str, nonce: &str) {
     let line = json!({"type": "send", "room": room, "text": "x", "nonce": nonce});
-    let request = crate::protocol::decode::decode(&line.to_string()).unwrap();
+    let request = chat_protocol::decode::decode(&line.to_string()).unwrap();
     harness.apply(Input::Command(Command::Write(request.frame)));
 }
 

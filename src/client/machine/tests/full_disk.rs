@@ -3,8 +3,8 @@
 use serde_json::json;
 
 use super::{ClientHarness, error};
-use crate::client::event::ClientEvent;
-use crate::client::machine::{SILENCE_MS, outbox};
+use crate::event::ClientEvent;
+use crate::machine::{SILENCE_MS, outbox};
 
 #[test]
 fn an_idle_client_leaves_a_node_with_a_full_disk_only_once() {

@@ -1,12 +1,12 @@
 //! Tests how the client joins and leaves rooms.
 
+use chat_protocol::{RoomRef, ServerFrame};
 use serde_json::json;
 
 use super::{ClientHarness, error, message, room, sent};
-use crate::client::event::{ClientEvent, Command, Input};
-use crate::client::machine::outbox::REFUSALS_MAX;
-use crate::client::machine::rooms::RETRY_JOIN_MS;
-use crate::protocol::{RoomRef, ServerFrame};
+use crate::event::{ClientEvent, Command, Input};
+use crate::machine::outbox::REFUSALS_MAX;
+use crate::machine::rooms::RETRY_JOIN_MS;
 
 #[test]
 fn the_client_retries_a_rate_limited_join_but_not_a_forbidden_one() {
@@ -55,7 +55,7 @@ fn messages_wait_until_their_room_is_joined_without_delaying_other_rooms() {
     harness.respond(&join, limited);
     for (room, nonce) in [("ops", "one"), ("lobby", "two"), ("ops", "three")] {
         let line = json!({"type": "send", "room": room, "text": "x", "nonce": nonce});
-        let request = crate::protocol::decode::decode(&line.to_string()).unwrap();
+        let request = chat_protocol::decode::decode(&line.to_string()).unwrap();
         harness.apply(Input::Command(Command::Write(request.frame)));
     }
     let other = harness.take_written("send");
@@ -82,7 +82,7 @@ fn the_client_changes_nodes_when_joining_a_room_repeatedly_fails() {
     let mut harness = ClientHarness::in_lobby();
     harness.join("ops");
     let line = json!({"type": "send", "room": "ops", "text": "x", "nonce": "one"});
-    let request = crate::protocol::decode::decode(&line.to_string()).unwrap();
+    let request = chat_protocol::decode::decode(&line.to_string()).unwrap();
     harness.apply(Input::Command(Command::Write(request.frame)));
     for _ in 0..REFUSALS_MAX {
         let join = harness.take_written("join");

@@ -1,7 +1,8 @@
 //! Tests how a client changes to another user who has signed in on this device before.
 
+use chat_protocol::accounts::SessionToken;
+
 use super::*;
-use crate::protocol::accounts::SessionToken;
 
 #[test]
 fn a_user_whom_no_node_knows_any_more_is_not_replaced_by_a_new_guest() {
@@ -32,7 +33,7 @@ fn a_password_is_not_sent_to_a_node_where_others_could_read_it() {
     let mut harness = ClientHarness::in_lobby();
     harness.apply(Input::Command(Command::SignIn {
         name: UserName::parse("bob").unwrap(),
-        password: crate::protocol::password::Password::parse("tea at four").unwrap(),
+        password: chat_protocol::password::Password::parse("tea at four").unwrap(),
     }));
     // This greeting does not say that the connection is secure, so the client must not send the password.
     harness.greet();
@@ -47,7 +48,7 @@ fn a_guest_keeps_the_token_after_two_wrong_codes() {
     let name = UserName::parse("alice").unwrap();
     for _ in 0..2 {
         harness.apply(Input::Command(Command::UseTicket {
-            ticket: crate::protocol::accounts::TicketCode::parse("K7QF2M4Z").unwrap(),
+            ticket: chat_protocol::accounts::TicketCode::parse("K7QF2M4Z").unwrap(),
             name: name.clone(),
             password: None,
         }));

@@ -4,9 +4,9 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use crate::protocol::Uid;
-use crate::protocol::fact::extensions::ExtensionChange;
-use crate::protocol::fact::{Change, Fact};
+use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::{Change, Fact};
+use chat_protocol::{ChangeExt, RoomNameExt, Uid};
 
 /// The revisions of the accounts that last affected everybody, and single users.
 #[derive(Debug, Default)]
@@ -67,10 +67,11 @@ fn only_user(change: &Change) -> Option<Uid> {
 
 #[cfg(test)]
 mod tests {
+    use chat_protocol::fact::{Author, RoomRole};
+    use chat_protocol::{Origin, RoomName, Ts};
+
     use super::*;
-    use crate::node::accounts::facts::Facts;
-    use crate::protocol::fact::{Author, RoomRole};
-    use crate::protocol::{Origin, RoomName, Ts};
+    use crate::accounts::facts::Facts;
 
     #[test]
     fn leaving_a_private_room_affects_one_user_and_closing_a_room_everybody() {

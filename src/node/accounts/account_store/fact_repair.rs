@@ -4,9 +4,9 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::protocol::fact::Fact;
-use crate::protocol::fact::index::{is_short_form, named};
-use crate::protocol::{Origin, Seq, VersionVector};
+use chat_protocol::fact::Fact;
+use chat_protocol::fact::index::{is_short_form, named};
+use chat_protocol::{Origin, Seq, VersionVector};
 
 /// The message for the operator and for users while facts are damaged.
 pub(crate) const DAMAGED_FACTS: &str = "a decision about people is damaged on this node's disk, so the node lets \

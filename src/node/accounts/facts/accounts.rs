@@ -3,6 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
+use chat_protocol::accounts::Access;
+use chat_protocol::fact::targets::PushKey;
+use chat_protocol::fact::{
+    Author, Change, Fact, Forward, PasswordHash, Rank, TicketId, TicketPurpose, TokenId,
+};
+use chat_protocol::{AccessExt, NameKey, RoomName, TicketIdExt, Ts, Uid, UserName};
+
 use super::decide::{Decision, Decisions, author_of};
 use super::erasures::Erasures;
 use super::former_users::FormerUserRecords;
@@ -15,12 +22,6 @@ use super::sign_ons::SignOns;
 use super::sign_outs::SignOuts;
 use super::ssh_keys::SshKeys;
 use super::team::Team;
-use crate::protocol::accounts::Access;
-use crate::protocol::fact::targets::PushKey;
-use crate::protocol::fact::{
-    Author, Change, Fact, Forward, PasswordHash, Rank, TicketId, TicketPurpose, TokenId,
-};
-use crate::protocol::{NameKey, RoomName, Ts, Uid, UserName};
 
 /// How long a member's former name stays reserved after the member has chosen another one, in microseconds: 90 days.
 pub(super) const FORMER_NAME_US: i64 = 90 * 24 * 3600 * 1_000_000;

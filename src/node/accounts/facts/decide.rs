@@ -15,12 +15,13 @@
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::Arc;
 
+use chat_protocol::accounts::Access;
+use chat_protocol::fact::{Author, Change, Fact, Rank, TicketId};
+use chat_protocol::{AccessExt, NameKey, RoomName, Ts, Uid};
+
 use super::room_roles::RoomRules;
 use super::team::{is_closing_start, makes_owner, void_starts_beside_an_owner};
-use crate::node::support::injected_faults::{InjectedFault, is_injected};
-use crate::protocol::accounts::Access;
-use crate::protocol::fact::{Author, Change, Fact, Rank, TicketId};
-use crate::protocol::{NameKey, RoomName, Ts, Uid};
+use crate::support::injected_faults::{InjectedFault, is_injected};
 
 /// Only a higher rank can demote a user, so the facts are judged by their author's rank, highest first. `None` stands
 /// for an operator on a node's machine, who outranks everybody.

@@ -3,9 +3,10 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use chat_protocol::fact::Fact;
+use chat_protocol::{ChangeErasure, Uid};
+
 use super::decide::Decisions;
-use crate::protocol::Uid;
-use crate::protocol::fact::Fact;
 
 /// For each erased user, the first fact that has decided it.
 #[derive(Debug, Default, PartialEq)]

@@ -6,9 +6,10 @@
 
 use std::collections::BTreeMap;
 
+use chat_protocol::fact::Change;
+use chat_protocol::{Ts, Uid, UserName};
+
 use super::decide::{Decisions, Register};
-use crate::protocol::fact::Change;
-use crate::protocol::{Ts, Uid, UserName};
 
 /// How long the name of a guest stays reserved after the guest has become another user, in microseconds: 90 days.
 const NAME_RESERVED_US: i64 = super::accounts::FORMER_NAME_US;

@@ -4,11 +4,12 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use chat_protocol::fact::extensions::{ExtensionChange, SignedOn};
+use chat_protocol::fact::{Change, Fact, TicketId};
+use chat_protocol::{ChangeExt, RoomName, Uid};
+
 use super::decide::{Decision, Decisions, decisions};
 use super::team::makes_owner;
-use crate::protocol::fact::extensions::{ExtensionChange, SignedOn};
-use crate::protocol::fact::{Change, Fact, TicketId};
-use crate::protocol::{RoomName, Uid};
 
 /// A part of the accounts that is calculated as a whole. A part may depend on those above it in this list.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

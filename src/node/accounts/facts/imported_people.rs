@@ -3,10 +3,11 @@
 
 use std::collections::{BTreeMap, HashSet};
 
+use chat_protocol::fact::extensions::{ExtensionChange, UndoneImport};
+use chat_protocol::fact::{Change, ImportedPerson};
+use chat_protocol::{ChangeExt, Origin, Uid};
+
 use super::decide::Decisions;
-use crate::protocol::fact::extensions::{ExtensionChange, UndoneImport};
-use crate::protocol::fact::{Change, ImportedPerson};
-use crate::protocol::{Origin, Uid};
 
 #[derive(Debug, Default, PartialEq)]
 pub struct ImportedPeople(Imports);

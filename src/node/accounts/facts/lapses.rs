@@ -1,12 +1,13 @@
 //! A member who has not signed on for too long *lapses*: a node removes them, and their next sign-on lifts that. Only
 //! somebody else's sign-on causes a lapse, so nobody is removed while the provider is down.
 
+use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::{Change, Rank};
+use chat_protocol::{ChangeErasure, Ts, Uid};
+
 use super::accounts::Accounts;
 use super::decide::Decision;
 use super::sign_outs::SignedOut;
-use crate::protocol::fact::extensions::ExtensionChange;
-use crate::protocol::fact::{Change, Rank};
-use crate::protocol::{Ts, Uid};
 
 const HOUR_US: i64 = 3600 * 1_000_000;
 const DAY_US: i64 = 24 * HOUR_US;

@@ -5,11 +5,12 @@
 
 use std::collections::HashMap;
 
+use chat_protocol::fact::Change;
+use chat_protocol::{Ts, Uid};
+
 use super::accounts::Accounts;
 use super::decide::{Decisions, Register};
 use super::sign_outs::DeviceSignIn;
-use crate::protocol::fact::Change;
-use crate::protocol::{Ts, Uid};
 
 const DAY_US: i64 = 24 * 3600 * 1_000_000;
 

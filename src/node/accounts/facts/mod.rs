@@ -1,4 +1,4 @@
-//! Accounts and ranks. They follow from facts ([`crate::protocol::fact`]): decisions about people, such as a new
+//! Accounts and ranks. They follow from facts ([`chat_protocol::fact`]): decisions about people, such as a new
 //! password or a removal. This module holds the facts of all nodes, and calculates the accounts from them. It does no
 //! I/O: the store writes the facts to the disk, and the mesh exchanges them with other nodes.
 //!
@@ -33,7 +33,12 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 pub use accounts::{Account, Accounts, Ticket};
+use chat_protocol::fact::index::{FactIndex, IndexedFact, is_short_form};
+use chat_protocol::fact::{Author, Change, Fact};
+use chat_protocol::{Origin, Ts, Uid, VersionVector, VersionVectorExt};
+use decide::Judge;
 pub use former_users::FormerUserRecords;
+use history::History;
 pub use imported_people::ImportedPeople;
 pub(crate) use lapses::SignOnLimit;
 pub use lost_passwords::NotReplaced;
@@ -41,12 +46,7 @@ pub(crate) use personal_settings::PersonalSettings;
 pub use private_rooms::{PrivateRoom, PrivateRoomMember, PrivateRooms};
 pub use retention::{Retention, RetentionLimit};
 pub use sign_outs::{DeviceSignIn, SignedOut};
-
-use crate::protocol::fact::index::{FactIndex, IndexedFact, is_short_form};
-use crate::protocol::fact::{Author, Change, Fact};
-use crate::protocol::{Origin, Ts, Uid, VersionVector};
-use decide::Judge;
-use history::History;
+pub use team::AccountsExt;
 
 /// Maximum facts that are applied one by one. That happens under the lock of the accounts, a recalculation does not.
 const STEPS_MAX: usize = 500;

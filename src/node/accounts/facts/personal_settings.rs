@@ -2,15 +2,16 @@
 
 use std::sync::Arc;
 
+use chat_protocol::fact::Change;
+use chat_protocol::fact::extensions::{ExtensionChange, Ignored};
+use chat_protocol::fact::targets::{PushKey, Target, TargetId};
+use chat_protocol::notify::QuietHours;
+use chat_protocol::{ChangeExt, Ts, Uid};
+
 use super::accounts::Accounts;
 use super::decide::{Decision, Decisions};
 use super::history::Subject;
 use super::{DeviceSignIn, Facts, SignedOut};
-use crate::protocol::fact::Change;
-use crate::protocol::fact::extensions::{ExtensionChange, Ignored};
-use crate::protocol::fact::targets::{PushKey, Target, TargetId};
-use crate::protocol::notify::QuietHours;
-use crate::protocol::{Ts, Uid};
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct PersonalSettings {

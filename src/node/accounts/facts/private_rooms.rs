@@ -1,12 +1,13 @@
 //! The private rooms, their members, and the labels (names) under which the members see them. All of this is calculated
-//! from facts ([`crate::protocol::fact`]).
+//! from facts ([`chat_protocol::fact`]).
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
+use chat_protocol::fact::{Change, RoomRole};
+use chat_protocol::{RoomName, RoomNameExt, Ts, Uid};
+
 use super::decide::Decisions;
 use super::room_roles::{self, RoleHistory};
-use crate::protocol::fact::{Change, RoomRole};
-use crate::protocol::{RoomName, Ts, Uid};
 
 /// All private rooms. A room that is not listed here is open to everybody in the chat.
 #[derive(Debug, Default, PartialEq)]

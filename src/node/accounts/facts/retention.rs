@@ -3,9 +3,10 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use chat_protocol::fact::{Change, Fact};
+use chat_protocol::{RoomName, Ts};
+
 use super::decide::Decisions;
-use crate::protocol::fact::{Change, Fact};
-use crate::protocol::{RoomName, Ts};
 
 const DAY_US: i64 = 24 * 3600 * 1_000_000;
 

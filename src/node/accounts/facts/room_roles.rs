@@ -5,9 +5,10 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet, VecDeque};
 use std::sync::Arc;
 
+use chat_protocol::fact::{Author, Change, Fact, RoomRole};
+use chat_protocol::{RoomName, RoomNameExt, Uid};
+
 use super::decide::{Decision, RankHistory, decisions, winner};
-use crate::protocol::fact::{Author, Change, Fact, RoomRole};
-use crate::protocol::{RoomName, Uid};
 
 /// Maximum role changes that are kept per user and room; older ones are ignored. Otherwise somebody could slow the node
 /// down by changing a role again and again.
@@ -238,7 +239,7 @@ pub(super) fn managers<'a>(
 }
 
 /// Returns when a user's current membership of a room began. `roles` are the user's role changes, the oldest first.
-pub(super) fn member_since(roles: &[&Decision]) -> crate::protocol::Ts {
+pub(super) fn member_since(roles: &[&Decision]) -> chat_protocol::Ts {
     let mut since = None;
     for role in roles {
         match role.change() {

@@ -3,13 +3,14 @@
 
 use std::collections::BTreeMap;
 
+use chat_protocol::fact::Change;
+use chat_protocol::fact::extensions::{ExtensionChange, SignedOn};
+use chat_protocol::{ChangeExt, Ts, Uid};
+
 use super::Facts;
 use super::accounts::Accounts;
 use super::decide::{Decision, Decisions};
 use super::history::Subject;
-use crate::protocol::fact::Change;
-use crate::protocol::fact::extensions::{ExtensionChange, SignedOn};
-use crate::protocol::{Ts, Uid};
 
 #[derive(Debug, Default, PartialEq)]
 pub(crate) struct SignOns {

@@ -3,11 +3,12 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use chat_protocol::accounts::Access;
+use chat_protocol::fact::{Change, Fact};
+use chat_protocol::{Ts, Uid};
+
 use super::accounts::{Account, Accounts, AppAccount};
 use super::decide::{Decision, Decisions, Register};
-use crate::protocol::accounts::Access;
-use crate::protocol::fact::{Change, Fact};
-use crate::protocol::{Ts, Uid};
 
 /// When a device signed in, and with which password.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -5,12 +5,13 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use chat_protocol::fact::index::IndexedFact;
+use chat_protocol::fact::{Change, PasswordHash};
+use chat_protocol::{Ts, Uid};
+
 use super::decide::{Decision, author_of, is_undone, undone_passwords};
 use super::history::{Subject, subjects_of};
 use super::{Facts, place_of};
-use crate::protocol::fact::index::IndexedFact;
-use crate::protocol::fact::{Change, PasswordHash};
-use crate::protocol::{Ts, Uid};
 
 const DAY_US: i64 = 24 * 3600 * 1_000_000;
 
@@ -20,7 +21,7 @@ const AFTER_RESET_US: i64 = 7 * DAY_US;
 
 impl Facts {
     /// Returns copies of the facts that have spent hashes, settings, subjects or SSH keys of these users, without those.
-    pub(in crate::node::accounts) fn without_spent_hashes(
+    pub(in crate::accounts) fn without_spent_hashes(
         &self,
         users: &[Uid],
         now: Ts,
@@ -47,7 +48,7 @@ impl Facts {
     }
 
     /// Puts the result of [`Facts::without_spent_hashes`] in the place of the facts.
-    pub(in crate::node::accounts) fn replace(&mut self, copies: Vec<IndexedFact>) {
+    pub(in crate::accounts) fn replace(&mut self, copies: Vec<IndexedFact>) {
         let state = &mut self.state;
         let subjects = copies.iter().flat_map(|copy| subjects_of(&copy.fact));
         let users = subjects.filter(|subject| {

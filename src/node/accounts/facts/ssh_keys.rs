@@ -4,14 +4,15 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use chat_protocol::bridge::ssh_session::KeyFingerprint;
+use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::{Change, Fact};
+use chat_protocol::{ChangeExt, Uid};
+
 use super::accounts::Accounts;
 use super::decide::{Decision, Decisions};
 use super::history::Subject;
 use super::{DeviceSignIn, Facts};
-use crate::protocol::Uid;
-use crate::protocol::bridge::ssh_session::KeyFingerprint;
-use crate::protocol::fact::extensions::ExtensionChange;
-use crate::protocol::fact::{Change, Fact};
 
 /// Each user's ties, the oldest first.
 #[derive(Debug, Default, PartialEq)]

@@ -2,11 +2,12 @@
 
 use std::sync::Arc;
 
+use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::{Change, Fact, Rank, TicketId};
+use chat_protocol::{ChangeExt, Origin, RoomName, Seq};
+
 use super::accounts::Accounts;
 use super::decide::Decision;
-use crate::protocol::fact::extensions::ExtensionChange;
-use crate::protocol::fact::{Change, Fact, Rank, TicketId};
-use crate::protocol::{Origin, RoomName, Seq};
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Team {
@@ -76,11 +77,6 @@ impl Team {
 }
 
 impl Accounts {
-    pub(crate) fn has_owner(&self) -> bool {
-        let mut accounts = self.users.values();
-        accounts.any(|account| account.rank == Rank::Owner && !account.removed)
-    }
-
     /// Returns whether an owner's link that the fact `made` has created still works. It ends for good with the next owner.
     pub(super) fn awaits_owner(&self, made: &Fact) -> bool {
         let is_earlier = |(origin, seq): &(Origin, Seq)| match *origin == made.origin {
@@ -88,6 +84,18 @@ impl Accounts {
             false => made.knew.covers(origin, *seq),
         };
         self.team.owner_facts.iter().all(is_earlier) && !self.has_owner()
+    }
+}
+
+/// Methods of [`Accounts`] that are not in the public API.
+pub trait AccountsExt {
+    fn has_owner(&self) -> bool;
+}
+
+impl AccountsExt for Accounts {
+    fn has_owner(&self) -> bool {
+        let mut accounts = self.users.values();
+        accounts.any(|account| account.rank == Rank::Owner && !account.removed)
     }
 }
 

@@ -10,13 +10,13 @@ mod ssh_keys;
 mod step_by_step;
 mod team;
 
+use chat_protocol::accounts::Access;
+use chat_protocol::fact::index::ask_for_short_form;
+use chat_protocol::fact::{PasswordHash, Rank, RoomRole, TicketId, TicketPurpose};
+use chat_protocol::{Uid, UserName};
 use proptest::prelude::*;
 
 use super::*;
-use crate::protocol::accounts::Access;
-use crate::protocol::fact::index::ask_for_short_form;
-use crate::protocol::fact::{PasswordHash, Rank, RoomRole, TicketId, TicketPurpose};
-use crate::protocol::{Uid, UserName};
 
 const HOUR_US: i64 = 3600 * 1_000_000;
 

@@ -3,6 +3,9 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use chat_protocol::fact::{Change, Rank};
+use chat_protocol::{FactExt, Ts, Uid, UserName};
+
 use super::accounts::{Account, Accounts, AppAccount};
 use super::decide::{Decision, Decisions, author_of};
 use super::erasures::Erasures;
@@ -13,8 +16,6 @@ use super::lapses::{is_only_lapsed, was_banned_when_erased};
 use super::personal_settings::{PersonalSettings, push_keys};
 use super::retention::Retention;
 use super::team::Team;
-use crate::protocol::fact::{Change, Rank};
-use crate::protocol::{Ts, Uid, UserName};
 
 /// The work that is left of an update.
 struct Pending {

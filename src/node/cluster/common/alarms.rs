@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use super::known_nodes::KnownNodes;
-use crate::node::cluster::replication::Moment;
+use crate::cluster::replication::Moment;
 
 /// Difference between two nodes' clocks that raises an alarm, in microseconds.
 pub(super) const CLOCK_OFFSET_ALARM_US: i64 = 2_000_000;

@@ -6,9 +6,10 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::node::cluster::replication::Moment;
-use crate::protocol::VersionVector;
-use crate::protocol::peer::PeerFrame;
+use chat_protocol::VersionVector;
+use chat_protocol::peer::PeerFrame;
+
+use crate::cluster::replication::Moment;
 
 /// Longest time for which a peer's events wait for the peer's account facts. After this time, the node handles the
 /// events anyway, because people must be able to talk even if a peer cannot send its facts.
@@ -134,9 +135,10 @@ pub fn needs_facts(frame: &PeerFrame) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use chat_protocol::presence::{PresenceChanges, PresencePlace};
+    use chat_protocol::{Origin, RoomKey, RoomName, Uid, UserName};
+
     use super::*;
-    use crate::protocol::presence::{PresenceChanges, PresencePlace};
-    use crate::protocol::{Origin, RoomKey, RoomName, Uid, UserName};
 
     const START: Moment = Duration::ZERO;
 

@@ -3,10 +3,10 @@
 
 use std::sync::Arc;
 
-use crate::protocol::fact::Fact;
-use crate::protocol::fact::index::ask_for_short_form;
-use crate::protocol::peer::PeerFrame;
-use crate::protocol::{Origin, VersionVector};
+use chat_protocol::fact::Fact;
+use chat_protocol::fact::index::ask_for_short_form;
+use chat_protocol::peer::PeerFrame;
+use chat_protocol::{Origin, VersionVector};
 
 /// Maximum number of account facts in a frame.
 const FACTS_MAX: usize = 500;

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use chat_protocol::stats::NodeFigures;
 use tokio::sync::mpsc;
 use tokio::time::timeout;
 
-use crate::node::cluster::replication::Moment;
-use crate::node::replicator::Later;
-use crate::protocol::stats::NodeFigures;
+use crate::cluster::replication::Moment;
+use crate::replicator::Later;
 
 /// Longest time to wait for the statistics of other nodes.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(1);

@@ -7,17 +7,17 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
+use chat_protocol::accounts::UnconfirmedNode;
+use chat_protocol::peer::{Hello, Piece};
+use chat_protocol::public_url::PublicUrl;
+use chat_protocol::stats::{NodeInfo, PeerFigures};
+use chat_protocol::{Origin, Ts, VersionVector};
 use tokio::sync::Notify;
 
 use super::alarms::RefusalRate;
 use super::seen_nodes::SeenNodes;
-use crate::node::cluster::links::PingStats;
-use crate::node::cluster::replication::{LinkId, Moment};
-use crate::protocol::accounts::UnconfirmedNode;
-use crate::protocol::peer::{Hello, Piece};
-use crate::protocol::public_url::PublicUrl;
-use crate::protocol::stats::{NodeInfo, PeerFigures};
-use crate::protocol::{Origin, Ts, VersionVector};
+use crate::cluster::links::PingStats;
+use crate::cluster::replication::{LinkId, Moment};
 
 /// If this node has had no link to another node for this long, it no longer lists that node.
 const FORGOTTEN_AFTER: Duration = Duration::from_secs(60 * 60);

@@ -4,16 +4,16 @@
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
+use chat_common::lock::lock;
+use chat_common::spawn::SpawnBoxed;
+use chat_protocol::{Origin, Seq, VersionVector};
 use tokio_util::task::TaskTracker;
 
 use super::fact_sync;
 use super::known_nodes::KnownNodes;
-use crate::lock::lock;
-use crate::node::clock::OWN_LOG_AHEAD_US;
-use crate::node::replicator::NodeHandle;
-use crate::node::store::Clock;
-use crate::protocol::{Origin, Seq, VersionVector};
-use crate::spawn::SpawnBoxed;
+use crate::clock::OWN_LOG_AHEAD_US;
+use crate::replicator::NodeHandle;
+use crate::store::Clock;
 
 /// After an attempt to start a new event log, successful or not, the node makes no other attempt for this long.
 const NEW_ORIGIN_PAUSE: Duration = Duration::from_secs(5);

@@ -6,10 +6,10 @@ use std::collections::BTreeMap;
 use std::io;
 use std::path::Path;
 
+use chat_protocol::Ts;
 use serde::{Deserialize, Serialize};
 
 use super::json_file::{read_file, write_file};
-use crate::protocol::Ts;
 
 /// The name, in the data folder, of the file that lists the nodes of the last 30 days.
 const FILE_NAME: &str = "nodes.json";

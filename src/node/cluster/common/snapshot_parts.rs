@@ -1,7 +1,7 @@
 //! Joins the parts of a peer's list of online users. The engines pass only whole lists to the node, because the parts of
 //! two lists must not mix, and a node can run two engines.
 
-use crate::protocol::presence::PresenceSnapshot;
+use chat_protocol::presence::PresenceSnapshot;
 
 /// The parts that have arrived on one link so far.
 #[derive(Debug, Default)]

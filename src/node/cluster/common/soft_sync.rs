@@ -5,10 +5,11 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use crate::node::cluster::replication::Moment;
-use crate::node::replicator::NodeHandle;
-use crate::protocol::Origin;
-use crate::protocol::peer::PeerFrame;
+use chat_protocol::Origin;
+use chat_protocol::peer::PeerFrame;
+
+use crate::cluster::replication::Moment;
+use crate::replicator::NodeHandle;
 
 /// Time between two `Beat` frames when nothing changes. A `Beat` frame tells the peers the latest revisions of this
 /// node's presence and soft rows.

@@ -4,13 +4,14 @@
 use std::sync::Mutex;
 use std::time::Instant;
 
+use chat_common::lock::lock;
+use chat_protocol::Origin;
+use chat_protocol::peer::PeerFrame;
+use chat_protocol::soft::SoftPage;
+
 use super::fact_sync;
 use super::soft_sync::{SOFT_ROWS_MAX, SoftProgress};
-use crate::lock::lock;
-use crate::node::replicator::NodeHandle;
-use crate::protocol::Origin;
-use crate::protocol::peer::PeerFrame;
-use crate::protocol::soft::SoftPage;
+use crate::replicator::NodeHandle;
 
 /// Answers `SoftAsk` and `StatsAsk`. Takes `Facts`, and returns the request for the next ones. Ignores other frames.
 pub async fn answer(node: &NodeHandle, frame: PeerFrame) -> Option<PeerFrame> {

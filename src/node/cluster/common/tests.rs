@@ -3,12 +3,13 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use chat_protocol::peer::{Hello, Incarnation, PEER_PROTOCOL};
+use chat_protocol::{Origin, Ts, VersionVector};
+
 use super::alarms::{CLOCK_OFFSET_ALARM_US, REFUSED_ALARM};
 use super::known_nodes::KnownNodes;
-use crate::node::cluster::links::PingStats;
-use crate::node::cluster::replication::LinkId;
-use crate::protocol::peer::{Hello, Incarnation, PEER_PROTOCOL};
-use crate::protocol::{Origin, Ts, VersionVector};
+use crate::cluster::links::PingStats;
+use crate::cluster::replication::LinkId;
 
 const SECOND: Duration = Duration::from_secs(1);
 const HOUR: Duration = Duration::from_secs(3600);

@@ -5,16 +5,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
+use chat_common::dial;
+use chat_common::spawn::SpawnBoxed;
+use chat_protocol::Origin;
 use tokio::time::{Instant, sleep, timeout};
 use tracing::Instrument;
 
 use super::LinksState;
 use super::handshake::{self, LinkDirection, LinkError};
 use super::link;
-use crate::dial;
-use crate::node::replicator::PeerSearch;
-use crate::protocol::Origin;
-use crate::spawn::SpawnBoxed;
+use crate::replicator::PeerSearch;
 
 /// Pause after a successful attempt, before this node may dial the same address again. Each failure in a row doubles
 /// the pause, so the first failure causes a pause of 200 ms.

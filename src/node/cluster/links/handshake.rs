@@ -3,6 +3,11 @@
 use std::io;
 use std::net::{IpAddr, SocketAddr};
 
+use chat_common::lock::lock;
+use chat_protocol::Origin;
+use chat_protocol::peer::{
+    Hello, PEER_PROTOCOL, PEER_PROTOCOL_WITH_FACTS, PeerBuffer, PeerFrame, PeerFrameError,
+};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
@@ -13,12 +18,7 @@ use super::LinksState;
 use super::dial::PeerIdentity;
 use super::link::READ_BYTES;
 use super::table::LinkInfo;
-use crate::lock::lock;
-use crate::node::cluster::replication::LinkId;
-use crate::protocol::Origin;
-use crate::protocol::peer::{
-    Hello, PEER_PROTOCOL, PEER_PROTOCOL_WITH_FACTS, PeerBuffer, PeerFrame, PeerFrameError,
-};
+use crate::cluster::replication::LinkId;
 
 pub(super) type LinkStream = TlsStream<tokio::io::BufReader<TcpStream>>;
 
@@ -138,7 +138,7 @@ async fn shake_hands(
 ) -> Result<OpenedLink, LinkError> {
     socket.set_nodelay(true).map_err(LinkError::Connect)?;
     let from = socket.peer_addr().map_err(LinkError::Connect)?;
-    let socket = crate::starttls::buffered(socket);
+    let socket = chat_common::starttls::buffered(socket);
     let mut stream = match &side {
         LinkDirection::Dialed { .. } => {
             let connector = TlsConnector::from(shared.tls.client.clone());

@@ -5,6 +5,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use chat_protocol::files::peer::FileFrame;
+use chat_protocol::peer::{Incarnation, PeerBuffer, PeerFrame, PeerFrameError};
 use tokio::io::{AsyncReadExt, AsyncWriteExt, ReadHalf, WriteHalf};
 use tokio::time::{MissedTickBehavior, interval, sleep, timeout};
 use tokio_util::sync::CancellationToken;
@@ -13,9 +15,7 @@ use super::handshake::{LinkStream, OpenedLink};
 use super::outbox::{LinkOut, LinkOutbox, outbox};
 use super::ping_stats::PingStats;
 use super::{LinkEvent, LinksState};
-use crate::node::cluster::replication::LinkId;
-use crate::protocol::files::peer::FileFrame;
-use crate::protocol::peer::{Incarnation, PeerBuffer, PeerFrame, PeerFrameError};
+use crate::cluster::replication::LinkId;
 
 /// Longest time to write the remaining frames and to end the TLS session after a link was told to stop.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(1);

@@ -5,6 +5,8 @@ use std::net::SocketAddr;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
+use chat_common::listen;
+use chat_common::spawn::SpawnBoxed;
 use tokio::net::TcpListener;
 use tokio::sync::Semaphore;
 use tracing::Instrument;
@@ -12,9 +14,7 @@ use tracing::Instrument;
 use super::LinksState;
 use super::handshake::{self, LinkDirection};
 use super::link;
-use crate::listen;
-use crate::node::config::PeerPort;
-use crate::spawn::SpawnBoxed;
+use crate::config::PeerPort;
 
 /// The ports on which nodes of one machine look for each other.
 pub const SEARCHED_PORTS: RangeInclusive<u16> = 9990..=9999;

@@ -22,35 +22,34 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
 use std::time::Duration;
 
+use chat_common::lock::lock;
+use chat_common::spawn::SpawnBoxed;
+use chat_protocol::peer::{
+    Hello, Incarnation, PEER_PROTOCOL, PEER_PROTOCOL_WITH_FACTS, PeerFrame, PeerFrameError,
+};
+use chat_protocol::{Origin, Ts};
+use dial::{AddressBook, DialSource, PeerIdentity};
+use handshake::LinkDirection;
+pub use listen::{SEARCHED_PORTS, bind_listener};
+pub use outbox::LinkOut;
+pub use ping_stats::PingStats;
+use table::LinkTable;
+pub use tls::{LinkTlsError, PeerTls};
 use tokio::net::TcpListener;
 use tokio::sync::{mpsc, watch};
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
-pub use listen::{SEARCHED_PORTS, bind_listener};
-pub use outbox::LinkOut;
-pub use ping_stats::PingStats;
-pub use tls::{LinkTlsError, PeerTls};
-
 use super::replication::LinkId;
+use crate::clock::NodeClock;
 pub use crate::deprecated_aliases::node::cluster_links::*;
 pub use crate::deprecated_aliases::shared_type_names::links::*;
 pub use crate::deprecated_aliases::signatures::links::*;
-use crate::lock::lock;
-use crate::node::clock::NodeClock;
-use crate::node::files::FilePeers;
-use crate::node::monitoring::metrics::PeerPortRefusals;
-use crate::node::replicator::PeerSearch;
-use crate::node::support::warning_limiter::Warnings;
-use crate::protocol::peer::{
-    Hello, Incarnation, PEER_PROTOCOL, PEER_PROTOCOL_WITH_FACTS, PeerFrame, PeerFrameError,
-};
-use crate::protocol::{Origin, Ts};
-use crate::spawn::SpawnBoxed;
-use dial::{AddressBook, DialSource, PeerIdentity};
-use handshake::LinkDirection;
-use table::LinkTable;
+use crate::files::FilePeers;
+use crate::monitoring::metrics::PeerPortRefusals;
+use crate::replicator::PeerSearch;
+use crate::support::warning_limiter::Warnings;
 
 /// Maximum number of [`LinkEvent`]s in the driver's queue. If the queue is full, the links stop reading from their
 /// sockets. The limit is low because a single frame can have 4 MiB.

@@ -4,10 +4,10 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use bytes::{Bytes, BytesMut};
+use chat_protocol::peer::PeerFrame;
 use tokio::sync::mpsc;
 
-use crate::node::files::FileChannel;
-use crate::protocol::peer::PeerFrame;
+use crate::files::FileChannel;
 
 /// Maximum number of frames in a link's queue.
 const FRAMES_MAX: usize = 1024;
@@ -109,8 +109,9 @@ impl LinkOutbox {
 
 #[cfg(test)]
 mod tests {
+    use chat_protocol::peer::PEER_FRAME_BYTES_MAX;
+
     use super::*;
-    use crate::protocol::peer::PEER_FRAME_BYTES_MAX;
 
     #[tokio::test]
     async fn at_most_8_mib_are_queued_for_a_slow_peer() {

@@ -3,8 +3,8 @@
 use std::collections::VecDeque;
 use std::sync::Mutex;
 
-use crate::lock::lock;
-use crate::protocol::Ts;
+use chat_common::lock::lock;
+use chat_protocol::Ts;
 
 /// Number of pings to remember. The ping with the shortest round trip gives the best estimate of the other side's
 /// clock.

@@ -3,11 +3,11 @@
 
 use std::collections::BTreeMap;
 
+use chat_protocol::Origin;
+use chat_protocol::peer::Incarnation;
 use tokio_util::sync::CancellationToken;
 
-use crate::node::cluster::replication::LinkId;
-use crate::protocol::Origin;
-use crate::protocol::peer::Incarnation;
+use crate::cluster::replication::LinkId;
 
 /// Describes a link and the node at its other end. If two nodes have two links to each other, both nodes use this data
 /// to decide which link stays.

@@ -3,13 +3,13 @@
 use std::net::SocketAddr;
 use std::time::Duration;
 
+use chat_protocol::cluster_secret::Secret;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 
 use super::*;
-use crate::node::config::PeerPort;
-use crate::protocol::cluster_secret::Secret;
+use crate::config::PeerPort;
 
 /// Time limit for each expected event.
 const DEADLINE: Duration = Duration::from_secs(10);

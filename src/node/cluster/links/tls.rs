@@ -4,13 +4,12 @@
 
 use std::sync::Arc;
 
+use chat_common::starttls::{CERTIFICATE_NAME, KeyVerifier, key_pair, public_key};
+use chat_protocol::cluster_secret::Secret;
 use rustls::crypto::ring;
 use rustls::pki_types::ServerName;
 use rustls::version::TLS13;
 use rustls::{ClientConfig, Error, ServerConfig};
-
-use crate::protocol::cluster_secret::Secret;
-use crate::starttls::{CERTIFICATE_NAME, KeyVerifier, key_pair, public_key};
 
 /// The TLS settings of a node: `server` for links that it accepts, `client` for links that it dials.
 #[derive(Clone)]
@@ -64,8 +63,9 @@ impl PeerTls {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use rustls::{CertificateError, ClientConnection, ServerConnection};
+
+    use super::*;
 
     fn secret(byte: char) -> Secret {
         Secret::new(byte.to_string().repeat(32).as_bytes()).unwrap()

@@ -4,11 +4,11 @@
 use std::collections::BTreeMap;
 use std::sync::Mutex;
 
+use chat_common::lock::lock;
+use chat_protocol::{Origin, Seq};
 use tokio::sync::oneshot;
 
-use crate::lock::lock;
-use crate::node::cluster::replication::Acknowledged;
-use crate::protocol::{Origin, Seq};
+use crate::cluster::replication::Acknowledged;
 
 /// Holds the last acknowledged event of each log, and the tasks that wait to acknowledge a client's write.
 #[derive(Debug, Default)]

@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
+use chat_protocol::Event;
 use tokio::sync::mpsc;
 
 use super::input::{InputSender, MeshInput};
-use crate::node::replicator::NodeHandle;
-use crate::protocol::Event;
+use crate::replicator::NodeHandle;
 
 /// Maximum number of batches of events that wait for the store. The replication core limits their size in bytes.
 pub(super) const BATCHES_MAX: usize = 4096;

@@ -4,14 +4,14 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
+use chat_protocol::peer::PeerFrame;
+use chat_protocol::presence::PresenceChanges;
+use chat_protocol::stats::NodeFigures;
+use chat_protocol::{Event, Origin, Seq};
 use tokio::sync::{mpsc, oneshot};
 
-use crate::node::cluster::replication::LinkId;
-use crate::node::replicator::{COPIES_WAIT_MAX, Later, Typist};
-use crate::protocol::peer::PeerFrame;
-use crate::protocol::presence::PresenceChanges;
-use crate::protocol::stats::NodeFigures;
-use crate::protocol::{Event, Origin, Seq};
+use crate::cluster::replication::LinkId;
+use crate::replicator::{COPIES_WAIT_MAX, Later, Typist};
 
 /// Maximum number of inputs in the queue of the driver, the task that runs the replication.
 const INPUTS_MAX: usize = 4096;

@@ -19,12 +19,12 @@ use std::collections::HashMap;
 use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
+use chat_common::dial::advertised_address;
 use tokio::net::UdpSocket;
 use tokio::time::{Instant, MissedTickBehavior, interval};
 use tokio_util::sync::CancellationToken;
 
-use crate::dial::advertised_address;
-use crate::node::cluster::links::OwnNode;
+use crate::cluster::links::OwnNode;
 
 /// The first two fields of a datagram with gossip.
 const GOSSIP_PREFIX: &[u8; 5] = b"CHG\x01\x00";
@@ -187,14 +187,14 @@ fn announcement(me: &OwnNode, address: SocketAddr, heartbeat: u64) -> Vec<u8> {
 mod tests {
     use std::sync::Arc;
 
+    use chat_protocol::peer::Incarnation;
+    use chat_protocol::{Origin, Ts};
     use chitchat::transport::{Transport, UdpTransport};
     use chitchat::{ChitchatConfig, ChitchatId, FailureDetectorConfig, spawn_chitchat};
     use tokio::time::timeout;
 
     use super::*;
-    use crate::node::clock::NodeClock;
-    use crate::protocol::peer::Incarnation;
-    use crate::protocol::{Origin, Ts};
+    use crate::clock::NodeClock;
 
     const KEY: [u8; 32] = [7; 32];
 

@@ -11,13 +11,25 @@ mod ingest;
 mod input;
 pub(crate) mod legacy_gossip;
 mod peer_frames;
-pub(crate) mod saved_peers;
+pub mod saved_peers;
 
 use std::net::SocketAddr;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use acks::{AckWait, Acks};
+use chat_common::lock::lock;
+use chat_common::spawn::SpawnBoxed;
+use chat_protocol::accounts::UnconfirmedNode;
+use chat_protocol::presence::PresenceChanges;
+use chat_protocol::public_url::PublicUrl;
+use chat_protocol::stats::{NodeFigures, NodeInfo, PeerFigures};
+use chat_protocol::{Event, VersionVector};
+use driver::Driver;
+use input::{InputSender, MeshInput};
+pub use saved_peers::FILE_NAME;
+use saved_peers::SavedPeers;
 use tokio::net::TcpListener;
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
@@ -29,26 +41,13 @@ use super::common::seen_nodes::SeenNodes;
 use super::links::{
     EVENTS_MAX, LinkSettings, Links, OwnNode, PeerTls, SEARCHED_PORTS, Timing, bind_listener,
 };
-use crate::lock::lock;
-use crate::node::clock::NodeClock;
-use crate::node::config::{Config, PeerPort};
-use crate::node::replicator::{
+use crate::clock::NodeClock;
+use crate::config::{Config, PeerPort};
+use crate::replicator::{
     COPIES_WAIT_MAX, Engine, EngineError, Later, NodeHandle, Replicator, Typist,
 };
-use crate::node::store::{BeforeCommit, Clock, Committed, WriteReceipt};
-use crate::node::support::critical_task;
-use crate::protocol::accounts::UnconfirmedNode;
-use crate::protocol::presence::PresenceChanges;
-use crate::protocol::public_url::PublicUrl;
-use crate::protocol::stats::{NodeFigures, NodeInfo, PeerFigures};
-use crate::protocol::{Event, VersionVector};
-use crate::spawn::SpawnBoxed;
-use acks::{AckWait, Acks};
-use driver::Driver;
-use input::{InputSender, MeshInput};
-use saved_peers::SavedPeers;
-
-pub use saved_peers::FILE_NAME;
+use crate::store::{BeforeCommit, Clock, Committed, WriteReceipt};
+use crate::support::critical_task;
 
 /// Interval at which a starting node checks whether it has measured the clock offsets of all linked nodes. The node
 /// needs these offsets to give messages correct timestamps.

@@ -3,17 +3,18 @@
 
 use std::sync::Arc;
 
+use chat_common::lock::lock;
+use chat_common::spawn::SpawnBoxed;
+use chat_protocol::peer::PeerFrame;
+use chat_protocol::presence::{PresenceChanges, PresencePlace, PresenceSnapshot};
+use chat_protocol::{Event, Origin};
+
 use super::driver::{Driver, LinkedPeer};
 use super::input::MeshInput;
-use crate::lock::lock;
-use crate::node::cluster::common::fact_sync::{FACTS_READ, facts_frame};
-use crate::node::cluster::common::store_requests::{answer, store_soft_page};
-use crate::node::cluster::replication::{LinkId, Moment};
-use crate::node::replicator::Typist;
-use crate::protocol::peer::PeerFrame;
-use crate::protocol::presence::{PresenceChanges, PresencePlace, PresenceSnapshot};
-use crate::protocol::{Event, Origin};
-use crate::spawn::SpawnBoxed;
+use crate::cluster::common::fact_sync::{FACTS_READ, facts_frame};
+use crate::cluster::common::store_requests::{answer, store_soft_page};
+use crate::cluster::replication::{LinkId, Moment};
+use crate::replicator::Typist;
 
 impl Driver {
     pub(super) fn handle_frame(&mut self, now: Moment, link: LinkId, frame: PeerFrame) {

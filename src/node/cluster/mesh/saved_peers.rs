@@ -7,15 +7,14 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use chat_common::lock::lock;
+use chat_protocol::Origin;
+use chat_protocol::peer::Hello;
 use serde::{Deserialize, Serialize};
-
 use tokio_util::sync::CancellationToken;
 
-use crate::lock::lock;
-use crate::node::cluster::common::json_file::{read_file, write_file};
-use crate::node::cluster::common::known_nodes::KnownNodes;
-use crate::protocol::Origin;
-use crate::protocol::peer::Hello;
+use crate::cluster::common::json_file::{read_file, write_file};
+use crate::cluster::common::known_nodes::KnownNodes;
 
 /// The name, in the data folder, of the file with the addresses of other nodes.
 pub const FILE_NAME: &str = "peers.json";
@@ -140,10 +139,11 @@ impl KnownNodes {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-    use crate::node::cluster::common::json_file::FILE_BYTES_MAX;
     use std::fs;
     use std::os::unix::fs::PermissionsExt;
+
+    use super::*;
+    use crate::cluster::common::json_file::FILE_BYTES_MAX;
 
     fn peer(name: &str, port: u16) -> SavedPeer {
         SavedPeer {

@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
+use chat_protocol::peer::event_bytes_max;
+use chat_protocol::{Event, Origin, Seq, VersionVector};
 use serde::{Deserialize, Serialize};
 
 use super::packet::MESSAGE_BYTES_MAX;
-use crate::node::cluster::replication::limits::SEQ_END;
-use crate::protocol::peer::event_bytes_max;
-use crate::protocol::{Event, Origin, Seq, VersionVector};
+use crate::cluster::replication::limits::SEQ_END;
 
 /// Consecutive events of one log; at least one.
 #[derive(Debug, Serialize, Deserialize)]

@@ -6,15 +6,15 @@ use std::time::{Duration, Instant};
 
 use async_nats::connection::State;
 use async_nats::{Client, Request, RequestErrorKind, Subscriber};
+use chat_common::lock::lock;
+use chat_protocol::cluster_secret::Secret;
 use tokio::time::{sleep, timeout};
 
 use super::cipher::Cipher;
 use super::connection_log::ConnectionLog;
 use super::connector::{self, Connector};
 use super::server::NatsServer;
-use crate::lock::lock;
-use crate::node::replicator::EngineError;
-use crate::protocol::cluster_secret::Secret;
+use crate::replicator::EngineError;
 
 /// Pause between two searches for another server, while the node's own is shutting down.
 const SEARCH_PAUSE: Duration = Duration::from_secs(1);

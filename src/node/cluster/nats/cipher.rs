@@ -6,9 +6,9 @@
 //! safe for only 2^32 messages. The subject is authenticated too, so a message is valid on no other subject.
 
 use bytes::Bytes;
+use chat_protocol::SecretKeys;
+use chat_protocol::cluster_secret::Secret;
 use ring::aead::{Aad, CHACHA20_POLY1305, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
-
-use crate::protocol::cluster_secret::Secret;
 
 const VERSION: u8 = 1;
 const SALT_BYTES: usize = 24;

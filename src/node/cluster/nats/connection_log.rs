@@ -5,11 +5,11 @@ use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
 use async_nats::{ClientError, ConnectErrorKind, Event, ServerError};
+use chat_common::dial::explain_certificate;
+use chat_common::lock::lock;
 use tokio::sync::Notify;
 
 use super::refusals::{self, Refusals};
-use crate::dial::explain_certificate;
-use crate::lock::lock;
 
 /// Maximum different reasons that are logged during one outage.
 const REASONS_MAX: usize = 16;

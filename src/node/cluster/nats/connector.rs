@@ -8,6 +8,8 @@ use std::time::Duration;
 use async_nats::{
     AuthError, Client, ConnectErrorKind, ConnectOptions, ReconnectToServer, Server, ServerAddr,
 };
+use chat_common::dial::explain_certificate;
+use chat_common::lock::lock;
 use futures_util::future::join_all;
 use tokio::time::timeout;
 
@@ -15,8 +17,6 @@ use super::connection_log::ConnectionLog;
 use super::credentials::NatsCredentials;
 use super::server::NatsServer;
 use super::subjects;
-use crate::dial::explain_certificate;
-use crate::lock::lock;
 
 /// The oldest server that the node accepts. It is the one in Debian 12, with which the tests run.
 const SERVER_VERSION_MIN: (i64, i64, i64) = (2, 9, 0);

@@ -3,9 +3,9 @@
 use std::path::{Path, PathBuf};
 
 use async_nats::Auth;
+use chat_common::text_file;
 
 use super::nkey::{self, UserKey};
-use crate::text_file;
 
 /// Every JWT begins with this, which is `{"` in base64.
 const JWT_START: &str = "eyJ";

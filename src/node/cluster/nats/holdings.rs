@@ -8,12 +8,12 @@ use std::collections::BTreeMap;
 use std::pin::pin;
 use std::sync::Mutex;
 
+use chat_common::lock::lock;
+use chat_protocol::{Origin, Seq, VersionVector};
 use tokio::sync::Notify;
 
-use crate::lock::lock;
-use crate::node::cluster::replication::LinkId;
-use crate::node::replicator::COPIES_WAIT_MAX;
-use crate::protocol::{Origin, Seq, VersionVector};
+use crate::cluster::replication::LinkId;
+use crate::replicator::COPIES_WAIT_MAX;
 
 pub struct Holdings {
     copies_wanted: u32,

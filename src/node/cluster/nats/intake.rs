@@ -5,17 +5,17 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Mutex};
 
 use async_nats::Subscriber;
+use chat_common::lock::lock;
+use chat_protocol::{Event, Origin, Seq};
+use follower::LogFollower;
+pub use follower::PULL_EVENTS_MAX;
 use futures_util::StreamExt;
 use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore, oneshot};
 
 use super::batch::EventBatch;
 use super::parts::EngineParts;
-use crate::lock::lock;
-use crate::node::cluster::replication::limits::{HANDED_BYTES_MAX, PULLS_MAX};
-use crate::node::support::critical_task;
-use crate::protocol::{Event, Origin, Seq};
-use follower::LogFollower;
-pub use follower::PULL_EVENTS_MAX;
+use crate::cluster::replication::limits::{HANDED_BYTES_MAX, PULLS_MAX};
+use crate::support::critical_task;
 
 mod follower;
 

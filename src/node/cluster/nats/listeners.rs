@@ -4,13 +4,13 @@
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
+use chat_common::lock::lock;
+use chat_protocol::peer::PeerFrame;
 use tokio::time::sleep;
 
 use super::parts::EngineParts;
 use super::{packet, subjects};
-use crate::lock::lock;
-use crate::node::replicator::{ALONE_WAIT, PeerSearch};
-use crate::protocol::peer::PeerFrame;
+use crate::replicator::{ALONE_WAIT, PeerSearch};
 
 const PROBE_PAUSE: Duration = Duration::from_millis(100);
 

@@ -42,6 +42,16 @@ mod subjects;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use broker::Broker;
+use chat_common::lock::lock;
+use chat_protocol::cluster_secret::Secret;
+use driver::NatsDriver;
+use holdings::Holdings;
+use intake::Intake;
+use outbox::PacketOutbox;
+use parts::EngineParts;
+use replicator::NatsReplicator;
+pub use server::{NatsServer, NatsServerExt};
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
@@ -50,21 +60,10 @@ use super::common::known_nodes::KnownNodes;
 use super::common::origin_renewal::OriginRenewal;
 use super::common::seen_nodes::SeenNodes;
 use super::replication::LinkId;
-use crate::lock::lock;
-use crate::node::config::Config;
-use crate::node::replicator::{Engine, EngineError, NodeHandle, Replicator};
-use crate::node::store::Clock;
-use crate::node::support::critical_task::run_or_abort;
-use crate::protocol::cluster_secret::Secret;
-use broker::Broker;
-use driver::NatsDriver;
-use holdings::Holdings;
-use intake::Intake;
-use outbox::PacketOutbox;
-use parts::EngineParts;
-use replicator::NatsReplicator;
-
-pub use server::NatsServer;
+use crate::config::Config;
+use crate::replicator::{Engine, EngineError, NodeHandle, Replicator};
+use crate::store::Clock;
+use crate::support::critical_task::run_or_abort;
 
 /// Maximum commits that wait for the publisher. Further ones are dropped, and the other nodes fetch them.
 const COMMITS_MAX: usize = 1024;

@@ -6,7 +6,7 @@
 
 use std::time::Instant;
 
-use crate::protocol::VersionVector;
+use chat_protocol::VersionVector;
 
 #[derive(Debug, Default)]
 pub struct NeededFacts {
@@ -43,8 +43,9 @@ impl NeededFacts {
 mod tests {
     use std::time::Duration;
 
+    use chat_protocol::Origin;
+
     use super::*;
-    use crate::protocol::Origin;
 
     #[test]
     fn a_fact_is_named_until_a_commit_that_is_surely_younger_has_named_it() {

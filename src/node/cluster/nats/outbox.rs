@@ -3,13 +3,13 @@
 
 use std::sync::{Arc, Mutex};
 
+use chat_common::lock::lock;
+use chat_protocol::peer::PeerFrame;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
 
 use super::broker::Broker;
 use super::{packet, subjects};
-use crate::lock::lock;
-use crate::node::cluster::replication::LinkId;
-use crate::protocol::peer::PeerFrame;
+use crate::cluster::replication::LinkId;
 
 /// Maximum packets in the queue.
 const PACKETS_MAX: usize = 4096;

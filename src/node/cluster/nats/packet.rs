@@ -6,9 +6,9 @@
 //! broadcast, and refuses a recorded packet that somebody publishes again.
 
 use bytes::{Buf, BufMut};
+use chat_protocol::peer::{PeerBuffer, PeerFrame, PeerFrameError};
 
-use crate::node::cluster::replication::LinkId;
-use crate::protocol::peer::{PeerBuffer, PeerFrame, PeerFrameError};
+use crate::cluster::replication::LinkId;
 
 /// Maximum bytes of content in one NATS message. Larger messages would delay all others on their way.
 pub const MESSAGE_BYTES_MAX: usize = 256 * 1024;

@@ -2,17 +2,17 @@
 
 use std::sync::{Arc, Mutex};
 
+use chat_common::spawn::SpawnBoxed;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
 use super::broker::Broker;
 use super::holdings::Holdings;
 use super::outbox::PacketOutbox;
-use crate::node::cluster::common::known_nodes::KnownNodes;
-use crate::node::cluster::common::origin_renewal::OriginRenewal;
-use crate::node::cluster::replication::LinkId;
-use crate::node::replicator::NodeHandle;
-use crate::spawn::SpawnBoxed;
+use crate::cluster::common::known_nodes::KnownNodes;
+use crate::cluster::common::origin_renewal::OriginRenewal;
+use crate::cluster::replication::LinkId;
+use crate::replicator::NodeHandle;
 
 pub struct EngineParts {
     pub node: NodeHandle,

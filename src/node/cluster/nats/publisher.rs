@@ -4,13 +4,13 @@
 use std::sync::Arc;
 use std::time::Instant;
 
+use chat_protocol::Event;
 use tokio::sync::mpsc;
 
 use super::batch::{self, EventBatch};
 use super::needed_facts::NeededFacts;
 use super::parts::EngineParts;
 use super::subjects;
-use crate::protocol::Event;
 
 /// This node's events of one commit.
 pub struct OwnCommit {

@@ -4,8 +4,9 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
+use chat_protocol::requests::NATS_REFUSES;
+
 use super::subjects::SubjectKind;
-use crate::protocol::requests::NATS_REFUSES;
 
 /// An attempt has succeeded if the server has not refused it within this time.
 const ANSWER_WAIT: Duration = Duration::from_secs(2);

@@ -5,6 +5,13 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use chat_common::lock::lock;
+use chat_protocol::VersionVector;
+use chat_protocol::accounts::UnconfirmedNode;
+use chat_protocol::presence::PresenceChanges;
+use chat_protocol::public_url::PublicUrl;
+use chat_protocol::soft::SoftRow;
+use chat_protocol::stats::{NodeFigures, NodeInfo, PeerFigures};
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
@@ -14,18 +21,11 @@ use super::driver::NodeInput;
 use super::holdings::Holdings;
 use super::parts::EngineParts;
 use super::publisher::OwnCommit;
-use crate::lock::lock;
-use crate::node::clock::NodeClock;
-use crate::node::cluster::common::figures::collect_figures;
-use crate::node::cluster::common::known_nodes::KnownNodes;
-use crate::node::replicator::{Later, Replicator, Typist};
-use crate::node::store::{Clock, Committed, WriteReceipt};
-use crate::protocol::VersionVector;
-use crate::protocol::accounts::UnconfirmedNode;
-use crate::protocol::presence::PresenceChanges;
-use crate::protocol::public_url::PublicUrl;
-use crate::protocol::soft::SoftRow;
-use crate::protocol::stats::{NodeFigures, NodeInfo, PeerFigures};
+use crate::clock::NodeClock;
+use crate::cluster::common::figures::collect_figures;
+use crate::cluster::common::known_nodes::KnownNodes;
+use crate::replicator::{Later, Replicator, Typist};
+use crate::store::{Clock, Committed, WriteReceipt};
 
 /// Time that the other nodes have to answer a starting node's first heartbeat. Nobody knows how many there are.
 const GREETINGS_WAIT: Duration = Duration::from_millis(150);

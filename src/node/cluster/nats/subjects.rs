@@ -5,8 +5,9 @@
 
 use std::fmt::Write;
 
-use crate::node::cluster::replication::LinkId;
-use crate::protocol::Origin;
+use chat_protocol::Origin;
+
+use crate::cluster::replication::LinkId;
 
 pub const ALL_EVENTS: &str = "chat.main.events.*";
 

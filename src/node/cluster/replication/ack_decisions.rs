@@ -7,11 +7,12 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
+use chat_protocol::{Origin, Seq};
+
 use super::limits::COPIES_WAIT;
 use super::peer::Peer;
 use super::{LinkId, Moment};
-use crate::node::support::injected_faults::{InjectedFault, is_injected};
-use crate::protocol::{Origin, Seq};
+use crate::support::injected_faults::{InjectedFault, is_injected};
 
 /// Decides when enough nodes have an event of this node, so that the node may acknowledge the event to the client.
 #[derive(Debug)]
@@ -134,11 +135,12 @@ fn copy_status(peers: &BTreeMap<LinkId, Peer>, origin: &Origin, seq: Seq) -> Cop
 mod tests {
     use std::time::Duration;
 
+    use chat_protocol::VersionVector;
+    use chat_protocol::peer::PeerFrame;
+
     use super::*;
-    use crate::node::cluster::replication::test_cluster::event;
-    use crate::node::cluster::replication::{Effect, Replication};
-    use crate::protocol::VersionVector;
-    use crate::protocol::peer::PeerFrame;
+    use crate::cluster::replication::test_cluster::event;
+    use crate::cluster::replication::{Effect, Replication};
 
     fn origin(n: usize) -> Origin {
         Origin::parse(&format!("n{n}-0000")).unwrap()

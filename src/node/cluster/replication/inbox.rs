@@ -4,11 +4,12 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
+use chat_protocol::peer::event_bytes_max;
+use chat_protocol::{Event, Origin, Seq};
+
 use super::Moment;
 use super::limits::{HANDED_BYTES_MAX, HANDED_TIMEOUT, REFUSED_PAUSE, REFUSED_PAUSE_MAX};
-use crate::node::support::injected_faults::{InjectedFault, is_injected};
-use crate::protocol::peer::event_bytes_max;
-use crate::protocol::{Event, Origin, Seq};
+use crate::support::injected_faults::{InjectedFault, is_injected};
 
 #[derive(Debug, Default)]
 pub struct Inbox {

@@ -1,9 +1,9 @@
 //! Limits for the queues and waiting times of the replication between nodes. For the limits in bytes, an event's size
-//! is the upper bound that [`event_bytes_max`](crate::protocol::peer::event_bytes_max) returns.
+//! is the upper bound that [`event_bytes_max`](chat_protocol::peer::event_bytes_max) returns.
 
 use std::time::Duration;
 
-use crate::protocol::Seq;
+use chat_protocol::Seq;
 
 pub use crate::deprecated_aliases::node::replication_limits::*;
 

@@ -32,10 +32,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::node::support::injected_faults::{InjectedFault, is_injected};
-use crate::protocol::peer::{PeerFrame, Piece, event_bytes_max};
-use crate::protocol::{Event, Origin, Seq, VersionVector};
+pub use ack_decisions::Acknowledged;
 use ack_decisions::CopyTracker;
+use chat_protocol::peer::{PeerFrame, Piece, event_bytes_max};
+use chat_protocol::{Event, Origin, Seq, VersionVector};
 use inbox::Inbox;
 use limits::{BATCH_BYTES_MAX, BATCH_EVENTS_MAX, PIECE_EVERY, VECTOR_EVERY};
 use peer::Peer;
@@ -43,7 +43,7 @@ use pulls::{PullSource, Pulls};
 use recent_events::RecentEvents;
 use scrub::Scrub;
 
-pub use ack_decisions::Acknowledged;
+use crate::support::injected_faults::{InjectedFault, is_injected};
 
 /// Time since the node's start, by a monotonic clock.
 pub type Moment = Duration;

@@ -3,13 +3,14 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
+use chat_protocol::peer::{PeerFrame, event_bytes_max};
+use chat_protocol::{Event, Origin, Seq, VersionVector};
+
 use super::Moment;
 use super::limits::{
     BATCH_BYTES_MAX, BATCH_EVENTS_MAX, IN_FLIGHT_BYTES_MAX, IN_FLIGHT_EVENTS_MAX, PUSH_TIMEOUT,
 };
 use super::recent_events::RecentEvents;
-use crate::protocol::peer::{PeerFrame, event_bytes_max};
-use crate::protocol::{Event, Origin, Seq, VersionVector};
 
 #[derive(Debug)]
 pub struct Peer {

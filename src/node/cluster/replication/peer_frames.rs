@@ -4,12 +4,13 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use chat_protocol::limits::PEER_ORIGINS_MAX;
+use chat_protocol::peer::{PeerFrame, Piece};
+use chat_protocol::{Event, Origin, Seq, VersionVector};
+
 use super::limits::{BATCH_EVENTS_MAX, READS_MAX, SEQ_END};
 use super::{Effect, LinkId, Moment, Replication, confirm_stored, ingest_effect, send_all};
-use crate::node::support::injected_faults::{InjectedFault, is_injected};
-use crate::protocol::limits::PEER_ORIGINS_MAX;
-use crate::protocol::peer::{PeerFrame, Piece};
-use crate::protocol::{Event, Origin, Seq, VersionVector};
+use crate::support::injected_faults::{InjectedFault, is_injected};
 
 impl Replication {
     /// Handles a frame from `link`, and ignores frames that do not concern events.

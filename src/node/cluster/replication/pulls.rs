@@ -3,9 +3,10 @@
 
 use std::collections::BTreeMap;
 
+use chat_protocol::{Origin, Seq};
+
 use super::limits::{AVOID_EMPTY_FOR, AVOID_FOR, FIRST_HAND_GRACE, PULL_TIMEOUT, PULLS_MAX};
 use super::{LinkId, Moment};
-use crate::protocol::{Origin, Seq};
 
 #[derive(Debug, Default)]
 pub struct Pulls {

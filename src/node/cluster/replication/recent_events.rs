@@ -8,9 +8,10 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
+use chat_protocol::peer::event_bytes_max;
+use chat_protocol::{Body, Event, Origin, Seq};
+
 use super::limits::RECENT_BYTES_MAX;
-use crate::protocol::peer::event_bytes_max;
-use crate::protocol::{Body, Event, Origin, Seq};
 
 /// The recent events of each log, without gaps. Beyond `RECENT_BYTES_MAX`, the events that were added first are
 /// removed.
@@ -120,7 +121,7 @@ fn shorten(order: &mut VecDeque<Origin>, origin: &Origin, kept: usize) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::node::cluster::replication::test_cluster::event;
+    use crate::cluster::replication::test_cluster::event;
 
     #[test]
     fn removed_events_leave_nothing_in_memory() {

@@ -8,10 +8,11 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use chat_protocol::peer::Piece;
+use chat_protocol::{Origin, PieceExt, Seq, VersionVector};
+
 use super::limits::PIECE_EVENTS;
 use super::{LinkId, Moment};
-use crate::protocol::peer::Piece;
-use crate::protocol::{Origin, Seq, VersionVector};
 
 #[derive(Debug)]
 pub struct Scrub {

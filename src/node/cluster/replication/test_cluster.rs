@@ -1,16 +1,17 @@
 //! Simulates nodes in memory, without sockets or waiting, to count the frames between them. All random numbers come
-//! from a seed, so each run of a test is the same. [`crate::node::cluster::simulation`] tests the effects of faults.
+//! from a seed, so each run of a test is the same. [`crate::cluster::simulation`] tests the effects of faults.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::{Effect, LinkId, Moment, Replication};
-use crate::protocol::peer::PeerFrame;
-use crate::protocol::text::Text;
-use crate::protocol::{
+use chat_protocol::peer::PeerFrame;
+use chat_protocol::text::Text;
+use chat_protocol::{
     Body, Event, Nonce, Origin, RoomKey, RoomName, Seq, Ts, Uid, UserName, VersionVector,
 };
+
+use super::{Effect, LinkId, Moment, Replication};
 
 /// Pseudo-random numbers from a seed (SplitMix64).
 pub struct Rng(u64);

@@ -237,7 +237,7 @@ fn commits_that_the_replication_core_missed_are_not_pushed() {
     assert_eq!(core.lag(link), Some(5));
     assert_eq!(
         core.recent.bytes(),
-        crate::protocol::peer::event_bytes_max(&event(&origin(0), 4))
+        chat_protocol::peer::event_bytes_max(&event(&origin(0), 4))
     );
 }
 

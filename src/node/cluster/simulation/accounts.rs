@@ -10,26 +10,26 @@ use std::sync::{Arc, Mutex};
 use std::task::{Context, Poll, Waker};
 use std::time::Duration;
 
+use chat_common::lock::lock;
+use chat_protocol::accounts::UnconfirmedNode;
+use chat_protocol::fact::{Author, Change, Fact};
+use chat_protocol::peer::{Hello, PeerFrame};
+use chat_protocol::presence::{PresenceChanges, PresencePlace};
+use chat_protocol::stats::NodeInfo;
+use chat_protocol::{Origin, Ts, VersionVector};
 use tokio::sync::oneshot;
 
-use crate::lock::lock;
-use crate::node::accounts::account_store::{AccountStore, DecideError, FactLog};
-use crate::node::cluster::common::fact_sync::{self, FACTS_READ};
-use crate::node::cluster::common::known_nodes::KnownNodes;
-use crate::node::cluster::common::soft_sync::BeatTimer;
-use crate::node::cluster::replication::{LinkId, Moment};
-use crate::node::replicator::{
+use crate::accounts::account_store::{AccountStore, DecideError, FactLog};
+use crate::cluster::common::fact_sync::{self, FACTS_READ};
+use crate::cluster::common::known_nodes::KnownNodes;
+use crate::cluster::common::soft_sync::BeatTimer;
+use crate::cluster::replication::{LinkId, Moment};
+use crate::replicator::{
     KnownNames, Later, PeerSearch, PeerState, Readiness, Replicator, Surroundings, Typist, Verdict,
     survey, writers_of,
 };
-use crate::node::store::provenance::Provenance;
-use crate::node::store::{Clock, Committed, ManualClock, StoreError, WriteReceipt};
-use crate::protocol::accounts::UnconfirmedNode;
-use crate::protocol::fact::{Author, Change, Fact};
-use crate::protocol::peer::{Hello, PeerFrame};
-use crate::protocol::presence::{PresenceChanges, PresencePlace};
-use crate::protocol::stats::NodeInfo;
-use crate::protocol::{Origin, Ts, VersionVector};
+use crate::store::provenance::Provenance;
+use crate::store::{Clock, Committed, ManualClock, StoreError, WriteReceipt};
 
 /// Time between two calls of `AccountProcess::tick`.
 const TICK_INTERVAL: Duration = Duration::from_millis(50);

@@ -4,10 +4,11 @@
 
 use std::sync::Arc;
 
+use chat_protocol::fact::{Author, Change, Fact, Rank, RoomRole};
+use chat_protocol::{RoomName, Ts, Uid, VersionVector};
+
 use super::world::World;
-use crate::node::accounts::account_store::AccountStore;
-use crate::protocol::fact::{Author, Change, Fact, Rank, RoomRole};
-use crate::protocol::{RoomName, Ts, Uid, VersionVector};
+use crate::accounts::account_store::AccountStore;
 
 /// An account fact that a node has confirmed to its author.
 struct ConfirmedFact {

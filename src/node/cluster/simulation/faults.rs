@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use super::Rng;
-use crate::node::cluster::replication::Moment;
+use crate::cluster::replication::Moment;
 
 const HOUR_US: i64 = 3_600_000_000;
 const DAY_US: i64 = 24 * HOUR_US;

@@ -7,9 +7,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use chat_protocol::peer::PeerFrame;
+
 use super::Rng;
-use crate::node::cluster::replication::{LinkId, Moment};
-use crate::protocol::peer::PeerFrame;
+use crate::cluster::replication::{LinkId, Moment};
 
 /// Time without any data after which a node closes a link.
 const NOTICED_AFTER: Duration = Duration::from_secs(5);

@@ -5,19 +5,17 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::Duration;
 
+use chat_protocol::{Event, Origin, Seq, Ts};
 use tokio::sync::oneshot;
 
 use super::Rng;
 use super::accounts::{AccountOutput, AccountProcess};
-use crate::node::clock::{Discipline, OWN_LOG_AHEAD_US};
-use crate::node::cluster::common::known_nodes::KnownNodes;
-use crate::node::cluster::replication::{Effect, LinkId, Moment, Replication};
-use crate::node::store::provenance::Provenance;
-use crate::node::store::simulated::{SimulatedDisk, SimulatedStore};
-use crate::node::store::{
-    Clock, Committed, Ingested, ManualClock, NewEvent, StoreError, WriteReceipt,
-};
-use crate::protocol::{Event, Origin, Seq, Ts};
+use crate::clock::{Discipline, OWN_LOG_AHEAD_US};
+use crate::cluster::common::known_nodes::KnownNodes;
+use crate::cluster::replication::{Effect, LinkId, Moment, Replication};
+use crate::store::provenance::Provenance;
+use crate::store::simulated::{SimulatedDisk, SimulatedStore};
+use crate::store::{Clock, Committed, Ingested, ManualClock, NewEvent, StoreError, WriteReceipt};
 
 /// Identifies one attempt to write an event: the index of the simulated writer, and the attempt's number.
 pub type AttemptId = (usize, u64);

@@ -3,13 +3,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use chat_protocol::limits::CLOCK_AHEAD_MAX_US;
+use chat_protocol::server::{Message, Place};
+use chat_protocol::{Body, Event, MessageId, Nonce, Origin, RoomKey, Seq, Ts, Uid, VersionVector};
+
 use super::world::World;
-use crate::node::store::{Committed, NewEvent, Reader as StoreReader, WriteReceipt};
-use crate::protocol::limits::CLOCK_AHEAD_MAX_US;
-use crate::protocol::server::{Message, Place};
-use crate::protocol::{
-    Body, Event, MessageId, Nonce, Origin, RoomKey, Seq, Ts, Uid, VersionVector,
-};
+use crate::store::{Committed, NewEvent, Reader as StoreReader, WriteReceipt};
 
 /// A new event that a node has acknowledged.
 struct AckedEvent {

@@ -3,10 +3,11 @@
 
 use std::collections::BTreeMap;
 
-use crate::node::cluster::replication::Moment;
-use crate::node::store::{Committed, Outcome, Reader as StoreReader};
-use crate::protocol::server::{Message, MessageUpdate};
-use crate::protocol::{MessageId, RoomKey, VersionVector};
+use chat_protocol::server::{Message, MessageUpdate};
+use chat_protocol::{MessageId, RoomKey, VersionVector};
+
+use crate::cluster::replication::Moment;
+use crate::store::{Committed, Outcome, Reader as StoreReader};
 
 /// Number of missed messages that a reader fetches at once.
 const PAGE_MESSAGES: usize = 7;

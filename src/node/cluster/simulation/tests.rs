@@ -13,7 +13,7 @@ use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use super::fact_oracle::FactOracle;
 use super::oracle::Oracle;
 use super::world::World;
-use crate::node::support::injected_faults::{InjectedFault, inject_fault};
+use crate::support::injected_faults::{InjectedFault, inject_fault};
 
 /// Number of simulated clusters in the usual test, which takes half a minute.
 const SEEDS: u64 = 120;

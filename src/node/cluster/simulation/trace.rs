@@ -1,6 +1,6 @@
 //! Records as text what happens in a simulated cluster, for the person who examines a failed check.
 
-use crate::node::cluster::replication::Moment;
+use crate::cluster::replication::Moment;
 
 /// Maximum number of lines; the oldest are dropped, because the last ones are the most useful.
 const LINES_MAX: usize = 4_000;

@@ -4,6 +4,9 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use chat_protocol::peer::PeerFrame;
+use chat_protocol::{MessageId, RoomKey, Ts};
+
 use super::Rng;
 use super::accounts::AccountProcess;
 use super::fact_oracle::FactOracle;
@@ -14,12 +17,10 @@ use super::oracle::Oracle;
 use super::readers::{Reader, ReaderState};
 use super::trace::Trace;
 use super::writers::{Writer, rooms};
-use crate::node::cluster::replication::limits::COPIES_WAIT;
-use crate::node::cluster::replication::{Acknowledged, Effect, Moment};
-use crate::node::store::simulated::{DiskSnapshot, chosen};
-use crate::node::store::{Committed, WriteReceipt};
-use crate::protocol::peer::PeerFrame;
-use crate::protocol::{MessageId, RoomKey, Ts};
+use crate::cluster::replication::limits::COPIES_WAIT;
+use crate::cluster::replication::{Acknowledged, Effect, Moment};
+use crate::store::simulated::{DiskSnapshot, chosen};
+use crate::store::{Committed, WriteReceipt};
 
 mod catching_up;
 mod clients;
@@ -58,7 +59,7 @@ pub struct World {
     snapshots: BTreeMap<usize, DiskSnapshot>,
     snapshot_at: Moment,
     /// A restored node that has let nobody in yet, and the facts that it must have before it does.
-    restored: Option<(usize, crate::protocol::VersionVector)>,
+    restored: Option<(usize, chat_protocol::VersionVector)>,
     /// Frames and other link events for frozen processes, which get them when they continue.
     delayed_arrivals: BTreeMap<usize, Vec<Arrival>>,
     writers: Vec<Writer>,

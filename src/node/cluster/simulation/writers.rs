@@ -5,10 +5,11 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use chat_protocol::{Body, MessageId, Nonce, RoomKey, RoomName, Text, Ts, Uid, UserName};
+
 use super::Rng;
-use crate::node::cluster::replication::Moment;
-use crate::node::store::NewEvent;
-use crate::protocol::{Body, MessageId, Nonce, RoomKey, RoomName, Text, Ts, Uid, UserName};
+use crate::cluster::replication::Moment;
+use crate::store::NewEvent;
 
 /// If a writer gets no response within this time, it sends the event again.
 const RESPONSE_TIMEOUT: Duration = Duration::from_millis(1_500);

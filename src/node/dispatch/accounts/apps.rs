@@ -2,15 +2,16 @@
 
 use std::sync::Arc;
 
+use chat_protocol::accounts::{APP_TOKEN_PREFIX, AccountAnswer, TicketCode, UserRef};
+use chat_protocol::fact::{Author, Change, Rank, TokenId};
+use chat_protocol::limits::APP_ROOMS_MAX;
+use chat_protocol::presence::UserRecord;
+use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, RoomNameExt, RoomRef, Uid, UserName};
+
 use super::moderation::wait_for_confirmations;
 use super::tickets::{hash_of, hashes_of, random_code, random_uid};
 use super::{AccountOutcome, Actor, find_user, forbidden};
-use crate::node::shared::Shared;
-use crate::protocol::accounts::{APP_TOKEN_PREFIX, AccountAnswer, TicketCode, UserRef};
-use crate::protocol::fact::{Author, Change, Rank, TokenId};
-use crate::protocol::limits::APP_ROOMS_MAX;
-use crate::protocol::presence::UserRecord;
-use crate::protocol::{ErrorCode, Refusal, RoomKey, RoomName, RoomRef, Uid, UserName};
+use crate::shared::Shared;
 
 /// Number of characters of a token after [`APP_TOKEN_PREFIX`]. Each character contains 5 random bits.
 const TOKEN_CHARS: usize = 32;
@@ -115,7 +116,7 @@ pub(super) async fn revoke(
 ///
 /// # Errors
 /// `bad_token`, if no app has this token any more.
-pub(in crate::node::dispatch) fn app_of_token(
+pub(in crate::dispatch) fn app_of_token(
     shared: &Shared,
     token: &str,
 ) -> Result<Option<(Uid, UserName)>, Refusal> {

@@ -3,15 +3,19 @@
 use std::collections::HashSet;
 use std::sync::Arc;
 
+use chat_protocol::account_text::{kept_for, rank_text};
+use chat_protocol::accounts::{Access, AccountAnswer, AuditEntry};
+use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::{Author, Change, Fact, Rank, RoomRole, TicketId, TicketPurpose};
+use chat_protocol::limits::AUDIT_PAGE_MAX;
+use chat_protocol::names::PRIVATE_PREFIX;
+use chat_protocol::{
+    ChangeExt, FIRST_ROOM, FactExt, OriginExt, Refusal, RoomKey, RoomName, RoomNameExt, RoomRef,
+    TicketIdExt, Ts, Uid,
+};
+
 use super::{AccountOutcome, Actor, forbidden};
-use crate::node::shared::Shared;
-use crate::protocol::account_text::{kept_for, rank_text};
-use crate::protocol::accounts::{Access, AccountAnswer, AuditEntry};
-use crate::protocol::fact::extensions::ExtensionChange;
-use crate::protocol::fact::{Author, Change, Fact, Rank, RoomRole, TicketId, TicketPurpose};
-use crate::protocol::limits::AUDIT_PAGE_MAX;
-use crate::protocol::names::PRIVATE_PREFIX;
-use crate::protocol::{FIRST_ROOM, Refusal, RoomKey, RoomName, RoomRef, Ts, Uid};
+use crate::shared::Shared;
 
 /// Entries on one page, unless the client requests another number.
 const ENTRIES: usize = 50;

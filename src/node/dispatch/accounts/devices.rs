@@ -2,18 +2,19 @@
 
 use std::time::Duration;
 
+use chat_protocol::accounts::DeviceInfo;
+use chat_protocol::fact::{Author, Change, Rank};
+use chat_protocol::limits::{ABANDONED_DEVICE_SIGN_INS, DEVICE_IN_USE_US, DEVICES_MAX};
+use chat_protocol::requests::{ExtensionBody, devices_answer};
+use chat_protocol::soft::DeviceRecord;
+use chat_protocol::{Refusal, Ts, Uid};
+
 use super::password::undo_until;
 use super::{AccountOutcome, forbidden, ssh_keys};
-use crate::node::dispatch::pages::{self, Page};
-use crate::node::dispatch::{RequestContext, RequestError};
-use crate::node::session::{Answer, Effect};
-use crate::node::shared::Shared;
-use crate::protocol::accounts::DeviceInfo;
-use crate::protocol::fact::{Author, Change, Rank};
-use crate::protocol::limits::{ABANDONED_DEVICE_SIGN_INS, DEVICE_IN_USE_US, DEVICES_MAX};
-use crate::protocol::requests::{ExtensionBody, devices_answer};
-use crate::protocol::soft::DeviceRecord;
-use crate::protocol::{Refusal, Ts, Uid};
+use crate::dispatch::pages::{self, Page};
+use crate::dispatch::{RequestContext, RequestError};
+use crate::session::{Answer, Effect};
+use crate::shared::Shared;
 
 /// Pause before a user signs out all other devices again, if the last time was as recent as this. No limit refuses that
 /// request, and every node keeps its fact forever.
@@ -24,7 +25,7 @@ const SIGN_OUT_PAUSE: Duration = Duration::from_secs(1);
 ///
 /// # Errors
 /// `forbidden`, if the user has too many devices.
-pub(in crate::node::dispatch) async fn make_room_for_device(
+pub(in crate::dispatch) async fn make_room_for_device(
     shared: &Shared,
     uid: &Uid,
 ) -> Result<Vec<Change>, Refusal> {
@@ -73,7 +74,7 @@ pub(super) async fn list(context: &RequestContext) -> Result<AccountOutcome, Ref
 }
 
 /// Answers `list_devices`.
-pub(in crate::node::dispatch) async fn devices_page(
+pub(in crate::dispatch) async fn devices_page(
     context: &RequestContext,
     after: Option<String>,
 ) -> Result<ExtensionBody, Refusal> {

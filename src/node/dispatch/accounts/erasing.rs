@@ -1,15 +1,16 @@
 //! `erase`: removes a person, and erases their messages, reactions and devices on all nodes.
 
+use chat_protocol::accounts::UserRef;
+use chat_protocol::fact::{Change, Rank};
+use chat_protocol::requests::{Erased, ExtensionBody};
+use chat_protocol::{ChangeErasure, ErrorCode, Refusal, Uid};
+
 use super::moderation::wait_for_confirmations;
 use super::{Actor, find_person, forbidden};
-use crate::node::shared::Shared;
-use crate::protocol::accounts::UserRef;
-use crate::protocol::fact::{Change, Rank};
-use crate::protocol::requests::{Erased, ExtensionBody};
-use crate::protocol::{ErrorCode, Refusal, Uid};
+use crate::shared::Shared;
 
 /// Counts what the person has left and, if `is_confirmed`, erases it. Answers when this node has erased its rows.
-pub(in crate::node::dispatch) async fn erase(
+pub(in crate::dispatch) async fn erase(
     shared: &Shared,
     actor: &Actor,
     user: &UserRef,

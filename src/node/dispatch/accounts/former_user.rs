@@ -2,17 +2,18 @@
 //! also read the guest account's direct conversations, and people who write to the guest account are told the claiming
 //! user's name. A claimed guest account is called a former user.
 
+use chat_protocol::accounts::SessionToken;
+use chat_protocol::fact::{Author, Change};
+use chat_protocol::{Refusal, Uid};
+
 use super::{AccountOutcome, forbidden};
-use crate::node::accounts::facts::Accounts;
-use crate::node::accounts::tokens::TokenUser;
-use crate::node::dispatch::RequestContext;
-use crate::node::dispatch::login::check_device;
-use crate::node::online::names::Stay;
-use crate::node::session::Identity;
-use crate::node::shared::Shared;
-use crate::protocol::accounts::SessionToken;
-use crate::protocol::fact::{Author, Change};
-use crate::protocol::{Refusal, Uid};
+use crate::accounts::facts::Accounts;
+use crate::accounts::tokens::TokenUser;
+use crate::dispatch::RequestContext;
+use crate::dispatch::login::check_device;
+use crate::online::names::Stay;
+use crate::session::Identity;
+use crate::shared::Shared;
 
 /// Records that the session's user is the successor of the guest account to which `token` belongs.
 ///
@@ -59,7 +60,7 @@ pub(super) async fn claim(
 
 /// Returns the id of the guest account to which `identity` signs in, if another user has claimed that account. The
 /// caller then cancels the claim. Returns `None` for `Stay::Brief`, which scripts use to just send a message.
-pub(in crate::node::dispatch) fn returning_guest(
+pub(in crate::dispatch) fn returning_guest(
     shared: &Shared,
     identity: &Identity,
     stay: Stay,
@@ -87,7 +88,7 @@ pub(super) fn returns_as_guest(shared: &Shared, uid: &Uid) -> Option<Change> {
 
 /// If another user has claimed this guest account, cancels the claim, so that the guest is a separate user again. Call
 /// this when somebody signs in as the guest, before the session opens.
-pub(in crate::node::dispatch) async fn return_to_guest(shared: &Shared, guest: Uid) {
+pub(in crate::dispatch) async fn return_to_guest(shared: &Shared, guest: Uid) {
     let Some(change) = returns_as_guest(shared, &guest) else {
         return;
     };

@@ -6,21 +6,22 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use chat_protocol::accounts::{AccountAnswer, NewTicket, UserRef};
+use chat_protocol::control::{ControlAnswer, ImportCounts, ImportedPersonInfo};
+use chat_protocol::fact::{Author, Change, ImportedPerson, RoomRole};
+use chat_protocol::{ErrorCode, Origin, Refusal, RoomName, RoomNameExt, Ts, Uid};
+
 use super::tickets;
 use super::{AccountOutcome, Actor, find_person, forbidden};
-use crate::node::accounts::facts::Accounts;
-use crate::node::shared::Shared;
-use crate::protocol::accounts::{AccountAnswer, NewTicket, UserRef};
-use crate::protocol::control::{ControlAnswer, ImportCounts, ImportedPersonInfo};
-use crate::protocol::fact::{Author, Change, ImportedPerson, RoomRole};
-use crate::protocol::{ErrorCode, Origin, Refusal, RoomName, Ts, Uid};
+use crate::accounts::facts::Accounts;
+use crate::shared::Shared;
 
 /// Maximum people in one fact, so that the fact fits into a frame between nodes.
 const PEOPLE_PER_FACT: usize = 100;
 
 /// Records the people who are new, and the new private rooms of those who are known. A person who has an owner already
 /// enters the new rooms at once. The facts name the run's `log` as their reason, by which an undo finds its people.
-pub(in crate::node) async fn import_people(
+pub(crate) async fn import_people(
     shared: &Shared,
     people: Vec<ImportedPerson>,
     log: &Origin,
@@ -76,7 +77,7 @@ pub(in crate::node) async fn import_people(
 }
 
 /// Lists the imported people by name.
-pub(in crate::node) fn imported_people(shared: &Shared) -> Vec<ImportedPersonInfo> {
+pub(crate) fn imported_people(shared: &Shared) -> Vec<ImportedPersonInfo> {
     let import_times = import_times(shared);
     let people = shared.people();
     let mut found: Vec<ImportedPersonInfo> = shared.accounts.look(|accounts| {
@@ -108,7 +109,7 @@ fn import_times(shared: &Shared) -> HashMap<Uid, Ts> {
 
 /// Hands an imported person to the existing user `by`. Without `by`, returns a ticket with which the owner chooses a
 /// password and so becomes this person.
-pub(in crate::node) async fn claim(
+pub(crate) async fn claim(
     shared: &Arc<Shared>,
     person: &UserRef,
     by: Option<&UserRef>,

@@ -19,28 +19,27 @@ mod tickets;
 
 use std::sync::Arc;
 
-pub(super) use muting::deleter;
-
 pub(super) use apps::app_of_token;
+use chat_protocol::accounts::{AccountAnswer, AccountRequest, NewTicket, UserRef};
+use chat_protocol::fact::{Author, Rank};
+use chat_protocol::server::Done;
+use chat_protocol::{ErrorCode, Re, Refusal, ServerFrame, Uid, UserName};
 pub(super) use devices::{devices_page, make_room_for_device};
 pub(super) use erasing::erase;
 pub(super) use former_user::{return_to_guest, returning_guest};
-pub(in crate::node) use imported_people::{claim, import_people, imported_people};
+pub(crate) use imported_people::{claim, import_people, imported_people};
 pub(super) use moderation::people_page;
+pub(super) use muting::deleter;
 pub(super) use password::{check_secure, not_secure, undo_until, when_queue_has_room};
 pub(super) use rooms::set_member;
-pub(in crate::node) use sign_on::{sign_on, sign_on_links, unlink};
-pub(in crate::node) use ssh_keys::ssh_key;
-pub(in crate::node) use tickets::random_uid;
+pub(crate) use sign_on::{sign_on, sign_on_links, unlink};
+pub(crate) use ssh_keys::ssh_key;
+pub(crate) use tickets::random_uid;
 pub(super) use tickets::{WRONG_TICKET_PAUSE, look_up, redeem};
 
 use super::{RequestContext, RequestError};
-use crate::node::session::{Answer, Handling, NodeSession};
-use crate::node::shared::Shared;
-use crate::protocol::accounts::{AccountAnswer, AccountRequest, NewTicket, UserRef};
-use crate::protocol::fact::{Author, Rank};
-use crate::protocol::server::Done;
-use crate::protocol::{ErrorCode, Re, Refusal, ServerFrame, Uid, UserName};
+use crate::session::{Answer, Handling, NodeSession};
+use crate::shared::Shared;
 
 /// The person who requests a change: a user with a rank, or somebody at a shell on the node's machine.
 #[derive(Clone, Debug)]

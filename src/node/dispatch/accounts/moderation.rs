@@ -4,18 +4,20 @@ use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::{AccountOutcome, Actor, find_person, find_user, forbidden, tickets};
-use crate::node::accounts::facts::{Accounts, DeviceSignIn};
-use crate::node::dispatch::managers::appoint_in_rooms_of;
-use crate::node::dispatch::pages::{self, Page};
-use crate::node::shared::Shared;
-use crate::protocol::accounts::{
+use chat_protocol::accounts::{
     Access, AccountAnswer, NewTicket, PersonInfo, UnconfirmedNode, UserRef,
 };
-use crate::protocol::fact::{Change, Rank};
-use crate::protocol::limits::SERVER_LINE_BYTES_MAX;
-use crate::protocol::requests::{ExtensionBody, sort_people};
-use crate::protocol::{Refusal, Ts, Uid, UserName};
+use chat_protocol::fact::{Change, Rank};
+use chat_protocol::limits::SERVER_LINE_BYTES_MAX;
+use chat_protocol::requests::{ExtensionBody, sort_people};
+use chat_protocol::{Refusal, Ts, Uid, UserName};
+
+use super::{AccountOutcome, Actor, find_person, find_user, forbidden, tickets};
+use crate::AccountsExt;
+use crate::accounts::facts::{Accounts, DeviceSignIn};
+use crate::dispatch::managers::appoint_in_rooms_of;
+use crate::dispatch::pages::{self, Page};
+use crate::shared::Shared;
 
 /// Microseconds for which a guest who has left stays in the list of people.
 const LISTED_US: i64 = 30 * 24 * 3600 * 1_000_000;
@@ -36,7 +38,7 @@ pub(super) fn people(shared: &Shared, actor: &Actor) -> Result<AccountOutcome, R
 }
 
 /// Answers `list_people`.
-pub(in crate::node::dispatch) fn people_page(
+pub(in crate::dispatch) fn people_page(
     shared: &Shared,
     actor: &Actor,
     after: Option<String>,

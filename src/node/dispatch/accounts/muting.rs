@@ -2,13 +2,14 @@
 
 use std::sync::Arc;
 
+use chat_protocol::accounts::UserRef;
+use chat_protocol::fact::{Author, Change, Rank};
+use chat_protocol::limits::MUTE_MINUTES_MAX;
+use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, RoomRef, Ts, Uid};
+
 use super::{AccountOutcome, Actor, find_person, find_user, forbidden};
-use crate::node::accounts::facts::Accounts;
-use crate::node::shared::Shared;
-use crate::protocol::accounts::UserRef;
-use crate::protocol::fact::{Author, Change, Rank};
-use crate::protocol::limits::MUTE_MINUTES_MAX;
-use crate::protocol::{ErrorCode, Refusal, RoomKey, RoomName, RoomRef, Ts, Uid};
+use crate::accounts::facts::Accounts;
+use crate::shared::Shared;
 
 const MINUTE_US: i64 = 60 * 1_000_000;
 
@@ -111,7 +112,7 @@ fn moderator(
 
 /// Checks whether the user `uid` may delete a message that the user `author` wrote in this room. If so, returns `uid`
 /// as the [`Author`] of the audit log entry.
-pub(in crate::node::dispatch) fn deleter(
+pub(in crate::dispatch) fn deleter(
     shared: &Shared,
     uid: &Uid,
     room: &RoomKey,

@@ -2,12 +2,13 @@
 
 use std::sync::Arc;
 
+use chat_protocol::accounts::UserRef;
+use chat_protocol::fact::{Author, Change, Rank};
+use chat_protocol::soft::SoftRow;
+use chat_protocol::{Refusal, UserName};
+
 use super::{AccountOutcome, Actor, find_user};
-use crate::node::shared::Shared;
-use crate::protocol::accounts::UserRef;
-use crate::protocol::fact::{Author, Change, Rank};
-use crate::protocol::soft::SoftRow;
-use crate::protocol::{Refusal, UserName};
+use crate::shared::Shared;
 
 /// Gives a user another name. If `user` is `None`, renames the person who sent the request.
 pub(super) async fn rename(

@@ -3,18 +3,18 @@
 use std::net::IpAddr;
 use std::time::Duration;
 
+use chat_protocol::fact::{Author, Change, PasswordHash};
+use chat_protocol::password::Password;
+use chat_protocol::{ErrorCode, Refusal, ServerFrame, Ts, UserName};
+use chat_protocol::{PasswordExt, server};
 use tokio::time::{Instant, sleep};
 
-use crate::node::accounts::facts::NotReplaced;
-use crate::node::accounts::failed_sign_ins::password_change_key;
-use crate::node::dispatch::login::session_frame;
-use crate::node::dispatch::{RequestContext, RequestError};
-use crate::node::session::{Answer, NodeSession, User};
-use crate::node::shared::Shared;
-use crate::protocol::fact::{Author, Change, PasswordHash};
-use crate::protocol::password::Password;
-use crate::protocol::server;
-use crate::protocol::{ErrorCode, Refusal, ServerFrame, Ts, UserName};
+use crate::accounts::facts::NotReplaced;
+use crate::accounts::failed_sign_ins::password_change_key;
+use crate::dispatch::login::session_frame;
+use crate::dispatch::{RequestContext, RequestError};
+use crate::session::{Answer, NodeSession, User};
+use crate::shared::Shared;
 
 /// How long a request waits for a place in the queue of password checks. Clients give a sign-in five seconds.
 const PLACE_WAIT: Duration = Duration::from_millis(2_500);
@@ -24,7 +24,7 @@ const PLACE_POLL: Duration = Duration::from_millis(50);
 
 /// Runs `check`, which hashes a password, and repeats it for a while if the queue is full. The queue is short, and an
 /// office that signs in at the same moment has one address.
-pub(in crate::node::dispatch) async fn when_queue_has_room<T, F>(
+pub(in crate::dispatch) async fn when_queue_has_room<T, F>(
     check: impl Fn() -> F,
 ) -> Result<T, Refusal>
 where
@@ -44,11 +44,11 @@ where
 ///
 /// # Errors
 /// `forbidden`.
-pub(in crate::node::dispatch) fn check_secure(session: &NodeSession) -> Result<(), Refusal> {
+pub(in crate::dispatch) fn check_secure(session: &NodeSession) -> Result<(), Refusal> {
     session.is_secure().then_some(()).ok_or_else(not_secure)
 }
 
-pub(in crate::node::dispatch) fn not_secure() -> Refusal {
+pub(in crate::dispatch) fn not_secure() -> Refusal {
     Refusal::new(
         ErrorCode::Forbidden,
         "passwords, codes and tokens do not travel here, because others could read them on the way: use https",
@@ -83,7 +83,7 @@ pub(super) async fn undo(context: RequestContext) -> Result<Answer, RequestError
 
 /// If another device of the user has reset the password without entering the old one, returns the deadline by which
 /// this device can undo the reset. Returns `None` if there is nothing to undo, or if this device may not undo it.
-pub(in crate::node::dispatch) fn undo_until(shared: &Shared, user: &User) -> Option<Ts> {
+pub(in crate::dispatch) fn undo_until(shared: &Shared, user: &User) -> Option<Ts> {
     let (sign_in, now) = (user.sign_in(), shared.now());
     let replacement = shared
         .accounts

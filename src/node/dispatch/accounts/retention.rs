@@ -1,9 +1,10 @@
 //! `retention`: sets or tells after how many days messages are deleted.
 
+use chat_protocol::fact::{Author, Change, Rank};
+use chat_protocol::{ErrorCode, Refusal, RoomName, RoomRef};
+
 use super::{AccountOutcome, Actor, forbidden};
-use crate::node::shared::Shared;
-use crate::protocol::fact::{Author, Change, Rank};
-use crate::protocol::{ErrorCode, Refusal, RoomName, RoomRef};
+use crate::shared::Shared;
 
 /// The longest limit, in days: a hundred years.
 const DAYS_MAX: u32 = 36_500;

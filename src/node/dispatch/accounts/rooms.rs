@@ -2,16 +2,17 @@
 
 use std::sync::Arc;
 
+use chat_protocol::accounts::{Access, AccountAnswer, PersonInfo, UserRef};
+use chat_protocol::fact::{Author, Change, Rank, RoomRole};
+use chat_protocol::{ErrorCode, FIRST_ROOM, Refusal, RoomKey, RoomName, RoomNameExt, RoomRef, Uid};
+
 use super::moderation::{listed, wait_for_confirmations};
 use super::tickets::random_uid;
 use super::{AccountOutcome, Actor, find_person, find_user, forbidden};
-use crate::node::dispatch::managers::{appoint_manager, is_shut_out};
-use crate::node::dispatch::{RequestContext, RequestError, rooms};
-use crate::node::session::Handling;
-use crate::node::shared::Shared;
-use crate::protocol::accounts::{Access, AccountAnswer, PersonInfo, UserRef};
-use crate::protocol::fact::{Author, Change, Rank, RoomRole};
-use crate::protocol::{ErrorCode, FIRST_ROOM, Refusal, RoomKey, RoomName, RoomRef, Uid};
+use crate::dispatch::managers::{appoint_manager, is_shut_out};
+use crate::dispatch::{RequestContext, RequestError, rooms};
+use crate::session::Handling;
+use crate::shared::Shared;
 
 /// Creates a private room, and lets the session enter it.
 pub(super) fn create(context: &RequestContext, room: RoomRef) -> Result<Handling, RequestError> {
@@ -55,7 +56,7 @@ async fn make(context: &RequestContext, label: &RoomName) -> Result<RoomName, Re
 
 /// Adds a user to a private room, removes a user from it, or makes a member a manager. Only the room's managers may do
 /// this, but every member may leave.
-pub(in crate::node::dispatch) async fn set_member(
+pub(in crate::dispatch) async fn set_member(
     context: &RequestContext,
     room: &RoomRef,
     user: &UserRef,

@@ -1,23 +1,22 @@
 //! A bridge's question `ssh_key`: ties an SSH key to a member's device, and gives tokens of that device for the key. The
 //! bridge vouches that the visitor has signed with the key.
 
+use chat_protocol::bridge::asks::{SshKey, SshKeyAnswer};
+use chat_protocol::bridge::ssh_session::KeyFingerprint;
+use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::{Author, Change, Rank};
+use chat_protocol::presence::UserRecord;
+use chat_protocol::soft::DeviceRecord;
+use chat_protocol::{Refusal, Uid};
+
 use super::forbidden;
-use crate::node::dispatch::login::check_device;
-use crate::node::shared::Shared;
-use crate::protocol::bridge::asks::{SshKey, SshKeyAnswer};
-use crate::protocol::bridge::ssh_session::KeyFingerprint;
-use crate::protocol::fact::extensions::ExtensionChange;
-use crate::protocol::fact::{Author, Change, Rank};
-use crate::protocol::presence::UserRecord;
-use crate::protocol::soft::DeviceRecord;
-use crate::protocol::{Refusal, Uid};
+use crate::SharedCatchUp;
+use crate::dispatch::login::check_device;
+use crate::shared::Shared;
 
 /// # Errors
 /// `unavailable`; for a tie also `bad_token`, `forbidden` and `rate_limited`.
-pub(in crate::node) async fn ssh_key(
-    shared: &Shared,
-    request: &SshKey,
-) -> Result<SshKeyAnswer, Refusal> {
+pub(crate) async fn ssh_key(shared: &Shared, request: &SshKey) -> Result<SshKeyAnswer, Refusal> {
     shared.wait_until_current().await?;
     let token = match &request.token {
         Some(token) => tie(shared, &request.key, token).await.map(|()| None)?,

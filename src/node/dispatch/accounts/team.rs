@@ -1,30 +1,32 @@
 //! The requests `set_team` and `team_invitation`, and the link that makes its first user the owner.
 
+use chat_protocol::accounts::{TicketCode, TicketInfo};
+use chat_protocol::cluster_secret::Secret;
+use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::{Author, Change, Rank, TicketId, TicketPurpose};
+use chat_protocol::limits::{INVITATION_USES_MAX, TEAM_ROOMS_MAX};
+use chat_protocol::requests::{ExtensionBody, InvitationAction, TeamInvitation, parse_team_name};
+use chat_protocol::{ErrorCode, FIRST_ROOM, Refusal, RoomName, RoomRef, TicketIdExt, Ts};
+
 use super::tickets::{
     CLICKED_CHARS, DAY_US, check_invitation_rooms, describe, hash, hash_of, random_code,
 };
 use super::{Actor, forbidden};
-use crate::node::accounts::facts::Accounts;
-use crate::node::dispatch::rooms::create_room;
-use crate::node::shared::Shared;
-use crate::protocol::accounts::{TicketCode, TicketInfo};
-use crate::protocol::cluster_secret::Secret;
-use crate::protocol::fact::extensions::ExtensionChange;
-use crate::protocol::fact::{Author, Change, Rank, TicketId, TicketPurpose};
-use crate::protocol::limits::{INVITATION_USES_MAX, TEAM_ROOMS_MAX};
-use crate::protocol::requests::{ExtensionBody, InvitationAction, TeamInvitation, parse_team_name};
-use crate::protocol::{ErrorCode, FIRST_ROOM, Refusal, RoomName, RoomRef, Ts};
+use crate::AccountsExt;
+use crate::accounts::facts::Accounts;
+use crate::dispatch::rooms::create_room;
+use crate::shared::Shared;
 
 /// Days for which the invitation for the whole team is valid.
 const TEAM_INVITATION_DAYS: i64 = 30;
 
-pub(in crate::node::dispatch) fn show(shared: &Shared, actor: &Actor) -> ExtensionBody {
+pub(in crate::dispatch) fn show(shared: &Shared, actor: &Actor) -> ExtensionBody {
     let mut team = shared.team_info(Some(actor.rank()));
     team.welcome &= actor.user.is_some();
     ExtensionBody::Team(team)
 }
 
-pub(in crate::node::dispatch) async fn set(
+pub(in crate::dispatch) async fn set(
     shared: &Shared,
     actor: &Actor,
     name: Option<String>,
@@ -80,7 +82,7 @@ fn open_rooms(shared: &Shared, rooms: Vec<RoomRef>) -> Result<Vec<RoomName>, Ref
     Ok(names)
 }
 
-pub(in crate::node::dispatch) async fn invitation(
+pub(in crate::dispatch) async fn invitation(
     shared: &Shared,
     actor: &Actor,
     action: Option<InvitationAction>,
@@ -147,7 +149,7 @@ fn code_of(secret: &Secret, salt: &str) -> TicketCode {
 ///
 /// # Errors
 /// `forbidden`, if the chat has an owner; `unavailable`.
-pub(crate) async fn owner_link(shared: &Shared) -> Result<TicketInfo, Refusal> {
+pub async fn owner_link(shared: &Shared) -> Result<TicketInfo, Refusal> {
     shared.check_facts_possible()?;
     let _alone = shared.redeeming.lock().await;
     if shared.accounts.look(Accounts::has_owner) {

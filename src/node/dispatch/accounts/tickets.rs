@@ -4,21 +4,25 @@ use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use chat_protocol::accounts::{AccountAnswer, NewTicket, TicketCode, TicketInfo};
+use chat_protocol::cluster_secret::Secret;
+use chat_protocol::fact::{Author, Change, Rank, TicketId, TicketPurpose};
+use chat_protocol::limits::{INVITATION_DAYS_MAX, INVITATION_ROOMS_MAX, INVITATION_USES_MAX};
+use chat_protocol::password::Password;
+use chat_protocol::{
+    ErrorCode, PasswordExt, Refusal, RoomName, RoomRef, TicketIdExt, Ts, Uid, UserName,
+};
+
 use super::devices::make_room_for_device;
 use super::former_user::returns_as_guest;
 use super::moderation::check_not_removed;
 use super::password::when_queue_has_room;
 use super::{AccountOutcome, Actor, find_user, forbidden};
-use crate::node::accounts::facts::{Accounts, Ticket};
-use crate::node::online::names::new_uid;
-use crate::node::session::VerifiedUser;
-use crate::node::shared::Shared;
-use crate::protocol::accounts::{AccountAnswer, NewTicket, TicketCode, TicketInfo};
-use crate::protocol::cluster_secret::Secret;
-use crate::protocol::fact::{Author, Change, Rank, TicketId, TicketPurpose};
-use crate::protocol::limits::{INVITATION_DAYS_MAX, INVITATION_ROOMS_MAX, INVITATION_USES_MAX};
-use crate::protocol::password::Password;
-use crate::protocol::{ErrorCode, Refusal, RoomName, RoomRef, Ts, Uid, UserName};
+use crate::SharedTeam;
+use crate::accounts::facts::{Accounts, Ticket};
+use crate::online::names::new_uid;
+use crate::session::VerifiedUser;
+use crate::shared::Shared;
 
 const MINUTE_US: i64 = 60 * 1_000_000;
 pub(super) const DAY_US: i64 = 24 * 60 * MINUTE_US;
@@ -30,7 +34,7 @@ pub(super) const CLICKED_CHARS: usize = 20;
 
 /// Delay before the node refuses a wrong ticket code, to slow down guessing. [`Shared::wait_for_sign_in`] also delays
 /// further attempts from the same IP address on other connections.
-pub(in crate::node::dispatch) const WRONG_TICKET_PAUSE: Duration = Duration::from_secs(1);
+pub(in crate::dispatch) const WRONG_TICKET_PAUSE: Duration = Duration::from_secs(1);
 
 /// Days for which an invitation is valid, unless its maker names another number.
 const INVITATION_DAYS: u32 = 7;
@@ -403,7 +407,7 @@ fn name_of(shared: &Shared, uid: &Uid) -> Result<UserName, Refusal> {
 }
 
 /// Returns the id of a new user.
-pub(in crate::node) fn random_uid() -> Result<Uid, Refusal> {
+pub(crate) fn random_uid() -> Result<Uid, Refusal> {
     let mut random = [0; 8];
     getrandom::fill(&mut random).map_err(|error| {
         Refusal::new(ErrorCode::Internal, format!("no random numbers: {error}"))

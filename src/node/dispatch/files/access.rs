@@ -1,16 +1,16 @@
 //! Says who has sent a request about files, and whether they may write to a room or read it. Each request is checked
 //! anew, so a removal counts at once.
 
+use chat_protocol::accounts::Access;
+use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomRef, Ts, Uid};
 use http::header;
 
 use super::FileRequest;
-use crate::node::accounts::facts::DeviceSignIn;
-use crate::node::accounts::tokens::{TokenUser, Tokens};
-use crate::node::dispatch::accounts::app_of_token;
-use crate::node::dispatch::login::check_device;
-use crate::node::shared::Shared;
-use crate::protocol::accounts::Access;
-use crate::protocol::{ErrorCode, Refusal, RoomKey, RoomRef, Ts, Uid};
+use crate::accounts::facts::DeviceSignIn;
+use crate::accounts::tokens::{TokenUser, Tokens};
+use crate::dispatch::accounts::app_of_token;
+use crate::dispatch::login::check_device;
+use crate::shared::Shared;
 
 /// Returns the user whose token is in `Authorization`; `None` if there is no token.
 ///

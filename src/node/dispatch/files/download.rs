@@ -3,6 +3,10 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use chat_common::spawn::SpawnBoxed;
+use chat_protocol::files::range::{self, Selection};
+use chat_protocol::files::{FileKey, FileLink};
+use chat_protocol::{ErrorCode, Refusal, Uid};
 use futures_util::TryStreamExt;
 use http::header::{self, HeaderName};
 use http::{Response, StatusCode};
@@ -11,13 +15,9 @@ use hyper::body::Frame;
 
 use super::access::{bearer, may_read, no_token};
 use super::{FileRequest, FileResponse, pass, response, set_header};
-use crate::node::files::{FileKind, OpenFile};
-use crate::node::shared::Shared;
-use crate::node::store::Attachments;
-use crate::protocol::files::range::{self, Selection};
-use crate::protocol::files::{FileKey, FileLink};
-use crate::protocol::{ErrorCode, Refusal, Uid};
-use crate::spawn::SpawnBoxed;
+use crate::files::{FileKind, OpenFile};
+use crate::shared::Shared;
+use crate::store::Attachments;
 
 /// A refusal waits this long and looks again, because the message may be on its way from another node.
 const REFUSAL_DELAY: Duration = Duration::from_secs(1);

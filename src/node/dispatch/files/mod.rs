@@ -12,6 +12,10 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use bytes::Bytes;
+use chat_protocol::files::{FIGURES_PATH, PAGE_HEADER, SECURE_HEADER};
+use chat_protocol::public_url::PublicUrl;
+use chat_protocol::server::ErrorFrame;
+use chat_protocol::{ErrorCode, Refusal, ServerFrame};
 use http::header::{self, AsHeaderName, HeaderName, HeaderValue};
 use http::request::Parts;
 use http::{Method, Request, Response, StatusCode};
@@ -19,11 +23,8 @@ use http_body_util::combinators::UnsyncBoxBody;
 use http_body_util::{BodyExt, Full};
 use hyper::body::Incoming;
 
-use crate::node::shared::Shared;
-use crate::protocol::files::{FIGURES_PATH, PAGE_HEADER, SECURE_HEADER};
-use crate::protocol::public_url::PublicUrl;
-use crate::protocol::server::ErrorFrame;
-use crate::protocol::{ErrorCode, Refusal, ServerFrame};
+use crate::SharedCatchUp;
+use crate::shared::Shared;
 
 type FileResponse = Response<UnsyncBoxBody<Bytes, io::Error>>;
 

@@ -2,13 +2,13 @@
 //!
 //! Browsers send cookies to every port of a host. So the pass has a key of its own, and opens nothing but files.
 
+use chat_protocol::Refusal;
+use chat_protocol::presence::UserRecord;
 use http::{StatusCode, header};
 
 use super::access::{bearer, check_token, no_token};
 use super::{FileRequest, FileResponse, response, set_header};
-use crate::node::accounts::tokens::{TokenUser, Tokens};
-use crate::protocol::Refusal;
-use crate::protocol::presence::UserRecord;
+use crate::accounts::tokens::{TokenUser, Tokens};
 
 /// Handles `POST /files/pass`.
 pub(super) fn set(request: &FileRequest) -> Result<FileResponse, Refusal> {

@@ -2,6 +2,11 @@
 
 use std::io;
 
+use chat_common::listen::counted_address;
+use chat_protocol::accounts::Access;
+use chat_protocol::fact::Rank;
+use chat_protocol::files::{DEFAULT_PAGE, FileLink, FileMessage, FileName, FilesAnswer};
+use chat_protocol::{ErrorCode, Refusal, RoomRef, Uid};
 use futures_util::{StreamExt, TryStreamExt};
 use http::{StatusCode, header};
 use http_body_util::BodyDataStream;
@@ -9,12 +14,7 @@ use hyper::body::Incoming;
 
 use super::access::{bearer, check_may_send, no_token};
 use super::{FileRequest, FileResponse, json_response, response};
-use crate::listen::counted_address;
-use crate::node::files::{Payer, Uploader};
-use crate::protocol::accounts::Access;
-use crate::protocol::fact::Rank;
-use crate::protocol::files::{DEFAULT_PAGE, FileLink, FileMessage, FileName, FilesAnswer};
-use crate::protocol::{ErrorCode, Refusal, RoomRef, Uid};
+use crate::files::{Payer, Uploader};
 
 #[derive(Default)]
 struct UploadQuery {

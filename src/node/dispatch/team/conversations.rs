@@ -3,19 +3,20 @@
 
 use std::collections::BTreeSet;
 
+use chat_protocol::accounts::UserRef;
+use chat_protocol::fact::{Author, Change, RoomRole};
+use chat_protocol::limits::{CONVERSATION_PEOPLE_MAX, ROOM_CHARS_MAX};
+use chat_protocol::requests::ExtensionBody;
+use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, RoomNameExt, Uid};
+
 use super::{check_may_add, find_recipient};
-use crate::node::dispatch::{RequestContext, rooms};
-use crate::node::shared::Shared;
-use crate::protocol::accounts::UserRef;
-use crate::protocol::fact::{Author, Change, RoomRole};
-use crate::protocol::limits::{CONVERSATION_PEOPLE_MAX, ROOM_CHARS_MAX};
-use crate::protocol::requests::ExtensionBody;
-use crate::protocol::{ErrorCode, Refusal, RoomKey, RoomName, Uid};
+use crate::dispatch::{RequestContext, rooms};
+use crate::shared::Shared;
 
 /// The label of a conversation whose people's names make no valid name of a room.
 const FALLBACK_LABEL: &str = "conversation";
 
-pub(in crate::node::dispatch) async fn open(
+pub(in crate::dispatch) async fn open(
     context: &RequestContext,
     users: &[UserRef],
 ) -> Result<ExtensionBody, Refusal> {

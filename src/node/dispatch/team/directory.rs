@@ -2,22 +2,20 @@
 
 use std::cmp::Reverse;
 
-use crate::node::accounts::facts::{Accounts, DeviceSignIn};
-use crate::node::accounts::tokens::TOKEN_VALID_US;
-use crate::node::dispatch::RequestContext;
-use crate::node::dispatch::pages::{self, Page};
-use crate::node::online::people::People;
-use crate::protocol::presence::UserRecord;
-use crate::protocol::requests::ExtensionBody;
-use crate::protocol::{Ts, Uid};
+use chat_protocol::presence::UserRecord;
+use chat_protocol::requests::ExtensionBody;
+use chat_protocol::{Ts, Uid};
+
+use crate::accounts::facts::{Accounts, DeviceSignIn};
+use crate::accounts::tokens::TOKEN_VALID_US;
+use crate::dispatch::RequestContext;
+use crate::dispatch::pages::{self, Page};
+use crate::online::people::People;
 
 /// Maximum guests who are listed while they are offline. An open chat can have had a great many.
 const OFFLINE_GUESTS_MAX: usize = 500;
 
-pub(in crate::node::dispatch) fn page(
-    context: &RequestContext,
-    after: Option<String>,
-) -> ExtensionBody {
+pub(in crate::dispatch) fn page(context: &RequestContext, after: Option<String>) -> ExtensionBody {
     let (shared, now) = (&context.shared, context.shared.now());
     shared.watchers.add(&context.user.uid);
     let (users, apps) = {

@@ -7,11 +7,12 @@ pub(super) mod room_members;
 pub(super) mod settings;
 pub(super) mod targets;
 
+use chat_protocol::accounts::UserRef;
+use chat_protocol::{ErrorCode, Refusal, Uid};
+
 use super::RequestContext;
 use super::accounts::find_person;
-use crate::node::accounts::facts::{Accounts, DeviceSignIn};
-use crate::protocol::accounts::UserRef;
-use crate::protocol::{ErrorCode, Refusal, Uid};
+use crate::accounts::facts::{Accounts, DeviceSignIn};
 
 /// Finds a person who can get into the chat, and so can read what others write to them.
 fn find_recipient(context: &RequestContext, user: &UserRef) -> Result<Uid, Refusal> {

@@ -1,17 +1,18 @@
 //! The requests `room_members` and `add_member`.
 
-use super::{check_may_add, directory, find_recipient};
-use crate::node::dispatch::accounts::set_member;
-use crate::node::dispatch::pages::{self, Page};
-use crate::node::dispatch::{RequestContext, RequestError, own_rooms};
-use crate::node::store::{Reader, StoreError};
-use crate::protocol::accounts::UserRef;
-use crate::protocol::limits::SESSION_ROOMS_MAX;
-use crate::protocol::requests::ExtensionBody;
-use crate::protocol::server::MemberInfo;
-use crate::protocol::{ErrorCode, FIRST_ROOM, Refusal, RoomKey, RoomName, RoomRef, Uid};
+use chat_protocol::accounts::UserRef;
+use chat_protocol::limits::SESSION_ROOMS_MAX;
+use chat_protocol::requests::ExtensionBody;
+use chat_protocol::server::MemberInfo;
+use chat_protocol::{ErrorCode, FIRST_ROOM, Refusal, RoomKey, RoomName, RoomRef, Uid};
 
-pub(in crate::node::dispatch) async fn page(
+use super::{check_may_add, directory, find_recipient};
+use crate::dispatch::accounts::set_member;
+use crate::dispatch::pages::{self, Page};
+use crate::dispatch::{RequestContext, RequestError, own_rooms};
+use crate::store::{Reader, StoreError};
+
+pub(in crate::dispatch) async fn page(
     context: &RequestContext,
     room: &RoomRef,
     after: Option<String>,
@@ -61,7 +62,7 @@ async fn of_open_room(context: &RequestContext, room: &RoomName) -> Result<Vec<U
     context.shared.store.read(read).await
 }
 
-pub(in crate::node::dispatch) async fn add(
+pub(in crate::dispatch) async fn add(
     context: &RequestContext,
     room: &RoomRef,
     user: Option<UserRef>,

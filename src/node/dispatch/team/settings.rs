@@ -2,26 +2,26 @@
 
 use std::sync::Arc;
 
+use chat_common::spawn::SpawnBoxed;
+use chat_protocol::accounts::UserRef;
+use chat_protocol::fact::Author;
+use chat_protocol::fact::extensions::{ExtensionChange, Ignored};
+use chat_protocol::limits::{FULL_NAME_CHARS_MAX, PAUSE_MINUTES_MAX, STATUS_CHARS_MAX};
+use chat_protocol::notify::{NotifyChange, NotifyLevel, NotifySettings, QuietHours};
+use chat_protocol::register::{Preference, Register};
+use chat_protocol::requests::ExtensionBody;
+use chat_protocol::text::parse_line;
+use chat_protocol::{ErrorCode, Refusal, RoomRef, VersionVector};
 use jiff::tz::TimeZone;
 
-use crate::node::accounts::facts::Accounts;
-use crate::node::dispatch::accounts::find_user;
-use crate::node::dispatch::unread::{check_ignored, check_keywords, existing_room};
-use crate::node::dispatch::{RequestContext, RequestError};
-use crate::node::notify::new_push_key;
-use crate::node::store::StoreError;
-use crate::protocol::accounts::UserRef;
-use crate::protocol::fact::Author;
-use crate::protocol::fact::extensions::{ExtensionChange, Ignored};
-use crate::protocol::limits::{FULL_NAME_CHARS_MAX, PAUSE_MINUTES_MAX, STATUS_CHARS_MAX};
-use crate::protocol::notify::{NotifyChange, NotifyLevel, NotifySettings, QuietHours};
-use crate::protocol::register::{Preference, Register};
-use crate::protocol::requests::ExtensionBody;
-use crate::protocol::text::parse_line;
-use crate::protocol::{ErrorCode, Refusal, RoomRef, VersionVector};
-use crate::spawn::SpawnBoxed;
+use crate::accounts::facts::Accounts;
+use crate::dispatch::accounts::find_user;
+use crate::dispatch::unread::{check_ignored, check_keywords, existing_room};
+use crate::dispatch::{RequestContext, RequestError};
+use crate::notify::new_push_key;
+use crate::store::StoreError;
 
-pub(in crate::node::dispatch) async fn profile(
+pub(in crate::dispatch) async fn profile(
     context: &RequestContext,
     full_name: Option<String>,
     status: Option<String>,
@@ -51,7 +51,7 @@ pub(in crate::node::dispatch) async fn profile(
     })
 }
 
-pub(in crate::node::dispatch) async fn notify(
+pub(in crate::dispatch) async fn notify(
     context: &RequestContext,
     mut change: NotifyChange,
     is_secure: bool,
@@ -81,7 +81,7 @@ pub(in crate::node::dispatch) async fn notify(
 }
 
 /// Records that the user has seen the alerts of these messages, so that no target gets them.
-pub(in crate::node::dispatch) async fn seen(
+pub(in crate::dispatch) async fn seen(
     context: &RequestContext,
     room: RoomRef,
     since: VersionVector,

@@ -2,25 +2,25 @@
 
 use std::sync::Arc;
 
+use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::targets::{Target, TargetAddress, TargetId};
+use chat_protocol::limits::{TARGET_URL_BYTES_MAX, TARGETS_MAX};
+use chat_protocol::notify::{TargetChange, TargetKind, TargetText, TestResult};
+use chat_protocol::public_url::PublicUrl;
+use chat_protocol::requests::ExtensionBody;
+use chat_protocol::{ErrorCode, Refusal};
 use futures_util::future::join_all;
 
 use super::settings::{check_member, check_secure, decide, notify_answer};
-use crate::node::dispatch::RequestContext;
-use crate::node::notify::{Content, check_mail_address, check_subscription};
-use crate::protocol::fact::extensions::ExtensionChange;
-use crate::protocol::fact::targets::{Target, TargetAddress, TargetId};
-use crate::protocol::limits::{TARGET_URL_BYTES_MAX, TARGETS_MAX};
-use crate::protocol::notify::{TargetChange, TargetKind, TargetText, TestResult};
-use crate::protocol::public_url::PublicUrl;
-use crate::protocol::requests::ExtensionBody;
-use crate::protocol::{ErrorCode, Refusal};
+use crate::dispatch::RequestContext;
+use crate::notify::{Content, check_mail_address, check_subscription};
 
 /// Maximum bytes of an ntfy token. Those of ntfy itself have 32.
 const TOKEN_BYTES_MAX: usize = 256;
 
 const WHAT: &str = "notification targets";
 
-pub(in crate::node::dispatch) async fn change(
+pub(in crate::dispatch) async fn change(
     context: &RequestContext,
     change: TargetChange,
     is_secure: bool,

@@ -7,14 +7,15 @@
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
+use chat_protocol::limits::UNREAD_MAX;
+use chat_protocol::register::{Register, Switch, UnreadMarks};
+use chat_protocol::requests::{FirstUnread, Membership};
+use chat_protocol::{FIRST_ROOM, OriginExt, RoomKey, RoomNameExt, Ts, VersionVector};
+
 use super::{MessageFilter, is_listed};
-use crate::node::session::User;
-use crate::node::shared::Shared;
-use crate::node::store::{HeldLogs, Reader, ScannedMessage, StoreError};
-use crate::protocol::limits::UNREAD_MAX;
-use crate::protocol::register::{Register, Switch, UnreadMarks};
-use crate::protocol::requests::{FirstUnread, Membership};
-use crate::protocol::{FIRST_ROOM, RoomKey, Ts, VersionVector};
+use crate::session::User;
+use crate::shared::Shared;
+use crate::store::{HeldLogs, Reader, ScannedMessage, StoreError};
 
 /// A mention from outside of a membership counts for this many microseconds: 30 days.
 const OUTSIDE_MENTION_US: i64 = 30 * 24 * 3600 * 1_000_000;
@@ -25,7 +26,7 @@ const SCANNED_MAX: u32 = 20 * UNREAD_MAX;
 pub(super) const NEVER: Ts = Ts(i64::MAX);
 
 /// One user's view of a snapshot of the log.
-pub(in crate::node::dispatch) struct Counter<'a> {
+pub(in crate::dispatch) struct Counter<'a> {
     pub reader: &'a Reader,
     pub shared: &'a Shared,
     pub user: &'a User,
@@ -33,7 +34,7 @@ pub(in crate::node::dispatch) struct Counter<'a> {
     pub logs: &'a HeldLogs,
 }
 
-pub(in crate::node::dispatch) struct Counted {
+pub(in crate::dispatch) struct Counted {
     pub room: RoomKey,
     pub membership: Membership,
     pub count: u32,

@@ -1,14 +1,15 @@
 //! Whose messages a user sees, and by which words others call the user.
 
-use crate::markup::Calls;
-use crate::node::dispatch::RequestContext;
-use crate::node::store::ScannedMessage;
-use crate::protocol::accounts::UserRef;
-use crate::protocol::limits::{IGNORED_MAX, KEYWORD_CHARS_MAX, KEYWORDS_MAX};
-use crate::protocol::text::parse_line;
-use crate::protocol::{NameKey, Refusal, Uid, UserName};
+use chat_markup::Calls;
+use chat_protocol::accounts::UserRef;
+use chat_protocol::limits::{IGNORED_MAX, KEYWORD_CHARS_MAX, KEYWORDS_MAX};
+use chat_protocol::text::parse_line;
+use chat_protocol::{NameKey, Refusal, Uid, UserName, UserNameExt};
 
-pub(in crate::node::dispatch) struct MessageFilter {
+use crate::dispatch::RequestContext;
+use crate::store::ScannedMessage;
+
+pub(in crate::dispatch) struct MessageFilter {
     /// The user, and the guest accounts that the same person used earlier.
     pub identities: Vec<Uid>,
     names: Vec<String>,
@@ -75,9 +76,7 @@ impl MessageFilter {
 }
 
 /// Returns the keywords without repetitions and white space around them.
-pub(in crate::node::dispatch) fn check_keywords(
-    words: Vec<String>,
-) -> Result<Vec<String>, Refusal> {
+pub(in crate::dispatch) fn check_keywords(words: Vec<String>) -> Result<Vec<String>, Refusal> {
     let mut checked: Vec<String> = Vec::new();
     for word in words {
         let word = parse_line(&word, "words", "keyword", KEYWORD_CHARS_MAX)?;
@@ -97,9 +96,7 @@ pub(in crate::node::dispatch) fn check_keywords(
     Ok(checked)
 }
 
-pub(in crate::node::dispatch) fn check_ignored(
-    users: Vec<UserRef>,
-) -> Result<Vec<UserRef>, Refusal> {
+pub(in crate::dispatch) fn check_ignored(users: Vec<UserRef>) -> Result<Vec<UserRef>, Refusal> {
     match users.len() <= IGNORED_MAX {
         true => Ok(users),
         false => Err(Refusal::field(

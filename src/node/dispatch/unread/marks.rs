@@ -1,14 +1,15 @@
 //! The requests `mark_unread` and `mark_read`.
 
-use super::{MessageFilter, existing_room, with_counter};
-use crate::node::dispatch::reads::marker_rows;
-use crate::node::dispatch::{RequestContext, RequestError};
-use crate::node::store::{Reader, SoftRow, StoreError};
-use crate::protocol::register::Register;
-use crate::protocol::requests::{ExtensionBody, Membership};
-use crate::protocol::{MessageId, RoomKey, RoomRef, Ts, Uid};
+use chat_protocol::register::Register;
+use chat_protocol::requests::{ExtensionBody, Membership};
+use chat_protocol::{MessageId, RoomKey, RoomRef, Ts, Uid};
 
-pub(in crate::node::dispatch) async fn mark_unread(
+use super::{MessageFilter, existing_room, with_counter};
+use crate::dispatch::reads::marker_rows;
+use crate::dispatch::{RequestContext, RequestError};
+use crate::store::{Reader, SoftRow, StoreError};
+
+pub(in crate::dispatch) async fn mark_unread(
     context: &RequestContext,
     room: &RoomRef,
     id: MessageId,
@@ -33,7 +34,7 @@ pub(in crate::node::dispatch) async fn mark_unread(
 }
 
 /// Returns the rows that end "mark as unread" in a room; none if the user has no such mark there.
-pub(in crate::node::dispatch) fn clear_mark(
+pub(in crate::dispatch) fn clear_mark(
     reader: &Reader,
     uid: &Uid,
     room: &RoomKey,
@@ -44,7 +45,7 @@ pub(in crate::node::dispatch) fn clear_mark(
     Ok(rows.into_iter().flatten().collect())
 }
 
-pub(in crate::node::dispatch) async fn mark_read(
+pub(in crate::dispatch) async fn mark_read(
     context: &RequestContext,
     room: Option<RoomRef>,
 ) -> Result<ExtensionBody, RequestError> {

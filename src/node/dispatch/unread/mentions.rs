@@ -3,12 +3,13 @@
 use std::cmp::Reverse;
 use std::ops::{ControlFlow, Range};
 
+use chat_protocol::requests::ExtensionBody;
+use chat_protocol::{MessageId, OriginExt, RoomKey, Ts};
+
 use super::counter::{NEVER, ReadState};
 use super::{Counter, MessageFilter, with_counter};
-use crate::node::dispatch::{RequestContext, RequestError};
-use crate::node::store::{Page, ScannedMessage, StoreError};
-use crate::protocol::requests::ExtensionBody;
-use crate::protocol::{MessageId, RoomKey, Ts};
+use crate::dispatch::{RequestContext, RequestError};
+use crate::store::{Page, ScannedMessage, StoreError};
 
 /// Messages on a page.
 const PAGE_MESSAGES: usize = 50;
@@ -35,7 +36,7 @@ struct Search<'a> {
     scanned: usize,
 }
 
-pub(in crate::node::dispatch) async fn mentions(
+pub(in crate::dispatch) async fn mentions(
     context: &RequestContext,
     before: Option<Ts>,
     filter: MessageFilter,

@@ -11,15 +11,16 @@ mod mentions;
 
 use std::sync::Arc;
 
+use chat_protocol::requests::{ExtensionBody, Membership, RoomUnread};
+use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomRef, VersionVector};
+
 pub(super) use self::counter::Counter;
 pub(super) use self::filter::{MessageFilter, check_ignored, check_keywords};
 pub(super) use self::marks::{clear_mark, mark_read, mark_unread};
 pub(super) use self::mentions::mentions;
 use super::pages::{self, Page};
 use super::{RequestContext, RequestError};
-use crate::node::store::StoreError;
-use crate::protocol::requests::{ExtensionBody, Membership, RoomUnread};
-use crate::protocol::{ErrorCode, Refusal, RoomKey, RoomRef, VersionVector};
+use crate::store::StoreError;
 
 /// Answers `unread`.
 pub(super) async fn counts(

@@ -18,7 +18,7 @@ const PNG_KEYWORDS: [&[u8]; 3] = [b"XML:com.adobe.xmp", b"Raw profile type", b"e
 const WEBP_HAS_XMP: u8 = 0x04;
 
 /// Returns whether the image has its end.
-pub(in crate::node::files) fn copy_without_metadata(
+pub(in crate::files) fn copy_without_metadata(
     format: ImageFormat,
     from: impl Read,
     to: impl Write,

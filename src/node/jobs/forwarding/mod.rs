@@ -13,13 +13,13 @@ mod worker;
 
 use std::sync::Arc;
 
-use tokio_util::sync::DropGuard;
-
-use crate::node::shared::Shared;
-use crate::protocol::fact::Forward;
+use chat_protocol::fact::Forward;
 pub use problems::Problems;
 pub(crate) use requests::{create, end, list};
+use tokio_util::sync::DropGuard;
 use worker::Worker;
+
+use crate::shared::Shared;
 
 /// Keeps one task running for each webhook, until the node stops.
 pub async fn run(shared: Arc<Shared>, problems: Problems) {

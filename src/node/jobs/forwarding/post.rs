@@ -6,13 +6,12 @@ use std::time::Duration;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
+use chat_common::outbound::{self, BoxError, Destination};
+use chat_protocol::server::Message;
+use chat_protocol::{ServerFrame, Ts};
 use http::header::CONTENT_TYPE;
 use http::{Request, StatusCode};
 use ring::hmac;
-
-use crate::outbound::{self, BoxError, Destination};
-use crate::protocol::server::Message;
-use crate::protocol::{ServerFrame, Ts};
 
 /// Maximum time from looking up the host to the status of the answer.
 const TIMEOUT: Duration = Duration::from_secs(15);

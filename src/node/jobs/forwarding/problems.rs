@@ -4,8 +4,8 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
-use crate::lock::lock;
-use crate::protocol::{Uid, UserName};
+use chat_common::lock::lock;
+use chat_protocol::{Uid, UserName};
 
 /// The node raises an alarm if a message has to wait this long for its receiver. A receiver's restart takes less.
 const STUCK_AFTER: Duration = Duration::from_secs(60);

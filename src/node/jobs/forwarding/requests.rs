@@ -2,14 +2,14 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use chat_common::outbound::{Destination, DestinationError, Proxy};
+use chat_protocol::control::ForwardInfo;
+use chat_protocol::fact::{Author, Change, Forward};
+use chat_protocol::{ErrorCode, Refusal, RoomName, SecretKeys, UserName};
 
 use super::Problems;
-use crate::node::dispatch::random_uid;
-use crate::node::shared::Shared;
-use crate::outbound::{Destination, DestinationError, Proxy};
-use crate::protocol::control::ForwardInfo;
-use crate::protocol::fact::{Author, Change, Forward};
-use crate::protocol::{ErrorCode, Refusal, RoomName, UserName};
+use crate::dispatch::random_uid;
+use crate::shared::Shared;
 
 /// Maximum number of webhooks. Each has a task on every node.
 const WEBHOOKS_MAX: usize = 100;

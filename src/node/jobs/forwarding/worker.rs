@@ -3,18 +3,18 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use chat_common::outbound::Destination;
+use chat_protocol::fact::{Change, Forward};
+use chat_protocol::register::Register;
+use chat_protocol::server::Message;
+use chat_protocol::{RoomKey, SecretKeys, UserName, VersionVector};
 use tokio::time::{sleep, timeout};
 
 use super::post::{PostError, post};
 use super::problems::WebhookStatus;
-use crate::node::rooms::{ChannelKey, Subscriptions};
-use crate::node::shared::Shared;
-use crate::node::store::{Outcome, Replay, StoreError};
-use crate::outbound::Destination;
-use crate::protocol::fact::{Change, Forward};
-use crate::protocol::register::Register;
-use crate::protocol::server::Message;
-use crate::protocol::{RoomKey, UserName, VersionVector};
+use crate::rooms::{ChannelKey, Subscriptions};
+use crate::shared::Shared;
+use crate::store::{Outcome, Replay, StoreError};
 
 /// The first and the longest pause after a failed attempt. Each pause is twice as long as the one before.
 const RETRY_MIN: Duration = Duration::from_secs(1);

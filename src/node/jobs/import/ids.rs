@@ -4,8 +4,9 @@
 //! at its own pace, and one that still has a message would drop its new copy as a duplicate. So from then on, new events
 //! get a nonce that also depends on the last undone log. To recognize an event, the node tries all its possible nonces.
 
-use crate::node::store::{Reader, StoreError};
-use crate::protocol::{MessageId, Nonce, Origin, RoomKey, Uid};
+use chat_protocol::{MessageId, Nonce, Origin, RoomKey, Uid};
+
+use crate::store::{Reader, StoreError};
 
 /// As many as the importer's own nonces have.
 const NONCE_HEX_DIGITS: usize = 24;

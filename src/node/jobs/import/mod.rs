@@ -4,18 +4,22 @@
 //! import writes a new log instead, which the other nodes fetch like any other.
 
 mod ids;
-pub(in crate::node) mod undo;
+pub(crate) mod undo;
 
 use std::collections::HashSet;
 use std::sync::Arc;
 
+use chat_protocol::control::{ImportCounts, ImportedEvent};
+use chat_protocol::limits::SINCE_ORIGINS_MAX;
+use chat_protocol::{
+    Body, BodyErasure, ErrorCode, Event, MessageId, Origin, OriginExt, Refusal, RoomKey, Seq,
+    Tombstone, Ts,
+};
+
 use self::ids::ImportIds;
-use crate::node::dispatch::random_uid;
-use crate::node::shared::Shared;
-use crate::node::store::{Reader, StoreError};
-use crate::protocol::control::{ImportCounts, ImportedEvent};
-use crate::protocol::limits::SINCE_ORIGINS_MAX;
-use crate::protocol::{Body, ErrorCode, Event, MessageId, Origin, Refusal, RoomKey, Seq, Ts};
+use crate::dispatch::random_uid;
+use crate::shared::Shared;
+use crate::store::{Reader, StoreError};
 
 /// No import begins once the chat has this many logs, because a version vector holds only twice as many.
 const ORIGINS_MAX: usize = SINCE_ORIGINS_MAX / 2;
@@ -75,7 +79,7 @@ impl ImportState {
     }
 
     /// Returns the name of the import's log.
-    pub(in crate::node) fn log(&mut self) -> Result<Origin, Refusal> {
+    pub(crate) fn log(&mut self) -> Result<Origin, Refusal> {
         Ok(match &mut self.origin {
             Some(origin) => origin.clone(),
             none => none.insert(Origin::of_import(&random_uid()?)).clone(),
@@ -83,7 +87,7 @@ impl ImportState {
     }
 
     /// Returns the id by which the operator names this import; `None` until it has stored an event.
-    pub(in crate::node) fn run(&self) -> Option<String> {
+    pub(crate) fn run(&self) -> Option<String> {
         let log = self.origin.as_ref().filter(|_| self.last_seq > 0)?;
         log.import_id().map(str::to_owned)
     }
@@ -117,7 +121,7 @@ impl ImportState {
 }
 
 /// Returns the room of each of these messages of another chat; `None` if this chat lacks it.
-pub(in crate::node) async fn find(
+pub(crate) async fn find(
     shared: &Shared,
     messages: Vec<MessageId>,
 ) -> Result<Vec<Option<RoomKey>>, Refusal> {

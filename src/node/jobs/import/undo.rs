@@ -4,14 +4,17 @@
 use std::collections::HashSet;
 use std::time::{Duration, Instant};
 
-use crate::node::dispatch;
-use crate::node::shared::Shared;
-use crate::node::store::{LogUse, Reader};
-use crate::protocol::control::{ImportRun, UndoCounts};
-use crate::protocol::fact::extensions::{ExtensionChange, UndoneImport};
-use crate::protocol::fact::{Author, Change, TicketPurpose};
-use crate::protocol::register::Register;
-use crate::protocol::{ErrorCode, Origin, Refusal, RoomKey, RoomName, Ts, Uid};
+use chat_protocol::control::{ImportRun, UndoCounts};
+use chat_protocol::fact::extensions::{ExtensionChange, UndoneImport};
+use chat_protocol::fact::{Author, Change, TicketPurpose};
+use chat_protocol::register::Register;
+use chat_protocol::{
+    ErrorCode, Origin, OriginExt, Refusal, RoomKey, RoomName, RoomNameExt, Ts, Uid,
+};
+
+use crate::dispatch;
+use crate::shared::Shared;
+use crate::store::{LogUse, Reader};
 
 /// Maximum people or rooms in one fact, so that the fact fits into a frame between nodes.
 const NAMES_PER_FACT: usize = 2000;
@@ -20,7 +23,7 @@ const NAMES_PER_FACT: usize = 2000;
 const STEP: Duration = Duration::from_secs(1);
 
 /// Returns the runs that have messages, in the order in which this node got them.
-pub(in crate::node) async fn runs(shared: &Shared) -> Result<Vec<ImportRun>, Refusal> {
+pub(crate) async fn runs(shared: &Shared) -> Result<Vec<ImportRun>, Refusal> {
     let undone = shared.undone_imports();
     let read = move |reader: &Reader| reader.import_runs(&undone);
     let mut runs = shared.store.read(read).await?;
@@ -32,7 +35,7 @@ pub(in crate::node) async fn runs(shared: &Shared) -> Result<Vec<ImportRun>, Ref
 
 /// Decides to take the run out, with the rooms and the unclaimed people that nothing else needs. With `dry_run`, only
 /// counts. A second call completes one that was interrupted.
-pub(in crate::node) async fn begin(
+pub(crate) async fn begin(
     shared: &Shared,
     run: &str,
     dry_run: bool,
@@ -89,7 +92,7 @@ pub(in crate::node) async fn begin(
 }
 
 /// Removes events of the undone runs for a moment. Returns whether some are left.
-pub(in crate::node) async fn proceed(shared: &Shared) -> Result<bool, Refusal> {
+pub(crate) async fn proceed(shared: &Shared) -> Result<bool, Refusal> {
     let began = Instant::now();
     for log in shared.undone_imports() {
         while shared.store.undo_import(log.clone()).await?.more {

@@ -5,13 +5,13 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use chat_protocol::{Event, Origin, OriginExt, Seq, Ts, VersionVector};
 use tokio::sync::mpsc;
 
 use super::noting::{Noting, Source};
-use crate::node::notify::{MAIL_FRESH_US, Schedule};
-use crate::node::shared::Shared;
-use crate::node::store::{Committed, Outcome, Reader, StoreError};
-use crate::protocol::{Event, Origin, Seq, Ts, VersionVector};
+use crate::notify::{MAIL_FRESH_US, Schedule};
+use crate::shared::Shared;
+use crate::store::{Committed, Outcome, Reader, StoreError};
 
 /// Maximum messages that wait.
 const QUEUE_MAX: usize = 8192;
@@ -55,7 +55,7 @@ pub(super) fn new() -> (MessageQueue, Follower) {
 }
 
 impl MessageQueue {
-    pub(in crate::node::jobs) fn offer(&self, batch: &[Committed]) {
+    pub(in crate::jobs) fn offer(&self, batch: &[Committed]) {
         for Committed { event, outcome, .. } in batch {
             if matches!(outcome, Outcome::Message(_))
                 && !event.origin.is_of_import()

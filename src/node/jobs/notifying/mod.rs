@@ -14,16 +14,16 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
+use chat_common::spawn::SpawnBoxed;
+use chat_protocol::Uid;
 use tokio::sync::mpsc;
 use tokio::time::sleep;
 
 use self::follower::Follower;
 pub(crate) use self::follower::MessageQueue;
 use self::noting::Noting;
-use crate::node::notify::{QuietTime, Schedule};
-use crate::node::shared::Shared;
-use crate::protocol::Uid;
-use crate::spawn::SpawnBoxed;
+use crate::notify::{QuietTime, Schedule};
+use crate::shared::Shared;
 
 /// The job rests this long after each round, so that a busy node handles many messages in one.
 const REST: Duration = Duration::from_millis(25);

@@ -4,11 +4,14 @@ use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 
-use crate::markup::Calls;
-use crate::node::notify::{Audience, MAIL_FRESH_US, Note, QueueKey, Reason, Recipient, Schedule};
-use crate::node::shared::Shared;
-use crate::protocol::notify::{NotifyLevel, TargetKind};
-use crate::protocol::{Body, Event, MessageId, RoomKey, Ts, Uid};
+use chat_markup::Calls;
+use chat_protocol::notify::{NotifyLevel, TargetKind};
+use chat_protocol::{
+    Body, BodyErasure, Event, MessageId, RoomKey, RoomNameExt, Tombstone, Ts, Uid,
+};
+
+use crate::notify::{Audience, MAIL_FRESH_US, Note, QueueKey, Reason, Recipient, Schedule};
+use crate::shared::Shared;
 
 pub(super) struct Noting {
     shared: Arc<Shared>,

@@ -4,10 +4,9 @@
 use std::sync::Mutex;
 use std::time::Duration;
 
+use chat_common::lock::lock;
+use chat_protocol::soft::SoftRow;
 use tokio::time::{Instant, sleep_until};
-
-use crate::lock::lock;
-use crate::protocol::soft::SoftRow;
 
 pub(super) struct Recording {
     /// The shortest time between two commits.
@@ -61,10 +60,10 @@ impl Recording {
 
 #[cfg(test)]
 mod tests {
+    use chat_protocol::{Origin, RoomKey, RoomName, Uid};
     use futures_util::future::join_all;
 
     use super::*;
-    use crate::protocol::{Origin, RoomKey, RoomName, Uid};
 
     fn row(seq: u64) -> SoftRow {
         SoftRow::Read {

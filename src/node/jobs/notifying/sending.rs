@@ -6,21 +6,21 @@ use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Mutex, Weak};
 use std::time::Duration;
 
+use chat_common::lock::lock;
+use chat_protocol::notify::NotifyLevel;
+use chat_protocol::register::Register;
+use chat_protocol::server::Message;
+use chat_protocol::soft::SoftRow;
+use chat_protocol::{FIRST_ROOM, RoomKey, RoomNameExt, Ts, Uid, UserName, VersionVector};
 use futures_util::stream::FuturesUnordered;
 use futures_util::{FutureExt, StreamExt};
 use tokio::sync::{Semaphore, mpsc};
 
 use super::noting::{is_open, is_paused_at};
 use super::recording::Recording;
-use crate::lock::lock;
-use crate::node::notify::{Attempt, Audience, Content, Excerpt, FailureKind, Note};
-use crate::node::shared::Shared;
-use crate::node::store::{Reader, StoreError};
-use crate::protocol::notify::NotifyLevel;
-use crate::protocol::register::Register;
-use crate::protocol::server::Message;
-use crate::protocol::soft::SoftRow;
-use crate::protocol::{FIRST_ROOM, RoomKey, Ts, Uid, UserName, VersionVector};
+use crate::notify::{Attempt, Audience, Content, Excerpt, FailureKind, Note};
+use crate::shared::Shared;
+use crate::store::{Reader, StoreError};
 
 /// Maximum requests at a time, in all and to one host. So a host that hangs leaves room for the others.
 const REQUESTS_MAX: usize = 32;

@@ -3,10 +3,11 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use chat_protocol::register::{Register, Sent};
+use chat_protocol::soft::SoftRow;
+use chat_protocol::{RoomKey, Ts, VersionVector};
+
 use super::{Entry, Note, QueueKey, after};
-use crate::protocol::register::{Register, Sent};
-use crate::protocol::soft::SoftRow;
-use crate::protocol::{RoomKey, Ts, VersionVector};
 
 /// Older messages are not pushed, in microseconds: an hour.
 const PUSH_FRESH_US: i64 = 3600 * 1_000_000;

@@ -4,10 +4,11 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::convert::Infallible;
 
+use chat_protocol::register::{Register, Sent, Value};
+use chat_protocol::soft::SoftRow;
+use chat_protocol::{RoomName, VersionVector};
+
 use super::*;
-use crate::protocol::register::{Register, Sent, Value};
-use crate::protocol::soft::SoftRow;
-use crate::protocol::{RoomName, VersionVector};
 
 pub(super) const SECOND: i64 = 1_000_000;
 const STEP: i64 = SECOND / 4;

@@ -1,9 +1,10 @@
 //! Resolves name conflicts. While two nodes cannot reach each other, a user on each of them can take the same name.
 
+use chat_protocol::Ts;
+use chat_protocol::presence::UserRecord;
+
 use super::{Names, claim_order};
-use crate::node::online::presence::Presence;
-use crate::protocol::Ts;
-use crate::protocol::presence::UserRecord;
+use crate::online::presence::Presence;
 
 impl Names {
     /// Resolves conflicts between online users with the same name. If the name is reserved for a member, that member

@@ -1,8 +1,9 @@
 //! Guests who now use another account.
 
+use chat_protocol::Uid;
+
 use super::Names;
-use crate::node::online::presence::Presence;
-use crate::protocol::Uid;
+use crate::online::presence::Presence;
 
 impl Names {
     /// Returns the account that the guest `uid` uses now. Returns `None` while anybody is signed in as the guest,

@@ -1,8 +1,9 @@
 //! Brief sessions that stay open for weeks, such as that of `chat tail --follow`.
 
+use chat_protocol::presence::UserRecord;
+use chat_protocol::{Ts, Uid};
+
 use super::Names;
-use crate::protocol::presence::UserRecord;
-use crate::protocol::{Ts, Uid};
 
 /// The last-seen time of such a session's user is renewed when it is this many microseconds old: a day.
 const RENEWED_AFTER_US: i64 = 24 * 3600 * 1_000_000;
@@ -22,10 +23,11 @@ impl Names {
 
 #[cfg(test)]
 mod tests {
+    use chat_protocol::UserName;
+
     use super::*;
-    use crate::node::online::names::Stay;
-    use crate::node::online::presence::Presence;
-    use crate::protocol::UserName;
+    use crate::online::names::Stay;
+    use crate::online::presence::Presence;
 
     #[test]
     fn a_session_that_stays_open_is_seen_again_each_day_and_reserves_no_name() {

@@ -23,14 +23,14 @@ use std::collections::HashMap;
 use std::net::IpAddr;
 use std::sync::Arc;
 
+use chat_protocol::names::{NameKey, UserName};
+use chat_protocol::presence::{Face, UserRecord};
+use chat_protocol::{ErrorCode, Refusal, Ts, Uid};
 use smallvec::SmallVec;
 
 use super::presence::Presence;
-use crate::node::accounts::facts::{FormerUserRecords, ImportedPeople};
-use crate::node::accounts::tokens::{TOKEN_VALID_US, TokenUser};
-use crate::protocol::names::{NameKey, UserName};
-use crate::protocol::presence::{Face, UserRecord};
-use crate::protocol::{ErrorCode, Refusal, Ts, Uid};
+use crate::accounts::facts::{FormerUserRecords, ImportedPeople};
+use crate::accounts::tokens::{TOKEN_VALID_US, TokenUser};
 
 /// How long a guest's name stays reserved after the guest goes offline, in microseconds. This is long enough for a
 /// reboot.
@@ -536,7 +536,7 @@ impl Names {
         self.users.insert(uid, known);
     }
 
-    pub(in crate::node) fn remove(&mut self, uid: &Uid) {
+    pub(crate) fn remove(&mut self, uid: &Uid) {
         let Some(known) = self.users.remove(uid) else {
             return;
         };

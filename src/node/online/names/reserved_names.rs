@@ -3,12 +3,13 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use chat_protocol::fact::{Change, Fact};
+use chat_protocol::names::NameKey;
+use chat_protocol::presence::UserRecord;
+use chat_protocol::{Ts, Uid, UserName};
+
 use super::Names;
-use crate::node::accounts::facts::Accounts;
-use crate::protocol::fact::{Change, Fact};
-use crate::protocol::names::NameKey;
-use crate::protocol::presence::UserRecord;
-use crate::protocol::{Ts, Uid, UserName};
+use crate::accounts::facts::Accounts;
 
 impl Names {
     /// Reserves the names of members, their recent former names, and the recent names of guests who now use another
@@ -99,12 +100,12 @@ impl Names {
 
 #[cfg(test)]
 mod tests {
+    use chat_protocol::Origin;
+    use chat_protocol::fact::{Author, PasswordHash};
     use proptest::prelude::*;
 
     use super::*;
-    use crate::node::accounts::facts::Facts;
-    use crate::protocol::Origin;
-    use crate::protocol::fact::{Author, PasswordHash};
+    use crate::accounts::facts::Facts;
 
     proptest! {
         #![proptest_config(ProptestConfig::with_cases(100))]

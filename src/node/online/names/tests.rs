@@ -1,7 +1,8 @@
+use chat_protocol::presence::LeaveReason;
+
 use super::*;
-use crate::node::accounts::facts::DeviceSignIn;
-use crate::node::online::presence::SessionId;
-use crate::protocol::presence::LeaveReason;
+use crate::accounts::facts::DeviceSignIn;
+use crate::online::presence::SessionId;
 
 const MINUTE: i64 = 60 * 1_000_000;
 const DAY: i64 = 24 * 60 * MINUTE;

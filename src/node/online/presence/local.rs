@@ -2,12 +2,12 @@
 
 use std::collections::HashMap;
 
+use chat_protocol::Uid;
+use chat_protocol::names::RoomName;
 use smallvec::SmallVec;
 
 use super::SessionId;
 use super::user_rooms::UserRooms;
-use crate::protocol::Uid;
-use crate::protocol::names::RoomName;
 
 #[derive(Debug, Default)]
 pub(super) struct LocalSessions {

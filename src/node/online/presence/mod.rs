@@ -24,20 +24,19 @@ mod user_rooms;
 use std::collections::HashMap;
 use std::sync::Arc;
 
-pub use notice::Notice;
-pub use remote::Heard;
-pub use roster::{BATCH_INTERVAL_US, BATCH_USERS_MAX, ONE_BY_ONE_MAX};
-
-use crate::protocol::names::{NameKey, RoomName, UserName};
-use crate::protocol::presence::{
+use chat_protocol::names::{NameKey, RoomName, UserName};
+use chat_protocol::presence::{
     Face, LeaveReason, PresenceChange, PresenceChanges, PresencePlace, PresenceSnapshot,
     PresentUser, UserRecord,
 };
-use crate::protocol::server::UserInfo;
-use crate::protocol::{Ts, Uid};
+use chat_protocol::server::UserInfo;
+use chat_protocol::{Ts, Uid};
 use local::LocalSessions;
+pub use notice::Notice;
+pub use remote::Heard;
 use remote::RemoteNode;
 use roster::Roster;
+pub use roster::{BATCH_INTERVAL_US, BATCH_USERS_MAX, ONE_BY_ONE_MAX};
 
 /// If a node sends nothing for this many microseconds, the other nodes treat its users as offline. The nodes check this
 /// at least once a second, so the users disappear within the 15 s that the protocol promises.

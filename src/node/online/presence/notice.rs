@@ -1,9 +1,9 @@
 //! The notices that users in a room get about each other, for example that somebody has joined.
 
-use crate::protocol::Uid;
-use crate::protocol::names::{RoomName, UserName};
-use crate::protocol::presence::LeaveReason;
-use crate::protocol::server::{
+use chat_protocol::Uid;
+use chat_protocol::names::{RoomName, UserName};
+use chat_protocol::presence::LeaveReason;
+use chat_protocol::server::{
     AwayChanged, Renamed, ServerFrame, UserInfo, UserJoined, UserLeft, UserListUpdate,
 };
 

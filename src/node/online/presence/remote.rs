@@ -3,14 +3,15 @@
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
-use super::notice::Notice;
-use super::roster::Roster;
-use crate::protocol::names::RoomName;
-use crate::protocol::presence::{
+use chat_protocol::names::RoomName;
+use chat_protocol::presence::{
     Face, LeaveReason, PresenceChange, PresenceChanges, PresencePlace, PresenceSnapshot,
     PresentUser,
 };
-use crate::protocol::{Ts, Uid};
+use chat_protocol::{Ts, Uid};
+
+use super::notice::Notice;
+use super::roster::Roster;
 
 /// The result of applying a batch of presence changes from a peer.
 #[derive(Debug, Default, PartialEq)]

@@ -4,17 +4,17 @@
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
+use chat_protocol::limits::ROOM_USERS_LISTED;
+use chat_protocol::names::{NameKey, RoomName};
+use chat_protocol::presence::{Face, LeaveReason};
+use chat_protocol::server::UserInfo;
+use chat_protocol::{Ts, Uid};
 use smallvec::SmallVec;
 
 use self::online_user::{NodeReports, OnlineUser};
 use self::room_users::{ListPlace, PendingChange, RoomUsers};
 use super::notice::Notice;
 use super::user_rooms::UserRooms;
-use crate::protocol::limits::ROOM_USERS_LISTED;
-use crate::protocol::names::{NameKey, RoomName};
-use crate::protocol::presence::{Face, LeaveReason};
-use crate::protocol::server::UserInfo;
-use crate::protocol::{Ts, Uid};
 
 mod online_user;
 mod room_users;

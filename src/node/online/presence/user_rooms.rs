@@ -1,7 +1,7 @@
 //! A list of a user's rooms with a count for each room, such as the number of the user's sessions in it. This is a list
 //! and not a map because most users are in only a few rooms, so a list takes much less memory.
 
-use crate::protocol::names::RoomName;
+use chat_protocol::names::RoomName;
 
 #[derive(Debug, Default)]
 pub(super) struct UserRooms(Vec<(RoomName, u32)>);

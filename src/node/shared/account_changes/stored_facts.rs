@@ -4,10 +4,11 @@ use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::node::shared::Shared;
-use crate::node::store::StoreError;
-use crate::protocol::fact::{Change, Fact};
-use crate::protocol::{Ts, Uid};
+use chat_protocol::fact::{Change, Fact};
+use chat_protocol::{ChangeErasure, ChangeExt, Ts, Uid};
+
+use crate::shared::Shared;
+use crate::store::StoreError;
 
 /// Time between two searches for hashes that have become useless with time, or that the disk could not erase.
 const TIDY_INTERVAL: Duration = Duration::from_secs(600);

@@ -13,21 +13,21 @@ use std::path::{Path, PathBuf};
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::time::Duration;
 
+use chat_protocol::Origin;
 use rusqlite::{Connection, OpenFlags};
 use serde::{Deserialize, Serialize};
 
-pub(crate) use super::backup_files::SavedFiles;
+pub use super::backup_files::SavedFiles;
 use super::backup_files::{self, FilesError};
 use super::checksum::{self, BLOCK_BYTES, Checksum};
 use super::damage::WAY_OUT;
-pub(crate) use super::data_folder::LOG_FILE;
+pub use super::data_folder::LOG_FILE;
 use super::data_folder::{self, HEADER_BYTES, database_size};
 use super::file_folder::FileFolder;
 use super::provenance::FolderRecord;
-use crate::node::store::error::StoreError;
-use crate::node::store::reading::reader::Reader;
-use crate::node::store::tables::schema;
-use crate::protocol::Origin;
+use crate::store::error::StoreError;
+use crate::store::reading::reader::Reader;
+use crate::store::tables::schema;
 
 /// Time between two reports of the progress.
 const PROGRESS_INTERVAL: Duration = Duration::from_millis(200);
@@ -50,17 +50,17 @@ pub struct BackupInfo {
 
 /// The other nodes of the cluster at the time of a backup.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct OtherNodes {
-    pub(crate) names: BTreeSet<String>,
+pub struct OtherNodes {
+    pub names: BTreeSet<String>,
     /// Their addresses, as `--join` takes them.
-    pub(crate) addresses: Vec<String>,
+    pub addresses: Vec<String>,
 }
 
 /// The content of a backup's additional table.
-pub(crate) struct Label {
-    pub(crate) info: BackupInfo,
+pub struct Label {
+    pub info: BackupInfo,
     /// `None` in a backup of version 0.2.0, which has no checksum either.
-    pub(crate) others: Option<OtherNodes>,
+    pub others: Option<OtherNodes>,
 }
 
 /// Why a backup was not made, or cannot be restored.
@@ -129,7 +129,7 @@ pub fn save(
 }
 
 /// Like [`save`], and notes the other nodes in the backup. Also returns which files it has.
-pub(crate) fn save_with_others(
+pub fn save_with_others(
     folder: &Path,
     file: &Path,
     secret: Option<&[u8]>,
@@ -261,7 +261,7 @@ pub fn check(file: &Path) -> Result<BackupInfo, BackupError> {
 }
 
 /// Like [`check`], and returns the whole label.
-pub(crate) fn read_label(file: &Path) -> Result<Label, BackupError> {
+pub fn read_label(file: &Path) -> Result<Label, BackupError> {
     let path = file.to_owned();
     let damaged = |what: &str| BackupError::Damaged {
         path: file.to_owned(),

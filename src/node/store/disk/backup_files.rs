@@ -5,21 +5,21 @@ use std::fs::File;
 use std::io::{self, Read, Write};
 use std::path::Path;
 
+use chat_protocol::files::FileKey;
 use rusqlite::{Connection, OpenFlags};
 
 use super::file_folder::FileFolder;
-use crate::node::store::error::StoreError;
-use crate::node::store::reading::attachments::Attachments;
-use crate::node::store::reading::reader::Reader;
-use crate::node::store::tables::schema;
-use crate::protocol::files::FileKey;
+use crate::store::error::StoreError;
+use crate::store::reading::attachments::Attachments;
+use crate::store::reading::reader::Reader;
+use crate::store::tables::schema;
 
 /// Bytes of a file in one row, so that a large file needs little memory.
 const PART_BYTES: u64 = 1024 * 1024;
 
 /// Says which files a backup has.
 #[derive(Debug, Default)]
-pub(crate) struct SavedFiles {
+pub struct SavedFiles {
     pub count: usize,
     pub bytes: u64,
     /// The files that messages link to, and that the backup lacks.

@@ -2,7 +2,7 @@
 
 use std::sync::OnceLock;
 
-use crate::node::store::error::StoreError;
+use crate::store::error::StoreError;
 
 /// Advice for an operator with a damaged log.
 pub(crate) const WAY_OUT: &str = "move the node's data folder away while it is stopped; then start it with --join or \

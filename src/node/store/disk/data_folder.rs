@@ -8,11 +8,11 @@ use std::path::{Path, PathBuf};
 
 use rusqlite::{Connection, ErrorCode, OpenFlags};
 
-use crate::node::store::error::StoreError;
-use crate::node::store::tables::schema;
+use crate::store::error::StoreError;
+use crate::store::tables::schema;
 
 /// The name of the log's file in the data folder.
-pub(crate) const LOG_FILE: &str = "log.sqlite3";
+pub const LOG_FILE: &str = "log.sqlite3";
 /// The file whose lock shows that a process uses the folder.
 const LOCK_FILE: &str = "lock";
 /// Only the OS user that runs the node may read the folder, because the log holds private conversations.

@@ -11,10 +11,9 @@ use std::io::{self, Read, Seek, Write};
 use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 
+use chat_protocol::VersionVector;
+use chat_protocol::files::{FileId, FileKey, FileMessage};
 use tempfile::NamedTempFile;
-
-use crate::protocol::VersionVector;
-use crate::protocol::files::{FileId, FileKey, FileMessage};
 
 const PREVIEW: &str = ".preview";
 const WANTED: &str = ".wanted";
@@ -26,7 +25,7 @@ const TMP: &str = "tmp";
 const FREE_INODES_MIN: u64 = 10_000;
 
 #[derive(Clone, Debug)]
-pub(crate) struct FileFolder {
+pub struct FileFolder {
     root: PathBuf,
 }
 
@@ -45,12 +44,12 @@ pub(crate) struct Draft {
 }
 
 impl FileFolder {
-    pub(crate) fn in_data(data: &Path) -> FileFolder {
+    pub fn in_data(data: &Path) -> FileFolder {
         let root = data.join("files");
         FileFolder { root }
     }
 
-    pub(crate) fn root(&self) -> &Path {
+    pub fn root(&self) -> &Path {
         &self.root
     }
 
@@ -68,7 +67,7 @@ impl FileFolder {
     }
 
     /// Returns the free bytes on the folder's disk.
-    pub(crate) fn free_bytes(&self) -> io::Result<u64> {
+    pub fn free_bytes(&self) -> io::Result<u64> {
         let data = self.root.parent().unwrap_or(&self.root);
         let disk = rustix::fs::statvfs(&self.root).or_else(|_| rustix::fs::statvfs(data))?;
         Ok(disk.f_bavail.saturating_mul(disk.f_frsize))
@@ -131,7 +130,7 @@ impl FileFolder {
     }
 
     /// Returns the stored files and the wanted ones.
-    pub(crate) fn list_all(&self) -> io::Result<(Vec<FileKey>, Vec<FileKey>)> {
+    pub fn list_all(&self) -> io::Result<(Vec<FileKey>, Vec<FileKey>)> {
         let (mut files, mut wanted) = (Vec::new(), Vec::new());
         for shard in self.shards()? {
             for message in self.messages(shard)? {
@@ -249,7 +248,7 @@ impl Write for Draft {
 }
 
 /// Reads a whole file, and returns whether it has the size and the hash of its name.
-pub(crate) fn is_intact(mut file: &File, id: &FileId) -> io::Result<bool> {
+pub fn is_intact(mut file: &File, id: &FileId) -> io::Result<bool> {
     let mut hasher = blake3::Hasher::new();
     hasher.update_reader(file.take(id.size.saturating_add(1)))?;
     file.rewind()?;

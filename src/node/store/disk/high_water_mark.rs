@@ -16,7 +16,7 @@ use std::os::unix::fs::{DirBuilderExt, FileExt, MetadataExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
-use crate::protocol::{Origin, Seq};
+use chat_protocol::{Origin, Seq};
 
 /// The folder for high-water marks: files that record which events of a store other nodes may have received. The folder
 /// is in memory, and empty after each boot.

@@ -2,14 +2,14 @@
 //! characters. If the log may have lost events that peers have received, the store begins a new origin, so that no new
 //! event gets the number of a lost one.
 
+use chat_protocol::{Origin, Seq};
 use rusqlite::{Connection, OptionalExtension, Transaction, TransactionBehavior};
 
 use super::high_water_mark::HighWaterMark;
-use crate::node::store::error::StoreError;
-use crate::node::store::tables::fact_rows;
-use crate::node::store::tables::interner::{Interner, Oid};
-use crate::node::support::injected_faults::{InjectedFault, is_injected};
-use crate::protocol::{Origin, Seq};
+use crate::store::error::StoreError;
+use crate::store::tables::fact_rows;
+use crate::store::tables::interner::{Interner, Oid};
+use crate::support::injected_faults::{InjectedFault, is_injected};
 
 /// Number of random base32 characters at the end of an origin's name. Each character encodes five bits.
 const RANDOM_CHARS: usize = 8;
@@ -113,7 +113,7 @@ fn set_meta(conn: &Connection, key: &str, value: &str) -> Result<(), StoreError>
 
 /// Lets a simulation derive the random characters of new origins from a seed, so that a run can be repeated.
 #[cfg(test)]
-pub(in crate::node) mod chosen {
+pub(crate) mod chosen {
     use std::cell::Cell;
 
     thread_local! {
@@ -121,7 +121,7 @@ pub(in crate::node) mod chosen {
     }
 
     /// Makes this thread derive the random characters of new origins from `seed`.
-    pub(in crate::node) fn set_seed(seed: u64) {
+    pub(crate) fn set_seed(seed: u64) {
         NEXT.set(Some(seed));
     }
 

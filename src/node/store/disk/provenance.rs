@@ -11,10 +11,10 @@ use std::time::UNIX_EPOCH;
 use serde::{Deserialize, Serialize};
 
 use super::data_folder::LOG_FILE;
-use crate::node::store::error::StoreError;
+use crate::store::error::StoreError;
 
 /// The name of the record's file in the data folder.
-pub(crate) const PROVENANCE_FILE: &str = "provenance.json";
+pub const PROVENANCE_FILE: &str = "provenance.json";
 
 /// Files that show that a node has run in a folder without a record, as nodes up to version 0.2.0 leave it.
 const SIGNS_OF_USE: [&str; 3] = ["search.sqlite3", "nodes.json", "peers.json"];

@@ -13,11 +13,11 @@ use std::sync::{Arc, Mutex, TryLockError};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
+use chat_common::lock::lock;
 use rusqlite::Connection;
 
-use crate::lock::lock;
-use crate::node::store::error::StoreError;
-use crate::node::store::tables::schema;
+use crate::store::error::StoreError;
+use crate::store::tables::schema;
 
 /// When this many pages (4 MiB) of the write-ahead log are not in the database file yet, the writer wakes the thread
 /// that copies them.
@@ -92,7 +92,7 @@ fn preallocate_wal(log: &Path) {
 /// This function never closes the file that it opens. When a process closes any descriptor of a file, it loses all its
 /// locks on that file, including those of SQLite. The next program that opens the log would then find no lock, and
 /// truncate the index while this process uses it.
-pub(in crate::node::store) fn preallocate_wal_index(database: &Path) {
+pub(in crate::store) fn preallocate_wal_index(database: &Path) {
     let index = sibling_file(database, "-shm");
     let taken = std::fs::metadata(&index).and_then(|known| {
         if known.blksize() >= INDEX_PAGE_BYTES {

@@ -1,16 +1,16 @@
 //! Lists, in the table `meta`, the losing copies of events that two nodes have accepted.
 
+use chat_protocol::MessageId;
 use rusqlite::Connection;
 
 use super::set_meta_number;
-use crate::node::store::error::StoreError;
-use crate::node::store::tables::event_rows::StoredPosition;
-use crate::node::store::tables::interner::Oid;
-use crate::protocol::MessageId;
+use crate::store::error::StoreError;
+use crate::store::tables::event_rows::StoredPosition;
+use crate::store::tables::interner::Oid;
 
 /// Records the losing copy of a message or of one of its edits. No other table lists it, and a later deletion has to find
 /// its text.
-pub(in crate::node::store) fn remember_duplicate(
+pub(in crate::store) fn remember_duplicate(
     conn: &Connection,
     message: &str,
     at: StoredPosition,

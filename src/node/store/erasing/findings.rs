@@ -2,16 +2,16 @@
 
 use std::collections::BTreeSet;
 
+use chat_protocol::erasure::ERASED_TEXT;
+use chat_protocol::{Body, BodyErasure, Event, MessageId, Nonce, Uid};
 use rusqlite::{OptionalExtension, Row};
 
 use super::duplicates::duplicates;
 use super::meta_number;
-use crate::node::store::reading::reader::event_at;
-use crate::node::store::tables::event_rows::{StoredPosition, kind};
-use crate::node::store::tables::interner::{Oid, all_oids};
-use crate::node::store::{NewEvent, Reader, StoreError};
-use crate::protocol::erasure::ERASED_TEXT;
-use crate::protocol::{Body, Event, MessageId, Nonce, Uid};
+use crate::store::reading::reader::event_at;
+use crate::store::tables::event_rows::{StoredPosition, kind};
+use crate::store::tables::interner::{Oid, all_oids};
+use crate::store::{NewEvent, Reader, StoreError};
 
 /// Maximum events that one read examines.
 const EVENTS_READ_MAX: usize = 8 * 1024;
@@ -50,7 +50,7 @@ pub(crate) struct Findings {
     pub(super) has_devices: bool,
     /// Ordinary events, which all nodes and clients understand. They delete the messages of erased people, take their
     /// reactions back, and repeat edits.
-    pub(in crate::node::store) new_events: Vec<NewEvent>,
+    pub(in crate::store) new_events: Vec<NewEvent>,
     /// The reactions of erased people.
     pub(super) reactions: Vec<(MessageId, StoredPosition)>,
     /// Losing copies of messages and edits, each with its message.

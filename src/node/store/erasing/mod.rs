@@ -15,6 +15,8 @@ mod wiping;
 
 use std::time::Duration;
 
+use chat_common::lock::lock;
+use chat_protocol::{Body, Uid};
 use rusqlite::{Connection, OptionalExtension};
 
 pub(super) use self::duplicates::remember_duplicate;
@@ -23,8 +25,6 @@ pub(super) use self::wiping::{WalStep, WipeStep, count_wal_clearing, erasure_cou
 use super::writing::commit::Outcome;
 use super::writing::writer::WriteRequest;
 use super::{Committed, Store, StoreError};
-use crate::lock::lock;
-use crate::protocol::{Body, Uid};
 
 /// A wipe takes time in proportion to the file, so the pause before the next one is a second for each so many bytes.
 const WIPED_BYTES_PER_S: u64 = 1024 * 1024;

@@ -1,22 +1,22 @@
 //! Overwrites obsolete texts in the log's rows. The code runs on the writer's thread, inside its transaction.
 
+use chat_protocol::erasure::ERASED_TEXT;
+use chat_protocol::{MessageId, Uid};
 use rusqlite::OptionalExtension;
 
 use super::duplicates::{duplicates, remember_duplicate};
 use super::findings::{Findings, PEOPLE_KEY, cursor_key};
 use super::{meta_number, set_meta_number};
-use crate::node::store::error::StoreError;
-use crate::node::store::soft::soft_state::REV_FLOOR_KEY;
-use crate::node::store::tables::event_rows::{StoredPosition, kind};
-use crate::node::store::tables::interner::Oid;
-use crate::node::store::writing::log::Log;
-use crate::node::store::writing::registers::message_changes;
-use crate::protocol::erasure::ERASED_TEXT;
-use crate::protocol::{MessageId, Uid};
+use crate::store::error::StoreError;
+use crate::store::soft::soft_state::REV_FLOOR_KEY;
+use crate::store::tables::event_rows::{StoredPosition, kind};
+use crate::store::tables::interner::Oid;
+use crate::store::writing::log::Log;
+use crate::store::writing::registers::message_changes;
 
 impl Log {
     /// Carries the findings out. Their new events must be stored already.
-    pub(in crate::node::store) fn erase(&self, found: &Findings) -> Result<(), StoreError> {
+    pub(in crate::store) fn erase(&self, found: &Findings) -> Result<(), StoreError> {
         let mut erased_rows = 0;
         if found.has_devices {
             erased_rows += self.erase_devices(&found.people)?;

@@ -11,9 +11,9 @@ use std::time::Duration;
 use rusqlite::{Connection, OptionalExtension};
 
 use super::{meta_number, pause_after_wipe, set_meta_number};
-use crate::node::store::writing::log::Log;
-use crate::node::store::writing::writer::WriteRequest;
-use crate::node::store::{Reader, Store, StoreError};
+use crate::store::writing::log::Log;
+use crate::store::writing::writer::WriteRequest;
+use crate::store::{Reader, Store, StoreError};
 
 /// The keys in `meta` of the number of transactions that have erased something, and of that number before the last wipe.
 const ERASURES_KEY: &str = "erased/count";
@@ -62,19 +62,19 @@ pub(crate) enum WipeStep {
 }
 
 /// Returns the number of transactions that have erased something.
-pub(in crate::node::store) fn erasure_count(conn: &Connection) -> Result<i64, StoreError> {
+pub(in crate::store) fn erasure_count(conn: &Connection) -> Result<i64, StoreError> {
     meta_number(conn, ERASURES_KEY)
 }
 
 /// Makes the change that lets the write-ahead log begin anew.
-pub(in crate::node::store) fn count_wal_clearing(conn: &Connection) -> Result<(), StoreError> {
+pub(in crate::store) fn count_wal_clearing(conn: &Connection) -> Result<(), StoreError> {
     let key = "erased/wal";
     set_meta_number(conn, key, meta_number(conn, key)? + 1)
 }
 
 /// Lets the writer's connection overwrite what it deletes. Rewrites a file that an earlier version has made, because such
 /// a file cannot shrink and has deleted rows in its free pages.
-pub(in crate::node::store) fn prepare_file(conn: &Connection) -> Result<(), StoreError> {
+pub(in crate::store) fn prepare_file(conn: &Connection) -> Result<(), StoreError> {
     conn.pragma_update(None, "secure_delete", true)?;
     if pragma(conn, "auto_vacuum")? == INCREMENTAL {
         return Ok(());
@@ -197,13 +197,13 @@ impl Reader {
 
 impl Log {
     /// Records that the open transaction has erased something, so that a wipe follows, even after a restart.
-    pub(in crate::node::store) fn note_erasure(&self) -> Result<(), StoreError> {
+    pub(in crate::store) fn note_erasure(&self) -> Result<(), StoreError> {
         self.has_erased.set(true);
         set_meta_number(&self.conn, ERASURES_KEY, erasure_count(&self.conn)? + 1)
     }
 
     /// Carries the step out, and returns whether it has to be repeated.
-    pub(in crate::node::store) fn wipe(&self, step: WipeStep) -> Result<bool, StoreError> {
+    pub(in crate::store) fn wipe(&self, step: WipeStep) -> Result<bool, StoreError> {
         match step {
             WipeStep::Shrink => {
                 let free = pragma(&self.conn, "freelist_count")?;

@@ -2,17 +2,17 @@
 
 use std::collections::BTreeMap;
 
+use chat_protocol::erasure::ERASED_TEXT;
+use chat_protocol::files::{FileKey, FileLink, FileMessage};
+use chat_protocol::{Origin, RoomKey, Seq, Ts};
 use rusqlite::Row;
 
 use super::current_message::MESSAGE_JOINS;
 use super::reader::Reader;
-use crate::node::store::erasing::erasure_count;
-use crate::node::store::error::StoreError;
-use crate::node::store::tables::event_rows::kind;
-use crate::node::store::writing::registers;
-use crate::protocol::erasure::ERASED_TEXT;
-use crate::protocol::files::{FileKey, FileLink, FileMessage};
-use crate::protocol::{Origin, RoomKey, Seq, Ts};
+use crate::store::erasing::erasure_count;
+use crate::store::error::StoreError;
+use crate::store::tables::event_rows::kind;
+use crate::store::writing::registers;
 
 /// What the log says about the files of a message.
 #[derive(Debug, PartialEq, Eq)]

@@ -2,18 +2,18 @@
 
 use std::collections::BTreeMap;
 
+use chat_protocol::erasure::shown_text;
+use chat_protocol::limits::{REACTIONS_BYTES_MAX, REACTIONS_MAX};
+use chat_protocol::names::name_from_stored;
+use chat_protocol::server::{Message, MessageUpdate};
+use chat_protocol::{Body, Event, MessageId, Nonce, Ts, Uid};
 use rusqlite::{Connection, Row};
 
-use crate::node::store::error::StoreError;
-use crate::node::store::tables::event_rows::StoredPosition;
-use crate::node::store::tables::interner::Interner;
-use crate::node::store::writing::commit::UpdateKind;
-use crate::node::store::writing::registers;
-use crate::protocol::erasure::shown_text;
-use crate::protocol::limits::{REACTIONS_BYTES_MAX, REACTIONS_MAX};
-use crate::protocol::names::name_from_stored;
-use crate::protocol::server::{Message, MessageUpdate};
-use crate::protocol::{Body, Event, MessageId, Nonce, Ts, Uid};
+use crate::store::error::StoreError;
+use crate::store::tables::event_rows::StoredPosition;
+use crate::store::tables::interner::Interner;
+use crate::store::writing::commit::UpdateKind;
+use crate::store::writing::registers;
 
 /// The columns that [`read_message`] expects, in this order.
 pub(crate) const MESSAGE_COLUMNS: &str = "e.ts, e.oid, e.seq, e.rid, e.uid, e.name, e.nonce, \

@@ -3,7 +3,7 @@
 use super::current_message::{self, MESSAGE_COLUMNS, MESSAGE_JOINS};
 use super::pages::sort;
 use super::reader::Reader;
-use crate::node::store::error::StoreError;
+use crate::store::error::StoreError;
 
 impl Reader {
     /// Returns each room with its topic and its messages in order, and the highest `seq` of each node's log. Two stores

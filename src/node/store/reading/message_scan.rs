@@ -4,14 +4,14 @@
 use std::collections::HashSet;
 use std::ops::{ControlFlow, Range};
 
+use chat_protocol::server::Message;
+use chat_protocol::{MessageId, Origin, OriginExt, RoomKey, Seq, Ts, VersionVector};
 use rusqlite::{OptionalExtension, Row};
 
 use super::current_message::MESSAGE_JOINS;
 use super::reader::Reader;
-use crate::node::store::error::StoreError;
-use crate::node::store::writing::merge;
-use crate::protocol::server::Message;
-use crate::protocol::{MessageId, Origin, RoomKey, Seq, Ts, VersionVector};
+use crate::store::error::StoreError;
+use crate::store::writing::merge;
 
 /// One search looks at this many texts with an `@`.
 const AT_SIGN_TEXTS_MAX: usize = 5_000;

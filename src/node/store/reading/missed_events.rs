@@ -4,16 +4,17 @@
 use std::cmp::Reverse;
 use std::collections::{BinaryHeap, VecDeque};
 
+use chat_protocol::server::MessageUpdate;
+use chat_protocol::{MessageId, Origin, OriginExt, RoomKey, Seq, VersionVector};
+
 use super::current_message;
 use super::reader::Reader;
-use crate::node::store::error::StoreError;
-use crate::node::store::tables::event_rows::{StoredPosition, kind};
-use crate::node::store::tables::interner::{Oid, Rid};
-use crate::node::store::tables::message_id_index::{MessagePosition, is_in_timeline};
-use crate::node::store::writing::commit::UpdateKind;
-use crate::node::store::writing::merge;
-use crate::protocol::server::MessageUpdate;
-use crate::protocol::{MessageId, Origin, RoomKey, Seq, VersionVector};
+use crate::store::error::StoreError;
+use crate::store::tables::event_rows::{StoredPosition, kind};
+use crate::store::tables::interner::{Oid, Rid};
+use crate::store::tables::message_id_index::{MessagePosition, is_in_timeline};
+use crate::store::writing::commit::UpdateKind;
+use crate::store::writing::merge;
 
 /// Number of events that one query reads from one origin.
 const EVENTS_PER_READ: usize = 64;

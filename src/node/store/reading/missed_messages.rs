@@ -3,20 +3,21 @@
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 
+use chat_protocol::limits::{HISTORY_MAX, PAGE_BYTES};
+use chat_protocol::server::{Message, MessageUpdate};
+use chat_protocol::{OriginExt, RoomKey, Seq, Ts, VersionVector};
+
 use super::current_message::{self, message_bytes, update_bytes};
 use super::missed_events::{MissedEvents, VisibleChange};
 use super::pages::sort;
 use super::reader::Reader;
-use crate::node::store::error::StoreError;
-use crate::node::store::soft::read_markers::HeldLogs;
-use crate::node::store::tables::event_rows::StoredPosition;
-use crate::node::store::tables::interner::Rid;
-use crate::node::store::tables::message_id_index::MessagePosition;
-use crate::node::store::writing::registers;
-use crate::node::support::injected_faults::{InjectedFault, is_injected};
-use crate::protocol::limits::{HISTORY_MAX, PAGE_BYTES};
-use crate::protocol::server::{Message, MessageUpdate};
-use crate::protocol::{RoomKey, Seq, Ts, VersionVector};
+use crate::store::error::StoreError;
+use crate::store::soft::read_markers::HeldLogs;
+use crate::store::tables::event_rows::StoredPosition;
+use crate::store::tables::interner::Rid;
+use crate::store::tables::message_id_index::MessagePosition;
+use crate::store::writing::registers;
+use crate::support::injected_faults::{InjectedFault, is_injected};
 
 /// Maximum events that are scanned for one page, so that a page is built quickly. A scan of many events can yield few
 /// messages, for example if one message has thousands of reactions.

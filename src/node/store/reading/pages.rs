@@ -1,12 +1,13 @@
 //! Reads the message history in pages, ordered by time. A page can cover one room or several.
 
+use chat_protocol::limits::{HISTORY_MAX, PAGE_BYTES};
+use chat_protocol::server::Message;
+use chat_protocol::{MessageId, RoomKey, Ts, VersionVector};
+
 use super::current_message::{self, MESSAGE_COLUMNS, MESSAGE_JOINS, message_bytes};
 use super::reader::Reader;
-use crate::node::store::error::StoreError;
-use crate::node::store::tables::event_rows::StoredPosition;
-use crate::protocol::limits::{HISTORY_MAX, PAGE_BYTES};
-use crate::protocol::server::Message;
-use crate::protocol::{MessageId, RoomKey, Ts, VersionVector};
+use crate::store::error::StoreError;
+use crate::store::tables::event_rows::StoredPosition;
 
 /// Messages in order, oldest first.
 #[derive(Clone, Debug, Default, PartialEq)]

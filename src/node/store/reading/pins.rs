@@ -3,12 +3,13 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
+use chat_protocol::limits::HISTORY_MAX;
+use chat_protocol::requests::PIN;
+use chat_protocol::{MessageId, RoomKey, Ts, Uid, UserName, UserNameExt};
+
 use super::pages::Page;
 use super::reader::Reader;
-use crate::node::store::error::StoreError;
-use crate::protocol::limits::HISTORY_MAX;
-use crate::protocol::requests::PIN;
-use crate::protocol::{MessageId, RoomKey, Ts, Uid, UserName};
+use crate::store::error::StoreError;
 
 impl Reader {
     /// Returns the pinned messages of these rooms that are older than `before`, the newest first.

@@ -5,20 +5,23 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use chat_protocol::names::name_from_stored;
+use chat_protocol::peer::{Piece, event_bytes_max};
+use chat_protocol::server::{Message, Place};
+use chat_protocol::{
+    BodyErasure, Event, MessageId, Origin, OriginExt, PieceExt, RoomKey, Seq, Tombstone, Ts, Uid,
+    VersionVector,
+};
 use rusqlite::Connection;
 
 use super::current_message;
-use crate::node::store::error::StoreError;
-use crate::node::store::tables::event_rows;
-use crate::node::store::tables::interner::{Interner, Oid, Rid};
-use crate::node::store::tables::message_id_index::{MessagePosition, MessagePositions};
-use crate::node::store::writing::{merge, registers};
-use crate::protocol::names::name_from_stored;
-use crate::protocol::peer::{Piece, event_bytes_max};
-use crate::protocol::server::{Message, Place};
-use crate::protocol::{Event, MessageId, Origin, RoomKey, Seq, Ts, Uid, VersionVector};
+use crate::store::error::StoreError;
+use crate::store::tables::event_rows;
+use crate::store::tables::interner::{Interner, Oid, Rid};
+use crate::store::tables::message_id_index::{MessagePosition, MessagePositions};
+use crate::store::writing::{merge, registers};
 
-/// A connection for reading. All queries within one call of [`Store::read`](crate::node::store::Store::read) see the same
+/// A connection for reading. All queries within one call of [`Store::read`](crate::store::Store::read) see the same
 /// snapshot of the log.
 #[derive(Debug)]
 pub struct Reader {
@@ -50,7 +53,7 @@ pub struct Topic {
 pub(super) type SeqLimits = HashMap<Oid, i64>;
 
 impl Reader {
-    pub(in crate::node::store) fn new(conn: Connection) -> Reader {
+    pub(in crate::store) fn new(conn: Connection) -> Reader {
         Reader {
             conn,
             interner: Interner::default(),
@@ -59,7 +62,7 @@ impl Reader {
     }
 
     /// Runs `work` within one transaction, so that all its queries see the same snapshot of the log.
-    pub(in crate::node::store) fn in_snapshot<T>(
+    pub(in crate::store) fn in_snapshot<T>(
         &self,
         work: impl FnOnce(&Reader) -> Result<T, StoreError>,
     ) -> Result<T, StoreError> {
@@ -70,23 +73,23 @@ impl Reader {
         done
     }
 
-    pub(in crate::node::store) fn conn(&self) -> &Connection {
+    pub(in crate::store) fn conn(&self) -> &Connection {
         &self.conn
     }
 
-    pub(in crate::node::store) fn interner(&self) -> &Interner {
+    pub(in crate::store) fn interner(&self) -> &Interner {
         &self.interner
     }
 
-    pub(in crate::node::store) fn origin(&self, oid: Oid) -> Result<Origin, StoreError> {
+    pub(in crate::store) fn origin(&self, oid: Oid) -> Result<Origin, StoreError> {
         self.interner.origin(&self.conn, oid)
     }
 
-    pub(in crate::node::store) fn room(&self, rid: Rid) -> Result<RoomKey, StoreError> {
+    pub(in crate::store) fn room(&self, rid: Rid) -> Result<RoomKey, StoreError> {
         self.interner.room(&self.conn, rid)
     }
 
-    pub(in crate::node::store) fn rid(&self, room: &RoomKey) -> Result<Option<Rid>, StoreError> {
+    pub(in crate::store) fn rid(&self, room: &RoomKey) -> Result<Option<Rid>, StoreError> {
         self.interner.rid(&self.conn, room)
     }
 
@@ -231,7 +234,7 @@ impl Reader {
     }
 
     /// Returns the message's room and its position in the log, if this node has the message.
-    pub(in crate::node::store) fn message_position(
+    pub(in crate::store) fn message_position(
         &self,
         id: &MessageId,
     ) -> Result<Option<MessagePosition>, StoreError> {

@@ -3,13 +3,13 @@
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
 
+use chat_common::lock::lock;
 use tokio::sync::{Semaphore, oneshot};
 
 use super::reader::Reader;
-use crate::lock::lock;
-use crate::node::store::disk::damage::Damage;
-use crate::node::store::error::StoreError;
-use crate::node::store::tables::schema;
+use crate::store::disk::damage::Damage;
+use crate::store::error::StoreError;
+use crate::store::tables::schema;
 
 /// Maximum number of concurrent reads. A higher limit would not help: reads are short, and all use the same disk.
 const READERS_MAX: usize = 4;
@@ -19,11 +19,11 @@ pub(crate) struct ReaderPool {
     path: PathBuf,
     permits: Arc<Semaphore>,
     idle: Mutex<Vec<Reader>>,
-    pub(in crate::node::store) damage: Damage,
+    pub(in crate::store) damage: Damage,
 }
 
 impl ReaderPool {
-    pub(in crate::node::store) fn new(path: &Path) -> ReaderPool {
+    pub(in crate::store) fn new(path: &Path) -> ReaderPool {
         ReaderPool {
             path: path.to_owned(),
             permits: Arc::new(Semaphore::new(READERS_MAX)),
@@ -33,7 +33,7 @@ impl ReaderPool {
     }
 
     /// Runs `work` on a snapshot of the log, on a thread for blocking work.
-    pub(in crate::node::store) async fn read<T: Send + 'static>(
+    pub(in crate::store) async fn read<T: Send + 'static>(
         self: &Arc<ReaderPool>,
         work: impl FnOnce(&Reader) -> Result<T, StoreError> + Send + 'static,
     ) -> Result<T, StoreError> {
@@ -56,7 +56,7 @@ impl ReaderPool {
     }
 
     /// Runs `work` on a snapshot of the log, on the calling thread, and blocks this thread.
-    pub(in crate::node::store) fn read_blocking<T>(
+    pub(in crate::store) fn read_blocking<T>(
         &self,
         work: impl FnOnce(&Reader) -> Result<T, StoreError>,
     ) -> Result<T, StoreError> {
@@ -82,7 +82,7 @@ impl ReaderPool {
     }
 
     /// Rejects further reads and closes idle connections.
-    pub(in crate::node::store) fn close(&self) {
+    pub(in crate::store) fn close(&self) {
         self.permits.close();
         lock(&self.idle).clear();
     }

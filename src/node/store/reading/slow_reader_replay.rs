@@ -2,15 +2,16 @@
 
 use std::sync::Arc;
 
+use chat_protocol::limits::PAGE_BYTES;
+use chat_protocol::{Event, RoomKey, VersionVector};
+
 use super::current_message::{self, message_bytes, update_bytes};
 use super::missed_events::{MissedEvent, MissedEvents, VisibleChange};
 use super::reader::{Reader, event_at};
-use crate::node::store::error::StoreError;
-use crate::node::store::tables::event_rows::kind;
-use crate::node::store::writing::commit::{Outcome, UpdateKind};
-use crate::node::store::writing::registers;
-use crate::protocol::limits::PAGE_BYTES;
-use crate::protocol::{Event, RoomKey, VersionVector};
+use crate::store::error::StoreError;
+use crate::store::tables::event_rows::kind;
+use crate::store::writing::commit::{Outcome, UpdateKind};
+use crate::store::writing::registers;
 
 /// Maximum number of events that one call scans, so that the call stays short. This includes events that are skipped
 /// because they have no visible effect.

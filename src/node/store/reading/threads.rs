@@ -3,12 +3,13 @@
 
 use std::collections::{HashMap, HashSet};
 
+use chat_protocol::limits::HISTORY_MAX;
+use chat_protocol::names::name_from_stored;
+use chat_protocol::{MessageId, RoomKey, Ts};
+
 use super::pages::Page;
 use super::reader::Reader;
-use crate::node::store::error::StoreError;
-use crate::protocol::limits::HISTORY_MAX;
-use crate::protocol::names::name_from_stored;
-use crate::protocol::{MessageId, RoomKey, Ts};
+use crate::store::error::StoreError;
 
 /// A reply that is not deleted.
 pub(crate) struct ThreadMessage {

@@ -4,6 +4,8 @@
 
 use std::collections::HashSet;
 
+use chat_protocol::files::FileMessage;
+use chat_protocol::server::Message;
 use rusqlite::Connection;
 
 use super::Scope;
@@ -11,13 +13,11 @@ use super::index_file::{IndexError, first_id_at};
 use super::indexer::TERM_CHARS_MIN;
 use super::query::{Query, Term};
 use super::words::{self, words};
-use crate::node::store::error::StoreError;
-use crate::node::store::reading::current_message::{MESSAGE_COLUMNS, MESSAGE_JOINS, read_message};
-use crate::node::store::reading::pages::{Page, sort};
-use crate::node::store::reading::reader::Reader;
-use crate::node::store::tables::interner::{Oid, Rid};
-use crate::protocol::files::FileMessage;
-use crate::protocol::server::Message;
+use crate::store::error::StoreError;
+use crate::store::reading::current_message::{MESSAGE_COLUMNS, MESSAGE_JOINS, read_message};
+use crate::store::reading::pages::{Page, sort};
+use crate::store::reading::reader::Reader;
+use crate::store::tables::interner::{Oid, Rid};
 
 /// Maximum number of words to which a prefix such as `dep*` is expanded (`deploy OR depth OR …`). For an expanded
 /// query, SQLite returns the newest matches at once. If more words begin with the prefix, the search uses SQLite's

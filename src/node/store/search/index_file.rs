@@ -9,13 +9,13 @@ use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use chat_protocol::{RoomKey, RoomKeyExt};
 use rusqlite::{Connection, ErrorCode, OpenFlags, OptionalExtension};
 
-use crate::node::store::disk::wal::preallocate_wal_index;
-use crate::node::store::error::StoreError;
-use crate::node::store::reading::reader::Reader;
-use crate::node::store::tables::interner::{Oid, Rid};
-use crate::protocol::RoomKey;
+use crate::store::disk::wal::preallocate_wal_index;
+use crate::store::error::StoreError;
+use crate::store::reading::reader::Reader;
+use crate::store::tables::interner::{Oid, Rid};
 
 /// The name of the index's file in the data folder.
 pub(super) const INDEX_FILE: &str = "search.sqlite3";

@@ -6,18 +6,20 @@
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::time::Duration;
 
+use chat_protocol::limits::QUERY_PREFIX_CHARS_MIN;
+use chat_protocol::{
+    MessageId, Origin, RoomKey, RoomKeyExt, Seq, UserName, UserNameExt, VersionVector,
+};
 use rusqlite::{Connection, OptionalExtension, Transaction, TransactionBehavior};
 
 use super::index_file::{self, IDS_PER_TS, IndexError, first_id_at};
 use super::purge::purge;
 use super::words::{self, words};
-use crate::node::store::error::StoreError;
-use crate::node::store::reading::current_message::MESSAGE_JOINS;
-use crate::node::store::reading::reader::Reader;
-use crate::node::store::tables::event_rows::{StoredPosition, kind};
-use crate::node::store::tables::interner::{Oid, Rid, all_oids};
-use crate::protocol::limits::QUERY_PREFIX_CHARS_MIN;
-use crate::protocol::{MessageId, Origin, RoomKey, Seq, UserName, VersionVector};
+use crate::store::error::StoreError;
+use crate::store::reading::current_message::MESSAGE_JOINS;
+use crate::store::reading::reader::Reader;
+use crate::store::tables::event_rows::{StoredPosition, kind};
+use crate::store::tables::interner::{Oid, Rid, all_oids};
 
 /// Greatest number of events that one transaction adds to the index. This takes some tens of milliseconds, so a search
 /// that waits for the indexer is hardly delayed.

@@ -26,9 +26,13 @@ use std::sync::{Arc, Condvar, Mutex, PoisonError};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
-use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
-
+use chat_common::lock::lock;
+use chat_protocol::server::Message;
+use chat_protocol::{RoomKey, Uid, VersionVector};
+use index_file::IndexError;
+use indexer::Index;
 pub use query::Query;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
 
 use super::erasing::erasure_count;
 use super::error::StoreError;
@@ -36,11 +40,6 @@ use super::reading::pages::Page;
 use super::reading::reader::Reader;
 use super::tables::schema;
 use super::writing::writer::SharedState;
-use crate::lock::lock;
-use crate::protocol::server::Message;
-use crate::protocol::{RoomKey, Uid, VersionVector};
-use index_file::IndexError;
-use indexer::Index;
 
 /// How often the indexing thread checks whether the log has new events. A search wakes the thread sooner.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);

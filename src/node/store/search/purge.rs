@@ -9,9 +9,9 @@ use std::time::Duration;
 use rusqlite::{Connection, OptionalExtension, Transaction, TransactionBehavior};
 
 use super::index_file::IndexError;
-use crate::node::store::erasing::pause_after_wipe;
-use crate::node::store::error::StoreError;
-use crate::node::store::reading::reader::Reader;
+use crate::store::erasing::pause_after_wipe;
+use crate::store::error::StoreError;
+use crate::store::reading::reader::Reader;
 
 /// Maximum messages that one snapshot of the log checks. A snapshot keeps the log's write-ahead log from being reused.
 const CHECKED_AT_ONCE: usize = 4 * 1024;

@@ -1,12 +1,12 @@
 //! Parses what a user types to search messages. The module does no I/O.
 
+use chat_protocol::limits::{QUERY_CHARS_MAX, QUERY_PREFIX_CHARS_MIN, QUERY_TERMS_MAX};
+use chat_protocol::names::RoomRef;
+use chat_protocol::{NameKey, Refusal, Ts, UserName};
 use jiff::civil::{Date, DateTime};
 use jiff::tz::TimeZone;
 
 use super::words::{is_unspaced, words};
-use crate::protocol::limits::{QUERY_CHARS_MAX, QUERY_PREFIX_CHARS_MIN, QUERY_TERMS_MAX};
-use crate::protocol::names::RoomRef;
-use crate::protocol::{NameKey, Refusal, Ts, UserName};
 
 /// A parsed search. A message matches if it contains all `terms` (words and phrases), its author is in the list `from`,
 /// and its room is in the list `rooms`. An empty list allows any author or any room.
@@ -245,8 +245,9 @@ fn parse_time(text: &str, before: bool) -> Option<Ts> {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use proptest::prelude::*;
+
+    use super::*;
 
     fn terms(text: &str) -> String {
         let query = Query::parse(text).unwrap_or_else(|error| panic!("{text}: {error}"));

@@ -5,13 +5,13 @@ use std::os::unix::fs::FileExt;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use chat_protocol::{
+    Body, Event, MessageId, Nonce, Origin, RoomKey, RoomName, Text, Ts, Uid, UserName,
+};
 use tempfile::TempDir;
 
 use super::super::{Commits, ManualClock, NewEvent, Store, StoreError, WriteReceipt};
 use super::{Query, Scope, SearchHits, index_file};
-use crate::protocol::{
-    Body, Event, MessageId, Nonce, Origin, RoomKey, RoomName, Text, Ts, Uid, UserName,
-};
 
 const START: Ts = Ts(1_763_800_000_000_000);
 const ALICE: &str = "aaaa2222";

@@ -2,14 +2,14 @@
 //! outside the log. The store creates the table when it stores the first device. This avoids raising the log's format
 //! version, which would keep earlier versions of this program from opening the file.
 
+use chat_protocol::limits::{ABANDONED_DEVICE_SIGN_INS, DEVICE_IN_USE_US};
+use chat_protocol::soft::{DeviceRecord, SoftRow};
+use chat_protocol::{Ts, Uid};
 use rusqlite::{Connection, OptionalExtension, Row};
 
-use crate::node::store::error::StoreError;
-use crate::node::store::reading::reader::Reader;
-use crate::node::store::writing::log::Log;
-use crate::protocol::limits::{ABANDONED_DEVICE_SIGN_INS, DEVICE_IN_USE_US};
-use crate::protocol::soft::{DeviceRecord, SoftRow};
-use crate::protocol::{Ts, Uid};
+use crate::store::error::StoreError;
+use crate::store::reading::reader::Reader;
+use crate::store::writing::log::Log;
 
 /// The row of a device that was hardly used is deleted after this many later sign-ins of its user, so that a script
 /// which keeps signing in with a password does not fill the table. The device has been signed out long before.

@@ -4,16 +4,16 @@
 
 use std::sync::Arc;
 
+use chat_protocol::limits::HISTORY_MAX;
+use chat_protocol::retired::{RETIRED, RetiredEntry};
+use chat_protocol::{Origin, OriginExt, RoomKey, Seq, Uid, VersionVector};
 use rusqlite::OptionalExtension;
 
-use crate::node::store::error::StoreError;
-use crate::node::store::reading::reader::Reader;
-use crate::node::store::retirement::Retirement;
-use crate::node::store::tables::interner::{Oid, Rid};
-use crate::node::store::writing::log::Log;
-use crate::protocol::limits::HISTORY_MAX;
-use crate::protocol::retired::{RETIRED, RetiredEntry};
-use crate::protocol::{Origin, RoomKey, Seq, Uid, VersionVector};
+use crate::store::error::StoreError;
+use crate::store::reading::reader::Reader;
+use crate::store::retirement::Retirement;
+use crate::store::tables::interner::{Oid, Rid};
+use crate::store::writing::log::Log;
 
 /// Up to this many logs, a marker has a row for each log.
 const FEW_LOGS: usize = 16;

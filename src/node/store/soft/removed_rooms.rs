@@ -6,11 +6,12 @@
 
 use std::collections::HashSet;
 
-use crate::node::store::error::StoreError;
-use crate::node::store::reading::reader::Reader;
-use crate::node::store::tables::interner::Rid;
-use crate::protocol::register::{REMOVALS_READER, Register, Switch};
-use crate::protocol::{RoomKey, RoomName, Seq};
+use chat_protocol::register::{REMOVALS_READER, Register, Switch};
+use chat_protocol::{RoomKey, RoomName, Seq};
+
+use crate::store::error::StoreError;
+use crate::store::reading::reader::Reader;
+use crate::store::tables::interner::Rid;
 
 impl Reader {
     /// Returns the removal count: how often the room was removed, plus how often it was created again. So an odd count
@@ -72,7 +73,7 @@ impl Reader {
     }
 
     /// Returns the removed rooms. Some of them may still have messages.
-    pub(in crate::node::store) fn removed_rooms(&self) -> Result<HashSet<Rid>, StoreError> {
+    pub(in crate::store) fn removed_rooms(&self) -> Result<HashSet<Rid>, StoreError> {
         let mut select = self
             .conn()
             .prepare_cached("SELECT rid, seq FROM soft_reads WHERE uid = ?1")?;
@@ -85,7 +86,7 @@ impl Reader {
             .collect::<Result<_, _>>()?)
     }
 
-    pub(in crate::node::store) fn has_message_in(&self, rid: Rid) -> Result<bool, StoreError> {
+    pub(in crate::store) fn has_message_in(&self, rid: Rid) -> Result<bool, StoreError> {
         let mut select = self.conn().prepare_cached(
             "SELECT EXISTS (SELECT 1 FROM timeline t JOIN events e USING (oid, seq)
                WHERE t.rid = ?1 AND NOT EXISTS (SELECT 1 FROM changed c

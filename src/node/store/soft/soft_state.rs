@@ -6,21 +6,23 @@
 //! request. A store that was restored from a backup reuses some revision numbers, but it also gets a new origin. A peer
 //! that sees the new origin requests all rows of that store again, from `rev` 0.
 
+use chat_protocol::presence::UserRecord;
+use chat_protocol::register::{self, Register, Switch, Value};
+use chat_protocol::retired::{RETIRED, RetiredEntry};
+use chat_protocol::soft::{SoftPage, SoftRow};
+use chat_protocol::{
+    NameKey, Origin, RoomKey, RoomName, Seq, Ts, Uid, UserName, UserNameExt, VersionVector,
+};
 use rusqlite::{Connection, OptionalExtension, Row};
 
 use super::device_rows;
-use crate::node::store::erasing::meta_number;
-use crate::node::store::error::StoreError;
-use crate::node::store::reading::reader::Reader;
-use crate::node::store::writing::log::Log;
-use crate::protocol::presence::UserRecord;
-use crate::protocol::register::{self, Register, Switch, Value};
-use crate::protocol::retired::{RETIRED, RetiredEntry};
-use crate::protocol::soft::{SoftPage, SoftRow};
-use crate::protocol::{NameKey, Origin, RoomKey, RoomName, Seq, Ts, Uid, UserName, VersionVector};
+use crate::store::erasing::meta_number;
+use crate::store::error::StoreError;
+use crate::store::reading::reader::Reader;
+use crate::store::writing::log::Log;
 
 /// The key in the table `meta` of a revision number that was given, although no row may have it any more.
-pub(in crate::node::store) const REV_FLOOR_KEY: &str = "soft_rev";
+pub(in crate::store) const REV_FLOOR_KEY: &str = "soft_rev";
 
 /// Returns the highest revision number (`rev`) in the soft state: rooms, names, read markers and devices.
 pub(crate) fn greatest_rev(conn: &Connection) -> Result<i64, StoreError> {

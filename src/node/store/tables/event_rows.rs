@@ -1,10 +1,13 @@
 //! Converts events to table rows and back.
 
+use chat_protocol::{
+    Body, Event, MessageId, Nonce, RoomKey, RoomKeyExt, Text, Tombstone, Ts, Uid, UserName,
+    UserNameExt,
+};
 use rusqlite::{Connection, Row};
 
 use super::interner::{Interner, Oid, Rid};
-use crate::node::store::error::StoreError;
-use crate::protocol::{Body, Event, MessageId, Nonce, RoomKey, Text, Ts, Uid, UserName};
+use crate::store::error::StoreError;
 
 /// An event's position in the history. `oid` is the local integer id of the event's origin. Compare positions with
 /// [`StoredPosition::is_before`], because equal times are ordered by the origin's name, not by `oid`.

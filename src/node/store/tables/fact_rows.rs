@@ -7,16 +7,16 @@
 
 use std::sync::Arc;
 
+use chat_protocol::fact::index::FactIndex;
+use chat_protocol::fact::{Change, Fact};
+use chat_protocol::{ChangeDamage, Origin, Seq};
 use rusqlite::Connection;
 
 use super::interner::Oid;
 use super::schema::{CHECKED_FACTS_VERSION, raise_version};
-use crate::node::store::error::StoreError;
-use crate::node::store::reading::reader::Reader;
-use crate::node::store::writing::log::Log;
-use crate::protocol::fact::index::FactIndex;
-use crate::protocol::fact::{Change, Fact};
-use crate::protocol::{Origin, Seq};
+use crate::store::error::StoreError;
+use crate::store::reading::reader::Reader;
+use crate::store::writing::log::Log;
 
 /// A row begins with this text, the checksum of what follows it, and `",`.
 const CHECKSUM_START: &str = r#"{"checksum":""#;

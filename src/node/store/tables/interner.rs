@@ -4,10 +4,10 @@
 use std::cell::RefCell;
 use std::collections::HashMap;
 
+use chat_protocol::{Origin, RoomKey, RoomKeyExt};
 use rusqlite::{Connection, OptionalExtension};
 
-use crate::node::store::error::StoreError;
-use crate::protocol::{Origin, RoomKey};
+use crate::store::error::StoreError;
 
 /// This database's integer id for an origin, which identifies one node's log.
 pub(crate) type Oid = i64;

@@ -18,8 +18,8 @@ use rusqlite::{Connection, OptionalExtension};
 
 use super::event_rows::StoredPosition;
 use super::interner::{Oid, Rid};
-use crate::node::store::error::StoreError;
-use crate::node::support::injected_faults::{InjectedFault, is_injected};
+use crate::store::error::StoreError;
+use crate::support::injected_faults::{InjectedFault, is_injected};
 
 /// Once this many events have accumulated in memory, the next commits start to flush their positions to the table
 /// `identity`. The value bounds the startup time, because a starting node must reread all unflushed events. That is at

@@ -6,8 +6,8 @@ use std::time::Duration;
 use rusqlite::config::DbConfig;
 use rusqlite::{Connection, OpenFlags};
 
-use crate::node::store::disk::wal::WAL_BYTES_KEPT;
-use crate::node::store::error::StoreError;
+use crate::store::disk::wal::WAL_BYTES_KEPT;
+use crate::store::error::StoreError;
 
 /// The version of the tables. If you change a table, increase this number, and let `migrate` upgrade older logs.
 pub(super) const SCHEMA_VERSION: i64 = 2;

@@ -4,10 +4,11 @@ use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::path::PathBuf;
 
+use chat_protocol::fact::{Author, Fact};
+
 use super::*;
-use crate::node::store::disk::data_folder::LOG_FILE;
-use crate::node::store::tables::schema::NEWEST_VERSION;
-use crate::protocol::fact::{Author, Fact};
+use crate::store::disk::data_folder::LOG_FILE;
+use crate::store::tables::schema::NEWEST_VERSION;
 
 fn open_error(dir: &Path) -> StoreError {
     match Store::open(dir, dir, "n1", ManualClock::at(START)) {

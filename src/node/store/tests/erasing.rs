@@ -2,9 +2,11 @@
 
 use std::fs;
 
+use chat_protocol::PieceExt;
+use chat_protocol::peer::Piece;
+use chat_protocol::soft::DeviceRecord;
+
 use super::*;
-use crate::protocol::peer::Piece;
-use crate::protocol::soft::DeviceRecord;
 
 impl TestStore {
     /// Erases what is obsolete and what `people` have left, and wipes the files.

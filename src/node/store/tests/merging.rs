@@ -1,10 +1,10 @@
 //! Tests that events of other nodes produce the same state in any order and with any repetition.
 
+use chat_protocol::VersionVector;
+use chat_protocol::server::MessageUpdate;
 use proptest::prelude::*;
 
 use super::*;
-use crate::protocol::VersionVector;
-use crate::protocol::server::MessageUpdate;
 
 /// Returns an event that the node `n<node>` wrote, with the given `seq` and time (in microseconds after
 /// `START`).

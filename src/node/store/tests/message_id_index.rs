@@ -2,8 +2,8 @@
 //! older messages, and a cache has those of the newest ones.
 
 use super::*;
-use crate::node::store::disk::data_folder::LOG_FILE;
-use crate::node::store::simulated::{SimulatedDisk, SimulatedStore};
+use crate::store::disk::data_folder::LOG_FILE;
+use crate::store::simulated::{SimulatedDisk, SimulatedStore};
 
 /// Starts a store that flushes cached message positions to the table `identity` as soon as it has a few. It writes one
 /// or two positions at a time.
@@ -215,8 +215,8 @@ impl Peers {
     }
 }
 
-fn place(event: &Event) -> crate::protocol::server::Place {
-    crate::protocol::server::Place {
+fn place(event: &Event) -> chat_protocol::server::Place {
+    chat_protocol::server::Place {
         ts: event.ts,
         origin: event.origin.clone(),
         seq: event.seq,
@@ -290,7 +290,7 @@ async fn the_number_of_events_reread_at_a_start_stays_bounded() {
         ..
     } = node;
     let drain = tokio::spawn(async move { while commits.next().await.is_some() {} });
-    let conn = crate::node::store::tables::schema::open_reader(&dir.path().join(LOG_FILE)).unwrap();
+    let conn = crate::store::tables::schema::open_reader(&dir.path().join(LOG_FILE)).unwrap();
     let behind = || -> i64 {
         let sql = "SELECT sum((SELECT max(seq) FROM events e WHERE e.oid = o.oid) - identified)
                    FROM origins o WHERE EXISTS (SELECT 1 FROM events e WHERE e.oid = o.oid)";

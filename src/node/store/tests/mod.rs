@@ -15,11 +15,11 @@ mod updates;
 
 use std::sync::Arc;
 
+use chat_protocol::server::Message;
+use chat_protocol::{Body, MessageId, Nonce, RoomKey, RoomName, Text, Ts, Uid, UserName};
 use tempfile::TempDir;
 
 use super::*;
-use crate::protocol::server::Message;
-use crate::protocol::{Body, MessageId, Nonce, RoomKey, RoomName, Text, Ts, Uid, UserName};
 
 /// The time at which the tests begin.
 const START: Ts = Ts(1_763_800_000_000_000);

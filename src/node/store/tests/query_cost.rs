@@ -4,9 +4,9 @@
 use rusqlite::StatementStatus;
 
 use super::*;
-use crate::node::store::disk::data_folder::LOG_FILE;
-use crate::node::store::reading::pages;
-use crate::node::store::tables::schema;
+use crate::store::disk::data_folder::LOG_FILE;
+use crate::store::reading::pages;
+use crate::store::tables::schema;
 
 const LONG_ROOM_MESSAGES: usize = 20_000;
 
@@ -164,13 +164,13 @@ fn statements(source: &str) -> Vec<String> {
         .map(|text| {
             text.replace(
                 "{MESSAGE_COLUMNS}",
-                crate::node::store::reading::current_message::MESSAGE_COLUMNS,
+                crate::store::reading::current_message::MESSAGE_COLUMNS,
             )
             .replace(
                 "{MESSAGE_JOINS}",
-                crate::node::store::reading::current_message::MESSAGE_JOINS,
+                crate::store::reading::current_message::MESSAGE_JOINS,
             )
-            .replace("{}", crate::node::store::tables::event_rows::EVENT_COLUMNS)
+            .replace("{}", crate::store::tables::event_rows::EVENT_COLUMNS)
         })
         .collect()
 }

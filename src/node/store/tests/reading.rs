@@ -1,8 +1,9 @@
 //! Tests of what clients and other nodes read from the store: pages of a room's history, messages that a client missed,
 //! unread counts, and the list of rooms.
 
+use chat_protocol::MessageId;
+
 use super::*;
-use crate::protocol::MessageId;
 
 impl TestStore {
     async fn send_many(&mut self, count: usize) -> Vec<MessageId> {

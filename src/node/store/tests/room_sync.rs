@@ -3,11 +3,11 @@
 
 use std::collections::{BTreeMap, HashSet};
 
+use chat_protocol::Seq;
 use proptest::prelude::*;
 
 use super::merging::{Action, actions, event, interleaved};
 use super::*;
-use crate::protocol::Seq;
 
 /// The messages of a client, by id.
 type MessagesById = BTreeMap<MessageId, Message>;

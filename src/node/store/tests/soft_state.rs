@@ -1,10 +1,10 @@
 //! Tests of soft state, which nodes exchange outside the event log.
 
+use chat_protocol::Seq;
+use chat_protocol::presence::UserRecord;
 use proptest::prelude::*;
 
 use super::*;
-use crate::protocol::Seq;
-use crate::protocol::presence::UserRecord;
 
 fn user(uid: &str, name: &str, claimed_at: i64, last_seen: i64) -> SoftRow {
     SoftRow::User(UserRecord {

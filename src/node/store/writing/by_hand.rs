@@ -4,7 +4,7 @@
 use std::path::Path;
 
 use super::writer::Writer;
-use crate::node::store::{Clock, Commits, Store, StoreError};
+use crate::store::{Clock, Commits, Store, StoreError};
 
 #[deprecated = "use `Store::open`"]
 pub struct ByHand(Writer);

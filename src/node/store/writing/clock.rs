@@ -7,10 +7,11 @@
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicI64, Ordering};
 
+use chat_protocol::Ts;
+use chat_protocol::limits::CLOCK_AHEAD_MAX_US;
+
 pub use crate::deprecated_aliases::node::store_clock::*;
-use crate::node::support::injected_faults::{InjectedFault, is_injected};
-use crate::protocol::Ts;
-use crate::protocol::limits::CLOCK_AHEAD_MAX_US;
+use crate::support::injected_faults::{InjectedFault, is_injected};
 
 /// The source of the store's time. Tests and simulations supply their own.
 pub trait Clock: Send + Sync + 'static {
@@ -119,8 +120,9 @@ impl HybridClock {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use proptest::prelude::*;
+
+    use super::*;
 
     const NOW: Ts = Ts(1_763_800_000_000_000);
 

@@ -3,12 +3,11 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use tokio::sync::mpsc;
-
-use crate::protocol::server::{Message, MessageUpdate, Place};
-use crate::protocol::{
+use chat_protocol::server::{Message, MessageUpdate, Place};
+use chat_protocol::{
     Body, Event, MessageId, Nonce, Origin, RoomKey, Ts, Uid, UserName, VersionVector,
 };
+use tokio::sync::mpsc;
 
 /// An event that a user of this node creates in a room, before it is stored.
 #[derive(Clone, Debug)]
@@ -104,7 +103,7 @@ pub struct Ingested {
     /// caller must fetch the missing events from a peer, beginning after the last `seq` in `held`.
     pub gaps: Vec<Origin>,
     /// Whether the peer has events that this store wrote but has since lost, because this node's disk was restored or
-    /// rolled back. If so, the caller must call [`Store::begin_new_origin`](crate::node::store::Store::begin_new_origin), so that no
+    /// rolled back. If so, the caller must call [`Store::begin_new_origin`](crate::store::Store::begin_new_origin), so that no
     /// new event reuses the `seq` of a lost one.
     pub own_ahead: bool,
     /// Number of events that this call has stored.

@@ -6,17 +6,17 @@
 //! The events of one origin are in the order of their times. So the table `meta` needs only one cursor for each origin
 //! and limit: the `seq` up to which all events have expired.
 
+use chat_protocol::{MessageId, RoomKey, Ts};
 use rusqlite::OptionalExtension;
 use rusqlite::types::Value;
 
 use super::log::Log;
 use super::merge::remove_from_timeline;
-use crate::node::store::erasing::{meta_number, set_meta_number};
-use crate::node::store::error::StoreError;
-use crate::node::store::tables::event_rows::{StoredPosition, kind};
-use crate::node::store::tables::interner::{Oid, Rid, all_oids};
-use crate::node::store::tables::schema::{EXPIRY_VERSION, raise_version};
-use crate::protocol::{MessageId, RoomKey, Ts};
+use crate::store::erasing::{meta_number, set_meta_number};
+use crate::store::error::StoreError;
+use crate::store::tables::event_rows::{StoredPosition, kind};
+use crate::store::tables::interner::{Oid, Rid, all_oids};
+use crate::store::tables::schema::{EXPIRY_VERSION, raise_version};
 
 /// Maximum events that one transaction examines. People's messages wait for the same writer, so it must be short.
 pub(super) const BATCH_EVENTS_MAX: usize = 256;

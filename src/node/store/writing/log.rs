@@ -6,24 +6,24 @@ use std::cell::Cell;
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use chat_protocol::limits::CLOCK_AHEAD_MAX_US;
+use chat_protocol::{Body, Event, MessageId, Origin, Seq, Ts, VersionVector};
 use rusqlite::Connection;
 
 use super::clock::{Clock, HybridClock};
 use super::commit::{Ingested, NewEvent, Outcome, WriteReceipt};
 use super::merge::{self, Merge};
 use super::registers;
-use crate::node::store::disk::high_water_mark::HighWaterMark;
-use crate::node::store::disk::origin;
-use crate::node::store::erasing;
-use crate::node::store::error::StoreError;
-use crate::node::store::soft::device_rows;
-use crate::node::store::tables::event_rows::StoredPosition;
-use crate::node::store::tables::fact_rows;
-use crate::node::store::tables::interner::{Interner, Oid, Rid, all_oids};
-use crate::node::store::tables::message_id_index::{MessagePosition, MessagePositions};
-use crate::node::support::injected_faults::{InjectedFault, is_injected};
-use crate::protocol::limits::CLOCK_AHEAD_MAX_US;
-use crate::protocol::{self, Body, Event, MessageId, Origin, Seq, Ts, VersionVector};
+use crate::store::disk::high_water_mark::HighWaterMark;
+use crate::store::disk::origin;
+use crate::store::erasing;
+use crate::store::error::StoreError;
+use crate::store::soft::device_rows;
+use crate::store::tables::event_rows::StoredPosition;
+use crate::store::tables::fact_rows;
+use crate::store::tables::interner::{Interner, Oid, Rid, all_oids};
+use crate::store::tables::message_id_index::{MessagePosition, MessagePositions};
+use crate::support::injected_faults::{InjectedFault, is_injected};
 
 /// The `seq` and timestamp of the newest stored event of one origin.
 #[derive(Clone, Copy, Debug, Default)]
@@ -189,7 +189,7 @@ impl Log {
         self.hybrid_clock = HybridClock::default();
         self.own = origin::load(&self.conn, &self.interner)?
             .ok_or_else(|| StoreError::Damaged("the log has no origin".to_owned()))?;
-        self.soft_rev = crate::node::store::soft::soft_state::greatest_rev(&self.conn)?;
+        self.soft_rev = crate::store::soft::soft_state::greatest_rev(&self.conn)?;
         self.last_fact = fact_rows::last_seq(&self.conn, self.own.0)?;
         for oid in all_oids(&self.conn)? {
             self.load_head(oid)?;
@@ -311,13 +311,8 @@ impl Log {
     }
 
     fn event_at(&self, place: StoredPosition) -> Result<Event, StoreError> {
-        crate::node::store::reading::reader::event_at(
-            &self.conn,
-            &self.interner,
-            place.oid,
-            place.seq,
-        )?
-        .ok_or_else(|| StoreError::Damaged(format!("no event at {place:?}")))
+        crate::store::reading::reader::event_at(&self.conn, &self.interner, place.oid, place.seq)?
+            .ok_or_else(|| StoreError::Damaged(format!("no event at {place:?}")))
     }
 
     /// For an edit, a deletion or a reaction, checks that the target message exists in this room and that the user is
@@ -433,7 +428,7 @@ impl Log {
     }
 
     /// Returns the room's integer id in this database, and assigns one if it has none.
-    pub(crate) fn rid_or_new(&self, room: &protocol::RoomKey) -> Result<Rid, StoreError> {
+    pub(crate) fn rid_or_new(&self, room: &chat_protocol::RoomKey) -> Result<Rid, StoreError> {
         self.interner.rid_or_new(&self.conn, room)
     }
 
@@ -453,8 +448,8 @@ impl Log {
     }
 }
 
-fn position_of(event: &Event) -> protocol::server::Place {
-    protocol::server::Place {
+fn position_of(event: &Event) -> chat_protocol::server::Place {
+    chat_protocol::server::Place {
         ts: event.ts,
         origin: event.origin.clone(),
         seq: event.seq,

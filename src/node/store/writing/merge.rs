@@ -13,20 +13,20 @@
 //! - Only the author may edit or delete a message. The message's id names the author, so the store can check this even
 //!   if it does not have the message yet.
 
+use chat_protocol::limits::LATE_AFTER_US;
+use chat_protocol::{Body, Event, OriginExt, Tombstone, Ts};
 use rusqlite::{Connection, OptionalExtension};
 
 use super::commit::{Outcome, UpdateKind};
 use super::registers::message_changes;
-use crate::node::store::erasing::remember_duplicate;
-use crate::node::store::error::StoreError;
-use crate::node::store::reading::current_message;
-use crate::node::store::tables::event_rows::{self, StoredPosition, topic_target};
-use crate::node::store::tables::interner::{Interner, Rid};
-use crate::node::store::tables::message_id_index::{MessagePosition, MessagePositions};
-use crate::node::store::tables::schema::{EXPIRY_VERSION, raise_version};
-use crate::node::support::injected_faults::{InjectedFault, is_injected};
-use crate::protocol::limits::LATE_AFTER_US;
-use crate::protocol::{Body, Event, Ts};
+use crate::store::erasing::remember_duplicate;
+use crate::store::error::StoreError;
+use crate::store::reading::current_message;
+use crate::store::tables::event_rows::{self, StoredPosition, topic_target};
+use crate::store::tables::interner::{Interner, Rid};
+use crate::store::tables::message_id_index::{MessagePosition, MessagePositions};
+use crate::store::tables::schema::{EXPIRY_VERSION, raise_version};
+use crate::support::injected_faults::{InjectedFault, is_injected};
 
 /// The writer's database connection with its caches, within the open transaction.
 #[derive(Clone, Copy)]

@@ -2,14 +2,14 @@
 //! decides which of them users see. It stores the result: the latest edit of a message, whether the message is deleted,
 //! each user's reaction with each emoji, and a room's topic.
 
+use chat_protocol::{Body, BodyErasure, Event, MessageId, RoomKey, RoomKeyExt, UserNameExt};
 use rusqlite::{Connection, OptionalExtension};
 
 use super::merge::Merge;
-use crate::node::store::error::StoreError;
-use crate::node::store::tables::event_rows::{self, StoredPosition};
-use crate::node::store::tables::interner::Rid;
-use crate::node::support::injected_faults::{InjectedFault, is_injected};
-use crate::protocol::{Body, Event, MessageId, RoomKey};
+use crate::store::error::StoreError;
+use crate::store::tables::event_rows::{self, StoredPosition};
+use crate::store::tables::interner::Rid;
+use crate::support::injected_faults::{InjectedFault, is_injected};
 
 /// The combined effect of a message's edits, deletions and reactions: a row of the table `changed`.
 #[derive(Clone, Copy, Debug)]

@@ -2,14 +2,15 @@
 //!
 //! A message takes its edits and reactions along, whoever has made them. Replies are messages of other logs, and stay.
 
+use chat_protocol::{MessageId, Origin, Ts};
+
 use super::expiry::{BATCH_EVENTS_MAX, Expired, OldEvent};
 use super::log::Log;
 use super::merge::{Merge, remove_from_timeline};
-use crate::node::store::erasing::{meta_number, set_meta_number};
-use crate::node::store::error::StoreError;
-use crate::node::store::tables::event_rows::{StoredPosition, kind};
-use crate::node::store::tables::message_id_index::{MessagePosition, is_in_timeline};
-use crate::protocol::{MessageId, Origin, Ts};
+use crate::store::erasing::{meta_number, set_meta_number};
+use crate::store::error::StoreError;
+use crate::store::tables::event_rows::{StoredPosition, kind};
+use crate::store::tables::message_id_index::{MessagePosition, is_in_timeline};
 
 const NO_CUTOFF: Ts = Ts(i64::MAX);
 

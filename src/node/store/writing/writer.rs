@@ -6,22 +6,22 @@ use std::sync::atomic::{AtomicI64, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Instant;
 
+use chat_common::lock::lock;
+use chat_protocol::fact::Fact;
+use chat_protocol::soft::SoftRow;
+use chat_protocol::{Event, Origin, RoomKey, Ts, VersionVector};
 use tokio::sync::{Notify, mpsc, oneshot, watch};
 
 use super::commit::{BeforeCommit, Committed, Ingested, NewEvent, WriteReceipt};
 use super::expiry::Expired;
 use super::log::{Appended, Log};
-use crate::lock::lock;
-use crate::node::store::day_index::DayIndex;
-use crate::node::store::disk::data_folder::FolderLock;
-use crate::node::store::disk::wal::Checkpointer;
-use crate::node::store::erasing::{self, Findings, WalStep, WipeStep};
-use crate::node::store::error::StoreError;
-use crate::node::store::retirement::{INDEXED_FROM_LOGS, SharedDayIndex};
-use crate::node::store::stats::Counters;
-use crate::protocol::fact::Fact;
-use crate::protocol::soft::SoftRow;
-use crate::protocol::{Event, Origin, RoomKey, Ts, VersionVector};
+use crate::store::day_index::DayIndex;
+use crate::store::disk::data_folder::FolderLock;
+use crate::store::disk::wal::Checkpointer;
+use crate::store::erasing::{self, Findings, WalStep, WipeStep};
+use crate::store::error::StoreError;
+use crate::store::retirement::{INDEXED_FROM_LOGS, SharedDayIndex};
+use crate::store::stats::Counters;
 
 /// Capacity of the writer's request queue. The writer usually works through a full queue in less than 100 ms.
 pub(crate) const QUEUE_MAX: usize = 8 * 1024;

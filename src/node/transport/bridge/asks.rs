@@ -5,14 +5,14 @@ use std::pin::Pin;
 use std::sync::Arc;
 use std::task::Poll;
 
+use chat_common::spawn::SpawnBoxed;
+use chat_protocol::bridge::asks::{Ask, AskLine, OPEN_ASKS_MAX, encode_refusal, too_many_asks};
+use chat_protocol::{ErrorCode, Refusal};
 use tokio::task::JoinHandle;
 
 use super::link::BridgeLink;
-use crate::node::dispatch;
-use crate::node::shared::Shared;
-use crate::protocol::bridge::asks::{Ask, AskLine, OPEN_ASKS_MAX, encode_refusal, too_many_asks};
-use crate::protocol::{ErrorCode, Refusal};
-use crate::spawn::SpawnBoxed;
+use crate::dispatch;
+use crate::shared::Shared;
 
 /// The number of a question, and the task that answers it. A task of its own goes on while the link's output is full,
 /// and so never holds a lock for long.

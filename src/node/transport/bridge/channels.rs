@@ -4,10 +4,11 @@
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
-use crate::node::online::presence;
-use crate::node::rooms::{ChannelKey, Except, RingLine, SubscriptionId};
-use crate::protocol::bridge::{EventPosition, Handle, SessionId, ToBridge};
-use crate::protocol::{Origin, RoomName, Seq, Uid, VersionVector};
+use chat_protocol::bridge::{EventPosition, Handle, SessionId, ToBridge};
+use chat_protocol::{Origin, RoomName, RoomNameExt, Seq, Uid, VersionVector};
+
+use crate::online::presence;
+use crate::rooms::{ChannelKey, Except, RingLine, SubscriptionId};
 
 /// The channels to which a web bridge's link has subscribed. A channel carries the frames for one room or for one user.
 #[derive(Debug, Default)]
@@ -267,7 +268,7 @@ pub fn link_position(place: Option<&(Origin, Seq)>) -> Option<EventPosition> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::node::online::presence::SessionId as Own;
+    use crate::online::presence::SessionId as Own;
 
     fn uid(text: &str) -> Uid {
         Uid::parse(text).unwrap()

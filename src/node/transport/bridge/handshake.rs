@@ -4,15 +4,15 @@
 use std::io;
 use std::time::Duration;
 
+use chat_common::starttls;
+use chat_protocol::bridge::handshake::{LINK_VERSION, TLS_MARK};
+use chat_protocol::bridge::{Auth, BridgeHello, BridgeReady, Challenge, LinkNonce};
+use chat_protocol::server::ErrorFrame;
+use chat_protocol::{ErrorCode, Refusal, ServerFrame};
 use tokio::time::timeout;
 
-use crate::node::shared::Shared;
-use crate::node::transport::client_socket::{ClientSocket, ReceiveOutcome};
-use crate::protocol::bridge::handshake::{LINK_VERSION, TLS_MARK};
-use crate::protocol::bridge::{Auth, BridgeHello, BridgeReady, Challenge, LinkNonce};
-use crate::protocol::server::ErrorFrame;
-use crate::protocol::{ErrorCode, Refusal, ServerFrame};
-use crate::starttls;
+use crate::shared::Shared;
+use crate::transport::client_socket::{ClientSocket, ReceiveOutcome};
 
 /// How long a web bridge may take to prove that it knows the cluster's secret.
 const PROOF_TIMEOUT: Duration = Duration::from_secs(5);

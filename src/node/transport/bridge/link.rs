@@ -12,6 +12,12 @@ use std::sync::Arc;
 use std::task::Poll;
 use std::time::Duration;
 
+use chat_common::listen::Counts;
+use chat_protocol::bridge::handshake::{ACCESS_MARK, ROOMS_MARK, TLS_MARK};
+use chat_protocol::bridge::{BRIDGE_SILENCE_MAX_MS, LINK_LINE_BYTES_MAX, SessionId, ToBridge};
+use chat_protocol::presence::LeaveReason;
+use chat_protocol::stats::Stats;
+use chat_protocol::{Refusal, ServerFrame};
 use tokio::time::{Instant, sleep_until, timeout};
 
 use super::asks::{RunningAsk, next_answer};
@@ -19,21 +25,15 @@ use super::channels::BridgedChannels;
 use super::handshake::is_private;
 use super::sessions::BridgedSession;
 use super::wake_queue::WakeQueue;
-use crate::listen::Counts;
-use crate::node::monitoring::linked_bridges::LinkedBridge;
-use crate::node::rooms::{ChannelKey, Drained, SubscriptionId, Subscriptions};
-use crate::node::session::{Answer, StatsEvery};
-use crate::node::shared::Shared;
-use crate::node::shared::replicator_trait::Later;
-use crate::node::stats;
-use crate::node::transport::client_socket::{ClientSocket, ReceiveOutcome};
-use crate::node::transport::output::Output;
-use crate::node::transport::replay::{LogReplay, ReplayPage};
-use crate::protocol::bridge::handshake::{ACCESS_MARK, ROOMS_MARK, TLS_MARK};
-use crate::protocol::bridge::{BRIDGE_SILENCE_MAX_MS, LINK_LINE_BYTES_MAX, SessionId, ToBridge};
-use crate::protocol::presence::LeaveReason;
-use crate::protocol::stats::Stats;
-use crate::protocol::{Refusal, ServerFrame};
+use crate::monitoring::linked_bridges::LinkedBridge;
+use crate::rooms::{ChannelKey, Drained, SubscriptionId, Subscriptions};
+use crate::session::{Answer, StatsEvery};
+use crate::shared::Shared;
+use crate::shared::replicator_trait::Later;
+use crate::stats;
+use crate::transport::client_socket::{ClientSocket, ReceiveOutcome};
+use crate::transport::output::Output;
+use crate::transport::replay::{LogReplay, ReplayPage};
 
 /// When this many bytes wait for the socket, the loop adds no more output.
 const OUTPUT_BYTES_HIGH: usize = 1024 * 1024;

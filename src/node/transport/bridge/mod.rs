@@ -22,11 +22,11 @@ mod wake_queue;
 
 use std::sync::Arc;
 
-use super::client_socket::ClientSocket;
-use crate::node::shared::Shared;
-use crate::protocol::bridge::BridgeHello;
+use chat_protocol::bridge::BridgeHello;
 
+use super::client_socket::ClientSocket;
 pub use crate::deprecated_aliases::signatures::bridge::*;
+use crate::shared::Shared;
 
 /// Serves a connection whose first line was a web bridge's `hello`, until either side ends it or the node
 /// stops.

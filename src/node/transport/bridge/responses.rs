@@ -1,17 +1,18 @@
 //! Sends the node's responses to the sessions on a web bridge, and subscribes these sessions to channels. A channel
 //! carries the frames for one room or for one user.
 
+use chat_protocol::ServerFrame;
+use chat_protocol::bridge::{SessionId, ToBridge};
+use chat_protocol::presence::LeaveReason;
+use chat_protocol::server::Gap;
+use tokio::time::Instant;
+
 use super::channels::link_position;
 use super::link::BridgeLink;
-use crate::node::dispatch;
-use crate::node::rooms::{Cursor, Reach, SubscriptionId, SubscriptionStart};
-use crate::node::session::{Answer, Effect};
-use crate::node::transport::replay::LogReplay;
-use crate::protocol::ServerFrame;
-use crate::protocol::bridge::{SessionId, ToBridge};
-use crate::protocol::presence::LeaveReason;
-use crate::protocol::server::Gap;
-use tokio::time::Instant;
+use crate::dispatch;
+use crate::rooms::{Cursor, Reach, SubscriptionId, SubscriptionStart};
+use crate::session::{Answer, Effect};
+use crate::transport::replay::LogReplay;
 
 impl BridgeLink {
     /// Sends a response. A response that makes the session enter a room is held back if the link has fallen behind in

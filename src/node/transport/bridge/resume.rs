@@ -4,16 +4,17 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use chat_protocol::accounts::AccountAnswer;
+use chat_protocol::bridge::{SessionId, ToBridge};
+use chat_protocol::server::Gap;
+use chat_protocol::{RoomName, RoomNameExt, ServerFrame, VersionVector};
+
 use super::channels::{AheadSessions, link_position};
 use super::link::BridgeLink;
 use super::sessions::Resumption;
-use crate::node::dispatch;
-use crate::node::rooms::{ChannelKey, SubscriptionId};
-use crate::node::transport::replay::ReplayPage;
-use crate::protocol::accounts::AccountAnswer;
-use crate::protocol::bridge::{SessionId, ToBridge};
-use crate::protocol::server::Gap;
-use crate::protocol::{RoomName, ServerFrame, VersionVector};
+use crate::dispatch;
+use crate::rooms::{ChannelKey, SubscriptionId};
+use crate::transport::replay::ReplayPage;
 
 impl BridgeLink {
     /// Puts sessions that were in a room on another node into the same room here. All of these sessions have already

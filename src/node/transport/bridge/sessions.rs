@@ -5,23 +5,23 @@ use std::collections::VecDeque;
 use std::net::IpAddr;
 use std::task::{Context, Poll};
 
+use chat_common::listen::CountedConnection;
+use chat_protocol::accounts::Access;
+use chat_protocol::bridge::asks::AskLine;
+use chat_protocol::bridge::entrances::read_entrances;
+use chat_protocol::bridge::{LINK_SESSIONS_MAX, SessionId, ToBridge, ToNode};
+use chat_protocol::presence::LeaveReason;
+use chat_protocol::requests::encode_within_limit;
+use chat_protocol::{RoomName, ServerFrame, Ts, Uid, VersionVector};
 use tokio::time::Instant;
 
 use super::link::BridgeLink;
 use super::wake_queue::WakeHandle;
-use crate::listen::CountedConnection;
-use crate::node::accounts::facts::SignedOut;
-use crate::node::dispatch;
-use crate::node::session::{
+use crate::accounts::facts::SignedOut;
+use crate::dispatch;
+use crate::session::{
     Answer, AnswerQueue, Effect, LostRoom, NodeSession, Reply, too_many_connections,
 };
-use crate::protocol::accounts::Access;
-use crate::protocol::bridge::asks::AskLine;
-use crate::protocol::bridge::entrances::read_entrances;
-use crate::protocol::bridge::{LINK_SESSIONS_MAX, SessionId, ToBridge, ToNode};
-use crate::protocol::presence::LeaveReason;
-use crate::protocol::requests::encode_within_limit;
-use crate::protocol::{RoomName, ServerFrame, Ts, Uid, VersionVector};
 
 /// Maximum frames of one session that wait to be handled. A correct bridge never reaches this limit, because it stops
 /// sending a session's frames while 64 of them are unanswered.

@@ -7,10 +7,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::task::{Wake, Waker};
 
+use chat_common::lock::lock;
+use chat_protocol::bridge::SessionId;
 use tokio::sync::Notify;
-
-use crate::lock::lock;
-use crate::protocol::bridge::SessionId;
 
 /// The sessions that may have a response to send, and that the web bridge's link has not processed yet.
 #[derive(Debug, Default)]

@@ -1,16 +1,16 @@
 //! Passes the client's lines to the session, and writes frames in the client's format: JSON or, in
 //! text mode, plain text.
 
+use chat_protocol::fact::Rank;
+use chat_protocol::line::{Line, TIMING_MARK_ANSWER, is_http_request};
+use chat_protocol::requests::encode_within_limit;
+use chat_protocol::{Refusal, ServerFrame, Uid};
 use jiff::tz::TimeZone;
 
 use super::{Connection, ConnectionPhase, Handover, Mode};
-use crate::node::dispatch;
-use crate::node::shared::Shared;
-use crate::node::transport::text_mode::TextMode;
-use crate::protocol::fact::Rank;
-use crate::protocol::line::{Line, TIMING_MARK_ANSWER, is_http_request};
-use crate::protocol::requests::encode_within_limit;
-use crate::protocol::{Refusal, ServerFrame, Uid};
+use crate::dispatch;
+use crate::shared::Shared;
+use crate::transport::text_mode::TextMode;
 
 impl Connection {
     /// Takes the client's lines one by one, and passes them to the session or to text mode. Stops when no complete line

@@ -1,10 +1,10 @@
 //! Closes a connection: leaves its rooms, and delivers the last lines to a client that still reads.
 
+use chat_protocol::presence::LeaveReason;
 use tokio::time::timeout;
 
 use super::{Connection, ConnectionPhase, FINAL_WRITE_MAX, LINGER};
-use crate::node::transport::client_socket::{ClientSocket, ReceiveOutcome};
-use crate::protocol::presence::LeaveReason;
+use crate::transport::client_socket::{ClientSocket, ReceiveOutcome};
 
 impl Connection {
     /// Returns the leave reason that the other users in the rooms see when this connection closes. If the session is

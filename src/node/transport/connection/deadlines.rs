@@ -3,12 +3,12 @@
 
 use std::time::Duration;
 
+use chat_protocol::{ErrorCode, Refusal};
 use tokio::time::Instant;
 
 use super::{Connection, ConnectionPhase, Mode};
-use crate::node::dispatch;
-use crate::node::session::Answer;
-use crate::protocol::{ErrorCode, Refusal};
+use crate::dispatch;
+use crate::session::Answer;
 
 /// The time by which a client must have logged in with `user_join`.
 pub(super) struct JoinDeadline {

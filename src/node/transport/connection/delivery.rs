@@ -4,11 +4,11 @@ use futures_util::FutureExt;
 use tokio::time::Instant;
 
 use super::{Connection, ConnectionPhase, OUTPUT_BYTES_HIGH};
-use crate::node::dispatch;
-use crate::node::rooms::{ChannelKey, Drained, RingLine};
-use crate::node::session::{Answer, Effect, Reply};
-use crate::node::transport::output::Output;
-use crate::node::transport::replay::{LogReplay, ReplayPage};
+use crate::dispatch;
+use crate::rooms::{ChannelKey, Drained, RingLine};
+use crate::session::{Answer, Effect, Reply};
+use crate::transport::output::Output;
+use crate::transport::replay::{LogReplay, ReplayPage};
 
 impl Connection {
     /// Writes the rooms' pending frames while the output buffer has space. A slow connection may miss frames, because a

@@ -3,9 +3,10 @@
 
 use std::io;
 
-use crate::node::transport::client_socket::{ClientSocket, ReceiveOutcome};
-use crate::protocol::limits::LINE_BYTES_MAX;
-use crate::protocol::line::{Line, LineBuffer};
+use chat_protocol::limits::LINE_BYTES_MAX;
+use chat_protocol::line::{Line, LineBuffer};
+
+use crate::transport::client_socket::{ClientSocket, ReceiveOutcome};
 
 /// The first byte of a TLS handshake (RFC 8446, section 5.1). No text begins with this byte, because it is a control
 /// character.

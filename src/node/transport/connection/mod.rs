@@ -1,6 +1,6 @@
 //! A client's connection: one task, one socket, one session.
 //!
-//! The connection only moves bytes: the [`NodeSession`](crate::node::session::NodeSession) interprets the client's lines, and
+//! The connection only moves bytes: the [`NodeSession`](crate::session::NodeSession) interprets the client's lines, and
 //! the rooms supply the frames that the client gets. Empty buffers are freed, so an idle client costs only a task and a
 //! socket.
 //!
@@ -22,6 +22,9 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use chat_common::listen::CountedConnection;
+use chat_protocol::bridge::BridgeHello;
+use chat_protocol::files::FilesHello;
 use tokio::net::TcpStream;
 use tokio::time::Instant;
 use tracing::Instrument;
@@ -34,12 +37,9 @@ use super::output::Output;
 use super::replay::LogReplay;
 use super::text_mode::TextMode;
 use super::{bridge, files};
-use crate::listen::CountedConnection;
-use crate::node::rooms::Subscriptions;
-use crate::node::session::{AnswerQueue, NodeSession, StatsEvery};
-use crate::node::shared::Shared;
-use crate::protocol::bridge::BridgeHello;
-use crate::protocol::files::FilesHello;
+use crate::rooms::Subscriptions;
+use crate::session::{AnswerQueue, NodeSession, StatsEvery};
+use crate::shared::Shared;
 
 /// When this many bytes wait for the socket, the connection takes no more frames from the rooms. A higher limit would
 /// gain nothing, because a socket accepts no more bytes than this in one call.

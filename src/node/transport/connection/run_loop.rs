@@ -6,6 +6,8 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::task::Poll;
 
+use chat_protocol::limits::{Limits, PROTOCOL_VERSION};
+use chat_protocol::server::{CloseReason, Connect};
 use tokio::net::TcpStream;
 use tokio::time::{sleep_until, timeout};
 use tracing::Instrument;
@@ -13,17 +15,15 @@ use tracing::Instrument;
 use super::deadlines::JoinDeadline;
 use super::input::InputBuffer;
 use super::{Connection, ConnectionPhase, Mode, OUTPUT_BYTES_HIGH};
-use crate::node::accounts::facts::SignedOut;
-use crate::node::dispatch;
-use crate::node::rooms::{Drained, Subscriptions};
-use crate::node::session::{Answer, AnswerQueue, Effect, LostRoom, NodeSession, Reply};
-use crate::node::shared::{SERVER, Shared};
-use crate::node::transport::client_socket::{ClientSocket, ReceiveOutcome};
-use crate::node::transport::output::Output;
-use crate::node::transport::replay::{LogReplay, ReplayPage};
-use crate::node::transport::text_mode::greeting::{hint, write_connect};
-use crate::protocol::limits::{Limits, PROTOCOL_VERSION};
-use crate::protocol::server::{CloseReason, Connect};
+use crate::accounts::facts::SignedOut;
+use crate::rooms::{Drained, Subscriptions};
+use crate::session::{Answer, AnswerQueue, Effect, LostRoom, NodeSession, Reply};
+use crate::shared::{SERVER, Shared};
+use crate::transport::client_socket::{ClientSocket, ReceiveOutcome};
+use crate::transport::output::Output;
+use crate::transport::replay::{LogReplay, ReplayPage};
+use crate::transport::text_mode::greeting::{hint, write_connect};
+use crate::{SharedTeam, dispatch};
 
 /// The event that woke the loop.
 enum Wakeup {

@@ -1,11 +1,11 @@
 //! What a person at `telnet` reads before signing in.
 
+use chat_protocol::accounts::Access;
+use chat_protocol::server::Connect;
 use serde::Serialize;
 
 use super::TextMode;
 use super::line_parts::write_notice;
-use crate::protocol::accounts::Access;
-use crate::protocol::server::Connect;
 
 /// The hint in the `connect` frame, the only text that a person sees before typing the first line. With the beginning of
 /// the frame, it fits a row of 80 columns.
@@ -65,9 +65,10 @@ pub(super) fn show_greeting(mode: &TextMode, out: &mut Vec<u8>) {
 
 #[cfg(test)]
 mod tests {
+    use chat_protocol::limits::Limits;
+    use chat_protocol::{ServerFrame, Ts};
+
     use super::*;
-    use crate::protocol::limits::Limits;
-    use crate::protocol::{ServerFrame, Ts};
 
     #[test]
     fn the_first_row_of_a_terminal_has_the_hint_and_programs_read_the_same_frame() {

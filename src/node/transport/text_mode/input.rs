@@ -1,13 +1,14 @@
 //! Handles the lines that a person types: a user name, a chat message or a command.
 
+use chat_protocol::accounts::{AccountRequest, NewTicket, UserRef};
+use chat_protocol::limits::HISTORY_MAX;
+use chat_protocol::names::{RoomRef, UserName};
+use chat_protocol::text::{act, parse_topic};
+use chat_protocol::{ClientFrame, HistoryRange, Refusal, Text, dates};
+
 use super::line_editing::apply_edits;
 use super::line_parts::{self, write_notice};
 use super::{AwaitedRequest, FIRST_ROOM, HISTORY_MESSAGES, JOIN_MESSAGES, TextMode, name_claim};
-use crate::protocol::accounts::{AccountRequest, NewTicket, UserRef};
-use crate::protocol::limits::HISTORY_MAX;
-use crate::protocol::names::{RoomRef, UserName};
-use crate::protocol::text::{act, parse_topic};
-use crate::protocol::{ClientFrame, HistoryRange, Refusal, Text, dates};
 
 /// The commands: how to type each one, and what it does.
 const COMMANDS: &[(&str, &str)] = &[

@@ -4,9 +4,8 @@
 
 use std::borrow::Cow;
 
+use chat_protocol::text::without_sequences;
 use unicode_segmentation::UnicodeSegmentation;
-
-use crate::protocol::text::without_sequences;
 
 /// The two control characters that a terminal may send for the backspace key.
 const BACKSPACE: [char; 2] = ['\u{8}', '\u{7f}'];

@@ -2,12 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use chat_protocol::server::UserInfo;
+use chat_protocol::text::clean;
+use chat_protocol::{Ts, TsExt};
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
-
-use crate::protocol::Ts;
-use crate::protocol::server::UserInfo;
-use crate::protocol::text::clean;
 
 /// The line ending that `telnet` and terminals in raw mode need.
 const LINE_END: &[u8] = b"\r\n";

@@ -29,15 +29,14 @@ mod unanswered_texts;
 
 use std::collections::{BTreeMap, VecDeque};
 
+pub use chat_protocol::FIRST_ROOM;
+use chat_protocol::accounts::Access;
+use chat_protocol::names::RoomRef;
+use chat_protocol::requests::{AnyFrame, ExtensionBody, TeamInfo};
+use chat_protocol::{ClientFrame, Re, Refusal, Request, ServerFrame, Ts, Uid};
+pub use greeting::HINT;
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
-
-pub use crate::protocol::FIRST_ROOM;
-use crate::protocol::accounts::Access;
-use crate::protocol::names::RoomRef;
-use crate::protocol::requests::{AnyFrame, ExtensionBody, TeamInfo};
-use crate::protocol::{ClientFrame, Re, Refusal, Request, ServerFrame, Ts, Uid};
-pub use greeting::HINT;
 pub use name_claim::InputPause;
 use name_claim::NameClaim;
 use recent_messages::RecentMessages;

@@ -7,11 +7,12 @@
 
 use std::time::Duration;
 
+use chat_protocol::accounts::TicketCode;
+use chat_protocol::names::UserName;
+use chat_protocol::{Claim, ClientFrame};
+
 use super::line_parts::{self, write_notice};
 use super::{AwaitedRequest, TextMode, greeting};
-use crate::protocol::accounts::TicketCode;
-use crate::protocol::names::UserName;
-use crate::protocol::{Claim, ClientFrame};
 
 /// If no line arrives within this time after a name was refused, text mode asks for another name. A script sends its
 /// next line sooner than that, and a person does not notice the delay.

@@ -1,6 +1,6 @@
 //! Leaves the comings and goings of members out of the text: a member belongs to a room whether online or not.
 
-use crate::protocol::{ServerFrame, Uid};
+use chat_protocol::{ServerFrame, Uid};
 
 /// A departure for one of these reasons is a decision about the person, and so is news for members too.
 const FORCED_DEPARTURES: [&str; 3] = ["kicked", "banned", "flood"];

@@ -3,8 +3,9 @@
 
 use std::collections::{HashMap, VecDeque};
 
+use chat_protocol::MessageId;
+
 use super::line_parts;
-use crate::protocol::MessageId;
 
 /// Maximum messages that text mode remembers. This is more than a screen and a page of history.
 pub const RECENT_MESSAGES_MAX: usize = 500;

@@ -1,5 +1,13 @@
 //! Shows the server's frames to a person, as text.
 
+use chat_protocol::accounts::AccountAnswer;
+use chat_protocol::fact::Rank;
+use chat_protocol::requests::OPEN_WARNING;
+use chat_protocol::server::{
+    CloseReason, Disconnect, ErrorFrame, History, Message, MessageUpdate, Renamed, Results, Room,
+    RoomInfo, Session, TopicChanged, UserLeft, UserListUpdate,
+};
+use chat_protocol::{ErrorCode, Re, ServerFrame, account_text};
 use unicode_width::UnicodeWidthStr;
 
 use super::line_parts::{self, write_notice};
@@ -7,14 +15,6 @@ use super::{
     AWAITED_RE, AwaitedRequest, CurrentUser, FIRST_ROOM, TEXT_RE, TextMode, WHO_USERS_MAX, input,
     name_claim,
 };
-use crate::protocol::accounts::AccountAnswer;
-use crate::protocol::fact::Rank;
-use crate::protocol::requests::OPEN_WARNING;
-use crate::protocol::server::{
-    CloseReason, Disconnect, ErrorFrame, History, Message, MessageUpdate, Renamed, Results, Room,
-    RoomInfo, Session, TopicChanged, UserLeft, UserListUpdate,
-};
-use crate::protocol::{ErrorCode, Re, ServerFrame, account_text};
 
 /// Columns for a room's name in the list of rooms.
 const ROOM_COLUMNS: usize = 16;

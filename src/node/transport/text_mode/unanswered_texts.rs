@@ -4,7 +4,7 @@
 use std::collections::VecDeque;
 
 use super::line_parts;
-use crate::node::session::IN_FLIGHT_MAX;
+use crate::session::IN_FLIGHT_MAX;
 
 /// Maximum characters that a notice quotes from a text.
 const EXCERPT_CHARS: usize = 32;

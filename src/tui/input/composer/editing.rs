@@ -4,7 +4,7 @@ use ratatui_textarea::CursorMove;
 use unicode_segmentation::UnicodeSegmentation;
 
 use super::Composer;
-use crate::tui::input::keys::{Action, TextEdit};
+use crate::input::keys::{Action, TextEdit};
 
 impl Composer {
     /// Applies an edit of the text, or a movement of the cursor.

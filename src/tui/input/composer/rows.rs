@@ -3,7 +3,7 @@
 use unicode_segmentation::UnicodeSegmentation;
 
 use super::Composer;
-use crate::tui::text::sanitize::{TAB, sanitize_text, width};
+use crate::text::sanitize::{TAB, sanitize_text, width};
 
 /// The composer's text broken into screen rows, and the position of the cursor in them.
 #[derive(Debug, PartialEq, Eq)]

@@ -4,7 +4,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::{Composer, Purpose};
-use crate::tui::text::file_lines;
+use crate::text::file_lines;
 
 /// The unsent text that was in the composer before the user began to edit a sent message, or recalled a line from the
 /// input history.
@@ -37,7 +37,7 @@ pub struct ComposerSnapshot {
 }
 
 impl ComposerSnapshot {
-    pub(crate) fn reply_to(&self) -> Option<&crate::protocol::MessageId> {
+    pub(crate) fn reply_to(&self) -> Option<&chat_protocol::MessageId> {
         match &self.purpose {
             Purpose::Reply(id) => Some(id),
             Purpose::New | Purpose::Edit(_) => None,

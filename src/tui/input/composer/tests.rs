@@ -73,8 +73,8 @@ fn moving_up_and_down_ends_at_the_first_and_last_line() {
 #[test]
 fn a_draft_comes_back_after_a_message_was_edited() {
     let id = |name: &str| {
-        let (uid, nonce) = (crate::tui::test_support::uid(name), "n1");
-        MessageId::new(&uid, &crate::protocol::Nonce::parse(nonce).unwrap())
+        let (uid, nonce) = (crate::test_support::uid(name), "n1");
+        MessageId::new(&uid, &chat_protocol::Nonce::parse(nonce).unwrap())
     };
     let mut composer = composer("a draft");
     composer.reply(id("bob"));
@@ -94,8 +94,8 @@ fn a_draft_comes_back_after_a_message_was_edited() {
 #[test]
 fn an_interrupted_reply_is_still_a_reply_after_an_edit() {
     let id = |name: &str| {
-        let nonce = crate::protocol::Nonce::parse("n1").unwrap();
-        MessageId::new(&crate::tui::test_support::uid(name), &nonce)
+        let nonce = chat_protocol::Nonce::parse("n1").unwrap();
+        MessageId::new(&crate::test_support::uid(name), &nonce)
     };
     let mut composer = composer("thanks");
     composer.reply(id("bob"));
@@ -133,8 +133,8 @@ fn a_replaced_text_comes_back_with_undo() {
 #[test]
 fn drafts_from_several_clients_are_joined_and_an_edit_comes_first() {
     let id = |name: &str| {
-        let nonce = crate::protocol::Nonce::parse("n1").unwrap();
-        MessageId::new(&crate::tui::test_support::uid(name), &nonce)
+        let nonce = chat_protocol::Nonce::parse("n1").unwrap();
+        MessageId::new(&crate::test_support::uid(name), &nonce)
     };
     let mut edit = composer("before");
     edit.edit(id("alice"), "helo");

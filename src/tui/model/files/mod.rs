@@ -6,11 +6,12 @@ pub(crate) mod uploads;
 
 use std::collections::{HashMap, VecDeque};
 
+use chat_client::file_transfer::TransferError;
+use chat_protocol::files::{FileKey, FileLink};
+use chat_protocol::{Nonce, RoomRef};
+
 use self::previews::{Preview, Previews, Shape};
 use self::uploads::{Attachment, MessageFiles, Upload};
-use crate::client::file_transfer::TransferError;
-use crate::protocol::files::{FileKey, FileLink};
-use crate::protocol::{Nonce, RoomRef};
 
 /// Names an upload or a download.
 pub(crate) type TransferId = u64;

@@ -5,12 +5,12 @@ use std::cell::RefCell;
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use chat_protocol::Ts;
+use chat_protocol::files::{FileKey, FileLink};
 use ratatui::layout::Size;
 use ratatui::text::Line;
 
-use crate::protocol::Ts;
-use crate::protocol::files::{FileKey, FileLink};
-use crate::tui::model::message_list::MessageList;
+use crate::model::message_list::MessageList;
 
 /// Maximum previews in memory, and so in a terminal that keeps images.
 pub(crate) const PREVIEWS_MAX: u8 = 64;
@@ -36,7 +36,7 @@ const TEXT_ENDINGS: &str = "c cfg conf cpp cs css csv diff env go h html ini jav
 
 /// How the terminal shows images.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) enum Graphics {
+pub enum Graphics {
     #[default]
     Off,
     Blocks,

@@ -1,13 +1,13 @@
 //! The files that the user has attached, until a node has acknowledged their message. The client saves them beside the
 //! drafts and the outbox.
 
+use chat_protocol::files::{FileLink, FileName};
+use chat_protocol::{MessageId, Nonce, Ts, Uid};
 use serde::{Deserialize, Serialize};
 
 use super::TransferId;
-use crate::protocol::files::{FileLink, FileName};
-use crate::protocol::{MessageId, Nonce, Ts, Uid};
-use crate::tui::model::room::TuiRoom;
-use crate::tui::text::file_lines;
+use crate::model::room::TuiRoom;
+use crate::text::file_lines;
 
 /// Nodes remove an upload without a message after seven days. So the client repeats one that is older than this many
 /// microseconds.

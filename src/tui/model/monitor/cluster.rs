@@ -3,13 +3,14 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Duration;
 
+use chat_protocol::Ts;
+use chat_protocol::extra_figures::ExtraFigures;
+use chat_protocol::stats::{NodeFigures, NodeInfo, Stats};
+
 use super::events::{
     ClusterEvent, ClusterEventKind, alarm_changes, record, record_caught_up, relevant_alarms,
 };
 pub use crate::deprecated_aliases::tui_monitor::cluster::*;
-use crate::protocol::Ts;
-use crate::protocol::extra_figures::ExtraFigures;
-use crate::protocol::stats::{NodeFigures, NodeInfo, Stats};
 
 mod monitored_node;
 
@@ -119,32 +120,6 @@ impl Cluster {
         self.at = Some(now);
         self.unreachable.clear();
         self.outage_at = None;
-    }
-
-    /// Records that the client could not connect to `address`. The client pauses for `retry_in` once it has tried all
-    /// nodes. No node is left then to report the others, so none counts as up. Returns whether that is the case.
-    pub(crate) fn attempt_failed(&mut self, now: Ts, address: String, retry_in: Duration) -> bool {
-        self.unreachable.push(address);
-        if retry_in.is_zero() {
-            return false;
-        }
-        let unreachable = std::mem::take(&mut self.unreachable);
-        for node in self.nodes.values_mut() {
-            // The client may not have tried a node on another machine, and then knows nothing about it.
-            let was_tried = node.name == self.asked || unreachable.contains(&node.address);
-            match node.state {
-                NodeState::Up | NodeState::Silent if was_tried => {
-                    (node.state, node.since) = (NodeState::Down, now);
-                    self.catching_up.remove(&node.name);
-                    record(&mut self.events, now, &node.name, ClusterEventKind::Lost);
-                }
-                NodeState::Up => (node.state, node.since) = (NodeState::Silent, now),
-                NodeState::Silent | NodeState::Down => {}
-            }
-        }
-        self.rooms.clear();
-        self.outage_at = self.at.map(|_| now);
-        self.outage_at.is_some()
     }
 
     /// Returns when the client last learned something about the nodes.
@@ -312,6 +287,39 @@ impl Cluster {
         self.nodes
             .values()
             .filter(|node| node.state == NodeState::Down)
+    }
+}
+
+/// Methods of [`Cluster`] that are not in the public API.
+pub trait ClusterExt {
+    /// Records that the client could not connect to `address`. The client pauses for `retry_in` once it has tried all
+    /// nodes. No node is left then to report the others, so none counts as up. Returns whether that is the case.
+    fn attempt_failed(&mut self, now: Ts, address: String, retry_in: Duration) -> bool;
+}
+
+impl ClusterExt for Cluster {
+    fn attempt_failed(&mut self, now: Ts, address: String, retry_in: Duration) -> bool {
+        self.unreachable.push(address);
+        if retry_in.is_zero() {
+            return false;
+        }
+        let unreachable = std::mem::take(&mut self.unreachable);
+        for node in self.nodes.values_mut() {
+            // The client may not have tried a node on another machine, and then knows nothing about it.
+            let was_tried = node.name == self.asked || unreachable.contains(&node.address);
+            match node.state {
+                NodeState::Up | NodeState::Silent if was_tried => {
+                    (node.state, node.since) = (NodeState::Down, now);
+                    self.catching_up.remove(&node.name);
+                    record(&mut self.events, now, &node.name, ClusterEventKind::Lost);
+                }
+                NodeState::Up => (node.state, node.since) = (NodeState::Silent, now),
+                NodeState::Silent | NodeState::Down => {}
+            }
+        }
+        self.rooms.clear();
+        self.outage_at = self.at.map(|_| now);
+        self.outage_at.is_some()
     }
 }
 

@@ -3,13 +3,14 @@
 
 use std::cmp::Reverse;
 
+use chat_protocol::stats::PeerFigures;
+
 use super::alarms::{
     COMMIT_P99_WARNING_US, CPU_WARNING, DELIVERY_P99_WARNING_US, LAG_WARNING, STORE_QUEUE_WARNING,
 };
 use super::cluster::{Cluster, MonitoredNode, MonitoredRoom, NODES_MAX, NodeState};
 use super::format;
 pub use crate::deprecated_aliases::tui_monitor::columns::*;
-use crate::protocol::stats::PeerFigures;
 
 /// A column of a table whose rows have the type `T`.
 pub struct Column<T: 'static> {

@@ -3,11 +3,12 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
+use chat_protocol::Ts;
+use chat_protocol::stats::{NodeFigures, NodeInfo, PeerFigures};
+
 use super::cluster::{Cluster, MonitoredNode, NodeState};
 use super::format;
 pub use crate::deprecated_aliases::tui_monitor::events::*;
-use crate::protocol::Ts;
-use crate::protocol::stats::{NodeFigures, NodeInfo, PeerFigures};
 
 /// Maximum number of events that are kept.
 pub const EVENTS_MAX: usize = 500;

@@ -1,8 +1,7 @@
 //! Formats numbers compactly.
 
+use chat_protocol::Ts;
 use jiff::tz::TimeZone;
-
-use crate::protocol::Ts;
 
 /// The bars of a sparkline, from the lowest to the highest.
 const BARS: [char; 8] = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];

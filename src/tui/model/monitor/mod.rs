@@ -8,8 +8,9 @@ pub mod format;
 pub mod json;
 pub mod report;
 
+use chat_protocol::Ts;
+
 use self::cluster::Cluster;
-use crate::protocol::Ts;
 
 /// The text for users who may not see the nodes' statistics.
 pub const NOT_ADMIN_TEXT: &str = "the monitoring pane is for administrators: on a node's own machine, as the user \

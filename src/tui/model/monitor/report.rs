@@ -7,7 +7,7 @@ use super::cluster::{Cluster, MonitoredNode, NodeState};
 use super::columns::{self, Column, LINKS, NODES, ROOMS};
 use super::format;
 pub use crate::deprecated_aliases::tui_monitor::report::*;
-use crate::tui::text::sanitize::{pad, sanitize_text, width};
+use crate::text::sanitize::{pad, sanitize_text, width};
 
 /// Maximum number of rooms that are printed.
 const ROOMS_MAX: usize = 20;

@@ -1,8 +1,8 @@
 //! Finds the files of the shown composer.
 
 use super::State;
-use crate::tui::input::composer::Purpose;
-use crate::tui::model::files::uploads::{MessageFiles, Place};
+use crate::input::composer::Purpose;
+use crate::model::files::uploads::{MessageFiles, Place};
 
 /// The list of files takes at most the screen's height divided by this number.
 const SCREEN_ROWS_PER_FILE_ROW: u16 = 6;

@@ -1,7 +1,7 @@
 //! Moves saved drafts into the composers of their rooms.
 
 use super::State;
-use crate::tui::model::draft::Draft;
+use crate::model::draft::Draft;
 
 impl State {
     /// Restores a room's drafts into its composer. If several running clients have each saved a draft for the room,

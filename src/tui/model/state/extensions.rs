@@ -4,18 +4,19 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use super::{PendingRequest, State};
-use crate::client::Command;
-use crate::client::extensions::AnyCommand;
-use crate::protocol::accounts::{DeviceInfo, PersonInfo};
-use crate::protocol::requests::{
+use chat_client::Command;
+use chat_client::extensions::AnyCommand;
+use chat_protocol::accounts::{DeviceInfo, PersonInfo};
+use chat_protocol::requests::{
     AnyRequest, ExtensionBody, ExtensionRequest, NamedUser, PeopleList, Person, RoomUnread,
 };
-use crate::protocol::server::RoomInfo;
-use crate::protocol::{MessageId, Re, RoomRef, Ts, Uid, VersionVector};
-use crate::tui::model::event::Effect;
-use crate::tui::model::message_list::ListKind;
-use crate::tui::model::outcome::Outcome;
+use chat_protocol::server::RoomInfo;
+use chat_protocol::{MessageId, Re, RoomRef, Ts, Uid, VersionVector};
+
+use super::{PendingRequest, State};
+use crate::model::event::Effect;
+use crate::model::message_list::ListKind;
+use crate::model::outcome::Outcome;
 
 /// What the client does with the answer. `update/extensions.rs` has a case for each.
 #[derive(Clone, Debug)]

@@ -1,11 +1,12 @@
 //! The flash: a short text for the user on the bottom line.
 
+use chat_protocol::Ts;
+
 use super::{ConnectionState, State};
-use crate::protocol::Ts;
-use crate::tui::model::event::Effect;
-use crate::tui::model::outcome::Outcome;
-use crate::tui::text::sanitize::{sanitize_text, width};
-use crate::tui::text::wrap::wrap;
+use crate::model::event::Effect;
+use crate::model::outcome::Outcome;
+use crate::text::sanitize::{sanitize_text, width};
+use crate::text::wrap::wrap;
 
 /// How long a flash (a short text on the bottom line) stays, in microseconds.
 const DURATION_US: i64 = 5_000_000;

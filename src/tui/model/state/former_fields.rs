@@ -1,7 +1,8 @@
 //! The types of former fields of the state. The client neither fills nor reads these fields.
 
-use crate::protocol::{Nonce, Ts, Uid};
-use crate::tui::model::event::OutboxChange;
+use chat_protocol::{Nonce, Ts, Uid};
+
+use crate::model::event::OutboxChange;
 
 #[doc(hidden)]
 #[derive(Clone, Debug, PartialEq)]

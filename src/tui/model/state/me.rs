@@ -3,10 +3,11 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use crate::markup::{Calls, mentions_in, prose};
-use crate::protocol::Uid;
-use crate::protocol::server::Message;
-use crate::tui::text::sanitize::sanitize_text;
+use chat_markup::{Calls, mentions_in, prose};
+use chat_protocol::Uid;
+use chat_protocol::server::Message;
+
+use crate::text::sanitize::sanitize_text;
 
 /// The user who is signed in to this client.
 #[derive(Clone, Debug, PartialEq, Eq)]

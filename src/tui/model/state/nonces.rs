@@ -1,6 +1,6 @@
 //! Nonces: ids that let nodes recognize a resent message as a duplicate.
 
-use crate::protocol::{Nonce, Ts};
+use chat_protocol::{Nonce, Ts};
 
 /// Makes nonces from the time and a random seed, so that no two clients make the same one.
 #[derive(Clone, Debug)]

@@ -2,12 +2,12 @@
 
 use std::collections::HashMap;
 
+use chat_protocol::notify::{NotifyLevel, TargetInfo, TargetKind};
+use chat_protocol::{Ts, Uid, VersionVector};
 use jiff::tz::TimeZone;
 
 use super::State;
-use crate::protocol::notify::{NotifyLevel, TargetInfo, TargetKind};
-use crate::protocol::{Ts, Uid, VersionVector};
-use crate::tui::model::room::TuiRoom;
+use crate::model::room::TuiRoom;
 
 /// A user who has made no input for this many microseconds counts as absent. The client cannot rely on the window's
 /// focus, because a laptop stays open, and not every terminal reports it.

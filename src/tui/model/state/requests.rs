@@ -1,11 +1,12 @@
 //! Pending requests to the node. A response names its request only by an id, so this module remembers what each request
 //! was for.
 
+use chat_client::{ClientEvent, Command};
+use chat_protocol::accounts::{TicketCode, UserRef};
+use chat_protocol::{ClientFrame, MessageId, Re, Ts, UserName};
+
 use super::State;
-use crate::client::{ClientEvent, Command};
-use crate::protocol::accounts::{TicketCode, UserRef};
-use crate::protocol::{ClientFrame, MessageId, Re, Ts, UserName};
-use crate::tui::model::event::Effect;
+use crate::model::event::Effect;
 
 /// Maximum number of requests whose purpose the client remembers. This bounds the memory of a client that runs for
 /// years, even if some responses never come.

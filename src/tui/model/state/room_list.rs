@@ -1,8 +1,8 @@
 //! The order and the titles of the rooms on the screen.
 
 use super::State;
-use crate::tui::model::directory::group_title;
-use crate::tui::model::room::room_title;
+use crate::model::directory::group_title;
+use crate::model::room::room_title;
 
 impl State {
     /// Returns the indexes of the rooms in the order of the list, which is that of the page: the rooms by name, then

@@ -1,8 +1,9 @@
 //! The pane that shows one thread in place of its room.
 
+use chat_protocol::MessageId;
+
 use super::State;
-use crate::protocol::MessageId;
-use crate::tui::model::room::TuiRoom;
+use crate::model::room::TuiRoom;
 
 /// A thread, with its own messages, scroll position and composer. They are held as a room with the name of the thread's
 /// room. While the pane is open, [`State::room`] returns that one, so scrolling, selecting and writing work as anywhere.

@@ -7,7 +7,7 @@
 
 use std::collections::VecDeque;
 
-use crate::protocol::server::{Message, MessageUpdate};
+use chat_protocol::server::{Message, MessageUpdate};
 
 /// Maximum number of live messages and updates to keep. If more arrive while a page loads, the client requests the page
 /// again.

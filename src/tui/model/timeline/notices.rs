@@ -1,7 +1,8 @@
 //! Notices among the messages: users who joined and left, and notes from the client itself.
 
+use chat_protocol::{Origin, Ts};
+
 use super::{HistoryEdge, Item, ItemPosition, Note, Timeline};
-use crate::protocol::{Origin, Ts};
 
 /// Maximum number of names in each of a notice's two lists: users who joined, and users who left.
 const FOLDED_NAMES_MAX: usize = 500;

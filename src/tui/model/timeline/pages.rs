@@ -2,9 +2,10 @@
 
 use std::collections::HashSet;
 
+use chat_protocol::server::Message;
+
 use super::live_buffer::LiveChange;
 use super::{HistoryEdge, InsertResult, Item, ItemPosition, Timeline, position_of};
-use crate::protocol::server::Message;
 
 impl Timeline {
     /// Records that the page before the loaded messages was requested.

@@ -1,9 +1,10 @@
 //! Inserts messages into the timeline, and applies edits, deletions and reactions to them.
 
+use chat_protocol::MessageId;
+use chat_protocol::server::{Message, MessageUpdate};
+
 use super::live_buffer::LiveChange;
 use super::{HistoryEdge, InsertResult, Item, Post, Timeline, position_of};
-use crate::protocol::MessageId;
-use crate::protocol::server::{Message, MessageUpdate};
 
 impl Timeline {
     /// Inserts a message that has just arrived, or that the client had missed while it was offline. If the message lies

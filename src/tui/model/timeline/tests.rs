@@ -1,6 +1,7 @@
+use chat_protocol::server::MessageUpdate;
+
 use super::*;
-use crate::protocol::server::MessageUpdate;
-use crate::tui::test_support::message;
+use crate::test_support::message;
 
 fn texts(timeline: &Timeline) -> Vec<String> {
     let text = |m: &Message| m.text.clone().unwrap_or_default();
@@ -229,7 +230,7 @@ fn a_page_made_before_a_deletion_does_not_restore_the_message() {
         room: "lobby".to_owned(),
         id: message(1, "bob", "").id,
         ts: message(9, "bob", "").ts,
-        origin: crate::tui::test_support::origin(),
+        origin: crate::test_support::origin(),
         seq: 10,
         text: None,
         edited: None,

@@ -1,9 +1,9 @@
 //! The messages that can be selected, and their order.
 
-use crate::tui::model::selection::{MessageTarget, SelectedMessage};
-use crate::tui::model::state::State;
-use crate::tui::model::timeline::HistoryEdge;
-use crate::tui::model::unsent;
+use crate::model::selection::{MessageTarget, SelectedMessage};
+use crate::model::state::State;
+use crate::model::timeline::HistoryEdge;
+use crate::model::unsent;
 
 /// Finds the message in the shown room.
 pub(super) fn find_selected<'a>(

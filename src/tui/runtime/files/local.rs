@@ -5,13 +5,13 @@ use std::io::{self, Read};
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
+use chat_common::private_file;
 use directories::UserDirs;
 use tempfile::NamedTempFile;
 
 use super::clipboard;
-use crate::private_file;
-use crate::tui::model::files::Source;
-use crate::tui::model::files::uploads::Attachment;
+use crate::model::files::Source;
+use crate::model::files::uploads::Attachment;
 
 /// Completion looks at this many entries of a folder at most, because keys wait meanwhile.
 const ENTRIES_MAX: usize = 20_000;

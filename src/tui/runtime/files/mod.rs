@@ -11,6 +11,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
+use chat_client::file_transfer::BytesDone;
 use crossterm::cursor::{MoveTo, RestorePosition, SavePosition};
 use crossterm::execute;
 use crossterm::style::Print;
@@ -21,17 +22,16 @@ pub(super) use self::servers::KnownServers;
 use self::transfers::Finished;
 use super::Runtime;
 use super::state_files::SavedItems;
-use crate::client::file_transfer::BytesDone;
-use crate::tui::files::{reading, uploading};
-use crate::tui::model::files::previews::{Graphics, Preview, Shape};
-use crate::tui::model::files::uploads::MessageFiles;
-use crate::tui::model::files::{FileEvent, FileJob, TransferId};
-use crate::tui::model::panel::Panel;
-use crate::tui::model::state::{Overlay, State};
-use crate::tui::tty::graphics::ImageSupport;
-use crate::tui::tty::pictures::Encoder;
-use crate::tui::tty::terminal;
-use crate::tui::update;
+use crate::files::{reading, uploading};
+use crate::model::files::previews::{Graphics, Preview, Shape};
+use crate::model::files::uploads::MessageFiles;
+use crate::model::files::{FileEvent, FileJob, TransferId};
+use crate::model::panel::Panel;
+use crate::model::state::{Overlay, State};
+use crate::tty::graphics::ImageSupport;
+use crate::tty::pictures::Encoder;
+use crate::tty::terminal;
+use crate::update;
 
 pub(super) struct FileWork {
     pub servers: KnownServers,

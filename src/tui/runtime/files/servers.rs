@@ -2,15 +2,15 @@
 
 use std::io;
 
+use chat_client::file_transfer::{FileServers, TransferError};
+use chat_client::{ClientEvent, Found, KnownKeys, Seek};
+use chat_protocol::ServerFrame;
 use tokio::sync::watch;
 
-use crate::client::file_transfer::{FileServers, TransferError};
-use crate::client::{ClientEvent, Found, KnownKeys, Seek};
-use crate::protocol::ServerFrame;
-use crate::tui::runtime::Config;
+use crate::runtime::Config;
 
 #[derive(Clone)]
-pub(in crate::tui::runtime) struct KnownServers {
+pub(in crate::runtime) struct KnownServers {
     session: Option<FileSession>,
     /// The nodes that the session's node has listed, or else those that the client has started with.
     nodes: watch::Receiver<Vec<String>>,
@@ -25,7 +25,7 @@ struct FileSession {
 
 impl KnownServers {
     /// Changes `config.seek`, which the network task tells of all nodes.
-    pub(in crate::tui::runtime) fn watch(config: &mut Config) -> KnownServers {
+    pub(in crate::runtime) fn watch(config: &mut Config) -> KnownServers {
         let (listed, nodes) = watch::channel(config.nodes.clone());
         if let Some(inner) = config.seek.take() {
             config.seek = Some(Box::new(WatchedSeek { inner, listed }));
@@ -34,7 +34,7 @@ impl KnownServers {
         KnownServers { session, nodes }
     }
 
-    pub(in crate::tui::runtime) fn note(&mut self, event: &ClientEvent) {
+    pub(in crate::runtime) fn note(&mut self, event: &ClientEvent) {
         match (event, &mut self.session) {
             (ClientEvent::Online { session, address }, known) => {
                 *known = Some(FileSession {

@@ -4,18 +4,16 @@ use std::fs::File;
 use std::sync::Arc;
 
 use bytes::Bytes;
+use chat_client::file_transfer::{BytesDone, FileServers, LocalFile, TransferError, UploadTarget};
+use chat_protocol::files::{FileLink, FileName};
+use chat_protocol::{Nonce, RoomRef};
 
 use super::local;
 use super::servers::KnownServers;
-use crate::client::file_transfer::{
-    BytesDone, FileServers, LocalFile, TransferError, UploadTarget,
-};
-use crate::protocol::files::{FileLink, FileName};
-use crate::protocol::{Nonce, RoomRef};
-use crate::tui::model::files::previews::{Preview, Shape};
-use crate::tui::model::files::uploads::Attachment;
-use crate::tui::model::files::{FileEvent, TransferId};
-use crate::tui::tty::pictures::{Encoder, Picture};
+use crate::model::files::previews::{Preview, Shape};
+use crate::model::files::uploads::Attachment;
+use crate::model::files::{FileEvent, TransferId};
+use crate::tty::pictures::{Encoder, Picture};
 
 /// The bytes in which the first lines of a text file are looked for.
 const TEXT_BYTES: usize = 4096;
@@ -26,7 +24,7 @@ const PREVIEW_SIDE_MAX: u32 = 800;
 /// The viewer shows the preview of a larger file.
 const VIEWED_BYTES_MAX: u64 = 32 << 20;
 
-pub(in crate::tui::runtime) struct Finished {
+pub(in crate::runtime) struct Finished {
     pub event: FileEvent,
     /// See [`Picture::transmission`].
     pub transmission: Option<String>,

@@ -2,16 +2,17 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::protocol::fact::Rank;
-use crate::protocol::server::{
+use chat_protocol::fact::Rank;
+use chat_protocol::server::{
     Connect, Done, ErrorFrame, History, Message, MessageUpdate, OtherSide, Pong, Results, Role,
     Room, RoomInfo, RoomList, Sent, ServerFrame, Session, TopicChanged, UserListUpdate,
 };
-use crate::protocol::{
+use chat_protocol::{
     ClientFrame, ErrorCode, HistoryRange, MessageId, Nonce, Origin, Re, Refusal, Request, RoomRef,
     Seq, Ts, Uid, VersionVector,
 };
-use crate::tui::test_support::{MORNING, origin, uid, user};
+
+use crate::test_support::{MORNING, origin, uid, user};
 
 /// Milliseconds that the node tells a rate-limited client to wait.
 pub const RETRY_AFTER_MS: u64 = 100;
@@ -55,9 +56,9 @@ impl FakeNode {
             server: "chat/0".to_owned(),
             node: "n1".to_owned(),
             time: MORNING,
-            limits: crate::protocol::limits::Limits::CURRENT,
+            limits: chat_protocol::limits::Limits::CURRENT,
             secure: false,
-            access: crate::protocol::accounts::Access::Open,
+            access: chat_protocol::accounts::Access::Open,
             tls: None,
             hint: None,
         }));
@@ -262,7 +263,7 @@ impl FakeNode {
         }
         self.seq += 1;
         let (ts, seq) = (ts_of(self.seq), self.seq);
-        let place = crate::protocol::server::Place {
+        let place = chat_protocol::server::Place {
             ts,
             origin: origin(),
             seq,

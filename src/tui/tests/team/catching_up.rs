@@ -1,9 +1,10 @@
 //! Tests the node's counts, calls, and where a room opens.
 
+use chat_protocol::server::History;
+use chat_protocol::{HistoryRange, Re};
+
 use super::*;
-use crate::protocol::server::History;
-use crate::protocol::{HistoryRange, Re};
-use crate::tui::model::event::TuiEvent;
+use crate::model::event::TuiEvent;
 
 fn numbered(numbers: std::ops::RangeInclusive<u64>) -> Vec<Message> {
     numbers

@@ -1,9 +1,9 @@
 //! Tests the notification settings that the node keeps, and how the client tells it that the user is there.
 
+use chat_protocol::Ts;
 use jiff::Timestamp;
 
 use super::*;
-use crate::protocol::Ts;
 
 /// Returns a member in the lobby, on a secure connection, for whom the node has these settings.
 fn member_with(fields: Value) -> Alice {

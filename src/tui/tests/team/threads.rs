@@ -69,10 +69,7 @@ fn room_and_thread_keep_their_own_drafts() {
     alice.type_text("for the thread");
     alice.press(KeyCode::Esc);
     alice.sees("> for the room");
-    assert_eq!(
-        crate::tui::writing::drafts::collect(&mut alice.state).len(),
-        2
-    );
+    assert_eq!(crate::writing::drafts::collect(&mut alice.state).len(), 2);
     open_thread(&mut alice);
     alice.sees("> for the thread");
 }

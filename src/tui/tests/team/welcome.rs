@@ -1,7 +1,8 @@
+use chat_protocol::UserName;
+use chat_protocol::accounts::TicketCode;
+use chat_protocol::fact::Rank;
+
 use super::*;
-use crate::protocol::UserName;
-use crate::protocol::accounts::TicketCode;
-use crate::protocol::fact::Rank;
 
 fn acme() -> Value {
     json!({"type": "team", "name": "Acme", "rooms": []})

@@ -1,7 +1,7 @@
 //! Tests the unread count when the client has not loaded all unread messages, or another device reads some of them.
 
 use super::*;
-use crate::tui::model::timeline::WINDOW_ITEMS_MAX;
+use crate::model::timeline::WINDOW_ITEMS_MAX;
 
 #[test]
 fn after_reading_on_another_device_the_client_requests_new_unread_counts() {

@@ -5,10 +5,11 @@ use std::cell::RefCell;
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use chat_markup::is_plain;
+
 use super::display_blocks::{
     DisplayBlock, TextBlock, parse_display_blocks, plain_text, text_blocks,
 };
-use crate::markup::is_plain;
 
 /// Maximum number of texts in each of the cache's two maps (recently used texts, and older ones). This is more than fit
 /// on any screen.

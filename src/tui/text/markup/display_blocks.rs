@@ -1,11 +1,12 @@
 //! Turns the Markdown of a message into a flat list of blocks, each with the prefixes of its rows, such as `> `. The
 //! view only has to wrap and colour them.
 
-use super::highlight::{TokenKind, Tokens, highlight};
-use crate::markup::{
+use chat_markup::{
     Alignment, Block, Inline, Link, ListItem, Mark, Table, UNFOLDED_LINES_MAX, parse_blocks,
 };
-use crate::tui::text::sanitize::{expand_tabs, sanitize_text};
+
+use super::highlight::{TokenKind, Tokens, highlight};
+use crate::text::sanitize::{expand_tabs, sanitize_text};
 
 /// One of a text's outermost blocks, which is folded as a whole. A list or a quote has several parts.
 #[derive(Clone, Debug)]

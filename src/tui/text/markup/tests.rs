@@ -2,10 +2,11 @@
 
 use std::time::Duration;
 
+use chat_markup::parse_blocks;
+
 use super::cache::MarkupCache;
 use super::display_blocks::TextBlock;
 use super::{BlockBody, TokenKind};
-use crate::markup::parse_blocks;
 
 fn parse_parts(text: &str) -> Vec<TextBlock> {
     MarkupCache::default().parts(text).to_vec()

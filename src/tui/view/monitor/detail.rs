@@ -1,22 +1,22 @@
 //! Draws the details of one node or one room in the monitoring pane.
 
+use chat_protocol::Ts;
+use chat_protocol::extra_figures::{ExtraFigures, NotifyFigures};
+use chat_protocol::stats::{NodeFigures, PeerFigures};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
-use crate::protocol::Ts;
-use crate::protocol::extra_figures::{ExtraFigures, NotifyFigures};
-use crate::protocol::stats::{NodeFigures, PeerFigures};
-use crate::tui::model::monitor::alarms::alarms;
-use crate::tui::model::monitor::cluster::{Cluster, MonitoredNode, NodeState, SAMPLES_MAX, Sample};
-use crate::tui::model::monitor::columns::link_state;
-use crate::tui::model::monitor::report::down_state;
-use crate::tui::model::monitor::{Detail, format};
-use crate::tui::model::state::{State, flash};
-use crate::tui::text::sanitize::{pad, truncate, width};
-use crate::tui::text::theme::Theme;
-use crate::tui::view::drawing::draw_lines;
+use crate::model::monitor::alarms::alarms;
+use crate::model::monitor::cluster::{Cluster, MonitoredNode, NodeState, SAMPLES_MAX, Sample};
+use crate::model::monitor::columns::link_state;
+use crate::model::monitor::report::down_state;
+use crate::model::monitor::{Detail, format};
+use crate::model::state::{State, flash};
+use crate::text::sanitize::{pad, truncate, width};
+use crate::text::theme::Theme;
+use crate::view::drawing::draw_lines;
 
 /// The width of the column of titles, in cells.
 const TITLE_CELLS: usize = 16;

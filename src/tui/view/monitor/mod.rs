@@ -11,16 +11,16 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::{Clear, Widget};
 
 use super::drawing::draw_lines;
-use crate::tui::input::keys::{Action, MonitorAction};
-use crate::tui::layout::split_rows;
-use crate::tui::model::monitor::alarms::{Alarm, Level, alarms};
-use crate::tui::model::monitor::cluster::NodeState;
-use crate::tui::model::monitor::{List, Monitor, NOT_ADMIN_TEXT, format};
-use crate::tui::model::room::total_attention;
-use crate::tui::model::state::{ConnectionState, State, flash};
-use crate::tui::text::sanitize::{truncate, width};
-use crate::tui::text::theme::Theme;
-use crate::tui::text::wrap::wrap;
+use crate::input::keys::{Action, MonitorAction};
+use crate::layout::split_rows;
+use crate::model::monitor::alarms::{Alarm, Level, alarms};
+use crate::model::monitor::cluster::NodeState;
+use crate::model::monitor::{List, Monitor, NOT_ADMIN_TEXT, format};
+use crate::model::room::total_attention;
+use crate::model::state::{ConnectionState, State, flash};
+use crate::text::sanitize::{truncate, width};
+use crate::text::theme::Theme;
+use crate::text::wrap::wrap;
 
 /// If no update comes for this many microseconds, the pane marks its data as stale.
 const STALE_AFTER_US: i64 = 3_500_000;

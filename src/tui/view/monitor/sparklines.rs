@@ -4,12 +4,12 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
-use crate::tui::model::monitor::cluster::{Cluster, SAMPLES_MAX, Sample, Totals};
-use crate::tui::model::monitor::format;
-use crate::tui::model::state::State;
-use crate::tui::text::sanitize::{pad, width};
-use crate::tui::text::theme::Theme;
-use crate::tui::view::drawing::draw_lines;
+use crate::model::monitor::cluster::{Cluster, SAMPLES_MAX, Sample, Totals};
+use crate::model::monitor::format;
+use crate::model::state::State;
+use crate::text::sanitize::{pad, width};
+use crate::text::theme::Theme;
+use crate::view::drawing::draw_lines;
 
 /// Maximum number of cells of a sparkline.
 pub const SPARK_CELLS_MAX: usize = 150;

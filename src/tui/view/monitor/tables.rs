@@ -8,15 +8,15 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
 use super::has_focus;
-use crate::tui::model::monitor::cluster::MonitoredNode;
-use crate::tui::model::monitor::columns::{self, Column, LINKS, NODES, ROOMS};
-use crate::tui::model::monitor::events::{ClusterEvent, Severity};
-use crate::tui::model::monitor::report::down_state;
-use crate::tui::model::monitor::{List, Table, format};
-use crate::tui::model::state::State;
-use crate::tui::text::sanitize::{pad, sanitize_text, truncate, width};
-use crate::tui::text::theme::Theme;
-use crate::tui::view::drawing::draw_lines;
+use crate::model::monitor::cluster::MonitoredNode;
+use crate::model::monitor::columns::{self, Column, LINKS, NODES, ROOMS};
+use crate::model::monitor::events::{ClusterEvent, Severity};
+use crate::model::monitor::report::down_state;
+use crate::model::monitor::{List, Table, format};
+use crate::model::state::State;
+use crate::text::sanitize::{pad, sanitize_text, truncate, width};
+use crate::text::theme::Theme;
+use crate::view::drawing::draw_lines;
 
 /// Maximum number of cells that the first column takes.
 const NAME_CELLS_MAX: usize = 40;

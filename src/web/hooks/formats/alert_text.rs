@@ -3,13 +3,13 @@
 
 use std::cmp::Reverse;
 
+use chat_markup::Mark;
+use chat_markup::compose::{Document, Styled};
+use chat_protocol::limits::TEXT_CHARS_MAX;
 use jiff::Timestamp;
 
 use super::alerts::{Alert, LeftOutState, Pairs, Report};
 use super::{short, shortened};
-use crate::markup::Mark;
-use crate::markup::compose::{Document, Styled};
-use crate::protocol::limits::TEXT_CHARS_MAX;
 
 /// Maximum number of alerts that a message lists.
 const LISTED_MAX: usize = 20;
@@ -53,18 +53,14 @@ struct Size {
 impl Report {
     /// Returns the message about all alerts. `news` is listed even if there is no room for all. `earlier` names the
     /// alerts that the message has listed before and the report no longer has.
-    pub(in crate::web::hooks) fn message(
-        &self,
-        news: Option<&Alert>,
-        earlier: &[String],
-    ) -> String {
+    pub(in crate::hooks) fn message(&self, news: Option<&Alert>, earlier: &[String]) -> String {
         let mut alerts: Vec<&Alert> = self.alerts.iter().collect();
         alerts.sort_by_key(|alert| (!alert.is_firing(), Reverse(alert.start)));
         Group::new(self, alerts, self.left_out, 0).fitted(news, earlier)
     }
 
     /// Returns the last text of the message that was sent for `alert`: the resolved alerts that are not newer.
-    pub(in crate::web::hooks) fn message_of_resolved(
+    pub(in crate::hooks) fn message_of_resolved(
         &self,
         alert: &Alert,
         earlier: &[String],
@@ -80,7 +76,7 @@ impl Report {
     }
 
     /// Returns the last text of a message whose alerts now stand in another one.
-    pub(in crate::web::hooks) fn continued_message(&self) -> String {
+    pub(in crate::hooks) fn continued_message(&self) -> String {
         let mut text = short(&self.name, NAME_CHARS_MAX).bold();
         text.push_str(": continued in another message");
         text.into_markdown()
@@ -89,7 +85,7 @@ impl Report {
 
 impl Alert {
     /// Returns the labels that tell this alert from `other`.
-    pub(in crate::web::hooks) fn name_beside(&self, other: &Alert) -> String {
+    pub(in crate::hooks) fn name_beside(&self, other: &Alert) -> String {
         let own = self
             .labels
             .iter()

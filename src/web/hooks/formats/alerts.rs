@@ -8,7 +8,7 @@ use jiff::Timestamp;
 use serde_json::Value;
 
 use super::{elements, first_text, text};
-use crate::web::hooks::json::Parsed;
+use crate::hooks::json::Parsed;
 
 /// The fields of an alert that are links, each with its label.
 const LINK_FIELDS: [(&str, &str); 5] = [
@@ -22,14 +22,14 @@ const LINK_FIELDS: [(&str, &str); 5] = [
 pub(super) type Pairs = BTreeMap<String, String>;
 
 #[derive(Debug)]
-pub(in crate::web::hooks) struct Report {
+pub(in crate::hooks) struct Report {
     /// Ordered by their start, then by their labels.
     pub(super) alerts: Vec<Alert>,
     /// The number of further alerts, which the sender or the parser has left out.
-    pub(in crate::web::hooks) left_out: usize,
+    pub(in crate::hooks) left_out: usize,
     pub(super) left_out_state: LeftOutState,
     /// Identifies the group at its sender.
-    pub(in crate::web::hooks) group_id: Hash,
+    pub(in crate::hooks) group_id: Hash,
     /// The name that the alerts share, else the labels by which they are grouped.
     pub(super) name: String,
     /// The sender's page that lists these alerts.
@@ -48,9 +48,9 @@ pub(super) enum LeftOutState {
 }
 
 #[derive(Clone, Debug)]
-pub(in crate::web::hooks) struct Alert {
+pub(in crate::hooks) struct Alert {
     /// Identifies one firing of the alert. It leaves out the sender's address, because replicas have different ones.
-    pub(in crate::web::hooks) id: Hash,
+    pub(in crate::hooks) id: Hash,
     pub(super) start: Option<Timestamp>,
     /// `None` while the alert is firing.
     pub(super) end: Option<Timestamp>,
@@ -114,19 +114,19 @@ impl Report {
     }
 
     /// Returns the number of left-out alerts that count as firing.
-    pub(in crate::web::hooks) fn left_out_firing(&self) -> usize {
+    pub(in crate::hooks) fn left_out_firing(&self) -> usize {
         match self.left_out_state {
             LeftOutState::Firing => self.left_out,
             LeftOutState::Resolved | LeftOutState::Unknown => 0,
         }
     }
 
-    pub(in crate::web::hooks) fn newest_first(&self) -> impl Iterator<Item = &Alert> {
+    pub(in crate::hooks) fn newest_first(&self) -> impl Iterator<Item = &Alert> {
         self.alerts.iter().rev()
     }
 
     /// Identifies the alerts of the report together with their states.
-    pub(in crate::web::hooks) fn id(&self) -> Hash {
+    pub(in crate::hooks) fn id(&self) -> Hash {
         let mut hasher = blake3::Hasher::new();
         for alert in &self.alerts {
             hasher.update(alert.id.as_bytes());
@@ -175,7 +175,7 @@ impl Alert {
         }
     }
 
-    pub(in crate::web::hooks) fn is_firing(&self) -> bool {
+    pub(in crate::hooks) fn is_firing(&self) -> bool {
         self.end.is_none()
     }
 }

@@ -1,10 +1,10 @@
 //! Converts the messages of Discord and Microsoft Teams. They have the parts of Mattermost's attachments under other
 //! names, and Markdown in their texts, so each becomes a list of such attachments.
 
+use chat_markup::slack_markup::mattermost_attachments;
 use serde_json::{Value, json};
 
 use super::{elements, first_text, text};
-use crate::slack_markup::mattermost_attachments;
 
 pub(super) fn discord_embeds(body: &Value) -> String {
     let embeds = elements(body, "/embeds").iter().map(|embed| {

@@ -2,11 +2,11 @@
 //!
 //! Strangers write comments, titles and commits, and their `@ann` means a user of the forge. So no line mentions anybody.
 
+use chat_markup::compose::{Document, Styled, address_length};
+use chat_markup::prose;
 use serde_json::Value;
 
 use super::{first_text, shortened, text};
-use crate::markup::compose::{Document, Styled, address_length};
-use crate::markup::prose;
 
 /// Maximum number of commits that a message lists.
 const COMMITS_MAX: usize = 10;

@@ -4,7 +4,7 @@
 use serde_json::{Map, Value};
 
 use super::{DATA_LIMITS, MESSAGE_LIMITS, looks_like_json};
-use crate::web::hooks::json;
+use crate::hooks::json;
 
 /// Without `payload` or one of these fields, a body is not taken for a form.
 const TEXT_FIELDS: [&str; 3] = ["text", "message", "content"];

@@ -5,7 +5,7 @@ use serde_json::Value;
 
 use super::forge_line::{ForgeLine, Push, short_id};
 use super::{elements, first_text, text};
-use crate::web::hooks::json::Parsed;
+use crate::hooks::json::Parsed;
 
 /// Returns `None` if the request is not from GitLab.
 pub(super) fn line(headers: &HeaderMap, parsed: &Parsed) -> Option<String> {

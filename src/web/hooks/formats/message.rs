@@ -1,11 +1,13 @@
 //! Converts a body that is a message for some chat, or that a script has made up. A body may mix the fields of several
 //! formats, so each part is shown, whichever others there are.
 
+use chat_markup::compose::Document;
+use chat_markup::slack_markup::{
+    NoNames, mattermost_attachments, mattermost_message, slack_message,
+};
 use serde_json::{Value, json};
 
 use super::{Markup, cards, elements, first_text, short, shortened, text};
-use crate::markup::compose::Document;
-use crate::slack_markup::{NoNames, mattermost_attachments, mattermost_message, slack_message};
 
 const USERNAME_CHARS_MAX: usize = 80;
 

@@ -10,15 +10,15 @@ mod gitlab;
 mod message;
 
 use axum::http::HeaderMap;
+use chat_markup::compose::{Document, Styled};
+use chat_protocol::ErrorCode;
+use chat_protocol::outgoing_text::messages;
 use serde_json::Value;
 
 use super::HookNotice;
 use super::json::{self, Limits, Parsed};
-use crate::markup::compose::{Document, Styled};
-use crate::protocol::ErrorCode;
-use crate::protocol::outgoing_text::messages;
-use crate::web::body;
-use crate::web::http_error::HttpError;
+use crate::body;
+use crate::http_error::HttpError;
 
 /// For alerts and events, of which a message shows only a small part. They have room for about 2,000 alerts.
 const DATA_LIMITS: Limits = Limits {

@@ -7,7 +7,7 @@ use tokio::net::TcpListener;
 use tokio_rustls::TlsConnector;
 
 use super::*;
-use crate::web::Tls;
+use crate::Tls;
 
 const HOST: &str = "chat.example.test";
 const DIGEST: [u8; 32] = [7; 32];

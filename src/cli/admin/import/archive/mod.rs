@@ -2,15 +2,18 @@
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 
+use chat_protocol::fact::ImportedPerson;
+use chat_protocol::limits::TOPIC_CHARS_MAX;
+use chat_protocol::text::{clean, parse_emoji, parse_topic};
+use chat_protocol::{
+    MessageId, Nonce, RoomKey, RoomName, RoomNameExt, Ts, Uid, UserName, outgoing_text,
+};
+
 use super::files::Bundle;
 use super::history::{ImportedHistory, ImportedReaction, ImportedTopic, Parent, Posts, StoredPost};
 use super::limits;
 use super::names::{self, ImportedNames};
 use super::skipped::{Skipped, SkippedCounts};
-use crate::protocol::fact::ImportedPerson;
-use crate::protocol::limits::TOPIC_CHARS_MAX;
-use crate::protocol::text::{clean, parse_emoji, parse_topic};
-use crate::protocol::{MessageId, Nonce, RoomKey, RoomName, Ts, Uid, UserName, outgoing_text};
 
 /// The content of all files of one import. Readers name people and rooms by ids from [`super::ids::uid`].
 #[derive(Default)]

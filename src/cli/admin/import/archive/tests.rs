@@ -1,7 +1,8 @@
+use chat_protocol::limits::TEXT_CHARS_MAX;
+
 use super::*;
 use crate::cli::admin::import::ids;
 use crate::cli::admin::import::test_support::{events, transcript};
-use crate::protocol::limits::TEXT_CHARS_MAX;
 
 fn post(archive: &mut Archive, ts: i64, text: &str) -> ImportedPost {
     ImportedPost {

@@ -2,10 +2,11 @@
 
 use std::collections::HashSet;
 
+use chat_protocol::control::ImportedEvent;
+use chat_protocol::{Body, MessageId, Nonce, Text, Ts, Uid};
+
 use super::ImportedHistory;
 use crate::cli::admin::import::{ids, limits};
-use crate::protocol::control::ImportedEvent;
-use crate::protocol::{Body, MessageId, Nonce, Text, Ts, Uid};
 
 /// The events of a history, a few at a time.
 pub(in crate::cli::admin::import) struct Events<'a> {

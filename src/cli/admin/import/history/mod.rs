@@ -5,10 +5,11 @@ mod posts;
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 
+use chat_protocol::fact::ImportedPerson;
+use chat_protocol::{RoomKey, Ts, Uid, UserName};
+
 pub(super) use self::posts::{Identity, ImportedReaction, Parent, Posts, StoredPost, Thread};
 use super::skipped::SkippedCounts;
-use crate::protocol::fact::ImportedPerson;
-use crate::protocol::{RoomKey, Ts, Uid, UserName};
 
 pub(super) struct ImportedHistory {
     /// The people whom the node is to record.

@@ -4,11 +4,11 @@ use std::fs::File;
 use std::io::{self, BufWriter, Write};
 use std::os::unix::fs::FileExt;
 
+use chat_protocol::{MessageId, Nonce, Ts, Uid};
 use serde::{Deserialize, Serialize};
 
 use crate::cli::admin::import::files::temporary_file_problem;
 use crate::cli::admin::import::{ids, limits};
-use crate::protocol::{MessageId, Nonce, Ts, Uid};
 
 #[derive(Default)]
 pub(in crate::cli::admin::import) struct Posts {

@@ -1,10 +1,9 @@
 //! Converts the local times of a log to timestamps.
 
+use chat_protocol::Ts;
 use jiff::Timestamp;
 use jiff::civil::DateTime;
 use jiff::tz::{Offset, TimeZone};
-
-use crate::protocol::Ts;
 
 /// The distance between lines with the same time, in microseconds. irssi records only minutes, and lines that a later
 /// import adds to a minute must sort behind those that it has already.

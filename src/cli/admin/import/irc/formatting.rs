@@ -1,7 +1,7 @@
 //! Removes the codes for colours and styles: those of IRC, of irssi, and of terminals, which WeeChat can write.
 
-use crate::irc::formatting::after_colours;
-use crate::protocol::text::without_sequences;
+use chat_irc::formatting::after_colours;
+use chat_protocol::text::without_sequences;
 
 const COLOUR: char = '\x03';
 

@@ -12,6 +12,9 @@ mod tests;
 use std::borrow::Cow;
 use std::path::{Path, PathBuf};
 
+use chat_protocol::outgoing_text::verbatim;
+use chat_protocol::text::act;
+use chat_protocol::{MessageId, RoomKey, RoomName, Uid};
 use encoding_rs::{Encoding, WINDOWS_1252};
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
@@ -24,9 +27,6 @@ use super::files::{self, Bundle, BundledFile, ReadError};
 use super::ids::{self, Occurrences};
 use super::skipped::Skipped;
 use crate::cli::args::Import;
-use crate::protocol::outgoing_text::verbatim;
-use crate::protocol::text::act;
-use crate::protocol::{MessageId, RoomKey, RoomName, Uid};
 
 pub(super) struct IrcOptions {
     room: Option<RoomName>,

@@ -1,9 +1,10 @@
+use chat_protocol::Ts;
+
 use super::*;
 use crate::cli::admin::import::history::ImportedHistory;
 use crate::cli::admin::import::test_support::{
     events, first_id, folder_with, gzip, tar_gz, transcript,
 };
-use crate::protocol::Ts;
 
 const ONE_LINE: &str = "2021-01-05 10:00:00\tkim\thello\n";
 

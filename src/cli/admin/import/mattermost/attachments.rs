@@ -4,6 +4,10 @@
 use std::collections::HashMap;
 use std::fs::File;
 
+use chat_node::files::prepare_import;
+use chat_protocol::control::{ControlAnswer, ControlRequest};
+use chat_protocol::files::{FileId, FileKey, FileLink, FileMessage, FileName};
+
 use crate::cli::admin::control_client::ControlClient;
 use crate::cli::admin::import::files::{
     Bundle, BundledFile, ReadError, inner_name, temporary_file_problem,
@@ -13,9 +17,6 @@ use crate::cli::admin::import::upload::{ProgressLine, other_version};
 use crate::cli::admin::import_files;
 use crate::cli::args::Import;
 use crate::cli::process::exit_error::{ExitError, failure};
-use crate::node::files::prepare_import;
-use crate::protocol::control::{ControlAnswer, ControlRequest};
-use crate::protocol::files::{FileId, FileKey, FileLink, FileMessage, FileName};
 
 #[derive(Default)]
 pub(in crate::cli::admin::import) struct Attachments {

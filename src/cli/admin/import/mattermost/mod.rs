@@ -9,6 +9,10 @@ use std::collections::{HashMap, HashSet};
 use std::ops::Range;
 use std::path::PathBuf;
 
+use chat_markup::slack_markup::{mattermost_attachments, mattermost_text};
+use chat_protocol::files::{FileMessage, MESSAGE_FILES_MAX};
+use chat_protocol::limits::TEXT_CHARS_MAX;
+use chat_protocol::{MessageId, RoomKey, Ts, Uid};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 use serde_json::value::RawValue;
@@ -22,10 +26,6 @@ use super::history::{ImportedReaction, Parent};
 use super::ids::{self, Occurrences};
 use super::skipped::Skipped;
 use super::{limits, names};
-use crate::protocol::files::{FileMessage, MESSAGE_FILES_MAX};
-use crate::protocol::limits::TEXT_CHARS_MAX;
-use crate::protocol::{MessageId, RoomKey, Ts, Uid};
-use crate::slack_markup::{mattermost_attachments, mattermost_text};
 
 /// Mattermost writes a whole thread on one line.
 const FORMAT: JsonFormat = JsonFormat {

@@ -169,7 +169,7 @@ fn export_with(text: &str, paths: &[&str]) -> String {
 
 /// Returns for each message how many attachments it has.
 fn attachment_counts(history: &ImportedHistory) -> Vec<usize> {
-    let count = |event: &crate::protocol::control::ImportedEvent| {
+    let count = |event: &chat_protocol::control::ImportedEvent| {
         let message = FileMessage::new(&event.uid, event.nonce.as_str()).unwrap();
         message.attachments(&json!(event.body).to_string()).len()
     };

@@ -2,13 +2,13 @@
 
 use std::collections::HashMap;
 
+use chat_markup::slack_markup::Names;
+use chat_protocol::{RoomKey, Uid};
 use serde::Deserialize;
 
 use super::LISTS;
 use crate::cli::admin::import::archive::Archive;
 use crate::cli::admin::import::ids;
-use crate::protocol::{RoomKey, Uid};
-use crate::slack_markup::Names;
 
 #[derive(Default)]
 pub(super) struct Directory {

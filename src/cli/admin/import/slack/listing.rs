@@ -2,6 +2,8 @@
 
 use std::collections::HashMap;
 
+use chat_markup::slack_markup::mrkdwn;
+use chat_protocol::{RoomKey, Ts, Uid};
 use serde::Deserialize;
 use serde_json::Value;
 use unicode_normalization::UnicodeNormalization;
@@ -11,8 +13,6 @@ use super::message::time;
 use crate::cli::admin::import::archive::Archive;
 use crate::cli::admin::import::files::code_pages;
 use crate::cli::admin::import::ids;
-use crate::protocol::{RoomKey, Ts, Uid};
-use crate::slack_markup::mrkdwn;
 
 pub(super) const LISTINGS: [(&str, SlackAccess); 4] = [
     ("channels.json", SlackAccess::Open),

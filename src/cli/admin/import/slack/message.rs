@@ -2,6 +2,9 @@
 
 use std::path::PathBuf;
 
+use chat_markup::slack_markup::{mrkdwn, slack_message};
+use chat_protocol::text::act;
+use chat_protocol::{Nonce, Ts, Uid};
 use serde_json::Value;
 
 use super::directory::{Directory, add_user, user_uid};
@@ -10,9 +13,6 @@ use crate::cli::admin::import::archive::{Archive, ImportedPost};
 use crate::cli::admin::import::history::{ImportedReaction, Parent};
 use crate::cli::admin::import::skipped::Skipped;
 use crate::cli::admin::import::{files, ids, names};
-use crate::protocol::text::act;
-use crate::protocol::{Nonce, Ts, Uid};
-use crate::slack_markup::{mrkdwn, slack_message};
 
 /// The subtypes of messages that somebody has written.
 const WRITTEN_SUBTYPES: [&str; 9] = [

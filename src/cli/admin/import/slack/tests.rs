@@ -1,3 +1,4 @@
+use chat_protocol::{Body, MessageId, Ts};
 use serde_json::{Value, json};
 
 use super::*;
@@ -5,7 +6,6 @@ use crate::cli::admin::import::history::ImportedHistory;
 use crate::cli::admin::import::test_support::{
     events, first_id, folder_with, tar_gz, transcript, zip,
 };
-use crate::protocol::{Body, MessageId, Ts};
 
 /// Reads an export with three users, the open channel `ops`, and these files.
 fn import(files: &[(&str, Value)]) -> Result<ImportedHistory, ReadError> {

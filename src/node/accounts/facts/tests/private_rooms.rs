@@ -1,7 +1,8 @@
 //! Tests of private rooms on nodes that are cut off from each other.
 
+use chat_protocol::{RoomName, RoomNameExt};
+
 use super::*;
-use crate::protocol::RoomName;
 
 pub(super) fn room(id: &str) -> RoomName {
     RoomName::of_private_room(&uid(id))

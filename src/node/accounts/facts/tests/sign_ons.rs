@@ -1,7 +1,9 @@
 //! Tests of the links that single sign-on makes, and of who lapses when.
 
+use chat_protocol::ChangeErasure;
+use chat_protocol::fact::extensions::{ExtensionChange, SignedOn};
+
 use super::*;
-use crate::protocol::fact::extensions::{ExtensionChange, SignedOn};
 
 const DAY_US: i64 = 24 * HOUR_US;
 const ISSUER: &str = "https://id.example";

@@ -1,6 +1,7 @@
 //! Tests of which password hashes a node erases, and when.
 
 use super::*;
+use chat_protocol::ChangeErasure;
 
 const DAY_US: i64 = 24 * HOUR_US;
 

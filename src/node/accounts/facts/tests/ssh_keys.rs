@@ -1,8 +1,10 @@
 //! Tests whom an SSH key signs in.
 
+use chat_protocol::ChangeErasure;
+use chat_protocol::bridge::ssh_session::KeyFingerprint;
+use chat_protocol::fact::extensions::ExtensionChange;
+
 use super::*;
-use crate::protocol::bridge::ssh_session::KeyFingerprint;
-use crate::protocol::fact::extensions::ExtensionChange;
 
 fn key(letter: &str) -> KeyFingerprint {
     KeyFingerprint::parse(&format!("SHA256:{}", letter.repeat(43))).unwrap()

@@ -1,16 +1,16 @@
 //! Tests that applying one fact after the other gives the same accounts as calculating them from all facts.
 
+use chat_protocol::fact::extensions::{ExtensionChange, UndoneImport};
+use chat_protocol::fact::targets::{PushKey, Target, TargetAddress};
+use chat_protocol::fact::{ImportedPerson, TokenId};
+use chat_protocol::notify::TargetText;
+use chat_protocol::{ChangeErasure, MessageId, OriginExt, RoomName};
 use proptest::sample::select;
 
 use super::private_rooms::{role, room, with_room};
 use super::sign_ons::{signed_on, unlinked};
 use super::ssh_keys::tied;
 use super::*;
-use crate::protocol::fact::extensions::{ExtensionChange, UndoneImport};
-use crate::protocol::fact::targets::{PushKey, Target, TargetAddress};
-use crate::protocol::fact::{ImportedPerson, TokenId};
-use crate::protocol::notify::TargetText;
-use crate::protocol::{MessageId, RoomName};
 
 const USERS: &[&str] = &["owner", "anna", "adam", "bob", "carl", "kim"];
 const RANKS: &[Rank] = &[Rank::Member, Rank::Administrator, Rank::Owner];
@@ -137,7 +137,7 @@ fn target((uid, id, device): (Uid, Uid, Option<Ts>)) -> Change {
 
 fn undone_import(uid: Uid) -> Change {
     let undone = UndoneImport {
-        log: crate::protocol::Origin::of_import(&uid),
+        log: chat_protocol::Origin::of_import(&uid),
         people: vec![uid],
         rooms: Vec::new(),
     };

@@ -1,7 +1,9 @@
 //! Tests the start with `--team`, and the owner's link.
 
+use chat_protocol::fact::extensions::ExtensionChange;
+
 use super::*;
-use crate::protocol::fact::extensions::ExtensionChange;
+use crate::AccountsExt;
 
 fn start(name: &str) -> Vec<Change> {
     let name = name.to_owned();

@@ -3,17 +3,18 @@
 
 use std::sync::atomic::Ordering;
 
+use chat_common::lock::lock;
+use chat_protocol::VersionVector;
+
 use super::{Driver, encode};
-use crate::lock::lock;
-use crate::node::cluster::common::fact_sync;
-use crate::node::cluster::common::soft_sync::beat;
-use crate::node::cluster::replication::{LinkId, Moment};
-use crate::protocol::VersionVector;
+use crate::cluster::common::fact_sync;
+use crate::cluster::common::soft_sync::beat;
+use crate::cluster::replication::{LinkId, Moment};
 
 impl Driver {
     /// Requests the account facts that a peer has and this node lacks. Holds back the peer's events until these facts
     /// have arrived.
-    pub(in crate::node::cluster::mesh) fn handle_held_facts(
+    pub(in crate::cluster::mesh) fn handle_held_facts(
         &mut self,
         now: Moment,
         link: LinkId,

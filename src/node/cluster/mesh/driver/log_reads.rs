@@ -1,14 +1,15 @@
 //! Reads logs from the store for peers: events that a peer has requested, and sections of logs that nodes compare by
 //! their hashes.
 
+use chat_common::lock::lock;
+use chat_common::spawn::SpawnBoxed;
+use chat_protocol::peer::Piece;
+use chat_protocol::{Origin, Seq};
+
 use super::Driver;
-use crate::lock::lock;
-use crate::node::cluster::mesh::input::MeshInput;
-use crate::node::cluster::replication::LinkId;
-use crate::node::cluster::replication::limits::BATCH_BYTES_MAX;
-use crate::protocol::peer::Piece;
-use crate::protocol::{Origin, Seq};
-use crate::spawn::SpawnBoxed;
+use crate::cluster::mesh::input::MeshInput;
+use crate::cluster::replication::LinkId;
+use crate::cluster::replication::limits::BATCH_BYTES_MAX;
 
 impl Driver {
     /// Reads the events that a peer requested, in a separate task.

@@ -3,13 +3,13 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
+use chat_protocol::files::peer::FileFrame;
+use chat_protocol::peer::Incarnation;
 
 use super::NatsDriver;
-use crate::node::cluster::nats::parts::EngineParts;
-use crate::node::cluster::replication::LinkId;
-use crate::node::files::{FileChannel, PeerRegistration};
-use crate::protocol::files::peer::FileFrame;
-use crate::protocol::peer::Incarnation;
+use crate::cluster::nats::parts::EngineParts;
+use crate::cluster::replication::LinkId;
+use crate::files::{FileChannel, PeerRegistration};
 
 struct DirectPackets {
     parts: Arc<EngineParts>,

@@ -2,22 +2,22 @@
 
 use std::sync::Arc;
 
+use chat_common::lock::lock;
+use chat_protocol::limits::PEER_ORIGINS_MAX;
+use chat_protocol::peer::PeerFrame;
+use chat_protocol::stats::NodeFigures;
+use chat_protocol::{Origin, Seq, Ts, VersionVector};
 use tokio::sync::mpsc;
 
 use super::{Delivery, NatsDriver};
-use crate::lock::lock;
-use crate::node::cluster::common::fact_sync::{self, FACTS_READ, facts_frame};
-use crate::node::cluster::common::soft_sync::beat;
-use crate::node::cluster::common::store_requests::answer;
-use crate::node::cluster::nats::intake::PULL_EVENTS_MAX;
-use crate::node::cluster::nats::parts::EngineParts;
-use crate::node::cluster::replication::LinkId;
-use crate::node::cluster::replication::limits::{BATCH_BYTES_MAX, SEQ_END};
-use crate::node::replicator::Typist;
-use crate::protocol::limits::PEER_ORIGINS_MAX;
-use crate::protocol::peer::PeerFrame;
-use crate::protocol::stats::NodeFigures;
-use crate::protocol::{Origin, Seq, Ts, VersionVector};
+use crate::cluster::common::fact_sync::{self, FACTS_READ, facts_frame};
+use crate::cluster::common::soft_sync::beat;
+use crate::cluster::common::store_requests::answer;
+use crate::cluster::nats::intake::PULL_EVENTS_MAX;
+use crate::cluster::nats::parts::EngineParts;
+use crate::cluster::replication::LinkId;
+use crate::cluster::replication::limits::{BATCH_BYTES_MAX, SEQ_END};
+use crate::replicator::Typist;
 
 impl NatsDriver {
     /// Handles a frame at once, or holds it back until this node has the sender's facts. `is_heartbeat` says that the

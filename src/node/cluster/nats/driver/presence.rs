@@ -2,12 +2,13 @@
 
 use std::time::Duration;
 
+use chat_protocol::peer::PeerFrame;
+use chat_protocol::presence::{PresenceChanges, PresencePlace, PresenceSnapshot};
+
 use super::NatsDriver;
-use crate::node::cluster::common::snapshot_parts::SnapshotParts;
-use crate::node::cluster::common::soft_sync::beat;
-use crate::node::cluster::replication::{LinkId, Moment};
-use crate::protocol::peer::PeerFrame;
-use crate::protocol::presence::{PresenceChanges, PresencePlace, PresenceSnapshot};
+use crate::cluster::common::snapshot_parts::SnapshotParts;
+use crate::cluster::common::soft_sync::beat;
+use crate::cluster::replication::{LinkId, Moment};
 
 /// Time after which an unanswered request for a peer's list of users counts as lost.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(3);

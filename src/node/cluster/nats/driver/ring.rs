@@ -7,14 +7,16 @@
 
 use std::sync::Arc;
 
+use chat_common::lock::lock;
+use chat_protocol::PieceExt;
+use chat_protocol::peer::{PeerFrame, Piece};
+use chat_protocol::soft::{SoftPage, SoftRow};
+
 use super::{Delivery, NatsDriver, STORE_JOBS_MAX};
-use crate::lock::lock;
-use crate::node::cluster::common::soft_sync::{SOFT_ROWS_MAX, beat};
-use crate::node::cluster::common::store_requests::store_soft_page;
-use crate::node::cluster::replication::LinkId;
-use crate::node::cluster::replication::limits::PIECE_EVENTS;
-use crate::protocol::peer::{PeerFrame, Piece};
-use crate::protocol::soft::{SoftPage, SoftRow};
+use crate::cluster::common::soft_sync::{SOFT_ROWS_MAX, beat};
+use crate::cluster::common::store_requests::store_soft_page;
+use crate::cluster::replication::LinkId;
+use crate::cluster::replication::limits::PIECE_EVENTS;
 
 impl NatsDriver {
     /// Returns the linked nodes in the order of the ring, beginning after this one.

@@ -4,16 +4,16 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use chat_common::lock::lock;
+use chat_protocol::peer::PeerFrame;
+use chat_protocol::{Event, Origin, Seq, VersionVector};
 use tokio::sync::{Notify, oneshot};
 use tokio::time::{sleep, timeout};
 
 use super::{FollowedLog, Intake};
-use crate::lock::lock;
-use crate::node::cluster::nats::batch::EventBatch;
-use crate::node::cluster::nats::parts::EngineParts;
-use crate::node::cluster::replication::limits::{BATCH_EVENTS_MAX, REFUSED_PAUSE};
-use crate::protocol::peer::PeerFrame;
-use crate::protocol::{Event, Origin, Seq, VersionVector};
+use crate::cluster::nats::batch::EventBatch;
+use crate::cluster::nats::parts::EngineParts;
+use crate::cluster::replication::limits::{BATCH_EVENTS_MAX, REFUSED_PAUSE};
 
 /// Maximum events that a node requests, or sends, at a time. They are stored in one transaction.
 pub const PULL_EVENTS_MAX: usize = 1024;

@@ -1,10 +1,11 @@
 //! Tells starting nodes what they find of the others, and checks that a restored node lets nobody in before it has the
 //! decisions that it has missed.
 
+use chat_protocol::VersionVector;
+
 use super::World;
-use crate::node::cluster::simulation::accounts::AccountProcess;
-use crate::node::replicator::{PeerSearch, PeerState};
-use crate::protocol::VersionVector;
+use crate::cluster::simulation::accounts::AccountProcess;
+use crate::replicator::{PeerSearch, PeerState};
 
 impl World {
     pub(super) fn catch_up(&mut self, node: usize) {

@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use super::{FOREVER, World};
-use crate::node::cluster::simulation::node::AttemptId;
-use crate::node::cluster::simulation::readers::ReaderState;
-use crate::node::store::{StoreError, WriteReceipt};
+use crate::cluster::simulation::node::AttemptId;
+use crate::cluster::simulation::readers::ReaderState;
+use crate::store::{StoreError, WriteReceipt};
 
 impl World {
     /// Sends an acknowledgement to a simulated writer. One in ten acknowledgements gets lost on the way. Lost or not,

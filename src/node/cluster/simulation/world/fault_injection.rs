@@ -1,7 +1,7 @@
 //! Starts and ends the planned faults.
 
 use super::World;
-use crate::node::cluster::simulation::faults::{Fault, PlannedFault};
+use crate::cluster::simulation::faults::{Fault, PlannedFault};
 
 impl World {
     pub(super) fn update_faults(&mut self) {

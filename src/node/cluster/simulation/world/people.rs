@@ -1,13 +1,14 @@
 //! Creates random account facts, such as the removal of a user, and upgrades the nodes whose software version cannot
 //! store facts.
 
+use chat_protocol::peer::{Hello, Incarnation, PEER_PROTOCOL};
+use chat_protocol::{Origin, Ts};
+
 use super::World;
-use crate::node::cluster::replication::LinkId;
-use crate::node::cluster::simulation::accounts::AccountOutput;
-use crate::node::cluster::simulation::network::Arrival;
-use crate::node::cluster::simulation::people::random_decision;
-use crate::protocol::peer::{Hello, Incarnation, PEER_PROTOCOL};
-use crate::protocol::{Origin, Ts};
+use crate::cluster::replication::LinkId;
+use crate::cluster::simulation::accounts::AccountOutput;
+use crate::cluster::simulation::network::Arrival;
+use crate::cluster::simulation::people::random_decision;
 
 impl World {
     /// Makes a simulated decision about a person on a random node, for example a removal from the chat.

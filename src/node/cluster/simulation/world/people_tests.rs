@@ -3,19 +3,20 @@
 
 use std::time::Duration;
 
+use chat_protocol::fact::{Author, Change, Rank, RoomRole};
+use chat_protocol::{Body, Nonce, RoomKey, RoomName, Text, UserName};
+
 use super::World;
-use crate::node::accounts::account_store::AccountStore;
-use crate::node::cluster::simulation::Rng;
-use crate::node::cluster::simulation::fact_oracle::FactOracle;
-use crate::node::cluster::simulation::faults::Fault;
-use crate::node::cluster::simulation::people::{
+use crate::accounts::account_store::AccountStore;
+use crate::cluster::simulation::Rng;
+use crate::cluster::simulation::fact_oracle::FactOracle;
+use crate::cluster::simulation::faults::Fault;
+use crate::cluster::simulation::people::{
     first_members, leads, new_member, rank, removed, role_in_leads, uid,
 };
-use crate::node::cluster::simulation::writers::Writer;
-use crate::node::store::NewEvent;
-use crate::node::store::simulated::chosen;
-use crate::protocol::fact::{Author, Change, Rank, RoomRole};
-use crate::protocol::{Body, Nonce, RoomKey, RoomName, Text, UserName};
+use crate::cluster::simulation::writers::Writer;
+use crate::store::NewEvent;
+use crate::store::simulated::chosen;
 
 const SECOND: Duration = Duration::from_secs(1);
 const HOUR_US: i64 = 3_600_000_000;

@@ -3,16 +3,17 @@
 
 use std::net::IpAddr;
 
-use crate::node::accounts::facts::Accounts;
-use crate::node::dispatch::accounts::password::when_queue_has_room;
-use crate::node::dispatch::accounts::tickets::random_code;
-use crate::node::dispatch::login::{check_device, check_password};
-use crate::node::online::names::new_uid;
-use crate::node::shared::Shared;
-use crate::protocol::bridge::asks::{SignOn, SignOnAnswer, SignOnChoice};
-use crate::protocol::fact::PasswordHash;
-use crate::protocol::password::Password;
-use crate::protocol::{ErrorCode, Refusal, Ts, Uid, UserName};
+use chat_protocol::bridge::asks::{SignOn, SignOnAnswer, SignOnChoice};
+use chat_protocol::fact::PasswordHash;
+use chat_protocol::password::Password;
+use chat_protocol::{ErrorCode, NameProposal, Refusal, SecretKeys, Ts, Uid, UserName};
+
+use crate::accounts::facts::Accounts;
+use crate::dispatch::accounts::password::when_queue_has_room;
+use crate::dispatch::accounts::tickets::random_code;
+use crate::dispatch::login::{check_device, check_password};
+use crate::online::names::new_uid;
+use crate::shared::Shared;
 
 /// Characters of the password that nobody knows.
 const RANDOM_PASSWORD_CHARS: usize = 32;

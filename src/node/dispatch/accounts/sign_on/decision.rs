@@ -1,14 +1,15 @@
 //! Says what a sign-on changes in the accounts.
 
+use chat_protocol::bridge::asks::SignOn;
+use chat_protocol::fact::extensions::{ExtensionChange, SignedOn};
+use chat_protocol::fact::{Change, Rank};
+use chat_protocol::limits::FULL_NAME_CHARS_MAX;
+use chat_protocol::text::parse_line;
+use chat_protocol::{ErrorCode, Refusal, Ts, Uid};
+
 use super::claims::Claim;
-use crate::node::accounts::facts::Accounts;
-use crate::node::dispatch::accounts::forbidden;
-use crate::protocol::bridge::asks::SignOn;
-use crate::protocol::fact::extensions::{ExtensionChange, SignedOn};
-use crate::protocol::fact::{Change, Rank};
-use crate::protocol::limits::FULL_NAME_CHARS_MAX;
-use crate::protocol::text::parse_line;
-use crate::protocol::{ErrorCode, Refusal, Ts, Uid};
+use crate::accounts::facts::Accounts;
+use crate::dispatch::accounts::forbidden;
 
 /// The member who has signed on, and the fact to store. A repeated sign-on often has no changes.
 pub(super) struct Decided {

@@ -1,14 +1,15 @@
 //! Removes the members whose sign-on has run out, and lists and ends links for `chat signon`.
 
-use crate::node::dispatch::accounts::moderation::wait_for_confirmations;
-use crate::node::dispatch::accounts::{find_user, forbidden};
-use crate::node::dispatch::managers::appoint_in_rooms_of;
-use crate::node::shared::Shared;
-use crate::protocol::accounts::UserRef;
-use crate::protocol::control::{SignOnInfo, SignOnState};
-use crate::protocol::fact::extensions::ExtensionChange;
-use crate::protocol::fact::{Author, Change};
-use crate::protocol::{Refusal, Uid};
+use chat_protocol::accounts::UserRef;
+use chat_protocol::control::{SignOnInfo, SignOnState};
+use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::{Author, Change};
+use chat_protocol::{Refusal, Uid};
+
+use crate::dispatch::accounts::moderation::wait_for_confirmations;
+use crate::dispatch::accounts::{find_user, forbidden};
+use crate::dispatch::managers::appoint_in_rooms_of;
+use crate::shared::Shared;
 
 /// Maximum lapses in one fact, which has to fit into a frame between nodes.
 const LAPSES_PER_FACT: usize = 100;
@@ -58,7 +59,7 @@ fn knows_all_sign_ons(shared: &Shared) -> bool {
 }
 
 /// Lists the links in the order of the members' names.
-pub(in crate::node) fn sign_on_links(shared: &Shared) -> Vec<SignOnInfo> {
+pub(crate) fn sign_on_links(shared: &Shared) -> Vec<SignOnInfo> {
     let mut links: Vec<SignOnInfo> = shared.accounts.look(|accounts| {
         let links = accounts.all_sign_on_links().filter_map(|(uid, link)| {
             let state = match (accounts.has_lapsed(uid), accounts.is_removed(uid)) {
@@ -86,7 +87,7 @@ pub(in crate::node) fn sign_on_links(shared: &Shared) -> Vec<SignOnInfo> {
 ///
 /// # Errors
 /// `no_such_user`, `forbidden`, `unavailable`.
-pub(in crate::node) async fn unlink(shared: &Shared, user: &UserRef) -> Result<(), Refusal> {
+pub(crate) async fn unlink(shared: &Shared, user: &UserRef) -> Result<(), Refusal> {
     let (uid, name) = find_user(shared, user)?;
     if shared.accounts.look(|it| it.sign_on_links(&uid).count()) == 0 {
         return Err(forbidden(format!(

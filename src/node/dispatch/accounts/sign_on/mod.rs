@@ -10,18 +10,19 @@ mod links;
 
 use std::sync::Arc;
 
-pub(in crate::node) use links::{sign_on_links, unlink};
+use chat_protocol::bridge::asks::{SignOn, SignOnAnswer};
+use chat_protocol::presence::UserRecord;
+use chat_protocol::soft::DeviceRecord;
+use chat_protocol::text::device_name;
+use chat_protocol::{ErrorCode, Refusal, Ts, Uid};
+pub(crate) use links::{sign_on_links, unlink};
 
 use self::claims::Claim;
 use super::devices::make_room_for_device;
 use super::password::not_secure;
-use crate::node::accounts::facts::DeviceSignIn;
-use crate::node::shared::Shared;
-use crate::protocol::bridge::asks::{SignOn, SignOnAnswer};
-use crate::protocol::presence::UserRecord;
-use crate::protocol::soft::DeviceRecord;
-use crate::protocol::text::device_name;
-use crate::protocol::{ErrorCode, Refusal, Ts, Uid};
+use crate::SharedCatchUp;
+use crate::accounts::facts::DeviceSignIn;
+use crate::shared::Shared;
 
 /// Maximum bytes of an issuer, a subject and the URL, which every node keeps for good. OpenID Connect allows a subject
 /// 255.
@@ -31,7 +32,7 @@ const FIELD_BYTES_MAX: usize = 512;
 ///
 /// # Errors
 /// `forbidden`, `bad_frame`, `unavailable`; for a choice also the errors of `user_join`.
-pub(in crate::node) async fn sign_on(
+pub(crate) async fn sign_on(
     shared: &Arc<Shared>,
     request: &SignOn,
 ) -> Result<SignOnAnswer, Refusal> {

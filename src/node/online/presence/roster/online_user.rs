@@ -2,9 +2,10 @@
 
 use std::sync::Arc;
 
-use crate::node::online::presence::user_rooms::UserRooms;
-use crate::protocol::names::NameKey;
-use crate::protocol::presence::Face;
+use chat_protocol::names::NameKey;
+use chat_protocol::presence::Face;
+
+use crate::online::presence::user_rooms::UserRooms;
 
 #[derive(Debug)]
 pub(super) struct OnlineUser {

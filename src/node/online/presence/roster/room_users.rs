@@ -3,10 +3,11 @@
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 
+use chat_protocol::names::UserName;
+use chat_protocol::presence::Face;
+use chat_protocol::{Ts, Uid};
+
 use super::{BATCH_INTERVAL_US, ONE_BY_ONE_MAX};
-use crate::protocol::names::UserName;
-use crate::protocol::presence::Face;
-use crate::protocol::{Ts, Uid};
 
 /// The sort key of a room's user list: the name, ignoring case, and then the uid.
 #[derive(Debug)]

@@ -4,17 +4,17 @@
 use std::net::SocketAddr;
 use std::sync::Arc;
 
+use chat_protocol::RoomName;
 use futures_util::FutureExt;
 use tokio::io::AsyncReadExt;
 use tokio::net::{TcpListener, TcpStream};
 
-use crate::node::Node;
-use crate::node::accounts::facts::SignedOut;
-use crate::node::dispatch::tests::{EXPEL, JOIN, ask, room_of_two};
-use crate::node::rooms::{ChannelKey, RingLine};
-use crate::node::session::NodeSession;
-use crate::node::transport::connection::{Connection, Mode};
-use crate::protocol::RoomName;
+use crate::Node;
+use crate::accounts::facts::SignedOut;
+use crate::dispatch::tests::{EXPEL, JOIN, ask, room_of_two};
+use crate::rooms::{ChannelKey, RingLine};
+use crate::session::NodeSession;
+use crate::transport::connection::{Connection, Mode};
 
 const WAITING: &str = concat!(
     r#"{"type":"new_message","room":"&leads","text":"a secret"}"#,

@@ -4,13 +4,14 @@ mod input;
 mod messages;
 mod notices;
 
-use super::recent_messages::RECENT_MESSAGES_MAX;
-use super::*;
-use crate::protocol::fact::Rank;
-use crate::protocol::server::*;
-use crate::protocol::{
+use chat_protocol::fact::Rank;
+use chat_protocol::server::*;
+use chat_protocol::{
     Claim, ErrorCode, HistoryRange, MessageId, Nonce, Origin, Text, UserName, VersionVector,
 };
+
+use super::recent_messages::RECENT_MESSAGES_MAX;
+use super::*;
 
 /// 22 November 2026, 12:04 UTC, in microseconds since 1970.
 const NOON: i64 = 1_795_349_040_000_000;

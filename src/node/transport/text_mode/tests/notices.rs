@@ -1,7 +1,8 @@
 //! Tests of the notices about rooms and users.
 
+use chat_protocol::accounts::AccountAnswer;
+
 use super::*;
-use crate::protocol::accounts::AccountAnswer;
 
 #[test]
 fn the_history_command_shows_a_page_and_more_shows_an_older_one() {

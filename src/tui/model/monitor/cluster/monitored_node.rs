@@ -2,9 +2,10 @@
 
 use std::collections::VecDeque;
 
+use chat_protocol::Ts;
+use chat_protocol::stats::NodeFigures;
+
 use super::push_sample;
-use crate::protocol::Ts;
-use crate::protocol::stats::NodeFigures;
 
 /// The length of "the last minute" in microseconds. It includes an extra half second, because statistics may arrive
 /// late.
@@ -139,7 +140,7 @@ impl MonitoredNode {
     /// Applies the function `of` to each of the node's links that is up, and returns the largest result.
     pub fn worst_link<T: Ord + Default>(
         &self,
-        of: impl Fn(&crate::protocol::stats::PeerFigures) -> T,
+        of: impl Fn(&chat_protocol::stats::PeerFigures) -> T,
     ) -> Option<T> {
         let peers = self.figures.iter().flat_map(|figures| &figures.peers);
         peers.filter(|peer| peer.up).map(of).max()

@@ -1,0 +1,185 @@
+//! Connects to a host, for clients, bridges and nodes alike.
+//!
+//! A host name may have several addresses, and some may be unreachable, such as IPv6 addresses in a network without
+//! IPv6. So [`connect`] tries the addresses in parallel, and starts each attempt a little later than the one before
+//! (Happy Eyeballs, RFC 8305). An address that does not respond costs only this short delay.
+
+use std::io;
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
+use std::time::Duration;
+
+use futures_util::StreamExt;
+use futures_util::stream::FuturesUnordered;
+use tokio::net::{TcpStream, ToSocketAddrs, lookup_host};
+use tokio::time::sleep;
+
+/// Delay before the next attempt starts, as section 5 of RFC 8305 recommends.
+const ATTEMPT_DELAY: Duration = Duration::from_millis(250);
+
+/// Connects to a host. If the host has several addresses, uses the one that responds first.
+///
+/// # Errors
+/// If the host has no address, or if no address accepts the connection. The error is that of the last attempt.
+pub async fn connect(host: impl ToSocketAddrs) -> io::Result<TcpStream> {
+    connect_to_any(lookup_host(host).await?.collect()).await
+}
+
+/// Returns the address at which a program on this machine can connect to a server that listens on `listen`: an
+/// unspecified address such as `0.0.0.0` becomes loopback.
+pub fn dialable_address(listen: SocketAddr) -> SocketAddr {
+    let ip = match listen.ip() {
+        IpAddr::V4(Ipv4Addr::UNSPECIFIED) => Ipv4Addr::LOCALHOST.into(),
+        IpAddr::V6(Ipv6Addr::UNSPECIFIED) => Ipv6Addr::LOCALHOST.into(),
+        ip => ip,
+    };
+    SocketAddr::new(ip, listen.port())
+}
+
+/// Returns the address at which the machine `near` reaches a server that listens on `listen`. If the server listens on
+/// all interfaces, this is the address of the interface that leads to `near`. To find the interface, this function
+/// connects a UDP socket, which sends nothing.
+pub fn advertised_address(listen: SocketAddr, near: Option<SocketAddr>) -> SocketAddr {
+    let way = || {
+        let socket = std::net::UdpSocket::bind((listen.ip(), 0)).ok()?;
+        socket.connect(near?).ok()?;
+        Some(socket.local_addr().ok()?.ip().to_canonical())
+    };
+    let ip = listen.ip();
+    let ip = if ip.is_unspecified() { way() } else { None }.unwrap_or(ip);
+    SocketAddr::new(ip, listen.port())
+}
+
+/// Returns whether an address (`host:port`) is certainly on this machine.
+pub fn is_loopback(address: &str) -> bool {
+    match address.parse::<SocketAddr>() {
+        Ok(address) => address.ip().is_loopback(),
+        Err(_) => address.starts_with("localhost:"),
+    }
+}
+
+/// Says in words why a server's certificate is not trusted. Returns other errors as they are.
+pub fn explain_certificate(error: &str) -> String {
+    if error.contains("CaUsedAsEndEntity") {
+        "the server's certificate is that of an authority, as `openssl req -x509` makes it; make one with \
+         `-addext basicConstraints=critical,CA:FALSE`, or have a separate authority sign one"
+            .to_owned()
+    } else if error.contains("UnknownIssuer") {
+        "the authority of the server's certificate is not known; name its file in $SSL_CERT_FILE"
+            .to_owned()
+    } else {
+        error.to_owned()
+    }
+}
+
+async fn connect_to_any(addresses: Vec<SocketAddr>) -> io::Result<TcpStream> {
+    let mut waiting = interleave_families(addresses).into_iter();
+    let mut attempts = FuturesUnordered::new();
+    let mut error = io::Error::new(io::ErrorKind::InvalidInput, "the host has no address");
+    while let Some(address) = waiting.next() {
+        attempts.push(TcpStream::connect(address));
+        let pause = sleep(ATTEMPT_DELAY);
+        tokio::pin!(pause);
+        // The next attempt starts after the delay, or as soon as no attempt is running.
+        while !attempts.is_empty() {
+            tokio::select! {
+                Some(ended) = attempts.next() => match ended {
+                    Ok(stream) => return Ok(stream),
+                    Err(why) => error = why,
+                },
+                () = &mut pause, if waiting.len() > 0 => break,
+            }
+        }
+    }
+    Err(error)
+}
+
+/// Alternates IPv6 and IPv4 addresses and otherwise keeps their order. If one of the two protocols does not work in
+/// this network, every second attempt still uses the other protocol.
+fn interleave_families(addresses: Vec<SocketAddr>) -> Vec<SocketAddr> {
+    let first_is_v6 = addresses.first().is_some_and(SocketAddr::is_ipv6);
+    let is_first = |address: &SocketAddr| address.is_ipv6() == first_is_v6;
+    let (first, second): (Vec<_>, Vec<_>) = addresses.into_iter().partition(is_first);
+    let (mut first, mut second) = (first.into_iter(), second.into_iter());
+    let mut all = Vec::new();
+    loop {
+        let pair = [first.next(), second.next()];
+        if pair == [None, None] {
+            return all;
+        }
+        all.extend(pair.into_iter().flatten());
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Instant;
+
+    use socket2::{Domain, Socket, Type};
+    use tokio::net::TcpListener;
+
+    use super::*;
+
+    /// A listener at which connection attempts hang, because one connection in `_full_backlog` already fills its
+    /// backlog.
+    struct UnresponsiveHost {
+        address: SocketAddr,
+        _full_backlog: (Socket, std::net::TcpStream),
+    }
+
+    fn unresponsive_host(address: &str) -> UnresponsiveHost {
+        let address: SocketAddr = address.parse().unwrap();
+        let socket = Socket::new(Domain::for_address(address), Type::STREAM, None).unwrap();
+        socket.bind(&address.into()).unwrap();
+        socket.listen(0).unwrap();
+        let address = socket.local_addr().unwrap().as_socket().unwrap();
+        let first = std::net::TcpStream::connect(address).unwrap();
+        UnresponsiveHost {
+            address,
+            _full_backlog: (socket, first),
+        }
+    }
+
+    #[tokio::test]
+    async fn a_dead_ipv6_address_costs_less_than_half_a_second() {
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let alive = listener.local_addr().unwrap();
+        let dead = [unresponsive_host("[::1]:0"), unresponsive_host("[::1]:0")];
+        let began = Instant::now();
+        let addresses = vec![dead[0].address, dead[1].address, alive];
+        let stream = connect_to_any(addresses).await.unwrap();
+        assert_eq!(stream.peer_addr().unwrap(), alive);
+        assert!(began.elapsed() >= ATTEMPT_DELAY, "it was not tried first");
+        assert!(began.elapsed() < Duration::from_millis(500));
+    }
+
+    #[tokio::test]
+    async fn a_refused_address_is_skipped_without_delay_and_reported_if_all_fail() {
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let alive = listener.local_addr().unwrap();
+        let refusing = SocketAddr::from(([127, 0, 0, 1], 1));
+        let began = Instant::now();
+        connect_to_any(vec![refusing, alive]).await.unwrap();
+        assert!(began.elapsed() < ATTEMPT_DELAY);
+        let refused = connect_to_any(vec![refusing, refusing]).await.unwrap_err();
+        assert_eq!(refused.kind(), io::ErrorKind::ConnectionRefused);
+        assert!(connect_to_any(Vec::new()).await.is_err());
+    }
+
+    #[test]
+    fn a_wildcard_listen_address_is_dialed_on_the_loopback_address() {
+        let at = |listen: &str| dialable_address(listen.parse().unwrap()).to_string();
+        assert_eq!(at("0.0.0.0:9001"), "127.0.0.1:9001");
+        assert_eq!(at("[::]:9001"), "[::1]:9001");
+        assert_eq!(at("10.0.0.1:9001"), "10.0.0.1:9001");
+    }
+
+    #[test]
+    fn ipv6_and_ipv4_addresses_are_tried_alternately() {
+        let parsed = |all: &[&str]| -> Vec<SocketAddr> {
+            all.iter().map(|one| one.parse().unwrap()).collect()
+        };
+        let mixed = parsed(&["[::1]:1", "[::2]:1", "[::3]:1", "127.0.0.1:1"]);
+        let turns = parsed(&["[::1]:1", "127.0.0.1:1", "[::2]:1", "[::3]:1"]);
+        assert_eq!(interleave_families(mixed), turns);
+    }
+}

@@ -1,0 +1,12 @@
+//! The helpers for the network and for files that nodes, bridges and clients share.
+
+mod deprecated_aliases;
+pub mod dial;
+pub mod listen;
+pub mod lock;
+pub mod nearest_word;
+pub mod outbound;
+pub mod private_file;
+pub mod spawn;
+pub mod starttls;
+pub mod text_file;

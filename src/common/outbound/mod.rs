@@ -1,0 +1,13 @@
+//! HTTP requests to other services: outgoing webhooks, notifications, single sign-on and certificates.
+//!
+//! Reading order: `destination` (which addresses are allowed), `request` (one request and its answer), `proxy`.
+
+mod destination;
+mod proxy;
+mod request;
+mod stream;
+
+pub use destination::{Destination, DestinationError, parse_network};
+pub use proxy::Proxy;
+pub use request::{Answer, fetch, post, retry_after, send};
+pub use stream::BoxError;

@@ -1,0 +1,144 @@
+//! Writes small files that only their owner may read. Each file is written completely or not at all.
+
+use std::fs::{self, File, OpenOptions};
+use std::io::{self, Write};
+use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
+use std::path::{Path, PathBuf};
+
+/// Says when a file's new content must be synced to disk.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum OnDisk {
+    /// Before the call returns.
+    Now,
+    /// At any time that the operating system chooses. After a power cut, the file may have its earlier content, or
+    /// none.
+    Later,
+}
+
+/// Replaces the content of the file, and returns when the new content is on the disk.
+pub fn replace(path: &Path, content: &str) -> io::Result<()> {
+    replace_with_sync(path, content, OnDisk::Now)
+}
+
+pub fn replace_with_sync(path: &Path, content: &str, on_disk: OnDisk) -> io::Result<()> {
+    let draft = write_temp_file(path, content, on_disk)?;
+    let moved = fs::rename(&draft, path);
+    if moved.is_err() {
+        let _ = fs::remove_file(&draft);
+    }
+    moved?;
+    match on_disk {
+        OnDisk::Now => sync_folder(path),
+        OnDisk::Later => Ok(()),
+    }
+}
+
+/// Creates the file with `content` unless it exists, and returns the file's content. If several programs do this at
+/// once, one of them creates the file, and all get the content that it wrote.
+pub fn create_or_read(path: &Path, content: &str) -> io::Result<String> {
+    let draft = write_temp_file(path, content, OnDisk::Now)?;
+    // Another program may have created the file by now. Unlike a rename, a hard link never replaces an existing file.
+    let linked = fs::hard_link(&draft, path);
+    let _ = fs::remove_file(&draft);
+    match linked {
+        Ok(()) => sync_folder(path)?,
+        Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {}
+        Err(error) => return Err(error),
+    }
+    fs::read_to_string(path)
+}
+
+/// Removes temporary files that a killed program has left beside `path`. Call this only if no other program is writing
+/// the file, because that program would lose its temporary file.
+pub fn remove_temp_files(path: &Path) {
+    let (Some(folder), Some(name)) = (path.parent(), path.file_name()) else {
+        return;
+    };
+    let begin = format!(".{}.", name.to_string_lossy());
+    for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
+        let file = entry.file_name();
+        let random = file.to_str().and_then(|file| file.strip_prefix(&begin));
+        let is_draft =
+            |random: &str| random.len() == 16 && random.chars().all(|c| c.is_ascii_hexdigit());
+        if random.is_some_and(is_draft) {
+            let _ = fs::remove_file(entry.path());
+        }
+    }
+}
+
+/// Creates the folder and its parents, accessible only to their owner.
+pub fn create_private_dir(path: &Path) -> io::Result<()> {
+    fs::DirBuilder::new()
+        .recursive(true)
+        .mode(0o700)
+        .create(path)
+}
+
+/// Writes the content to a temporary file beside `path`.
+fn write_temp_file(path: &Path, content: &str, on_disk: OnDisk) -> io::Result<PathBuf> {
+    if let Some(folder) = path.parent() {
+        create_private_dir(folder)?;
+    }
+    let mut random = [0; 8];
+    getrandom::fill(&mut random).map_err(io::Error::other)?;
+    let name = path.file_name().unwrap_or_default().to_string_lossy();
+    let draft = path.with_file_name(format!(".{name}.{:016x}", u64::from_le_bytes(random)));
+    let mut options = OpenOptions::new();
+    let mut file = options
+        .write(true)
+        .create_new(true)
+        .mode(0o600)
+        .open(&draft)?;
+    let written = file
+        .write_all(content.as_bytes())
+        .and_then(|()| match on_disk {
+            OnDisk::Now => file.sync_all(),
+            OnDisk::Later => Ok(()),
+        });
+    if written.is_err() {
+        let _ = fs::remove_file(&draft);
+    }
+    written.map(|()| draft)
+}
+
+fn sync_folder(path: &Path) -> io::Result<()> {
+    match path.parent() {
+        Some(folder) => File::open(folder)?.sync_all(),
+        None => Ok(()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::os::unix::fs::PermissionsExt;
+
+    #[test]
+    fn threads_creating_a_private_file_at_once_all_read_the_same_content() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("deep/secret");
+        let make = |number: usize| {
+            let path = path.clone();
+            std::thread::spawn(move || create_or_read(&path, &format!("secret {number}")).unwrap())
+        };
+        let makers: Vec<_> = (0..16).map(make).collect();
+        let read: Vec<String> = makers
+            .into_iter()
+            .map(|maker| maker.join().unwrap())
+            .collect();
+        assert!(read.iter().all(|secret| *secret == read[0]), "{read:?}");
+        let mode = fs::metadata(&path).unwrap().permissions().mode();
+        assert_eq!(mode & 0o777, 0o600);
+        let left: Vec<_> = fs::read_dir(path.parent().unwrap()).unwrap().collect();
+        assert_eq!(left.len(), 1, "no drafts are left");
+    }
+
+    #[test]
+    fn replacing_a_private_file_overwrites_its_old_content() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("token");
+        replace(&path, "one").unwrap();
+        replace(&path, "two").unwrap();
+        assert_eq!(fs::read_to_string(&path).unwrap(), "two");
+    }
+}

@@ -1,0 +1,107 @@
+//! Carries the sessions of many users over one link to a node, and moves them to another node when that one is lost.
+//! An entrance such as the web bridge opens a session for each of its users, and passes their frames on. The node
+//! decides on rights and limits as for any client.
+//!
+//! - [`switchboard`] manages the sessions, and combines their frames for the link.
+//! - [`link`] connects the switchboard to one of the [`nodes`].
+//! - [`announcements`] tells the node about the entrance itself.
+//! - [`entrance`] accepts the connections of SSH and IRC.
+
+mod announcements;
+#[cfg(test)]
+mod ask_tests;
+pub mod browser_name;
+pub mod entrance;
+pub mod link;
+pub mod nodes;
+pub mod switchboard;
+
+use std::fmt::Debug;
+use std::sync::Arc;
+use std::time::Duration;
+
+use chat_protocol::Refusal;
+use chat_protocol::bridge::asks::{Ask, SSH_KEY, SignOn, SignOnAnswer, SshKey, SshKeyAnswer};
+use chat_protocol::bridge::ssh_session::KeyFingerprint;
+use chat_protocol::public_url::PublicUrl;
+use tokio::sync::watch;
+use tokio::time::timeout;
+
+use self::entrance::OpenPorts;
+use self::nodes::Nodes;
+use self::switchboard::Switchboard;
+
+/// How long a node may take to look an SSH key up. An SSH client offers several keys, and waits meanwhile.
+const SSH_KEY_TIMEOUT: Duration = Duration::from_secs(3);
+
+/// What an entrance shares with the tasks that keep its link.
+#[derive(Debug)]
+pub struct Gateway {
+    pub switchboard: Arc<Switchboard>,
+    pub nodes: Nodes,
+    /// The public URL of the page, if the operator has configured one.
+    pub public_url: watch::Sender<Option<PublicUrl>>,
+    /// The certificate that the entrance shows to its users, if it has one.
+    pub certificate: Option<Arc<dyn Certificate>>,
+    pub ports: Arc<OpenPorts>,
+}
+
+/// A certificate of which the nodes raise an alarm before it expires.
+pub trait Certificate: Debug + Send + Sync {
+    /// Returns when the certificate expires, in seconds since the epoch. A renewal changes the result.
+    fn expires(&self) -> i64;
+}
+
+impl Gateway {
+    /// Creates a gateway that has no sessions, and has not reached any of the nodes yet.
+    pub fn new(nodes: Nodes) -> Gateway {
+        Gateway {
+            switchboard: Arc::new(Switchboard::new()),
+            nodes,
+            public_url: watch::Sender::new(None),
+            certificate: None,
+            ports: Arc::default(),
+        }
+    }
+
+    /// Gets a token for a person whom a provider or a proxy has vouched for. Moves to a node that knows sign-on, if the
+    /// linked one is too old.
+    ///
+    /// # Errors
+    /// The node's refusal, or `unavailable`.
+    pub async fn sign_on(&self, request: SignOn) -> Result<SignOnAnswer, Refusal> {
+        SignOnAnswer::decode(&self.switchboard.ask_node(Ask::SignOn(request)).await?)
+    }
+
+    /// Returns a token of the device that an SSH key is tied to. Call it only for a key that has signed. Also returns `None`
+    /// if nobody can tell, because no node is linked or the linked one is too old.
+    pub async fn ssh_key_token(&self, key: &KeyFingerprint) -> Option<String> {
+        let answer = timeout(SSH_KEY_TIMEOUT, self.ask_about_key(key, None)).await;
+        answer.ok()?.ok()?.token
+    }
+
+    /// Ties an SSH key to the device of a member's token. Returns false if no node is linked that can store that.
+    ///
+    /// # Errors
+    /// The node's refusal, or `unavailable`.
+    pub async fn tie_ssh_key(&self, key: &KeyFingerprint, token: String) -> Result<bool, Refusal> {
+        if !self.switchboard.lock().asks.is_known(SSH_KEY) {
+            return Ok(false);
+        }
+        self.ask_about_key(key, Some(token)).await.map(|_| true)
+    }
+
+    async fn ask_about_key(
+        &self,
+        key: &KeyFingerprint,
+        token: Option<String>,
+    ) -> Result<SshKeyAnswer, Refusal> {
+        let key = key.clone();
+        SshKeyAnswer::decode(
+            &self
+                .switchboard
+                .ask_node(Ask::SshKey(SshKey { key, token }))
+                .await?,
+        )
+    }
+}

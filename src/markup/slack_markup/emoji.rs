@@ -1,0 +1,167 @@
+//! Finds emoji by the names that Slack and Mattermost give them, and finds such names in texts.
+
+use std::collections::HashMap;
+use std::sync::LazyLock;
+
+use emojis::Emoji;
+
+/// Maximum length of a name. Mattermost's longest ones contain two skin tones.
+const NAME_CHARS_MAX: usize = 100;
+
+/// A name of at most this length may be a part of an address, as `ab` in a MAC address or `100` in one of IPv6.
+const ADDRESS_PART_CHARS_MAX: usize = 4;
+
+/// Each skin tone's number in Slack, its suffix in Mattermost, and its modifier in Unicode. `_medium_light…` precedes
+/// `_light…`, because it ends with it.
+const SKIN_TONES: [(&str, &str, char); 5] = [
+    ("3", "_medium_light_skin_tone", '\u{1f3fc}'),
+    ("5", "_medium_dark_skin_tone", '\u{1f3fe}'),
+    ("2", "_light_skin_tone", '\u{1f3fb}'),
+    ("4", "_medium_skin_tone", '\u{1f3fd}'),
+    ("6", "_dark_skin_tone", '\u{1f3ff}'),
+];
+
+/// These names precede GitHub's, which mean other emoji in a few cases.
+static BY_OWN_NAME: LazyLock<HashMap<&str, &str>> = LazyLock::new(|| {
+    let lines = include_str!("emoji_names.txt").lines();
+    let rows = lines.filter(|line| !line.starts_with('#'));
+    rows.filter_map(|row| row.split_once(' ')).collect()
+});
+
+/// Many names, such as `thinking_face`, are Unicode's.
+static BY_UNICODE_NAME: LazyLock<HashMap<String, &'static Emoji>> = LazyLock::new(|| {
+    let entry = |emoji: &'static Emoji| (emoji.name().replace([' ', '-'], "_"), emoji);
+    emojis::iter().map(entry).collect()
+});
+
+/// Returns the emoji for a standard name, which may end with a skin tone. Returns `None` for a custom emoji.
+pub fn emoji(name: &str) -> Option<String> {
+    let (base, mut tones) = split_skin_tones(name);
+    let emoji = by_name(base)?;
+    tones.dedup();
+    let has_tones = |toned: &&Emoji| {
+        let is_tone = |c: &char| SKIN_TONES.iter().any(|(_, _, tone)| tone == c);
+        let mut own: Vec<char> = toned.as_str().chars().filter(is_tone).collect();
+        own.dedup();
+        !own.is_empty() && own == tones
+    };
+    let toned = emoji.skin_tones().and_then(|mut all| all.find(has_tones));
+    Some(toned.unwrap_or(emoji).as_str().to_owned())
+}
+
+/// Reads `:name:` at index `at` of a text, with the skin tone after it. Returns the emoji, or a custom emoji's name with
+/// its colons, and the index after it. `follows_emoji` is true if another emoji ends at `at`.
+///
+/// Colons inside a word, a path or an address enclose no emoji.
+pub(super) fn shortcode(text: &[char], at: usize, follows_emoji: bool) -> Option<(String, usize)> {
+    // Scripts from U+0E00 on, such as Japanese, have no spaces between words.
+    let is_word = |c: char| c.is_alphanumeric() && c < '\u{e00}';
+    let before = at.checked_sub(1).map_or(' ', |before| text[before]);
+    if !follows_emoji && (is_word(before) || ":/\\=".contains(before)) {
+        return None;
+    }
+    let (mut name, mut end) = between_colons(text, at)?;
+    let may_be_address = name.len() <= ADDRESS_PART_CHARS_MAX;
+    if let Some((tone, behind)) = between_colons(text, end)
+        && tone.starts_with("skin-tone-")
+    {
+        (name, end) = (format!("{name}::{tone}"), behind);
+    }
+    let goes_on = match &text[end..] {
+        [':', ..] => between_colons(text, end).is_none() && may_be_address,
+        [next, ..] => is_word(*next) && may_be_address,
+        [] => false,
+    };
+    match emoji(&name) {
+        _ if goes_on => None,
+        Some(emoji) => Some((emoji, end)),
+        None if text.get(end).is_some_and(|next| is_word(*next)) => None,
+        None => Some((format!(":{name}:"), end)),
+    }
+}
+
+fn between_colons(text: &[char], at: usize) -> Option<(String, usize)> {
+    let rest = text.get(at..)?.strip_prefix(&[':'])?;
+    let of_name = |c: &&char| c.is_ascii_alphanumeric() || "_+-".contains(**c);
+    let name: String = rest
+        .iter()
+        .take(NAME_CHARS_MAX)
+        .take_while(of_name)
+        .collect();
+    let end = at + name.len() + 2;
+    (!name.is_empty() && rest.get(name.len()) == Some(&':')).then_some((name, end))
+}
+
+fn by_name(name: &str) -> Option<&'static Emoji> {
+    if let Some(own) = BY_OWN_NAME.get(name) {
+        return emojis::get(own);
+    }
+    if let Some(country) = name.strip_prefix("flag-").filter(|code| code.len() == 2) {
+        let indicator = |letter| ('a'..='z').zip('🇦'..='🇿').find(|pair| pair.0 == letter);
+        let flag: Option<String> = country.chars().map(|c| Some(indicator(c)?.1)).collect();
+        return emojis::get(&flag?);
+    }
+    let with_underscores = name.replace('-', "_");
+    emojis::get_by_shortcode(name)
+        .or_else(|| emojis::get_by_shortcode(&with_underscores))
+        .or_else(|| BY_UNICODE_NAME.get(&with_underscores).copied())
+}
+
+/// Splits a name into its base and its skin tones. An emoji of two people can have two.
+fn split_skin_tones(name: &str) -> (&str, Vec<char>) {
+    if let Some((base, numbers)) = name.split_once("::skin-tone-") {
+        let tone = |number: &str| {
+            SKIN_TONES
+                .iter()
+                .find(|row| row.0 == number)
+                .map(|row| row.2)
+        };
+        return (base, numbers.split('-').filter_map(tone).collect());
+    }
+    let (mut base, mut tones) = (name, Vec::new());
+    while let Some((_, suffix, tone)) = SKIN_TONES.iter().find(|row| base.ends_with(row.1)) {
+        base = &base[..base.len() - suffix.len()];
+        tones.insert(0, *tone);
+    }
+    (base, tones)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn standard_names_become_emoji_with_their_skin_tones() {
+        for (name, expected) in [
+            ("+1", "👍"),
+            ("-1", "👎"),
+            ("+1::skin-tone-4", "👍🏽"),
+            ("man-shrugging::skin-tone-3", "🤷🏼‍♂️"),
+            ("wave_medium_light_skin_tone", "👋🏼"),
+            ("handshake::skin-tone-2-6", "🫱🏻‍🫲🏿"),
+            ("handshake_light_skin_tone_dark_skin_tone", "🫱🏻‍🫲🏿"),
+            ("tada::skin-tone-2", "🎉"),
+            ("thinking_face", "🤔"),
+            ("robot_face", "🤖"),
+            ("large_green_circle", "🟢"),
+            ("umbrella", "☂️"),
+            ("flag-de", "🇩🇪"),
+        ] {
+            assert_eq!(emoji(name).as_deref(), Some(expected), "{name}");
+        }
+    }
+
+    #[test]
+    fn a_custom_name_has_no_emoji() {
+        for name in ["our-logo", "flag-xx", "flag-é", "", "_light_skin_tone"] {
+            assert_eq!(emoji(name), None, "{name}");
+        }
+    }
+
+    #[test]
+    fn every_name_of_the_table_has_its_emoji() {
+        for (name, expected) in BY_OWN_NAME.iter() {
+            assert_eq!(emoji(name).as_deref(), Some(*expected), "{name}");
+        }
+    }
+}

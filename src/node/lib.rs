@@ -1,0 +1,206 @@
+//! The core of a chat server process: the store commits all events, ring buffers deliver them to
+//! the clients in each room, and links carry them to the other nodes.
+//!
+//! ```text
+//! accept → connection (one per socket) → dispatch ─ event ─► store's thread ─► commits, in order
+//!                             peers' events ─ ingest ─►─────────┘  │               │
+//!     mesh → peers' disks, while this node's disk writes ◄─────────┘               │
+//!                                              publish: encoded once, pushed into rings
+//!                                                  ├─► connections' subscriptions → sockets
+//!                                                  └─► replicator → peers that have not got it yet
+//! ```
+//!
+//! Invariant: clients see a message only after it is committed, whether it came from a client or
+//! from another node, and they see all messages in the order of the commits.
+//!
+//! Reading order: [`shared`] (what all parts share), `transport`, [`session`], `dispatch`, [`store`],
+//! [`rooms`], `accounts`, `online`, `jobs`, [`replicator`] (the interface to other nodes), [`cluster`].
+
+pub mod accounts;
+pub mod clock;
+pub mod cluster;
+pub mod config;
+mod deprecated_aliases;
+pub mod dispatch;
+#[cfg(test)]
+mod facts_between_nodes_tests;
+pub mod files;
+pub(crate) mod jobs;
+pub(crate) mod monitoring;
+pub mod notify;
+pub mod online;
+pub mod replicator;
+pub mod rooms;
+pub mod session;
+pub mod shared;
+mod start;
+pub mod stats;
+pub mod store;
+pub(crate) mod support;
+pub(crate) mod transport;
+
+use std::any::Any;
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::Duration;
+
+use tokio::time::timeout;
+use tokio_util::task::TaskTracker;
+
+pub use self::accounts::facts::AccountsExt;
+pub use self::accounts::{account_store, admin, facts, tokens};
+use self::cluster::both_engines::BothEngines;
+use self::cluster::mesh::{Mesh, MeshEngine};
+pub use self::cluster::nats::NatsServerExt;
+use self::cluster::nats::{NatsEngine, NatsServer};
+pub use self::config::Config;
+pub use self::monitoring::{busy_rooms, metrics};
+pub use self::online::{names, people, presence};
+use self::replicator::engine::Engine;
+use self::shared::replicator_trait::Alone;
+pub use self::shared::{Shared, SharedCatchUp, SharedTeam, Tuning};
+pub use self::start::Features;
+pub use self::start::StartError;
+pub use self::transport::control_socket::FILE_NAME as CONTROL_SOCKET;
+pub use self::transport::{accept, bridge, connection, text_mode};
+
+/// How long a stopping node waits for its connections to end. A connection takes that long only if its client does not
+/// read the final frames.
+const STOP_CONNECTIONS: Duration = Duration::from_secs(5);
+
+/// How long a stopping node waits for its other tasks after its connections have ended.
+const STOP_TASKS: Duration = Duration::from_secs(5);
+
+/// A handle to a running node. Dropping it does not stop the node; [`Node::stop`] does.
+pub struct Node {
+    /// The address for clients.
+    pub listen: SocketAddr,
+    /// The address for other nodes.
+    pub peer: Option<SocketAddr>,
+    pub name: String,
+    shared: Arc<Shared>,
+    /// The node's permanent tasks: accepting clients, publishing events, and periodic work.
+    tasks: TaskTracker,
+}
+
+impl Node {
+    /// Opens the data folder and serves clients. If the configuration has a peer port, also starts the mesh, the
+    /// built-in engine that replicates to other nodes. Call this function within a tokio runtime.
+    ///
+    /// # Errors
+    /// A [`StartError`], whose text is one line for the person who starts the node. After this error, no task of the
+    /// node is still running.
+    pub async fn start(config: Config) -> Result<Node, StartError> {
+        Node::start_tuned(config, Tuning::default()).await
+    }
+
+    /// Starts a node with non-default internal limits; for tests.
+    ///
+    /// # Errors
+    /// Returns a [`StartError`], whose text is one line for the person who starts the node.
+    pub async fn start_tuned(config: Config, tuning: Tuning) -> Result<Node, StartError> {
+        Node::start_built_in(config, tuning, None, Features::default()).await
+    }
+
+    /// Starts a node that replicates through these NATS servers. If the configuration has a peer port, the node runs the
+    /// mesh too.
+    ///
+    /// # Errors
+    /// Returns a [`StartError`], whose text is one line for the person who starts the node. Servers that cannot be
+    /// reached are no error.
+    pub async fn start_on_nats(
+        config: Config,
+        tuning: Tuning,
+        servers: &[NatsServer],
+    ) -> Result<Node, StartError> {
+        Node::start_built_in(config, tuning, Some(servers), Features::default()).await
+    }
+
+    /// Starts a node that uses `engine` to replicate to other nodes; [`replicator`] describes the contract. The
+    /// settings `peer` and `join` are only for the built-in mesh; another engine has its own settings. The node starts
+    /// in this order: it binds its port, calls [`Engine::claim`], opens the data folder, calls [`Engine::start`], waits
+    /// for [`Replicator::first_contact`] (half a second at most), and serves clients.
+    ///
+    /// # Errors
+    /// Returns a [`StartError`], whose text is one line for the person who starts the node. If the engine fails,
+    /// [`StartError::Engine`] contains its message, and the data folder is closed again.
+    ///
+    /// [`Replicator::first_contact`]: replicator::Replicator::first_contact
+    pub async fn start_with(
+        config: Config,
+        tuning: Tuning,
+        engine: impl Engine,
+    ) -> Result<Node, StartError> {
+        start::start(config, tuning, engine, Features::default()).await
+    }
+
+    /// Tells all clients that the node shuts down, stores the events that it has accepted, and
+    /// closes the data folder. This takes ten seconds at most.
+    pub async fn stop(self) {
+        self.shared.begin_stop();
+        self.shared.connections.close();
+        if timeout(STOP_CONNECTIONS, self.shared.connections.wait())
+            .await
+            .is_err()
+        {
+            tracing::warn!("some connections did not end in time");
+        }
+        self.tasks.close();
+        self.shared.tasks.close();
+        let closed = timeout(STOP_TASKS, async {
+            self.shared.tasks.wait().await;
+            self.shared.replicator().stop().await;
+            self.shared.store.close().await;
+            self.tasks.wait().await;
+        });
+        if closed.await.is_err() {
+            tracing::warn!("the node did not stop in time; what was acknowledged is on the disk");
+        }
+    }
+
+    /// Returns the node's counters as Prometheus text.
+    pub fn metrics(&self) -> String {
+        self.shared.metrics.render()
+    }
+
+    /// Returns the built-in mesh, or `None` if this node is standalone or uses another replication engine.
+    pub fn mesh(&self) -> Option<&Mesh> {
+        let replicator: &dyn Any = self.shared.replicator();
+        replicator.downcast_ref()
+    }
+
+    /// Returns the state that the node's parts share, for callers in the same process.
+    pub fn shared(&self) -> &Arc<Shared> {
+        &self.shared
+    }
+}
+
+/// Methods of [`Node`] that are not in the public API.
+pub trait NodeExt {
+    /// Starts a node with the engines that its peer port and the NATS servers call for.
+    fn start_built_in(
+        config: Config,
+        tuning: Tuning,
+        nats: Option<&[NatsServer]>,
+        features: Features,
+    ) -> impl Future<Output = Result<Node, StartError>> + Send;
+}
+
+impl NodeExt for Node {
+    async fn start_built_in(
+        config: Config,
+        tuning: Tuning,
+        nats: Option<&[NatsServer]>,
+        features: Features,
+    ) -> Result<Node, StartError> {
+        let nats = nats.map(|servers| NatsEngine::new(servers, &config));
+        match (config.peer.map(MeshEngine::new), nats) {
+            (Some(mesh), Some(nats)) => {
+                start::start(config, tuning, BothEngines { mesh, nats }, features).await
+            }
+            (Some(mesh), None) => start::start(config, tuning, mesh, features).await,
+            (None, Some(nats)) => start::start(config, tuning, nats, features).await,
+            (None, None) => start::start(config, tuning, Alone, features).await,
+        }
+    }
+}

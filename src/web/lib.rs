@@ -1,0 +1,282 @@
+//! The web bridge connects browsers to the nodes. It serves the page, WebSockets and plain HTTP, and carries all
+//! sessions over one link to a node.
+//!
+//! - `server` accepts connections, `tls` adds https, `router` has the routes, `origin_guard` checks origins.
+//! - `acme` orders and renews the certificate of `--https`.
+//! - `trusted_proxies` finds the client behind a proxy. `base_path` removes the proxy's path from requests.
+//! - `ws`, `send` and `poll` are the three ways in which browsers and scripts exchange frames with the web
+//!   bridge.
+//! - `files` passes uploads and downloads on to a node.
+//! - `chat_gateway` has the sessions of all browsers, and the link to a node.
+//!
+//! The web bridge stores no messages and no users. It keeps only what it needs to reopen its sessions on another node.
+
+mod accept_encoding;
+pub mod acme;
+mod app;
+mod assets;
+mod base_path;
+mod body;
+pub mod config;
+mod files;
+mod health;
+pub(crate) mod hooks;
+mod http_error;
+mod lingering_close;
+mod metrics;
+mod node_metrics;
+mod one_shot_send;
+mod origin_guard;
+mod poll;
+mod proxy_warnings;
+mod router;
+mod send;
+mod server;
+pub mod signon;
+mod tls;
+mod trusted_proxies;
+mod ws;
+
+use std::io;
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::Duration;
+
+use axum::Router;
+use chat_common::dial;
+use chat_common::spawn::SpawnBoxed;
+use chat_gateway::entrance::Entrance;
+use chat_gateway::{link, nodes};
+use chat_protocol::bridge::entrances::{EntranceFigures, EntranceKind};
+use chat_protocol::public_url::PublicUrl;
+use futures_util::future::BoxFuture;
+use tokio::net::TcpListener;
+use tokio::sync::watch;
+use tokio::time::timeout;
+use tokio_util::sync::CancellationToken;
+use tokio_util::task::TaskTracker;
+
+use self::app::App;
+pub use self::base_path::{BadBasePath, BasePath};
+pub use self::config::BridgeFeatures;
+pub use self::config::{BridgeOptions, Config, Tuning};
+pub use self::files::SshDownloads;
+use self::origin_guard::OriginGuard;
+pub use self::tls::{FileContent, Tls, TlsError, TlsExt};
+
+/// How long browsers have to receive the last frame when the web bridge stops.
+const STOP_DEADLINE: Duration = Duration::from_secs(2);
+
+/// How long the remaining connections may take to end after the web bridge has aborted them.
+const ABORT_DEADLINE: Duration = Duration::from_secs(1);
+
+#[derive(Debug)]
+pub struct Bridge {
+    /// The address at which the web bridge listens.
+    pub address: SocketAddr,
+    app: Arc<App>,
+    /// Ends the web bridge's connection to its node, and background tasks such as the search for other nodes. The token
+    /// is cancelled only after the browsers have been told about the shutdown.
+    stop_link: CancellationToken,
+    /// The tasks that belong to no single browser, such as the one that keeps the link to a node.
+    own_tasks: TaskTracker,
+}
+
+/// Why a web bridge did not start, as one line for the user.
+#[derive(Debug, thiserror::Error)]
+pub enum StartError {
+    #[error("port {} of {} is taken by another program; choose another with --listen", .0.port(), .0.ip())]
+    PortTaken(SocketAddr),
+    #[error("cannot listen on {address}: {error}; choose another address with --listen")]
+    Listen {
+        address: SocketAddr,
+        error: io::Error,
+    },
+    #[error("{0:?} is no origin; --origin takes one like https://chat.example:8443")]
+    BadOrigin(String),
+    #[error("there is no node to connect to; give one with --node HOST:PORT")]
+    NoNode,
+}
+
+impl Bridge {
+    /// Starts to listen and serve, even if no node can be reached.
+    ///
+    /// # Errors
+    /// See [`StartError`]. After an error, no task keeps running.
+    pub async fn start(config: Config) -> Result<Bridge, StartError> {
+        Bridge::start_with(config, BridgeOptions::default()).await
+    }
+
+    /// Starts a web bridge with optional settings.
+    ///
+    /// # Errors
+    /// See [`StartError`]. After an error, no task keeps running.
+    pub async fn start_with(config: Config, options: BridgeOptions) -> Result<Bridge, StartError> {
+        Bridge::start_with_features(config, options, BridgeFeatures::default()).await
+    }
+
+    /// Starts a server that serves only `/metrics` and `/health` for the configured nodes, without any access check.
+    ///
+    /// # Errors
+    /// See [`StartError`]. After an error, no task keeps running.
+    pub async fn start_figures(config: Config) -> Result<Bridge, StartError> {
+        let (options, features) = Default::default();
+        Bridge::launch(config, options, features, router::metrics_router).await
+    }
+
+    /// Starts a web bridge with other limits, for tests.
+    ///
+    /// # Errors
+    /// See [`StartError`].
+    pub async fn start_tuned(config: Config, tuning: Tuning) -> Result<Bridge, StartError> {
+        let options = BridgeOptions {
+            tuning,
+            ..BridgeOptions::default()
+        };
+        Bridge::start_with(config, options).await
+    }
+
+    async fn launch(
+        config: Config,
+        options: BridgeOptions,
+        features: BridgeFeatures,
+        router: fn(Arc<App>) -> Router,
+    ) -> Result<Bridge, StartError> {
+        if config.nodes.is_empty() {
+            return Err(StartError::NoNode);
+        }
+        let listener = listen(config.listen).await?;
+        let address = listener.local_addr().unwrap_or(config.listen);
+        let https = config.tls.is_some();
+        let guard = OriginGuard::new(address, https, &config.origins);
+        let guard = guard.map_err(StartError::BadOrigin)?;
+        let learns = options.other_nodes.is_some();
+        let mut app = App::new(options, guard, &config.nodes, config.tls);
+        app.ssh_host_key = features.ssh_host_key;
+        app.file_keys = files::FileKeys::of(&config.secret);
+        app.signon =
+            (features.signon).map(|settings| signon::SignOn::new(settings, &config.secret));
+        let app = Arc::new(app);
+        let (stop_link, own_tasks) = (CancellationToken::new(), TaskTracker::new());
+        let spawn = |task: BoxFuture<'static, ()>| {
+            own_tasks.spawn_boxed(stop_link.clone().run_until_cancelled_owned(task));
+        };
+        let linked = Arc::clone(&app);
+        spawn(Box::pin(async move {
+            link::run(&linked.gateway, &config.secret).await;
+        }));
+        spawn(Box::pin(health::probe_all(Arc::clone(&app))));
+        if learns {
+            let app = Arc::clone(&app);
+            spawn(Box::pin(async move {
+                nodes::discover_nodes(&app.gateway, || app.health.nodes_up()).await;
+            }));
+        }
+        spawn(Box::pin(poll::sweep_expired(Arc::clone(&app))));
+        if let Some(acme) = features.acme {
+            spawn(Box::pin(acme.run(address)));
+        }
+        let router = router(Arc::clone(&app));
+        own_tasks.spawn_boxed(server::run(Arc::clone(&app), listener, router));
+        tracing::info!(%address, https, "serving http");
+        Ok(Bridge {
+            address,
+            app,
+            stop_link,
+            own_tasks,
+        })
+    }
+
+    /// Returns the URL for a browser on this machine.
+    pub fn url(&self) -> String {
+        let is_https = self.app.tls.is_some();
+        let scheme = if is_https { "https" } else { "http" };
+        format!("{scheme}://{}", dial::dialable_address(self.address))
+    }
+
+    /// Tells the nodes the page's public URL, so that terminals can show a link to the page with each sign-in code and
+    /// invitation.
+    pub fn announce(&self, page: PublicUrl) {
+        self.app.gateway.public_url.send_replace(Some(page));
+        self.app.gateway.switchboard.output_ready.notify_one();
+    }
+
+    /// Subscribes to the list of node addresses that the web bridge discovers: see [`BridgeOptions::other_nodes`].
+    pub fn cluster(&self) -> watch::Receiver<Vec<String>> {
+        self.app.gateway.nodes.subscribe_cluster()
+    }
+
+    /// Tells the browsers that the web bridge is shutting down, waits until they have received the notice, and ends all
+    /// tasks.
+    pub async fn stop(self) {
+        self.app.stop.cancel();
+        self.app.gateway.switchboard.end_all();
+        self.app.tasks.close();
+        if timeout(STOP_DEADLINE, self.app.tasks.wait()).await.is_err() {
+            self.app.abort.cancel();
+            if timeout(ABORT_DEADLINE, self.app.tasks.wait())
+                .await
+                .is_err()
+            {
+                tracing::warn!("some connections did not end in time");
+            }
+        }
+        self.app.polls.clear();
+        self.stop_link.cancel();
+        self.own_tasks.close();
+        if timeout(ABORT_DEADLINE, self.own_tasks.wait())
+            .await
+            .is_err()
+        {
+            tracing::warn!("the link to the node did not end in time");
+        }
+    }
+}
+
+/// Methods of [`Bridge`] that are not in the public API.
+pub trait BridgeExt {
+    fn start_with_features(
+        config: Config,
+        options: BridgeOptions,
+        features: BridgeFeatures,
+    ) -> impl Future<Output = Result<Bridge, StartError>> + Send;
+
+    /// Lets the server of another protocol use the bridge's link. It stops with the bridge.
+    fn add_entrance(&self, kind: EntranceKind, address: SocketAddr) -> Arc<Entrance>;
+
+    fn entrances(&self) -> Vec<EntranceFigures>;
+}
+
+impl BridgeExt for Bridge {
+    async fn start_with_features(
+        config: Config,
+        options: BridgeOptions,
+        features: BridgeFeatures,
+    ) -> Result<Bridge, StartError> {
+        Bridge::launch(config, options, features, router::router).await
+    }
+
+    fn add_entrance(&self, kind: EntranceKind, address: SocketAddr) -> Arc<Entrance> {
+        Arc::new(Entrance {
+            gateway: Arc::clone(&self.app.gateway),
+            stop: self.app.stop.clone(),
+            abort: self.app.abort.clone(),
+            tasks: self.app.tasks.clone(),
+            open_per_address: self.app.open_per_address.clone(),
+            port: self.app.gateway.ports.add(kind, address),
+        })
+    }
+
+    fn entrances(&self) -> Vec<EntranceFigures> {
+        self.app.gateway.ports.figures()
+    }
+}
+
+async fn listen(address: SocketAddr) -> Result<TcpListener, StartError> {
+    TcpListener::bind(address)
+        .await
+        .map_err(|error| match error.kind() {
+            io::ErrorKind::AddrInUse => StartError::PortTaken(address),
+            _ => StartError::Listen { address, error },
+        })
+}
