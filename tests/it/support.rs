@@ -129,7 +129,10 @@ pub fn reusable_address() -> SocketAddr {
     loop {
         let port = 10_000 + NEXT.fetch_add(1, Ordering::Relaxed) % PORTS;
         let address = SocketAddr::from(([127, 0, 0, 1], u16::try_from(port).unwrap()));
-        if std::net::TcpListener::bind(address).is_ok() {
+        // The probe does not listen, because a process that another test forks meanwhile keeps it open for a moment.
+        let probe = tokio::net::TcpSocket::new_v4().unwrap();
+        probe.set_reuseaddr(true).unwrap();
+        if probe.bind(address).is_ok() {
             return address;
         }
     }

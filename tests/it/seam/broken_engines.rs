@@ -7,31 +7,35 @@ use std::time::Duration;
 
 use futures_util::FutureExt;
 use futures_util::future::join_all;
+use tokio::sync::Semaphore;
 use tokio::time::timeout;
 
 use super::in_memory::{Fault, InMemoryEngine};
 use super::scenarios::{acknowledged_copies, lifecycle, log, nodes, users};
+use crate::support::DEADLINE;
 
-/// The time limit after which a scenario counts as failed. Without a limit, a scenario could wait forever for an event
-/// that a broken engine never delivers. With a correct engine the slowest scenario waits four seconds, until the users
-/// of a lost node disappear.
-const TIMEOUT: Duration = Duration::from_secs(8);
+/// A scenario that has no result by then hangs, and so has detected nothing.
+const TIMEOUT: Duration = DEADLINE.saturating_mul(3);
+
+/// Bounds the load. A broken engine outlasts its correct one, but then only waits.
+const CORRECT_ENGINES_AT_ONCE: usize = 3;
 
 type Scenario = Pin<Box<dyn Future<Output = ()>>>;
 
-/// Returns the scenarios that must fail if the engine has this fault.
+/// Returns the scenarios that must fail if the engine has this fault: each with a correct engine, and with the broken one.
 macro_rules! scenarios_that_fail {
     ($fault:expr; $($variant:ident: $($topic:ident::$scenario:ident),+;)+) => {
         match $fault {
             $(Fault::$variant => vec![$((
                 stringify!($scenario),
+                Box::pin($topic::$scenario(InMemoryEngine::default())) as Scenario,
                 Box::pin($topic::$scenario(InMemoryEngine::broken($fault))) as Scenario,
             )),+],)+
         }
     };
 }
 
-fn scenarios_for(fault: Fault) -> Vec<(&'static str, Scenario)> {
+fn scenarios_for(fault: Fault) -> Vec<(&'static str, Scenario, Scenario)> {
     scenarios_that_fail! { fault;
         ForgetsCatchUp:
             log::a_node_that_joins_late_gets_the_whole_history,
@@ -61,14 +65,24 @@ fn scenarios_for(fault: Fault) -> Vec<(&'static str, Scenario)> {
     }
 }
 
-/// Runs all scenarios at the same time, because they mostly wait.
+/// A failure counts only if the correct engine passes beside it, because on a slow machine any engine would fail.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn each_scenario_fails_with_an_engine_that_breaks_its_rule() {
+    let turns = &Semaphore::new(CORRECT_ENGINES_AT_ONCE);
     let scenarios = Fault::ALL.into_iter().flat_map(|fault| {
         let scenarios = scenarios_for(fault).into_iter();
-        scenarios.map(move |(name, scenario)| async move {
-            let told = timeout(TIMEOUT, AssertUnwindSafe(scenario).catch_unwind()).await;
-            matches!(told, Ok(Ok(()))).then(|| format!("{fault:?} is not noticed by {name}"))
+        scenarios.map(move |(name, correct, broken)| async move {
+            let run =
+                |scenario: Scenario| timeout(TIMEOUT, AssertUnwindSafe(scenario).catch_unwind());
+            let turn = turns.acquire().await.unwrap();
+            let correct = run(correct).inspect(|_| drop(turn));
+            let problem = match tokio::join!(correct, run(broken)) {
+                (Ok(Ok(())), Ok(Err(_))) => return None,
+                (Ok(Ok(())), Ok(Ok(()))) => "does not notice it",
+                (Ok(Ok(())), Err(_)) => "hangs",
+                _ => "fails with a correct engine too",
+            };
+            Some(format!("{fault:?}: {name} {problem}"))
         })
     });
     let unnoticed: Vec<String> = join_all(scenarios).await.into_iter().flatten().collect();

@@ -20,10 +20,11 @@ async fn a_stranger_writes_resizes_and_quits_and_comes_back_as_the_same_guest() 
         .await;
     assert_eq!(first["from"], "sam");
     terminal.resize(160, 40);
+    // If the signal comes just before `ssh` sleeps, it reports the new size only when something wakes it.
+    terminal.press("half a thought");
     terminal.wait_for_cells("the list of people at the new edge", |screen| {
         screen.rows(120, 40).any(|row| row.contains("bea"))
     });
-    terminal.press("half a thought");
     terminal.wait_for_text("half a thought");
     quit(terminal);
 

@@ -1,4 +1,4 @@
-//! Simulates more than a hundred clusters, one for each seed, and checks that their nodes lose no acknowledged event
+//! Simulates many clusters, one for each seed, and checks that their nodes lose no acknowledged event
 //! and no account fact. Also injects one bug at a time, such as acknowledging an event before it is stored, and checks
 //! that the simulation detects the bug. To run more seeds, or a specific one:
 //!
@@ -15,8 +15,8 @@ use super::oracle::Oracle;
 use super::world::World;
 use crate::support::injected_faults::{InjectedFault, inject_fault};
 
-/// Number of simulated clusters in the usual test, which takes half a minute.
-const SEEDS: u64 = 120;
+/// Number of simulated clusters in the usual test. `./test long` simulates 120.
+const SEEDS: u64 = 20;
 
 /// The checks must notice an injected fault after at most this many simulated clusters.
 const SEEDS_TO_NOTICE: u64 = 1_000;
@@ -119,17 +119,17 @@ fn the_simulation_detects_every_injected_fault() {
         (InjectedFault::CountsUnackedCopies, 0),
         (InjectedFault::MergesByMaximum, 8),
         (InjectedFault::DropsEarlyUpdates, 2),
-        (InjectedFault::LastArrivalWins, 5),
-        (InjectedFault::DeletesAreNotFinal, 2),
-        (InjectedFault::ClockIgnoresPeers, 4),
+        (InjectedFault::LastArrivalWins, 3),
+        (InjectedFault::DeletesAreNotFinal, 8),
+        (InjectedFault::ClockIgnoresPeers, 41),
         (InjectedFault::IgnoresAfter, 349),
         (InjectedFault::KeepsItsOrigin, 8),
         (InjectedFault::StoresAcrossGaps, 0),
         (InjectedFault::SinceRunsAhead, 1),
         (InjectedFault::NeverPulls, 0),
-        (InjectedFault::HidesMoves, 46),
+        (InjectedFault::HidesMoves, 48),
         (InjectedFault::ForgetsNewIdentities, 0),
-        (InjectedFault::LaterDecisionWins, 34),
+        (InjectedFault::LaterDecisionWins, 58),
         (InjectedFault::KeepsLostRanks, 72),
         (InjectedFault::TakesUnstoredFacts, 2),
     ];

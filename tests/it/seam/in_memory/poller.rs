@@ -60,7 +60,7 @@ impl Poller {
             tokio::select! {
                 () = stop.cancelled() => return,
                 Some(update) = updates.recv() => self.apply(update).await,
-                _ = poll_timer.tick() => self.poll_nodes().await,
+                _ = poll_timer.tick() => self.poll_nodes(&updates).await,
             }
         }
     }
@@ -88,7 +88,7 @@ impl Poller {
         }
     }
 
-    async fn poll_nodes(&mut self) {
+    async fn poll_nodes(&mut self, updates: &mpsc::Receiver<Update>) {
         let present = self.engine.reachable_nodes(&self.name);
         let origins: BTreeSet<Origin> = present.iter().map(|other| other.node.origin()).collect();
         for gone in self.known_origins.difference(&origins) {
@@ -108,7 +108,10 @@ impl Poller {
                 self.pull_facts(&other).await;
             }
             self.compare_clocks(&other);
-            self.pull_presence(&other);
+            // The complete list must not overtake the updates, because only they say why a user has left.
+            if updates.is_empty() {
+                self.pull_presence(&other);
+            }
             self.pull_events(&other).await;
             self.pull_soft_state(&other).await;
             if has_facts_last {
