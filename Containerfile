@@ -1,6 +1,6 @@
 # A whole chat in one container: a node and the page for browsers. ./package makes its files:
 #
-#   ./package
+#   ./package image
 #   buildah build --tag chat --file Containerfile target/package
 #   podman run --detach --name chat --volume chat:/data --publish 443:8080 \
 #     --env CHAT_TEAM=Acme --env CHAT_HTTPS=chat.example.org chat

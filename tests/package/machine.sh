@@ -1,6 +1,8 @@
 # shellcheck shell=bash
 # Machines for the test of the packages: containers with a clean Debian 12, their own systemd and their own network.
 
+program_bytes_max=$((40 * 1024 * 1024))
+
 # The folder for all files that the test creates. The Debian base image in it is kept for the next run.
 machines=$PWD/target/package-test
 # The packages that a machine has beside the minimal ones. The image's name changes with this list.

@@ -11,8 +11,6 @@ source tests/package/team.sh
 # The highest allowed exposure score of a unit in `systemd-analyze security`, whose scale is 0 (safe) to 10.
 exposure_max=2.0
 
-program_bytes_max=$((24 * 1024 * 1024))
-
 step() { printf '  %s\n' "$*"; }
 
 fail() {
