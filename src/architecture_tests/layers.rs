@@ -1,6 +1,6 @@
 //! The order of the modules within the large parts, which keeps their imports free of cycles.
 
-use super::imports::{module_of, used_paths};
+use super::imports::{is_alias, module_of, used_paths};
 use super::{code_without_comments, source_files};
 
 /// Folders, each with its modules from the bottom to the top. A module may use only those before it.
@@ -95,11 +95,6 @@ fn modules_use_only_modules_in_lower_layers() {
         }
     }
     assert!(upward.is_empty(), "imports from above: {upward:#?}");
-}
-
-/// Former names are in no layer.
-fn is_alias(path: &[String]) -> bool {
-    path.iter().any(|name| name == "deprecated_aliases")
 }
 
 /// Returns the layer of the module of `folder` in which `path` lies, if it lies in one.

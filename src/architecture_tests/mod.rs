@@ -7,6 +7,8 @@ mod layers;
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use self::imports::{is_alias, module_of};
+
 /// Libraries, and the only folders or files that may use them.
 const LIBRARY_FOLDERS: &[(&str, &[&str])] = &[
     ("rusqlite::", &["src/node/store/"]),
@@ -103,7 +105,7 @@ fn the_terminal_client_starts_no_program_that_its_confinement_does_not_know() {
         }
     }
     let known = [
-        "src/tui/runtime/files/clipboard.rs 1",
+        "src/tui/tty/clipboard.rs 3",
         "src/tui/tty/escape_sequences.rs 1",
         "src/tui/tty/graphics.rs 1",
     ];
@@ -119,7 +121,7 @@ fn live_code_only_re_exports_the_deprecated_aliases() {
             .filter(|line| line.contains("deprecated_aliases::"));
         let is_re_export = |line: &str| line.starts_with("pub use crate::deprecated_aliases::");
         assert!(
-            file.iter().any(|name| name == "deprecated_aliases") || lines.all(is_re_export),
+            is_alias(&module_of(&file)) || lines.all(is_re_export),
             "{} uses a deprecated alias",
             file.display()
         );
@@ -137,7 +139,10 @@ fn the_node_and_the_mesh_meet_only_at_the_engine_interface() {
             for hidden in HIDDEN_FROM_ENGINES {
                 assert!(!text.contains(hidden), "{path} names {hidden}");
             }
-        } else if path.starts_with("src/node/") && path != DEFAULT_ENGINE_FILE {
+        } else if path.starts_with("src/node/")
+            && path != DEFAULT_ENGINE_FILE
+            && !is_alias(&module_of(&file))
+        {
             assert!(!text.contains("cluster::"), "{path} names the mesh");
         }
     }

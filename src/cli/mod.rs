@@ -28,7 +28,7 @@ use self::args::{
 };
 pub use self::process::exit_error;
 use self::process::exit_error::{ExitError, failure};
-use self::process::logging;
+use self::process::{logging, open_files};
 use self::programs::{node, tui, up, web};
 use self::scripts::files::get;
 use self::scripts::{export, send, status, tail};
@@ -262,6 +262,7 @@ fn run_async(
     program: impl Future<Output = Result<(), ExitError>>,
 ) -> Result<(), ExitError> {
     logging::start_log(common.log.as_deref().unwrap_or(log_default));
+    open_files::raise_limit();
     let runtime = tokio::runtime::Builder::new_multi_thread()
         .enable_all()
         .build();

@@ -7,6 +7,7 @@ pub mod lock;
 pub mod nearest_word;
 pub mod outbound;
 pub mod private_file;
+pub mod socket_path;
 pub mod spawn;
 pub mod starttls;
 pub mod text_file;

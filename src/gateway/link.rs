@@ -255,13 +255,13 @@ async fn open(gateway: &Gateway, address: &str, secret: &Secret) -> Result<OpenL
         reader,
         writer,
         announcements: Announcements::new(gateway, &ready),
-        node: ready.node.clone(),
         // Questions and answers have passwords and tokens in them.
         asks: if is_private {
             ready.take_asks()
         } else {
             Vec::new()
         },
+        node: ready.node,
         terms: LinkTerms {
             has_stats: ready.figures,
             accepts_secure: ready.secure && is_private,

@@ -446,9 +446,10 @@ impl Runtime {
             .confinement
             .load_into_tmux(self.terminal_features, text);
         self.write_sequence(&self.terminal_features.copy_sequence(text, is_in_tmux));
+        let is_on_mac = self.confinement.copy_on_mac(text);
         self.handle_event(TuiEvent::Copied {
             chars: text.chars().count(),
-            arrives: self.terminal_features.has_clipboard(),
+            arrives: is_on_mac || self.terminal_features.has_clipboard(),
         });
     }
 

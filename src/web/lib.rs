@@ -60,7 +60,7 @@ use self::app::App;
 pub use self::base_path::{BadBasePath, BasePath};
 pub use self::config::BridgeFeatures;
 pub use self::config::{BridgeOptions, Config, Tuning};
-pub use self::files::SshDownloads;
+pub use self::files::over_ssh::SshDownloads;
 use self::origin_guard::OriginGuard;
 pub use self::tls::{FileContent, Tls, TlsError, TlsExt};
 

@@ -1,4 +1,4 @@
-//! Tests the node as a separate process: what happens when it is killed or has too few file descriptors.
+//! Tests the node as a separate process: what happens when it is killed or meets a limit of the system.
 
 use std::collections::BTreeSet;
 use std::io::{BufRead, BufReader};
@@ -17,6 +17,7 @@ use tokio::net::TcpStream;
 use tokio::time::timeout;
 
 use crate::cluster::wait_until;
+use crate::programs::{Workspace, path_str};
 use crate::support::{Client, DEADLINE, test_secret_text};
 
 /// A running `chat-node`; killed when dropped.
@@ -307,3 +308,33 @@ async fn an_idle_session_inside_tls_takes_at_most_6_kib_more() {
 trait Stream: AsyncRead + AsyncWrite + Unpin {}
 
 impl<T: AsyncRead + AsyncWrite + Unpin> Stream for T {}
+
+#[tokio::test]
+async fn a_node_serves_more_connections_than_the_soft_limit_of_its_shell_allows() {
+    let folder = TempDir::new().unwrap();
+    let node = Process::start(folder.path(), "ulimit -S -n 64;");
+    let mut clients = Vec::new();
+    for _ in 0..100 {
+        let mut client = TcpStream::connect(node.listen).await.unwrap();
+        let greeting = timeout(DEADLINE, client.read_u8()).await;
+        assert!(
+            matches!(greeting, Ok(Ok(_))),
+            "{} were greeted",
+            clients.len()
+        );
+        clients.push(client);
+    }
+}
+
+#[test]
+fn commands_reach_a_node_whose_data_folder_is_too_deep_for_the_address_of_a_socket() {
+    let workspace = Workspace::new();
+    let folder = workspace.path(&"deep".repeat(40));
+    let node = Process::start(&folder, "");
+    let data = folder.join("n1");
+    let invite = |data| workspace.run("chat", &["invite", "--data", path_str(data)]);
+    invite(&data).assert_success();
+    invite(&folder).assert_success();
+    node.kill();
+    invite(&data).assert_error(1, &["no node runs"]);
+}

@@ -1,7 +1,9 @@
 //! A connection to the control socket in the data folder of a node that runs on this machine.
 
+use std::io;
 use std::path::PathBuf;
 
+use chat_common::socket_path::SocketPath;
 use chat_node::CONTROL_SOCKET;
 use chat_protocol::accounts::AccountRequest;
 use chat_protocol::control::{ControlAnswer, ControlRequest};
@@ -20,13 +22,17 @@ impl ControlClient {
     /// a connection that is silent for a minute.
     pub(crate) async fn connect(data: Option<&PathBuf>) -> Result<ControlClient, ExitError> {
         let folder = local_nodes::node_data(data)?;
-        let stream = UnixStream::connect(folder.join(CONTROL_SOCKET)).await;
-        let stream = stream.map_err(|_| {
-            failure(format!(
-                "no node runs with the data folder {}",
-                folder.display()
-            ))
-        })?;
+        let shown = folder.display();
+        let explain = |error: io::Error| match error.kind() {
+            io::ErrorKind::NotFound | io::ErrorKind::ConnectionRefused => {
+                failure(format!("no node runs with the data folder {shown}"))
+            }
+            _ => failure(format!("cannot reach the node in {shown}: {error}")),
+        };
+        let socket = SocketPath::new(&folder, CONTROL_SOCKET).map_err(explain)?;
+        let stream = UnixStream::connect(socket.as_path())
+            .await
+            .map_err(explain)?;
         Ok(ControlClient(BufReader::new(stream)))
     }
 

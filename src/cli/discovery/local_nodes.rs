@@ -16,6 +16,7 @@ use std::time::SystemTime;
 
 use chat_common::dial::dialable_address;
 use chat_common::private_file;
+use chat_common::socket_path::SocketPath;
 use chat_node::CONTROL_SOCKET;
 use chat_node::accounts::admin::FILE_NAME as ADMIN_TOKEN;
 use chat_protocol::cluster_secret::Secret;
@@ -90,7 +91,9 @@ pub(crate) fn node_data(named: Option<&PathBuf>) -> Result<PathBuf, ExitError> {
 
 /// Only a running node accepts connections at its socket.
 fn is_running(data: &Path) -> bool {
-    UnixStream::connect(data.join(CONTROL_SOCKET)).is_ok()
+    SocketPath::new(data, CONTROL_SOCKET)
+        .and_then(|socket| UnixStream::connect(socket.as_path()))
+        .is_ok()
 }
 
 /// Returns a running node's folder inside of the `--data` of `chat up`, which has a folder for each node.

@@ -4,6 +4,7 @@ pub mod exit_error;
 pub(super) mod how_to_run;
 pub(super) mod logging;
 mod moved_modules;
+pub(super) mod open_files;
 pub(super) mod port_check;
 pub(crate) mod qr_code;
 pub(super) mod ready_notice;

@@ -7,6 +7,7 @@ use std::net::SocketAddr;
 use std::os::fd::FromRawFd;
 
 use chat_protocol::bridge::entrances::EntranceKind;
+use nix::fcntl::{FcntlArg, fcntl};
 use serde::Serialize;
 
 use super::exit_error::{ExitError, failure, usage_error};
@@ -61,7 +62,7 @@ impl Ready {
             Some(1) => Ok(ReadyNotifier::Stdout),
             Some(2) => Ok(ReadyNotifier::Stderr),
             Some(number) => {
-                if std::fs::symlink_metadata(format!("/proc/self/fd/{number}")).is_err() {
+                if fcntl(number.cast_signed(), FcntlArg::F_GETFD).is_err() {
                     return Err(usage_error(format!(
                         "--ready-fd {number}: no such file descriptor is open"
                     )));

@@ -1,8 +1,8 @@
-//! The XDG folders in which the programs keep their files.
+//! The XDG folders in which the programs keep their files, on macOS as on Linux.
 
 use std::path::{Path, PathBuf};
 
-use directories::ProjectDirs;
+use directories::BaseDirs;
 
 use crate::cli::process::exit_error::{ExitError, failure};
 
@@ -18,7 +18,7 @@ pub(crate) const SERVICE_SECRET: &str = "/etc/chat/secret";
 
 /// Returns the default path of the configuration file.
 pub(crate) fn config_file() -> Option<PathBuf> {
-    let folder = xdg_dir("XDG_CONFIG_HOME", |folders| folders.config_dir().to_owned());
+    let folder = xdg_dir("XDG_CONFIG_HOME", ".config");
     folder.map(|folder| folder.join("config.toml"))
 }
 
@@ -28,7 +28,7 @@ pub(crate) fn config_file() -> Option<PathBuf> {
 /// # Errors
 /// When there is no home folder.
 pub(crate) fn data_dir() -> Result<PathBuf, ExitError> {
-    let folder = xdg_dir("XDG_DATA_HOME", |folders| folders.data_dir().to_owned());
+    let folder = xdg_dir("XDG_DATA_HOME", ".local/share");
     folder.ok_or_else(|| no_home_error("the node's data", "--data DIR, $HOME or $XDG_DATA_HOME"))
 }
 
@@ -37,11 +37,7 @@ pub(crate) fn data_dir() -> Result<PathBuf, ExitError> {
 /// # Errors
 /// When there is no home folder.
 pub(crate) fn state_dir() -> Result<PathBuf, ExitError> {
-    let usual = |folders: &ProjectDirs| {
-        let state = folders.state_dir();
-        state.unwrap_or_else(|| folders.data_local_dir()).to_owned()
-    };
-    let folder = xdg_dir("XDG_STATE_HOME", usual);
+    let folder = xdg_dir("XDG_STATE_HOME", ".local/state");
     folder.ok_or_else(|| no_home_error("your sign-in", "$HOME or $XDG_STATE_HOME"))
 }
 
@@ -55,13 +51,11 @@ pub(crate) fn node_dir(data: Option<&Path>, name: &str) -> Result<PathBuf, ExitE
 
 /// Returns one of the OS user's XDG folders. Without a home folder, it relies on the environment variable `variable`
 /// alone. That happens in a container that runs under a user id without an account.
-fn xdg_dir(variable: &str, usual: fn(&ProjectDirs) -> PathBuf) -> Option<PathBuf> {
-    if let Some(folders) = ProjectDirs::from("", "", "chat") {
-        return Some(usual(&folders));
-    }
+fn xdg_dir(variable: &str, below_home: &str) -> Option<PathBuf> {
     let set = std::env::var_os(variable).map(PathBuf::from);
     let set = set.filter(|folder| folder.is_absolute());
-    set.map(|folder| folder.join("chat"))
+    let folder = set.or_else(|| Some(BaseDirs::new()?.home_dir().join(below_home)));
+    folder.map(|folder| folder.join("chat"))
 }
 
 fn no_home_error(what: &str, instead: &str) -> ExitError {

@@ -10,6 +10,7 @@ use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 const FILE_BYTES_MAX: u64 = 1 << 20;
 
 /// Maximum bytes of memory. The parser of the keyboard would collect an endless paste.
+#[cfg(target_os = "linux")]
 const MEMORY_BYTES_MAX: u64 = 256 << 20;
 
 /// Confines this thread, and all threads that it starts.
@@ -18,6 +19,8 @@ pub(super) fn enter(start: &Start) -> io::Result<()> {
     let _ = std::fs::write("/proc/self/oom_score_adj", "1000");
     for (resource, max) in [
         (Resource::Fsize, FILE_BYTES_MAX),
+        // macOS refuses a limit below what the process has mapped, and its shared libraries are larger.
+        #[cfg(target_os = "linux")]
         (Resource::Data, MEMORY_BYTES_MAX),
         (Resource::Core, 0),
     ] {

@@ -81,7 +81,7 @@ pub async fn accept_for(
 /// Makes the kernel close the connection if the peer is dead. Keep-alive probes cover an idle connection.
 /// `TCP_USER_TIMEOUT` covers a connection with unacknowledged data, which the kernel would otherwise retransmit for 15
 /// minutes. A client that merely sends nothing stays connected. A client that stops reading is disconnected once the
-/// buffers have been full for `vanished_after`.
+/// buffers have been full for `vanished_after`. Only Linux has `TCP_USER_TIMEOUT`.
 fn set_socket_options(stream: &TcpStream, vanished_after: Duration) -> io::Result<()> {
     stream.set_nodelay(true)?;
     let interval = (vanished_after / (KEEP_ALIVE_PROBES + 3)).max(KEEP_ALIVE_MIN);
@@ -91,8 +91,9 @@ fn set_socket_options(stream: &TcpStream, vanished_after: Duration) -> io::Resul
         .with_interval(interval)
         .with_retries(KEEP_ALIVE_PROBES);
     let socket = SockRef::from(stream);
-    socket.set_tcp_keepalive(&keep_alive)?;
-    socket.set_tcp_user_timeout(Some(vanished_after))
+    #[cfg(target_os = "linux")]
+    socket.set_tcp_user_timeout(Some(vanished_after))?;
+    socket.set_tcp_keepalive(&keep_alive)
 }
 
 /// Returns whether an error of `accept` concerns only one connection (see accept(2)). The next connection can then be
@@ -136,6 +137,7 @@ mod tests {
             let seconds = |times: [u64; 2]| times.map(Duration::from_secs);
             let (idle, interval) = (socket.tcp_keepalive_time(), socket.tcp_keepalive_interval());
             assert_eq!([idle.unwrap(), interval.unwrap()], seconds([15, 5]));
+            #[cfg(target_os = "linux")]
             assert_eq!(socket.tcp_user_timeout().unwrap(), Some(VANISHED_AFTER));
         }
         stop.cancel();

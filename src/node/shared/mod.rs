@@ -1,8 +1,6 @@
 //! The state that all parts of one node share. The node creates it once, at the start, and passes it around
 //! in an [`Arc`].
 
-pub use self::catching_up::SharedCatchUp;
-pub use self::team::SharedTeam;
 pub(super) mod account_changes;
 pub(super) mod catching_up;
 mod directory;
@@ -17,6 +15,7 @@ mod room_access;
 mod short_vectors;
 mod sign_on_notices;
 mod team;
+mod tuning;
 pub(super) mod watchers;
 
 use std::collections::{HashMap, HashSet};
@@ -25,13 +24,11 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, Weak};
 use std::time::{Duration, Instant};
 
-use chat_common::listen::VANISHED_AFTER;
 use chat_common::lock::lock;
 use chat_common::spawn::SpawnBoxed;
 use chat_common::starttls::ClusterKey;
 use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::fact::Rank;
-use chat_protocol::limits::ADDRESS_CONNECTIONS_MAX;
 use chat_protocol::presence::UserRecord;
 use chat_protocol::public_url::PublicUrl;
 use chat_protocol::server::Typing;
@@ -40,7 +37,10 @@ use chat_protocol::{RoomKey, RoomName, ServerFrame, Ts, Uid, VersionVector};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
+pub use self::catching_up::SharedCatchUp;
 use self::replicator_trait::{Alone, Replicator, Typist};
+pub use self::team::SharedTeam;
+pub use self::tuning::Tuning;
 use super::accounts::account_store::AccountStore;
 use super::accounts::admin::AdminToken;
 use super::accounts::failed_sign_ins::FailedSignIns;
@@ -54,7 +54,7 @@ use super::files::Files;
 use super::monitoring::metrics::Metrics;
 use super::notify::Notifier;
 use super::online::people::People;
-use super::online::presence::{NODE_SILENT_US_MAX, Notice, SessionId};
+use super::online::presence::{Notice, SessionId};
 use super::rooms::{ChannelKey, Except, Hub};
 use super::store::{Clock, SoftRow, Store, StoreError, WriteReceipt};
 use super::support::warning_limiter::Warnings;
@@ -78,48 +78,6 @@ const CATCH_UP_POLL: Duration = Duration::from_millis(5);
 
 /// Maximum counts of unread messages at a time: half of the store's readers.
 const COUNTS_AT_ONCE: usize = 2;
-
-/// Limits that cannot be configured; tests shorten them.
-#[derive(Clone, Copy, Debug)]
-pub struct Tuning {
-    /// How long a client may take after connecting to send its first request, `user_join`.
-    pub hello: Duration,
-    /// How long a person at `telnet` may take to type a name.
-    pub text_hello: Duration,
-    /// Maximum connections from one IP address. Applies to loopback addresses only if `loopback_limited` is set.
-    pub connections_per_address: usize,
-    pub loopback_limited: bool,
-    /// A connection ends after this time without any sign of life from the client's machine.
-    pub vanished_after: Duration,
-    /// How often the node compares a part of its logs with the other nodes' copies, to detect disk corruption; `None`
-    /// for the default.
-    pub compare_every: Option<Duration>,
-    /// If another node is silent for this long, its users count as offline.
-    pub node_silent: Duration,
-    /// How long the node keeps a room that has no users and no events.
-    pub unused_room: Duration,
-    /// Artificial error of the machine's wall clock, in microseconds; for tests.
-    pub clock_error_us: i64,
-    /// Whether this node also takes over outgoing webhooks whose URL has a loopback address; for tests.
-    pub shares_loopback: bool,
-}
-
-impl Default for Tuning {
-    fn default() -> Tuning {
-        Tuning {
-            hello: Duration::from_secs(30),
-            text_hello: Duration::from_secs(120),
-            connections_per_address: ADDRESS_CONNECTIONS_MAX,
-            loopback_limited: false,
-            vanished_after: VANISHED_AFTER,
-            compare_every: None,
-            node_silent: Duration::from_micros(NODE_SILENT_US_MAX.unsigned_abs()),
-            unused_room: Duration::from_secs(3600),
-            clock_error_us: 0,
-            shares_loopback: false,
-        }
-    }
-}
 
 pub struct Shared {
     pub config: Config,

@@ -10,6 +10,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
+use chat_common::socket_path::SocketPath;
 use chat_common::spawn::SpawnBoxed;
 use chat_protocol::accounts::{AccountRequest, UserRef};
 use chat_protocol::control::{ControlAnswer, ControlRequest, REQUEST_BYTES_MAX};
@@ -40,7 +41,7 @@ const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
 /// Opens the socket in the data folder. Replaces a socket file that an earlier run has left behind.
 ///
 /// # Errors
-/// The system's error, for example if the folder's path is too long for a socket.
+/// The system's error, for example if the folder's file system has no sockets.
 pub fn bind(folder: &Path) -> io::Result<UnixListener> {
     let path = folder.join(FILE_NAME);
     if let Err(error) = std::fs::remove_file(&path)
@@ -48,7 +49,7 @@ pub fn bind(folder: &Path) -> io::Result<UnixListener> {
     {
         return Err(error);
     }
-    let listener = UnixListener::bind(&path)?;
+    let listener = UnixListener::bind(SocketPath::new(folder, FILE_NAME)?.as_path())?;
     std::fs::set_permissions(&path, std::fs::Permissions::from_mode(0o600))?;
     Ok(listener)
 }

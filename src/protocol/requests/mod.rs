@@ -25,7 +25,6 @@ use serde::Serialize;
 pub use self::entries::*;
 pub use self::frames::*;
 pub use self::lists::*;
-pub use self::table::ClientFrameExt;
 pub use self::table::*;
 pub use self::team::*;
 use super::decode::{Rejected, decode};

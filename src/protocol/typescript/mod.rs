@@ -58,7 +58,7 @@ fn generated() -> String {
     all.visit::<ClientFrame>();
     all.visit::<ExtensionBody>();
     all.visit::<ExtensionRequest>();
-    let head = "// Made from src/protocol by `CHAT_BLESS=1 cargo test --lib typescript`. Not to be edited.\n";
+    let head = "// Made from src/protocol by `CHAT_BLESS=1 cargo test -p chat-protocol typescript`. Not to be edited.\n";
     let body: Vec<String> = all.by_name.into_values().collect();
     let imports = "import * as check from \"./checks\";\n";
     let checks = checks::generate(&all.definitions);
@@ -77,6 +77,6 @@ fn the_generated_typescript_types_are_up_to_date() {
     let committed = std::fs::read_to_string(&path).unwrap_or_default();
     assert!(
         committed == made,
-        "{PATH} is out of date: CHAT_BLESS=1 cargo test --lib typescript"
+        "{PATH} is out of date: CHAT_BLESS=1 cargo test -p chat-protocol typescript"
     );
 }

@@ -13,6 +13,7 @@ use tokio::sync::mpsc;
 
 use crate::model::files::previews::Graphics;
 use crate::model::files::{FileEvent, FileJob};
+use crate::tty::clipboard;
 use crate::tty::graphics::{ImageSetting, ImageSupport};
 use crate::tty::terminal::Speaks;
 
@@ -66,6 +67,11 @@ impl Confinement {
     /// Returns whether a `tmux` on this machine has taken the text.
     pub(super) fn load_into_tmux(&self, terminal: Speaks, text: &str) -> bool {
         !self.is_ssh() && terminal.load_into_tmux(text)
+    }
+
+    /// Returns whether this machine is a Mac whose clipboard has taken the text.
+    pub(super) fn copy_on_mac(&self, text: &str) -> bool {
+        !self.is_ssh() && clipboard::copy_on_mac(text)
     }
 
     /// Returns the job if it may run, and else the answer that takes its place, if it needs one.

@@ -4,12 +4,12 @@
 //! multiplexer runs inside the other, the sequence is wrapped for the outer one first.
 
 use std::fs;
-use std::io::Write;
-use std::process::{Command, Stdio};
+use std::process::Command;
 
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 
+use super::clipboard::pipe_into;
 use crate::model::event::DesktopNotification;
 
 /// Maximum number of bytes that GNU screen forwards to the terminal in one passthrough string, delimiters included. It
@@ -130,22 +130,8 @@ impl Speaks {
     /// Loads the text into a buffer of the `tmux` in which this program runs. Whatever its settings are, `tmux` then
     /// copies the text to the terminal's clipboard. Returns false if there is no `tmux` or if it is too old.
     pub fn load_into_tmux(&self, text: &str) -> bool {
-        if !self.multiplexers.contains(&Multiplexer::Tmux) {
-            return false;
-        }
-        let tmux = Command::new("tmux")
-            .args(["load-buffer", "-w", "-"])
-            .stdin(Stdio::piped())
-            .stdout(Stdio::null())
-            .stderr(Stdio::null())
-            .spawn();
-        let Ok(mut tmux) = tmux else { return false };
-        let given = tmux
-            .stdin
-            .take()
-            .map(|mut to| to.write_all(text.as_bytes()));
-        let done = tmux.wait();
-        matches!(given, Some(Ok(()))) && done.is_ok_and(|done| done.success())
+        self.multiplexers.contains(&Multiplexer::Tmux)
+            && pipe_into(Command::new("tmux").args(["load-buffer", "-w", "-"]), text)
     }
 }
 

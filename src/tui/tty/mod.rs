@@ -1,6 +1,7 @@
 //! The terminal itself: its modes, its keyboard and its escape sequences.
 
 pub(super) mod aligned_backend;
+pub(super) mod clipboard;
 pub(super) mod escape_sequences;
 pub mod graphics;
 pub(super) mod keyboard;

@@ -223,7 +223,7 @@ mod tests {
         let mut command = CommandBuilder::new(std::env::current_exe().unwrap());
         command.args([
             "--exact",
-            "tui::tty::terminal::tests::takes_the_terminal_and_panics",
+            "tty::terminal::tests::takes_the_terminal_and_panics",
             "--ignored",
             "--nocapture",
         ]);

@@ -1,9 +1,8 @@
 //! `/files/`: passes uploads and downloads on to a node, each over a connection of its own. The bridge stores nothing,
 //! and the node decides who may do what.
 
-pub use over_ssh::SshDownloads;
 pub(super) mod metrics;
-mod over_ssh;
+pub(super) mod over_ssh;
 mod send;
 mod sign_in;
 

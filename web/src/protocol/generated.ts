@@ -1,4 +1,4 @@
-// Made from src/protocol by `CHAT_BLESS=1 cargo test --lib typescript`. Not to be edited.
+// Made from src/protocol by `CHAT_BLESS=1 cargo test -p chat-protocol typescript`. Not to be edited.
 
 import * as check from "./checks";
 

@@ -178,6 +178,8 @@ fn open(path: &Path, cache_kib: i64) -> Result<Connection, IndexError> {
     let flags = OpenFlags::SQLITE_OPEN_READ_WRITE | OpenFlags::SQLITE_OPEN_NO_MUTEX;
     let conn = Connection::open_with_flags(path, flags)?;
     conn.busy_timeout(BUSY_TIMEOUT)?;
+    // On macOS, a plain `fsync` leaves the data in the drive's cache.
+    conn.pragma_update(None, "fullfsync", true)?;
     conn.pragma_update(None, "cache_size", -cache_kib)?;
     Ok(conn)
 }

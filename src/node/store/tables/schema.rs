@@ -171,6 +171,8 @@ fn open(path: &Path) -> Result<Connection, StoreError> {
     let flags = OpenFlags::SQLITE_OPEN_READ_WRITE | OpenFlags::SQLITE_OPEN_NO_MUTEX;
     let conn = Connection::open_with_flags(path, flags)?;
     conn.busy_timeout(BUSY_TIMEOUT)?;
+    // On macOS, a plain `fsync` leaves the data in the drive's cache.
+    conn.pragma_update(None, "fullfsync", true)?;
     // Without this option, SQLite parses and plans a statement again whenever a bound value might change the plan.
     conn.set_db_config(DbConfig::SQLITE_DBCONFIG_ENABLE_QPSG, true)?;
     conn.set_prepared_statement_cache_capacity(STATEMENT_CACHE_SIZE);
@@ -240,4 +242,22 @@ fn check_or_create(conn: &Connection, path: &Path) -> Result<(), StoreError> {
         migrate(conn)?;
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn commits_and_checkpoints_ask_macos_to_flush_the_cache_of_the_drive() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("log");
+        std::fs::write(&path, "").unwrap();
+        for conn in [open_writer(&path), open_checkpointer(&path)] {
+            let is_on = conn
+                .unwrap()
+                .pragma_query_value(None, "fullfsync", |row| row.get(0));
+            assert_eq!(is_on, Ok(true));
+        }
+    }
 }

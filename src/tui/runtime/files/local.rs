@@ -9,9 +9,9 @@ use chat_common::private_file;
 use directories::UserDirs;
 use tempfile::NamedTempFile;
 
-use super::clipboard;
 use crate::model::files::Source;
 use crate::model::files::uploads::Attachment;
+use crate::tty::clipboard;
 
 /// Completion looks at this many entries of a folder at most, because keys wait meanwhile.
 const ENTRIES_MAX: usize = 20_000;

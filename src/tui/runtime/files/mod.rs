@@ -1,6 +1,5 @@
 //! Does the work on files that the handlers ask for, and shows the images that are escape sequences.
 
-mod clipboard;
 mod local;
 mod servers;
 mod transfers;

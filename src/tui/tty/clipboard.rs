@@ -1,6 +1,7 @@
-//! Reads an image from the desktop's clipboard, which no terminal passes on.
+//! Uses the desktop's clipboard where the terminal cannot: no terminal passes an image on, and Apple's Terminal lets no
+//! program copy.
 
-use std::io::{self, Read};
+use std::io::{self, Read, Write};
 use std::process::{Command, Stdio};
 use std::sync::mpsc::sync_channel;
 use std::time::Duration;
@@ -13,6 +14,8 @@ const IMAGE_BYTES_MAX: u64 = 256 << 20;
 
 const MEDIA_TYPES: [&str; 2] = ["image/png", "image/jpeg"];
 
+const NO_IMAGE: &str = "the clipboard has no image; your terminal's own key pastes text";
+
 /// The variable that shows that a desktop is there, and the command that takes a media type.
 const READERS: [(&str, &str, &[&str]); 2] = [
     ("WAYLAND_DISPLAY", "wl-paste", &["--no-newline", "--type"]),
@@ -24,7 +27,13 @@ const READERS: [(&str, &str, &[&str]); 2] = [
 ];
 
 /// Returns the ending of the image's file, and its bytes.
-pub(super) fn read_image() -> Result<(&'static str, Vec<u8>), String> {
+pub(crate) fn read_image() -> Result<(&'static str, Vec<u8>), String> {
+    if is_at_a_mac() {
+        let script = "the clipboard as «class PNGf»";
+        let printed = output_of(Command::new("osascript").args(["-e", script]));
+        let printed = printed.map_err(|error| format!("osascript: {error}"))?;
+        return Ok(("png", decode_applescript_png(&printed).ok_or(NO_IMAGE)?));
+    }
     let mut why = match is_behind_ssh() {
         true => "ssh does not pass the clipboard's images on: copy the file here, then /file PATH",
         false => "no clipboard can be read here: /file PATH attaches a file",
@@ -32,10 +41,7 @@ pub(super) fn read_image() -> Result<(&'static str, Vec<u8>), String> {
     for (_, program, arguments) in READERS.iter().filter(|(variable, ..)| is_set(variable)) {
         match read_with(program, arguments) {
             Ok(Some(image)) => return Ok(image),
-            Ok(None) => {
-                let none = "the clipboard has no image; your terminal's own key pastes text";
-                return Err(none.to_owned());
-            }
+            Ok(None) => return Err(NO_IMAGE.to_owned()),
             Err(error) if error.kind() == io::ErrorKind::NotFound => {
                 why =
                     "images from the clipboard need wl-paste or xclip; /file PATH attaches a file";
@@ -46,8 +52,40 @@ pub(super) fn read_image() -> Result<(&'static str, Vec<u8>), String> {
     Err(why.to_owned())
 }
 
-pub(super) fn is_behind_ssh() -> bool {
+/// Returns whether the user sits at a Mac, and its clipboard has taken the text.
+pub(crate) fn copy_on_mac(text: &str) -> bool {
+    // `pbcopy` takes its input's encoding from the locale.
+    is_at_a_mac() && pipe_into(Command::new("pbcopy").env("LC_ALL", "en_US.UTF-8"), text)
+}
+
+/// Runs the program with `text` as its input, and returns whether it has succeeded.
+pub(super) fn pipe_into(command: &mut Command, text: &str) -> bool {
+    let command = command.stdout(Stdio::null()).stderr(Stdio::null());
+    let Ok(mut child) = command.stdin(Stdio::piped()).spawn() else {
+        return false;
+    };
+    let given = child
+        .stdin
+        .take()
+        .map(|mut to| to.write_all(text.as_bytes()));
+    let done = child.wait();
+    matches!(given, Some(Ok(()))) && done.is_ok_and(|done| done.success())
+}
+
+pub(crate) fn is_behind_ssh() -> bool {
     is_set("SSH_CONNECTION")
+}
+
+fn is_at_a_mac() -> bool {
+    cfg!(target_os = "macos") && !is_behind_ssh()
+}
+
+/// AppleScript prints binary data as hexadecimal digits: `«data PNGf89504E47…»`.
+fn decode_applescript_png(printed: &[u8]) -> Option<Vec<u8>> {
+    let printed = str::from_utf8(printed).ok()?.trim_end();
+    let digits = printed.strip_prefix("«data PNGf")?.strip_suffix('»')?;
+    let byte_at = |at| u8::from_str_radix(digits.get(at..at + 2)?, 16).ok();
+    (0..digits.len()).step_by(2).map(byte_at).collect()
 }
 
 fn is_set(variable: &str) -> bool {
@@ -84,5 +122,19 @@ fn output_of(command: &mut Command) -> io::Result<Vec<u8>> {
     match bytes.map_err(|_| io::Error::other("the clipboard does not answer"))?? {
         bytes if bytes.len() as u64 <= IMAGE_BYTES_MAX => Ok(bytes),
         _ => Err(io::Error::other("the image is too large")),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_image_from_applescript_is_read_whole_or_not_at_all() {
+        let decode = |printed: &str| decode_applescript_png(printed.as_bytes());
+        assert_eq!(decode("«data PNGf89504E470D0A»\n").unwrap(), b"\x89PNG\r\n");
+        for printed in ["", "some text\n", "«data PNGf8950", "«data PNGf895»\n"] {
+            assert_eq!(decode(printed), None, "{printed}");
+        }
     }
 }
