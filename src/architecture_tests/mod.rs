@@ -105,9 +105,10 @@ fn the_terminal_client_starts_no_program_that_its_confinement_does_not_know() {
         }
     }
     let known = [
-        "src/tui/tty/clipboard.rs 3",
+        "src/tui/runtime/clipboard.rs 3",
         "src/tui/tty/escape_sequences.rs 1",
         "src/tui/tty/graphics.rs 1",
+        "src/tui/tty/pipe.rs 0",
     ];
     assert_eq!(found, known);
 }

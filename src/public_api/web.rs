@@ -2,5 +2,10 @@
 
 pub use chat_web::{
     BadBasePath, BasePath, Bridge, BridgeOptions, Config, FileContent, StartError, Tls, TlsError,
-    Tuning, config,
+    Tuning,
 };
+
+/// The configuration of a web bridge.
+pub mod config {
+    pub use chat_web::config::{BridgeOptions, Config, NODES_DEFAULT, Tuning};
+}

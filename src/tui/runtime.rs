@@ -37,6 +37,7 @@ use crate::model::device_settings::DeviceSettings;
 use crate::model::draft::Draft;
 use crate::model::former_user::FormerUsers;
 
+mod clipboard;
 mod config;
 mod confinement;
 mod files;
@@ -446,10 +447,10 @@ impl Runtime {
             .confinement
             .load_into_tmux(self.terminal_features, text);
         self.write_sequence(&self.terminal_features.copy_sequence(text, is_in_tmux));
-        let is_on_mac = self.confinement.copy_on_mac(text);
+        let is_copied = self.confinement.copy_on_mac(text);
         self.handle_event(TuiEvent::Copied {
             chars: text.chars().count(),
-            arrives: is_on_mac || self.terminal_features.has_clipboard(),
+            arrives: is_copied || self.terminal_features.has_clipboard(),
         });
     }
 

@@ -35,8 +35,14 @@ fn statement(path: &str, what: &str, items: &Items) -> Option<String> {
     } else if owner.starts_with("trait") || is_generic(owner) || is_generic(what) {
         None
     } else if what.starts_with("field") {
+        // The name may be a keyword.
+        let raw = if name.starts_with(char::is_numeric) {
+            ""
+        } else {
+            "r#"
+        };
         Some(format!(
-            "|of| matches!(of, chat::{parent} {{ {name}: _, .. }});"
+            "|of| matches!(of, chat::{parent} {{ {raw}{name}: _, .. }});"
         ))
     } else {
         Some(format!("chat::{path};"))

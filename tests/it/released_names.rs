@@ -1,5 +1,5 @@
 //! Imports the public paths of the released library, so that the tests do not compile if an item is renamed or moved
-//! without an alias in `src/deprecated_aliases/`.
+//! without an alias in `deprecated_aliases`.
 
 macro_rules! released {
     ($($($module:ident)::+ { $($item:ident)* })*) => {$(

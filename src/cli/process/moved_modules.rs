@@ -68,7 +68,6 @@ const INTO_CRATES: Moves = &[
     ("chat::listen", "chat_common::listen"),
     ("chat::node", "chat_node"),
     ("chat::ssh", "chat_ssh"),
-    ("chat::tui", "chat_tui"),
     ("chat::web", "chat_web"),
 ];
 

@@ -90,6 +90,12 @@ pub enum RequestError {
     Ended,
 }
 
+impl Default for Switchboard {
+    fn default() -> Switchboard {
+        Switchboard::new()
+    }
+}
+
 impl Switchboard {
     pub fn new() -> Switchboard {
         Switchboard {

@@ -11,9 +11,9 @@ use chat_protocol::server::Session;
 use chat_protocol::{ErrorCode, ServerFrame};
 use tokio::sync::mpsc;
 
+use super::clipboard;
 use crate::model::files::previews::Graphics;
 use crate::model::files::{FileEvent, FileJob};
-use crate::tty::clipboard;
 use crate::tty::graphics::{ImageSetting, ImageSupport};
 use crate::tty::terminal::Speaks;
 

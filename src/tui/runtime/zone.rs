@@ -22,6 +22,12 @@ pub struct LocalZone {
 /// Device, inode and modification time of a file. They change when the file is replaced or rewritten.
 type FileStamp = (u64, u64, i64, i64);
 
+impl Default for LocalZone {
+    fn default() -> LocalZone {
+        LocalZone::new()
+    }
+}
+
 impl LocalZone {
     pub fn new() -> LocalZone {
         let file = std::env::var_os("TZ").is_none().then(|| LOCAL_TIME.into());

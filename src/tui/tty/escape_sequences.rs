@@ -9,7 +9,7 @@ use std::process::Command;
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 
-use super::clipboard::pipe_into;
+use super::pipe::pipe_into;
 use crate::model::event::DesktopNotification;
 
 /// Maximum number of bytes that GNU screen forwards to the terminal in one passthrough string, delimiters included. It

@@ -66,6 +66,7 @@ fn scenarios_for(fault: Fault) -> Vec<(&'static str, Scenario, Scenario)> {
 }
 
 /// A failure counts only if the correct engine passes beside it, because on a slow machine any engine would fail.
+/// That matters most for an engine that never delivers something: it shows only by the deadline of a scenario's step.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn each_scenario_fails_with_an_engine_that_breaks_its_rule() {
     let turns = &Semaphore::new(CORRECT_ENGINES_AT_ONCE);

@@ -254,7 +254,8 @@ pub fn quit(mut terminal: Terminal) {
 }
 
 pub fn assert_signed_in_as(terminal: &mut Terminal, name: &str) {
-    terminal.wait_for_text(&format!("● {name}"));
+    // The list of people comes with the room's history, which would replace an earlier answer.
+    terminal.wait_for_text(&format!("│ ● {name}"));
     terminal.say("/whoami");
     terminal.wait_for_text(&format!("you are {name}"));
 }

@@ -11,7 +11,7 @@ use tempfile::NamedTempFile;
 
 use crate::model::files::Source;
 use crate::model::files::uploads::Attachment;
-use crate::tty::clipboard;
+use crate::runtime::clipboard;
 
 /// Completion looks at this many entries of a folder at most, because keys wait meanwhile.
 const ENTRIES_MAX: usize = 20_000;

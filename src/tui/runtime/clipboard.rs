@@ -1,10 +1,12 @@
 //! Uses the desktop's clipboard where the terminal cannot: no terminal passes an image on, and Apple's Terminal lets no
 //! program copy.
 
-use std::io::{self, Read, Write};
+use std::io::{self, Read};
 use std::process::{Command, Stdio};
 use std::sync::mpsc::sync_channel;
 use std::time::Duration;
+
+use crate::tty::pipe::pipe_into;
 
 /// How long the program that owns the clipboard may take. Keys wait meanwhile, so that Enter cannot overtake the image.
 const READ_TIMEOUT: Duration = Duration::from_secs(5);
@@ -27,7 +29,7 @@ const READERS: [(&str, &str, &[&str]); 2] = [
 ];
 
 /// Returns the ending of the image's file, and its bytes.
-pub(crate) fn read_image() -> Result<(&'static str, Vec<u8>), String> {
+pub(super) fn read_image() -> Result<(&'static str, Vec<u8>), String> {
     if is_at_a_mac() {
         let script = "the clipboard as «class PNGf»";
         let printed = output_of(Command::new("osascript").args(["-e", script]));
@@ -53,26 +55,12 @@ pub(crate) fn read_image() -> Result<(&'static str, Vec<u8>), String> {
 }
 
 /// Returns whether the user sits at a Mac, and its clipboard has taken the text.
-pub(crate) fn copy_on_mac(text: &str) -> bool {
+pub(super) fn copy_on_mac(text: &str) -> bool {
     // `pbcopy` takes its input's encoding from the locale.
     is_at_a_mac() && pipe_into(Command::new("pbcopy").env("LC_ALL", "en_US.UTF-8"), text)
 }
 
-/// Runs the program with `text` as its input, and returns whether it has succeeded.
-pub(super) fn pipe_into(command: &mut Command, text: &str) -> bool {
-    let command = command.stdout(Stdio::null()).stderr(Stdio::null());
-    let Ok(mut child) = command.stdin(Stdio::piped()).spawn() else {
-        return false;
-    };
-    let given = child
-        .stdin
-        .take()
-        .map(|mut to| to.write_all(text.as_bytes()));
-    let done = child.wait();
-    matches!(given, Some(Ok(()))) && done.is_ok_and(|done| done.success())
-}
-
-pub(crate) fn is_behind_ssh() -> bool {
+pub(super) fn is_behind_ssh() -> bool {
     is_set("SSH_CONNECTION")
 }
 
