@@ -84,6 +84,7 @@ impl Server {
             env!("CARGO_BIN_EXE_chat-web"),
         ]);
         command.env_clear();
+        command.cwd(self.folder());
         command.env("TERM", "xterm-kitty");
         command.env("TZ", "UTC");
         command.env("CHAT_SSH_SESSION", self.describe(login, json!("terminal")));

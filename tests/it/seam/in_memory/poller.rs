@@ -7,12 +7,16 @@ use chat::node::replicator::NodeHandle;
 use chat::protocol::presence::PresencePlace;
 use chat::protocol::{Origin, Seq};
 use tokio::sync::mpsc;
-use tokio::time::{MissedTickBehavior, interval};
+use tokio::time::{MissedTickBehavior, interval, sleep};
 use tokio_util::sync::CancellationToken;
 
 use super::{Fault, InMemoryEngine, ReachableNode, Update};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
+
+/// How long after the events a broken engine delivers the facts. Without a pause, they could still win the race to a
+/// reader.
+const FACTS_LAG: Duration = Duration::from_secs(2);
 
 /// Maximum number of events per read from another node's store.
 const EVENTS_MAX: usize = 500;
@@ -114,10 +118,16 @@ impl Poller {
             }
             self.pull_events(&other).await;
             self.pull_soft_state(&other).await;
-            if has_facts_last {
+            if has_facts_last && self.lacks_facts_of(&other) {
+                sleep(FACTS_LAG).await;
                 self.pull_facts(&other).await;
             }
         }
+    }
+
+    fn lacks_facts_of(&self, other: &ReachableNode) -> bool {
+        let held = self.node.facts_held();
+        !other.node.facts_missing_from(&held, 1).is_empty()
     }
 
     /// Copies the other node's facts (decisions about people) that this node lacks.
