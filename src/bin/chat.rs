@@ -6,6 +6,11 @@ use std::process::ExitCode;
 
 use chat::cli::{self, Program};
 
+/// With musl's own allocator, a delivery to a browser costs more than twice as much.
+#[cfg(target_env = "musl")]
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
 fn main() -> ExitCode {
     let called = std::env::args_os().next();
     cli::run(Program::from_command_name(called.as_deref()))

@@ -53,6 +53,10 @@ impl Child {
         // The machine's own zone would tell where it stands, and is rarely the visitor's.
         variables.entry("TZ").or_insert_with(|| "UTC".to_owned());
         variables.insert(START_VARIABLE, serde_json::to_string(start)?);
+        if cfg!(target_env = "musl") {
+            // The static program's allocator would claim 1 GiB at its start, which is over a session's limit.
+            variables.insert("MIMALLOC_ARENA_EAGER_COMMIT", "0".to_owned());
+        }
         let _alone = lock(&STARTING);
         let Some(window) = request.window else {
             let mut command = process::Command::new(executable()?);

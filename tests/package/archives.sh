@@ -15,10 +15,10 @@ fail() {
   exit 1
 }
 
-# Starts two nodes and a bridge on free ports. Sets $server and $page.
+# Starts two nodes and a bridge on free ports. The arguments are further options. Sets $server and $page.
 start_chat() {
   rm -f "$work/ready"
-  "${chat[@]}" up --ports 0,0 --web 127.0.0.1:0 --ready-fd 3 3>"$work/ready" >>"$work/log" 2>&1 &
+  "${chat[@]}" up --ports 0,0 --web 127.0.0.1:0 --ready-fd 3 "$@" 3>"$work/ready" >>"$work/log" 2>&1 &
   server=$!
   wait_until test -s "$work/ready" || fail "the chat does not start"
   page=http://$(jq -r .web "$work/ready")
@@ -56,3 +56,13 @@ for processor in x86_64 aarch64; do
   stop_chat
   echo "  $processor: it serves the page, and keeps its messages"
 done
+
+# A session starts the program again, through /proc and with a limit on its memory.
+chat=(env -i HOME="$work/home" "$work/$(uname -m)/chat")
+start_chat --ssh 127.0.0.1:0
+ssh-keygen -q -t ed25519 -N '' -f "$work/key"
+ssh -n -F /dev/null -i "$work/key" -o StrictHostKeyChecking=accept-new -o UserKnownHostsFile="$work/hosts" \
+  -o LogLevel=error "ssh://sam@$(jq -r .ssh "$work/ready")" send lobby "written over SSH" || fail "ssh cannot send"
+"${chat[@]}" tail --name bob --room lobby | grep "written over SSH" >/dev/null || fail "the message from ssh is missing"
+stop_chat
+echo "  it serves SSH"
