@@ -61,8 +61,8 @@ done
 chat=(env -i HOME="$work/home" "$work/$(uname -m)/chat")
 start_chat --ssh 127.0.0.1:0
 ssh-keygen -q -t ed25519 -N '' -f "$work/key"
-ssh -n -F /dev/null -i "$work/key" -o StrictHostKeyChecking=accept-new -o UserKnownHostsFile="$work/hosts" \
-  -o LogLevel=error "ssh://sam@$(jq -r .ssh "$work/ready")" send lobby "written over SSH" || fail "ssh cannot send"
-"${chat[@]}" tail --name bob --room lobby | grep "written over SSH" >/dev/null || fail "the message from ssh is missing"
+TERM=xterm ssh -n -tt -F /dev/null -i "$work/key" -o StrictHostKeyChecking=accept-new \
+  -o UserKnownHostsFile="$work/hosts" "ssh://sam@$(jq -r .ssh "$work/ready")" >"$work/screen" 2>>"$work/log" &
+wait_until grep --quiet nobody "$work/screen" || fail "ssh does not show the empty lobby: $(cat "$work/screen")"
 stop_chat
 echo "  it serves SSH"
