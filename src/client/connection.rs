@@ -112,6 +112,10 @@ impl Client {
         if brief {
             machine = machine.brief();
         }
+        let events = sender(events);
+        if !matches!(events, EventSender::Released(_)) {
+            machine = machine.with_extensions();
+        }
         let client = ClientTask {
             machine,
             discovery: seek,
@@ -120,7 +124,7 @@ impl Client {
             keys: SeenKeys::default(),
             is_private: false,
             lines: LineBuffer::new(SERVER_LINE_BYTES_MAX),
-            events: sender(events),
+            events,
         };
         let task = tokio::spawn(client.run(commanded, stop.clone()));
         let handle = Handle {

@@ -120,6 +120,8 @@ fn a_gap_is_filled_before_later_messages_and_nothing_comes_twice() {
     client.wait(1);
     client.answer(page(&[14, 15]));
     let ops = json!({"room": "ops", "topic": "new", "total": 1, "private": false, "joined": true, "last": 0, "unread": 0});
+    // That node is also too old for the list without counts.
+    client.answer(json!({"type": "error", "code": "unknown_type", "message": "no"}));
     client.answer(json!({"type": "rooms", "rooms": [ops]}));
     client.answer(json!({"type": "user_list_update", "room": "ops", "total": 0, "users": []}));
     client.frame(message(15, "15"));
@@ -255,7 +257,7 @@ fn a_list_of_rooms_that_may_have_been_discarded_is_asked_for_again() {
     client.frame(json!({"type": "expelled", "room": "&leads"}));
     assert_eq!(
         first,
-        [client.answer(json!({"type": "rooms", "rooms": []}))]
+        [client.answer(json!({"type": "rooms_page", "rooms": []}))]
     );
     assert!(client.output().contains(" 323 "));
 }
@@ -323,4 +325,27 @@ fn a_client_that_only_requests_tags_gets_replies_and_reactions_in_words_too() {
     ] {
         assert!(output.contains(part), "{output}");
     }
+}
+
+#[test]
+fn list_reads_all_pages_without_counts() {
+    let mut client = TestClient::in_ops("");
+    client.write("LIST");
+    let room = |name| json!({"room": name, "topic": "", "total": 1, "private": false, "joined": false, "last": 1, "unread": 0});
+    let first = client.answer(json!({"type": "rooms_page", "rooms": [room("dev")], "next": "dev"}));
+    let second = client.answer(json!({"type": "rooms_page", "rooms": [room("tea")]}));
+    assert_eq!([&first["counts"], &second["after"]], ["none", "dev"]);
+    let output = client.output();
+    assert!(
+        output.contains("#dev") && output.contains("#tea"),
+        "{output}"
+    );
+}
+
+#[test]
+fn a_search_says_when_the_index_is_incomplete() {
+    let mut client = TestClient::in_ops("");
+    client.write("PRIVMSG *chat :search tea");
+    client.answer(json!({"type": "results", "messages": [], "more": false, "indexed": false}));
+    assert!(client.output().contains("does not cover all messages yet"));
 }

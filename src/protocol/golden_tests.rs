@@ -94,7 +94,8 @@ fn every_client_frame_has_a_golden_line_that_survives_decoding_and_encoding() {
             let Rule {
                 right, rate, relay, ..
             } = request.rule();
-            let is_supported = (right != Right::Anybody || ["node_state", "team"].contains(&row.0))
+            let for_anybody = ["keep_alive", "node_state", "team"];
+            let is_supported = (right != Right::Anybody || for_anybody.contains(&row.0))
                 && rate == Rate::Other
                 && relay != Relay::Unanswered;
             assert!(

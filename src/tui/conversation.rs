@@ -7,7 +7,7 @@
 //! Invariant: no two conversations share a label or a user.
 
 use chat_protocol::server::{Message, MessageUpdate, UserInfo};
-use chat_protocol::{ClientFrame, Nonce, Uid};
+use chat_protocol::{Nonce, Uid};
 
 use crate::model::event::Effect;
 use crate::model::room::TuiRoom;
@@ -227,7 +227,7 @@ pub fn follow_up(state: &mut State) -> Vec<Effect> {
         effects.push(state.save_outbox());
     }
     if state.is_online() && std::mem::take(&mut state.lists_rooms) {
-        effects.push(state.send_request(PendingRequest::Rooms, ClientFrame::Rooms));
+        effects.extend(state.ask_rooms(PendingRequest::Rooms));
     }
     effects
 }

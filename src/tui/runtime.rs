@@ -36,6 +36,7 @@ use crate::dialogs::former_user;
 use crate::model::device_settings::DeviceSettings;
 use crate::model::draft::Draft;
 use crate::model::former_user::FormerUsers;
+use crate::unread::counts::RETURN_SPREAD_US;
 
 mod clipboard;
 mod config;
@@ -174,6 +175,7 @@ impl Runtime {
         let mut state = State::new(now(), here, theme, (size.width, size.height), seed);
         state.keys.clone_from(&config.keys);
         state.extensions.are_sent = true;
+        state.counting.return_wait_us = (seed % RETURN_SPREAD_US).cast_signed();
         state.extensions.is_over_ssh = confinement.is_ssh();
         state.quiet = config.quiet;
         state.muted.clone_from(&config.muted);

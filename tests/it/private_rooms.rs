@@ -360,6 +360,7 @@ async fn an_administrator_learns_nothing_of_a_private_room() {
     for request in [
         json!({"type": "rooms"}),
         json!({"type": "list_rooms"}),
+        json!({"type": "browse_rooms", "counts": "none"}),
         json!({"type": "search", "query": "zanzibar"}),
         json!({"type": "search", "query": "zanzibar room:&leads"}),
         json!({"type": "stats", "node": "*"}),

@@ -4,6 +4,8 @@
 //! that they try is unresponsive too. A client sends a ping after three seconds of silence, waits three seconds for the
 //! response, and then gives the next node three seconds before it tries a third one.
 
+use std::time::Duration;
+
 use chat_protocol::accounts::APP_TOKEN_PREFIX;
 use chat_protocol::limits::PROTOCOL_VERSION;
 use chat_protocol::server::{CloseReason, Connect, Disconnect, ErrorFrame};
@@ -44,6 +46,9 @@ pub const LASTING_MS: u64 = 5_000;
 /// Milliseconds that the client waits before it connects again, if a node has closed the connection because the client
 /// had sent too many requests or had too many connections.
 const FLOOD_PAUSE_MS: u64 = 5_000;
+
+/// After all nodes were down, the clients that had a session spread their return over at least this many milliseconds.
+const RETURN_SPREAD_MS: u64 = 2_000;
 
 impl Machine {
     /// Updates the clock. If the wall clock has jumped ahead, the computer has slept, and a ping checks whether the
@@ -256,8 +261,11 @@ impl Machine {
         }
         self.hang_up();
         let chance = self.rng.next_f64();
-        let retry_in = self.nodes.next_node(chance);
-        let retry_in = retry_in.max(std::time::Duration::from_millis(pause_ms));
+        let mut retry_in = self.nodes.next_node(chance);
+        if self.has_extensions && self.uid.is_some() && !self.brief && !retry_in.is_zero() {
+            retry_in = retry_in.max(Duration::from_millis(RETURN_SPREAD_MS).mul_f64(1.0 - chance));
+        }
+        let retry_in = retry_in.max(Duration::from_millis(pause_ms));
         self.emit(ClientEvent::Offline { reason, retry_in });
         let delay_ms = u64::try_from(retry_in.as_millis()).unwrap_or(u64::MAX);
         let until_ms = self.now.ms.saturating_add(delay_ms);

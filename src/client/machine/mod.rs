@@ -52,6 +52,8 @@ pub struct Machine {
     discovery: DiscoveryState,
     /// Whether the node hides the client's sessions from other users.
     brief: bool,
+    /// Whether the caller passes on the frames that came after version 0.2.0, as this project's own programs do.
+    has_extensions: bool,
     /// The program name and the host name, which the node shows in the user's list of devices.
     device: Option<String>,
     /// The password with which to open the next session.
@@ -143,6 +145,7 @@ impl Machine {
             options,
             discovery: DiscoveryState::default(),
             brief: false,
+            has_extensions: false,
             device: None,
             password: None,
             ticket: None,
@@ -167,6 +170,12 @@ impl Machine {
     /// Hides the client's sessions from other users.
     pub fn brief(mut self) -> Machine {
         self.brief = true;
+        self
+    }
+
+    /// Lets the client use the requests that came after version 0.2.0, whose answers need [`Machine::update_any`].
+    pub(super) fn with_extensions(mut self) -> Machine {
+        self.has_extensions = true;
         self
     }
 
@@ -315,6 +324,9 @@ impl Machine {
         if !self.is_online() {
             return self.emit(ClientEvent::Unanswered { re });
         }
+        if let Some(room) = request_room(&frame) {
+            self.rooms.last_used = Some(room.to_string());
+        }
         if request_room(&frame).is_none_or(|room| self.rooms.can_write(room)) {
             return self.write_request(re, RequestPurpose::UserRequest, frame);
         }
@@ -393,7 +405,7 @@ impl Machine {
         }
     }
 
-    fn send_request(&mut self, what: RequestPurpose, frame: ClientFrame) {
+    fn send_request(&mut self, what: RequestPurpose, frame: impl Into<AnyRequest>) {
         self.last_re -= 1;
         self.write_request(self.last_re, what, frame.into());
     }

@@ -31,6 +31,8 @@ pub(super) struct Rooms {
     /// True while the client has reconnected and waits for the node's list of direct conversations. Until then, the
     /// client does not know in which conversations it has missed events.
     awaits_room_list: bool,
+    /// The room of the user's last request. It is most likely on the screen, so the client rejoins it first.
+    pub(super) last_used: Option<String>,
     pub(super) pending_leaves: PendingLeaves,
 }
 
@@ -189,7 +191,9 @@ impl Rooms {
             matches!(state.sync_state, SyncState::Due(at) if at <= now_ms)
                 && !leaving.contains(room)
         };
-        let (_, state) = self.rooms.iter_mut().find(due)?;
+        let is_other =
+            |(room, _): &(&String, &mut RoomState)| self.last_used.as_ref() != Some(room);
+        let (_, state) = self.rooms.iter_mut().filter(due).min_by_key(is_other)?;
         state.sync_state = SyncState::Requested;
         let room = state.room.clone();
         match &state.cursor {
@@ -325,9 +329,9 @@ impl Rooms {
 
     /// Adds the direct conversations that the node has listed. If a conversation is new to the client, the client
     /// requests the events that it has missed there.
-    pub(super) fn add_listed<'a>(&mut self, rooms: impl Iterator<Item = &'a str>) {
+    pub(super) fn add_listed<'a>(&mut self, rooms: impl Iterator<Item = &'a str>, has_more: bool) {
         rooms.for_each(|room| self.add_conversation(room, true));
-        self.awaits_room_list = false;
+        self.awaits_room_list = has_more;
     }
 
     /// Handles an event that has just happened. If the event is in a direct conversation that is new to the client,

@@ -2,7 +2,7 @@
 
 use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::error::ErrorCode;
-use chat_protocol::requests::ExtensionFrame;
+use chat_protocol::requests::{ExtensionBody, ExtensionFrame, ExtensionRequest, RoomCounts};
 use chat_protocol::server::{Done, ErrorFrame, Place, Sent, ServerFrame, Session, TopicChanged};
 use chat_protocol::{ClientFrame, Nonce, Re, Refusal, RoomRef, ServerFrameExt, Uid, UserName};
 
@@ -56,16 +56,34 @@ impl Machine {
         }
     }
 
-    /// Reports a frame that came after version 0.2.0. The state machine itself sends no request that such a frame answers.
+    /// Reports a frame that came after version 0.2.0, unless it answers the state machine's own request.
     pub(super) fn handle_extension_frame(&mut self, frame: Box<ExtensionFrame>) {
         if !self.is_online() {
             return self.handle_unknown_line();
         }
         self.note_activity();
-        if let Some(Re::Number(re)) = &frame.re {
-            self.pending_requests.remove(re);
+        let asked = match &frame.re {
+            Some(Re::Number(re)) => self.pending_requests.remove(re),
+            Some(Re::Text(_)) | None => None,
+        };
+        match (asked.map(|asked| asked.purpose), &frame.body) {
+            (Some(RequestPurpose::Conversations), ExtensionBody::RoomsPage { rooms, next }) => {
+                let names = rooms.iter().map(|info| info.room.as_str());
+                self.rooms.add_listed(names, next.is_some());
+                if next.is_some() {
+                    self.request_conversations(next.clone());
+                }
+            }
+            _ => self.effects.push(AnyEffect::Tell(frame)),
         }
-        self.effects.push(AnyEffect::Tell(frame));
+    }
+
+    fn request_conversations(&mut self, after: Option<String>) {
+        let (purpose, counts) = (RequestPurpose::Conversations, RoomCounts::None);
+        match self.has_extensions {
+            true => self.send_request(purpose, ExtensionRequest::BrowseRooms { counts, after }),
+            false => self.send_request(purpose, ClientFrame::Rooms),
+        }
     }
 
     /// Leaves a node that cannot write to its disk, because such a node shows no new messages, not even those from
@@ -97,6 +115,7 @@ impl Machine {
             self.learn_nodes(told, matches!(asked, Some(RequestPurpose::Nodes)));
         }
         match (asked, frame) {
+            (None, ServerFrame::Pong(pong)) if pong.re.is_none() => {}
             (None, frame) => self.handle_live_frame(frame),
             (Some(RequestPurpose::UserRequest), ServerFrame::Session(session)) => {
                 // The user has set a new password, and the response has a new token.
@@ -134,7 +153,12 @@ impl Machine {
             }
             (Some(RequestPurpose::Conversations), ServerFrame::Rooms(list)) => {
                 self.rooms
-                    .add_listed(list.rooms.iter().map(|info| info.room.as_str()));
+                    .add_listed(list.rooms.iter().map(|info| info.room.as_str()), false);
+            }
+            (Some(RequestPurpose::Conversations), ServerFrame::Error(error))
+                if error.code == ErrorCode::UnknownType =>
+            {
+                self.send_request(RequestPurpose::Conversations, ClientFrame::Rooms);
             }
             (
                 Some(
@@ -213,6 +237,9 @@ impl Machine {
             ..session
         });
         self.emit(ClientEvent::Online { session, address });
+        if self.has_extensions && !self.brief {
+            self.send_request(RequestPurpose::Ignored, ExtensionRequest::KeepAlive {});
+        }
         let stats = ClientFrame::Stats {
             every: None,
             node: None,
@@ -220,7 +247,9 @@ impl Machine {
         self.send_request(RequestPurpose::Nodes, stats);
         if resumed {
             self.rooms.await_room_list();
-            self.send_request(RequestPurpose::Conversations, ClientFrame::Rooms);
+            // The node answers in order, so the joins go first.
+            self.write_due();
+            self.request_conversations(None);
         }
     }
 

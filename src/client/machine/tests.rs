@@ -11,6 +11,7 @@ mod conversations;
 mod full_disk;
 mod joining;
 mod removal;
+mod returning;
 mod signing_in_again;
 
 /// A client under test and its clock. Records the client's sent frames, reported events and dialed addresses.
@@ -582,19 +583,4 @@ fn unanswered_requests_are_reported_when_the_connection_is_lost() {
     for re in [1, 2] {
         assert!(harness.events.contains(&ClientEvent::Unanswered { re }));
     }
-}
-
-#[test]
-fn the_other_nodes_are_learnt_from_the_first() {
-    let mut harness = ClientHarness::new(&["127.0.0.1:1"]);
-    harness.open_session();
-    let stats = harness.take_written("stats");
-    harness.respond(
-        &stats,
-        json!({"type": "stats", "node": "n1", "server": "chat/0", "uptime_s": 1, "nodes": [
-        {"name": "n1", "address": "127.0.0.1:1", "up": true},
-        {"name": "n2", "address": "127.0.0.1:2", "up": true}]}),
-    );
-    harness.apply(Input::Lost("reset".to_owned()));
-    assert_eq!(harness.dialed, ["127.0.0.1:1", "127.0.0.1:2"]);
 }

@@ -15,7 +15,7 @@ use chat_protocol::decode::before_user_join;
 use chat_protocol::requests::{AnyRequest, Rate, Relay};
 use chat_protocol::server::{CloseReason, ErrorFrame, Pong};
 use chat_protocol::{
-    ClientFrame, ErrorCode, Refusal, RoomName, ServerFrame, Ts, Uid, VersionVector,
+    ClientFrame, ErrorCode, Re, Refusal, RoomName, ServerFrame, Ts, Uid, VersionVector,
 };
 
 use super::RequestError;
@@ -30,6 +30,9 @@ use crate::browser_name::BrowserName;
 /// How long a request waits for a node before the web bridge answers `unavailable`. Failing over to another node takes
 /// less than a second, and the restart of a crashed node a little more.
 pub const REQUEST_TIMEOUT: Duration = Duration::from_secs(4);
+
+/// How often a client that has sent `keep_alive` gets a `pong`. Clients send a `ping` after three seconds of silence.
+pub const PONG_EVERY: Duration = Duration::from_secs(2);
 
 /// The retry delay in an `unavailable` error, in milliseconds.
 const UNAVAILABLE_RETRY_MS: u64 = 1_000;
@@ -51,6 +54,7 @@ pub struct Core {
     /// only from secure sessions.
     accepts_secure: bool,
     clock: fn() -> Ts,
+    pongs_sent_at: Instant,
     output: Vec<u8>,
     /// Whether the chat is closed, so that no new guests can join.
     pub(super) is_closed: bool,
@@ -127,6 +131,7 @@ impl Core {
             link: NodeLink::Down { since: now },
             accepts_secure: false,
             clock,
+            pongs_sent_at: now,
             output: Vec::new(),
             is_closed: false,
             last_id: 0,
@@ -195,8 +200,8 @@ impl Core {
             return Err(RequestError::Busy);
         }
         self.counts.requests += 1;
-        let request = match AnyRequest::decode(text) {
-            Ok((_, request)) => request,
+        let (re, request) = match AnyRequest::decode(text) {
+            Ok(decoded) => decoded,
             Err((re, refusal)) => {
                 let nobody = session.user.is_none() && session.in_flight.is_empty();
                 let refusal = if nobody {
@@ -211,6 +216,12 @@ impl Core {
             }
         };
         let rule = request.rule();
+        if rule.relay == Relay::KeepAlive {
+            session.wants_pongs = true;
+            self.counts.frames += 1;
+            deliver_answer(session, reply, pong_frame(re, (self.clock)()));
+            return Ok(());
+        }
         let nonce = (rule.rate == Rate::Write).then_some(nonce);
         self.last_request_id += 1;
         let mark = self.last_request_id;
@@ -301,8 +312,9 @@ impl Core {
         }
     }
 
-    /// Answers requests with `unavailable` if they have waited too long for a node.
+    /// Sends the pongs that are due, and answers requests with `unavailable` if they have waited too long for a node.
     pub fn tick(&mut self, now: Instant) {
+        self.send_pongs(now);
         let NodeLink::Down { since } = self.link else {
             return;
         };
@@ -321,6 +333,21 @@ impl Core {
                 self.counts.frames += 1;
                 deliver_answer(session, asked.reply, frame);
                 session.outbox.notify_answered();
+            }
+        }
+    }
+
+    /// All sessions get their pongs together, which costs less than a timer for each.
+    fn send_pongs(&mut self, now: Instant) {
+        if now.duration_since(self.pongs_sent_at) < PONG_EVERY {
+            return;
+        }
+        self.pongs_sent_at = now;
+        let pong = pong_frame(None, (self.clock)());
+        for session in self.sessions.values() {
+            if session.wants_pongs && !session.outbox.has_frames() {
+                self.counts.frames += 1;
+                session.outbox.push_droppable(pong.clone());
             }
         }
     }
@@ -375,12 +402,7 @@ impl Core {
             session.outbox.end(CloseReason::Quit, "you have left");
             self.remove_session(id);
         } else if *asks == Relay::Ping {
-            let time = (self.clock)();
-            let pong = encode_frame(&ServerFrame::Pong(Pong {
-                re: None,
-                time,
-                stores: None,
-            }));
+            let pong = pong_frame(None, (self.clock)());
             let (pings, others) = std::mem::take(&mut session.in_flight)
                 .into_iter()
                 .partition::<Vec<_>, _>(|asked| asked.kind == Relay::Ping);
@@ -511,6 +533,11 @@ pub(super) fn deliver_answer(session: &RelayedSession, reply: ReplyTarget, frame
         ReplyTarget::HttpRequest(caller) => drop(caller.send(frame)),
         ReplyTarget::Discard => {}
     }
+}
+
+fn pong_frame(re: Option<Re>, time: Ts) -> Frame {
+    let stores = None;
+    encode_frame(&ServerFrame::Pong(Pong { re, time, stores }))
 }
 
 /// Adds the client's request id as `re` to an answer that comes from the web bridge itself.

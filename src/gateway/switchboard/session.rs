@@ -39,6 +39,8 @@ pub struct RelayedSession {
     pub direct_replay: DirectReplay,
     pub in_flight: VecDeque<ForwardedRequest>,
     pub away: bool,
+    /// Whether the client has sent `keep_alive`.
+    pub wants_pongs: bool,
     /// The session's subscription to periodic `stats` answers from the node.
     pub stats: Option<Box<StatsSubscription>>,
 }
@@ -115,6 +117,7 @@ impl RelayedSession {
             direct_replay: DirectReplay::Done,
             in_flight: VecDeque::new(),
             away: false,
+            wants_pongs: false,
             stats: None,
         }
     }

@@ -8,7 +8,7 @@ use chat_protocol::Ts;
 use chat_protocol::bridge::SessionId;
 
 use super::RequestError;
-use super::core::{Core, LinkTerms, REQUEST_TIMEOUT};
+use super::core::{Core, LinkTerms, PONG_EVERY, REQUEST_TIMEOUT};
 use super::outbox::{BrowserOutbox, FRAMES_MAX};
 use super::session::{IN_FLIGHT_MAX, ReplyTarget};
 
@@ -562,4 +562,23 @@ fn direct_messages_that_a_node_has_not_replayed_yet_are_asked_of_the_next_one() 
     bridge.receive_line(after);
     bridge.receive_line(after);
     assert!(bridge.change_nodes().contains(&after.to_owned()));
+}
+
+#[test]
+fn after_keep_alive_a_browser_gets_pongs_whatever_it_waits_for() {
+    let mut bridge = TestBridge::linked();
+    let alice = bridge.browser_in_lobby(3, "alice", "{}");
+    let bob = bridge.browser_in_lobby(3, "bob", "{}");
+    bridge.send_frame(&alice, r#"{"type":"unread"}"#);
+    bridge.take_lines();
+    bridge.send_frame(&alice, r#"{"type":"keep_alive","re":7}"#);
+    alice.assert_frames(&[r#"{"type":"pong","re":7,"time":5}"#]);
+    assert!(bridge.take_lines().is_empty(), "the node may be too old");
+
+    bridge.change_nodes();
+    // Pongs do not pile up for a browser that does not read.
+    bridge.advance_clock(PONG_EVERY);
+    bridge.advance_clock(PONG_EVERY);
+    alice.assert_frames(&[r#"{"type":"pong","time":5}"#]);
+    bob.assert_frames(&[]);
 }

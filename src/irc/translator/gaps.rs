@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use chat_protocol::limits::HISTORY_MAX;
+use chat_protocol::requests::RoomCounts;
 use chat_protocol::server::{Gap, History, RoomInfo};
 use chat_protocol::{ClientFrame, HistoryRange, ServerFrame};
 
@@ -30,9 +31,9 @@ impl Translator {
 
     /// Catches up on people, topics and new rooms, whose notices are in no log.
     pub(super) fn refresh_rooms(&mut self) {
-        self.ask(ClientFrame::Rooms, |this, answer| {
-            if let Ok(ServerFrame::Rooms(list)) = answer {
-                list.rooms.iter().for_each(|info| this.refresh_room(info));
+        self.ask_rooms(RoomCounts::Own, |this, answer| {
+            if let Ok(rooms) = answer {
+                rooms.iter().for_each(|info| this.refresh_room(info));
             }
         });
     }

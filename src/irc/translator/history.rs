@@ -1,10 +1,9 @@
 //! `CHATHISTORY`. IRC's times have milliseconds, so a page never ends within one: the next page would skip the rest.
 
 use chat_protocol::limits::HISTORY_MAX;
+use chat_protocol::requests::RoomCounts;
 use chat_protocol::server::{Message, RoomInfo};
-use chat_protocol::{
-    ClientFrame, ErrorCode, HistoryRange, MessageId, Refusal, RoomRef, ServerFrame, Ts,
-};
+use chat_protocol::{ErrorCode, HistoryRange, MessageId, Refusal, RoomRef, Ts};
 
 use super::Translator;
 use super::live::Age;
@@ -209,10 +208,9 @@ impl Translator {
         let (Some(from), Some(to)) = (parse_timestamp(from), parse_timestamp(to)) else {
             return self.refuse_history(&["INVALID_PARAMS", "TARGETS"], "Give two timestamps");
         };
-        self.ask(ClientFrame::Rooms, move |this, answer| {
+        self.ask_rooms(RoomCounts::None, move |this, answer| {
             let rooms = match answer {
-                Ok(ServerFrame::Rooms(list)) => list.rooms.as_slice(),
-                Ok(_) => &[],
+                Ok(rooms) => rooms,
                 Err(refusal) => {
                     return this.refuse_history(&["MESSAGE_ERROR", "TARGETS"], &refusal.message);
                 }

@@ -51,7 +51,10 @@ impl Translator {
             ServerFrame::Away(changed) => self.away_changed(&changed.uid, changed.on),
             ServerFrame::Renamed(change) => self.renamed(&change.uid, &change.from, &change.to),
             // The session has moved to another node.
-            ServerFrame::Session(session) => self.rank_changed(session.rank),
+            ServerFrame::Session(session) => {
+                self.rank_changed(session.rank);
+                self.request_notices();
+            }
             ServerFrame::Account(notice) => self.handle_account_notice(notice),
             ServerFrame::Error(error) => self.notice(&error.message),
             _ => {}

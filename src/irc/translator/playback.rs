@@ -1,11 +1,9 @@
 //! Joins the rooms that the user belongs to, and gives the client the messages that are unread.
 
 use chat_protocol::limits::HISTORY_MAX;
-use chat_protocol::requests::{Membership, RoomUnread};
+use chat_protocol::requests::{Membership, RoomCounts, RoomUnread};
 use chat_protocol::server::{Message, RoomInfo};
-use chat_protocol::{
-    ClientFrame, FIRST_ROOM, HistoryRange, OriginExt, RoomRef, ServerFrame, Ts, VersionVector,
-};
+use chat_protocol::{FIRST_ROOM, HistoryRange, OriginExt, RoomRef, Ts, VersionVector};
 
 use super::Translator;
 use super::channels::Joining;
@@ -55,20 +53,23 @@ impl Translator {
         if !self.is_member() {
             return join_granted(self);
         }
-        // Only after this request does a node report mentions, and rooms that are left on other devices.
-        if let Ok(lobby) = RoomRef::parse(FIRST_ROOM) {
-            self.send_unanswered(unread_request(lobby));
-        }
-        self.ask(ClientFrame::Rooms, |this, answer| {
+        self.request_notices();
+        self.ask_rooms(RoomCounts::Own, |this, answer| {
             match answer {
-                Ok(ServerFrame::Rooms(list)) => list.rooms.iter().for_each(|it| this.resume(it)),
-                Ok(_) => {}
+                Ok(rooms) => rooms.iter().for_each(|it| this.resume(it)),
                 // The client reconnects by itself, and would otherwise stay without its rooms.
                 Err(refusal) => return this.close(&refusal.message),
             }
             join_granted(this);
             this.queue_step(Translator::request_receipts);
         });
+    }
+
+    /// Only after this request does a node report a member's mentions, and rooms that are left on other devices.
+    pub(super) fn request_notices(&mut self) {
+        if let (true, Ok(lobby)) = (self.is_member(), RoomRef::parse(FIRST_ROOM)) {
+            self.send_unanswered(unread_request(lobby));
+        }
     }
 
     fn resume(&mut self, info: &RoomInfo) {

@@ -1,5 +1,6 @@
 //! Questions about people and rooms: `NAMES`, `WHO`, `WHOIS`, `ISON`, `USERHOST` and `LIST`.
 
+use chat_protocol::requests::RoomCounts;
 use chat_protocol::server::{RoomInfo, UserInfo};
 use chat_protocol::{ClientFrame, RoomRef, ServerFrame, Ts};
 
@@ -220,20 +221,15 @@ impl Translator {
             let text = format!("The conditions may have {CONDITIONS_BYTES_MAX} bytes");
             return self.fail(&["LIST", "INVALID_PARAMS"], &text);
         }
-        self.ask(ClientFrame::Rooms, move |this, answer| {
+        self.ask_rooms(RoomCounts::None, move |this, answer| {
             this.numeric(LISTSTART, &["Channel"], "Users Name");
             match answer {
-                Ok(ServerFrame::Rooms(list)) => {
-                    for room in list
-                        .rooms
-                        .iter()
-                        .filter(|room| is_listed(room, &conditions))
-                    {
+                Ok(rooms) => {
+                    for room in rooms.iter().filter(|room| is_listed(room, &conditions)) {
                         let (channel, total) = (target_of(&room.room), room.total.to_string());
                         this.numeric(LIST, &[&channel, &total], &room.topic);
                     }
                 }
-                Ok(_) => {}
                 Err(refusal) => this.fail(&["LIST", "CANNOT_LIST"], &refusal.message),
             }
             this.numeric(LISTEND, &[], "End of /LIST");

@@ -5,9 +5,10 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use chat_protocol::requests::{
-    AnyFrame, AnyRequest, ExtensionBody, ExtensionRequest, Rate, Relay, RoomUnread,
+    AnyFrame, AnyRequest, ExtensionBody, ExtensionFrame, ExtensionRequest, Rate, Relay, RoomCounts,
+    RoomUnread,
 };
-use chat_protocol::server::{ErrorFrame, History};
+use chat_protocol::server::{ErrorFrame, History, RoomInfo};
 use chat_protocol::{ClientFrame, ErrorCode, HistoryRange, Re, Refusal, RoomRef, ServerFrame};
 
 use super::Translator;
@@ -134,6 +135,46 @@ impl Translator {
         });
     }
 
+    /// Asks for the list of rooms. An older node counts in all of them.
+    pub(super) fn ask_rooms(
+        &mut self,
+        counts: RoomCounts,
+        then: impl FnOnce(&mut Translator, Result<&[RoomInfo], Refusal>) + Send + 'static,
+    ) {
+        self.ask_rooms_after(counts, Vec::new(), None, then);
+    }
+
+    fn ask_rooms_after(
+        &mut self,
+        counts: RoomCounts,
+        mut so_far: Vec<RoomInfo>,
+        after: Option<String>,
+        then: impl FnOnce(&mut Translator, Result<&[RoomInfo], Refusal>) + Send + 'static,
+    ) {
+        let request = ExtensionRequest::BrowseRooms { counts, after };
+        self.ask_any(request.into(), move |this, answer| match answer {
+            Ok(AnyFrame::Extension(ExtensionFrame {
+                body: ExtensionBody::RoomsPage { rooms, next },
+                ..
+            })) => {
+                so_far.extend_from_slice(rooms);
+                match next {
+                    Some(_) => this.ask_rooms_after(counts, so_far, next.clone(), then),
+                    None => then(this, Ok(&so_far)),
+                }
+            }
+            Ok(_) => then(this, Err(unexpected_answer())),
+            Err(refusal) if refusal.code == ErrorCode::UnknownType => {
+                this.ask(ClientFrame::Rooms, |this, answer| match answer {
+                    Ok(ServerFrame::Rooms(list)) => then(this, Ok(&list.rooms)),
+                    Ok(_) => then(this, Err(unexpected_answer())),
+                    Err(refusal) => then(this, Err(refusal)),
+                });
+            }
+            Err(refusal) => then(this, Err(refusal)),
+        });
+    }
+
     fn ask_any(
         &mut self,
         request: AnyRequest,
@@ -154,10 +195,11 @@ impl Translator {
         }
         let may_name_any_room = matches!(
             request,
-            AnyRequest::Extension(ExtensionRequest::Unread { .. })
-                | AnyRequest::Released(
-                    ClientFrame::Rooms | ClientFrame::Search { .. } | ClientFrame::Join { .. }
-                )
+            AnyRequest::Extension(
+                ExtensionRequest::Unread { .. } | ExtensionRequest::BrowseRooms { .. }
+            ) | AnyRequest::Released(
+                ClientFrame::Rooms | ClientFrame::Search { .. } | ClientFrame::Join { .. }
+            )
         );
         let room = rule.room.room().cloned();
         self.requests.unsent.push_back(json.clone());

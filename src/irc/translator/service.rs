@@ -172,6 +172,9 @@ impl Translator {
 
     fn results_text(&self, results: &Results) -> String {
         let mut lines = Vec::new();
+        if results.indexed == Some(false) {
+            lines.push("The search does not cover all messages yet; try again later".to_owned());
+        }
         if results.more {
             lines.push("There are older matches too; before:DATE finds them".to_owned());
         } else if results.messages.is_empty() {

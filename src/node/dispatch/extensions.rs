@@ -22,7 +22,10 @@ async fn answer(
     is_secure: bool,
 ) -> Result<ExtensionBody, RequestError> {
     match request {
-        ExtensionRequest::ListRooms { after } => room_list::page(context, after).await,
+        ExtensionRequest::ListRooms { after } => room_list::page(context, after, None).await,
+        ExtensionRequest::BrowseRooms { counts, after } => {
+            room_list::page(context, after, Some(counts)).await
+        }
         ExtensionRequest::ListDevices { after } => {
             Ok(accounts::devices_page(context, after).await?)
         }
@@ -73,6 +76,7 @@ async fn answer(
         | ExtensionRequest::SetTeam { .. }
         | ExtensionRequest::TeamInvitation { .. }
         | ExtensionRequest::NodeState {}
+        | ExtensionRequest::KeepAlive {}
         | ExtensionRequest::Erase { .. }) => {
             Ok(administrate_extension(&context.shared, &Actor::of(context), request).await?)
         }
@@ -177,10 +181,14 @@ pub(crate) async fn administrate_extension(
 
 /// Starts the request. It runs alone, so it sees the effects of the session's earlier requests.
 pub(super) fn handle(
-    session: &NodeSession,
+    session: &mut NodeSession,
     re: Option<Re>,
     request: ExtensionRequest,
 ) -> PendingReply {
+    if matches!(request, ExtensionRequest::KeepAlive {}) {
+        session.wants_pongs = true;
+        return PendingReply::Released(node_status::pong(session.shared(), re));
+    }
     let is_person = session
         .user()
         .is_some_and(|user| user.rights == Rights::Everything);

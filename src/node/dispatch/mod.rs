@@ -44,6 +44,7 @@ pub(crate) use incoming::{
     handle_line, handle_rejected, handle_request, handle_skipped, repeated_stats,
 };
 pub(super) use login::sign_in;
+pub(crate) use node_status::pong_frame;
 pub(super) use rooms::{leave_room, resume};
 
 use super::online::people::RoomView;

@@ -20,9 +20,13 @@ use crate::stats::{for_anyone, in_full};
 pub const STATS_EVERY_MS_MIN: u64 = 250;
 
 pub(super) fn pong(shared: &Shared, re: Option<Re>) -> Handling {
+    Handling::frame(pong_frame(shared, re))
+}
+
+pub(crate) fn pong_frame(shared: &Shared, re: Option<Re>) -> ServerFrame {
     let time = shared.now();
     let stores = shared.store.is_failing().then_some(false);
-    Handling::frame(ServerFrame::Pong(Pong { re, time, stores }))
+    ServerFrame::Pong(Pong { re, time, stores })
 }
 
 /// Sends one `stats` frame, and repeats it if the client requests that. A request with `"every":0` gets one frame and

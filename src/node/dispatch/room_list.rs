@@ -1,11 +1,11 @@
-//! The requests `rooms` and `list_rooms`.
+//! The requests `rooms`, `list_rooms` and `browse_rooms`.
 
 use std::cmp::Reverse;
 
 use chat_protocol::limits::{SERVER_LINE_BYTES_MAX, UNREAD_MAX};
-use chat_protocol::requests::ExtensionBody;
+use chat_protocol::requests::{ExtensionBody, RoomCounts};
 use chat_protocol::server::{RoomInfo, RoomList};
-use chat_protocol::{FIRST_ROOM, RoomKey, RoomName, ServerFrame};
+use chat_protocol::{FIRST_ROOM, RoomKey, RoomName, ServerFrame, Ts};
 
 use super::pages::{self, Page};
 use super::unread::{Counter, MessageFilter, with_counter};
@@ -15,7 +15,7 @@ use crate::session::Answer;
 use crate::store::{RoomSummary, StoreError};
 
 /// The list of rooms counts the unread messages of this many rooms, those with the newest messages. Beyond them, it counts
-/// only in the rooms that concern the user, because each client asks for the list when it connects.
+/// only in the rooms that concern the user, because older clients ask for the list again and again.
 const COUNTED_ROOMS_MAX: usize = 200;
 
 /// Maximum bytes of the rooms in the answer to `rooms`. The rest of the line is for the frame's other fields.
@@ -31,36 +31,35 @@ struct ListedRoom {
 
 /// Answers `rooms`, with as many rooms as fit into one line.
 pub(super) async fn rooms(context: RequestContext) -> Result<Answer, RequestError> {
-    let rooms = truncate_to_line(all_rooms(&context).await?);
+    let rooms = truncate_to_line(all_rooms(&context, None).await?);
     let re = context.re;
     Ok(Answer::frame(ServerFrame::Rooms(RoomList { re, rooms })))
 }
 
-/// Answers `list_rooms`.
+/// Answers `list_rooms`, or with `counts` `browse_rooms`.
 pub(super) async fn page(
     context: &RequestContext,
     after: Option<String>,
+    counts: Option<RoomCounts>,
 ) -> Result<ExtensionBody, RequestError> {
-    let Page { items, next } = pages::page(all_rooms(context).await?, after, |info| &info.room);
+    if counts == Some(RoomCounts::None) {
+        // This comes before the read, so that no change falls between the two.
+        context.shared.watchers.await_room_change(&context.user.uid);
+    }
+    let rooms = all_rooms(context, counts).await?;
+    let Page { items, next } = pages::page(rooms, after, |info| &info.room);
     Ok(ExtensionBody::RoomsPage { rooms: items, next })
 }
 
 /// Returns all rooms and the user's direct conversations.
-async fn all_rooms(context: &RequestContext) -> Result<Vec<RoomInfo>, RequestError> {
-    let list = |counter: &Counter<'_>| {
-        let mut rooms = listed_rooms(counter)?;
+async fn all_rooms(
+    context: &RequestContext,
+    counts: Option<RoomCounts>,
+) -> Result<Vec<RoomInfo>, RequestError> {
+    let list = move |counter: &Counter<'_>| {
+        let mut rooms = listed_rooms(counter, counts)?;
         for room in counter.direct_conversations()? {
-            let counted = counter.count(room)?;
-            rooms.push(ListedRoom {
-                room: RoomSummary {
-                    room: counted.room,
-                    topic: String::new(),
-                    last: counted.last,
-                },
-                unread: counted.count,
-                is_visited: true,
-                is_own: false,
-            });
+            rooms.push(listed_conversation(counter, room, counts)?);
         }
         Ok(rooms)
     };
@@ -95,19 +94,30 @@ async fn all_rooms(context: &RequestContext) -> Result<Vec<RoomInfo>, RequestErr
 }
 
 /// Returns the rooms that the user may see, each with its number of unread messages.
-fn listed_rooms(counter: &Counter<'_>) -> Result<Vec<ListedRoom>, StoreError> {
+fn listed_rooms(
+    counter: &Counter<'_>,
+    counts: Option<RoomCounts>,
+) -> Result<Vec<ListedRoom>, StoreError> {
     let (reader, shared, user) = (counter.reader, counter.shared, counter.user);
     let uid = &user.uid;
     let mut rooms = reader.rooms_and(|room| online_count(&shared.people(), room) > 0)?;
     rooms.retain(|room| shared.may_see(&room.room, uid));
     rooms.sort_by_key(|room| Reverse(room.last));
     let listed = rooms.into_iter().enumerate().map(|(rank, room)| {
+        if counts == Some(RoomCounts::None) {
+            return Ok(ListedRoom {
+                room,
+                unread: 0,
+                is_visited: false,
+                is_own: false,
+            });
+        }
         let (marker, own) = reader.read_marker_and_own_room(uid, &room.room)?;
         let (name, is_visited) = (room_name(&room.room), own.has_joined(&marker));
         let is_own = own.is_on() && name.is_some_and(|name| name.as_str() != FIRST_ROOM);
         let unread = if is_own || name.is_some_and(|name| shared.is_private(name)) {
             counter.count_after_marker(room.room.clone())?
-        } else if rank < COUNTED_ROOMS_MAX
+        } else if (counts.is_none() && rank < COUNTED_ROOMS_MAX)
             || is_visited
             || name.is_some_and(|name| user.is_in(name))
         {
@@ -123,6 +133,33 @@ fn listed_rooms(counter: &Counter<'_>) -> Result<Vec<ListedRoom>, StoreError> {
         })
     });
     listed.collect()
+}
+
+fn listed_conversation(
+    counter: &Counter<'_>,
+    room: RoomKey,
+    counts: Option<RoomCounts>,
+) -> Result<ListedRoom, StoreError> {
+    let (mut unread, mut last) = (0, Ts(0));
+    if counts == Some(RoomCounts::None) {
+        let stored_rooms = counter
+            .shared
+            .people()
+            .stored_rooms(&room, &counter.user.uid);
+        for stored in stored_rooms {
+            last = last.max(counter.reader.newest_time(&stored)?);
+        }
+    } else {
+        let counted = counter.count(room.clone())?;
+        (unread, last) = (counted.count, counted.last);
+    }
+    let topic = String::new();
+    Ok(ListedRoom {
+        room: RoomSummary { room, topic, last },
+        unread,
+        is_visited: true,
+        is_own: false,
+    })
 }
 
 /// Returns as many rooms as fit into one line of the protocol, sorted by name. Prefers the rooms that the session has
@@ -159,7 +196,6 @@ fn online_count(people: &crate::online::people::People, room: &RoomKey) -> u32 {
 
 #[cfg(test)]
 mod tests {
-    use chat_protocol::Ts;
     use chat_protocol::requests::may_be_cut;
 
     use super::*;

@@ -45,6 +45,11 @@ impl AnswerQueue {
         self.queue.is_empty()
     }
 
+    /// Returns whether the request that runs now came after version 0.2.0, as all counts of unread messages did.
+    pub(crate) fn runs_extension(&self) -> bool {
+        matches!(self.queue.front(), Some(PendingReply::Extension(_)))
+    }
+
     pub fn push(&mut self, handling: Handling) {
         self.push_reply(PendingReply::Released(handling));
     }

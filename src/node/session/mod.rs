@@ -60,6 +60,8 @@ pub struct NodeSession {
     text_mode: bool,
     /// Whether the client will not keep its token, as over `telnet` and IRC.
     keeps_no_token: bool,
+    /// Whether the client has sent `keep_alive`.
+    pub(crate) wants_pongs: bool,
     /// Whether the session may enter private rooms. Older web bridges do not support them.
     knows_private_rooms: bool,
     /// The client's description of its program and its machine. The list of the user's devices shows this text.
@@ -122,6 +124,7 @@ impl NodeSession {
             secure,
             text_mode: false,
             keeps_no_token: false,
+            wants_pongs: false,
             knows_private_rooms: true,
             device_name: Box::default(),
             accounts_checked: 0,

@@ -150,6 +150,9 @@ impl Shared {
             for change in &fact.changes {
                 self.notify_of_change(fact, change);
                 self.forget_wrong_passwords(change);
+                if let Change::RoomRole { uid, .. } = change {
+                    self.show_rooms_changed([uid]);
+                }
                 if let Some((uid, device)) = change.replaced_lost_password() {
                     self.announce_lost_password(uid, device);
                 }

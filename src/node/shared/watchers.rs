@@ -11,9 +11,16 @@ use chat_protocol::{RoomKey, RoomName, Uid};
 use super::Shared;
 use crate::rooms::{ChannelKey, RingLine};
 
-/// Each watcher, with the rooms in which the user has an unread mention without being in them.
 #[derive(Default)]
-pub(crate) struct Watchers(Mutex<HashMap<Uid, HashSet<RoomName>>>);
+pub(crate) struct Watchers(Mutex<HashMap<Uid, Watcher>>);
+
+#[derive(Default)]
+struct Watcher {
+    /// The rooms in which the user has an unread mention without being in them.
+    called_from: HashSet<RoomName>,
+    /// Whether the user has a list of rooms, and has not yet heard that it is out of date.
+    awaits_room_change: bool,
+}
 
 impl Watchers {
     pub fn add(&self, uid: &Uid) {
@@ -31,17 +38,33 @@ impl Watchers {
     /// Records whether a watcher has an unread mention in a room without being in it. Such a user does not see the room's
     /// edits and deletions, which can end the mention.
     pub fn set_called_from(&self, uid: &Uid, room: &RoomName, is_called: bool) {
-        if let Some(rooms) = lock(&self.0).get_mut(uid) {
+        if let Some(watcher) = lock(&self.0).get_mut(uid) {
             match is_called {
-                true => rooms.insert(room.clone()),
-                false => rooms.remove(room),
+                true => watcher.called_from.insert(room.clone()),
+                false => watcher.called_from.remove(room),
             };
         }
     }
 
+    /// Makes a watcher hear of the next change in the list of rooms.
+    pub fn await_room_change(&self, uid: &Uid) {
+        if let Some(watcher) = lock(&self.0).get_mut(uid) {
+            watcher.awaits_room_change = true;
+        }
+    }
+
+    fn take_room_change(&self, uid: &Uid) -> bool {
+        let mut watchers = lock(&self.0);
+        watchers
+            .get_mut(uid)
+            .is_some_and(|watcher| std::mem::take(&mut watcher.awaits_room_change))
+    }
+
     pub fn called_from(&self, room: &RoomName) -> Vec<Uid> {
         let watchers = lock(&self.0);
-        let called = watchers.iter().filter(|(_, rooms)| rooms.contains(room));
+        let called = watchers
+            .iter()
+            .filter(|(_, watcher)| watcher.called_from.contains(room));
         called.map(|(uid, _)| uid.clone()).collect()
     }
 }
@@ -65,6 +88,14 @@ impl Shared {
                 channel.push_passing(line.clone());
             }
         }
+    }
+
+    /// Tells these users that their lists of rooms are out of date. Each hears that once, until they ask for a new list.
+    pub(crate) fn show_rooms_changed<'a>(&self, users: impl IntoIterator<Item = &'a Uid>) {
+        let users = users
+            .into_iter()
+            .filter(|uid| self.watchers.take_room_change(uid));
+        self.tell_watchers(users, ExtensionBody::RoomsChanged {});
     }
 
     /// Tells the user's sessions to ask for the counts of a room again; of all rooms, if `room` is `None`.

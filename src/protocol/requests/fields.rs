@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde_json::value::RawValue;
 
-use super::InvitationAction;
+use super::{InvitationAction, RoomCounts};
 use crate::accounts::UserRef;
 use crate::decode::{not_json, required, time};
 use crate::notify::{NotifyLevel, TargetKind, TargetText};
@@ -70,6 +70,7 @@ fields! {
     String: |name, value| required(name, value);
     InvitationAction: |name, value| required(name, value);
     NotifyLevel: |name, value| required(name, value);
+    RoomCounts: |name, value| required(name, value);
     TargetKind: |name, value| required(name, value);
     TargetText: |name, value| required(name, value);
     VersionVector: |name, value| required::<VersionVector>(name, value)?.check();

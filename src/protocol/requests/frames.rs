@@ -20,13 +20,15 @@ use crate::{MessageId, Re, Ts, Uid, VersionVector, account_text};
 #[serde(tag = "type", rename_all = "snake_case")]
 #[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
 pub enum ExtensionBody {
-    /// Answers `list_rooms`, in the order of the names.
+    /// Answers `list_rooms` and `browse_rooms`, in the order of the names.
     RoomsPage {
         rooms: Vec<RoomInfo>,
         /// The `after` of the next page; absent on the last page.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         next: Option<String>,
     },
+    /// A room has come or gone since the user last asked `browse_rooms` without counts.
+    RoomsChanged {},
     /// Answers `list_people`, in the order of the ids.
     PeoplePage {
         people: Vec<PersonInfo>,
@@ -260,6 +262,7 @@ impl ExtensionBody {
             }
             // Clients show these frames in views of their own.
             ExtensionBody::Done {}
+            | ExtensionBody::RoomsChanged {}
             | ExtensionBody::Unread { .. }
             | ExtensionBody::UnreadChanged { .. }
             | ExtensionBody::Mentioned { .. }

@@ -2,6 +2,8 @@
 
 use std::cmp::Reverse;
 
+use serde::{Deserialize, Serialize};
+
 use super::ExtensionRequest;
 use crate::accounts::{Access, AccountAnswer, AccountRequest, DeviceInfo, PersonInfo};
 use crate::limits::SERVER_LINE_BYTES_MAX;
@@ -15,6 +17,17 @@ pub fn may_be_cut(rooms: &[RoomInfo]) -> bool {
         170 + info.room.len() + info.user.as_ref().map_or(0, String::len) + 6 * info.topic.len()
     };
     rooms.iter().map(estimate).sum::<usize>() >= SERVER_LINE_BYTES_MAX * 98 / 100
+}
+
+/// The rooms in which `browse_rooms` counts unread messages.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[cfg_attr(test, derive(ts_rs::TS))]
+pub enum RoomCounts {
+    /// The node reads no read marker, so `unread`, `own` and `visited` say nothing.
+    None,
+    /// The node counts in conversations, and in rooms that are private, `own`, `joined` or `visited`.
+    Own,
 }
 
 /// A list of people.

@@ -93,6 +93,8 @@ pub enum Relay {
         repeats: bool,
     },
     Ping,
+    /// The gateway answers at once, and the node never sees the request.
+    KeepAlive,
     Quit,
 }
 

@@ -7,7 +7,7 @@
 use super::Relay::Forward;
 use super::RoomUse::{Joined, Names, NoRoom};
 use super::fields::{Field, Fields};
-use super::{InvitationAction, Rate, Relay, Right, Rule};
+use super::{InvitationAction, Rate, Relay, Right, RoomCounts, Rule};
 use crate::ClientFrame::*;
 use crate::accounts::{AccountRequest as A, UserRef};
 use crate::notify::{NotifyLevel, TargetKind, TargetText};
@@ -60,10 +60,14 @@ requests! {
     extensions {
         /// Lists the rooms as `rooms` does, but in pages: those whose names follow `after`.
         "list_rooms" ListRooms { after: Option<String> } => Person, Other, NoRoom, Forward;
+        /// Lists the rooms as `list_rooms` does, but counts unread messages in fewer of them, or in none.
+        "browse_rooms" BrowseRooms { counts: RoomCounts, after: Option<String> } => Person, Other, NoRoom, Forward;
         /// Lists the people as `people` does, but in pages. With `guests`, lists those that `access` lists.
         "list_people" ListPeople { after: Option<String>, guests: Option<bool> } => Person, Other, NoRoom, Forward;
         /// Lists the user's devices as `devices` does, but in pages: those whose ids follow `after`.
         "list_devices" ListDevices { after: Option<String> } => Person, Other, NoRoom, Forward;
+        /// Asks the server to send `pong` by itself, so that the client needs no `ping`, which waits for earlier requests.
+        "keep_alive" KeepAlive {} => Anybody, Other, NoRoom, Relay::KeepAlive;
         /// Asks whether the node waits for the other nodes' decisions, and which nodes are behind.
         "node_state" NodeState {} => Anybody, Other, NoRoom, Forward;
         /// Removes a person, and erases their messages, reactions and devices. Without `confirm`, only counts them.

@@ -187,7 +187,8 @@ pub(super) fn rooms(state: &mut State, _: &str) -> Outcome {
         return Ok(switcher::open_at_rooms(state));
     };
     let purpose = RoomRequest::Rooms.in_room(&room.name);
-    send_if_online(state, purpose, ClientFrame::Rooms)
+    state.check_online()?;
+    Ok(state.ask_rooms(purpose))
 }
 
 pub(super) fn who(state: &mut State, _: &str) -> Outcome {

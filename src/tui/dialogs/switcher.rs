@@ -5,7 +5,7 @@ use std::collections::{HashMap, HashSet};
 
 use chat_protocol::requests::PersonPresence;
 use chat_protocol::server::RoomInfo;
-use chat_protocol::{ClientFrame, RoomName, Uid, UserName};
+use chat_protocol::{RoomName, Uid, UserName};
 
 use crate::model::directory::{group_title, presence_of};
 use crate::model::event::Effect;
@@ -38,7 +38,7 @@ pub fn show(state: &mut State, switcher: Box<Switcher>) -> Vec<Effect> {
     state.overlay = Overlay::Switcher(switcher);
     directory::refresh(state);
     if state.is_online() {
-        return vec![state.send_request(PendingRequest::Switcher, ClientFrame::Rooms)];
+        return state.ask_rooms(PendingRequest::Switcher);
     }
     Vec::new()
 }

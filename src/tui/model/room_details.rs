@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::collections::HashMap;
 
 use chat_protocol::requests::{NamedUser, ThreadSummary};
-use chat_protocol::{MessageId, Uid};
+use chat_protocol::{MessageId, Ts, Uid};
 
 use crate::text::theme::{NAME_COLOURS, usual_name_colour};
 
@@ -18,6 +18,8 @@ pub(crate) struct RoomDetails {
     pub has_members: bool,
     /// The newest pinned messages.
     pub pins: Vec<MessageId>,
+    /// The time of the oldest message in `pins`.
+    pub oldest_pin: Option<Ts>,
     pub has_more_pins: bool,
     pub has_pins: bool,
     pub threads: Threads,

@@ -61,6 +61,11 @@ pub(crate) struct Counting {
     pub call: Option<Message>,
     /// When a request has last failed, so that the next one waits.
     pub failed_at: Option<Ts>,
+    /// When the session came back after a lost connection or a change of nodes.
+    pub returned_at: Option<Ts>,
+    /// For this many microseconds after a return, the client counts only single rooms. Each client has another value, so
+    /// that the clients of a lost node do not all count at once.
+    pub return_wait_us: i64,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

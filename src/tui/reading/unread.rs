@@ -1,11 +1,12 @@
 //! Keeps the counts of unread messages and mentions current between two answers of the node.
 
+use chat_markup::Calls;
 use chat_protocol::Ts;
 use chat_protocol::requests::FirstUnread;
 use chat_protocol::server::{Message, MessageUpdate, ReadMoved, RoomInfo};
 
 use crate::model::room::TuiRoom;
-use crate::model::state::State;
+use crate::model::state::{Me, State};
 use crate::model::unread::LiveUnread;
 
 /// Maximum number of live messages that a room counts one by one. Of older ones it keeps only the number.
@@ -89,9 +90,20 @@ pub fn clear(room: &mut TuiRoom) {
     set(room, (0, 0), None, |_| true);
 }
 
-/// Notes an edit or a deletion, after which the node has to count again.
-pub fn message_changed(room: &mut TuiRoom, update: &MessageUpdate) {
-    room.count.is_stale |= room.unread > 0 && (update.deleted || update.text.is_some());
+/// Notes a deletion, or an edit that may change a mention: the node then has to count again. Call it while the timeline
+/// has the former text.
+pub fn message_changes(room: &mut TuiRoom, me: Option<&Me>, update: &MessageUpdate) {
+    let changes_mention = |(me, text): (&Me, &str)| {
+        let former = room.timeline.message(&update.id);
+        match former.and_then(|message| message.text.as_deref()) {
+            _ if room.is_conversation() => false,
+            Some(former) => me.calls_in(former) != me.calls_in(text),
+            None => room.mentions > 0 || me.calls_in(text) != Calls::default(),
+        }
+    };
+    let is_stale = room.unread > 0
+        && (update.deleted || me.zip(update.text.as_deref()).is_some_and(changes_mention));
+    room.count.is_stale |= is_stale;
     if update.deleted {
         remove_live(room, |live| live.id == update.id);
     }

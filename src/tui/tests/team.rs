@@ -1,6 +1,7 @@
 //! Tests the client at a node that counts unread messages, and knows members, threads, pins and links.
 
 mod catching_up;
+mod idle;
 mod notifications;
 mod people;
 mod sign_on;

@@ -26,6 +26,9 @@ const SINGLE_REQUESTS_MAX: usize = 3;
 /// After a request has failed, the next one waits for this many microseconds.
 const RETRY_US: i64 = 1_000_000;
 
+/// The longest wait for the counts of all rooms after a return, in microseconds.
+pub const RETURN_SPREAD_US: u64 = 2_000_000;
+
 /// An entry of the node's answer, with the events that it includes.
 type Entry = (RoomUnread, Arc<VersionVector>);
 
@@ -35,6 +38,11 @@ pub fn session_started(state: &mut State) {
         room.count.is_known = false;
         room.count.opening = Opening::Due;
         room.details.mark_stale();
+    }
+    let is_return = state.has_current_node() && !state.is_new_device;
+    state.counting.returned_at = is_return.then_some(state.now);
+    if let Some(shown) = state.rooms.get_mut(state.active) {
+        shown.count.is_stale = true;
     }
     (state.counting.source, state.counting.are_all_stale) = (CountSource::Unknown, true);
     state.counting.failed_at = None;
@@ -86,9 +94,13 @@ pub fn request(state: &mut State) {
         .filter(|at| is_due(state, *at))
         .collect();
     let counting = &mut state.counting;
-    let room = if std::mem::take(&mut counting.are_all_stale)
+    let has_just_returned = counting
+        .returned_at
+        .is_some_and(|at| at.is_within(counting.return_wait_us, state.now));
+    let room = if (counting.are_all_stale && !has_just_returned)
         || due.len() + counting.stale_rooms.len() > SINGLE_REQUESTS_MAX
     {
+        counting.are_all_stale = false;
         counting.stale_rooms.clear();
         for room in &mut state.rooms {
             (room.count.is_stale, room.count.was_read_since_asked) = (false, false);

@@ -11,7 +11,7 @@ use chat_protocol::{ClientFrame, ErrorCode, ServerFrame};
 use super::{responses, retention, team};
 use crate::model::event::Effect;
 use crate::model::room::Membership;
-use crate::model::state::extensions::Purpose;
+use crate::model::state::extensions::{Asked, Purpose};
 use crate::model::state::{PendingRequest, State};
 use crate::model::timeline::HistoryEdge;
 use crate::text::sanitize::sanitize_text;
@@ -161,6 +161,11 @@ fn released_answer(state: &mut State, purpose: Purpose, frame: ServerFrame) -> V
         {
             let whole_list = ClientFrame::Account(AccountRequest::Devices);
             return ask_next(state, Purpose::Show, whole_list);
+        }
+        (Purpose::Team(Asked::Rooms { asked, .. }), ServerFrame::Error(error))
+            if error.code == ErrorCode::UnknownType =>
+        {
+            return vec![state.send_request(asked, ClientFrame::Rooms)];
         }
         (purpose, ServerFrame::Error(mut error)) => {
             if error.code == ErrorCode::UnknownType {

@@ -216,8 +216,8 @@ fn apply_update(state: &mut State, at: usize, update: &MessageUpdate) {
         sending::stop_editing_deleted(state, &update.id);
     }
     let room = &mut state.rooms[at];
+    unread::message_changes(room, state.me.as_ref(), update);
     room.timeline.update_live(update);
-    unread::message_changed(room, update);
     pins::message_changed(room, update);
     pane::message_changed(state, update);
     message_list::message_changed(state, update);

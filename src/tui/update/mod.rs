@@ -161,9 +161,11 @@ fn tick(state: &mut State, now: Ts) -> Vec<Effect> {
         state.touched = None;
         effects.push(Effect::KeepDrafts(OnDisk::Later));
     }
-    let ping_due = state
-        .pinged
-        .is_none_or(|pinged| !pinged.is_within(PING_INTERVAL_US, now));
+    // Only the monitor and `/whoami` show the round trip.
+    let is_typing_command = touched.is_some() && state.composer().text().starts_with('/');
+    let ping_due = state.pinged.is_none_or(|pinged| {
+        (state.monitor.open || is_typing_command) && !pinged.is_within(PING_INTERVAL_US, now)
+    });
     if state.is_online() && ping_due {
         state.pinged = Some(now);
         effects.push(state.send_request(PendingRequest::Ping { sent: now }, ClientFrame::Ping));

@@ -64,7 +64,7 @@ pub(super) fn drop_expired(state: &mut State, name: Option<&str>, before: Ts) {
         if !room.timeline.drop_before(before).is_empty() {
             room.details.threads.is_current = false;
         }
-        room.details.has_pins &= room.details.pins.is_empty();
+        room.details.has_pins &= room.details.oldest_pin.is_none_or(|ts| ts >= before);
         unread::expired(room, before);
         if room.top_item().is_some_and(|top| top.ts < before) {
             room.to_newest();

@@ -43,6 +43,13 @@ pub(super) fn answer(state: &mut State, asked: Asked, body: Body) -> Vec<Effect>
             so_far.extend(rooms.into_iter().map(|entry| (entry, Arc::clone(&since))));
             return counts::apply(state, room.as_deref(), so_far, &since, next);
         }
+        (Asked::Rooms { asked, mut so_far }, Body::RoomsPage { rooms, next }) => {
+            so_far.extend(rooms);
+            match next {
+                None => return super::responses::room_list(state, Some(asked), &so_far),
+                after => state.ask_rooms_after(asked, so_far, after),
+            }
+        }
         (Asked::Threads { room, ids }, Body::Threads { threads, roots, .. }) => {
             summaries::apply(state, &room, &ids, threads, roots)
         }
@@ -161,6 +168,7 @@ fn membership_answered(state: &mut State, room: &str) {
 pub(super) fn failed(state: &mut State, asked: Asked, code: Option<ErrorCode>, why: String) {
     match asked {
         Asked::Unread { room, .. } => counts::failed(state, room, code, &why),
+        Asked::Rooms { asked, .. } if asked.room().is_some() => state.flash_news(why),
         Asked::Membership(room) if code.is_some() => membership_answered(state, &room),
         Asked::Conversation { names, text } => groups::refused(state, &names, &text, why),
         Asked::List { kind, before } => message_list::failed(state, &kind, before, why),
@@ -191,6 +199,7 @@ pub(super) fn failed(state: &mut State, asked: Asked, code: Option<ErrorCode>, w
         | Asked::OpenLink => state.flash_news(why),
         // Nobody waits for these, and the next session asks again.
         Asked::Membership(_)
+        | Asked::Rooms { .. }
         | Asked::Directory { .. }
         | Asked::Notify
         | Asked::RestoreNotify

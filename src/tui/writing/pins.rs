@@ -61,6 +61,7 @@ pub fn request(state: &mut State) {
 
 pub fn apply(state: &mut State, room: &str, messages: Vec<Message>, more: bool) {
     if let Some(room) = state.find(room) {
+        room.details.oldest_pin = messages.iter().map(|message| message.ts).min();
         room.details.pins = messages.into_iter().map(|message| message.id).collect();
         room.details.has_more_pins = more;
     }

@@ -4,6 +4,7 @@ mod calls;
 mod conversations;
 mod first_start;
 mod members;
+mod room_list;
 mod threads_and_pins;
 mod unread;
 mod unread_model;

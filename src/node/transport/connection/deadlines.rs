@@ -1,5 +1,5 @@
-//! The deadlines of a connection: for signing in with `user_join`, for repeated `stats` frames, and for pauses in text
-//! mode, the plain-text interface for people at `telnet`.
+//! The deadlines of a connection: for signing in with `user_join`, for repeated `stats` frames, for `keep_alive`, and for
+//! pauses in text mode, the plain-text interface for people at `telnet`.
 
 use std::time::Duration;
 
@@ -9,6 +9,10 @@ use tokio::time::Instant;
 use super::{Connection, ConnectionPhase, Mode};
 use crate::dispatch;
 use crate::session::Answer;
+
+/// How often a client that has sent `keep_alive` gets a `pong` while it waits for a count. Clients allow three seconds
+/// of silence. A write gets no such help, so that a client soon leaves a node whose disk hangs.
+const PONG_EVERY: Duration = Duration::from_secs(1);
 
 /// The time by which a client must have logged in with `user_join`.
 pub(super) struct JoinDeadline {
@@ -38,7 +42,11 @@ impl Connection {
         self.update_text_mode_deadlines();
         let hello = self.join_deadline.as_ref().map(|hello| hello.at);
         let stats = self.repeated_stats.as_ref().map(|every| every.1);
-        let while_open = [hello, stats].into_iter().flatten();
+        if self.session.wants_pongs && self.responses.runs_extension() && self.has_capacity() {
+            self.pong_at
+                .get_or_insert_with(|| Instant::now() + PONG_EVERY);
+        }
+        let while_open = [hello, stats, self.pong_at].into_iter().flatten();
         let while_open = while_open.filter(|_| self.phase == ConnectionPhase::Open);
         let pause = self.join_deadline.as_ref().and_then(|hello| hello.pause);
         while_open.chain(pause.map(|(_, at)| at)).min()
@@ -77,6 +85,9 @@ impl Connection {
             && hello.pause.take_if(|(_, at)| *at <= now).is_some()
         {
             text.pause_is_over(self.output.buffer());
+        }
+        if self.pong_at.take_if(|at| *at <= now).is_some() {
+            self.send_response(Answer::frame(dispatch::pong_frame(&self.shared, None)));
         }
         if let Some((every, at)) = &mut self.repeated_stats
             && *at <= now

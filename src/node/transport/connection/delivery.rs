@@ -78,6 +78,7 @@ impl Connection {
     /// Writes a response, and the following responses that are ready, so that one system call sends
     /// them all.
     pub(super) fn send_ready_responses(&mut self, first: Reply) {
+        self.pong_at = None;
         self.send_reply(first);
         while self.has_capacity()
             && self.phase != ConnectionPhase::Closing

@@ -66,6 +66,8 @@ struct Connection {
     replay: Option<LogReplay>,
     /// The client's request for periodic `stats` frames, with the time at which the next frame is due.
     repeated_stats: Option<(StatsEvery, Instant)>,
+    /// When the client gets a `pong`, if the request that runs now has no answer by then.
+    pong_at: Option<Instant>,
     /// The time at which the store received the newest event in `output`. Once `output` is written to the socket, the
     /// time since then is recorded as the delivery latency.
     newest_received_at: Option<std::time::Instant>,

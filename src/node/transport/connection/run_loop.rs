@@ -84,6 +84,7 @@ impl Connection {
             subscriptions: Subscriptions::default(),
             replay: None,
             repeated_stats: None,
+            pong_at: None,
             newest_received_at: None,
             phase: ConnectionPhase::Open,
         }

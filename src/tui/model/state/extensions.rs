@@ -8,10 +8,11 @@ use chat_client::Command;
 use chat_client::extensions::AnyCommand;
 use chat_protocol::accounts::{DeviceInfo, PersonInfo};
 use chat_protocol::requests::{
-    AnyRequest, ExtensionBody, ExtensionRequest, NamedUser, PeopleList, Person, RoomUnread,
+    AnyRequest, ExtensionBody, ExtensionRequest, NamedUser, PeopleList, Person, RoomCounts,
+    RoomUnread,
 };
 use chat_protocol::server::RoomInfo;
-use chat_protocol::{MessageId, Re, RoomRef, Ts, Uid, VersionVector};
+use chat_protocol::{ClientFrame, MessageId, Re, RoomRef, Ts, Uid, VersionVector};
 
 use super::{PendingRequest, State};
 use crate::model::event::Effect;
@@ -49,6 +50,11 @@ pub(crate) enum Asked {
     Unread {
         room: Option<String>,
         so_far: Vec<(RoomUnread, Arc<VersionVector>)>,
+    },
+    /// The list of rooms, for the purpose `asked`.
+    Rooms {
+        asked: PendingRequest,
+        so_far: Vec<RoomInfo>,
     },
     /// Marks messages as read or unread.
     Mark,
@@ -171,6 +177,32 @@ impl State {
     /// Sends a request that nobody waits for. Without a connection it is dropped, because a new session asks anew.
     pub(crate) fn ask_in_background(&mut self, asked: Asked, request: ExtensionRequest) {
         let _ = self.ask_team(asked, request);
+    }
+
+    /// Asks for the list of rooms.
+    pub(crate) fn ask_rooms(&mut self, asked: PendingRequest) -> Vec<Effect> {
+        if !self.has_current_node() {
+            return vec![self.send_request(asked, ClientFrame::Rooms)];
+        }
+        self.ask_rooms_after(asked, Vec::new(), None);
+        Vec::new()
+    }
+
+    /// Asks a current node for a page of rooms. Only `/rooms` shows the list's counts.
+    pub(crate) fn ask_rooms_after(
+        &mut self,
+        asked: PendingRequest,
+        so_far: Vec<RoomInfo>,
+        after: Option<String>,
+    ) {
+        let request = match asked.room() {
+            Some(_) => ExtensionRequest::ListRooms { after },
+            None => ExtensionRequest::BrowseRooms {
+                counts: RoomCounts::None,
+                after,
+            },
+        };
+        self.ask_in_background(Asked::Rooms { asked, so_far }, request);
     }
 
     /// Returns whether such a request is unanswered.

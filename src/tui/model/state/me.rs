@@ -44,12 +44,16 @@ impl Me {
         else {
             return false;
         };
-        let calls = Calls::of(text, std::slice::from_ref(&self.name), &self.words);
+        let calls = self.calls_in(text);
         let is_reply = message
             .reply_to
             .as_ref()
             .is_some_and(|id| id.uid() == self.uid);
         calls.word || calls.room || (calls.here && was_online) || is_reply
+    }
+
+    pub(crate) fn calls_in(&self, text: &str) -> Calls {
+        Calls::of(text, std::slice::from_ref(&self.name), &self.words)
     }
 
     /// Returns the byte ranges at which a text mentions this user. The text must not contain code or links, because

@@ -84,7 +84,7 @@ fn edits_make_the_node_count_again_with_one_request_at_a_time() {
     let mut alice = with_ops();
     let said = in_room("ops", message(1, "bob", "hey"));
     alice.receive_message(said.clone());
-    alice.hear(update(&said, 3, "text", json!("hey you")));
+    alice.hear(update(&said, 3, "text", json!("hey @here")));
     alice.hear(update(&said, 4, "text", json!("hey @alice")));
     let request = alice.counted(json!([entry("ops", 1, 0, Some(&said))]), 3);
     assert_eq!(request["room"], "ops");

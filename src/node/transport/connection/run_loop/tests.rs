@@ -1,12 +1,12 @@
 //! Tests that a user who loses access to a room or to the account does not get the frames that were already queued for
-//! the connection, and when a connection may leave out parts of its loop.
+//! the connection, when a connection may leave out parts of its loop, and what a client hears while it waits for a count.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
 
 use chat_protocol::RoomName;
 use futures_util::FutureExt;
-use tokio::io::AsyncReadExt;
+use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::{TcpListener, TcpStream};
 
 use crate::Node;
@@ -118,5 +118,40 @@ async fn the_sign_in_deadline_is_cleared_before_a_client_counts_as_only_listenin
     assert_eq!(connection.next_deadline(), None);
     assert!(connection.only_listens());
     drop((connection, client, alice));
+    node.stop().await;
+}
+
+#[tokio::test]
+async fn after_keep_alive_a_client_gets_pongs_while_its_count_and_its_ping_wait() {
+    let folder = tempfile::tempdir().unwrap();
+    let (node, alice, bob) = room_of_two(folder.path()).await;
+    let counting = Arc::clone(&node.shared.counting);
+    let all = counting.available_permits().try_into().unwrap();
+    let other_counts = counting.acquire_many(all).await.unwrap();
+    let mut client = BufReader::new(TcpStream::connect(node.shared.listen).await.unwrap());
+    let requests = r#"{"type":"keep_alive","re":1}
+        {"type":"user_join","re":2,"name":"carol"}
+        {"type":"unread","re":3}
+        {"type":"ping","re":4}
+    "#;
+    client.write_all(requests.as_bytes()).await.unwrap();
+    let mut lines = client.lines();
+    let mut next = async || {
+        let line = tokio::time::timeout(std::time::Duration::from_secs(30), lines.next_line());
+        let frame: serde_json::Value =
+            serde_json::from_str(&line.await.unwrap().unwrap().unwrap()).unwrap();
+        format!("{} {}", frame["type"].as_str().unwrap(), frame["re"])
+    };
+    for expected in ["connect null", "pong 1", "session 2", "pong null"] {
+        assert_eq!(next().await, expected);
+    }
+
+    drop(other_counts);
+    let mut answer = next().await;
+    while answer == "pong null" {
+        answer = next().await;
+    }
+    assert_eq!([answer, next().await], ["unread 3", "pong 4"]);
+    drop((lines, alice, bob));
     node.stop().await;
 }

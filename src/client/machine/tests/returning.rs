@@ -1,0 +1,114 @@
+//! Tests what the client asks when it comes back, and when.
+
+use chat_protocol::requests::AnyFrame;
+
+use super::*;
+
+/// Returns a client of this project's programs that was in `dev` and `ops`, has last used `ops`, and has a new session.
+fn returned() -> ClientHarness {
+    let mut harness = ClientHarness::new(&["127.0.0.1:1", "127.0.0.1:2"]);
+    harness.machine.has_extensions = true;
+    harness.open_session();
+    for name in ["dev", "ops"] {
+        harness.join(name);
+        let join = harness.take_written("join");
+        harness.respond(&join, room(name, json!({"n1-a": 5}), false));
+    }
+    let frame = ClientFrame::Who {
+        room: RoomRef::parse("ops").unwrap(),
+    };
+    harness.apply(Input::Command(Command::Ask { re: 1, frame }));
+    harness.apply(Input::Lost("reset".to_owned()));
+    harness.clear();
+    harness.open_session();
+    harness
+}
+
+#[test]
+fn a_returning_client_joins_the_last_used_room_first_and_reads_a_list_without_counts() {
+    let mut harness = returned();
+    let asked = harness
+        .written
+        .iter()
+        .map(|line| line.get("room").unwrap_or(&line["type"]));
+    assert_eq!(
+        Vec::from_iter(asked),
+        ["keep_alive", "stats", "ops", "dev", "browse_rooms"]
+    );
+    let list = harness.take_written("browse_rooms");
+    assert_eq!(list["counts"], "none");
+
+    let bob = json!({"room": "@bob", "topic": "", "total": 1, "private": true, "joined": true, "last": 9, "unread": 0});
+    let page = json!({"type": "rooms_page", "re": list["re"], "rooms": [bob], "next": "@bob"});
+    let page = AnyFrame::decode(&page.to_string()).unwrap();
+    let effects = harness.machine.update_any(harness.now, page.into());
+    let [
+        AnyEffect::Released(Effect::Write(list)),
+        AnyEffect::Released(Effect::Write(history)),
+    ] = &effects[..]
+    else {
+        panic!("{effects:?}");
+    };
+    let field = |line, name: &str| serde_json::from_slice::<Value>(line).unwrap()[name].clone();
+    assert_eq!(
+        [field(list, "after"), field(history, "room")],
+        ["@bob", "@bob"]
+    );
+}
+
+#[test]
+fn an_older_node_is_asked_for_the_released_list_and_is_pinged() {
+    let mut harness = returned();
+    harness.events.clear();
+    for kind in ["keep_alive", "browse_rooms"] {
+        let request = harness.take_written(kind);
+        harness.respond(
+            &request,
+            json!({"type": "error", "code": "unknown_type", "message": "no"}),
+        );
+    }
+    harness.advance_time(SILENCE_MS);
+    assert!(harness.has_written("rooms") && harness.has_written("ping"));
+    assert_eq!(harness.events, []);
+}
+
+#[test]
+fn a_client_that_gets_pongs_waits_for_its_answers_without_a_ping() {
+    let mut harness = returned();
+    harness.clear();
+    for _ in 0..5 {
+        harness.advance_time(2_000);
+        harness.receive(json!({"type": "pong", "time": 1}));
+    }
+    assert!(harness.written.is_empty() && harness.events.is_empty());
+}
+
+#[test]
+fn clients_spread_their_return_after_all_nodes_were_down() {
+    let pauses = (0..50).map(|seed| {
+        let mut harness = returned();
+        harness.machine.rng = Rng(seed);
+        harness.apply(Input::Lost("refused".to_owned()));
+        harness.machine.wake_at_ms() - harness.now.ms
+    });
+    let pauses = Vec::from_iter(pauses);
+    assert!(
+        pauses.iter().any(|ms| *ms < 500) && pauses.iter().any(|ms| *ms > 1_500),
+        "{pauses:?}"
+    );
+}
+
+#[test]
+fn the_other_nodes_are_learnt_from_the_first() {
+    let mut harness = ClientHarness::new(&["127.0.0.1:1"]);
+    harness.open_session();
+    let stats = harness.take_written("stats");
+    harness.respond(
+        &stats,
+        json!({"type": "stats", "node": "n1", "server": "chat/0", "uptime_s": 1, "nodes": [
+        {"name": "n1", "address": "127.0.0.1:1", "up": true},
+        {"name": "n2", "address": "127.0.0.1:2", "up": true}]}),
+    );
+    harness.apply(Input::Lost("reset".to_owned()));
+    assert_eq!(harness.dialed, ["127.0.0.1:1", "127.0.0.1:2"]);
+}

@@ -1,0 +1,93 @@
+//! Tests that the client asks only when something has changed, and what it asks after a lost connection.
+
+use super::*;
+
+fn has_pinged(alice: &mut Alice) -> bool {
+    alice
+        .request_id(|frame| matches!(frame, ClientFrame::Ping))
+        .is_some()
+}
+
+#[test]
+fn an_idle_client_asks_nothing_until_a_pin_expires() {
+    let pinned = message(1, "bob", "the plan");
+    let mut alice = Alice::in_lobby(vec![pinned.clone()]);
+    alice.answer(
+        "pins",
+        json!({"type": "pins", "room": "lobby", "messages": [pinned], "more": false}),
+    );
+    alice.wait(5);
+    alice.take_effects();
+    alice.state.extensions.outgoing.clear();
+    for _ in 0..12 {
+        alice.wait(5);
+        alice.hear(json!({"type": "expired", "before": pinned.ts}));
+    }
+    assert!(!has_pinged(&mut alice) && alice.state.extensions.outgoing.is_empty());
+
+    alice.hear(json!({"type": "expired", "before": pinned.ts.0 + 1}));
+    assert!(alice.request("pins").is_some());
+}
+
+#[test]
+fn an_edit_is_counted_again_only_if_it_may_change_a_mention() {
+    let mut alice = Alice::in_lobby(Vec::new());
+    alice.hear(json!({"type": "unread_changed"}));
+    alice.counted(json!([entry("ops", 0, 0, None)]), 0);
+    alice.joined("ops", Vec::new(), false);
+    let alert = in_room("ops", message(1, "bob", "disk full"));
+    alice.receive_message(alert.clone());
+    let edits = [
+        ("resolved", false),
+        ("@alice?", true),
+        ("@alice, again", false),
+        ("nobody", true),
+    ];
+    for (seq, (text, is_counted)) in (2..).zip(edits) {
+        alice.hear(with(
+            update(&alert, seq, "text", json!(text)),
+            "edited",
+            json!(alert.ts.0 + seq.cast_signed()),
+        ));
+        if is_counted {
+            alice.counted(json!([entry("ops", 1, 0, Some(&alert))]), seq);
+        }
+        assert_eq!(alice.request("unread"), None, "{text}");
+    }
+}
+
+#[test]
+fn a_returning_client_counts_the_shown_room_at_once_and_the_others_after_its_own_pause() {
+    let mut alice = Alice::in_lobby(Vec::new());
+    alice.state.counting.return_wait_us = 1_500_000;
+    alice.state.is_new_device = false;
+    alice.offline();
+    alice.online("n2");
+    alice.joined("lobby", Vec::new(), false);
+    assert_eq!(
+        alice.counted(json!([entry("lobby", 0, 0, None)]), 0)["room"],
+        "lobby"
+    );
+    assert_eq!(alice.request("unread"), None);
+    alice.wait(2);
+    assert_eq!(
+        alice.counted(json!([entry("ops", 3, 0, None)]), 3)["room"],
+        Value::Null
+    );
+    assert_eq!(alice.counts("ops"), (3, 0));
+}
+
+#[test]
+fn the_switcher_lists_the_rooms_without_counts() {
+    let mut alice = Alice::in_lobby(Vec::new());
+    alice.answer("browse_rooms", json!({"type": "rooms_page", "rooms": []}));
+    alice.ctrl('k');
+    let tea = json!({"room": "tea", "topic": "", "total": 1, "private": false, "joined": false, "last": 1, "unread": 0});
+    let asked = alice.answer(
+        "browse_rooms",
+        json!({"type": "rooms_page", "rooms": [tea]}),
+    );
+    assert_eq!(asked["counts"], "none");
+    alice.type_text("te");
+    alice.sees("#tea");
+}
