@@ -34,6 +34,33 @@ const bridge = (listen) =>
 const state = (page) => connection(page).getAttribute("data-state");
 const pending = (page, text) => article(page, text).and(page.locator('[data-status="pending"]')).waitFor();
 
+test("an idle page asks nothing, lists a new room by itself, and asks for its open room first after a restart", async () => {
+  const page = await join_as(browser, `${url}#idle`, "al");
+  const frames = { sent: [], pongs: 0 };
+  page.on("websocket", (socket) => {
+    socket.on("framesent", ({ payload }) => frames.sent.push(JSON.parse(payload)));
+    socket.on("framereceived", ({ payload }) => (frames.pongs += Number(JSON.parse(payload).type === "pong")));
+  });
+  await web.kill();
+  web = await bridge(web.ready.web);
+  const types = () => frames.sent.map(({ type }) => type);
+  await until("the page has its list again", () => types().includes("browse_rooms"), 45_000);
+  const first = types().lastIndexOf("user_join") + 1;
+  assert.deepEqual([frames.sent[first].room, types()[first + 1]], ["idle", "unread"]);
+
+  const other = await join_as(browser, `${url}#brand-new`, "bea");
+  const link = page.getByRole("navigation", { name: "Rooms" }).getByRole("link", { name: "brand-new" });
+  await link.waitFor();
+  Object.assign(frames, { sent: [], pongs: 0 });
+  await until("the bridge has sent some pongs", () => frames.pongs >= 4, 30_000);
+  // On a busy machine, a pong can be late, and the node can tell of the new room after the page has listed it.
+  assert.deepEqual(types().filter((type) => type !== "ping" && type !== "browse_rooms"), []);
+  await link.hover();
+  await link.getByText("1 online").waitFor();
+  await page.context().close();
+  await other.context().close();
+});
+
 // `noticed_s` is the time within which the page must notice that the web bridge hangs. Polling takes longer, because
 // several requests have to time out first.
 for (const [transport, search, up, noticed_s] of [

@@ -2,7 +2,7 @@
 // their rooms. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"f1728749f412b248","script":"assets/index-BsuwLe-n.js","assets":["assets/Dialogs-CkSWLy2i.js","assets/EmojiPicker-CeM-pkJs.js","assets/SearchPanel-DNwFAqOr.js","assets/ShortcutsHelp-BmTlvcOv.js","assets/Switcher-DIt0qzzR.js","assets/codeHighlight-DiM1bv1-.js","assets/emoji-CG4wsy_P.js","assets/index-BsuwLe-n.js","assets/index-D88VfHyf.css","assets/qrCode-uTFMRd6U.js"]};
+const BUILD = {"hash":"fee7cda613b34ff5","script":"assets/index-Gj3VGWA7.js","assets":["assets/Dialogs-DlVuzWOD.js","assets/EmojiPicker-C2Y1irfR.js","assets/SearchPanel-CRf0LFf4.js","assets/ShortcutsHelp-Bb30dKun.js","assets/Switcher-leVQNqXS.js","assets/codeHighlight-DiM1bv1-.js","assets/emoji-AQUEomUj.js","assets/index-A7DHxi-U.css","assets/index-Gj3VGWA7.js","assets/qrCode-uTFMRd6U.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);

@@ -1,6 +1,6 @@
 /** Dispatches the server's frames to their handlers. */
 import type { Frame, ServerFrame } from "../protocol/frames";
-import { RESPONSE_TIMEOUT_MS } from "../protocol/limits";
+import { COUNT_TIMEOUT_MS, RESPONSE_TIMEOUT_MS, SPREAD_MS } from "../protocol/limits";
 import { requestNewest, applyDeferred, onHistory, reopen } from "./messages/history";
 import { onAround, onAroundRefused } from "./rooms/jump";
 import { dropConnection, endConnection } from "./session/connection";
@@ -13,6 +13,7 @@ import { onRoomList, onRoomsPage } from "./rooms/roomPages";
 import { onJoinRefused, onRoom } from "./rooms/rooms";
 import { closeChat, onRenamed, onSession, onSessionRefused } from "./session/session";
 import { ALL_ROOMS, findRoom, isPrivate, recount, type PendingRequest } from "./model/state";
+import { relistRooms } from "./model/roomListAge";
 import type { UpdateContext } from "./model/updateContext";
 import { onDirectoryChanged } from "./session/directory";
 import { onRareFrame } from "./rareFrames";
@@ -44,6 +45,8 @@ export function onFrame(context: UpdateContext, frame: ServerFrame): void {
       return onRoomList(context, frame);
     case "rooms_page":
       return onRoomsPage(context, frame, request);
+    case "rooms_changed":
+      return relistRooms(context, SPREAD_MS);
     case "sent":
       return onSent(context, frame);
     case "ok":
@@ -208,6 +211,7 @@ function onGap(context: UpdateContext, frame: Frame<"gap">): void {
 }
 
 function onDisconnect(context: UpdateContext, frame: Frame<"disconnect">): void {
+  context.state.connection.isServerStopping = frame.reason === "shutting_down";
   if (frame.reason === "banned" || frame.reason === "kicked")
     for (const { name } of [...context.state.rooms])
       if (isPrivate(name)) loseRoom(context, name, frame.message);
@@ -236,9 +240,13 @@ function onDisconnect(context: UpdateContext, frame: Frame<"disconnect">): void 
  */
 export function expireRequests(context: UpdateContext): void {
   const { state } = context;
+  const { isAsking, answeredAt } = state.counts;
+  const timeoutMs = isAsking ? COUNT_TIMEOUT_MS : RESPONSE_TIMEOUT_MS;
   for (const [re, request] of Object.entries(state.pendingRequests)) {
-    if (request.kind === "session" || context.now - request.sentAt <= RESPONSE_TIMEOUT_MS) continue;
+    if (request.kind === "session" || context.now - Math.max(request.sentAt, answeredAt) <= timeoutMs)
+      continue;
     delete state.pendingRequests[re];
+    if (request.kind === "rooms") relistRooms(context);
     if (request.kind === "callback") request.onAnswer(null, context);
     if (request.kind === "around") context.showToast("The server did not answer. Try again.");
     const isPage = request.kind === "history" && (request.mode === "older" || request.mode === "newer");

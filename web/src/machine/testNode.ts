@@ -14,6 +14,8 @@ export class TestNode {
   /** The last event that the counts include. */
   counted = 0;
   messages: WireMessage[] = [];
+  /** The names in the list of rooms. */
+  openRooms: string[] = [];
   /** Answers a request in place of the default. */
   respond: (frame: ClientFrame) => ServerFrame | undefined = () => undefined;
 
@@ -51,6 +53,10 @@ export class TestNode {
         const listed = this.counts.filter(({ room }) => room === (frame.room ?? room));
         const rooms = listed.length === 0 && frame.room !== undefined ? [entry(frame.room)] : listed;
         return { type: "unread", rooms, since: { [ORIGIN]: this.counted } };
+      }
+      case "browse_rooms": {
+        const listed = { topic: "", total: 0, private: false, joined: false, last: 0, unread: 0 };
+        return { type: "rooms_page", rooms: this.openRooms.map((room) => ({ room, ...listed })) };
       }
       case "directory":
         return { type: "directory", people: [BOB, LENA], apps: ["deploy"] };

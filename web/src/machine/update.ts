@@ -10,6 +10,7 @@ import type { Effect, Action, Moment } from "./model/actionTypes";
 import { onFrame, expireRequests } from "./frameHandler";
 import {
   checkConnection,
+  leavePollingAfterOutage,
   onConnectionData,
   onConnectionLost,
   onConnectionOpened,
@@ -22,6 +23,7 @@ import { expireToasts } from "./panels/ui";
 import { expireTyping } from "./people/presence";
 import { noticeSleep, onWatchedChanged, tickReadMarkers } from "./attention/unread";
 import { onPressed, tickSeen } from "./attention/alerts";
+import { requestDueRooms } from "./rooms/roomPages";
 import { tickRooms } from "./rooms/rooms";
 import type { State } from "./model/state";
 import { UpdateContext } from "./model/updateContext";
@@ -34,6 +36,7 @@ export function update(state: State, action: Action, moment: Moment): Effect[] {
   noticeSleep(context);
   handleAction(context, action);
   requestStaleCounts(context);
+  requestDueRooms(context);
   return context.effects;
 }
 
@@ -58,7 +61,8 @@ function handleAction(context: UpdateContext, action: Action): void {
     case "connection_opened":
       return onConnectionOpened(context);
     case "connection_data":
-      return onConnectionData(context);
+      onConnectionData(context);
+      return leavePollingAfterOutage(context);
     case "connection_frame":
       onConnectionData(context);
       return onFrame(context, action.frame);

@@ -62,7 +62,7 @@ export const DEFERRED_MAX = 2000;
 
 /**
  * If no data has arrived for `PING_AFTER_MS`, the page sends a ping and waits `PONG_WAIT_MS` for the answer. So the
- * page replaces a dead connection within ten seconds.
+ * page replaces a dead connection within ten seconds. After `keep_alive`, the bridge is never silent for so long.
  */
 export const PING_AFTER_MS = 3000;
 export const PONG_WAIT_MS = 3000;
@@ -70,12 +70,10 @@ export const PONG_WAIT_MS = 3000;
 export const QUICK_PONG_WAIT_MS = 2000;
 
 /**
- * The web bridge (the web server) answers even when it reaches no chat node. So a visible page regularly requests
- * something that only a node can answer. Without a response within `NODE_TIMEOUT_MS`, the page shows that it is not
- * connected.
+ * The web bridge (the web server) answers even when it reaches no chat node. So while a visible page shows that no node
+ * answers, it regularly requests something that only a node can answer.
  */
 export const NODE_CHECK_EVERY_MS = 5000;
-export const NODE_TIMEOUT_MS = 2500;
 
 /** The time that a connection may take to open. */
 export const CONNECT_TIMEOUT_MS = 6000;
@@ -88,6 +86,13 @@ export const FIRST_SOCKET_TIMEOUT_MS = 800;
 
 export const BACKOFF_MS_MIN = 100;
 export const BACKOFF_MS_MAX = 5000;
+
+/**
+ * A restart or a notice reaches all pages at the same moment. They spread over `SPREAD_MS` what the user waits for, and
+ * over `LONG_SPREAD_MS` what nobody waits for.
+ */
+export const SPREAD_MS = 3000;
+export const LONG_SPREAD_MS = 10_000;
 
 /**
  * After this many failed WebSockets in a row, the page changes to polling. If no WebSocket has ever worked, the page
@@ -108,6 +113,13 @@ export const SOCKET_PROBE_FIRST_MS = 2000;
  */
 export const RESPONSE_TIMEOUT_MS = 8000;
 
+/**
+ * The time to wait for a sign-in, which a node that has just started holds back for up to 20 seconds, and for a count
+ * and the requests behind it. Asking a busy node again would only lengthen its queue.
+ */
+export const SIGN_IN_TIMEOUT_MS = 25_000;
+export const COUNT_TIMEOUT_MS = 30_000;
+
 /** The minimum time between two typing notifications, and how long the page shows somebody as typing after one. */
 export const TYPING_EVERY_MS = 3000;
 export const TYPING_TIMEOUT_MS = 6000;
@@ -115,8 +127,11 @@ export const TYPING_TIMEOUT_MS = 6000;
 /** The minimum time between two read markers. With a read marker, the page tells the server what the user has read. */
 export const READ_MARKER_EVERY_MS = 1000;
 
-/** How often the page refreshes the list of rooms. */
-export const ROOMS_EVERY_MS = 20_000;
+/**
+ * The maximum age of the list of rooms while the user types something that depends on it, and at an older node,
+ * which tells of no changes.
+ */
+export const ROOMS_STALE_MS = 20_000;
 /** The maximum age of the list of rooms when the user opens it; an older list is requested again. */
 export const ROOMS_FRESH_MS = 1000;
 

@@ -4,6 +4,12 @@ import { parseFrame } from "../protocol/parseFrame";
 import { serverUrl } from "./address";
 import type { ConnectionEvents, ServerConnection } from "./connection";
 
+/**
+ * Makes the bridge send a pong every few seconds, because a ping would wait behind the page's other requests. No other
+ * request has the id 0, so the page ignores the answer.
+ */
+const KEEP_ALIVE: ClientFrame = { type: "keep_alive", re: 0 };
+
 /** Returns null if the constructor throws, because the browser or an extension forbids WebSockets. */
 function createSocket(): WebSocket | null {
   try {
@@ -28,7 +34,9 @@ export function openWebSocket(events: ConnectionEvents): ServerConnection {
     return { send: () => undefined, close: () => end(false) };
   }
   socket.onopen = () => {
-    if (!isClosed) events.opened();
+    if (isClosed) return;
+    socket.send(JSON.stringify(KEEP_ALIVE));
+    events.opened();
   };
   socket.onmessage = (message) => {
     if (isClosed || typeof message.data !== "string") return;

@@ -20,6 +20,21 @@ export function callsUser(state: State, text = "", replyTo?: string | null): boo
   return words.some((word) => mentionsName(text, word));
 }
 
+/** Returns whether an edit may begin or end a mention of the user. `former` is absent if the message is not loaded. */
+export function mayChangeMention(
+  state: State,
+  room: Room,
+  former: string | undefined,
+  text: string,
+): boolean {
+  if (isConversation(room)) return false;
+  if (former === undefined) return room.mentions > 0 || callsUser(state, text);
+  // In a message from before the user's membership, a name counts only with its `@`.
+  const names = ownNames(state).flatMap((name) => [name, `@${name}`]);
+  const words = [...names, ...state.lists.keywords, ...GROUP_MENTIONS];
+  return words.some((word) => mentionsName(former, word) !== mentionsName(text, word));
+}
+
 export function isMention(state: State, room: Room, message: WireMessage): boolean {
   return isConversation(room) || callsUser(state, message.text, message.reply_to);
 }

@@ -56,7 +56,7 @@ export function countUnread(context: UpdateContext, room: Room, message: WireMes
   }
   if (ts >= room.newestTs && room.name === context.state.current) room.newMessagesBelow++;
   if (covers(room.counted, origin, seq) || room.arrivals.some((arrival) => arrival.id === id)) return;
-  const arrival = { id, origin, seq, isMention: isMention(context.state, room, message) };
+  const arrival = { id, origin, seq, ts, isMention: isMention(context.state, room, message) };
   if (room.unread === 0 || room.firstUnread === null) room.firstUnread = id;
   if (room.arrivals.length < UNREAD_MAX) room.arrivals.push(arrival);
   room.unread = Math.min(UNREAD_MAX, room.unread + 1);
@@ -74,6 +74,7 @@ export function canBeUnread(
 export function setCounts(state: State, room: Room, entry: RoomUnread, since: Vector): void {
   const arrivals = room.arrivals.filter(({ origin, seq }) => !covers(since, origin, seq));
   room.counted = since;
+  room.countedFromTs = entry.first?.ts ?? null;
   room.arrivals = arrivals;
   room.unread = Math.min(UNREAD_MAX, entry.count + arrivals.length);
   room.mentions = Math.min(UNREAD_MAX, entry.mentions + arrivals.filter((one) => one.isMention).length);
@@ -94,6 +95,7 @@ export function markRead(context: UpdateContext, room: Room): void {
 export function clearCounts(room: Room): void {
   room.unread = 0;
   room.mentions = 0;
+  room.countedFromTs = null;
   room.newMessagesBelow = 0;
   if (room.arrivals.length > 0) room.arrivals = [];
 }
@@ -171,7 +173,8 @@ export function onRead(context: UpdateContext, frame: Frame<"read">): void {
   const room = findRoom(context.state, frame.room);
   if (!room) return;
   merge(room.readMarker, frame.since);
-  if (context.state.counts.source !== "list") return recount(context.state, room.name);
+  const { source, isAsking } = context.state.counts;
+  if (source !== "list") return room.unread > 0 || isAsking ? recount(context.state, room.name) : undefined;
   if (!coversAll(room.readMarker, room.since)) return;
   clearCounts(room);
   if (room.name !== context.state.current) room.firstUnread = null;

@@ -2,7 +2,7 @@
  * Handles what the user does in the composer: drafts, replies, edits and typing notifications. With `inThread`, a
  * handler is for the composer of the open thread.
  */
-import { TYPING_EVERY_MS } from "../../protocol/limits";
+import { ROOMS_STALE_MS, TYPING_EVERY_MS } from "../../protocol/limits";
 import { countScalars } from "../../text/countScalars";
 import { addToOutbox } from "./outbox";
 import { goToNewest } from "./history";
@@ -12,12 +12,14 @@ import {
   composerRoom,
   currentRoom,
   draftKey,
+  isDirect,
   wholeText,
   type Message,
   type Room,
   type State,
 } from "../model/state";
 import { findMessage } from "../model/mergeMessages";
+import { refreshRooms } from "../model/roomListAge";
 import type { UpdateContext } from "../model/updateContext";
 
 /**
@@ -35,6 +37,8 @@ export function changeDraft(context: UpdateContext, text: string, inThread = fal
   room.draft.text = text;
   room.typedAt = context.now;
   room.note = null;
+  // The list of rooms has the topics for completing `#`, and shows whether a partner's name has passed to another person.
+  if (isDirect(room.name) || /^\/|#/.test(text)) refreshRooms(context, ROOMS_STALE_MS);
   if (room.draft.editing !== null) return;
   // The browser must not save a password that the user types after the command `/password`.
   saveDraft(context, draftKey(room), /^\/password/i.test(text) ? "" : text);

@@ -43,7 +43,7 @@ export function setJump(room: Room, id: string, isQuiet: boolean): void {
 export function showUnreadOrRead(context: UpdateContext, room: Room): void {
   const { current, counts, connection } = context.state;
   if (room.opensAtUnread && room.name === current) {
-    if (room.phase !== "open" || counts.source === "unknown") return;
+    if (room.phase !== "open" || counts.source === "unknown" || counts.awaitsFirst) return;
     const first = room.unread > 0 ? room.firstUnread : null;
     // Without a connection, the room stays unread until the page can fetch its first unread message.
     if (first !== null && connection.phase !== "up" && !findMessage(room, first)) return;

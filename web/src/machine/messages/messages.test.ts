@@ -293,8 +293,8 @@ describe("own messages", () => {
     client.submitText("hello", "NONCE");
     client.loseConnection();
     const sent = client.connect();
-    expect(sent.map((frame) => frame.type)).toEqual(["join", "rooms", "send"]);
-    expect(sent.at(-1)).toMatchObject({ nonce: "NONCE", text: "hello" });
+    expect(sent.map((frame) => frame.type)).toEqual(["join", "send", "rooms"]);
+    expect(sent[1]).toMatchObject({ nonce: "NONCE", text: "hello" });
     expect(client.messages()).toMatchObject([{ status: "pending" }]);
   });
 

@@ -8,6 +8,7 @@ import {
   WINDOW_ITEMS_MAX,
 } from "../../protocol/limits";
 import { isIgnored } from "../attention/ignoring";
+import { mayChangeMention } from "../attention/mentions";
 import { addToThreads, changeMessage, noteWithoutReplies } from "./threadUpdates";
 import { requestMissed } from "./history";
 import { alertFor } from "../attention/notifications";
@@ -25,7 +26,7 @@ import {
   type Message,
   type Room,
 } from "../model/state";
-import { mergeMessage, trimOldest } from "../model/mergeMessages";
+import { findMessage, mergeMessage, trimOldest } from "../model/mergeMessages";
 import { isLoadingHistory, type UpdateContext } from "../model/updateContext";
 import { advance } from "../model/versionVector";
 import { fromWire, changeOf } from "../model/wireMessages";
@@ -135,8 +136,12 @@ export function onMessageUpdate(context: UpdateContext, frame: Frame<"message_up
   if (!room) return;
   advanceSince(context, room, frame.origin, frame.seq);
   const change = changeOf(frame);
+  const { state } = context;
+  const changesMention = (text: string) =>
+    mayChangeMention(state, room, findMessage(room, frame.id)?.text, text);
+  if (room.unread > 0 && (change.deleted || (change.text !== undefined && changesMention(change.text))))
+    recount(state, room.name);
   changeMessage(context, room, frame.id, change);
-  if (room.unread > 0 && (change.deleted || change.text !== undefined)) recount(context.state, room.name);
   deferWhileLoading(context, room, { type: "change", id: frame.id, change });
 }
 

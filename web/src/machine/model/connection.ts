@@ -34,6 +34,10 @@ export interface Connection {
    * and the page changes to polling after the first failure.
    */
   socketWorked: boolean;
+  /** Whether polling has failed too. Then the server was down, and WebSockets may work again when it is back. */
+  wasServerDown: boolean;
+  /** Whether the server has said that it stops, so that all its pages lose their connections together. */
+  isServerStopping: boolean;
   /** Whether the page's URL forces polling over plain HTTP instead of a WebSocket. */
   pollOnly: boolean;
   node: string;
@@ -44,7 +48,7 @@ export interface Connection {
   hasReceived: boolean;
   /** Whether the web bridge responds, but reaches no chat node. */
   hasNoNode: boolean;
-  /** The page regularly checks whether a chat node responds. This is the time of the last check, in milliseconds. */
+  /** When the page last checked whether a chat node responds again, in milliseconds. */
   nodeCheckedAt: number;
   /**
    * Times in milliseconds. `receivedAt`: when data last arrived. `pingSentAt`: when the page sent a ping that is still
@@ -101,8 +105,8 @@ export type PendingRequest = { sentAt: number } &
     /** A request for the message that the user jumps to, and the messages before it. */
     | { kind: "around"; room: string; id: string; isQuiet: boolean }
     | { kind: "outbox_entry"; nonce: string }
-    /** `pages` is set while the page reads the whole list, because the answer `cut` may lack rooms. */
-    | { kind: "rooms"; pages?: { cut: RoomInfo[]; soFar: RoomInfo[] } }
+    /** `pages` is set for a list in pages. `cut` is an earlier answer to `rooms` that may lack rooms. */
+    | { kind: "rooms"; pages?: { cut?: RoomInfo[]; soFar: RoomInfo[] } }
     | { kind: "node_check" }
     /** A request from a lazily loaded module, such as a dialog. `onAnswer` gets null if no answer comes. */
     | { kind: "callback"; onAnswer: (answer: ServerFrame | null, context: UpdateContext) => void }

@@ -87,6 +87,7 @@ export interface Arrival {
   id: string;
   origin: string;
   seq: number;
+  ts: number;
   isMention: boolean;
 }
 
@@ -131,6 +132,8 @@ export interface Room {
   threads: Threads;
   /** Grows whenever the room's pins may have changed. */
   pinChanges: number;
+  /** The messages before this time have expired. */
+  expiredBefore: number;
   phase: RoomPhase;
   /** When to join, after a temporary error or to spread the requests of a start, in milliseconds. */
   retryJoinAt: number | null;
@@ -195,6 +198,8 @@ export interface Room {
   /** The events that the node's counts include. */
   counted: Vector;
   arrivals: Arrival[];
+  /** The time of the oldest unread message in the node's count; null if that has none. */
+  countedFromTs: number | null;
   /** The id of the first unread message. The view shows a "New" line above it. */
   firstUnread: string | null;
   /** Whether the user has just opened the room, and the page has yet to show its first unread message. */
@@ -260,6 +265,7 @@ export function newRoom(name: string, draft = ""): Room {
     threadId: null,
     threads: { summaries: {}, roots: {}, known: new Set(), changed: [] },
     pinChanges: 0,
+    expiredBefore: 0,
     phase: "none",
     retryJoinAt: null,
     total: 0,
@@ -283,6 +289,7 @@ export function newRoom(name: string, draft = ""): Room {
     mentions: 0,
     counted: {},
     arrivals: [],
+    countedFromTs: null,
     firstUnread: null,
     opensAtUnread: false,
     isHeldUnread: false,

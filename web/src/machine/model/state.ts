@@ -161,6 +161,10 @@ export interface Counts {
   /** The rooms for which the page has to ask again; `ALL_ROOMS` stands for all. */
   stale: string[];
   isAsking: boolean;
+  /** Whether the connection's first counts are still to come. They say where the current room opens. */
+  awaitsFirst: boolean;
+  /** When the last count was answered, in milliseconds. The node began with later requests only then. */
+  answeredAt: number;
   /** The earliest time of the next request, in milliseconds. */
   notBefore: number;
   /** The id of the first request after the user last joined or left a room. Earlier answers do not know of that. */
@@ -275,6 +279,10 @@ export interface State {
   /** The uids of the conversation partners whose loss of their name the page has already reported to the user. */
   reportedPartners: string[];
   roomsRequestedAt: number;
+  /** When to ask for the list of rooms, in milliseconds; null while the list is current. */
+  roomsDueAt: number | null;
+  /** Whether the node is too old to tell of new rooms, so that the page has to ask again and again. */
+  isListPolled: boolean;
   outbox: OutboxEntry[];
   pendingRequests: Record<string, PendingRequest>;
   nextRequestId: number;
@@ -359,6 +367,8 @@ export function initialState(): State {
       node: "",
       hasReceived: false,
       hasNoNode: false,
+      wasServerDown: false,
+      isServerStopping: false,
       nodeCheckedAt: 0,
       receivedAt: 0,
       pingSentAt: null,
@@ -374,7 +384,16 @@ export function initialState(): State {
     limits: DEFAULT_LIMITS,
     rooms: [],
     current: "",
-    counts: { source: "unknown", stale: [], isAsking: false, notBefore: 0, membershipsFrom: 0, unnamed: [] },
+    counts: {
+      source: "unknown",
+      stale: [],
+      isAsking: false,
+      awaitsFirst: false,
+      answeredAt: 0,
+      notBefore: 0,
+      membershipsFrom: 0,
+      unnamed: [],
+    },
     directory: Directory.empty(),
     directoryRequestedAt: 0,
     sessionCount: 0,
@@ -390,6 +409,8 @@ export function initialState(): State {
     formerConversations: [],
     reportedPartners: [],
     roomsRequestedAt: 0,
+    roomsDueAt: null,
+    isListPolled: false,
     outbox: [],
     pendingRequests: {},
     nextRequestId: 1,

@@ -1,5 +1,5 @@
 /** Opens and closes the page's panels and dialogs, and removes old toasts. */
-import { refreshRooms } from "../rooms/rooms";
+import { refreshRooms } from "../model/roomListAge";
 import { refreshDirectory } from "../session/directory";
 import { closePanel, type Overlay, type Panel } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";

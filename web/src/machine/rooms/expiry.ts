@@ -4,23 +4,18 @@ import { forgetThreads, threadOf } from "../messages/threadUpdates";
 import { recount, type Room } from "../model/state";
 import { isSentMessage } from "../model/timeline";
 import type { UpdateContext } from "../model/updateContext";
-import { requestRooms } from "./rooms";
 
 export function onExpired(context: UpdateContext, { room: name, before }: Frame<"expired">): void {
   const rooms = context.state.rooms.filter((room) => name === undefined || room.name === name);
   for (const room of rooms) {
     const thread = threadOf(context.state, room);
     if (thread) dropBefore(context, thread, before);
-    if (room.unread > 0) recount(context.state, room.name);
+    // The node repeats the notice every minute, mostly without anything new.
+    if ((room.countedFromTs ?? Infinity) < before || room.arrivals.some(({ ts }) => ts < before))
+      recount(context.state, room.name);
     dropBefore(context, room, before);
-    forgetThreads(room);
-    room.pinChanges++;
+    room.expiredBefore = Math.max(room.expiredBefore, before);
   }
-  if (
-    context.state.counts.source === "list" &&
-    rooms.some((room) => room.phase !== "open" && room.unread > 0)
-  )
-    requestRooms(context);
 }
 
 function dropBefore(context: UpdateContext, room: Room, before: number): void {
@@ -29,6 +24,7 @@ function dropBefore(context: UpdateContext, room: Room, before: number): void {
   const ids = room.timeline.slice(0, count).map((item) => item.id);
   room.timeline = room.timeline.removed(0, count);
   room.hasOlder = false;
+  forgetThreads(room);
   if (room.firstUnread === null || !ids.includes(room.firstUnread)) return;
   // All messages of others that are left come after the first unread one.
   const unread = room.timeline.filter(isSentMessage).filter(({ uid }) => uid !== context.state.me?.uid);

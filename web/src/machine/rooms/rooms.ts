@@ -5,8 +5,7 @@ import {
   INITIAL_MESSAGES,
   JOINS_AT_ONCE,
   JOINS_EVERY_MS,
-  ROOMS_EVERY_MS,
-  ROOMS_FRESH_MS,
+  ROOMS_STALE_MS,
 } from "../../protocol/limits";
 import { requestMissed, requestNewest, applyDeferred, fillRoom, applyMissed } from "../messages/history";
 import { showUnreadOrRead } from "../messages/jumpInRoom";
@@ -30,15 +29,16 @@ import {
   type Room,
   type State,
 } from "../model/state";
-import { dropRequests, hasPendingRequest, type UpdateContext } from "../model/updateContext";
+import { dropRequests, type UpdateContext } from "../model/updateContext";
 import { covers, isEmpty } from "../model/versionVector";
+import { refreshRooms, relistRooms } from "../model/roomListAge";
 import { saveRooms, saveJoined } from "../model/savedRooms";
 
 /** How many of a member's most recent direct conversations the page opens after a sign-in in a new browser. */
 const RESTORED_CONVERSATIONS = 20;
 
-/** Joins all of the user's rooms at the start of a session, the current one first. */
-export function joinRooms(context: UpdateContext): void {
+/** Joins the current room at the start of a session. The node answers in order, so this request comes first. */
+export function joinCurrentRoom(context: UpdateContext): void {
   const state = context.state;
   if (!state.rooms.some((room) => room.joined && !isDirect(room.name)))
     findOrAddRoom(state, DEFAULT_ROOM).joined = true;
@@ -47,11 +47,14 @@ export function joinRooms(context: UpdateContext): void {
   const current = currentRoom(state);
   if (current && (current.phase !== "open" || current.following)) current.opensAtUnread = true;
   if (current) joinRoom(context, current);
+}
+
+export function joinOtherRooms(context: UpdateContext): void {
+  const { state } = context;
   joinInTurn(
     context,
     state.rooms.filter((room) => room.name !== state.current && room.joined),
   );
-  requestRooms(context);
   saveRooms(context);
 }
 
@@ -240,7 +243,6 @@ export function leaveRoom(context: UpdateContext, name: string): void {
   if (isUp && !isDirect(name)) context.request({ type: "leave", room: name }, { kind: "other" });
   context.state.counts.membershipsFrom = context.state.nextRequestId;
   closeRoom(context, name);
-  if (isUp) requestRooms(context);
 }
 
 export function onJoinRefused(context: UpdateContext, name: string, message: string): void {
@@ -261,6 +263,8 @@ export function removeRoom(context: UpdateContext, name: string): void {
   const state = context.state;
   dropRequests(state, (request) => "room" in request && request.room === name);
   state.rooms = state.rooms.filter((room) => room.name !== name);
+  // The room now belongs among the other rooms.
+  if (!isDirect(name)) relistRooms(context);
   if (state.thread?.name === name) closePanel(state);
   if (state.current === name) {
     const next = state.rooms.find((room) => room.joined);
@@ -269,25 +273,12 @@ export function removeRoom(context: UpdateContext, name: string): void {
   }
 }
 
-export function requestRooms(context: UpdateContext): void {
-  context.state.roomsRequestedAt = context.now;
-  if (!hasPendingRequest(context.state, (request) => request.kind === "rooms"))
-    context.request({ type: "rooms" }, { kind: "rooms" });
-}
-
-/** Requests the list of rooms again when the user opens that list, so that it includes rooms created moments ago. */
-export function refreshRooms(context: UpdateContext): void {
-  const { connection, roomsRequestedAt } = context.state;
-  if (connection.phase === "up" && context.now - roomsRequestedAt > ROOMS_FRESH_MS) requestRooms(context);
-}
-
 export function tickRooms(context: UpdateContext): void {
-  const { connection, visible, roomsRequestedAt, rooms } = context.state;
+  const { connection, visible, isListPolled, rooms } = context.state;
   if (connection.phase !== "up") return;
   for (const room of rooms)
     if (room.retryJoinAt !== null && context.now >= room.retryJoinAt) joinRoom(context, room);
-  if (!visible || context.now - roomsRequestedAt <= ROOMS_EVERY_MS) return;
-  requestRooms(context);
+  if (visible && isListPolled) refreshRooms(context, ROOMS_STALE_MS);
 }
 
 export function onRooms(context: UpdateContext, entries: RoomInfo[]): void {

@@ -24,9 +24,9 @@ function countRequests(client: TestClient, ms: number): number {
 test("if a message mentions an unknown room, the client requests the list of rooms soon, and only once", () => {
   const client = listedClient();
   expect(countRequests(client, 5000)).toBe(0);
-  mention(client, "ops");
-  mention(client, "plans");
-  expect(countRequests(client, 1000)).toBe(1);
+  expect(mention(client, "ops")).toMatchObject([{ frame: { type: "rooms" } }]);
+  expect(mention(client, "plans")).toEqual([]);
+  expect(countRequests(client, 1000)).toBe(0);
 });
 
 test("many unknown rooms do not lead to more than one request in three seconds", () => {

@@ -1,8 +1,7 @@
 /**
- * Finds rooms that others have just created. If a message mentions a `#room` that is missing from the page's list of
- * rooms, the page soon requests the list again.
+ * Finds rooms that others have just created at an older node, which does not tell of them. If a message
+ * mentions a `#room` that is missing from the page's list of rooms, the page soon requests the list again.
  */
-import { ROOMS_EVERY_MS } from "../../protocol/limits";
 import { isPrivate } from "../model/state";
 import { hasPendingRequest, type UpdateContext } from "../model/updateContext";
 
@@ -15,11 +14,7 @@ const PAUSE_MS = 3000;
  * members anyway.
  */
 export function lookForRoom({ state, now }: UpdateContext, name: string): void {
-  const isSoon =
-    state.roomsRequestedAt + ROOMS_EVERY_MS <= now + PAUSE_MS ||
-    hasPendingRequest(state, (request) => request.kind === "rooms");
-  if (isSoon || isPrivate(name) || !/\p{L}/u.test(name)) return;
-  // `tickRooms` requests the list once `roomsRequestedAt` is `ROOMS_EVERY_MS` old. Backdating that time triggers the
-  // request now, but no sooner than `PAUSE_MS` after the previous request.
-  state.roomsRequestedAt = Math.max(now, state.roomsRequestedAt + PAUSE_MS) - ROOMS_EVERY_MS;
+  if (!state.isListPolled || isPrivate(name) || !/\p{L}/u.test(name)) return;
+  if (!hasPendingRequest(state, (request) => request.kind === "rooms"))
+    state.roomsDueAt ??= Math.max(now, state.roomsRequestedAt + PAUSE_MS);
 }

@@ -10,6 +10,7 @@ import { isReadingNewest, sendReadMarker, setCounts } from "../attention/unread"
 import { showUnreadOrRead } from "../messages/jumpInRoom";
 import { RETRY_WAIT_MS, TRANSIENT_ERRORS } from "../messages/outbox";
 import { findMessage } from "../model/mergeMessages";
+import { relistRooms } from "../model/roomListAge";
 import { saveJoined } from "../model/savedRooms";
 import { ALL_ROOMS, findOrAddRoom, findRoom, isDirect, recount, type Room } from "../model/state";
 import { inCurrentRoom, type UpdateContext } from "../model/updateContext";
@@ -41,9 +42,10 @@ export function requestStaleCounts(context: UpdateContext): void {
   requestPage(context, { scope: isAll ? ALL_ROOMS : first, id: context.state.nextRequestId, entries: [] });
 }
 
-/** Asks for all counts before a new connection joins its rooms, so that the first room opens at the right message. */
+/** Asks for all counts on a new connection. The current room waits for them before it goes to its first unread message. */
 export function requestFirstCounts(context: UpdateContext): void {
   context.state.counts.stale = [];
+  context.state.counts.awaitsFirst = true;
   requestPage(context, { scope: ALL_ROOMS, id: context.state.nextRequestId, entries: [] });
 }
 
@@ -54,20 +56,24 @@ function requestPage(context: UpdateContext, request: CountRequest, after?: stri
     { type: "unread", ...room, ...(after === undefined ? {} : { after }), ...countingFields(context.state) },
     (answer, context) => {
       context.state.counts.isAsking = false;
+      context.state.counts.answeredAt = context.now;
       if (answer?.type === "unread") onPage(context, request, answer);
       else onFailure(context, request, answer);
       const { counts } = context.state;
+      counts.awaitsFirst &&= counts.isAsking;
       if (!counts.isAsking && counts.stale.length === 0 && counts.unnamed.length > 0) counts.unnamed = [];
       inCurrentRoom(context, showUnreadOrRead);
     },
   );
 }
 
-function onFailure({ state, now }: UpdateContext, { scope }: CountRequest, answer: ServerFrame | null): void {
+function onFailure(context: UpdateContext, { scope }: CountRequest, answer: ServerFrame | null): void {
+  const { state, now } = context;
   if (answer === null || (answer.type === "error" && TRANSIENT_ERRORS.has(answer.code))) {
     recount(state, scope);
     state.counts.notBefore = now + RETRY_WAIT_MS;
   } else if (scope === ALL_ROOMS) {
+    if (state.counts.source !== "list") relistRooms(context);
     state.counts.source = "list";
     state.counts.stale = [];
   } else state.rooms = state.rooms.filter((room) => room.joined || room.name !== scope);
@@ -80,6 +86,10 @@ function onPage(context: UpdateContext, request: CountRequest, page: Frame<"unre
     ...page.rooms.map((entry): [RoomUnread, Vector] => [entry, page.since]),
   ];
   if (page.next !== undefined) return requestPage(context, { ...request, entries }, page.next);
+  if (state.counts.source === "list") {
+    state.isListPolled = false;
+    relistRooms(context);
+  }
   state.counts.source = "node";
   const rooms = entries.map(([entry]) => entry);
   const groups = rooms.filter(({ room, people }) => people && !isDirect(room)).map(({ room }) => room);
@@ -136,6 +146,8 @@ function applyEntry(context: UpdateContext, entry: RoomUnread, since: Vector, re
   const isNew = !findRoom(state, entry.room);
   if (isNew && entry.mentions === 0) return;
   const room = findOrAddRoom(state, entry.room);
+  // Only the list of rooms has the name that a partner has lost.
+  if (room.name.startsWith("@=") && room.formerName === null) relistRooms(context);
   room.people = entry.people ?? [];
   room.newestTs = Math.max(room.newestTs, entry.last);
   if (entry.people && entry.membership === "member" && (isNew || !room.joined)) {

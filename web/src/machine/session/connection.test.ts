@@ -323,6 +323,7 @@ describe("checking whether a node is reachable", () => {
 
   test("if only the bridge answers, the client does not show that it is connected", () => {
     const client = TestClient.inLobby();
+    client.receive({ type: "no_node" });
     for (let i = 0; i < 20; i++) {
       client.advance(500);
       pong(client);
@@ -336,6 +337,7 @@ describe("checking whether a node is reachable", () => {
   test("a hidden page does not check for a node", () => {
     const client = TestClient.inLobby();
     client.dispatch({ type: "visible", on: false });
+    client.receive({ type: "no_node" });
     client.advance(30_000);
     expect(client.takeSent().filter((frame) => frame.type === "stats")).toEqual([]);
   });

@@ -8,10 +8,11 @@ import {
   BACKOFF_MS_MAX,
   BACKOFF_MS_MIN,
   NODE_CHECK_EVERY_MS,
-  NODE_TIMEOUT_MS,
+  LONG_SPREAD_MS,
+  SPREAD_MS,
   QUICK_PONG_WAIT_MS,
   FIRST_SOCKET_TIMEOUT_MS,
-  RESPONSE_TIMEOUT_MS,
+  SIGN_IN_TIMEOUT_MS,
   CONNECT_TIMEOUT_MS,
   PONG_WAIT_MS,
   SOCKET_PROBE_EVERY_MS,
@@ -21,7 +22,7 @@ import {
 } from "../../protocol/limits";
 import type { ServerFrame } from "../../protocol/frames";
 import { hasPendingRequest, type UpdateContext } from "../model/updateContext";
-import type { ConnectionState, Connection } from "../model/state";
+import type { ConnectionState, Connection, State } from "../model/state";
 import { flushOutbox } from "../messages/outbox";
 
 export type { ConnectionState } from "../model/state";
@@ -49,6 +50,7 @@ export function openConnection(context: UpdateContext): void {
   connection.phase = "opening";
   connection.hasReceived = false;
   connection.hasNoNode = false;
+  connection.isServerStopping = false;
   connection.receivedAt = context.now;
   connection.pingSentAt = null;
   connection.deadline =
@@ -77,10 +79,26 @@ export function sendSignIn(context: UpdateContext): void {
 export function onConnectionData(context: UpdateContext): void {
   const connection = context.state.connection;
   connection.hasReceived = true;
-  if (connection.transport === "ws") connection.socketWorked = true;
+  if (connection.transport === "ws") {
+    connection.socketWorked = true;
+    connection.wasServerDown = false;
+  }
   connection.receivedAt = context.now;
   connection.pingSentAt = null;
   connection.deadline = null;
+}
+
+/**
+ * Tries a WebSocket as soon as polling has found the server up again. Otherwise the page would load its rooms twice, once
+ * over each transport.
+ */
+export function leavePollingAfterOutage(context: UpdateContext): void {
+  const { connection, token } = context.state;
+  if (connection.transport !== "poll" || !connection.wasServerDown) return;
+  connection.wasServerDown = false;
+  if (token === null) return;
+  connection.transport = "ws";
+  reconnect(context);
 }
 
 /** Closes the connection and schedules the next attempt, as if the connection had been lost. */
@@ -116,11 +134,22 @@ export function onConnectionLost(context: UpdateContext): void {
 
 function scheduleReconnect(context: UpdateContext, tries: number): void {
   const connection = context.state.connection;
-  const ms = backoffMs(tries, context.moment.random);
+  const { random } = context.moment;
+  const ms = Math.max(backoffMs(tries, random), Math.round(random * returnSpreadMs(context.state, tries)));
   connection.tries = tries + 1;
   connection.phase = "waiting";
   connection.retryAt = context.now + ms;
   context.addEffect({ type: "retry_after", serial: connection.serial, ms });
+}
+
+/**
+ * Returns the time over which pages spread their return if the server seems to be down. A single lost connection is
+ * replaced at once, and so is that of a page with unsent messages.
+ */
+function returnSpreadMs({ connection, sessionCount, outbox, visible }: State, tries: number): number {
+  const seemsDown = tries > 0 || connection.isServerStopping;
+  if (!seemsDown || sessionCount === 0 || outbox.length > 0) return 0;
+  return visible ? SPREAD_MS : LONG_SPREAD_MS;
 }
 
 /**
@@ -146,6 +175,7 @@ function chooseTransport(connection: Connection): void {
   } else if (!connection.hasReceived) {
     connection.transport = "ws";
     connection.socketFailures = SOCKET_FAILURES_MAX - 1;
+    connection.wasServerDown = connection.socketWorked;
   }
 }
 
@@ -209,7 +239,7 @@ export function tickConnection(context: UpdateContext): void {
   if (
     hasPendingRequest(
       context.state,
-      (request) => request.kind === "session" && context.now - request.sentAt > RESPONSE_TIMEOUT_MS,
+      (request) => request.kind === "session" && context.now - request.sentAt > SIGN_IN_TIMEOUT_MS,
     )
   )
     return dropConnection(context);
@@ -235,20 +265,16 @@ export function tickConnection(context: UpdateContext): void {
 }
 
 /**
- * Checks regularly that a chat node is reachable, because the page shows "connected" only while one is. The check is a
- * `stats` request, which only a node can answer; the web bridge sends some other frames by itself.
+ * While no chat node seems to be reachable, checks whether one is. The check is a `stats` request, which only a node can
+ * answer. Otherwise the page asks nothing, because the web bridge says when it has lost its nodes.
  */
 function checkNode(context: UpdateContext): void {
-  const { connection, pendingRequests } = context.state;
-  const pendingCheck = Object.values(pendingRequests).find((request) => request.kind === "node_check");
+  const { connection } = context.state;
   // After a long silence, probably because the machine slept, the page cannot know whether a node is reachable. It
   // assumes that none is, until one answers.
-  if (
-    context.now - connection.receivedAt > 4 * PING_AFTER_MS ||
-    (pendingCheck && context.now - pendingCheck.sentAt >= NODE_TIMEOUT_MS)
-  )
-    connection.hasNoNode = true;
-  if (!pendingCheck && context.now - connection.nodeCheckedAt >= NODE_CHECK_EVERY_MS) {
+  if (context.now - connection.receivedAt > 4 * PING_AFTER_MS) connection.hasNoNode = true;
+  if (!connection.hasNoNode || hasPendingRequest(context.state, ({ kind }) => kind === "node_check")) return;
+  if (context.now - connection.nodeCheckedAt >= NODE_CHECK_EVERY_MS) {
     connection.nodeCheckedAt = context.now;
     context.request({ type: "stats" }, { kind: "node_check" });
   }

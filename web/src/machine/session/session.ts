@@ -9,10 +9,16 @@ import { openMessageLink } from "../rooms/jump";
 import { followRename } from "../rooms/renames";
 import { requestFirstCounts } from "../rooms/unreadCounts";
 import { requestDirectory } from "./directory";
-import { joinRooms, openRoom } from "../rooms/rooms";
+import { joinCurrentRoom, joinOtherRooms, openRoom } from "../rooms/rooms";
 import { ALL_ROOMS, initialState, newSignInForm, type State } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
-import { SOCKET_PROBE_EVERY_MS, SOCKET_PROBE_FIRST_MS } from "../../protocol/limits";
+import {
+  LONG_SPREAD_MS,
+  SOCKET_PROBE_EVERY_MS,
+  SOCKET_PROBE_FIRST_MS,
+  SPREAD_MS,
+} from "../../protocol/limits";
+import { relistRooms } from "../model/roomListAge";
 import { saveRooms } from "../model/savedRooms";
 
 const SIGNED_OUT_NOTICE = "You were signed out on this device. What you wrote is still here.";
@@ -81,6 +87,9 @@ export function onSession(context: UpdateContext, frame: Frame<"session">, isSig
   // The session may be at another node now, of another version.
   state.counts.stale = [ALL_ROOMS];
   state.counts.notBefore = 0;
+  const canListWait = state.hasRoomList && !state.needsConversations && state.counts.source === "node";
+  state.isListPolled = false;
+  relistRooms(context, canListWait ? LONG_SPREAD_MS : 0);
   for (const room of state.rooms) forgetThreads(room);
   if (isSignInResponse) {
     state.connection.phase = "up";
@@ -88,13 +97,15 @@ export function onSession(context: UpdateContext, frame: Frame<"session">, isSig
     state.connection.socketProbedAt = context.now - SOCKET_PROBE_EVERY_MS + SOCKET_PROBE_FIRST_MS;
     failOthersEntries(context);
     scheduleRefresh(context);
+    joinCurrentRoom(context);
     requestFirstCounts(context);
-    joinRooms(context);
+    joinOtherRooms(context);
     for (const room of frame.rooms ?? []) openRoom(context, room);
   } else if (frame.re === undefined) {
     // An unsolicited `session` frame means that the session has moved to another chat node. The new node may have
     // stored different reactions and edits, so the page reloads its messages.
     scheduleRefresh(context);
+    state.counts.notBefore = context.now + context.moment.random * SPREAD_MS;
   }
   requestDirectory(context);
   context.request({ type: "notify" }, { kind: "other" });

@@ -3,6 +3,7 @@ import { createMemo, For, Show, type JSX } from "solid-js";
 import { openRoom, sortedRooms } from "../../machine/rooms/rooms";
 import { isConversation, titleOf, unreadCount, type Overlay, type Room } from "../../machine/model/state";
 import { setOverlay, setPanel, toggleDrawer } from "../../machine/panels/ui";
+import { refreshRooms } from "../../machine/model/roomListAge";
 import { useChat } from "../context";
 import { At, Close, Logo, Magnifier, Plus, RoomSign, Sliders } from "../parts/icons";
 import { ConversationSign, RoomName } from "./RoomTitle";
@@ -22,6 +23,8 @@ export function RoomsPanel(): JSX.Element {
   );
   const rooms = createMemo(() => sorted().filter((room) => !isConversation(room)));
   const conversations = createMemo(() => sorted().filter(isConversation));
+  // The rows are keyed by name, so that a new list keeps the row that the user is about to click.
+  const totals = createMemo(() => new Map(state.otherRooms.map(({ name, total }) => [name, total])));
   return (
     <aside
       data-drawer="rooms"
@@ -57,9 +60,13 @@ export function RoomsPanel(): JSX.Element {
         </ul>
         <Show when={state.otherRooms.length > 0}>
           <h2 class="px-2 pt-4 pb-1 text-xs font-semibold text-muted">More rooms</h2>
-          <ul>
-            <For each={state.otherRooms}>
-              {(other) => <OtherRoomLink name={other.name} total={other.total} />}
+          <ul
+            class="group/others"
+            onPointerEnter={() => run(refreshRooms)}
+            onFocusIn={() => run(refreshRooms)}
+          >
+            <For each={[...totals().keys()]}>
+              {(name) => <OtherRoomLink name={name} total={totals().get(name) ?? 0} />}
             </For>
           </ul>
         </Show>
@@ -176,7 +183,10 @@ function OtherRoomLink(props: { name: string; total: number }): JSX.Element {
         <span class="remote min-w-0 flex-1 truncate">
           <RoomName title={props.name} />
         </span>
-        <span class="shrink-0 text-xs">{props.total} online</span>
+        {/* The number is current only when the user has just opened the list or come to it. */}
+        <span class="shrink-0 text-xs md:hidden md:group-focus-within/others:inline md:group-hover/others:inline">
+          {props.total} online
+        </span>
       </a>
     </li>
   );

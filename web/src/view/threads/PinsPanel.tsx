@@ -1,5 +1,5 @@
 /** The pinned messages of the current room. */
-import type { JSX } from "solid-js";
+import { createEffect, createSignal, on, type JSX } from "solid-js";
 import { newNonce } from "../../browser/nonce";
 import { isIgnored } from "../../machine/attention/ignoring";
 import { placeName, type Room } from "../../machine/model/state";
@@ -16,6 +16,15 @@ import { SidePanel } from "../parts/SidePanel";
 export function PinsPanel(props: { room: Room }): JSX.Element {
   const { state, run } = useChat();
   const { request, problem } = useRequests();
+  // The list is loaded again when its oldest message expires.
+  let oldestTs = Infinity;
+  const [expiries, setExpiries] = createSignal(0);
+  createEffect(
+    on(
+      () => props.room.expiredBefore,
+      (before) => oldestTs < before && setExpiries((count) => count + 1),
+    ),
+  );
   const load = async (before: number | undefined): Promise<CardPage | null> => {
     const page = await request("pins", {
       type: "pins",
@@ -23,6 +32,7 @@ export function PinsPanel(props: { room: Room }): JSX.Element {
       ...(before === undefined ? {} : { before }),
     });
     if (!page) return null;
+    oldestTs = page.messages.at(-1)?.ts ?? before ?? Infinity;
     const messages = page.messages.filter(({ from, uid }) => !isIgnored(state, from, uid));
     return { messages, next: page.more ? page.messages.at(-1)?.ts : undefined };
   };
@@ -30,7 +40,7 @@ export function PinsPanel(props: { room: Room }): JSX.Element {
     <SidePanel title="Pinned messages" detail={sanitizeLine(placeName(state, props.room.name))}>
       <MessageCards
         load={load}
-        version={`${state.sessionCount} ${props.room.pinChanges}`}
+        version={`${state.sessionCount} ${props.room.pinChanges} ${expiries()}`}
         problem={problem()}
         empty="Nothing is pinned here. Choose “Pin” in the menu of a message to keep it at hand for everybody."
       >
