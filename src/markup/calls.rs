@@ -7,7 +7,7 @@ use chat_protocol::names::is_letter;
 use chat_protocol::text::clean;
 
 use super::extract::prose;
-use super::mention_match::{is_unspaced, mentions_in};
+use super::mention_match::{fold_case, is_unspaced, mentions_in};
 
 /// With an `@`, these words call all members of the room.
 const ROOM_WORDS: [&str; 4] = ["room", "channel", "all", "everyone"];
@@ -68,6 +68,16 @@ pub fn signed_names(text: &str) -> impl Iterator<Item = &str> {
     })
 }
 
+/// Returns the form in which all spellings of a name that mention the same person are equal.
+pub fn fold_name(name: &str) -> String {
+    name.chars().flat_map(fold_case).collect()
+}
+
+/// Returns the words that call many people at once, if an `@` stands before them.
+pub fn group_words() -> impl Iterator<Item = &'static str> {
+    ROOM_WORDS.into_iter().chain([HERE_WORD])
+}
+
 /// Rules out most ASCII texts, much faster than the full rule.
 fn may_contain(text: &str, word: &str) -> bool {
     let Some(first) = word.chars().next() else {
@@ -126,7 +136,7 @@ mod tests {
     #[test]
     fn every_signed_name_is_among_the_candidates() {
         for (name, text) in cases().calls {
-            let is_name = |word: &str| mentions_in(word, &name).contains(&(0..word.len()));
+            let is_name = |word: &str| fold_name(word) == fold_name(&name);
             let is_found = signed_names(&text).any(is_name);
             assert_eq!(is_found, text.contains('@'), "{name} in {text}");
         }

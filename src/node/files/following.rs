@@ -1,5 +1,5 @@
-//! Finds the messages whose folders need tidying. New events name most of them. An expiry makes no event, so a sweep of
-//! all folders follows it.
+//! Finds the messages whose folders need tidying. New events name most of them, and the store lists those that have expired.
+//! A sweep of all folders finds the uploads whose message never came.
 
 use std::io;
 use std::sync::Arc;
@@ -11,6 +11,7 @@ use tokio::time::sleep;
 
 use super::Files;
 use super::tidying::{SweepRules, WithoutMessage};
+use crate::store::Reader;
 
 /// Time between two looks for new events.
 const FOLLOW_INTERVAL: Duration = Duration::from_millis(500);
@@ -21,7 +22,7 @@ const EVENTS_READ_MAX: Seq = 4096;
 /// The cursor is saved after this many events. To read fewer again at the next start costs little.
 const EVENTS_UNSAVED_MAX: Seq = 4096;
 
-/// Time between two looks whether a sweep is due.
+/// Time between two looks whether a sweep is due, or messages were removed.
 const SWEEP_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
 /// After a sweep, the next one waits this long for each stored file, up to [`SWEEP_PAUSE_MAX`].
@@ -30,11 +31,18 @@ const SWEEP_PAUSE_PER_FILE: Duration = Duration::from_millis(5);
 /// With the time for two sweeps, an expired file is gone within ten minutes.
 const SWEEP_PAUSE_MAX: Duration = Duration::from_secs(300);
 
-/// Time between two sweeps if nothing is erased.
+/// Time between two sweeps while their rules stay the same.
 const SWEEP_INTERVAL: Duration = Duration::from_secs(3600);
 
 /// Pause after a failure of the disk or the log.
 const RETRY_AFTER: Duration = Duration::from_secs(10);
+
+struct LastSweep {
+    began: Instant,
+    rules: SweepRules,
+    /// This many of the store's removed messages have been tidied, by the sweep or after it.
+    removed: i64,
+}
 
 impl Files {
     /// Follows the log. Never returns.
@@ -93,31 +101,62 @@ impl Files {
         Ok(())
     }
 
-    /// Tidies all folders: at the start, after erasures, and when `rules` changes its answer. Never returns.
+    /// Tidies the folders of removed messages, and all folders at the start and when `rules` changes its answer. Never
+    /// returns.
     pub(crate) async fn sweep_regularly(self: &Arc<Self>, rules: impl Fn() -> SweepRules) {
-        let mut last: Option<(Instant, SweepRules, Option<i64>)> = None;
+        let mut last: Option<LastSweep> = None;
         loop {
-            let (began, rules) = (Instant::now(), rules());
-            let erasures = match self.stored_files.load(Relaxed) > 0 || self.wanted.count() > 0 {
-                true => self.store.read(|log| log.erasure_count()).await.ok(),
-                false => None,
+            let rules = rules();
+            let valid =
+                last.filter(|last| last.began.elapsed() < SWEEP_INTERVAL && last.rules == rules);
+            let tidied = match valid {
+                Some(last) => self.tidy_removed(last).await,
+                None => self.sweep_and_pause(rules).await.map(Some),
             };
-            let is_done = last.as_ref().is_some_and(|(at, with, seen)| {
-                at.elapsed() < SWEEP_INTERVAL && *with == rules && *seen == erasures
-            });
-            if !is_done {
-                last = Some((began, rules.clone(), erasures));
-                if let Err(error) = self.sweep(rules).await {
-                    tracing::warn!(%error, "cannot remove the files of deleted messages; trying again");
-                    last = None;
-                    sleep(RETRY_AFTER).await;
-                } else {
-                    let files = u32::try_from(self.stored_files.load(Relaxed)).unwrap_or(u32::MAX);
-                    sleep((SWEEP_PAUSE_PER_FILE * files).min(SWEEP_PAUSE_MAX)).await;
-                }
+            if let Err(error) = &tidied {
+                tracing::warn!(%error, "cannot remove the files of deleted messages; trying again");
+                sleep(RETRY_AFTER).await;
             }
+            last = tidied.ok().flatten();
             sleep(SWEEP_CHECK_INTERVAL).await;
         }
+    }
+
+    /// Returns `None` if so many messages were removed that a sweep has to follow.
+    async fn tidy_removed(self: &Arc<Self>, last: LastSweep) -> io::Result<Option<LastSweep>> {
+        if self.stored_files.load(Relaxed) == 0 && self.wanted.count() == 0 {
+            return Ok(Some(last));
+        }
+        let (count, without) = (last.removed, last.rules.without_message);
+        let read = self
+            .store
+            .read(move |log| log.removed_messages(count))
+            .await;
+        let Some((messages, removed)) = read.map_err(io::Error::other)? else {
+            return Ok(None);
+        };
+        if !messages.is_empty() {
+            self.blocking(move |files| {
+                let tidy = |message| files.change(message, without, || Ok(())).map(drop);
+                messages.iter().try_for_each(tidy)
+            })
+            .await?;
+        }
+        Ok(Some(LastSweep { removed, ..last }))
+    }
+
+    async fn sweep_and_pause(self: &Arc<Self>, rules: SweepRules) -> io::Result<LastSweep> {
+        let began = Instant::now();
+        let removed = self.store.read(Reader::removed_count).await;
+        let removed = removed.map_err(io::Error::other)?;
+        self.sweep(rules.clone()).await?;
+        let files = u32::try_from(self.stored_files.load(Relaxed)).unwrap_or(u32::MAX);
+        sleep((SWEEP_PAUSE_PER_FILE * files).min(SWEEP_PAUSE_MAX)).await;
+        Ok(LastSweep {
+            began,
+            rules,
+            removed,
+        })
     }
 
     async fn sweep(self: &Arc<Self>, rules: SweepRules) -> io::Result<()> {

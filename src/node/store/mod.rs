@@ -55,7 +55,7 @@ mod writing;
 
 use std::path::Path;
 use std::pin::Pin;
-use std::sync::atomic::{AtomicI64, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicI64, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
 use std::task::{Context, Poll};
 use std::time::Instant;
@@ -166,6 +166,7 @@ impl Store {
             before_commit: OnceLock::new(),
             erasing_wanted: Notify::new(),
             wiping_wanted: Notify::new(),
+            is_scan_needed: AtomicBool::new(true),
             backlog_seen: Mutex::default(),
             origin: Mutex::new(log.origin().clone()),
             held: Mutex::new(held),
@@ -179,6 +180,7 @@ impl Store {
         let (requests, waiting) = mpsc::channel(QUEUE_MAX);
         let (commits, committed) = mpsc::channel(COMMITS_WAITING_MAX);
         let writer = Writer {
+            unclean: erasing::UncleanPages::open(&log.conn, &path)?,
             log,
             requests: waiting,
             commits,

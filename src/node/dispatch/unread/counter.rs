@@ -5,12 +5,12 @@
 //! nor do those that are deleted, imported or from ignored people.
 
 use std::collections::BTreeSet;
-use std::ops::ControlFlow;
+use std::ops::{ControlFlow, Range};
 
 use chat_protocol::limits::UNREAD_MAX;
 use chat_protocol::register::{Register, Switch, UnreadMarks};
 use chat_protocol::requests::{FirstUnread, Membership};
-use chat_protocol::{FIRST_ROOM, OriginExt, RoomKey, RoomNameExt, Ts, VersionVector};
+use chat_protocol::{FIRST_ROOM, OriginExt, RoomKey, RoomName, RoomNameExt, Ts, VersionVector};
 
 use super::{MessageFilter, is_listed};
 use crate::session::User;
@@ -51,20 +51,19 @@ pub(super) struct ReadState {
     pub member_since: Ts,
     /// Before this time, no mention from outside of the membership counts.
     outside_since: Ts,
-    read: VersionVector,
-    held: VersionVector,
+    marker: VersionVector,
     marks: UnreadMarks,
     last: Ts,
     counts_mentions: bool,
 }
 
 impl ReadState {
-    pub fn is_unread(&self, message: &ScannedMessage<'_>) -> bool {
+    pub fn is_unread(&self, message: &ScannedMessage<'_>, logs: &HeldLogs) -> bool {
         let is_new = message.ts >= self.member_since.min(self.outside_since)
             && !message.origin.is_of_import()
-            && !self.read.covers(&message.origin, message.seq);
+            && !logs.is_read(&self.marker, &message.origin, message.seq);
         let is_marked = self.marks.marked.is_some_and(|from| message.ts >= from);
-        (is_new || is_marked) && self.held.covers(&message.origin, message.seq)
+        (is_new || is_marked) && logs.held.covers(&message.origin, message.seq)
     }
 
     /// Returns whether every message calls the user.
@@ -81,7 +80,7 @@ impl Counter<'_> {
     pub(super) fn count_all(&self) -> Result<Vec<Counted>, StoreError> {
         let mut all = Vec::new();
         for room in self
-            .visible_rooms()?
+            .rooms_of_concern(Ts(self.shared.now().0 - OUTSIDE_MENTION_US))?
             .into_iter()
             .chain(self.direct_conversations()?)
         {
@@ -93,11 +92,28 @@ impl Counter<'_> {
         Ok(all)
     }
 
-    pub(super) fn visible_rooms(&self) -> Result<Vec<RoomKey>, StoreError> {
-        let rooms = self.reader.room_names()?.into_iter().map(RoomKey::Room);
-        Ok(rooms
-            .filter(|room| self.shared.may_see(room, &self.user.uid))
-            .collect())
+    /// Returns the rooms in which the user is or was, and those that may have mentioned the user from this time on. No
+    /// other room has anything unread.
+    pub(super) fn rooms_of_concern(&self, mentioned_since: Ts) -> Result<Vec<RoomKey>, StoreError> {
+        let (reader, uid) = (self.reader, &self.user.uid);
+        let mut names = self.user.rooms();
+        names.extend(RoomName::parse(FIRST_ROOM));
+        self.shared
+            .accounts
+            .look(|accounts| names.extend(accounts.rooms.rooms_of(uid).cloned()));
+        let mut rooms: BTreeSet<RoomKey> = names.into_iter().map(RoomKey::Room).collect();
+        rooms.extend(reader.visited_rooms(uid)?);
+        rooms.extend(reader.rooms_that_mention(&self.filter.names, mentioned_since)?);
+        let mut found = Vec::new();
+        for room in rooms {
+            if matches!(room, RoomKey::Room(_))
+                && self.shared.may_see(&room, uid)
+                && reader.room_exists(&room)?
+            {
+                found.push(room);
+            }
+        }
+        Ok(found)
     }
 
     /// Returns one direct conversation for each partner, even if the user had it under a former guest account.
@@ -157,7 +173,6 @@ impl Counter<'_> {
         let marks = reader.register(&Register::unread_marks(uid, shown.clone()))?;
         let last = reader.newest_time(&stored)?;
         let (membership, member_since) = self.membership(shown, &marker, own, &marks);
-        let (read, held) = reader.read_and_held_in(&stored, &marker, self.logs)?;
         Ok(ReadState {
             room: stored,
             membership,
@@ -165,8 +180,7 @@ impl Counter<'_> {
             outside_since: marks
                 .dismissed
                 .max(Ts(self.shared.now().0 - OUTSIDE_MENTION_US)),
-            read,
-            held,
+            marker,
             marks,
             last,
             counts_mentions: true,
@@ -235,10 +249,13 @@ impl Counter<'_> {
 
     fn add_unread(&self, state: &ReadState, counted: &mut Counted) -> Result<(), StoreError> {
         let (room, marked) = (&state.room, state.marks.marked);
-        let uncovered = self
-            .reader
-            .first_uncovered_time(room, &state.read, &state.held)?;
-        let uncovered = uncovered.unwrap_or(NEVER);
+        let uncovered = match state.member_since {
+            NEVER => Ts(0),
+            _ => (self
+                .reader
+                .first_uncovered_time(room, &state.marker, self.logs)?)
+            .unwrap_or(NEVER),
+        };
         let mut from = uncovered.max(state.member_since);
         if state.member_since != NEVER {
             from = from.min(marked.unwrap_or(NEVER));
@@ -253,31 +270,43 @@ impl Counter<'_> {
                 }
                 let is_accepted = self.filter.accepts(message);
                 // The marked message counts even if it is the user's own, so that the room shows the mark.
-                if state.is_unread(message) && (is_accepted || marked == Some(message.ts)) {
+                if state.is_unread(message, self.logs)
+                    && (is_accepted || marked == Some(message.ts))
+                {
                     let may_call = is_accepted && state.counts_mentions;
                     counted.add(message, may_call && self.calls(state, message))?;
                 }
                 Ok(ControlFlow::Continue(()))
             })?;
         }
-        // Before the membership and beyond the limit, the index finds the calls with `@`.
-        for time in [uncovered.max(state.outside_since)..from, end..NEVER] {
-            if time.is_empty() || !state.counts_mentions {
-                continue;
-            }
-            let may_call = |text: &str| self.filter.calls_in(text) != Default::default();
-            let (messages, _) = self.reader.messages_with_at_sign(room, time, may_call)?;
-            for message in messages {
-                if let Some(message) = ScannedMessage::of(&message)
-                    && state.is_unread(&message)
-                    && self.filter.accepts(&message)
-                    && self.calls(state, &message)
-                {
-                    counted.add(&message, true)?;
-                }
-            }
+        // Before the membership and beyond the limit, the mention index finds the calls with `@`.
+        let before = uncovered.max(state.outside_since)..from;
+        if state.counts_mentions && !before.is_empty() {
+            self.add_mentions(state, before, &self.filter.names, counted)?;
+        }
+        if state.counts_mentions && end != NEVER {
+            self.add_mentions(state, end..NEVER, &self.filter.calling_words(), counted)?;
         }
         Ok(())
+    }
+
+    fn add_mentions(
+        &self,
+        state: &ReadState,
+        time: Range<Ts>,
+        words: &[String],
+        counted: &mut Counted,
+    ) -> Result<(), StoreError> {
+        let add = |message: &ScannedMessage<'_>| {
+            let is_news = state.is_unread(message, self.logs) && self.filter.accepts(message);
+            match is_news && self.calls(state, message) {
+                true => counted.add(message, true),
+                false => Ok(()),
+            }
+        };
+        self.reader
+            .scan_mentions(&state.room, time, words, add)
+            .map(drop)
     }
 }
 

@@ -1,6 +1,6 @@
 //! Whose messages a user sees, and by which words others call the user.
 
-use chat_markup::Calls;
+use chat_markup::{Calls, group_words};
 use chat_protocol::accounts::UserRef;
 use chat_protocol::limits::{IGNORED_MAX, KEYWORD_CHARS_MAX, KEYWORDS_MAX};
 use chat_protocol::text::parse_line;
@@ -12,7 +12,7 @@ use crate::store::ScannedMessage;
 pub(in crate::dispatch) struct MessageFilter {
     /// The user, and the guest accounts that the same person used earlier.
     pub identities: Vec<Uid>,
-    names: Vec<String>,
+    pub(super) names: Vec<String>,
     keywords: Vec<String>,
     ignored: Vec<Uid>,
     ignored_names: Vec<NameKey>,
@@ -65,6 +65,13 @@ impl MessageFilter {
 
     pub(super) fn calls_in(&self, text: &str) -> Calls {
         Calls::of(text, &self.names, &self.keywords)
+    }
+
+    /// Returns the words that can call a member of a room if an `@` stands before them.
+    pub(super) fn calling_words(&self) -> Vec<String> {
+        let own = self.names.iter().chain(&self.keywords);
+        let own = own.map(|word| word.trim_start_matches('@').to_owned());
+        own.chain(group_words().map(str::to_owned)).collect()
     }
 
     pub(super) fn is_replied_to(&self, message: &ScannedMessage<'_>) -> bool {

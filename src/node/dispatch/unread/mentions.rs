@@ -76,7 +76,7 @@ pub(in crate::dispatch) async fn mentions(
 /// Returns the mentions before a time, the newest first, and the time from which on the list is complete.
 fn search(counter: &Counter<'_>, mut before: Ts) -> Result<(Vec<Found>, Ts), StoreError> {
     let mut states = Vec::new();
-    for room in counter.visible_rooms()? {
+    for room in counter.rooms_of_concern(Ts(0))? {
         let state = counter.read_state(&room, room.clone())?;
         states.extend((!state.is_conversation()).then_some(state));
     }
@@ -118,14 +118,10 @@ impl Search<'_> {
         self.scanned += scanned;
         let outside = from..time.end.min(state.member_since);
         if !outside.is_empty() {
-            let is_signed = |text: &str| filter.calls_in(text).signed_name;
-            let (messages, seen_from) =
-                reader.messages_with_at_sign(&state.room, outside, is_signed)?;
+            let add = |message: &ScannedMessage<'_>| self.add(state, message);
+            let seen_from = reader.scan_mentions(&state.room, outside, &filter.names, add)?;
             if seen_from > from {
                 (from, self.scanned) = (seen_from, self.scanned + STEP_MESSAGES_MAX);
-            }
-            for message in messages.iter().filter_map(ScannedMessage::of) {
-                self.add(state, &message)?;
             }
         }
         Ok(from)
@@ -139,7 +135,7 @@ impl Search<'_> {
             self.found.push(Found {
                 id: message.id()?,
                 ts: message.ts,
-                is_unread: state.is_unread(message),
+                is_unread: state.is_unread(message, self.counter.logs),
             });
         }
         Ok(())

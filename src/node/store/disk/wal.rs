@@ -58,8 +58,8 @@ const WRITER_COPIES_PAGES: i64 = 64;
 const ZEROED_AT_ONCE_BYTES: usize = 256 * 1024;
 
 /// The sizes of the headers of the write-ahead log and of each page in it.
-const WAL_HEADER_BYTES: i64 = 32;
-const FRAME_HEADER_BYTES: i64 = 24;
+pub(in crate::store) const WAL_HEADER_BYTES: i64 = 32;
+pub(in crate::store) const FRAME_HEADER_BYTES: i64 = 24;
 
 /// After this many events, the writer checks whether the write-ahead log has become too long.
 const CHECK_EVERY_EVENTS: u64 = 512;
@@ -72,7 +72,7 @@ const CHECK_EVERY_COMMITS: u32 = 64;
 fn preallocate_wal(log: &Path) {
     let lengthened = OpenOptions::new()
         .write(true)
-        .open(sibling_file(log, "-wal"))
+        .open(wal_path(log))
         .and_then(|file| {
             let length = file.metadata()?.len();
             fill_with_zeros(&file, length, u64::from(WAL_BYTES_KEPT)).inspect_err(|_| {
@@ -108,6 +108,15 @@ pub(in crate::store) fn preallocate_wal_index(database: &Path) {
     }
 }
 
+pub(in crate::store) fn wal_path(database: &Path) -> PathBuf {
+    sibling_file(database, "-wal")
+}
+
+/// Returns the number of committed frames in the connection's write-ahead log. A frame is one version of a page.
+pub(in crate::store) fn frame_count(conn: &Connection) -> Result<usize, StoreError> {
+    Ok(usize::try_from(checkpoint(conn, "NOOP")?.total).unwrap_or(0))
+}
+
 /// Returns the path of a file that SQLite keeps beside the database.
 fn sibling_file(database: &Path, suffix: &str) -> PathBuf {
     let mut path = database.as_os_str().to_owned();
@@ -127,16 +136,19 @@ fn fill_with_zeros(file: &File, from: u64, end: u64) -> io::Result<()> {
     file.sync_all()
 }
 
-/// Overwrites a part of the file with zeros, unless it is zeros already. Returns the position behind it; `None` at the end.
-fn zero_next_part(path: &Path, at: u64) -> io::Result<Option<u64>> {
+/// Overwrites a part of the file with zeros, unless it is zeros already. Returns the position behind it; `None` at the end
+/// of the file, and at a part of zeros if `is_thorough` is false.
+fn zero_next_part(path: &Path, at: u64, is_thorough: bool) -> io::Result<Option<u64>> {
     let file = OpenOptions::new().read(true).write(true).open(path)?;
     let (zeros, mut part) = (vec![0; ZEROED_AT_ONCE_BYTES], vec![0; ZEROED_AT_ONCE_BYTES]);
     let length = file.read_at(&mut part, at)?;
-    if part[..length] != zeros[..length] {
-        file.write_all_at(&zeros[..length], at)?;
+    let is_used = part[..length] != zeros[..length];
+    if is_used {
+        let last = part[..length].iter().rposition(|byte| *byte != 0);
+        file.write_all_at(&zeros[..=last.unwrap_or(0)], at)?;
         file.sync_data()?;
     }
-    Ok((length > 0).then_some(at + length as u64))
+    Ok((is_used || (is_thorough && length > 0)).then_some(at + length as u64))
 }
 
 /// The writer's handle for starting checkpoints, which copy the write-ahead log into the database file.
@@ -233,6 +245,7 @@ impl Checkpointer {
         &self,
         conn: &Connection,
         from: u64,
+        is_thorough: bool,
     ) -> Result<Option<u64>, StoreError> {
         let page_bytes: i64 = conn.pragma_query_value(None, "page_size", |row| row.get(0))?;
         let frames = checkpoint(conn, "NOOP")?.total;
@@ -243,7 +256,7 @@ impl Checkpointer {
             ));
         }
         let used = WAL_HEADER_BYTES + frames * (FRAME_HEADER_BYTES + page_bytes);
-        zero_next_part(&sibling_file(&self.path, "-wal"), from.max(used as u64))
+        zero_next_part(&wal_path(&self.path), from.max(used as u64), is_thorough)
             .map_err(|error| StoreError::Unavailable(error.to_string()))
     }
 

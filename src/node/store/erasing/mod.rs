@@ -6,11 +6,14 @@
 //!
 //! - `findings` reads the logs, and says what has to be erased.
 //! - `rows` erases it, and `duplicates` helps to find all copies.
-//! - `wiping` has the second step. The search index does its own, in `search::purge`.
+//! - `wiping` has the second step, for which `pages` and `unclean_pages` find the copies. The search index wipes its own
+//!   files with them.
 
 mod duplicates;
 mod findings;
+mod pages;
 mod rows;
+mod unclean_pages;
 mod wiping;
 
 use std::time::Duration;
@@ -21,12 +24,17 @@ use rusqlite::{Connection, OptionalExtension};
 
 pub(super) use self::duplicates::remember_duplicate;
 pub(crate) use self::findings::Findings;
-pub(super) use self::wiping::{WalStep, WipeStep, count_wal_clearing, erasure_count, prepare_file};
+pub(super) use self::pages::{can_clean_pages, clean_pages, scan_pages};
+pub(super) use self::unclean_pages::UncleanPages;
+pub(super) use self::wiping::{WalStep, WipeStep, count_wal_clearing, prepare_file};
 use super::writing::commit::Outcome;
 use super::writing::writer::WriteRequest;
 use super::{Committed, Store, StoreError};
 
-/// A wipe takes time in proportion to the file, so the pause before the next one is a second for each so many bytes.
+/// The pause after a wipe, so that one wipe serves a burst of edits.
+const WIPE_PAUSE: Duration = Duration::from_secs(2);
+
+/// A wipe by `VACUUM` takes time in proportion to the file, so its pause is a second for each so many bytes.
 const WIPED_BYTES_PER_S: u64 = 1024 * 1024;
 
 /// The longest pause. With the time for two wipes, an erased text has left the files within ten minutes.
@@ -67,7 +75,10 @@ impl Store {
 }
 
 /// Returns how long to wait after a wipe of the connection's file.
-pub(super) fn pause_after_wipe(conn: &Connection) -> Result<Duration, StoreError> {
+pub(super) fn pause_after_wipe(conn: &Connection) -> rusqlite::Result<Duration> {
+    if can_clean_pages(conn)? {
+        return Ok(WIPE_PAUSE);
+    }
     let number = |name| conn.pragma_query_value(None, name, |row| row.get::<_, u32>(0));
     let bytes = u64::from(number("page_count")?) * u64::from(number("page_size")?);
     Ok(Duration::from_millis(1000 * bytes / WIPED_BYTES_PER_S).min(WIPE_PAUSE_MAX))

@@ -1,36 +1,25 @@
 //! Removes the copies of erased rows from the log's files, and gives free pages back to the file system.
 //!
-//! With `secure_delete`, SQLite overwrites a row that is deleted or changed. But when it has moved the row to another
-//! page before, the old page may keep a copy in its unallocated gap. And the write-ahead log has former
-//! versions of whole pages. `VACUUM` would remove all that, but nobody could write while it copies the log. So a reader
-//! looks for such pages, and the writer cleans them in short transactions.
+//! Copies stay in unclean pages (see the module `pages`), and the write-ahead log has former versions of whole pages. The
+//! writer knows which pages it has left unclean. Only the first wipe after a start scans the file for others.
 
-use std::ops::Range;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use rusqlite::{Connection, OptionalExtension};
+use rusqlite::Connection;
 
+use super::pages::{PAGES_WRITTEN_MAX, can_clean_pages, clean_pages, pragma, scan_pages};
 use super::{meta_number, pause_after_wipe, set_meta_number};
 use crate::store::writing::log::Log;
 use crate::store::writing::writer::WriteRequest;
-use crate::store::{Reader, Store, StoreError};
+use crate::store::{Store, StoreError};
 
 /// The keys in `meta` of the number of transactions that have erased something, and of that number before the last wipe.
 const ERASURES_KEY: &str = "erased/count";
 const WIPED_KEY: &str = "erased/wiped";
 
-/// Maximum pages that one read examines, and that one transaction cleans or frees.
-const PAGES_READ_MAX: u32 = 4 * 1024;
-const PAGES_WRITTEN_MAX: usize = 256;
-
 /// The value of `PRAGMA auto_vacuum` with which a file can shrink step by step.
 const INCREMENTAL: i64 = 2;
-
-/// SQLite leaves out the page that contains this byte, because it uses it for locks.
-const LOCK_BYTE: usize = 1 << 30;
-
-/// An overflow page begins with the number of the next one. From this number on, it could pass for the type of a page.
-const CLEANABLE_PAGES_MAX: u32 = 1 << 25;
 
 /// Time between two attempts to begin the write-ahead log anew.
 const WAL_RETRY_AFTER: Duration = Duration::from_millis(100);
@@ -46,8 +35,11 @@ pub(crate) enum WalStep {
     Restart {
         is_urgent: bool,
     },
-    /// Overwrites void frames from this position on.
-    Zero(u64),
+    /// Overwrites void frames from this position on. Unless it is thorough, it stops where the zeros of the last wipe begin.
+    Zero {
+        from: u64,
+        is_thorough: bool,
+    },
 }
 
 /// A part of a wipe, for the writer.
@@ -55,14 +47,14 @@ pub(crate) enum WalStep {
 pub(crate) enum WipeStep {
     /// Cuts some free pages off the file.
     Shrink,
-    /// Overwrites the unused space of these pages.
+    /// Overwrites the unused space of these pages, and of those that the writer has noted.
     Clean(Vec<u32>),
     /// Records that the files have no copies from this many erasures.
     Finish(i64),
 }
 
 /// Returns the number of transactions that have erased something.
-pub(in crate::store) fn erasure_count(conn: &Connection) -> Result<i64, StoreError> {
+fn erasure_count(conn: &Connection) -> Result<i64, StoreError> {
     meta_number(conn, ERASURES_KEY)
 }
 
@@ -99,12 +91,8 @@ pub(in crate::store) fn prepare_file(conn: &Connection) -> Result<(), StoreError
     Ok(())
 }
 
-fn pragma(conn: &Connection, name: &str) -> Result<i64, StoreError> {
-    Ok(conn.pragma_query_value(None, name, |row| row.get(0))?)
-}
-
 impl Store {
-    /// Wipes the log's files if anything was erased since the last wipe, and tells the search index to do the same.
+    /// Wipes the log's files if anything was erased since the last wipe, and wakes the search index, which wipes its own.
     /// Returns how long to wait before the next wipe.
     ///
     /// # Errors
@@ -120,27 +108,36 @@ impl Store {
             return Ok(Duration::ZERO);
         }
         if let Some(search) = &self.search {
-            search.purge();
+            search.wake();
         }
-        // Shrinking comes first, because it moves pages.
-        while self.wipe_step(WipeStep::Shrink).await? {}
-        let mut next = can_clean_pages.then_some(1);
-        while let Some(first) = next {
-            let pages;
-            (pages, next) = self.read(move |reader| reader.unclean_pages(first)).await?;
-            if !pages.is_empty() {
-                self.wipe_step(WipeStep::Clean(pages)).await?;
-            }
-        }
-        if !can_clean_pages {
-            self.wal_step(WalStep::Vacuum).await?;
-        }
-        self.clear_wal().await?;
+        let is_thorough = self.shared.is_scan_needed.swap(false, Ordering::Relaxed);
+        let wiped = self.wipe_files(can_clean_pages, is_thorough).await;
+        wiped.inspect_err(|_| self.shared.is_scan_needed.store(true, Ordering::Relaxed))?;
         self.wipe_step(WipeStep::Finish(erasures)).await?;
-        self.read(|reader| pause_after_wipe(reader.conn())).await
+        self.read(|reader| Ok(pause_after_wipe(reader.conn())?))
+            .await
     }
 
-    async fn clear_wal(&self) -> Result<(), StoreError> {
+    async fn wipe_files(&self, can_clean_pages: bool, is_thorough: bool) -> Result<(), StoreError> {
+        // Shrinking comes first, because it moves pages.
+        while self.wipe_step(WipeStep::Shrink).await? {}
+        if can_clean_pages {
+            let mut next = is_thorough.then_some(1);
+            while let Some(first) = next {
+                let pages;
+                (pages, next) = self
+                    .read(move |reader| Ok(scan_pages(reader.conn(), first)?))
+                    .await?;
+                self.wipe_step(WipeStep::Clean(pages)).await?;
+            }
+            self.wipe_step(WipeStep::Clean(Vec::new())).await?;
+        } else {
+            self.wal_step(WalStep::Vacuum).await?;
+        }
+        self.clear_wal(is_thorough).await
+    }
+
+    async fn clear_wal(&self, is_thorough: bool) -> Result<(), StoreError> {
         let mut attempts = 0;
         let mut next = loop {
             attempts += 1;
@@ -151,7 +148,7 @@ impl Store {
             }
         };
         while let Some(from) = next {
-            next = self.wal_step(WalStep::Zero(from)).await?;
+            next = self.wal_step(WalStep::Zero { from, is_thorough }).await?;
         }
         Ok(())
     }
@@ -164,34 +161,6 @@ impl Store {
     async fn wipe_step(&self, step: WipeStep) -> Result<bool, StoreError> {
         self.send_request(|reply| WriteRequest::Wipe(step, reply))
             .await
-    }
-}
-
-/// Returns false if only `VACUUM` can wipe the file. `.cargo/config.toml` asks for the table of pages, but a program that
-/// uses this library builds SQLite with its own options.
-fn can_clean_pages(conn: &Connection) -> Result<bool, StoreError> {
-    let has_table = conn.prepare_cached("SELECT 1 FROM sqlite_dbpage").is_ok();
-    Ok(has_table && pragma(conn, "page_count")? < i64::from(CLEANABLE_PAGES_MAX))
-}
-
-impl Reader {
-    /// Returns some pages from `first` on whose unused space is not all zeros, and the page with which to go on.
-    fn unclean_pages(&self, first: u32) -> Result<(Vec<u32>, Option<u32>), StoreError> {
-        let has_pointer_maps = pragma(self.conn(), "auto_vacuum")? != 0;
-        let mut found = Vec::new();
-        for number in first.. {
-            if number - first == PAGES_READ_MAX || found.len() == PAGES_WRITTEN_MAX {
-                return Ok((found, Some(number)));
-            }
-            let Some(page) = read_page(self.conn(), number)? else {
-                break;
-            };
-            let is_map = has_pointer_maps && is_pointer_map(number, page.len());
-            if !is_map && page[unused_space(&page)].iter().any(|byte| *byte != 0) {
-                found.push(number);
-            }
-        }
-        Ok((found, None))
     }
 }
 
@@ -217,9 +186,7 @@ impl Log {
                 Ok(0 < left && left < free)
             }
             WipeStep::Clean(pages) => {
-                pages
-                    .into_iter()
-                    .try_for_each(|number| self.clean_page(number))?;
+                clean_pages(&self.conn, pages)?;
                 Ok(false)
             }
             WipeStep::Finish(erasures) => {
@@ -227,48 +194,4 @@ impl Log {
             }
         }
     }
-
-    /// Reads the page again, because it may have changed since the reader saw it.
-    fn clean_page(&self, number: u32) -> Result<(), StoreError> {
-        let Some(mut page) = read_page(&self.conn, number)? else {
-            return Ok(());
-        };
-        let unused = unused_space(&page);
-        page[unused].fill(0);
-        self.conn
-            .prepare_cached("UPDATE sqlite_dbpage SET data = ?2 WHERE pgno = ?1")?
-            .execute((number, page))?;
-        Ok(())
-    }
-}
-
-fn read_page(conn: &Connection, number: u32) -> Result<Option<Vec<u8>>, StoreError> {
-    let mut select = conn.prepare_cached("SELECT data FROM sqlite_dbpage WHERE pgno = ?1")?;
-    Ok(select.query_row([number], |row| row.get(0)).optional()?)
-}
-
-/// Returns the bytes between the cell pointers and the cells of a b-tree page, and no bytes for other pages. The file's
-/// first page counts as another one: it has no rows but the tables' definitions.
-/// See <https://www.sqlite.org/fileformat.html#b_tree_pages>.
-fn unused_space(page: &[u8]) -> Range<usize> {
-    let number = |at: usize| usize::from(u16::from_be_bytes([page[at], page[at + 1]]));
-    let header = match page[0] {
-        0x02 | 0x05 => 12,
-        0x0a | 0x0d => 8,
-        _ => return 0..0,
-    };
-    let (pointers_end, cells_start) = (header + 2 * number(3), number(5));
-    match pointers_end <= cells_start && cells_start <= page.len() {
-        true => pointers_end..cells_start,
-        false => 0..0,
-    }
-}
-
-/// Returns whether the page is a pointer map, whose first byte can look like the type of a b-tree page. The second page
-/// is one, and another follows the pages that it describes with five bytes each.
-fn is_pointer_map(number: u32, page_bytes: usize) -> bool {
-    let (number, period) = (number as usize, page_bytes / 5 + 1);
-    let is_due = |number: usize| number >= 2 && (number - 2).is_multiple_of(period);
-    let lock_page = LOCK_BYTE / page_bytes + 1;
-    is_due(number) || (number == lock_page + 1 && is_due(lock_page))
 }

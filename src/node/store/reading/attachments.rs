@@ -9,7 +9,6 @@ use rusqlite::Row;
 
 use super::current_message::MESSAGE_JOINS;
 use super::reader::Reader;
-use crate::store::erasing::erasure_count;
 use crate::store::error::StoreError;
 use crate::store::tables::event_rows::kind;
 use crate::store::writing::registers;
@@ -28,6 +27,9 @@ pub(crate) enum Attachments {
         links: Vec<FileLink>,
     },
 }
+
+/// Maximum removed messages of one read.
+const REMOVED_READ_MAX: usize = 4096;
 
 /// The current text of the message `e`.
 const TEXT: &str = "coalesce(x.text, e.text)";
@@ -106,9 +108,25 @@ impl Reader {
         Ok(found)
     }
 
-    /// Returns a number that grows whenever texts are erased or expire.
-    pub(crate) fn erasure_count(&self) -> Result<i64, StoreError> {
-        erasure_count(self.conn())
+    /// Returns some messages that were removed after the first `count`, and the count to go on from; `None` if the store
+    /// no longer knows which they are. See [`Reader::removed_count`].
+    pub(crate) fn removed_messages(
+        &self,
+        count: i64,
+    ) -> Result<Option<(Vec<FileMessage>, i64)>, StoreError> {
+        let Some(positions) = self.removed_after(count, REMOVED_READ_MAX)? else {
+            return Ok(None);
+        };
+        let mut select = self
+            .conn()
+            .prepare_cached("SELECT uid, nonce FROM events WHERE oid = ?1 AND seq = ?2")?;
+        let mut found = Vec::new();
+        for at in &positions {
+            found.extend(FileMessage::parse(
+                &select.query_row((at.oid, at.seq), own_id)?,
+            ));
+        }
+        Ok(Some((found, count + positions.len() as i64)))
     }
 }
 

@@ -1,23 +1,17 @@
 //! Runs through many messages of a room without building each as a [`Message`], for the counts of unread messages and
 //! for the list of mentions.
 
-use std::collections::HashSet;
 use std::ops::{ControlFlow, Range};
 
 use chat_protocol::server::Message;
-use chat_protocol::{MessageId, Origin, OriginExt, RoomKey, Seq, Ts, VersionVector};
+use chat_protocol::{MessageId, Origin, RoomKey, Seq, Ts, VersionVector};
 use rusqlite::{OptionalExtension, Row};
 
 use super::current_message::MESSAGE_JOINS;
 use super::reader::Reader;
+use crate::store::HeldLogs;
 use crate::store::error::StoreError;
 use crate::store::writing::merge;
-
-/// One search looks at this many texts with an `@`.
-const AT_SIGN_TEXTS_MAX: usize = 5_000;
-
-/// An edit can add an `@` to an earlier message. The search finds edits up to this many microseconds after its end: a day.
-const LATE_EDIT_US: i64 = 24 * 3600 * 1_000_000;
 
 /// A message that is not deleted, with its current text.
 pub(crate) struct ScannedMessage<'a> {
@@ -32,21 +26,7 @@ pub(crate) struct ScannedMessage<'a> {
     pub reply_to: Option<&'a str>,
 }
 
-impl<'a> ScannedMessage<'a> {
-    /// Returns `None` for a deleted message.
-    pub fn of(message: &'a Message) -> Option<ScannedMessage<'a>> {
-        Some(ScannedMessage {
-            ts: message.ts,
-            origin: message.origin.clone(),
-            seq: message.seq,
-            uid: message.uid.as_str(),
-            name: &message.from,
-            nonce: message.nonce.as_str(),
-            text: message.text.as_deref()?,
-            reply_to: message.reply_to.as_ref().map(MessageId::as_str),
-        })
-    }
-
+impl ScannedMessage<'_> {
     pub fn id(&self) -> Result<MessageId, StoreError> {
         let id = MessageId::parse(&format!("{}.{}", self.uid, self.nonce));
         id.map_err(StoreError::damaged("a message's id"))
@@ -105,42 +85,22 @@ impl Reader {
         Ok(())
     }
 
-    /// Returns the room's messages of this time that have, or once had, an `@` in a text that `is_wanted` accepts. They
-    /// come in no order. Looks only at the newest such texts, and also returns from which time on it has seen all.
-    pub(crate) fn messages_with_at_sign(
+    /// Passes the room's messages of this time that may have an `@` before one of the words to `visit`. Looks only at the
+    /// newest such messages, and returns from which time on it has seen all.
+    pub(crate) fn scan_mentions(
         &self,
         room: &RoomKey,
-        mut time: Range<Ts>,
-        is_wanted: impl Fn(&str) -> bool,
-    ) -> Result<(Vec<Message>, Ts), StoreError> {
-        let mut select = self.conn().prepare_cached(
-            "SELECT ts, text, iif(kind = 0, uid || '.' || nonce, target) FROM events INDEXED BY texts_with_at_sign
-             WHERE rid = ?1 AND ts >= ?2 AND ts < ?3 + ?4 AND (ts < ?3 OR kind = 1)
-               AND kind <= 1 AND instr(text, '@') > 0 ORDER BY ts DESC",
-        )?;
-        let end = time.end.0.min(i64::MAX - LATE_EDIT_US);
-        let mut rows = select.query((self.rid(room)?, time.start.0, end, LATE_EDIT_US))?;
-        let (mut ids, mut seen) = (HashSet::new(), 0);
-        while let Some(row) = rows.next()? {
-            let ts = Ts(row.get(0)?);
-            if ts < time.start {
-                break;
-            }
-            seen += usize::from(ts < time.end);
-            if seen == AT_SIGN_TEXTS_MAX {
-                time.start = ts;
-            }
-            if is_wanted(text(row, 1)?) {
-                let id = MessageId::parse(text(row, 2)?);
-                ids.insert(id.map_err(StoreError::damaged("a message's id"))?);
-            }
+        time: Range<Ts>,
+        words: &[String],
+        mut visit: impl FnMut(&ScannedMessage<'_>) -> Result<(), StoreError>,
+    ) -> Result<Ts, StoreError> {
+        let (times, seen_from) = self.times_of_mentions(room, time, words)?;
+        for ts in times {
+            self.scan_forward(room, ts..Ts(ts.0 + 1), |message| {
+                visit(message).map(ControlFlow::Continue)
+            })?;
         }
-        let mut found = Vec::new();
-        for id in ids {
-            let message = self.message_in(std::slice::from_ref(room), &id)?;
-            found.extend(message.filter(|message| time.contains(&message.ts)));
-        }
-        Ok((found, time.start))
+        Ok(seen_from)
     }
 
     /// Returns the current state of the message, if it is in one of these rooms.
@@ -153,25 +113,23 @@ impl Reader {
         Ok(self.message(id)?.filter(is_here))
     }
 
-    /// Returns the time of the room's oldest message that `up_to` covers and `read` does not. Imports do not count.
+    /// Returns the time of the room's oldest message that the stored marker does not cover. Imports do not count.
     pub(crate) fn first_uncovered_time(
         &self,
         room: &RoomKey,
-        read: &VersionVector,
-        up_to: &VersionVector,
+        marker: &VersionVector,
+        logs: &HeldLogs,
     ) -> Result<Option<Ts>, StoreError> {
+        let (read, up_to) = self.uncovered_logs(room, marker, logs)?;
         let mut select = self.conn().prepare_cached(
             "SELECT ts FROM events INDEXED BY events_by_room
              WHERE rid = ?1 AND oid = ?2 AND seq > ?3 AND seq <= ?4 AND kind = 0 ORDER BY seq LIMIT 1",
         )?;
         let (rid, mut times) = (self.rid(room)?, Vec::new());
         for (origin, to) in up_to.iter() {
-            let from = read.get(origin);
-            if from < to && !origin.is_of_import() {
-                let oid = self.interner().oid(self.conn(), origin)?;
-                let first = select.query_row((rid, oid, from as i64, to as i64), |row| row.get(0));
-                times.extend(first.optional()?.map(Ts));
-            }
+            let oid = self.interner().oid(self.conn(), origin)?;
+            let span = (rid, oid, read.get(origin) as i64, to as i64);
+            times.extend(select.query_row(span, |row| row.get(0)).optional()?.map(Ts));
         }
         Ok(times.into_iter().min())
     }

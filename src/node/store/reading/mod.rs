@@ -10,5 +10,6 @@ pub(super) mod pages;
 mod pins;
 pub(super) mod reader;
 pub(super) mod reader_pool;
+mod room_logs;
 pub(super) mod slow_reader_replay;
 pub(super) mod threads;

@@ -2,6 +2,7 @@
 //! [`Reader`]. For example, `pages` reads pages of messages, `missed_messages` and `slow_reader_replay` read what a
 //! client has missed, and `soft_state` reads the names of users and how far each user has read.
 
+use std::cell::RefCell;
 use std::collections::HashMap;
 use std::sync::Arc;
 
@@ -15,6 +16,7 @@ use chat_protocol::{
 use rusqlite::Connection;
 
 use super::current_message;
+use super::room_logs::RoomLogs;
 use crate::store::error::StoreError;
 use crate::store::tables::event_rows;
 use crate::store::tables::interner::{Interner, Oid, Rid};
@@ -28,6 +30,7 @@ pub struct Reader {
     conn: Connection,
     interner: Interner,
     message_positions: MessagePositions,
+    pub(super) room_logs: RefCell<RoomLogs>,
 }
 
 /// A room or a direct conversation, as it appears in a list.
@@ -58,6 +61,7 @@ impl Reader {
             conn,
             interner: Interner::default(),
             message_positions: MessagePositions::default(),
+            room_logs: RefCell::default(),
         }
     }
 

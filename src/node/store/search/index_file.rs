@@ -24,7 +24,7 @@ const FILE_MODE: u32 = 0o600;
 
 /// Increase this number if you change the tables or the way in which texts are split into words. The node then rebuilds
 /// indexes of older versions.
-const INDEX_VERSION: i64 = 1;
+const INDEX_VERSION: i64 = 2;
 
 /// SQLite stores this number in the file's header. It marks the file as this program's search index.
 const APPLICATION_ID: i64 = 0x6368_6173;
@@ -37,18 +37,24 @@ const BUSY_TIMEOUT: Duration = Duration::from_secs(5);
 const WRITER_CACHE_KIB: i64 = 8 * 1024;
 const READER_CACHE_KIB: i64 = 4 * 1024;
 
-/// - `docs`: the words of each message. Its `rowid` rises with the message's time (see [`first_id_at`]). The texts
-///   themselves are only in the log.
-/// - `places`: the event in the log that belongs to each `rowid` of `docs`.
+/// All SQL statements of the index fit into a cache of this size.
+const STATEMENT_CACHE_SIZE: usize = 32;
+
+/// Beside whole words, `docs` has their first characters, in these lengths.
+pub(super) const PREFIX_CHARS: [usize; 2] = [2, 3];
+
+/// - `docs`: the messages that have each word. Its `rowid` rises with the message's time (see [`first_id_at`]).
+/// - `places`: for each `rowid` of `docs`, the event in the log, and the words. `docs` needs these to delete the message
+///   when the log no longer has its text.
 /// - `terms`: the words in the index, except short ones, for searches by prefix.
 /// - `progress`: the last indexed event of each origin. These events also show whether the index belongs to this log.
 /// - `rooms`: the log's numbers for the rooms in `docs`.
-///
-/// The module `purge` adds a table of its own.
+/// - `state`: how many of the log's removed messages have left the index, and whether the files have copies of deleted rows.
 const TABLES: &str = "
-CREATE VIRTUAL TABLE docs USING fts5(
-  words, content='', contentless_delete=1, prefix='2 3', tokenize='ascii');
-CREATE TABLE places (id INTEGER PRIMARY KEY, oid INTEGER NOT NULL, seq INTEGER NOT NULL);
+CREATE VIRTUAL TABLE docs USING fts5(words, content='', columnsize=0, prefix='2 3', tokenize='ascii');
+INSERT INTO docs (docs, rank) VALUES ('secure-delete', 1);
+CREATE TABLE places (id INTEGER PRIMARY KEY, oid INTEGER NOT NULL, seq INTEGER NOT NULL, words TEXT NOT NULL);
+CREATE TABLE state (removed INTEGER NOT NULL, needs_wipe INTEGER NOT NULL);
 CREATE TABLE terms (term TEXT PRIMARY KEY) WITHOUT ROWID;
 CREATE TABLE progress (
   oid INTEGER PRIMARY KEY, name TEXT NOT NULL, seq INTEGER NOT NULL, ts INTEGER NOT NULL,
@@ -137,9 +143,11 @@ fn try_open(path: &Path, log: &Reader) -> Result<Connection, IndexError> {
     // A power cut may lose the newest changes but never corrupts the index. The indexing thread then adds the lost part
     // again.
     conn.pragma_update(None, "synchronous", "NORMAL")?;
+    conn.pragma_update(None, "secure_delete", true)?;
     if tables == 0 {
+        let removed = log.removed_count()?;
         conn.execute_batch(&format!(
-            "BEGIN IMMEDIATE; {TABLES}
+            "BEGIN IMMEDIATE; {TABLES} INSERT INTO state VALUES ({removed}, FALSE);
              PRAGMA application_id = {APPLICATION_ID}; PRAGMA user_version = {INDEX_VERSION}; COMMIT;"
         ))?;
     } else if application != APPLICATION_ID || version != INDEX_VERSION {
@@ -181,6 +189,7 @@ fn open(path: &Path, cache_kib: i64) -> Result<Connection, IndexError> {
     // On macOS, a plain `fsync` leaves the data in the drive's cache.
     conn.pragma_update(None, "fullfsync", true)?;
     conn.pragma_update(None, "cache_size", -cache_kib)?;
+    conn.set_prepared_statement_cache_capacity(STATEMENT_CACHE_SIZE);
     Ok(conn)
 }
 

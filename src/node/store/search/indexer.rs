@@ -1,19 +1,20 @@
 //! Updates the search index from the event log in batches. Each batch reads one snapshot of the log and writes one
 //! transaction to the index. The transaction also records the last indexed event of each origin. For an event that
 //! creates or changes a message, the indexer indexes the message's current state. So the order of events does not
-//! matter, and indexing an event twice does no harm.
+//! matter, and indexing an event twice does no harm. Messages that vanish without an event are in the log's list of removed
+//! messages.
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
-use std::time::Duration;
 
 use chat_protocol::limits::QUERY_PREFIX_CHARS_MIN;
 use chat_protocol::{
     MessageId, Origin, RoomKey, RoomKeyExt, Seq, UserName, UserNameExt, VersionVector,
 };
-use rusqlite::{Connection, OptionalExtension, Transaction, TransactionBehavior};
+use rusqlite::{Connection, OptionalExtension};
 
 use super::index_file::{self, IDS_PER_TS, IndexError, first_id_at};
-use super::purge::purge;
+use super::leftovers::remove_leftovers;
+use super::wiping::WipingConnection;
 use super::words::{self, words};
 use crate::store::error::StoreError;
 use crate::store::reading::current_message::MESSAGE_JOINS;
@@ -21,9 +22,13 @@ use crate::store::reading::reader::Reader;
 use crate::store::tables::event_rows::{StoredPosition, kind};
 use crate::store::tables::interner::{Oid, Rid, all_oids};
 
-/// Greatest number of events that one transaction adds to the index. This takes some tens of milliseconds, so a search
-/// that waits for the indexer is hardly delayed.
-pub(super) const BATCH_EVENTS_MAX: usize = 1024;
+/// Greatest number of events that one transaction adds to the index, which takes about half a second. Only an index that is
+/// far behind gets so many, and smaller transactions would write the same pages more often.
+const BATCH_EVENTS_MAX: usize = 8 * 1024;
+
+/// Maximum edits and deletions, and maximum removed messages, of one transaction. Each can take a few milliseconds.
+const BATCH_CHANGES_MAX: usize = 1024;
+const BATCH_REMOVED_MAX: usize = 128;
 
 /// The table `terms` lists words for searches by prefix. The indexer caches the words that it has written there, so
 /// that it does not write them again. It clears the cache when the cache exceeds this many words.
@@ -36,18 +41,28 @@ pub(super) const TERM_CHARS_MIN: usize = QUERY_PREFIX_CHARS_MIN + 2;
 /// The search index, open for writing. `progress` holds the last indexed `seq` of each origin. `terms` caches words
 /// that are already in the table `terms`, so that the indexer does not write them again.
 pub(super) struct Index {
-    conn: Connection,
+    pub(super) file: WipingConnection,
     progress: BTreeMap<Oid, i64>,
+    /// How many of the log's removed messages have left the index.
+    removed: i64,
     terms: HashSet<String>,
+}
+
+/// The outcome of [`Index::index_next`].
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Step {
+    Idle,
+    Indexed,
+    /// So many messages were removed that the index has to be rebuilt.
+    Outdated,
 }
 
 /// The data that the index stores for a message.
 struct Doc {
     rid: Rid,
-    /// Artificial words that stand for the author, the room, and the participants of a direct conversation. A search
-    /// adds such words to its query to filter by person or room.
-    tags: Vec<String>,
-    words: Vec<String>,
+    /// The words, with spaces between them. The first ones are tags, which stand for the author, the room, and the
+    /// participants of a direct conversation. A search adds tags to its query to filter by person or room.
+    words: String,
 }
 
 /// The content of one transaction that updates the index: the number of events that it covers, and the rows that it
@@ -55,6 +70,9 @@ struct Doc {
 #[derive(Default)]
 struct IndexBatch {
     events: usize,
+    /// The edits and deletions among the events.
+    changes: usize,
+    removed: usize,
     /// The messages to write; `None` deletes a message from the index. The key is the message's position in the log:
     /// `(ts, oid, seq)`.
     docs: BTreeMap<(i64, Oid, i64), Option<Doc>>,
@@ -79,7 +97,8 @@ impl Index {
         let conn = log.in_snapshot(|log| Ok(index_file::open_writer(path, log)))??;
         Ok(Index {
             progress: index_file::progress(&conn)?,
-            conn,
+            removed: conn.query_row("SELECT removed FROM state", [], |row| row.get(0))?,
+            file: WipingConnection::new(conn, path)?,
             terms: HashSet::new(),
         })
     }
@@ -92,46 +111,45 @@ impl Index {
             .collect()
     }
 
-    /// Indexes the next events of the log, and returns how many there were.
-    pub(super) fn index_next(&mut self, log: &Reader) -> Result<usize, IndexError> {
-        let batch = log.in_snapshot(|log| read_batch(log, &self.progress))?;
-        if batch.events == 0 {
-            return Ok(0);
-        }
-        let transaction = Transaction::new_unchecked(&self.conn, TransactionBehavior::Immediate)?;
-        let new_terms = write_batch(&self.conn, &batch, &self.terms)?;
-        transaction.commit()?;
-        for read in &batch.origins {
-            self.progress.insert(read.oid, read.seq);
+    /// Indexes the next changes of the log.
+    pub(super) fn index_next(&mut self, log: &Reader) -> Result<Step, IndexError> {
+        let Some(batch) = log.in_snapshot(|log| self.read_batch(log))? else {
+            return Ok(Step::Outdated);
+        };
+        if batch.events + batch.removed == 0 {
+            return Ok(Step::Idle);
         }
         if self.terms.len() > TERMS_REMEMBERED_MAX {
             self.terms.clear();
         }
-        self.terms.extend(new_terms);
-        Ok(batch.events)
+        // After an error, the index is opened again, with an empty cache of terms.
+        self.file
+            .write(|conn| write_batch(conn, &batch, &mut self.terms))?;
+        self.progress
+            .extend(batch.origins.iter().map(|read| (read.oid, read.seq)));
+        self.removed += batch.removed as i64;
+        Ok(Step::Indexed)
     }
 
-    /// See [`purge`].
-    pub(super) fn purge(&mut self, log: &Reader, erasures: i64) -> Result<Duration, IndexError> {
-        self.terms.clear();
-        purge(&self.conn, log, erasures)
-    }
-}
-
-fn read_batch(log: &Reader, progress: &BTreeMap<Oid, i64>) -> Result<IndexBatch, StoreError> {
-    let mut batch = IndexBatch::default();
-    for oid in all_oids(log.conn())? {
-        if batch.events >= BATCH_EVENTS_MAX {
-            break;
+    fn read_batch(&self, log: &Reader) -> Result<Option<IndexBatch>, StoreError> {
+        let Some(removed) = log.removed_after(self.removed, BATCH_REMOVED_MAX)? else {
+            return Ok(None);
+        };
+        let mut batch = IndexBatch {
+            removed: removed.len(),
+            docs: removed
+                .iter()
+                .map(|at| ((at.ts, at.oid, at.seq), None))
+                .collect(),
+            ..IndexBatch::default()
+        };
+        // The newest logs come first, so that a rebuilt index soon has the messages for which people search most.
+        for oid in all_oids(log.conn())?.into_iter().rev() {
+            let after = self.progress.get(&oid).copied().unwrap_or(0);
+            read_origin(log, oid, after, &mut batch)?;
         }
-        read_origin(
-            log,
-            oid,
-            progress.get(&oid).copied().unwrap_or(0),
-            &mut batch,
-        )?;
+        Ok(Some(batch))
     }
-    Ok(batch)
 }
 
 fn read_origin(
@@ -140,19 +158,22 @@ fn read_origin(
     after: i64,
     batch: &mut IndexBatch,
 ) -> Result<(), StoreError> {
-    let left = BATCH_EVENTS_MAX - batch.events;
     let mut select = log.conn().prepare_cached(
         "SELECT ts, oid, seq, kind, uid, nonce, target FROM events
-         WHERE oid = ?1 AND seq > ?2 ORDER BY seq LIMIT ?3",
+         WHERE oid = ?1 AND seq > ?2 ORDER BY seq",
     )?;
-    let mut rows = select.query((oid, after, left as i64))?;
+    let mut rows = select.query((oid, after))?;
     let mut last = None;
-    while let Some(row) = rows.next()? {
+    while batch.events < BATCH_EVENTS_MAX
+        && batch.changes < BATCH_CHANGES_MAX
+        && let Some(row) = rows.next()?
+    {
         batch.events += 1;
         let place = StoredPosition::read(row, 0)?;
         let changed = match row.get::<_, i64>(3)? {
             kind::MESSAGE => Some(place),
             kind::EDIT | kind::DELETE => {
+                batch.changes += 1;
                 let target: String = row.get(6)?;
                 let id = MessageId::parse(&target).map_err(StoreError::damaged("a target"))?;
                 log.message_position(&id)?.map(|standing| standing.position)
@@ -199,36 +220,51 @@ fn read_doc(log: &Reader, place: StoredPosition) -> Result<Option<Doc>, StoreErr
         return Ok(None);
     };
     let name = UserName::from_stored(&name).map_err(StoreError::damaged("a user's name"))?;
-    let mut signs = vec![words::writer_tag(name.key().as_str()), words::room_tag(rid)];
+    let mut all = vec![words::writer_tag(name.key().as_str()), words::room_tag(rid)];
     if let RoomKey::Direct(one, other) = log.room(rid)? {
         let sides = BTreeSet::from([one, other]);
-        signs.extend(sides.iter().map(|uid| words::participant_tag(uid.as_str())));
+        all.extend(sides.iter().map(|uid| words::participant_tag(uid.as_str())));
     }
+    all.extend(words(&text));
     Ok(Some(Doc {
         rid,
-        tags: signs,
-        words: words(&text),
+        words: all.join(" "),
     }))
 }
 
-/// Writes the messages in order of time, which is fastest for the index. Returns the words that this call has added to
-/// the table `terms`, so that the caller can remember them.
+/// Writes the messages in order of time, which is fastest for the index. `terms` are words that the table `terms` has.
 fn write_batch(
     conn: &Connection,
     batch: &IndexBatch,
-    known: &HashSet<String>,
-) -> Result<HashSet<String>, IndexError> {
-    let mut terms = HashSet::new();
-    for ((ts, oid, seq), doc) in &batch.docs {
-        write_doc(conn, (*ts, *oid, *seq), doc.as_ref())?;
-        for word in doc.iter().flat_map(|doc| &doc.words) {
-            let counts = word.len() >= TERM_CHARS_MIN && word.chars().count() >= TERM_CHARS_MIN;
-            if counts && !known.contains(word) && !terms.contains(word) {
+    terms: &mut HashSet<String>,
+) -> Result<(), IndexError> {
+    let (mut obsolete, mut new) = (Vec::new(), Vec::new());
+    for (place, doc) in &batch.docs {
+        let (stored, words) = (
+            stored_doc(conn, *place)?,
+            doc.as_ref().map(|doc| &doc.words),
+        );
+        if stored.as_ref().map(|(_, words)| words) != words {
+            obsolete.extend(stored);
+            new.extend(words.map(|words| (*place, words)));
+        }
+    }
+    if !obsolete.is_empty() {
+        delete_docs(conn, &obsolete, terms)?;
+    }
+    for (place, words) in new {
+        insert_doc(conn, place, words)?;
+        for word in words.split(' ').filter(|word| is_term(word)) {
+            if !terms.contains(word) {
                 conn.prepare_cached("INSERT OR IGNORE INTO terms (term) VALUES (?1)")?
                     .execute([word])?;
-                terms.insert(word.clone());
+                terms.insert(word.to_owned());
             }
         }
+    }
+    if batch.removed > 0 {
+        conn.prepare_cached("UPDATE state SET removed = removed + ?1")?
+            .execute([batch.removed as i64])?;
     }
     for (rid, key) in &batch.rooms {
         conn.prepare_cached("INSERT OR IGNORE INTO rooms (rid, key) VALUES (?1, ?2)")?
@@ -248,56 +284,85 @@ fn write_batch(
             &read.nonce,
         ))?;
     }
-    Ok(terms)
+    Ok(())
 }
 
-fn write_doc(
+fn is_term(word: &str) -> bool {
+    word.chars().nth(TERM_CHARS_MIN - 1).is_some() && !words::is_tag(word)
+}
+
+/// Returns the row ids that are reserved for the messages with this timestamp.
+fn ids_at(ts: i64) -> (i64, i64) {
+    (first_id_at(ts), first_id_at(ts) + (IDS_PER_TS - 1))
+}
+
+/// Returns the row id and the words of the message, if the index has it.
+fn stored_doc(
     conn: &Connection,
     (ts, oid, seq): (i64, Oid, i64),
-    doc: Option<&Doc>,
+) -> Result<Option<(i64, String)>, IndexError> {
+    let mut select = conn.prepare_cached(
+        "SELECT id, words FROM places WHERE id BETWEEN ?1 AND ?2 AND oid = ?3 AND seq = ?4",
+    )?;
+    let (first, last) = ids_at(ts);
+    Ok(select
+        .query_row((first, last, oid, seq), |row| row.try_into())
+        .optional()?)
+}
+
+fn delete_docs(
+    conn: &Connection,
+    docs: &[(i64, String)],
+    terms: &mut HashSet<String>,
 ) -> Result<(), IndexError> {
-    let first = first_id_at(ts);
-    // The messages with the same timestamp have their own range of row ids, which begins with `first`. `own` is the row
-    // id that this message already has in the index, and `free` is the first row id of the range that no message uses.
-    let (mut own, mut free) = (None, first);
-    {
-        let mut select = conn.prepare_cached(
-            "SELECT id, oid, seq FROM places WHERE id BETWEEN ?1 AND ?2 ORDER BY id",
-        )?;
-        let mut rows = select.query((first, first + (IDS_PER_TS - 1)))?;
-        while let Some(row) = rows.next()? {
-            let id: i64 = row.get(0)?;
-            if (row.get::<_, Oid>(1)?, row.get::<_, i64>(2)?) == (oid, seq) {
-                own = Some(id);
-            }
-            if id == free {
-                free = free.saturating_add(1);
-            }
-        }
+    for (id, words) in docs {
+        conn.prepare_cached("INSERT INTO docs (docs, rowid, words) VALUES ('delete', ?1, ?2)")?
+            .execute((id, words))?;
     }
-    if let Some(id) = own {
-        conn.prepare_cached("DELETE FROM docs WHERE rowid = ?1")?
+    // FTS5 would merge a pending deletion with a new row of the same id, and then only hide the former words.
+    conn.execute_batch(
+        "INSERT INTO docs (docs) VALUES ('flush'); UPDATE state SET needs_wipe = TRUE",
+    )?;
+    for (id, _) in docs {
+        conn.prepare_cached("DELETE FROM places WHERE id = ?1")?
             .execute([id])?;
-        if doc.is_none() {
-            conn.prepare_cached("DELETE FROM places WHERE id = ?1")?
-                .execute([id])?;
+    }
+    let words: BTreeSet<&str> = docs
+        .iter()
+        .flat_map(|(_, words)| words.split(' '))
+        .collect();
+    remove_leftovers(conn, &words)?;
+    let mut select = conn.prepare_cached("SELECT 1 FROM docs WHERE docs MATCH ?1")?;
+    for word in words.into_iter().filter(|word| is_term(word)) {
+        if !select.exists([format!("\"{word}\"")])? {
+            conn.prepare_cached("DELETE FROM terms WHERE term = ?1")?
+                .execute([word])?;
+            terms.remove(word);
         }
     }
-    let Some(doc) = doc else { return Ok(()) };
-    if own.is_none() && free - first >= IDS_PER_TS {
+    Ok(())
+}
+
+fn insert_doc(
+    conn: &Connection,
+    (ts, oid, seq): (i64, Oid, i64),
+    words: &str,
+) -> Result<(), IndexError> {
+    let (first, last) = ids_at(ts);
+    let mut select = conn.prepare_cached("SELECT id FROM places WHERE id BETWEEN ?1 AND ?2")?;
+    let used: BTreeSet<i64> = select
+        .query_map((first, last), |row| row.get(0))?
+        .collect::<Result<_, _>>()?;
+    let Some(id) = (first..=last).find(|id| !used.contains(id)) else {
         tracing::warn!(
             ts,
             "more messages of one moment than the index can tell apart"
         );
         return Ok(());
-    }
-    let id = own.unwrap_or(free);
-    let text = [doc.tags.join(" "), doc.words.join(" ")].join(" ");
+    };
     conn.prepare_cached("INSERT INTO docs (rowid, words) VALUES (?1, ?2)")?
-        .execute((id, text))?;
-    if own.is_none() {
-        conn.prepare_cached("INSERT INTO places (id, oid, seq) VALUES (?1, ?2, ?3)")?
-            .execute((id, oid, seq))?;
-    }
+        .execute((id, words))?;
+    conn.prepare_cached("INSERT INTO places (id, oid, seq, words) VALUES (?1, ?2, ?3, ?4)")?
+        .execute((id, oid, seq, words))?;
     Ok(())
 }

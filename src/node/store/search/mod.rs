@@ -9,15 +9,19 @@
 //! # Reading order
 //!
 //! `words` (how texts are split into words), `query` (what the user typed), `index_file` (the tables),
-//! `indexer` (fills the tables from the log), `find` (runs a search), `purge` (removes erased words).
+//! `indexer` (fills the tables from the log), `find` (runs a search), `leftovers` and `wiping` (remove the
+//! traces of deleted words).
 
+#[cfg(test)]
+mod erasing_tests;
 mod find;
 mod index_file;
 mod indexer;
-mod purge;
+mod leftovers;
 mod query;
 #[cfg(test)]
 mod tests;
+mod wiping;
 mod words;
 
 use std::path::{Path, PathBuf};
@@ -30,11 +34,10 @@ use chat_common::lock::lock;
 use chat_protocol::server::Message;
 use chat_protocol::{RoomKey, Uid, VersionVector};
 use index_file::IndexError;
-use indexer::Index;
+use indexer::{Index, Step};
 pub use query::Query;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
 
-use super::erasing::erasure_count;
 use super::error::StoreError;
 use super::reading::pages::Page;
 use super::reading::reader::Reader;
@@ -47,8 +50,8 @@ const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// If the indexing thread could not write the index, it tries again after this time.
 const RETRY_AFTER: Duration = Duration::from_secs(5);
 
-/// A purge that has failed, most likely for lack of space, is repeated after this time at the earliest.
-const PURGE_RETRY_AFTER: Duration = Duration::from_secs(120);
+/// A wipe that has failed, most likely for lack of space, is repeated after this time at the earliest.
+const WIPE_RETRY_AFTER: Duration = Duration::from_secs(120);
 
 /// The longest time that a search waits for the index to contain all events that were stored before the search began.
 /// After this time, the search uses the index as it is.
@@ -122,8 +125,8 @@ struct Signals {
     damaged: bool,
     /// The index is to be replaced by a new one.
     outdated: bool,
-    /// Texts were erased, and their words must leave the file.
-    erased: bool,
+    /// Messages may have been removed, of which no event tells.
+    removed: bool,
 }
 
 impl SearchService {
@@ -214,8 +217,9 @@ impl SearchService {
         self.state.signal(|told| told.outdated = true);
     }
 
-    pub(super) fn purge(&self) {
-        self.state.signal(|told| told.erased = true);
+    /// Lets the thread look for removed messages.
+    pub(super) fn wake(&self) {
+        self.state.signal(|told| told.removed = true);
     }
 
     /// Ends the thread, and waits for it to finish its current work.
@@ -279,18 +283,17 @@ impl SearchState {
     fn follow_log(&self) -> Result<(), IndexError> {
         let log = Reader::new(schema::open_reader(&self.log)?);
         let mut index = Index::open(&self.path, &log)?;
-        // The last run may have ended before its purge.
-        lock(&self.signals).erased = true;
-        let mut purge_from = Instant::now();
+        let mut wipe_from = Instant::now();
         loop {
             let seen = self.shared.events.load(Ordering::Relaxed);
             let began = Instant::now();
-            let is_purge_due =
-                began >= purge_from && std::mem::take(&mut lock(&self.signals).erased);
-            let erasures = is_purge_due
-                .then(|| erasure_count(log.conn()))
-                .transpose()?;
-            let events = index.index_next(&log)?;
+            lock(&self.signals).removed = false;
+            let step = index.index_next(&log)?;
+            if step == Step::Outdated {
+                tracing::info!("many messages were removed, so the search index is being rebuilt");
+                lock(&self.signals).outdated = true;
+                return Ok(());
+            }
             let indexed = index.version_vector(&log)?;
             self.progress.send_modify(|progress| {
                 progress.open = true;
@@ -300,21 +303,19 @@ impl SearchState {
             if lock(&self.signals).damaged {
                 return Err(IndexError::Damaged("it cannot be read".to_owned()));
             }
-            match erasures {
-                Some(erasures) if events < indexer::BATCH_EVENTS_MAX => {
-                    purge_from = self.purge_index(&mut index, &log, erasures)?;
-                    continue;
-                }
-                Some(_) => lock(&self.signals).erased = true,
-                None => {}
-            }
-            if events > 0 {
+            let needs_wipe = index.file.needs_wipe()?;
+            let is_wipe_due = |from: Instant| needs_wipe && Instant::now() >= from;
+            if is_wipe_due(wipe_from) {
+                let pause = wipe_index(&mut index)?;
+                wipe_from = Instant::now() + pause;
+                self.throttle(began, seen);
+            } else if step == Step::Indexed {
                 self.throttle(began, seen);
             } else {
                 while self.shared.events.load(Ordering::Relaxed) == seen
                     && !self.wait(POLL_INTERVAL, |told| {
-                        let purges = told.erased && Instant::now() >= purge_from;
-                        told.stop || told.wanted || told.damaged || told.outdated || purges
+                        let has_work = told.wanted || told.removed || is_wipe_due(wipe_from);
+                        told.stop || told.damaged || told.outdated || has_work
                     })
                 {}
             }
@@ -324,25 +325,6 @@ impl SearchState {
                 return Ok(());
             }
         }
-    }
-
-    /// Purges the index, and returns the earliest time for the next purge. Searches go on if it fails for lack of space.
-    fn purge_index(
-        &self,
-        index: &mut Index,
-        log: &Reader,
-        erasures: i64,
-    ) -> Result<Instant, IndexError> {
-        let pause = match index.purge(log, erasures) {
-            Ok(pause) => pause,
-            Err(IndexError::Unavailable(error)) => {
-                tracing::warn!(%error, "cannot remove deleted words from the search index; trying again");
-                lock(&self.signals).erased = true;
-                PURGE_RETRY_AFTER
-            }
-            Err(error) => return Err(error),
-        };
-        Ok(Instant::now() + pause)
     }
 
     /// Pauses after some work, to leave the processor and the disk to the rest of the node. If a search begins to wait
@@ -367,5 +349,16 @@ impl SearchState {
             .wait_timeout_while(told, time, |told| !until(told));
         let (told, _) = waited.unwrap_or_else(PoisonError::into_inner);
         until(&told)
+    }
+}
+
+/// Does the next step of a wipe, and returns the pause before another one. Searches go on if it fails for lack of space.
+fn wipe_index(index: &mut Index) -> Result<Duration, IndexError> {
+    match index.file.wipe() {
+        Err(IndexError::Unavailable(error)) => {
+            tracing::warn!(%error, "cannot remove deleted words from the search index; trying again");
+            Ok(WIPE_RETRY_AFTER)
+        }
+        outcome => outcome,
     }
 }

@@ -530,3 +530,21 @@ async fn a_rebuilt_index_has_no_word_of_an_expired_message() {
     node.store.rebuild_search();
     wait_for_words([false, true]).await;
 }
+
+#[tokio::test]
+async fn an_index_that_has_missed_too_many_expired_messages_is_rebuilt() {
+    let mut node = SearchTestStore::start("n1");
+    node.send("zanzibar").await;
+    assert_eq!(node.find("zanzibar").await, ["zanzibar"]);
+    let expire_a_million = |dir: &TempDir| {
+        let log = rusqlite::Connection::open(dir.path().join("log.sqlite3")).unwrap();
+        let sql = "DELETE FROM timeline; INSERT INTO removed_messages VALUES (1000000, 0, 0, 0)";
+        log.execute_batch(sql).unwrap();
+    };
+    let mut node = node.restart("n1", expire_a_million).await;
+    node.send("timbuktu").await;
+    assert_eq!(node.find("timbuktu").await, ["timbuktu"]);
+    node.store.close().await;
+    let bytes = fs::read(node.dir.path().join(index_file::INDEX_FILE)).unwrap();
+    assert!(!String::from_utf8_lossy(&bytes).contains("zanzibar"));
+}

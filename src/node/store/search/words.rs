@@ -104,6 +104,10 @@ pub(super) fn participant_tag(uid: &str) -> String {
     tag('u', uid)
 }
 
+pub(super) fn is_tag(word: &str) -> bool {
+    word.starts_with(TAG_PREFIX)
+}
+
 /// Returns an artificial word (tag) for the text. The tag contains the text as hexadecimal digits, so that the index
 /// treats any text as a single word.
 fn tag(kind: char, text: &str) -> String {

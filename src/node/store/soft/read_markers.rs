@@ -12,7 +12,7 @@ use rusqlite::OptionalExtension;
 use crate::store::error::StoreError;
 use crate::store::reading::reader::Reader;
 use crate::store::retirement::Retirement;
-use crate::store::tables::interner::{Oid, Rid};
+use crate::store::tables::interner::Rid;
 use crate::store::writing::log::Log;
 
 /// Up to this many logs, a marker has a row for each log.
@@ -21,6 +21,9 @@ const FEW_LOGS: usize = 16;
 /// A marker for a client names a log for this many days after its retirement. A client that connected before still has
 /// the log in its own vector, and takes the room for unread unless the marker covers that vector.
 const NAMED_FOR_DAYS: u32 = 4;
+
+/// A room, and where the logs end in it.
+type RoomEnds<'a> = (Option<Rid>, &'a VersionVector);
 
 /// The logs of the store at one moment.
 #[derive(Clone)]
@@ -32,6 +35,11 @@ pub struct HeldLogs {
 impl HeldLogs {
     pub fn are_few(&self) -> bool {
         self.held.len() <= FEW_LOGS
+    }
+
+    /// Returns whether a stored marker covers the event.
+    pub(crate) fn is_read(&self, marker: &VersionVector, origin: &Origin, seq: Seq) -> bool {
+        seq <= self.retirement.read_up_to(marker, origin)
     }
 }
 
@@ -45,8 +53,8 @@ impl Reader {
         logs: &HeldLogs,
     ) -> Result<VersionVector, StoreError> {
         let (stored, rid) = (self.read_marker(uid, room)?, self.rid(room)?);
-        let mut new = VersionVector::new();
-        let read = self.read_until_next_unread(rid, sent, &logs.held, &logs.retirement)?;
+        let (mut new, ends) = (VersionVector::new(), self.log_ends_in(room, &logs.held)?);
+        let read = self.read_until_next_unread((rid, &ends), sent, &logs.held, &logs.retirement)?;
         if let Some(entry) = logs.retirement.entry_for(&read) {
             new.advance(&RETIRED, entry.to_seq());
         }
@@ -57,7 +65,7 @@ impl Reader {
                 .max(logs.retirement.read_up_to(&new, origin));
             let covers_more = seq > logs.held.get(origin)
                 || self
-                    .next_in_room(rid, origin, from)?
+                    .next_in_room((rid, &ends), origin, from)?
                     .is_some_and(|next| next <= seq);
             // One row is needed even in an empty room, because it tells that the user has been there.
             if covers_more || (stored.is_empty() && new.is_empty()) {
@@ -79,7 +87,8 @@ impl Reader {
         }
         let (rid, retirement) = (self.rid(room)?, &logs.retirement);
         let recent = retirement.logs_since(&logs.held, retirement.horizon().minus(NAMED_FOR_DAYS));
-        let mut marker = self.read_until_next_unread(rid, &stored, &recent, retirement)?;
+        let ends = self.log_ends_in(room, &logs.held)?;
+        let mut marker = self.read_until_next_unread((rid, &ends), &stored, &recent, retirement)?;
         marker.merge(&stored);
         if let Some(entry) = RetiredEntry::of(&stored) {
             // Clients look each message up in the marker. So it names the logs of the last page of retired messages.
@@ -107,30 +116,28 @@ impl Reader {
         logs: &HeldLogs,
         max: u32,
     ) -> Result<u32, StoreError> {
-        let (read, up_to) = self.read_and_held_in(room, marker, logs)?;
+        let (read, up_to) = self.uncovered_logs(room, marker, logs)?;
         self.unread(room, by, &read, &up_to, max)
     }
 
-    /// Returns how far a stored marker covers the logs that can have events in the room, and where these logs end.
-    pub(crate) fn read_and_held_in(
+    /// Returns the logs that may have events in the room which a stored marker does not cover: how far the marker covers
+    /// them, and where those events end. Imports are left out.
+    pub(in crate::store) fn uncovered_logs(
         &self,
         room: &RoomKey,
         marker: &VersionVector,
         logs: &HeldLogs,
     ) -> Result<(VersionVector, VersionVector), StoreError> {
-        if logs.are_few() {
-            return Ok((marker.clone(), VersionVector::clone(&logs.held)));
-        }
         let (mut read, mut up_to) = (VersionVector::new(), VersionVector::new());
-        let mut select = self.conn().prepare_cached(
-            "SELECT oid FROM events INDEXED BY events_by_room WHERE rid = ?1 AND oid > ?2 ORDER BY oid LIMIT 1",
-        )?;
-        let (rid, mut oid): (_, Oid) = (self.rid(room)?, Oid::MIN);
-        while let Some(next) = select.query_row((rid, oid), |row| row.get(0)).optional()? {
-            let origin = self.origin(next)?;
-            read.advance(&origin, logs.retirement.read_up_to(marker, &origin));
-            up_to.advance(&origin, logs.held.get(&origin));
-            oid = next;
+        for (origin, end) in self.log_ends_in(room, &logs.held)?.iter() {
+            if !marker.covers(origin, end) && !origin.is_of_import() {
+                let from = logs.retirement.read_up_to(marker, origin);
+                let to = end.min(logs.held.get(origin));
+                if from < to {
+                    read.advance(origin, from);
+                    up_to.advance(origin, to);
+                }
+            }
         }
         Ok((read, up_to))
     }
@@ -138,7 +145,7 @@ impl Reader {
     /// Returns, for each log in `up_to`, the last event before the first one in the room that the marker does not cover.
     fn read_until_next_unread(
         &self,
-        rid: Option<Rid>,
+        room: RoomEnds<'_>,
         marker: &VersionVector,
         up_to: &VersionVector,
         retirement: &Retirement,
@@ -146,7 +153,7 @@ impl Reader {
         let until_unread = |(origin, last): (&Origin, Seq)| {
             let read = retirement.read_up_to(marker, origin);
             let unread = match read < last && !origin.is_of_import() {
-                true => self.next_in_room(rid, origin, read)?,
+                true => self.next_in_room(room, origin, read)?,
                 false => None,
             };
             Ok((
@@ -160,10 +167,13 @@ impl Reader {
     /// Searches the log `origin` after `seq`, and returns its first event that belongs to the room.
     fn next_in_room(
         &self,
-        rid: Option<Rid>,
+        (rid, ends): RoomEnds<'_>,
         origin: &Origin,
         seq: Seq,
     ) -> Result<Option<Seq>, StoreError> {
+        if seq >= ends.get(origin) {
+            return Ok(None);
+        }
         let oid = self.interner().oid(self.conn(), origin)?;
         let mut select = self.conn().prepare_cached(
             "SELECT seq FROM events INDEXED BY events_by_room WHERE rid = ?1 AND oid = ?2 AND seq > ?3 ORDER BY seq LIMIT 1",

@@ -208,6 +208,23 @@ impl Reader {
         Ok(register::split_marker(&self.marker_rows(uid, room)?))
     }
 
+    /// Returns the rooms in which the user has a read marker, or has ever had [`Register::own_room`] on.
+    pub(crate) fn visited_rooms(&self, uid: &Uid) -> Result<Vec<RoomKey>, StoreError> {
+        // Each step skips the other rows of a marker.
+        let mut select = self.conn().prepare_cached(
+            "SELECT rid FROM soft_reads WHERE uid = ?1 AND rid > ?2 ORDER BY rid LIMIT 1",
+        )?;
+        let (mut rooms, mut after) = (Vec::new(), i64::MIN);
+        while let Some(rid) = select
+            .query_row((uid.as_str(), after), |row| row.get(0))
+            .optional()?
+        {
+            rooms.push(self.room(rid)?);
+            after = rid;
+        }
+        Ok(rooms)
+    }
+
     /// Counts the rooms in which the user's [`Register::own_room`] is on.
     pub(crate) fn own_room_count(&self, uid: &Uid) -> Result<usize, StoreError> {
         let oid = self.interner().oid(self.conn(), &register::OWN_ROOMS)?;

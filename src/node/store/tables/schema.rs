@@ -6,6 +6,7 @@ use std::time::Duration;
 use rusqlite::config::DbConfig;
 use rusqlite::{Connection, OpenFlags};
 
+use super::{mention_index, removed_messages};
 use crate::store::disk::wal::WAL_BYTES_KEPT;
 use crate::store::error::StoreError;
 
@@ -41,7 +42,7 @@ const READER_CACHE_KIB: i64 = 4 * 1024;
 
 /// Capacity of each connection's cache of prepared statements. All SQL statements of the store fit into it, so a
 /// connection parses each statement only once.
-const STATEMENT_CACHE_SIZE: usize = 160;
+const STATEMENT_CACHE_SIZE: usize = 176;
 
 /// - `meta`: the store's own origin, and the identity of the log's file.
 /// - `origins`, `rooms`: a number for each origin (`oid`) and for each room (`rid`). The other tables use these numbers
@@ -109,14 +110,12 @@ CREATE TABLE soft_reads (
   PRIMARY KEY (uid, rid, oid)) WITHOUT ROWID;
 ";
 
-/// The replies to each message, the texts that can call somebody by `@`, and the pins. SQLite keeps these indexes up to
-/// date for older programs too, so they need no version.
+/// The replies to each message, and the pins. SQLite keeps these indexes up to date for older programs too, so they need no
+/// version. Version 0.3.0 has one more, which it builds again if it is missing.
 const LATER_INDEXES: &str = "
-BEGIN;
 CREATE INDEX IF NOT EXISTS replies ON events (target) WHERE kind = 0 AND target IS NOT NULL;
-CREATE INDEX IF NOT EXISTS texts_with_at_sign ON events (rid, ts) WHERE kind <= 1 AND instr(text, '@') > 0;
 CREATE INDEX IF NOT EXISTS pins ON reactions (emoji) WHERE emoji = '📌' AND active;
-COMMIT;
+DROP INDEX IF EXISTS texts_with_at_sign;
 ";
 
 /// Opens the log for the writer's thread, and creates or upgrades its tables.
@@ -129,7 +128,9 @@ pub(crate) fn open_writer(path: &Path) -> Result<Connection, StoreError> {
     }
     let conn = open(path)?;
     check_or_create(&conn, path)?;
-    conn.execute_batch(LATER_INDEXES)?;
+    // Older programs ignore these two tables, so they need no version either.
+    let tables = [mention_index::TABLE, removed_messages::TABLE].concat();
+    conn.execute_batch(&format!("BEGIN; {LATER_INDEXES} {tables} COMMIT;"))?;
     conn.pragma_update(None, "synchronous", "FULL")?;
     conn.pragma_update(None, "cache_size", -WRITER_CACHE_KIB)?;
     conn.pragma_update(None, "journal_size_limit", WAL_BYTES_KEPT)?;

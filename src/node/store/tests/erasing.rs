@@ -89,9 +89,8 @@ async fn deleted_and_replaced_texts_leave_the_files_and_readers_see_the_same() {
     assert_eq!((node.on_disk("obsolete"), node.dump()), (0, before));
 }
 
-#[tokio::test]
-async fn no_page_keeps_a_copy_of_thousands_of_deleted_messages() {
-    let mut node = TestStore::start("n1");
+/// Stores 6,000 messages, deletes those with the word "obsolete", and erases their rows.
+async fn erase_thousands_of_rows(node: &mut TestStore) {
     let is_deleted = |number: &usize| !number.is_multiple_of(3);
     for start in (0..6_000).step_by(200) {
         let word = |number| {
@@ -114,8 +113,41 @@ async fn no_page_keeps_a_copy_of_thousands_of_deleted_messages() {
     node.submit_many((0..6_000).filter(is_deleted).map(deletion))
         .await;
     let before = node.dump();
-
     while node.store.erase_next(Vec::new()).await.unwrap() {}
+    assert_eq!(node.dump(), before);
+}
+
+#[tokio::test]
+async fn a_wipe_finds_the_copies_of_thousands_of_deleted_messages_without_scanning_the_file() {
+    let mut node = TestStore::start("n1");
+    let first = node
+        .say(BOB, "first", "leads to the one scan after a start")
+        .await;
+    node.act(BOB, "gone", deletion_body(&first)).await;
+    node.erase(&[]).await;
+    erase_thousands_of_rows(&mut node).await;
+    assert!(node.on_disk("obsolete") > 0);
+    assert!(!node.store.shared.is_scan_needed.load(Ordering::Relaxed));
+    let before = node.dump();
+    node.erase(&[]).await;
+    assert_eq!((node.on_disk("obsolete"), node.dump()), (0, before));
+    node.check_integrity();
+}
+
+#[tokio::test]
+async fn the_first_wipe_after_a_start_finds_the_copies_that_another_program_has_left() {
+    let mut node = TestStore::start("n1");
+    erase_thousands_of_rows(&mut node).await;
+    let before = node.dump();
+    node.store.close().await;
+    let other = rusqlite::Connection::open(node.file()).unwrap();
+    other
+        .execute_batch(
+            "PRAGMA secure_delete = OFF; CREATE TABLE former (text);
+             INSERT INTO former VALUES ('lasting'), ('obsolete'); DELETE FROM former WHERE rowid = 2;",
+        )
+        .unwrap();
+    drop(other);
     let mut node = node.restart("n1").await;
     assert!(
         node.on_disk("obsolete") > 0,

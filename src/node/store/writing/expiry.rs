@@ -65,7 +65,7 @@ impl Log {
             };
             for candidate in &candidates {
                 for position in self.expire_event(candidate, cutoff)? {
-                    remove_from_timeline(&self.conn, candidate.rid, position)?;
+                    remove_from_timeline(&self.conn, &self.interner, candidate.rid, position)?;
                     expired.push(position);
                 }
             }

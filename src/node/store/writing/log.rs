@@ -22,6 +22,7 @@ use crate::store::soft::device_rows;
 use crate::store::tables::event_rows::StoredPosition;
 use crate::store::tables::fact_rows;
 use crate::store::tables::interner::{Interner, Oid, Rid, all_oids};
+use crate::store::tables::mention_index;
 use crate::store::tables::message_id_index::{MessagePosition, MessagePositions};
 use crate::support::injected_faults::{InjectedFault, is_injected};
 
@@ -57,6 +58,8 @@ pub(crate) struct Log {
     is_origin_abandoned: bool,
     /// Whether the open transaction has erased something.
     pub(crate) has_erased: Cell<bool>,
+    /// Whether the mention index has all events, so that its cursors may move.
+    has_all_mentions: bool,
 }
 
 /// An appended event and its visible effect.
@@ -95,9 +98,19 @@ impl Log {
             high_water_mark: mark,
             is_origin_abandoned: false,
             has_erased: Cell::new(false),
+            has_all_mentions: false,
         };
         log.begin()?;
-        log.conn.execute_batch("ROLLBACK")?;
+        // With a full disk, the node can still serve what it has.
+        match log.index_missing_mentions().and_then(|()| log.commit()) {
+            Ok(()) => log.has_all_mentions = true,
+            Err(error) => {
+                tracing::warn!(%error, "the store cannot complete its mention index; counts may lack mentions until the next start");
+                log.roll_back();
+                log.begin()?;
+                log.conn.execute_batch("ROLLBACK")?;
+            }
+        }
         log.record_high_water_mark();
         Ok(log)
     }
@@ -236,6 +249,10 @@ impl Log {
         Ts(own.ts)
     }
 
+    pub(in crate::store) fn last_seq(&self, oid: Oid) -> i64 {
+        self.heads.get(&oid).map_or(0, |head| head.seq)
+    }
+
     /// Returns the highest stored `seq` of each origin.
     pub(crate) fn held(&self) -> Result<VersionVector, StoreError> {
         let places = self.heads.iter().filter(|(_, head)| head.seq > 0);
@@ -359,6 +376,9 @@ impl Log {
             now,
         };
         let outcome = merge.append(event, place, rid, before)?;
+        if self.has_all_mentions {
+            mention_index::move_cursor(&self.conn, place)?;
+        }
         let head = LogHead {
             seq: place.seq,
             ts: place.ts,

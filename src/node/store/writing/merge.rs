@@ -26,6 +26,7 @@ use crate::store::tables::event_rows::{self, StoredPosition, topic_target};
 use crate::store::tables::interner::{Interner, Rid};
 use crate::store::tables::message_id_index::{MessagePosition, MessagePositions};
 use crate::store::tables::schema::{EXPIRY_VERSION, raise_version};
+use crate::store::tables::{mention_index, removed_messages};
 use crate::support::injected_faults::{InjectedFault, is_injected};
 
 /// The writer's database connection with its caches, within the open transaction.
@@ -80,7 +81,7 @@ impl Merge<'_> {
             if is_earlier == is_injected(InjectedFault::MergesByMaximum) {
                 return Ok(Outcome::Hidden);
             }
-            remove_from_timeline(self.conn, standing.rid, standing.position)?;
+            remove_from_timeline(self.conn, self.interner, standing.rid, standing.position)?;
             remember_duplicate(self.conn, &format!("{uid}.{nonce}"), standing.position)?;
         }
         let late = !event.origin.is_of_import() && self.is_late(rid, place.ts)?;
@@ -106,6 +107,9 @@ impl Merge<'_> {
                 current_message::message_at(self.conn, self.interner, place)?
             }
         };
+        if let Some(text) = view.text.as_ref().filter(|_| !event.origin.is_of_import()) {
+            mention_index::add(self.conn, rid, place.ts, text)?;
+        }
         Ok(match before {
             None => Outcome::Message(view),
             Some(_) if is_injected(InjectedFault::HidesMoves) => Outcome::Hidden,
@@ -201,6 +205,9 @@ impl Merge<'_> {
                 current_message::orphan_update(self.conn, self.interner, room, &id, (kind, place))?;
             return Ok(early.map_or(Outcome::Hidden, Outcome::Early));
         };
+        if kind != UpdateKind::Reactions {
+            mention_index::update(self.conn, self.interner, standing.rid, standing.position.ts)?;
+        }
         let view = current_message::message_at(self.conn, self.interner, standing.position)?;
         if view.deleted && kind != UpdateKind::Delete {
             return Ok(Outcome::Hidden);
@@ -209,15 +216,22 @@ impl Merge<'_> {
     }
 }
 
+/// Takes the message at this position out of its room, if there is one.
 pub(super) fn remove_from_timeline(
     conn: &Connection,
+    interner: &Interner,
     rid: Rid,
     place: StoredPosition,
 ) -> Result<(), StoreError> {
-    conn.prepare_cached(
-        "DELETE FROM timeline WHERE rid = ?1 AND ts = ?2 AND oid = ?3 AND seq = ?4",
-    )?
-    .execute((rid, place.ts, place.oid, place.seq))?;
+    let removed = conn
+        .prepare_cached(
+            "DELETE FROM timeline WHERE rid = ?1 AND ts = ?2 AND oid = ?3 AND seq = ?4",
+        )?
+        .execute((rid, place.ts, place.oid, place.seq))?;
+    if removed > 0 {
+        mention_index::update(conn, interner, rid, place.ts)?;
+        removed_messages::add(conn, place)?;
+    }
     Ok(())
 }
 

@@ -49,7 +49,7 @@ impl Log {
             return Ok(vec![position]);
         }
         let removed = self.expire_event(event, NO_CUTOFF)?;
-        remove_from_timeline(&self.conn, rid, position)?;
+        remove_from_timeline(&self.conn, &self.interner, rid, position)?;
         Ok(removed)
     }
 

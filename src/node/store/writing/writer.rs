@@ -2,7 +2,7 @@
 //! passes the events in order to the task that publishes them to users, and then answers the requests.
 
 use std::path::Path;
-use std::sync::atomic::{AtomicI64, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicI64, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Instant;
 
@@ -18,7 +18,7 @@ use super::log::{Appended, Log};
 use crate::store::day_index::DayIndex;
 use crate::store::disk::data_folder::FolderLock;
 use crate::store::disk::wal::Checkpointer;
-use crate::store::erasing::{self, Findings, WalStep, WipeStep};
+use crate::store::erasing::{self, Findings, UncleanPages, WalStep, WipeStep};
 use crate::store::error::StoreError;
 use crate::store::retirement::{INDEXED_FROM_LOGS, SharedDayIndex};
 use crate::store::stats::Counters;
@@ -94,6 +94,8 @@ pub(crate) struct SharedState {
     pub(crate) before_commit: OnceLock<Box<dyn BeforeCommit>>,
     pub(crate) erasing_wanted: Notify,
     pub(crate) wiping_wanted: Notify,
+    /// Whether the log may have unclean pages that the writer has not noted, so that the next wipe has to scan the file.
+    pub(crate) is_scan_needed: AtomicBool,
     /// When a transaction last brought many events of other nodes.
     pub(crate) backlog_seen: Mutex<Option<Instant>>,
     pub(crate) held: Mutex<VersionVector>,
@@ -114,6 +116,7 @@ pub(crate) struct Writer {
     pub(crate) commits: mpsc::Sender<Vec<Committed>>,
     pub(crate) shared: Arc<SharedState>,
     pub(crate) checkpoints: Checkpointer,
+    pub(in crate::store) unclean: UncleanPages,
     pub(crate) lock: FolderLock,
 }
 
@@ -130,6 +133,7 @@ struct Batch {
     /// The first error that makes the whole transaction fail. The writer then rolls the transaction back, and answers
     /// all its requests with an error.
     error: Option<StoreError>,
+    is_wipe: bool,
     clear_wal: Option<(WalStep, ReplySender<Option<u64>>)>,
     close: Option<oneshot::Sender<()>>,
 }
@@ -154,7 +158,7 @@ impl Writer {
             checkpoints,
             lock,
             commits,
-            shared: _,
+            ..
         } = self;
         drop((requests, checkpoints, log, commits));
         drop(lock);
@@ -179,6 +183,7 @@ impl Writer {
         }
         let outcome = match batch.error.take() {
             None => self.log.flush_positions().and_then(|()| {
+                self.unclean.clean(&self.log.conn, batch.is_wipe)?;
                 self.replicate_early(&batch.events);
                 self.log.commit()
             }),
@@ -198,6 +203,10 @@ impl Writer {
             answer(outcome.clone());
         }
         if outcome.is_ok() {
+            if let Err(error) = self.unclean.note_commit(&self.log.conn) {
+                tracing::debug!(%error, "the next wipe has to scan the store's file");
+                self.shared.is_scan_needed.store(true, Ordering::Relaxed);
+            }
             self.checkpoints
                 .after_commit(&self.log.conn, written as u64);
         }
@@ -218,7 +227,9 @@ impl Writer {
                     .restart(conn, is_urgent, commit)
                     .map(|()| Some(0))
             }
-            WalStep::Zero(from) => self.checkpoints.zero_void_frames(conn, from),
+            WalStep::Zero { from, is_thorough } => {
+                self.checkpoints.zero_void_frames(conn, from, is_thorough)
+            }
         }
     }
 
@@ -327,7 +338,10 @@ impl Writer {
             WriteRequest::Erase(found, reply) => {
                 batch.run(reply, |events| erase(log, *found, events).map(Ok));
             }
-            WriteRequest::Wipe(step, reply) => batch.run(reply, |_| log.wipe(step).map(Ok)),
+            WriteRequest::Wipe(step, reply) => {
+                batch.is_wipe = matches!(step, WipeStep::Clean(_));
+                batch.run(reply, |_| log.wipe(step).map(Ok));
+            }
             WriteRequest::ClearWal(step, reply) => batch.clear_wal = Some((step, reply)),
             WriteRequest::Close(reply) => batch.close = Some(reply),
             #[cfg(test)]

@@ -1,0 +1,183 @@
+//! The mention index: for each word that follows an `@`, the rooms and times of the messages that have it now. It names
+//! only candidates, which readers check against the log. Imported messages call nobody, and are left out.
+//!
+//! The writer changes the index together with the messages. Older programs do not, so the table `meta` has a cursor for
+//! each origin, and a starting store indexes the events behind it. If the table is missing, that rebuilds the index.
+
+use std::collections::BTreeSet;
+use std::ops::Range;
+
+use chat_markup::{fold_name, signed_names};
+use chat_protocol::{MessageId, OriginExt, RoomKey, Ts};
+use rusqlite::{Connection, OptionalExtension};
+
+use super::event_rows::StoredPosition;
+use super::interner::{Interner, Oid, Rid, all_oids};
+use crate::store::erasing::{meta_number, set_meta_number};
+use crate::store::error::StoreError;
+use crate::store::reading::current_message::MESSAGE_JOINS;
+use crate::store::reading::reader::Reader;
+use crate::store::writing::log::Log;
+
+/// The writer moves an origin's cursor after this many events. A start reads fewer again in a few milliseconds.
+const CURSOR_EVERY_EVENTS: i64 = 4096;
+
+/// One lookup returns at most this many times for a word.
+const FOUND_MAX: usize = 5_000;
+
+/// `word` is a hash, so that no word of a deleted message stays here, even if an older program has deleted it.
+pub(super) const TABLE: &str = "
+DELETE FROM meta WHERE key GLOB 'mentions/*' AND NOT EXISTS (SELECT 1 FROM sqlite_schema WHERE name = 'mentions');
+CREATE TABLE IF NOT EXISTS mentions (
+  word INTEGER NOT NULL, rid INTEGER NOT NULL, ts INTEGER NOT NULL, PRIMARY KEY (word, rid, ts)) WITHOUT ROWID;
+CREATE INDEX IF NOT EXISTS mentions_by_time ON mentions (ts);
+";
+
+/// Adds the words of a text.
+pub(in crate::store) fn add(
+    conn: &Connection,
+    rid: Rid,
+    ts: i64,
+    text: &str,
+) -> Result<(), StoreError> {
+    for word in signed_names(text) {
+        conn.prepare_cached("INSERT OR IGNORE INTO mentions (word, rid, ts) VALUES (?1, ?2, ?3)")?
+            .execute((hash(word), rid, ts))?;
+    }
+    Ok(())
+}
+
+/// Makes the index agree with the room's messages of this time, after one of them has changed or was removed.
+pub(in crate::store) fn update(
+    conn: &Connection,
+    interner: &Interner,
+    rid: Rid,
+    ts: i64,
+) -> Result<(), StoreError> {
+    conn.prepare_cached(
+        "DELETE FROM mentions INDEXED BY mentions_by_time WHERE ts = ?2 AND rid = ?1",
+    )?
+    .execute((rid, ts))?;
+    let mut select = conn.prepare_cached(&format!(
+        "SELECT t.oid, coalesce(x.text, e.text)
+         FROM timeline t CROSS JOIN events e ON e.oid = t.oid AND e.seq = t.seq {MESSAGE_JOINS}
+         WHERE t.rid = ?1 AND t.ts = ?2 AND c.deleted IS NOT 1"
+    ))?;
+    let mut rows = select.query((rid, ts))?;
+    while let Some(row) = rows.next()? {
+        if !interner.origin(conn, row.get(0)?)?.is_of_import() {
+            add(conn, rid, ts, &row.get::<_, String>(1)?)?;
+        }
+    }
+    Ok(())
+}
+
+/// Records now and then that the index has all events of an origin up to this one.
+pub(in crate::store) fn move_cursor(
+    conn: &Connection,
+    at: StoredPosition,
+) -> Result<(), StoreError> {
+    match at.seq % CURSOR_EVERY_EVENTS {
+        0 => set_meta_number(conn, &cursor_key(at.oid), at.seq),
+        _ => Ok(()),
+    }
+}
+
+fn cursor_key(oid: Oid) -> String {
+    format!("mentions/{oid}")
+}
+
+fn hash(word: &str) -> i32 {
+    let hash = blake3::hash(fold_name(word).as_bytes());
+    i32::from_le_bytes(hash.as_bytes().first_chunk().copied().unwrap_or_default())
+}
+
+impl Log {
+    /// Indexes the events behind the cursors, within the open transaction.
+    pub(in crate::store) fn index_missing_mentions(&self) -> Result<(), StoreError> {
+        let conn = &self.conn;
+        let mut select = conn.prepare(
+            "SELECT rid, ts, iif(kind = 0, NULL, target) FROM events
+             WHERE oid = ?1 AND seq > ?2 AND (kind IN (1, 2) OR (kind = 0 AND instr(text, '@')))",
+        )?;
+        for oid in all_oids(conn)? {
+            let (cursor, last) = (meta_number(conn, &cursor_key(oid))?, self.last_seq(oid));
+            if cursor == last || self.interner.origin(conn, oid)?.is_of_import() {
+                continue;
+            }
+            let mut rows = select.query((oid, cursor))?;
+            while let Some(row) = rows.next()? {
+                let message = match row.get::<_, Option<String>>(2)? {
+                    None => Some((row.get(0)?, row.get(1)?)),
+                    Some(target) => self.room_and_time(&target)?,
+                };
+                if let Some((rid, ts)) = message {
+                    update(conn, &self.interner, rid, ts)?;
+                }
+            }
+            set_meta_number(conn, &cursor_key(oid), last)?;
+        }
+        Ok(())
+    }
+
+    fn room_and_time(&self, message: &str) -> Result<Option<(Rid, i64)>, StoreError> {
+        let id = MessageId::parse(message).map_err(StoreError::damaged("a target"))?;
+        let (uid, nonce) = (id.uid(), id.nonce());
+        let found = self
+            .message_positions
+            .position(&self.conn, uid.as_str(), nonce.as_str())?;
+        Ok(found.map(|found| (found.rid, found.position.ts)))
+    }
+}
+
+impl Reader {
+    /// Returns the rooms in which a message from this time on may have an `@` before one of the words.
+    pub(crate) fn rooms_that_mention(
+        &self,
+        words: &[String],
+        since: Ts,
+    ) -> Result<Vec<RoomKey>, StoreError> {
+        // Each step finds the newest mention in the next room.
+        let mut select = self.conn().prepare_cached(
+            "SELECT rid, ts FROM mentions WHERE word = ?1 AND rid < ?2 ORDER BY rid DESC, ts DESC LIMIT 1",
+        )?;
+        let mut rooms = Vec::new();
+        for word in words.iter().map(|word| hash(word)) {
+            let mut before = Rid::MAX;
+            while let Some((rid, ts)) = select
+                .query_row((word, before), |row| row.try_into())
+                .optional()?
+            {
+                if Ts(ts) >= since {
+                    rooms.push(self.room(rid)?);
+                }
+                before = rid;
+            }
+        }
+        Ok(rooms)
+    }
+
+    /// Returns the times at which a message of the room may have an `@` before one of the words. Looks only at the newest
+    /// such messages, and also returns from which time on it has seen all.
+    pub(in crate::store) fn times_of_mentions(
+        &self,
+        room: &RoomKey,
+        mut time: Range<Ts>,
+        words: &[String],
+    ) -> Result<(BTreeSet<Ts>, Ts), StoreError> {
+        let mut select = self.conn().prepare_cached(
+            "SELECT ts FROM mentions WHERE word = ?1 AND rid = ?2 AND ts >= ?3 AND ts < ?4 ORDER BY ts DESC LIMIT ?5",
+        )?;
+        let (rid, mut times) = (self.rid(room)?, BTreeSet::new());
+        for word in words {
+            let wanted = (hash(word), rid, time.start.0, time.end.0, FOUND_MAX as i64);
+            let found = select.query_map(wanted, |row| row.get(0).map(Ts))?;
+            let found: Vec<Ts> = found.collect::<Result<_, _>>()?;
+            if let Some(oldest) = found.get(FOUND_MAX - 1) {
+                time.start = *oldest;
+            }
+            times.extend(found);
+        }
+        Ok((times.split_off(&time.start), time.start))
+    }
+}

@@ -1,0 +1,92 @@
+//! Tests that the mention index follows the messages, and can be rebuilt from the log.
+
+use super::*;
+
+const DAY_US: i64 = 24 * 3600 * 1_000_000;
+
+impl TestStore {
+    /// Returns the texts in the lobby that the index offers for a name.
+    fn mentioning(&self, name: &str) -> Vec<String> {
+        let (mut texts, words) = (Vec::new(), [name.to_owned()]);
+        let rooms = self.store.read_blocking(|reader| {
+            reader.scan_mentions(&lobby(), Ts(0)..Ts(i64::MAX), &words, |message| {
+                texts.push(message.text.to_owned());
+                Ok(())
+            })?;
+            reader.rooms_that_mention(&words, Ts(0))
+        });
+        assert_eq!(
+            rooms.unwrap().is_empty(),
+            texts.is_empty(),
+            "the index has a needless row"
+        );
+        texts
+    }
+
+    async fn apply(&mut self, nonce: &str, body: Body) -> WriteReceipt {
+        self.submit(new_event(ALICE, nonce, body)).await.unwrap()
+    }
+
+    /// Stops the store, changes its file as another program would, and starts it again.
+    async fn restart_after(self, sql: &str) -> TestStore {
+        self.store.close().await;
+        let file = self.dir.path().join(disk::data_folder::LOG_FILE);
+        rusqlite::Connection::open(file)
+            .unwrap()
+            .execute_batch(sql)
+            .unwrap();
+        self.restart("n1").await
+    }
+}
+
+#[tokio::test]
+async fn the_index_follows_late_edits_deletions_and_expiry() {
+    let mut node = TestStore::start("n1");
+    let first = node.apply("1", message_body("ask @Bob, not bob")).await;
+    let second = node.apply("2", message_body("ask somebody")).await;
+    assert_eq!(node.mentioning("bob"), ["ask @Bob, not bob"]);
+
+    node.clock.advance_us(20 * DAY_US);
+    node.apply("e1", edit_body(&first.id, "ask @carol")).await;
+    node.apply("e2", edit_body(&second.id, "ask @bob or @carol"))
+        .await;
+    assert_eq!(node.mentioning("bob"), ["ask @bob or @carol"]);
+
+    node.apply("d", deletion_body(&second.id)).await;
+    assert_eq!(
+        (node.mentioning("bob"), node.mentioning("carol")),
+        (vec![], vec!["ask @carol".to_owned()])
+    );
+
+    node.store.expire(None, second.place.ts).await.unwrap();
+    assert_eq!(node.mentioning("carol"), [""; 0]);
+}
+
+#[tokio::test]
+async fn an_edit_that_arrives_before_its_message_decides_whom_it_mentions() {
+    let [mut one, mut two, three] = ["n1", "n2", "n3"].map(TestStore::start);
+    let message = one.apply("1", message_body("ask @bob")).await;
+    two.store.ingest(one.log()).await.unwrap();
+    two.apply("e", edit_body(&message.id, "ask @carol")).await;
+    let mut edit = two.log();
+    edit.retain(|event| event.origin == two.store.origin());
+    three.store.ingest(edit).await.unwrap();
+    three.store.ingest(one.log()).await.unwrap();
+    assert_eq!(
+        (three.mentioning("bob"), three.mentioning("carol")),
+        (vec![], vec!["ask @carol".to_owned()])
+    );
+}
+
+#[tokio::test]
+async fn a_start_indexes_what_an_older_program_has_stored_and_rebuilds_a_missing_index() {
+    let mut node = TestStore::start("n1");
+    let edited = node.apply("1", message_body("ask somebody")).await;
+    let mut node = node.restart("n1").await;
+    node.apply("e", edit_body(&edited.id, "ask @bob")).await;
+    node.apply("2", message_body("@bob?")).await;
+    let node = node.restart_after("DELETE FROM mentions").await;
+    assert_eq!(node.mentioning("bob"), ["ask @bob", "@bob?"]);
+    let node = node.restart_after("DROP TABLE mentions").await;
+    assert_eq!(node.mentioning("bob"), ["ask @bob", "@bob?"]);
+}

@@ -1,0 +1,43 @@
+//! Tests that counting looks only at the logs with news in a room, however often the nodes have rebooted.
+
+use super::*;
+
+impl TestStore {
+    /// Returns how many logs a count in the lobby queries, and the time of the first unread message.
+    fn unread_after(&self, marker: &VersionVector) -> (usize, Option<Ts>) {
+        let logs = HeldLogs {
+            held: Arc::new(self.store.held()),
+            retirement: self.store.retirement(START, || false),
+        };
+        let read = self.store.read_blocking(|reader| {
+            let (_, queried) = reader.uncovered_logs(&lobby(), marker, &logs)?;
+            Ok((
+                queried.len(),
+                reader.first_uncovered_time(&lobby(), marker, &logs)?,
+            ))
+        });
+        read.unwrap()
+    }
+}
+
+#[tokio::test]
+async fn logs_that_are_read_need_no_query_and_a_late_message_in_an_old_log_is_unread() {
+    let (mut node, mut cut_off) = (TestStore::start("n1"), TestStore::start("n2"));
+    let early = cut_off.send("before the cut").await.place;
+    node.store.ingest(cut_off.log()).await.unwrap();
+    let late = cut_off.send("during the cut").await.place;
+    let mut marker = VersionVector::new();
+    marker.advance(&early.origin, early.seq);
+    for boot in 0..30 {
+        let read = node.send(&format!("boot {boot}")).await.place;
+        marker.advance(&read.origin, read.seq);
+        let mut elsewhere = new_event(BOB, &boot.to_string(), message_body("hello"));
+        elsewhere.room = RoomKey::Room(RoomName::parse("ops").unwrap());
+        node.submit(elsewhere).await.unwrap();
+        node.store.begin_new_origin().await.unwrap();
+    }
+    assert_eq!(node.unread_after(&marker), (0, None));
+
+    node.store.ingest(cut_off.log()).await.unwrap();
+    assert_eq!(node.unread_after(&marker), (1, Some(late.ts)));
+}
