@@ -139,8 +139,10 @@ pub(super) fn move_read_marker(
         };
         let (marker, cleared) = shared.store.read(read).await?;
         let was_marked = !cleared.is_empty();
-        let changed = shared.store_rows([marker, cleared].concat()).await?;
+        let changed = shared.store.merge_soft([marker, cleared].concat()).await?;
         if !changed.is_empty() {
+            // Without `soft_changed`, the engine sends the markers of many readers together.
+            shared.replicator().soft_written(&changed);
             shared.show_read(&user.uid, &room, since, Some(user.session));
             // A closed conversation that has opened for a new message stays open after that is read.
             if let RoomKey::Room(name) = &room

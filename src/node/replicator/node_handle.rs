@@ -380,7 +380,8 @@ impl NodeHandle {
         for ((uid, room), since) in read {
             self.show_read(uid, room, since).await;
         }
-        if !news.is_empty() {
+        // Passing rows on serves only the nodes that have missed them, so the frequent ones wait for the next heartbeat.
+        if news.iter().any(|row| !matches!(row, SoftRow::Read { .. })) {
             self.shared.replicator().soft_changed();
         }
         Ok(())

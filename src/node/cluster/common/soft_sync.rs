@@ -12,11 +12,11 @@ use crate::cluster::replication::Moment;
 use crate::replicator::NodeHandle;
 
 /// Time between two `Beat` frames when nothing changes. A `Beat` frame tells the peers the latest revisions of this
-/// node's presence and soft rows.
+/// node's presence and soft rows. Read markers wait for it, so that they travel in batches.
 pub const BEAT_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Shortest time between two `Beat` frames, which tell the peers what has changed on this node. It limits the number of
-/// frames if rooms, names or read markers change constantly.
+/// frames if rooms or names change constantly.
 pub const BEAT_INTERVAL_MIN: Duration = Duration::from_millis(100);
 
 /// Maximum number of soft rows in one response. At 300 bytes for each row, a response is far smaller than the largest
@@ -96,7 +96,7 @@ pub struct BeatTimer {
 
 impl BeatTimer {
     /// Returns whether to send a `Beat` frame to the peers now. The frame is due sooner if `changed` is true, which
-    /// means that rooms, names or read markers have changed.
+    /// means that rows other than read markers have changed.
     pub fn take_due(&mut self, now: Moment, changed: bool) -> bool {
         let pause = if changed {
             BEAT_INTERVAL_MIN

@@ -1,12 +1,17 @@
 //! Passes events of peers to the store, one batch after the other.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use chat_protocol::Event;
+use chat_protocol::limits::LATE_AFTER_US;
 use tokio::sync::mpsc;
+use tokio::time::timeout;
 
 use super::input::{InputSender, MeshInput};
+use crate::cluster::replication::limits::{BACKLOG_EVENTS, BATCH_EVENTS_MAX};
 use crate::replicator::NodeHandle;
+use crate::store::Clock;
 
 /// Maximum number of batches of events that wait for the store. The replication core limits their size in bytes.
 pub(super) const BATCHES_MAX: usize = 4096;
@@ -15,6 +20,9 @@ pub(super) const BATCHES_MAX: usize = 4096;
 /// milliseconds, during which new messages from this node's clients have to wait.
 const INGEST_EVENTS_MAX: usize = 256;
 
+/// While a node catches up, it waits this long for the next batch before it stores those that it has.
+const BACKLOG_WAIT: Duration = Duration::from_millis(100);
+
 /// Stores the batches of events in order until the channel closes.
 pub(super) async fn ingest_all(
     node: NodeHandle,
@@ -22,6 +30,14 @@ pub(super) async fn ingest_all(
     inputs: InputSender,
 ) {
     while let Some(mut events) = batches.recv().await {
+        let mut is_behind = is_backlog(&node, &events);
+        while is_behind
+            && events.len() < BACKLOG_EVENTS
+            && let Ok(Some(mut more)) = timeout(BACKLOG_WAIT, batches.recv()).await
+        {
+            is_behind = is_old(&node, &more);
+            events.append(&mut more);
+        }
         while events.len() < INGEST_EVENTS_MAX
             && let Ok(mut more) = batches.try_recv()
         {
@@ -37,4 +53,17 @@ pub(super) async fn ingest_all(
             }
         }
     }
+}
+
+/// Returns whether more old events are likely to follow these.
+fn is_backlog(node: &NodeHandle, events: &[Arc<Event>]) -> bool {
+    events.len() >= BATCH_EVENTS_MAX && is_old(node, events)
+}
+
+/// Returns whether the events are so old that no acknowledgement waits for this node to store them.
+fn is_old(node: &NodeHandle, events: &[Arc<Event>]) -> bool {
+    let now = node.clock().now();
+    events
+        .last()
+        .is_some_and(|last| now.0 - last.ts.0 > LATE_AFTER_US)
 }

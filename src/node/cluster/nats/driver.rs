@@ -7,7 +7,7 @@
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
@@ -118,8 +118,9 @@ pub struct NatsDriver {
     announced_events: VersionVector,
     announced_facts: u64,
     heartbeat_due: Moment,
-    /// This node's changed soft rows. They are broadcast together at the next tick.
+    /// This node's changed soft rows. They are broadcast together, at the first tick from `soft_rows_due` on.
     soft_rows: Vec<SoftRow>,
+    soft_rows_due: Moment,
     /// True if soft rows have changed, and the previous node in the ring has not been told.
     soft_changed: Arc<AtomicBool>,
     soft_progress: Arc<Mutex<SoftProgress>>,
@@ -146,6 +147,7 @@ impl NatsDriver {
             announced_facts: node.facts_revision(),
             heartbeat_due: Moment::ZERO,
             soft_rows: Vec::new(),
+            soft_rows_due: Moment::ZERO,
             soft_progress: Arc::default(),
             scrub: Scrub::new(node.tuning().compare_every.unwrap_or(PIECE_EVERY)),
             figure_requests: FigureRequests::default(),
@@ -234,11 +236,8 @@ impl NatsDriver {
         self.announce_new_origin();
         self.announce_new_facts();
         self.release_held_back_frames();
-        self.broadcast_soft_rows();
+        self.send_soft_rows(now);
         self.figure_requests.expire(now);
-        if self.soft_changed.swap(false, Ordering::AcqRel) {
-            self.announce_soft_revision();
-        }
         self.send_next_piece();
         if now >= self.heartbeat_due {
             self.heartbeat_due = now + HEARTBEAT_INTERVAL;

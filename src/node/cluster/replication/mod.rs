@@ -37,7 +37,7 @@ use ack_decisions::CopyTracker;
 use chat_protocol::peer::{PeerFrame, Piece, event_bytes_max};
 use chat_protocol::{Event, Origin, Seq, VersionVector};
 use inbox::Inbox;
-use limits::{BATCH_BYTES_MAX, BATCH_EVENTS_MAX, PIECE_EVERY, VECTOR_EVERY};
+use limits::{BACKLOG_EVENTS, BATCH_BYTES_MAX, BATCH_EVENTS_MAX, PIECE_EVERY, VECTOR_EVERY};
 use peer::Peer;
 use pulls::{PullSource, Pulls};
 use recent_events::RecentEvents;
@@ -397,14 +397,27 @@ impl Replication {
         effects
     }
 
-    /// Requests events that peers have and this node lacks.
+    /// Requests events that peers have and this node lacks. Logs with a backlog take turns, so that the store gets long
+    /// runs of one log.
     fn pull(&mut self, now: Moment) -> Vec<Effect> {
         if !self.inbox.is_open(now) || is_injected(InjectedFault::NeverPulls) {
             return Vec::new();
         }
         let mut effects = Vec::new();
-        for origin in self.missing_origins() {
-            let after = self.inbox.last_seq(&origin);
+        let missing = self.missing_origins();
+        let has_backlog = |origin: &Origin| {
+            let far = self.inbox.last_seq(origin) + BACKLOG_EVENTS as Seq;
+            self.peers
+                .values()
+                .any(|peer| peer.offered_seq(origin) > far)
+        };
+        let mut pulls_backlog =
+            (missing.iter()).any(|origin| self.pulls.is_pending(origin) && has_backlog(origin));
+        for origin in missing {
+            let (after, is_backlog) = (self.inbox.last_seq(&origin), has_backlog(&origin));
+            if is_backlog && pulls_backlog {
+                continue;
+            }
             let candidates: Vec<PullSource> = (self.peers.iter())
                 .filter(|(_, peer)| peer.offered_seq(&origin) > after)
                 .map(|(link, peer)| PullSource {
@@ -415,6 +428,7 @@ impl Replication {
             let linked = self.peers.values().any(|peer| peer.origin == origin);
             let chosen = self.pulls.choose(now, &origin, after, &candidates, linked);
             if let Some(to) = chosen {
+                pulls_backlog |= is_backlog;
                 let limit = BATCH_EVENTS_MAX as u32;
                 let frame = PeerFrame::Pull {
                     origin,

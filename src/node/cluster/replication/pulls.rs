@@ -77,6 +77,10 @@ impl Pulls {
         Some(of)
     }
 
+    pub(super) fn is_pending(&self, origin: &Origin) -> bool {
+        self.pending.contains_key(origin)
+    }
+
     /// Handles a peer's answer to the request for events of the log `origin` after sequence number `after`. `useful`
     /// says whether the answer contained valid events. If it did, this node may ask the peer again at once, even if the
     /// answer came after the timeout: the network may just be slow.

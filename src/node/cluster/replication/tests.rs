@@ -149,6 +149,26 @@ fn the_memory_for_received_events_is_bounded_however_much_peers_push() {
 }
 
 #[test]
+fn logs_with_a_backlog_take_turns_and_a_stuck_one_holds_nobody_up() {
+    let mut core = Replication::new(origin(0), VersionVector::new(), 2);
+    let pulled = |effects: Vec<Effect>| -> Vec<Origin> {
+        let log = |frame| match frame {
+            PeerFrame::Pull { origin, .. } => Some(origin),
+            _ => None,
+        };
+        frames(effects).into_iter().filter_map(log).collect()
+    };
+    core.link_up(Moment::ZERO, LinkId(1), origin(1));
+    let frame = PeerFrame::Vector {
+        held: vector(&[(5, 90_000), (6, 90_000), (7, 10)]),
+        linked: vec![],
+    };
+    let asked = core.receive(Moment::ZERO, LinkId(1), frame);
+    assert_eq!(pulled(asked), [origin(5), origin(7)]);
+    assert_eq!(pulled(core.tick(PULL_TIMEOUT)), [origin(6)]);
+}
+
+#[test]
 fn a_pull_without_an_answer_goes_to_another_peer() {
     let mut core = Replication::new(origin(0), VersionVector::new(), 2);
     let pulls_to = |effects: &[Effect]| -> Vec<LinkId> {

@@ -6,6 +6,7 @@
 //! them with its own.
 
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
 use chat_common::lock::lock;
 use chat_protocol::PieceExt;
@@ -13,10 +14,10 @@ use chat_protocol::peer::{PeerFrame, Piece};
 use chat_protocol::soft::{SoftPage, SoftRow};
 
 use super::{Delivery, NatsDriver, STORE_JOBS_MAX};
-use crate::cluster::common::soft_sync::{SOFT_ROWS_MAX, beat};
+use crate::cluster::common::soft_sync::{BEAT_INTERVAL, SOFT_ROWS_MAX, beat};
 use crate::cluster::common::store_requests::store_soft_page;
-use crate::cluster::replication::LinkId;
 use crate::cluster::replication::limits::PIECE_EVENTS;
+use crate::cluster::replication::{LinkId, Moment};
 
 impl NatsDriver {
     /// Returns the linked nodes in the order of the ring, beginning after this one.
@@ -36,6 +37,25 @@ impl NatsDriver {
         }
     }
 
+    /// Broadcasts the queued rows: at once if the node has reported a change, and otherwise in batches. Only read markers
+    /// come without a report.
+    pub(super) fn send_soft_rows(&mut self, now: Moment) {
+        let is_reported = self.soft_changed.swap(false, Ordering::AcqRel);
+        if is_reported {
+            self.soft_rows_due = now;
+        }
+        if now >= self.soft_rows_due && !self.soft_rows.is_empty() {
+            self.broadcast_soft_rows();
+            // The rows of a report may still be among the inputs.
+            if self.inputs.is_empty() {
+                self.soft_rows_due = now + BEAT_INTERVAL;
+            }
+        }
+        if is_reported {
+            self.announce_soft_revision();
+        }
+    }
+
     pub(super) fn broadcast_soft_rows(&mut self) {
         if !self.soft_rows.is_empty() {
             let rows = std::mem::take(&mut self.soft_rows);
@@ -48,7 +68,7 @@ impl NatsDriver {
     }
 
     /// Tells the previous node in the ring that this one has new soft rows, so that it need not wait for a heartbeat.
-    pub(super) fn announce_soft_revision(&self) {
+    fn announce_soft_revision(&self) {
         if let Some(previous) = self.ring().last() {
             self.parts.outbox.send(*previous, &[beat(&self.parts.node)]);
         }

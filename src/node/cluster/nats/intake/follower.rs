@@ -13,9 +13,9 @@ use tokio::time::{sleep, timeout};
 use super::{FollowedLog, Intake};
 use crate::cluster::nats::batch::EventBatch;
 use crate::cluster::nats::parts::EngineParts;
-use crate::cluster::replication::limits::{BATCH_EVENTS_MAX, REFUSED_PAUSE};
+use crate::cluster::replication::limits::{BACKLOG_EVENTS, BATCH_EVENTS_MAX, REFUSED_PAUSE};
 
-/// Maximum events that a node requests, or sends, at a time. They are stored in one transaction.
+/// Maximum events that a node requests, or sends, at a time.
 pub const PULL_EVENTS_MAX: usize = 1024;
 
 /// An announcement of events can overtake the events. So the task waits this long for a live batch before it fetches.
@@ -109,6 +109,7 @@ impl LogFollower {
         let intake = Arc::clone(&self.intake);
         let _turn = intake.fetches.acquire().await;
         let mut request = self.request(self.held(), wanted);
+        let mut fetched: Vec<Arc<Event>> = Vec::new();
         while let Some(answer) = request {
             let events = timeout(PULL_TIMEOUT, answer)
                 .await
@@ -121,15 +122,26 @@ impl LogFollower {
             };
             // The peer reads the next events while this node stores these.
             request = self.request(last, wanted);
-            let stored = self.store(events).await?;
-            self.parts.node.note_merged(stored as u64);
-            if self.held() < last {
-                // The peer's copy of the log has a hole.
-                self.peer_turn += 1;
+            // An answer with fewer events is the last one, or has long texts that would take much memory.
+            let is_full = events.len() == PULL_EVENTS_MAX;
+            fetched.extend(events);
+            if (!is_full || fetched.len() >= BACKLOG_EVENTS)
+                && !self.store_fetched(&mut fetched).await?
+            {
                 break;
             }
         }
-        Ok(())
+        self.store_fetched(&mut fetched).await.map(drop)
+    }
+
+    /// Stores the events. Returns false if the peer's copy of the log has a hole.
+    async fn store_fetched(&mut self, events: &mut Vec<Arc<Event>>) -> Result<bool, StoreRefused> {
+        let last = events.last().map_or(0, |event| event.seq);
+        let stored = self.store(std::mem::take(events)).await?;
+        self.parts.node.note_merged(stored as u64);
+        let has_hole = self.held() < last;
+        self.peer_turn += usize::from(has_hole);
+        Ok(!has_hole)
     }
 
     /// Asks a peer for the events after `after`, if they are wanted and a peer has them.
