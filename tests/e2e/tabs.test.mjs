@@ -228,10 +228,9 @@ test("theme, sound, drafts, rooms and read messages are synchronized between tab
   await room_link(first, "follow-2").click();
   await first.getByText("the same for all").waitFor();
   await say(second, "/leave");
-  await until(
-    "it is left in the other tab",
-    async () => (await room_link(first, "follow-2").count()) === 0,
-  );
+  // Only the rooms that the user is not in say how many people are online.
+  await room_link(first, "follow-2").filter({ hasText: "online" }).waitFor();
+  assert.equal(await room_link(first, "follow-2").count(), 1);
 });
 
 test("only the tab that was last used plays the notification sound", async () => {

@@ -2,7 +2,7 @@
 // their rooms. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"fee7cda613b34ff5","script":"assets/index-Gj3VGWA7.js","assets":["assets/Dialogs-DlVuzWOD.js","assets/EmojiPicker-C2Y1irfR.js","assets/SearchPanel-CRf0LFf4.js","assets/ShortcutsHelp-Bb30dKun.js","assets/Switcher-leVQNqXS.js","assets/codeHighlight-DiM1bv1-.js","assets/emoji-AQUEomUj.js","assets/index-A7DHxi-U.css","assets/index-Gj3VGWA7.js","assets/qrCode-uTFMRd6U.js"]};
+const BUILD = {"hash":"7f6b89136be4b542","script":"assets/index-3Cq-pWVp.js","assets":["assets/Dialogs-b4lF4pCL.js","assets/EmojiPicker-PfWTb_SD.js","assets/SearchPanel-BXAP6e0J.js","assets/ShortcutsHelp-E13Rq-XA.js","assets/Switcher-BXg88cJA.js","assets/codeHighlight-DiM1bv1-.js","assets/emoji-Cf8jauCE.js","assets/index-3Cq-pWVp.js","assets/index-A7DHxi-U.css","assets/qrCode-uTFMRd6U.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);

@@ -1,5 +1,5 @@
 /** The files of the current room, the newest first. */
-import { createMemo, createSignal, For, Show, type JSX } from "solid-js";
+import { createMemo, createSignal, For, onCleanup, Show, type JSX } from "solid-js";
 import { isIgnored } from "../../machine/attention/ignoring";
 import { placeName, type Room } from "../../machine/model/state";
 import { isSentMessage } from "../../machine/model/timeline";
@@ -18,6 +18,9 @@ import { SidePanel } from "../parts/SidePanel";
 import { DownloadLink, isPlainClick, Thumbnail, viewImage } from "./fileParts";
 import { Bubble } from "../parts/icons";
 
+/** Building an index can take minutes, so the pauses between the loads of an incomplete list double up to this. */
+const INCOMPLETE_PAUSE_MS_MAX = 30_000;
+
 const filesOf = ({ id, text = "" }: { id: string; text?: string | undefined }) => attachmentsOf(id, text);
 
 export function FilesPanel(props: { room: Room }): JSX.Element {
@@ -26,6 +29,8 @@ export function FilesPanel(props: { room: Room }): JSX.Element {
   const [isIncomplete, setIncomplete] = createSignal(false);
   const [incompleteLoads, setIncompleteLoads] = createSignal(0);
   let listed: Attachment[] = [];
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  onCleanup(() => clearTimeout(timer));
   const load = async (before: number | undefined): Promise<CardPage | null> => {
     const page = await request("room_files", {
       type: "room_files",
@@ -34,7 +39,9 @@ export function FilesPanel(props: { room: Room }): JSX.Element {
     });
     if (!page) return null;
     setIncomplete(!page.indexed);
-    if (!page.indexed) setIncompleteLoads((count) => count + 1);
+    clearTimeout(timer);
+    const pauseMs = Math.min(INCOMPLETE_PAUSE_MS_MAX, 100 * 2 ** incompleteLoads());
+    if (!page.indexed) timer = setTimeout(() => setIncompleteLoads((count) => count + 1), pauseMs);
     const messages = page.messages.filter(({ from, uid }) => !isIgnored(state, from, uid));
     listed = [...(before === undefined ? [] : listed), ...messages.flatMap(filesOf)];
     return { messages, next: page.more ? page.messages.at(-1)?.ts : undefined };
