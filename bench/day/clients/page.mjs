@@ -1,0 +1,105 @@
+// @ts-check
+// A simulated page. `tests/e2e/simulated-clients.test.mjs` compares its requests with those of the real one.
+
+import { Client } from "./client.mjs";
+import { websocket } from "./transports.mjs";
+
+const LIMITS = {
+  older: 200,
+  screenful: 40,
+  summaries: 100,
+  summaries_at_once: 200,
+  recounts: 12,
+  results: 20,
+};
+const FIRST_MESSAGES = 20;
+
+const REFRESH_WITHIN_MS = 2000;
+const LIST_WITHIN_MS = 10_000;
+const RETURN_WITHIN_MS = { visible: 3000, hidden: 10_000 };
+const WAIT_MS = { sign_in: 25_000, answer: 8000, behind_count: 30_000 };
+
+export class Page extends Client {
+  list_at = Infinity;
+  counted_at = 0;
+
+  /** @param {import("./client.mjs").ClientOptions} options */
+  constructor(options) {
+    super(options, websocket, LIMITS);
+  }
+
+  sign_in() {
+    this.ask({ type: "keep_alive" });
+    super.sign_in();
+  }
+
+  /** @param {boolean} is_resumed */
+  on_session(is_resumed) {
+    const now = performance.now();
+    this.list_at = is_resumed ? now + this.random.next() * LIST_WITHIN_MS : Infinity;
+    const refresh_at = now + this.random.next() * REFRESH_WITHIN_MS;
+    if (is_resumed) for (const room of this.rooms.values()) room.refresh_at = refresh_at;
+    this.open_rooms();
+    this.ask_pages({ type: "directory" }, () => (this.has_directory = true));
+    this.ask({ type: "notify" });
+    this.ask({ type: "team" });
+  }
+
+  open_rooms() {
+    this.join(this.shown, FIRST_MESSAGES);
+    this.count();
+    for (const room of this.others()) this.join(room, FIRST_MESSAGES);
+  }
+
+  on_first_counts() {
+    this.counted_at = performance.now();
+    if (this.sessions === 1) this.list_at = 0;
+  }
+
+  on_joined(room, answer) {
+    if (room === this.shown && answer.total > answer.users.length) this.ask({ type: "who", room: room.name });
+  }
+
+  open_room(name) {
+    if (name !== this.shown.name) this.room(name).has_members = false;
+    super.open_room(name);
+  }
+
+  write(text, more) {
+    const written = super.write(text, more);
+    this.send({ type: "typing", room: this.shown.name, on: false });
+    return written;
+  }
+
+  ask_what_is_due(now) {
+    super.ask_what_is_due(now);
+    if (!this.is_visible || now < this.list_at) return;
+    this.list_at = Infinity;
+    this.list_rooms();
+  }
+
+  is_read_after(event) {
+    return event.type === "new_message";
+  }
+
+  note_summary(room, message) {
+    message.has_summary = room === this.shown && !message.is_reply;
+    room.are_summaries_due ||= !message.has_summary;
+  }
+
+  deadline_of({ type, sent_at }) {
+    if (type === "user_join") return sent_at + WAIT_MS.sign_in;
+    if (this.is_asking("unread")) return sent_at + WAIT_MS.behind_count;
+    return Math.max(sent_at, this.counted_at) + WAIT_MS.answer;
+  }
+
+  retry_delay_ms() {
+    const is_spread = this.sessions > 0 && (this.tries > 0 || this.is_server_stopping);
+    const within_ms = is_spread ? RETURN_WITHIN_MS[this.is_visible ? "visible" : "hidden"] : 0;
+    return Math.max(this.backoff_ms(), this.random.next() * within_ms);
+  }
+
+  backoff_ms() {
+    return Math.min(5000, 100 * 2 ** this.tries) * (0.5 + this.random.next() / 2);
+  }
+}

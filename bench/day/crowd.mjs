@@ -1,0 +1,87 @@
+// @ts-check
+// The simulated clients of a whole team.
+
+import { Page } from "./clients/page.mjs";
+import { ReleasedPage, ReleasedTerminal } from "./clients/released.mjs";
+import { Tally } from "./clients/session.mjs";
+import { Terminal } from "./clients/terminal.mjs";
+import { range } from "./team.mjs";
+import { Random } from "./texts.mjs";
+import { now_s } from "./usage.mjs";
+
+/** @typedef {import("./clients/client.mjs").Client} Client */
+/** @typedef {{ node: { address: string }, bridge: { address: string } }} Machine */
+
+/** So few clients start at a time that no version is overloaded. */
+const STARTING_AT_ONCE = 4;
+const ARRIVAL_MAX_S = 240;
+
+/** @param {import("./history.mjs").Version} version */
+export const client_classes = ({ is_released }) =>
+  is_released ? { page: ReleasedPage, terminal: ReleasedTerminal } : { page: Page, terminal: Terminal };
+
+export class Crowd {
+  tally = new Tally();
+
+  /**
+   * Gives the people their clients in turn, and spreads those over the machines.
+   *
+   * @param {import("./history.mjs").Version} version
+   * @param {import("./history.mjs").History} history
+   * @param {Machine[]} machines
+   * @param {{ count?: number, terminal_share?: number }} [options]
+   */
+  constructor(
+    version,
+    { team, accounts },
+    machines,
+    { count = team.people.length, terminal_share = 0 } = {},
+  ) {
+    const { page, terminal } = client_classes(version);
+    /** @type {Client[]} */
+    this.clients = range(count).map((at) => {
+      const [{ name, rooms }, { node, bridge }] = [
+        team.people[at % team.people.length],
+        machines[at % machines.length],
+      ];
+      const options = { account: accounts[name], rooms, random: new Random(at), tally: this.tally };
+      const is_terminal = Math.floor((at + 1) * terminal_share) > Math.floor(at * terminal_share);
+      return is_terminal
+        ? new terminal({ ...options, address: node.address })
+        : new page({ ...options, address: bridge.address });
+    });
+  }
+
+  /**
+   * Starts the clients, a few at a time. Pages are hidden until all have arrived, unless they are to be visible.
+   *
+   * @param {{ is_visible?: boolean }} [options]
+   */
+  async arrive({ is_visible = false } = {}) {
+    const [waiting, deadline_s] = [[...this.clients], now_s() + ARRIVAL_MAX_S];
+    const watchdog = setTimeout(() => this.close(), ARRIVAL_MAX_S * 1000);
+    const admit = async () => {
+      for (let client; now_s() < deadline_s && (client = waiting.shift());) {
+        client.is_visible = is_visible;
+        client.start();
+        await client.ready();
+      }
+    };
+    await Promise.all(range(STARTING_AT_ONCE).map(admit));
+    clearTimeout(watchdog);
+    if (now_s() >= deadline_s) throw new Error(`the clients have not arrived within ${ARRIVAL_MAX_S} s`);
+  }
+
+  show() {
+    for (const client of this.clients) client.show();
+  }
+
+  /** Begins a new tally, and returns it. */
+  count_from_now() {
+    return Object.assign(this.tally, new Tally());
+  }
+
+  close() {
+    for (const client of this.clients) client.close();
+  }
+}

@@ -1,0 +1,98 @@
+// @ts-check
+// Reads the options of `bench/run-day`, measures each part, and prints its table.
+
+import { join, resolve } from "node:path";
+import { parseArgs } from "node:util";
+
+import { target } from "../../tests/e2e/support/programs.mjs";
+import { histories } from "./history.mjs";
+import { arrivals } from "./parts/arrivals.mjs";
+import { day } from "./parts/day.mjs";
+import { erasing } from "./parts/erasing.mjs";
+import { idle } from "./parts/idle.mjs";
+import { counts } from "./parts/requests.mjs";
+import { restart } from "./parts/restart.mjs";
+import { disk, joining } from "./parts/storage.mjs";
+import { format, ratio, table } from "./table.mjs";
+import { aged, young } from "./team.mjs";
+
+/** @typedef {import("./table.mjs").Figures} Figures */
+
+/** @type {Record<string, (subject: import("./stage.mjs").Subject) => Promise<Figures>>} */
+const PARTS = { day, erasing, idle, restart, counts, disk, joining, arrivals };
+
+/** Arrivals cost by the number of people, so their teams are ten times as large, and have little history. */
+const size_for = (part, people) => (part === "arrivals" ? young(10 * people) : aged(people));
+
+const { values: options, positionals } = parseArgs({
+  allowPositionals: true,
+  options: {
+    programs: { type: "string", default: join(target, "release") },
+    released: { type: "string" },
+    people: { type: "string", default: "30,300" },
+  },
+});
+const parts = positionals.length > 0 ? positionals : Object.keys(PARTS);
+const teams = String(options.people).split(",").map(Number);
+if (!parts.every((part) => part in PARTS)) throw new Error(`the parts are ${Object.keys(PARTS).join(", ")}`);
+if (!teams.every((people) => Number.isInteger(people) && people >= 6))
+  throw new Error("a team has 6 people at least");
+
+const versions = [
+  ...(options.released ? [{ name: "released", programs: resolve(options.released), is_released: true }] : []),
+  { name: "current", programs: resolve(String(options.programs)), is_released: false },
+];
+const prepared = new Map();
+
+for (const part of parts) {
+  /** @type {Figures[][]} By version, and then by size. */
+  const results = versions.map(() => []);
+  const sizes = teams.map((people) => size_for(part, people));
+  for (const size of sizes) {
+    const key = JSON.stringify(size);
+    if (!prepared.has(key)) prepared.set(key, await histories(size, versions, join(target, "day")));
+    for (const [at, version] of versions.entries()) {
+      console.error(`${part}: ${version.name}, ${size.people} people`);
+      results[at].push(await PARTS[part]({ version, history: prepared.get(key)[at] }).catch(report_failure));
+    }
+  }
+  console.log(table_of(part, sizes, results));
+}
+
+function report_failure(error) {
+  console.error(error);
+  process.exitCode = 1;
+  return {};
+}
+
+/**
+ * Each version has a column for each size, and one for the ratio of the last to the first. The last column compares the
+ * versions at the last size.
+ *
+ * @param {string} part
+ * @param {import("./team.mjs").Size[]} sizes
+ * @param {Figures[][]} results
+ */
+function table_of(part, sizes, results) {
+  const columns = results.flatMap((by_size, at) => [
+    ...by_size.map((figures, size) => ({
+      head: `${versions[at].name}, ${format(sizes[size].people)} people`,
+      cell: (label) => format(figures[label]),
+    })),
+    ...comparison("ratio", by_size),
+  ]);
+  columns.push(
+    ...comparison(
+      "current to released",
+      results.map((by_size) => by_size[by_size.length - 1]),
+    ),
+  );
+  const labels = [...new Set(results.flat().flatMap(Object.keys))];
+  const rows = labels.map((label) => [label, ...columns.map(({ cell }) => cell(label))]);
+  return table([part, ...columns.map(({ head }) => head)], rows);
+}
+
+/** Returns a column with the ratio of the last figures to the first, unless there is only one of them. */
+function comparison(head, all) {
+  return all.length > 1 ? [{ head, cell: (label) => ratio(all.at(-1)[label], all[0][label]) }] : [];
+}

@@ -1,0 +1,30 @@
+// @ts-check
+// Everybody's page is visible, and nobody does anything.
+
+import { setTimeout as sleep } from "node:timers/promises";
+
+import { on_stage } from "../stage.mjs";
+import { MB, MIB } from "../table.mjs";
+import { Meter, peak_memory_bytes } from "../usage.mjs";
+
+/** Nodes tell of expired messages once in this time. */
+const IDLE_S = 60;
+const SETTLING_S = 3;
+
+/** @param {import("../stage.mjs").Subject} subject */
+export function idle(subject) {
+  return on_stage(subject, async ({ node, bridge, crowd }) => {
+    const pages = crowd();
+    await pages.arrive();
+    pages.show();
+    await sleep(SETTLING_S * 1000);
+    const [of_node, of_bridge] = [new Meter(node), new Meter(bridge)];
+    await sleep(IDLE_S * 1000);
+    return {
+      "node and bridge, % of a core": (100 * (of_node.cpu_s() + of_bridge.cpu_s())) / IDLE_S,
+      "the node alone": (100 * of_node.cpu_s()) / IDLE_S,
+      "written in a minute, MB": of_node.written_bytes() / MB,
+      "memory of node and bridge, MiB": (peak_memory_bytes(node) + peak_memory_bytes(bridge)) / MIB,
+    };
+  });
+}

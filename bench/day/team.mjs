@@ -1,0 +1,50 @@
+// @ts-check
+// The shape of a team: its people, its rooms, and who is in which. A room has as many people in a team of any size.
+
+/** @typedef {{ people: number, messages: number, boots: number }} Size */
+/** @typedef {{ name: string, uid: string, token: string }} Account */
+
+export const HISTORY_DAYS = 320;
+export const ALERT_ROOM = "alerts";
+/** The account that writes the alerts. */
+export const MONITOR = "monitor";
+
+const ROOMS_OF_A_PERSON = 15;
+const ROOMS_FOR_EACH_PERSON = 2 / 3;
+const MESSAGES_FOR_EACH_PERSON = 100_000 / 30;
+
+/** @param {number} count */
+export const range = (count) => Array.from({ length: count }, (_, at) => at);
+
+/** @returns {Size} A team that has written for {@link HISTORY_DAYS} days. */
+export const aged = (people) => ({
+  people,
+  messages: Math.round(people * MESSAGES_FOR_EACH_PERSON),
+  boots: 60,
+});
+
+/** @returns {Size} A team with a hundredth of that history, for sizes whose whole history takes too long to build. */
+export const young = (people) => ({ people, messages: Math.round(aged(people).messages / 100), boots: 3 });
+
+export class Team {
+  /** @param {number} people */
+  constructor(people) {
+    const room_count = Math.max(2, Math.round(people * ROOMS_FOR_EACH_PERSON));
+    /** The lobby is not among them: everybody is in it, and nobody writes there. */
+    this.rooms = range(room_count).map((at) => (at === 0 ? ALERT_ROOM : `room${at}`));
+    /** @type {Map<string, string[]>} */
+    this.members = new Map(this.rooms.map((room) => [room, []]));
+    this.people = range(people).map((at) => {
+      const [name, first] = [`person${at}`, Math.floor((at * room_count) / people) + 1];
+      const count = Math.min(ROOMS_OF_A_PERSON, room_count);
+      const rooms = range(count).map((step) => this.rooms[(first + step) % room_count]);
+      for (const room of rooms) this.members_of(room).push(name);
+      return { name, rooms };
+    });
+  }
+
+  /** @param {string} room */
+  members_of(room) {
+    return this.members.get(room) ?? [];
+  }
+}

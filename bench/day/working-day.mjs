@@ -1,0 +1,63 @@
+// @ts-check
+// Plays the activities of a working day, faster than in life.
+
+import { setTimeout as sleep } from "node:timers/promises";
+
+import { ACTIVITIES } from "./activities.mjs";
+import { open_script } from "./clients/script.mjs";
+import { RETENTION_DAYS } from "./history.mjs";
+import { ALERT_ROOM, MONITOR, range } from "./team.mjs";
+import { Random } from "./texts.mjs";
+import { now_s } from "./usage.mjs";
+
+export const TERMINAL_SHARE = 0.2;
+
+/** People fall behind if the servers cannot keep up. The play ends after so many times its planned length. */
+const OVERRUN_MAX = 2;
+
+/**
+ * Plays a share of the day in so many seconds, and lets the history's oldest day expire. Each person does one thing
+ * after the other. Returns the share of the planned activities that were done.
+ *
+ * @param {import("./crowd.mjs").Crowd} crowd
+ * @param {import("./history.mjs").History} history
+ * @param {import("./servers.mjs").Node} node The one that the monitor writes to.
+ * @param {{ share: number, seconds: number }} length
+ */
+export async function play(crowd, { team, accounts }, node, { share, seconds }) {
+  const monitor = await open_script(node.address, { token: accounts[MONITOR].token });
+  await monitor.ask({ type: "join", room: ALERT_ROOM, limit: 0 });
+  node.shell("retention", String(RETENTION_DAYS.expiring_a_day), "--now");
+  const plans = make_plans(crowd.clients.length, share);
+  const began_s = now_s();
+  const watchdog = setTimeout(() => crowd.close(), OVERRUN_MAX * seconds * 1000);
+  let done = 0;
+  const live = async (client, at) => {
+    const scene = { client, monitor, team, random: new Random(-at - 2) };
+    for (const { moment, act } of plans[at]) {
+      await sleep(Math.max(0, began_s + moment * seconds - now_s()) * 1000);
+      if (!(await client.ready())) return;
+      await act(scene);
+      done++;
+    }
+    await client.ready();
+  };
+  try {
+    await Promise.all([...crowd.clients.map(live), sleep(seconds * 1000)]);
+  } finally {
+    clearTimeout(watchdog);
+    monitor.close();
+  }
+  return done / plans.flat().length;
+}
+
+/** Returns each person's activities in order, with their moments from 0 to 1. Every run has the same plans. */
+function make_plans(people, share) {
+  const random = new Random(3);
+  /** @type {{ moment: number, act: (typeof ACTIVITIES)[0]["act"] }[][]} */
+  const plans = range(people).map(() => []);
+  for (const { times, act } of ACTIVITIES)
+    for (const _ of range(Math.round(times * people * share)))
+      random.pick(plans).push({ moment: random.next(), act });
+  return plans.map((plan) => plan.sort((one, other) => one.moment - other.moment));
+}
