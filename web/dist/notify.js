@@ -2,7 +2,7 @@
 // their rooms. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"7f6b89136be4b542","script":"assets/index-3Cq-pWVp.js","assets":["assets/Dialogs-b4lF4pCL.js","assets/EmojiPicker-PfWTb_SD.js","assets/SearchPanel-BXAP6e0J.js","assets/ShortcutsHelp-E13Rq-XA.js","assets/Switcher-BXg88cJA.js","assets/codeHighlight-DiM1bv1-.js","assets/emoji-Cf8jauCE.js","assets/index-3Cq-pWVp.js","assets/index-A7DHxi-U.css","assets/qrCode-uTFMRd6U.js"]};
+const BUILD = {"hash":"f40b797b6c0b88b0","script":"assets/index-DI4qe3HO.js","assets":["assets/Dialogs-C-gz1TQN.js","assets/EmojiPicker-B3woewKg.js","assets/SearchPanel-CqiOq9yC.js","assets/ShortcutsHelp-BCnK7jsH.js","assets/Switcher-CczWyak-.js","assets/codeHighlight-DiM1bv1-.js","assets/emoji-DXnLlBRI.js","assets/index-A7DHxi-U.css","assets/index-DI4qe3HO.js","assets/qrCode-uTFMRd6U.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);

@@ -143,6 +143,15 @@ describe("after a restart", () => {
     expect(node.room("lobby").jumpTarget).toBe(wireMessage(7).id);
   });
 
+  test("a user who has written without a connection stays at the end of the room", () => {
+    const node = started();
+    lose(node);
+    node.client.submitText("anybody?", "n1");
+    node.messages = [wireMessage(7), wireMessage(8)];
+    node.answer(node.client.signIn(false));
+    expect(node.room("lobby")).toMatchObject({ following: true, jumpTarget: null });
+  });
+
   test("a page whose count is slow neither drops its connection nor asks again", () => {
     const node = started();
     lose(node);

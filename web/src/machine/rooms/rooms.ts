@@ -45,7 +45,10 @@ export function joinCurrentRoom(context: UpdateContext): void {
   if (!findRoom(state, state.current))
     state.current = state.rooms.find((room) => room.joined)?.name ?? DEFAULT_ROOM;
   const current = currentRoom(state);
-  if (current && (current.phase !== "open" || current.following)) current.opensAtUnread = true;
+  // A user who has written here without a connection stays with that message.
+  const hasWritten = state.outbox.some(({ room, problem }) => room === state.current && problem === null);
+  if (current && (current.phase !== "open" || (current.following && !hasWritten)))
+    current.opensAtUnread = true;
   if (current) joinRoom(context, current);
 }
 
