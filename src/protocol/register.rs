@@ -165,13 +165,6 @@ impl Switch {
     }
 }
 
-/// Separates the rows that are stored for a user and a room into the real read marker, and [`Register::own_room`].
-pub fn split_marker(rows: &VersionVector) -> (VersionVector, Switch) {
-    let real = rows.iter().filter(|(origin, _)| **origin != *OWN_ROOMS);
-    let marker = real.map(|(origin, seq)| (origin.clone(), seq)).collect();
-    (marker, Switch(rows.get(&OWN_ROOMS)))
-}
-
 /// Returns an id that no user has, so that no node shows its rows to a client as a read marker.
 fn dummy_user(prefix: &str, uid: &Uid) -> Uid {
     let mut dummy = format!("{prefix}{uid}");

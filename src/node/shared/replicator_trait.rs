@@ -98,9 +98,10 @@ pub trait Replicator: Any + Send + Sync {
     /// holds no lock during the call.
     fn soft_changed(&self) {}
 
-    /// Receives the soft rows that this node's own users have changed, just before [`Replicator::soft_changed`]. An
-    /// engine that can reach all nodes with one message may send them at once. It may also drop them, because the other
-    /// nodes request the rows that they have missed. The node holds no lock during the call.
+    /// Receives the soft rows that this node's own users have changed. [`Replicator::soft_changed`] follows, except for
+    /// read markers, which are best sent in batches every few seconds. An engine that can reach all nodes with one message
+    /// may send the rows itself. It may also drop them, because the other nodes request the rows that they have missed. The
+    /// node holds no lock during the call.
     fn soft_written(&self, _rows: &[SoftRow]) {}
 
     /// Returns the other known nodes, in any order. `up` must be true only if data from this node reaches the other one

@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::{Duration, Instant};
 
 use chat::node::replicator::{Alone, Engine, EngineError, Later, NodeHandle, Replicator, Typist};
-use chat::node::store::{Committed, WriteReceipt};
+use chat::node::store::{Committed, SoftRow, WriteReceipt};
 use chat::node::{Config, Node, StartError, Tuning};
 use chat::protocol::presence::PresenceChanges;
 use chat::protocol::stats::{NodeFigures, NodeInfo, PeerFigures};
@@ -70,10 +70,12 @@ async fn an_engine_that_fails_to_start_leaves_the_folder_and_port_free() {
     node.stop().await;
 }
 
-/// An engine without contact to other nodes. It counts how often the node stops it.
+/// An engine without contact to other nodes. It counts how often the node stops it, and the changes of soft rows.
 #[derive(Clone, Default)]
 struct IsolatedEngine {
     stopped: Arc<AtomicU32>,
+    written: Arc<AtomicU32>,
+    urgent: Arc<AtomicU32>,
 }
 
 impl Engine for IsolatedEngine {
@@ -93,7 +95,13 @@ impl Replicator for IsolatedEngine {
 
     fn typing(&self, _: Typist) {}
 
-    fn soft_changed(&self) {}
+    fn soft_written(&self, _: &[SoftRow]) {
+        self.written.fetch_add(1, Ordering::Relaxed);
+    }
+
+    fn soft_changed(&self) {
+        self.urgent.fetch_add(1, Ordering::Relaxed);
+    }
 
     fn nodes(&self) -> Vec<NodeInfo> {
         Vec::new()
@@ -144,4 +152,27 @@ async fn a_node_starts_after_half_a_second_without_contact_to_other_nodes() {
     );
     node.stop().await;
     assert_eq!(engine.stopped.load(Ordering::Relaxed), 1);
+}
+
+#[tokio::test]
+async fn an_engine_gets_each_read_marker_and_is_not_urged_to_send_it_at_once() {
+    let folder = tempfile::tempdir().unwrap();
+    let engine = IsolatedEngine::default();
+    let node = Node::start_with(config(&folder), Tuning::default(), engine.clone());
+    let node = node.await.unwrap();
+    let mut alice = Client::connect(node.listen).await;
+    alice.user_join(serde_json::json!({"name": "alice"})).await;
+    alice.join("lobby").await;
+    let counts = || [&engine.written, &engine.urgent].map(|count| count.swap(0, Ordering::Relaxed));
+    counts();
+    for _ in 0..20 {
+        let sent = alice.say("lobby", "read me").await;
+        let since = serde_json::json!({sent["origin"].as_str().unwrap(): sent["seq"]});
+        let read = serde_json::json!({"type": "read", "room": "lobby", "since": since});
+        assert_eq!(alice.request(read).await["type"], "ok");
+    }
+    // The rows of signing in and joining may come late.
+    let [written, urgent] = counts();
+    assert!(written >= 20 && urgent < 5, "{written} and {urgent}");
+    node.stop().await;
 }

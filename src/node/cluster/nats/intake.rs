@@ -14,13 +14,16 @@ use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore, oneshot};
 
 use super::batch::EventBatch;
 use super::parts::EngineParts;
-use crate::cluster::replication::limits::{HANDED_BYTES_MAX, PULLS_MAX};
+use crate::cluster::replication::limits::PULLS_MAX;
 use crate::support::critical_task;
 
 mod follower;
 
+/// Maximum bytes of all live batches that wait for the store.
+const LIVE_BYTES_MAX: usize = 16 * 1024 * 1024;
+
 /// Maximum bytes of one log's live batches that wait for the store, so that a stuck log leaves room for the others.
-const LOG_BYTES_MAX: usize = HANDED_BYTES_MAX / 8;
+const LOG_BYTES_MAX: usize = LIVE_BYTES_MAX / 8;
 
 pub struct Intake {
     parts: Arc<EngineParts>,
@@ -48,7 +51,7 @@ impl Intake {
         Arc::new(Intake {
             parts,
             logs: Mutex::default(),
-            space: Arc::new(Semaphore::new(HANDED_BYTES_MAX)),
+            space: Arc::new(Semaphore::new(LIVE_BYTES_MAX)),
             fetches: Semaphore::new(PULLS_MAX),
         })
     }

@@ -43,11 +43,11 @@ pub const BATCH_EVENTS_MAX: usize = 256;
 
 /// A node that catches up stores this many events of one log in a transaction. Each transaction writes a page for nearly
 /// every room and author, so smaller ones would write the log's size many times over.
-pub(crate) const BACKLOG_EVENTS: usize = 4 * 1024;
+pub(crate) const BACKLOG_EVENTS: usize = 16 * 1024;
 
 /// Maximum size in bytes of the peers' events that the store has received but not committed. Beyond this limit, the
-/// node drops pushed events, and requests them again later.
-pub const HANDED_BYTES_MAX: usize = 16 * 1024 * 1024;
+/// node drops pushed events, and requests them again later. Half of it holds more than `BACKLOG_EVENTS` short messages.
+pub const HANDED_BYTES_MAX: usize = 48 * 1024 * 1024;
 
 /// Longest time that the store may go without committing any of the pending events of a log. After that, the node
 /// requests these events from its peers again.

@@ -37,7 +37,7 @@ use ack_decisions::CopyTracker;
 use chat_protocol::peer::{PeerFrame, Piece, event_bytes_max};
 use chat_protocol::{Event, Origin, Seq, VersionVector};
 use inbox::Inbox;
-use limits::{BACKLOG_EVENTS, BATCH_BYTES_MAX, BATCH_EVENTS_MAX, PIECE_EVERY, VECTOR_EVERY};
+use limits::{BATCH_BYTES_MAX, BATCH_EVENTS_MAX, PIECE_EVERY, VECTOR_EVERY};
 use peer::Peer;
 use pulls::{PullSource, Pulls};
 use recent_events::RecentEvents;
@@ -397,7 +397,7 @@ impl Replication {
         effects
     }
 
-    /// Requests events that peers have and this node lacks. Logs with a backlog take turns, so that the store gets long
+    /// Requests events that peers have and this node lacks. Logs that need several requests take turns, so that the store gets long
     /// runs of one log.
     fn pull(&mut self, now: Moment) -> Vec<Effect> {
         if !self.inbox.is_open(now) || is_injected(InjectedFault::NeverPulls) {
@@ -406,7 +406,7 @@ impl Replication {
         let mut effects = Vec::new();
         let missing = self.missing_origins();
         let has_backlog = |origin: &Origin| {
-            let far = self.inbox.last_seq(origin) + BACKLOG_EVENTS as Seq;
+            let far = self.inbox.last_seq(origin) + BATCH_EVENTS_MAX as Seq;
             self.peers
                 .values()
                 .any(|peer| peer.offered_seq(origin) > far)

@@ -139,7 +139,7 @@ fn a_node_confirms_pushed_events_to_the_peer_once_they_are_stored() {
 #[test]
 fn the_memory_for_received_events_is_bounded_however_much_peers_push() {
     let (mut core, link) = linked(&[], &[]);
-    for start in 0..200 {
+    for start in 0..600 {
         core.receive(SECOND, link, push(start * 100 + 1..start * 100 + 101));
     }
     assert!(core.inbox.bytes() <= HANDED_BYTES_MAX);

@@ -10,7 +10,7 @@ use super::{check_may_add, directory, find_recipient};
 use crate::dispatch::accounts::set_member;
 use crate::dispatch::pages::{self, Page};
 use crate::dispatch::{RequestContext, RequestError, own_rooms};
-use crate::store::{Reader, StoreError};
+use crate::store::StoreError;
 
 pub(in crate::dispatch) async fn page(
     context: &RequestContext,
@@ -47,19 +47,18 @@ pub(in crate::dispatch) async fn page(
 
 /// Returns the people with a password who have joined the room. A guest is in a room only while online.
 async fn of_open_room(context: &RequestContext, room: &RoomName) -> Result<Vec<Uid>, StoreError> {
-    let everybody = context.shared.accounts.look(directory::members);
-    let (is_first_room, key) = (room.as_str() == FIRST_ROOM, RoomKey::Room(room.clone()));
-    let read = move |reader: &Reader| {
-        let mut members = Vec::new();
-        for uid in everybody {
-            let (marker, own) = reader.read_marker_and_own_room(&uid, &key)?;
-            if own.has_joined(&marker) || (is_first_room && own.was_never_on()) {
-                members.push(uid);
-            }
-        }
-        Ok(members)
-    };
-    context.shared.store.read(read).await
+    let key = RoomKey::Room(room.clone());
+    let visitors = context
+        .shared
+        .store
+        .read(move |reader| reader.visitors(&key))
+        .await?;
+    let mut members = context.shared.accounts.look(directory::members);
+    members.retain(|uid| match visitors.get(uid.as_str()) {
+        Some(own) => !own.is_off_again(),
+        None => room.as_str() == FIRST_ROOM,
+    });
+    Ok(members)
 }
 
 pub(in crate::dispatch) async fn add(

@@ -18,6 +18,9 @@ use crate::store::{Store, StoreError};
 const ERASURES_KEY: &str = "erased/count";
 const WIPED_KEY: &str = "erased/wiped";
 
+/// The key in `meta` that says that the writer cleans pages as it goes.
+const TRACKED_KEY: &str = "erased/tracked";
+
 /// The value of `PRAGMA auto_vacuum` with which a file can shrink step by step.
 const INCREMENTAL: i64 = 2;
 
@@ -68,12 +71,19 @@ pub(in crate::store) fn count_wal_clearing(conn: &Connection) -> Result<(), Stor
 /// a file cannot shrink and has deleted rows in its free pages.
 pub(in crate::store) fn prepare_file(conn: &Connection) -> Result<(), StoreError> {
     conn.pragma_update(None, "secure_delete", true)?;
-    if pragma(conn, "auto_vacuum")? == INCREMENTAL {
-        return Ok(());
-    }
     let is_used: bool = conn.query_row("SELECT EXISTS (SELECT 1 FROM origins)", [], |row| {
         row.get(0)
     })?;
+    // The file of an earlier version has many unclean pages. A wipe cleans them now, so that the first edit need not.
+    if meta_number(conn, TRACKED_KEY)? == 0 {
+        let count = erasure_count(conn)? + i64::from(is_used);
+        let noted = set_meta_number(conn, ERASURES_KEY, count)
+            .and_then(|()| set_meta_number(conn, TRACKED_KEY, 1));
+        noted.unwrap_or_else(|error| tracing::debug!(%error, "cannot ask for a wipe"));
+    }
+    if pragma(conn, "auto_vacuum")? == INCREMENTAL {
+        return Ok(());
+    }
     if is_used {
         tracing::info!("the store rewrites its file once, so that it can erase and shrink");
     }

@@ -10,6 +10,7 @@ use chat_protocol::{MessageId, RoomKey, Ts};
 use super::pages::Page;
 use super::reader::Reader;
 use crate::store::error::StoreError;
+use crate::store::tables::message_id_index::MessagePosition;
 
 /// A reply that is not deleted.
 pub(crate) struct ThreadMessage {
@@ -17,6 +18,13 @@ pub(crate) struct ThreadMessage {
     pub ts: Ts,
     /// The author's name at the time of writing.
     pub from: String,
+}
+
+/// A message, and the one that it answers.
+struct ThreadLink {
+    id: MessageId,
+    ts: Ts,
+    reply_to: Option<MessageId>,
 }
 
 impl Reader {
@@ -28,13 +36,13 @@ impl Reader {
     ) -> Result<HashMap<MessageId, MessageId>, StoreError> {
         let mut roots: HashMap<MessageId, MessageId> = HashMap::new();
         for id in ids {
-            let Some(mut message) = self.message_in(rooms, id)? else {
+            let Some(mut message) = self.thread_link(rooms, id)? else {
                 continue;
             };
             let mut chain = HashSet::from([id.clone()]);
             while !roots.contains_key(&message.id)
                 && let Some(parent) = &message.reply_to
-                && let Some(parent) = self.message_in(rooms, parent)?
+                && let Some(parent) = self.thread_link(rooms, parent)?
                 && parent.ts <= message.ts
                 && chain.insert(parent.id.clone())
             {
@@ -45,6 +53,29 @@ impl Reader {
         }
         roots.retain(|id, _| ids.contains(id));
         Ok(roots)
+    }
+
+    fn thread_link(
+        &self,
+        rooms: &[RoomKey],
+        id: &MessageId,
+    ) -> Result<Option<ThreadLink>, StoreError> {
+        let Some(MessagePosition { rid, position }) = self.message_position(id)? else {
+            return Ok(None);
+        };
+        if !rooms.contains(&self.room(rid)?) {
+            return Ok(None);
+        }
+        let target: Option<String> = self
+            .conn()
+            .prepare_cached("SELECT target FROM events WHERE oid = ?1 AND seq = ?2")?
+            .query_row((position.oid, position.seq), |row| row.get(0))?;
+        let reply_to = target.map(|target| MessageId::parse(&target)).transpose();
+        Ok(Some(ThreadLink {
+            id: id.clone(),
+            ts: Ts(position.ts),
+            reply_to: reply_to.map_err(StoreError::damaged("a message's id"))?,
+        }))
     }
 
     /// Returns the replies in a thread, the oldest first. Stops looking once it has `enough`.
@@ -60,6 +91,10 @@ impl Reader {
              LEFT JOIN changed c ON c.uid = e.uid AND c.nonce = e.nonce
              WHERE e.kind = 0 AND e.target = ?1 AND e.ts >= ?2",
         )?;
+        // Most messages have no reply, and need not be looked up.
+        if !select.exists((root.as_str(), 0))? {
+            return Ok(Vec::new());
+        }
         let begin = self.message_position(root)?;
         let mut parents = Vec::from_iter(begin.map(|begin| (root.clone(), Ts(begin.position.ts))));
         let mut replies = Vec::new();

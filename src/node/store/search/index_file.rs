@@ -10,6 +10,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use chat_protocol::{RoomKey, RoomKeyExt};
+use rusqlite::config::DbConfig;
 use rusqlite::{Connection, ErrorCode, OpenFlags, OptionalExtension};
 
 use crate::store::disk::wal::preallocate_wal_index;
@@ -50,9 +51,11 @@ pub(super) const PREFIX_CHARS: [usize; 2] = [2, 3];
 /// - `progress`: the last indexed event of each origin. These events also show whether the index belongs to this log.
 /// - `rooms`: the log's numbers for the rooms in `docs`.
 /// - `state`: how many of the log's removed messages have left the index, and whether the files have copies of deleted rows.
+///
+/// Each merge of FTS5's segments writes their words again. So a batch becomes one segment (`hashsize`), and a merge takes eight.
 const TABLES: &str = "
 CREATE VIRTUAL TABLE docs USING fts5(words, content='', columnsize=0, prefix='2 3', tokenize='ascii');
-INSERT INTO docs (docs, rank) VALUES ('secure-delete', 1);
+INSERT INTO docs (docs, rank) VALUES ('secure-delete', 1), ('automerge', 8), ('hashsize', 8388608);
 CREATE TABLE places (id INTEGER PRIMARY KEY, oid INTEGER NOT NULL, seq INTEGER NOT NULL, words TEXT NOT NULL);
 CREATE TABLE state (removed INTEGER NOT NULL, needs_wipe INTEGER NOT NULL);
 CREATE TABLE terms (term TEXT PRIMARY KEY) WITHOUT ROWID;
@@ -189,6 +192,8 @@ fn open(path: &Path, cache_kib: i64) -> Result<Connection, IndexError> {
     // On macOS, a plain `fsync` leaves the data in the drive's cache.
     conn.pragma_update(None, "fullfsync", true)?;
     conn.pragma_update(None, "cache_size", -cache_kib)?;
+    // Without this option, SQLite plans a statement again whenever a bound value might change the plan.
+    conn.set_db_config(DbConfig::SQLITE_DBCONFIG_ENABLE_QPSG, true)?;
     conn.set_prepared_statement_cache_capacity(STATEMENT_CACHE_SIZE);
     Ok(conn)
 }

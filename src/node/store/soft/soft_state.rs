@@ -6,6 +6,8 @@
 //! request. A store that was restored from a backup reuses some revision numbers, but it also gets a new origin. A peer
 //! that sees the new origin requests all rows of that store again, from `rev` 0.
 
+use std::collections::HashMap;
+
 use chat_protocol::presence::UserRecord;
 use chat_protocol::register::{self, Register, Switch, Value};
 use chat_protocol::retired::{RETIRED, RetiredEntry};
@@ -205,7 +207,36 @@ impl Reader {
         uid: &Uid,
         room: &RoomKey,
     ) -> Result<(VersionVector, Switch), StoreError> {
-        Ok(register::split_marker(&self.marker_rows(uid, room)?))
+        let (mut marker, mut own) = (VersionVector::new(), Switch::default());
+        self.visit_marker_rows(uid, room, |origin, seq| {
+            match origin == *register::OWN_ROOMS {
+                true => own = Switch::from_count(seq),
+                false => marker.advance(&origin, seq),
+            }
+        })?;
+        Ok((marker, own))
+    }
+
+    /// Returns each user who has been in the room, with [`Register::own_room`]. If that was never on, the user has a read
+    /// marker. The dummy users of registers are among them.
+    pub(crate) fn visitors(&self, room: &RoomKey) -> Result<HashMap<String, Switch>, StoreError> {
+        let own = self.interner().oid(self.conn(), &register::OWN_ROOMS)?;
+        // Each step skips the other rows of a marker.
+        let mut select = self.conn().prepare_cached(
+            "SELECT uid, (SELECT seq FROM soft_reads o WHERE o.uid = r.uid AND o.rid = r.rid AND o.oid = ?3)
+             FROM soft_reads r INDEXED BY readers WHERE rid = ?1 AND uid > ?2 ORDER BY uid LIMIT 1",
+        )?;
+        let (rid, mut visitors, mut after) = (self.rid(room)?, HashMap::new(), String::new());
+        while let Some((uid, count)) = select
+            .query_row((rid, &after, own), |row| {
+                <(String, Option<i64>)>::try_from(row)
+            })
+            .optional()?
+        {
+            visitors.insert(uid.clone(), Switch::from_count(count.unwrap_or(0) as Seq));
+            after = uid;
+        }
+        Ok(visitors)
     }
 
     /// Returns the rooms in which the user has a read marker, or has ever had [`Register::own_room`] on.
@@ -237,24 +268,27 @@ impl Reader {
 
     /// Returns the value of a register.
     pub(crate) fn register<V: Value>(&self, register: &Register<V>) -> Result<V, StoreError> {
-        let rows = self.marker_rows(&register.uid, &register.room)?;
+        let mut rows = VersionVector::new();
+        self.visit_marker_rows(&register.uid, &register.room, |origin, seq| {
+            rows.advance(&origin, seq)
+        })?;
         Ok(V::from_rows(register, rows))
     }
 
-    fn marker_rows(&self, uid: &Uid, room: &RoomKey) -> Result<VersionVector, StoreError> {
-        let Some(rid) = self.rid(room)? else {
-            return Ok(VersionVector::new());
-        };
+    fn visit_marker_rows(
+        &self,
+        uid: &Uid,
+        room: &RoomKey,
+        mut visit: impl FnMut(Origin, Seq),
+    ) -> Result<(), StoreError> {
         let mut select = self
             .conn()
             .prepare_cached("SELECT oid, seq FROM soft_reads WHERE uid = ?1 AND rid = ?2")?;
-        let mut rows = select.query((uid.as_str(), rid))?;
-        let mut marker = VersionVector::new();
+        let mut rows = select.query((uid.as_str(), self.rid(room)?))?;
         while let Some(row) = rows.next()? {
-            let (origin, seq) = (self.origin(row.get(0)?)?, row.get::<_, i64>(1)? as Seq);
-            marker.advance(&origin, seq);
+            visit(self.origin(row.get(0)?)?, row.get::<_, i64>(1)? as Seq);
         }
-        Ok(marker)
+        Ok(())
     }
 
     /// Runs `select`, a query for the rows of one table that changed after `rev`. Returns each row with its revision,

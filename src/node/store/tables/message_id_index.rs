@@ -171,26 +171,27 @@ impl MessagePositions {
         self.is_current.set(false);
     }
 
-    /// Returns the position of the message, if this node has it. Only database readers use this. It looks in the table
-    /// `identity` first. If the entry there is missing or outdated, it takes the slower path: it refreshes the reader's
-    /// cache and looks there.
+    /// Returns the position of the message, if this node has it. Only database readers use this. It looks in the
+    /// reader's cache and in the table `identity`. If both entries are missing or outdated, it takes the slower path: it
+    /// refreshes the cache.
     pub(crate) fn position_for_reader(
         &self,
         conn: &Connection,
         uid: &str,
         nonce: &str,
     ) -> Result<Option<MessagePosition>, StoreError> {
-        if let Some(standing) = find_in_table(conn, uid, nonce)?
-            && is_in_timeline(conn, standing)?
-        {
+        let (mut state, key) = (self.state.borrow_mut(), message_key(uid, nonce));
+        if let Some(standing) = unless_expired(conn, state.recent.get(&key).copied())? {
             return Ok(Some(standing));
         }
-        let mut state = self.state.borrow_mut();
+        if let Some(standing) = unless_expired(conn, find_in_table(conn, uid, nonce)?)? {
+            return Ok(Some(standing));
+        }
         if !self.is_current.get() || conn.is_autocommit() {
             state.catch_up(conn)?;
             self.is_current.set(true);
         }
-        unless_expired(conn, state.recent.get(&message_key(uid, nonce)).copied())
+        unless_expired(conn, state.recent.get(&key).copied())
     }
 
     /// For tests: sets the number of events at which a flush to the table begins, and makes its batches as small as
