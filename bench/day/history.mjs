@@ -20,8 +20,7 @@ import { calm, now_s } from "./usage.mjs";
 /** @typedef {import("./team.mjs").Size} Size */
 /** @typedef {import("./team.mjs").Account} Account */
 /** @typedef {{ name: string, programs: string, is_released: boolean }} Version */
-/** @typedef {{ word: string, room: string, id: string }} Needle A message of the first person with a unique word. */
-/** @typedef {{ team: Team, accounts: Record<string, Account>, needle: Needle, data: string }} History */
+/** @typedef {{ team: Team, accounts: Record<string, Account>, data: string }} History */
 
 const DAY_MS = 86_400_000;
 const ALERT_SHARE = 0.1;
@@ -49,8 +48,8 @@ export async function histories(size, versions, cache) {
   if (!record || Date.now() - record.built > DAY_MS || (versions[0].is_released && !record.is_released)) {
     rmSync(folder, { recursive: true, force: true });
     const accounts = await make_accounts(team, versions[0].programs, join(folder, "log"));
-    const needle = await write_log(team, accounts, size, join(folder, "log/log.sqlite3"));
-    record = { built: Date.now(), is_released: versions[0].is_released, accounts, needle };
+    await write_log(team, accounts, size, join(folder, "log/log.sqlite3"));
+    record = { built: Date.now(), is_released: versions[0].is_released, accounts };
     writeFileSync(record_file, JSON.stringify(record));
   }
   const all = [];
@@ -63,7 +62,7 @@ export async function histories(size, versions, cache) {
       if (!is_done) throw new Error(`${programs} has not indexed ${data} within ${INDEXING_MAX_S} s`);
       await node.stop();
     });
-    all.push({ team, accounts: record.accounts, needle: record.needle, data });
+    all.push({ team, accounts: record.accounts, data });
   }
   return all;
 }
@@ -114,17 +113,12 @@ function make_accounts(team, programs, data) {
 /**
  * @param {Team} team
  * @param {Record<string, Account>} accounts
- * @returns {Promise<Needle>}
  */
 async function write_log(team, accounts, size, file) {
-  const needle = { word: "zqxjneedle", room: team.people[0].rooms[0], id: "" };
   const sqlite = spawn("sqlite3", ["-bail", file], { stdio: ["pipe", "ignore", "inherit"] });
-  Readable.from(statements(team, accounts, size.boots, messages(team, accounts, size, needle))).pipe(
-    sqlite.stdin,
-  );
+  Readable.from(statements(team, accounts, size.boots, messages(team, accounts, size))).pipe(sqlite.stdin);
   const [code] = await once(sqlite, "exit");
   if (code !== 0) throw new Error(`sqlite3 cannot write ${file}`);
-  return needle;
 }
 
 /** The numbers of the history's origins and rooms begin here, behind those that the node has given. */
@@ -139,28 +133,22 @@ const row = (...values) =>
  * @param {Team} team
  * @param {Record<string, Account>} accounts
  * @param {Size} size
- * @param {Needle} needle Gets the id of its message.
  */
-function* messages(team, accounts, { messages: count, boots }, needle) {
+function* messages(team, accounts, { messages: count, boots }) {
   const [random, end_ms, last_id] = [new Random(1), Date.now() - 60_000, new Map()];
   const [talk_rooms, of_a_boot] = [team.rooms.slice(1), Math.ceil(count / boots)];
   const room_ids = new Map(team.rooms.map((room, at) => [room, FIRST_ID + at]));
   for (let at = 0; at < count; at++) {
     const days = (1 - at / count) * HISTORY_DAYS;
     const ms = end_ms - (days > HISTORY_DAYS - 1 ? days + GAP_DAYS : days) * DAY_MS;
-    const is_needle = at === count >> 1;
-    const is_alert = !is_needle && random.next() < ALERT_SHARE;
-    const room = is_needle ? needle.room : is_alert ? ALERT_ROOM : random.pick(talk_rooms);
+    const is_alert = random.next() < ALERT_SHARE;
+    const room = is_alert ? ALERT_ROOM : random.pick(talk_rooms);
     const members = team.members_of(room);
-    const { uid, name } =
-      accounts[is_needle ? team.people[0].name : is_alert ? MONITOR : random.pick(members)];
-    const text = is_alert
-      ? alert_text(random)
-      : message_text(random, members) + (is_needle ? ` ${needle.word}` : "");
+    const { uid, name } = accounts[is_alert ? MONITOR : random.pick(members)];
+    const text = is_alert ? alert_text(random) : message_text(random, members);
     const reply_to = (!is_alert && random.next() < REPLY_SHARE && last_id.get(room)) || null;
     const own_nonce = nonce(random, ms);
     last_id.set(room, `${uid}.${own_nonce}`);
-    if (is_needle) needle.id = last_id.get(room);
     const place = [FIRST_ID + Math.floor(at / of_a_boot), (at % of_a_boot) + 1, Math.round(ms * 1000)];
     yield row(...place, room_ids.get(room), uid, name, own_nonce, 0, reply_to, text, null);
   }

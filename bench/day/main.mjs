@@ -87,7 +87,7 @@ function table_of(part, sizes, results) {
       results.map((by_size) => by_size[by_size.length - 1]),
     ),
   );
-  const labels = [...new Set(results.flat().flatMap(Object.keys))];
+  const labels = [...new Set(results.flat().reverse().flatMap(Object.keys))];
   const rows = labels.map((label) => [label, ...columns.map(({ cell }) => cell(label))]);
   return table([part, ...columns.map(({ head }) => head)], rows);
 }

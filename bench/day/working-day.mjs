@@ -13,7 +13,7 @@ import { now_s } from "./usage.mjs";
 export const TERMINAL_SHARE = 0.2;
 
 /** People fall behind if the servers cannot keep up. The play ends after so many times its planned length. */
-const OVERRUN_MAX = 2;
+const OVERRUN_MAX = 1.25;
 
 /**
  * Plays a share of the day in so many seconds, and lets the history's oldest day expire. Each person does one thing

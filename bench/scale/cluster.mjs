@@ -26,7 +26,7 @@ export const SERVING_NODES = 4;
 export const HOUR_S = 3600;
 export const PLAYED_S = 60;
 const HOURS_OF_A_DAY = 8;
-const IDLE_S = 20;
+const IDLE_S = 10;
 const SETTLING_MAX_S = 120;
 
 /** @type {(value_of: (key: keyof Usage) => number) => Usage} */

@@ -6,7 +6,7 @@ import { at_least_unless, format, MB, MIB } from "../table.mjs";
 import { calm, Meter, now_s, peak_memory_bytes, quantile } from "../usage.mjs";
 import { play, TERMINAL_SHARE } from "../working-day.mjs";
 
-const DAY_S = 60;
+const DAY_S = 120;
 const AFTERMATH_MAX_S = 45;
 
 /** @param {import("../stage.mjs").Subject} subject */
@@ -21,7 +21,7 @@ export function day(subject) {
     try {
       done = await play(people, subject.history, node, { share: 1, seconds: DAY_S });
       people.close();
-      has_ended = (await calm([node], now_s() + AFTERMATH_MAX_S)) && done === 1;
+      has_ended = done === 1 && (await calm([node], now_s() + AFTERMATH_MAX_S));
     } finally {
       clearInterval(sampler);
     }

@@ -1,5 +1,5 @@
 // @ts-check
-// An edit and a deletion of an old message, each on a node that does nothing else.
+// Edits and deletions of old messages, on a node that does nothing else.
 
 import { execFile } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -7,75 +7,119 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { open_script } from "../clients/script.mjs";
 import { on_stage } from "../stage.mjs";
 import { at_least_unless, MB } from "../table.mjs";
+import { HISTORY_DAYS } from "../team.mjs";
 import { calm, Meter, now_s } from "../usage.mjs";
+
+/**
+ * @typedef {object} Author
+ * @property {import("../servers.mjs").Node} node
+ * @property {import("../clients/script.mjs").Script} script
+ * @property {string} room
+ * @property {import("../clients/transports.mjs").Frame[]} messages The author's old ones that are still unchanged.
+ */
 
 const ERASING_MAX_S = 90;
 const PROBING_MIN_S = 5;
 const PROBE_PAUSE_MS = 100;
 
+/** Such a text is long enough to be unique, and short enough to lie in one page of the log. */
+const FINDABLE_TEXT = /^[a-z ]{40,300}$/;
+
 const EDIT = { type: "edit", text: "the corrected text" };
 
-/** @param {import("../stage.mjs").Subject} subject */
+/** @type {((author: Author) => Promise<import("../table.mjs").Figures>)[]} */
+const STEPS = [
+  (author) => cost(author, "the first edit after a start", EDIT),
+  (author) => cost(author, "an edit", EDIT),
+  (author) => cost(author, "a deletion", { type: "delete" }),
+  wait_for_search,
+];
+
+/**
+ * Version 0.3.0 pauses for minutes after it has erased, so each of its steps gets a new node.
+ *
+ * @param {import("../stage.mjs").Subject} subject
+ */
 export async function erasing(subject) {
-  return {
-    ...(await cost(subject, "an edit", EDIT)),
-    ...(await cost(subject, "a deletion", { type: "delete" })),
-    ...(await wait_for_search(subject)),
-  };
-}
-
-/** Measures until the former text has left the node's files, and the node is calm. */
-function cost(subject, label, change) {
-  return with_author(subject, async ({ node, author, place, is_erased }) => {
-    const [meter, deadline_s] = [new Meter(node), now_s() + ERASING_MAX_S];
-    await author.ask({ ...change, ...place });
-    let has_ended = false;
-    while (!has_ended && now_s() < deadline_s)
-      has_ended = (await calm([node], deadline_s)) && (await is_erased());
-    return at_least_unless(has_ended, {
-      [`${label}: written, MB`]: meter.written_bytes() / MB,
-      [`${label}: processor time, s`]: meter.cpu_s(),
+  const figures = {};
+  for (const steps of subject.version.is_released ? STEPS.slice(1).map((step) => [step]) : [STEPS])
+    await on_stage(subject, async ({ node }) => {
+      const author = await open_author(node, subject.history);
+      for (const step of steps) Object.assign(figures, await step(author));
     });
+  return figures;
+}
+
+/**
+ * Measures until the former text has left the node's files, and the node is calm.
+ *
+ * @param {Author} author
+ */
+async function cost(author, label, request) {
+  const change = await prepare_change(author, request);
+  const [meter, deadline_s] = [new Meter(author.node), now_s() + ERASING_MAX_S];
+  await change.send();
+  let has_ended = false;
+  while (!has_ended && now_s() < deadline_s)
+    has_ended = (await calm([author.node], deadline_s)) && (await change.is_erased());
+  return at_least_unless(has_ended, {
+    [`${label}: written, MB`]: meter.written_bytes() / MB,
+    [`${label}: processor time, s`]: meter.cpu_s(),
   });
 }
 
-/** Writes one message after the other during an edit, and searches for each until it is found. */
-function wait_for_search(subject) {
-  return with_author(subject, async ({ author, place, is_erased }) => {
-    const began_s = now_s();
-    const is_in_time = () => now_s() < began_s + ERASING_MAX_S;
-    await author.ask({ ...EDIT, ...place });
-    let longest_s = 0;
-    for (
-      let probe = 0;
-      is_in_time() && (now_s() < began_s + PROBING_MIN_S || !(await is_erased()));
-      probe++
-    ) {
-      const [text, sent_s] = [`probe${probe}x`, now_s()];
-      await author.ask({ type: "send", room: place.room, text });
-      while (is_in_time() && (await author.ask({ type: "search", query: text })).messages.length === 0)
-        await sleep(20);
-      longest_s = Math.max(longest_s, now_s() - sent_s);
-      await sleep(PROBE_PAUSE_MS);
-    }
-    return at_least_unless(is_in_time(), {
-      "the longest wait until a new message is found meanwhile, s": longest_s,
-    });
+/**
+ * Writes one message after the other during an edit, and searches for each until it is found.
+ *
+ * @param {Author} author
+ */
+async function wait_for_search(author) {
+  const [change, began_s] = [await prepare_change(author, EDIT), now_s()];
+  const is_in_time = () => now_s() < began_s + ERASING_MAX_S;
+  const is_over = async () => now_s() > began_s + PROBING_MIN_S && (await change.is_erased());
+  const is_found = async (query) => (await author.script.ask({ type: "search", query })).messages.length > 0;
+  await change.send();
+  let longest_s = 0;
+  for (let probe = 0; is_in_time() && !(await is_over()); probe++) {
+    const [text, sent_s] = [`probe${probe}x`, now_s()];
+    await author.script.ask({ type: "send", room: author.room, text });
+    while (is_in_time() && !(await is_found(text))) await sleep(20);
+    longest_s = Math.max(longest_s, now_s() - sent_s);
+    await sleep(PROBE_PAUSE_MS);
+  }
+  return at_least_unless(is_in_time(), {
+    "the longest wait until a new message is found meanwhile, s": longest_s,
   });
 }
 
-/** @param {import("../stage.mjs").Subject} subject */
-function with_author(subject, work) {
-  const { team, accounts, needle } = subject.history;
-  return on_stage(subject, async ({ node }) => {
-    const author = await open_script(node.address, { token: accounts[team.people[0].name].token });
-    await author.ask({ type: "join", room: needle.room, limit: 0 });
-    const is_erased = () =>
-      new Promise((resolve) =>
-        execFile("grep", ["-rqaF", needle.word, node.data], (end) => resolve(end?.code === 1)),
-      );
-    if (await is_erased()) throw new Error("the history lacks the message that is to be erased");
-    await calm([node], now_s() + ERASING_MAX_S);
-    return work({ node, author, place: { room: needle.room, id: needle.id }, is_erased });
-  });
+/** @param {Author} author */
+async function prepare_change({ node, script, room, messages }, request) {
+  const { id, text } = messages.pop() ?? {};
+  const is_erased = () =>
+    new Promise((resolve) => execFile("grep", ["-rqaF", text, node.data], (end) => resolve(end?.code === 1)));
+  if (await is_erased()) throw new Error("the node's files lack the text that is to be erased");
+  return { send: () => script.ask({ ...request, room, id }), is_erased };
+}
+
+/**
+ * Signs the first person in, and finds a message of theirs for each step in the middle of the history.
+ *
+ * @param {import("../servers.mjs").Node} node
+ * @param {import("../history.mjs").History} history
+ * @returns {Promise<Author>}
+ */
+async function open_author(node, { team, accounts }) {
+  const [{ uid, token }, room] = [accounts[team.people[0].name], team.people[0].rooms[0]];
+  const script = await open_script(node.address, { token });
+  await script.ask({ type: "join", room, limit: 0 });
+  const messages = [];
+  for (let before = (Date.now() - (HISTORY_DAYS / 2) * 86_400_000) * 1000; messages.length < STEPS.length;) {
+    const page = await script.ask({ type: "history", room, before, limit: 200 });
+    messages.push(
+      ...page.messages.filter((message) => message.uid === uid && FINDABLE_TEXT.test(message.text)),
+    );
+    before = page.messages[0].ts;
+  }
+  await calm([node], now_s() + ERASING_MAX_S);
+  return { node, script, room, messages };
 }

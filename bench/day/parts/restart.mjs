@@ -8,7 +8,7 @@ import { at_least_unless } from "../table.mjs";
 import { Meter, now_s } from "../usage.mjs";
 
 const PAGES_OF_A_PERSON = 10 / 3;
-const RETURN_MAX_S = 120;
+const RETURN_MAX_S = 90;
 
 /** @param {import("../stage.mjs").Subject} subject */
 export function restart(subject) {
