@@ -23,7 +23,8 @@ use super::clock::NodeClock;
 use super::config::Config;
 use super::files::FileSettings;
 use super::jobs::{
-    calls, erasing, files, forwarding, housekeeping, notifying, publish, retention, unused_rooms,
+    calls, erasing, files, forwarding, housekeeping, notifying, publish, retention, room_changes,
+    unused_rooms,
 };
 use super::notify::NotifyOptions;
 use super::online::names::Names;
@@ -124,11 +125,7 @@ pub(super) async fn start(
     let tasks = TaskTracker::new();
     shared.hub.delivery.use_current_runtime();
     start_publishing(&shared, opened.commits, &tasks);
-    tasks.spawn_boxed(housekeeping::run(Arc::clone(&shared)));
-    tasks.spawn_boxed(unused_rooms::run(Arc::clone(&shared)));
-    tasks.spawn_boxed(retention::run(Arc::clone(&shared)));
-    tasks.spawn_boxed(erasing::run(Arc::clone(&shared)));
-    tasks.spawn_boxed(files::run(Arc::clone(&shared)));
+    start_upkeep(&shared, &tasks);
     let problems = forwarding::Problems::default();
     tasks.spawn_boxed(forwarding::run(Arc::clone(&shared), problems.clone()));
     let catching_up = Arc::clone(&shared);
@@ -178,6 +175,16 @@ fn add_other_figures(shared: &Shared) {
             figures.entrances = bridges.entrances();
         })
     });
+}
+
+/// Starts the jobs that look after rooms, old messages and files.
+fn start_upkeep(shared: &Arc<Shared>, tasks: &TaskTracker) {
+    tasks.spawn_boxed(housekeeping::run(Arc::clone(shared)));
+    tasks.spawn_boxed(unused_rooms::run(Arc::clone(shared)));
+    tasks.spawn_boxed(room_changes::run(Arc::clone(shared)));
+    tasks.spawn_boxed(retention::run(Arc::clone(shared)));
+    tasks.spawn_boxed(erasing::run(Arc::clone(shared)));
+    tasks.spawn_boxed(files::run(Arc::clone(shared)));
 }
 
 /// Starts the publishing task, and the jobs to which it passes the messages.

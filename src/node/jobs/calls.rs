@@ -11,6 +11,7 @@ use chat_markup::{Calls, signed_names};
 use chat_protocol::register::Register;
 use chat_protocol::requests::ExtensionBody;
 use chat_protocol::server::Message;
+use chat_protocol::text::clean;
 use chat_protocol::{RoomKey, RoomName, RoomNameExt, Ts, Uid, UserName};
 use tokio::sync::mpsc;
 
@@ -144,7 +145,8 @@ fn absent_and_called(shared: &Shared, room: &RoomName, message: &Message) -> BTr
 }
 
 fn called_by_name(shared: &Shared, text: &str) -> BTreeSet<Uid> {
-    let words: BTreeSet<&str> = signed_names(text).collect();
+    let cleaned = clean(text, true);
+    let words: BTreeSet<&str> = signed_names(&cleaned).collect();
     let called = words.into_iter().filter_map(|word| {
         let name = UserName::parse(word).ok()?;
         let uid = {

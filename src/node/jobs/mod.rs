@@ -10,4 +10,5 @@ pub(super) mod import;
 pub(super) mod notifying;
 pub(crate) mod publish;
 pub(super) mod retention;
+pub(super) mod room_changes;
 pub(super) mod unused_rooms;

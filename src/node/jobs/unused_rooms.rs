@@ -1,5 +1,4 @@
-//! Removes rooms that were created and never used. Most of them come from a mistyped room name. Also tells clients when
-//! an open room comes or goes.
+//! Removes rooms that were created and never used. Most of them come from a mistyped room name.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -14,10 +13,6 @@ use crate::store::Reader;
 /// How many times the node looks for unused rooms in each period of `Tuning::unused_room`. It removes a room that has
 /// been unused for a whole period.
 const CHECKS: u32 = 12;
-
-/// How often the node compares the names of the open rooms with the previous ones. One comparison covers all the ways in
-/// which rooms come and go: by requests, from other nodes, by imports and by decisions.
-const COMPARE_EVERY: Duration = Duration::from_secs(2);
 
 /// Maps each room without events and users to the time at which the node first found it empty.
 #[derive(Debug, Default)]
@@ -37,30 +32,8 @@ impl UnusedRooms {
     }
 }
 
-/// Removes unused rooms and announces changes until the node stops.
+/// Removes unused rooms until the node stops.
 pub async fn run(shared: Arc<Shared>) {
-    let announcing = shared.stop.run_until_cancelled(announce_changes(&shared));
-    tokio::join!(announcing, remove_unused(&shared));
-}
-
-async fn announce_changes(shared: &Shared) {
-    let mut known = None;
-    loop {
-        match shared.store.read(Reader::room_names).await {
-            Ok(mut rooms) => {
-                rooms.retain(|room| !shared.is_private(room));
-                if known.is_some_and(|known| known != rooms) {
-                    shared.show_rooms_changed(&shared.watchers.all());
-                }
-                known = Some(rooms);
-            }
-            Err(error) => tracing::debug!(%error, "cannot look for new rooms"),
-        }
-        tokio::time::sleep(COMPARE_EVERY).await;
-    }
-}
-
-async fn remove_unused(shared: &Shared) {
     let kept = shared.tuning.unused_room;
     let mut unused = UnusedRooms::default();
     loop {
@@ -82,7 +55,7 @@ async fn remove_unused(shared: &Shared) {
         let of_team = shared.landing_rooms();
         empty.retain(|room| !of_team.contains(room));
         for room in unused.update(empty, kept, Instant::now()) {
-            remove_room(shared, room).await;
+            remove_room(&shared, room).await;
         }
     }
 }

@@ -20,7 +20,8 @@ pub(super) const BATCHES_MAX: usize = 4096;
 /// milliseconds, during which new messages from this node's clients have to wait.
 const INGEST_EVENTS_MAX: usize = 256;
 
-/// While a node catches up, it waits this long for the next batch before it stores those that it has.
+/// While a node catches up, it waits this long for the next batch before it stores those that it has. A longer wait
+/// would save writes on links with a longer round trip, but slow down imports, whose node waits for confirmations.
 const BACKLOG_WAIT: Duration = Duration::from_millis(100);
 
 /// Stores the batches of events in order until the channel closes.

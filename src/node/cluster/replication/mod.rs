@@ -397,19 +397,22 @@ impl Replication {
         effects
     }
 
-    /// Requests events that peers have and this node lacks. Logs that need several requests take turns, so that the store gets long
-    /// runs of one log.
+    /// Requests events that peers have and this node lacks. Old logs with a backlog come one after the other, so that the
+    /// store gets long runs of one log. The logs that peers are writing do not wait for them.
     fn pull(&mut self, now: Moment) -> Vec<Effect> {
         if !self.inbox.is_open(now) || is_injected(InjectedFault::NeverPulls) {
             return Vec::new();
         }
         let mut effects = Vec::new();
         let missing = self.missing_origins();
+        let is_linked = |origin: &Origin| self.peers.values().any(|peer| peer.origin == *origin);
         let has_backlog = |origin: &Origin| {
             let far = self.inbox.last_seq(origin) + BATCH_EVENTS_MAX as Seq;
-            self.peers
+            let is_far = self
+                .peers
                 .values()
-                .any(|peer| peer.offered_seq(origin) > far)
+                .any(|peer| peer.offered_seq(origin) > far);
+            is_far && !is_linked(origin)
         };
         let mut pulls_backlog =
             (missing.iter()).any(|origin| self.pulls.is_pending(origin) && has_backlog(origin));
@@ -425,8 +428,9 @@ impl Replication {
                     is_origin_node: peer.origin == origin,
                 })
                 .collect();
-            let linked = self.peers.values().any(|peer| peer.origin == origin);
-            let chosen = self.pulls.choose(now, &origin, after, &candidates, linked);
+            let chosen = self
+                .pulls
+                .choose(now, &origin, after, &candidates, is_linked(&origin));
             if let Some(to) = chosen {
                 pulls_backlog |= is_backlog;
                 let limit = BATCH_EVENTS_MAX as u32;

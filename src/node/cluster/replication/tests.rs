@@ -149,7 +149,7 @@ fn the_memory_for_received_events_is_bounded_however_much_peers_push() {
 }
 
 #[test]
-fn logs_with_a_backlog_take_turns_and_a_stuck_one_holds_nobody_up() {
+fn old_logs_with_a_backlog_come_one_at_a_time_and_hold_up_neither_a_live_log_nor_each_other() {
     let mut core = Replication::new(origin(0), VersionVector::new(), 2);
     let pulled = |effects: Vec<Effect>| -> Vec<Origin> {
         let log = |frame| match frame {
@@ -158,13 +158,13 @@ fn logs_with_a_backlog_take_turns_and_a_stuck_one_holds_nobody_up() {
         };
         frames(effects).into_iter().filter_map(log).collect()
     };
-    core.link_up(Moment::ZERO, LinkId(1), origin(1));
+    core.link_up(Moment::ZERO, LinkId(1), origin(9));
     let frame = PeerFrame::Vector {
-        held: vector(&[(5, 90_000), (6, 90_000), (7, 10)]),
+        held: vector(&[(5, 90_000), (6, 90_000), (7, 10), (9, 90_000)]),
         linked: vec![],
     };
     let asked = core.receive(Moment::ZERO, LinkId(1), frame);
-    assert_eq!(pulled(asked), [origin(5), origin(7)]);
+    assert_eq!(pulled(asked), [origin(5), origin(7), origin(9)]);
     assert_eq!(pulled(core.tick(PULL_TIMEOUT)), [origin(6)]);
 }
 

@@ -18,7 +18,7 @@ use crate::store::{Store, StoreError};
 const ERASURES_KEY: &str = "erased/count";
 const WIPED_KEY: &str = "erased/wiped";
 
-/// The key in `meta` that says that the writer cleans pages as it goes.
+/// The key in `meta` that says that the one wipe after an upgrade has been asked for.
 const TRACKED_KEY: &str = "erased/tracked";
 
 /// The value of `PRAGMA auto_vacuum` with which a file can shrink step by step.
@@ -67,10 +67,9 @@ pub(in crate::store) fn count_wal_clearing(conn: &Connection) -> Result<(), Stor
     set_meta_number(conn, key, meta_number(conn, key)? + 1)
 }
 
-/// Lets the writer's connection overwrite what it deletes. Rewrites a file that an earlier version has made, because such
-/// a file cannot shrink and has deleted rows in its free pages.
+/// Asks for a wipe after an upgrade. Rewrites a file of version 0.2.0 or before, because such a file cannot shrink and has
+/// deleted rows in its free pages.
 pub(in crate::store) fn prepare_file(conn: &Connection) -> Result<(), StoreError> {
-    conn.pragma_update(None, "secure_delete", true)?;
     let is_used: bool = conn.query_row("SELECT EXISTS (SELECT 1 FROM origins)", [], |row| {
         row.get(0)
     })?;
@@ -118,7 +117,7 @@ impl Store {
             return Ok(Duration::ZERO);
         }
         if let Some(search) = &self.search {
-            search.wake();
+            search.look_for_removed();
         }
         let is_thorough = self.shared.is_scan_needed.swap(false, Ordering::Relaxed);
         let wiped = self.wipe_files(can_clean_pages, is_thorough).await;

@@ -54,7 +54,7 @@ pub(super) const PREFIX_CHARS: [usize; 2] = [2, 3];
 ///
 /// Each merge of FTS5's segments writes their words again. So a batch becomes one segment (`hashsize`), and a merge takes eight.
 const TABLES: &str = "
-CREATE VIRTUAL TABLE docs USING fts5(words, content='', columnsize=0, prefix='2 3', tokenize='ascii');
+CREATE VIRTUAL TABLE docs USING fts5(words, content='', columnsize=0, prefix='{PREFIX_CHARS}', tokenize='ascii');
 INSERT INTO docs (docs, rank) VALUES ('secure-delete', 1), ('automerge', 8), ('hashsize', 8388608);
 CREATE TABLE places (id INTEGER PRIMARY KEY, oid INTEGER NOT NULL, seq INTEGER NOT NULL, words TEXT NOT NULL);
 CREATE TABLE state (removed INTEGER NOT NULL, needs_wipe INTEGER NOT NULL);
@@ -79,7 +79,7 @@ pub(super) enum IndexError {
     /// The content is unusable, so the index must be rebuilt.
     #[error("the index is damaged: {0}")]
     Damaged(String),
-    /// An unexpected error, such as a table with the wrong columns. If the indexing thread gets this error, it rebuilds
+    /// An unexpected error, such as a table with the wrong columns, or another version. If the indexing thread gets this error, it rebuilds
     /// the index. A search only reports the error.
     #[error("{0}")]
     Unexpected(String),
@@ -148,16 +148,22 @@ fn try_open(path: &Path, log: &Reader) -> Result<Connection, IndexError> {
     conn.pragma_update(None, "synchronous", "NORMAL")?;
     conn.pragma_update(None, "secure_delete", true)?;
     if tables == 0 {
-        let removed = log.removed_count()?;
+        let prefixes = PREFIX_CHARS.map(|chars| chars.to_string()).join(" ");
+        let (tables, removed) = (
+            TABLES.replace("{PREFIX_CHARS}", &prefixes),
+            log.removed_count()?,
+        );
         conn.execute_batch(&format!(
-            "BEGIN IMMEDIATE; {TABLES} INSERT INTO state VALUES ({removed}, FALSE);
+            "BEGIN IMMEDIATE; {tables} INSERT INTO state VALUES ({removed}, FALSE);
              PRAGMA application_id = {APPLICATION_ID}; PRAGMA user_version = {INDEX_VERSION}; COMMIT;"
         ))?;
     } else if application != APPLICATION_ID || version != INDEX_VERSION {
-        return Err(IndexError::Damaged("it is of another version".to_owned()));
+        return Err(IndexError::Unexpected(
+            "it is of another version".to_owned(),
+        ));
     }
     if !matches_log(&conn, log)? {
-        return Err(IndexError::Damaged("it is of another log".to_owned()));
+        return Err(IndexError::Unexpected("it is of another log".to_owned()));
     }
     preallocate_wal_index(path);
     Ok(conn)

@@ -217,8 +217,7 @@ impl SearchService {
         self.state.signal(|told| told.outdated = true);
     }
 
-    /// Lets the thread look for removed messages.
-    pub(super) fn wake(&self) {
+    pub(super) fn look_for_removed(&self) {
         self.state.signal(|told| told.removed = true);
     }
 

@@ -7,7 +7,8 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use chat_markup::{fold_name, signed_names};
+use chat_markup::{fold_name, is_unspaced, signed_names};
+use chat_protocol::text::clean;
 use chat_protocol::{MessageId, OriginExt, RoomKey, Ts};
 use rusqlite::{Connection, OptionalExtension};
 
@@ -25,12 +26,22 @@ const CURSOR_EVERY_EVENTS: i64 = 4096;
 /// One lookup returns at most this many times for a word.
 const FOUND_MAX: usize = 5_000;
 
-/// `word` is a hash, so that no word of a deleted message stays here, even if an older program has deleted it.
+/// In scripts without spaces, a name can end after any character. The index tells names apart by this many such characters,
+/// so that one `@` does not add a row for each possible end.
+const UNSPACED_CHARS_MAX: usize = 2;
+
+/// `word` is a hash of the word.
+///
+/// Version 0.3.0 builds the index `texts_with_at_sign` at each start. If that is there, that version has run, and may have let
+/// messages expire without deleting their rows here.
 pub(super) const TABLE: &str = "
 DELETE FROM meta WHERE key GLOB 'mentions/*' AND NOT EXISTS (SELECT 1 FROM sqlite_schema WHERE name = 'mentions');
 CREATE TABLE IF NOT EXISTS mentions (
   word INTEGER NOT NULL, rid INTEGER NOT NULL, ts INTEGER NOT NULL, PRIMARY KEY (word, rid, ts)) WITHOUT ROWID;
 CREATE INDEX IF NOT EXISTS mentions_by_time ON mentions (ts);
+DELETE FROM mentions WHERE EXISTS (SELECT 1 FROM sqlite_schema WHERE name = 'texts_with_at_sign')
+  AND NOT EXISTS (SELECT 1 FROM timeline t WHERE t.rid = mentions.rid AND t.ts = mentions.ts);
+DROP INDEX IF EXISTS texts_with_at_sign;
 ";
 
 /// Adds the words of a text.
@@ -40,9 +51,14 @@ pub(in crate::store) fn add(
     ts: i64,
     text: &str,
 ) -> Result<(), StoreError> {
-    for word in signed_names(text) {
+    if !text.contains('@') {
+        return Ok(());
+    }
+    let text = clean(text, true);
+    let hashes: BTreeSet<i32> = signed_names(&text).map(hash).collect();
+    for word in hashes {
         conn.prepare_cached("INSERT OR IGNORE INTO mentions (word, rid, ts) VALUES (?1, ?2, ?3)")?
-            .execute((hash(word), rid, ts))?;
+            .execute((word, rid, ts))?;
     }
     Ok(())
 }
@@ -88,7 +104,11 @@ fn cursor_key(oid: Oid) -> String {
 }
 
 fn hash(word: &str) -> i32 {
-    let hash = blake3::hash(fold_name(word).as_bytes());
+    let mut unspaced = word.char_indices().filter(|(_, c)| is_unspaced(*c));
+    let end = unspaced
+        .nth(UNSPACED_CHARS_MAX)
+        .map_or(word.len(), |(at, _)| at);
+    let hash = blake3::hash(fold_name(&word[..end]).as_bytes());
     i32::from_le_bytes(hash.as_bytes().first_chunk().copied().unwrap_or_default())
 }
 

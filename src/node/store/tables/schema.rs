@@ -110,13 +110,12 @@ CREATE TABLE soft_reads (
   PRIMARY KEY (uid, rid, oid)) WITHOUT ROWID;
 ";
 
-/// The replies to each message, the pins, and the users with a read marker in each room. SQLite keeps these indexes up to date for older programs too, so they need no
-/// version. Version 0.3.0 has one more, which it builds again if it is missing.
+/// The replies to each message, the pins, and the users with a read marker in each room. SQLite keeps these indexes up to
+/// date for older programs too, so they need no version.
 const LATER_INDEXES: &str = "
 CREATE INDEX IF NOT EXISTS replies ON events (target) WHERE kind = 0 AND target IS NOT NULL;
 CREATE INDEX IF NOT EXISTS pins ON reactions (emoji) WHERE emoji = '📌' AND active;
 CREATE INDEX IF NOT EXISTS readers ON soft_reads (rid);
-DROP INDEX IF EXISTS texts_with_at_sign;
 ";
 
 /// Opens the log for the writer's thread, and creates or upgrades its tables.
@@ -129,6 +128,7 @@ pub(crate) fn open_writer(path: &Path) -> Result<Connection, StoreError> {
     }
     let conn = open(path)?;
     check_or_create(&conn, path)?;
+    conn.pragma_update(None, "secure_delete", true)?;
     // Older programs ignore these two tables, so they need no version either.
     let tables = [mention_index::TABLE, removed_messages::TABLE].concat();
     conn.execute_batch(&format!("BEGIN; {LATER_INDEXES} {tables} COMMIT;"))?;

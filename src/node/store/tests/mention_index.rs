@@ -63,6 +63,31 @@ async fn the_index_follows_late_edits_deletions_and_expiry() {
 }
 
 #[tokio::test]
+async fn names_between_invisible_marks_and_in_text_without_spaces_are_found() {
+    let mut node = TestStore::start("n1");
+    let text = "@\u{2068}bob\u{2069} @田中太郎さんお願いします";
+    node.apply("1", message_body(text)).await;
+    for name in ["bob", "田", "田中", "田中太郎"] {
+        assert_eq!(node.mentioning(name), [text], "{name}");
+    }
+}
+
+#[tokio::test]
+async fn a_start_forgets_the_mentions_that_version_0_3_0_has_let_expire() {
+    let mut node = TestStore::start("n1");
+    node.apply("1", message_body("ask @bob")).await;
+    let older = "CREATE INDEX texts_with_at_sign ON events (rid, ts); DELETE FROM timeline";
+    assert_eq!(
+        node.restart("n1")
+            .await
+            .restart_after(older)
+            .await
+            .mentioning("bob"),
+        [""; 0]
+    );
+}
+
+#[tokio::test]
 async fn an_edit_that_arrives_before_its_message_decides_whom_it_mentions() {
     let [mut one, mut two, three] = ["n1", "n2", "n3"].map(TestStore::start);
     let message = one.apply("1", message_body("ask @bob")).await;

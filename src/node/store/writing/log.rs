@@ -107,6 +107,8 @@ impl Log {
             Err(error) => {
                 tracing::warn!(%error, "the store cannot complete its mention index; counts may lack mentions until the next start");
                 log.roll_back();
+                // The attempt may have filled the disk with a write-ahead log.
+                let _ = log.conn.execute_batch("PRAGMA wal_checkpoint(TRUNCATE)");
                 log.begin()?;
                 log.conn.execute_batch("ROLLBACK")?;
             }

@@ -12,7 +12,7 @@ use crate::session::Answer;
 
 /// How often a client that has sent `keep_alive` gets a `pong` while it waits for a count. Clients allow three seconds
 /// of silence. A write gets no such help, so that a client soon leaves a node whose disk hangs.
-const PONG_EVERY: Duration = Duration::from_secs(1);
+const BUSY_PONG_EVERY: Duration = Duration::from_secs(1);
 
 /// The time by which a client must have logged in with `user_join`.
 pub(super) struct JoinDeadline {
@@ -44,7 +44,7 @@ impl Connection {
         let stats = self.repeated_stats.as_ref().map(|every| every.1);
         if self.session.wants_pongs && self.responses.runs_extension() && self.has_capacity() {
             self.pong_at
-                .get_or_insert_with(|| Instant::now() + PONG_EVERY);
+                .get_or_insert_with(|| Instant::now() + BUSY_PONG_EVERY);
         }
         let while_open = [hello, stats, self.pong_at].into_iter().flatten();
         let while_open = while_open.filter(|_| self.phase == ConnectionPhase::Open);
