@@ -2,7 +2,7 @@
 // their rooms. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"f40b797b6c0b88b0","script":"assets/index-DI4qe3HO.js","assets":["assets/Dialogs-C-gz1TQN.js","assets/EmojiPicker-B3woewKg.js","assets/SearchPanel-CqiOq9yC.js","assets/ShortcutsHelp-BCnK7jsH.js","assets/Switcher-CczWyak-.js","assets/codeHighlight-DiM1bv1-.js","assets/emoji-DXnLlBRI.js","assets/index-A7DHxi-U.css","assets/index-DI4qe3HO.js","assets/qrCode-uTFMRd6U.js"]};
+const BUILD = {"hash":"a88e3d99e3f5a318","script":"assets/index-DR89r-uy.js","assets":["assets/Dialogs-CGklaRdz.js","assets/EmojiPicker-Dgw_ulSa.js","assets/SearchPanel-Yv-Kftdi.js","assets/ShortcutsHelp-SIcRvhye.js","assets/Switcher-y3cDDH03.js","assets/codeHighlight-DiM1bv1-.js","assets/emoji-CGbrl0-N.js","assets/index-A7DHxi-U.css","assets/index-DR89r-uy.js","assets/qrCode-uTFMRd6U.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);

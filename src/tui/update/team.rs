@@ -9,7 +9,7 @@ use crate::controls::switcher;
 use crate::dialogs::message_list;
 use crate::model::event::Effect;
 use crate::model::state::extensions::Asked;
-use crate::model::state::{Overlay, State};
+use crate::model::state::{Overlay, PendingRequest, State};
 use crate::notifications::{settings, targets};
 use crate::people::{directory, groups, members, notify, team};
 use crate::rooms::links;
@@ -22,6 +22,10 @@ pub(super) fn notice(state: &mut State, body: Body) -> Vec<Effect> {
     match body {
         Body::UnreadChanged { room } => counts::changed(state, room),
         Body::Mentioned { message } => counts::mentioned(state, *message),
+        // The switcher asks anew whenever it opens.
+        Body::RoomsChanged {} if matches!(state.overlay, Overlay::Switcher(_)) => {
+            return state.ask_rooms(PendingRequest::Switcher);
+        }
         Body::Team(info) => team::apply(state, info),
         Body::Notify(node) => return settings::apply(state, *node),
         Body::Directory { people, apps, .. } => {

@@ -89,6 +89,20 @@ describe("an idle page", () => {
     expect(otherRooms(node)).toEqual([]);
   });
 
+  test("lists a room only once when a count finds a mention in it", () => {
+    const node = started();
+    node.openRooms = ["tea"];
+    node.client.receive({ type: "rooms_changed" });
+    node.answer(wait(node, 3));
+    expect(otherRooms(node)).toEqual(["tea"]);
+
+    node.counts.push(entry("tea", { membership: "outside", count: 1, mentions: 1, first: wireMessage(7) }));
+    node.client.receive({ type: "unread_changed", room: "tea" });
+    node.answer();
+    expect(node.client.state.rooms.map(({ name }) => name)).toContain("tea");
+    expect(otherRooms(node)).toEqual([]);
+  });
+
   test("asks again if a notice overtakes the list, or if the list is refused for the moment", () => {
     const node = started();
     node.client.receive({ type: "rooms_changed" });

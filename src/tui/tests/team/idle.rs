@@ -78,7 +78,7 @@ fn a_returning_client_counts_the_shown_room_at_once_and_the_others_after_its_own
 }
 
 #[test]
-fn the_switcher_lists_the_rooms_without_counts() {
+fn the_switcher_lists_the_rooms_without_counts_and_follows_them_while_it_is_open() {
     let mut alice = Alice::in_lobby(Vec::new());
     alice.answer("browse_rooms", json!({"type": "rooms_page", "rooms": []}));
     alice.ctrl('k');
@@ -90,4 +90,12 @@ fn the_switcher_lists_the_rooms_without_counts() {
     assert_eq!(asked["counts"], "none");
     alice.type_text("te");
     alice.sees("#tea");
+
+    alice.hear(json!({"type": "rooms_changed"}));
+    let tennis = with(tea, "room", json!("tennis"));
+    alice.answer(
+        "browse_rooms",
+        json!({"type": "rooms_page", "rooms": [tennis]}),
+    );
+    alice.sees("#tennis");
 }

@@ -74,7 +74,6 @@ export function onMentioned(context: UpdateContext, { message }: Frame<"mentione
   const { state } = context;
   if (isIgnored(state, message.from, message.uid)) return;
   const room = findOrAddRoom(state, message.room);
-  state.otherRooms = state.otherRooms.filter(({ name }) => name !== room.name);
   countUnread(context, room, message);
   recount(state, room.name);
   alertFor(context, room, message, true);

@@ -490,6 +490,7 @@ export function findOrAddRoom(state: State, name: string): Room {
   const found = findRoom(state, name);
   if (found) return found;
   state.rooms.push(newRoom(name, state.drafts.get(name)));
+  state.otherRooms = state.otherRooms.filter((other) => other.name !== name);
   return state.rooms[state.rooms.length - 1] as Room;
 }
 

@@ -207,7 +207,6 @@ export function enterRoom(context: UpdateContext, room: Room): void {
     if (isDirect(room.name)) refreshRooms(context);
     if (isDirect(room.name) && room.people.length === 0) recount(state, room.name);
   } else room.joined = true;
-  state.otherRooms = state.otherRooms.filter((other) => other.name !== room.name);
   saveRooms(context);
   context.addEffect({ type: "focus_composer" });
 }
