@@ -1,0 +1,131 @@
+// Tests that the clients of `bench/run-day` ask what the real page and the real terminal client ask.
+//
+// A real and a simulated client go through the same story, each on its own copy of one chat. If a step fails after a change
+// of a real client, change `bench/day/clients/` too.
+
+import assert from "node:assert/strict";
+import { dirname } from "node:path";
+import { after, describe, test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
+
+import { open_script } from "../../bench/day/clients/script.mjs";
+import { Tally } from "../../bench/day/clients/session.mjs";
+import { client_classes } from "../../bench/day/crowd.mjs";
+import { histories, RETENTION_DAYS } from "../../bench/day/history.mjs";
+import { Servers } from "../../bench/day/servers.mjs";
+import { Random } from "../../bench/day/texts.mjs";
+import { program, until, workspace } from "./support/programs.mjs";
+import { real_page, real_terminal } from "./support/recorded-clients.mjs";
+
+/** `CHAT_E2E_RELEASED` names a folder with the programs of version 0.3.0, to compare the clients of that version. */
+const released = process.env.CHAT_E2E_RELEASED;
+const version = { name: "tested", programs: released ?? dirname(program("chat")), is_released: Boolean(released) };
+
+const cache = workspace();
+after(cache.close);
+const [history] = await histories({ people: 6, messages: 2000, boots: 60 }, [version], cache.folder);
+
+/** A step lasts this long at least, because a client sends a read marker once a second at most. */
+const STEP_MS = 1600;
+
+/** How often a client repeats these depends on the order of answers, and on its screen. */
+const REPEATED = new Set(["history", "threads", "read", "typing"]);
+
+/** Whether the real client sends these depends on the order of answers, on its timers, or on its first visit. */
+const UNSTEADY = {
+  "it starts": "read lobby since",
+  "the user writes": "threads room1 ids",
+  "the user replies": "typing room1 on",
+  "it loses its connection": "unread room1",
+};
+
+/** The terminal client sends `admin` on a node's machine only. */
+const IGNORED_FIELDS = new Set(["re", "admin"]);
+
+/** In each step, `client` is the real or the simulated client, and `other` is somebody else. */
+const STORY = {
+  "it starts": ({ client }) => client.start(),
+  "the user opens a room": ({ client }) => client.open_room("room1"),
+  "the user opens another room": ({ client }) => client.open_room("room2"),
+  "a message arrives there": ({ other }) => other.send("room2", "good morning"),
+  "a reply arrives": ({ other }) => other.send("room2", "and again", { reply_to: other.last.id }),
+  "the reply is edited": ({ other }) => other.change("edit", { text: "once more" }),
+  "the reply gets a reaction": ({ other }) => other.change("react", { emoji: "👍", on: true }),
+  "the reply is deleted": ({ other }) => other.change("delete"),
+  "an alert arrives": ({ other }) => other.send("alerts", "FIRING"),
+  "the alert is edited": ({ other }) => other.change("edit", { text: "RESOLVED" }),
+  "a mention arrives in another room": ({ other }) => other.send("room1", "@person0 have a look"),
+  "a further message arrives there": ({ other }) => other.send("room1", "never mind"),
+  "that message is deleted": ({ other }) => other.change("delete"),
+  "the user opens that room": ({ client }) => client.open_room("room1"),
+  "the user writes": ({ client }) => client.write("done"),
+  "the user replies": ({ client }) => client.reply("and tested"),
+  "the user edits": ({ client }) => client.edit("and tested twice"),
+  "the user reacts": ({ client }) => client.react(),
+  "the user deletes": ({ client }) => client.delete(),
+  "the user searches": ({ client }) => client.search("done"),
+  "the user looks at the mentions": ({ client }) => client.show_mentions(),
+  "old messages expire": ({ node }) => node.shell("retention", `${RETENTION_DAYS.expiring_a_day}`, "--now"),
+  "it loses its connection": ({ client }) => (client.lose_connection(), sleep(11_000)),
+  "the user opens a room after that": ({ client }) => client.open_room("room2"),
+  "nothing happens": () => sleep(22_000),
+};
+
+describe("the benchmark's clients", { concurrency: true }, () => {
+  test("the simulated page asks what the real one asks", (t) => compare(t, "page", real_page));
+  test("the simulated terminal client asks what the real one asks", (t) => compare(t, "terminal", real_terminal));
+});
+
+async function compare(t, kind, open_real) {
+  const open_simulated = ({ node, bridge, ...options }) => {
+    const { address } = kind === "page" ? bridge : node;
+    return new (client_classes(version)[kind])({ ...options, address, random: new Random(1), tally: new Tally() });
+  };
+  const [real, simulated] = [await stage(t, open_real), await stage(t, open_simulated)];
+  for (const [step, act] of Object.entries(STORY)) {
+    real.requests.length = simulated.requests.length = 0;
+    await Promise.all([act(real), act(simulated)]);
+    await sleep(STEP_MS);
+    const check = () => assert.deepEqual(shapes(simulated.requests, step), shapes(real.requests, step));
+    await t.test(step, () => until(step, () => (check(), true), 5000).catch(check));
+  }
+}
+
+/** Starts a chat with a client of the first person, and a session of the second. */
+async function stage(t, open_client) {
+  const servers = new Servers(version.programs);
+  t.after(() => servers.close());
+  const node = await servers.start_node("n1", { copy_of: history.data });
+  const bridge = await servers.start_bridge(node);
+  const [{ name }, second] = history.team.people;
+  const rooms = ["lobby", ...history.team.rooms];
+  const script = await open_script(node.address, { token: history.accounts[second.name].token });
+  for (const room of rooms) await script.ask({ type: "join", room, limit: 0 });
+  const other = {
+    send: async (room, text, more) => (other.last = await script.ask({ type: "send", room, text, ...more })),
+    change: (type, more) => script.ask({ type, room: other.last.room, id: other.last.id, ...more }),
+  };
+  const requests = [];
+  const record = (frame) => requests.push(JSON.parse(JSON.stringify(frame)));
+  const client = await open_client({ servers, node, bridge, account: history.accounts[name], rooms, record });
+  servers.endings.push(() => client.close());
+  return { node, client, other, requests };
+}
+
+/** Returns the requests without what differs between two runs: each with its room, its fields, and its fixed values. */
+function shapes(requests, step) {
+  // A timer can fire in any step, so the requests of timers count only in the idle one.
+  const is_idle = step === "nothing happens";
+  const by_timer = released ? ["ping", "stats", "rooms"] : ["ping"];
+  const all = requests
+    .filter(({ type }) => is_idle || !by_timer.includes(type))
+    .map(({ type, room = "", counts = "", limit, ...fields }) => {
+      const names = Object.keys(fields)
+        .filter((name) => !IGNORED_FIELDS.has(name))
+        .sort();
+      const loaded = type === "history" ? "" : (limit ?? "");
+      return [type, room, counts, loaded, ...names].filter((part) => part !== "").join(" ");
+    });
+  const is_repetition = (shape, at) => (is_idle || REPEATED.has(shape.split(" ")[0])) && all.indexOf(shape) < at;
+  return all.filter((shape, at) => !is_repetition(shape, at) && shape !== UNSTEADY[step]).sort();
+}

@@ -1,0 +1,121 @@
+// The real page and the real terminal client, behind the methods of the benchmark's clients. Each records its requests.
+
+import { once } from "node:events";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { connect, createServer } from "node:net";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+
+import { launch, room_is_open } from "./browser.mjs";
+import { composer } from "./stack.mjs";
+import { DESKTOP, room_link } from "./team.mjs";
+import { terminals } from "./tmux.mjs";
+
+/** Passes connections on to `target`, until `cut` ends them. `on_connection` gets each client's socket. */
+async function cuttable_proxy(target, on_connection = () => {}) {
+  const [host, port] = target.split(":");
+  const sockets = new Set();
+  const server = createServer({ noDelay: true }, (client) => {
+    const server_side = connect({ host, port: Number(port), noDelay: true });
+    for (const socket of [client, server_side]) sockets.add(socket.on("error", () => {}));
+    client.pipe(server_side);
+    // The terminal client would learn the node's own address from `stats`, and reconnect there.
+    server_side.on("data", (chunk) => client.write(chunk.toString("latin1").replaceAll(target, address), "latin1"));
+    on_connection(client);
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const address = `127.0.0.1:${server.address().port}`;
+  const cut = () => sockets.forEach((socket) => socket.destroy());
+  return { address, cut, close: () => (cut(), server.close()) };
+}
+
+/** The browser knows the account and its rooms from an earlier visit. */
+export async function real_page({ bridge, account, rooms, record }) {
+  const [browser, proxy] = [await launch(), await cuttable_proxy(bridge.address)];
+  const page = await browser.newPage({ ...DESKTOP, serviceWorkers: "block" });
+  page.on("websocket", (socket) => socket.on("framesent", ({ payload }) => record(JSON.parse(payload))));
+  const saved = { ...account, member: account.name, rooms: JSON.stringify(rooms), current: rooms[0] };
+  await page.addInitScript(
+    (all) => Object.entries(all).forEach(([key, text]) => (localStorage[`chat.${key}`] = text)),
+    saved,
+  );
+  const say = async (text) => {
+    await composer(page).fill(text);
+    await page.keyboard.press("Enter");
+  };
+  const click_on_newest = async (name) => {
+    const newest = page.locator("[role=log] article[data-message-id]").last();
+    await newest.hover();
+    await newest.getByRole("button", { name, exact: true }).click();
+  };
+  return {
+    start: () => page.goto(`http://${proxy.address}/`).then(() => room_is_open(page)),
+    open_room: (room) => room_link(page, room).click(),
+    write: say,
+    reply: (text) => click_on_newest("Reply").then(() => say(text)),
+    edit: (text) => click_on_newest("Edit").then(() => say(text)),
+    react: () => click_on_newest("React with heart"),
+    delete: () => click_on_newest("Delete").then(() => page.getByRole("button", { name: "Delete for good" }).click()),
+    async search(query) {
+      await page.keyboard.press("Control+Shift+f");
+      await page.getByRole("textbox", { name: "Words to find" }).fill(query);
+      await page.keyboard.press("Enter");
+      await page.getByRole("group", { name: "Results" }).getByRole("listitem").first().waitFor();
+      await page.keyboard.press("Escape");
+    },
+    async show_mentions() {
+      await page.getByRole("button", { name: /^Mentions and replies/ }).click();
+      const panel = page.getByRole("complementary", { name: "Mentions and replies" });
+      await panel.getByRole("button", { name: "Close" }).click();
+    },
+    lose_connection: proxy.cut,
+    close: () => browser.close().then(proxy.close),
+  };
+}
+
+/** Makes a first visit, from which the client knows the account's rooms. */
+export async function real_terminal({ servers, node, account, rooms, record }) {
+  const on_line = (line) => record(JSON.parse(line));
+  const proxy = await cuttable_proxy(node.address, (input) =>
+    createInterface({ input })
+      .on("line", on_line)
+      .on("error", () => {}),
+  );
+  const tokens = join(servers.space.env().XDG_STATE_HOME, "chat/tokens");
+  mkdirSync(tokens, { recursive: true });
+  writeFileSync(join(tokens, account.name), account.token, { mode: 0o600 });
+  const tmux = terminals(servers.space);
+  const start = async (...more) => {
+    const options = ["--node", proxy.address, "--name", account.name, ...more];
+    const opened = tmux.open([join(servers.programs, "chat-tui"), ...options]);
+    await opened.shows(" here");
+    return opened;
+  };
+  let window = await start(...rooms.flatMap((room) => ["--room", room]));
+  await window.settled();
+  window.press("C-q");
+  await window.shows("[ended 0]");
+  const press_on_newest = async (...keys) => {
+    for (const key of ["M-m", ...keys]) {
+      window.press(key);
+      await window.settled();
+    }
+  };
+  const close_panel = async (text) => {
+    await window.shows(text);
+    window.press("Escape");
+  };
+  return {
+    start: () => start().then((opened) => (window = opened)),
+    open_room: (room) => window.say(`/join ${room}`),
+    write: (text) => window.say(text),
+    reply: (text) => press_on_newest("r").then(() => window.say(text)),
+    edit: (text) => press_on_newest("e", "C-u").then(() => window.say(text)),
+    react: () => press_on_newest("+", "Enter", "Escape"),
+    delete: () => press_on_newest("d", "d", "Escape"),
+    search: (query) => (window.say(`/search ${query}`), close_panel(query)),
+    show_mentions: () => (window.press("M-i"), close_panel("entions")),
+    lose_connection: proxy.cut,
+    close: () => (tmux.close(), proxy.close()),
+  };
+}
