@@ -1,5 +1,5 @@
 //! Makes the configuration of a NATS server from the one in `docs/SCALE.md`, so that the tests run what operators copy.
-//! The tests of the programs, the fault tests and the benchmark share this file.
+//! The tests of the programs and the fault tests share this file.
 
 use std::net::SocketAddr;
 
