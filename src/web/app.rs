@@ -8,6 +8,7 @@ use chat_gateway::nodes::Nodes;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
+use super::addresses::Addresses;
 use super::assets::Assets;
 use super::base_path::BasePath;
 use super::config::{BridgeOptions, Tuning};
@@ -19,6 +20,7 @@ use super::one_shot_send::OneShotUsers;
 use super::origin_guard::OriginGuard;
 use super::poll::PollSessions;
 use super::proxy_warnings::ProxyWarnings;
+use super::reporting::ClusterWatch;
 use super::signon::SignOn;
 use super::tls::Tls;
 use super::trusted_proxies::TrustedProxies;
@@ -29,6 +31,7 @@ pub struct App {
     pub tuning: Tuning,
     pub gateway: Arc<Gateway>,
     pub guard: OriginGuard,
+    pub addresses: Addresses,
     /// The certificate, if the web bridge speaks https.
     pub tls: Option<Tls>,
     pub file_keys: Option<FileKeys>,
@@ -45,6 +48,7 @@ pub struct App {
     pub one_shot_users: OneShotUsers,
     pub hooks: HookState,
     pub health: Health,
+    pub cluster: ClusterWatch,
     pub counts: HttpCounters,
     /// Cancelled when the web bridge begins to stop. It then accepts no more connections, and answers waiting polls at
     /// once.
@@ -60,6 +64,7 @@ impl App {
     pub fn new(
         options: BridgeOptions,
         guard: OriginGuard,
+        addresses: Addresses,
         nodes: &[String],
         tls: Option<Tls>,
     ) -> App {
@@ -70,6 +75,7 @@ impl App {
             tuning,
             gateway: Arc::new(gateway),
             guard,
+            addresses,
             tls,
             file_keys: None,
             signon: None,
@@ -83,6 +89,7 @@ impl App {
             one_shot_users: Default::default(),
             hooks: Default::default(),
             health: Health::new(nodes),
+            cluster: ClusterWatch::default(),
             counts: Default::default(),
             stop: CancellationToken::new(),
             abort: CancellationToken::new(),

@@ -32,6 +32,9 @@ const HASHED_FOLDER: &str = "assets/";
 /// The file that describes the page as an installed app.
 const MANIFEST: &str = "manifest.webmanifest";
 
+/// The part of `index.html` into which the bridge writes the other bridges.
+const BRIDGES: &str = r#"name="bridges" content=""#;
+
 /// The files of the browser UI, by path.
 #[derive(Debug)]
 pub struct Assets(HashMap<&'static str, Asset>);
@@ -58,6 +61,17 @@ impl Assets {
             path => path,
         };
         Some(self.0.get(path)?.respond(asked))
+    }
+
+    /// Returns `index.html` with this list of bridges, which must need no escaping.
+    pub(super) fn page_with_bridges(&self, bridges: &str) -> Option<Response<Body>> {
+        let page = self.0.get("index.html")?.bytes(Coding::Plain);
+        let page = String::from_utf8_lossy(&page).replace(BRIDGES, &format!("{BRIDGES}{bridges}"));
+        let headers = [
+            (header::CONTENT_TYPE, content_type("index.html")),
+            (header::CACHE_CONTROL, "no-cache"),
+        ];
+        Some((headers, page).into_response())
     }
 
     /// Answers `/manifest.webmanifest?name=Acme`, with which the page gives the installed app its team's name.
@@ -141,6 +155,10 @@ impl Asset {
             Coding::Plain | Coding::Brotli => self.plain.get_or_init(plain).clone(),
         }
     }
+}
+
+pub fn is_page(path: &str) -> bool {
+    matches!(path, "/" | "/index.html")
 }
 
 fn read_all(mut reader: impl Read) -> Bytes {

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use chat_common::listen::VANISHED_AFTER;
 use chat_protocol::cluster_secret::Secret;
+use chat_protocol::public_url::PublicUrl;
 use ipnet::IpNet;
 
 use super::acme::Acme;
@@ -52,6 +53,12 @@ pub struct BridgeFeatures {
     pub signon: Option<signon::Settings>,
     /// The public key of the SSH server, for `GET /ssh-key`.
     pub ssh_host_key: Option<String>,
+    /// The origin under which only this bridge answers.
+    pub own_origin: Option<String>,
+    /// Where people opened the page before its public address was changed.
+    pub former_urls: Vec<PublicUrl>,
+    /// The same for the nodes that run in this process.
+    pub process: Option<u64>,
 }
 
 /// Timeouts that the operator cannot configure. Tests shorten them.

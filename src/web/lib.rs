@@ -6,6 +6,8 @@
 //! - `trusted_proxies` finds the client behind a proxy. `base_path` removes the proxy's path from requests.
 //! - `ws`, `send` and `poll` are the three ways in which browsers and scripts exchange frames with the web
 //!   bridge.
+//! - `addresses` has the bridges' own names, and the former public addresses.
+//! - `reporting` tells the nodes of this bridge and its alarms.
 //! - `files` passes uploads and downloads on to a node.
 //! - `chat_gateway` has the sessions of all browsers, and the link to a node.
 //!
@@ -13,6 +15,7 @@
 
 mod accept_encoding;
 pub mod acme;
+mod addresses;
 mod app;
 mod assets;
 mod base_path;
@@ -29,6 +32,7 @@ mod one_shot_send;
 mod origin_guard;
 mod poll;
 mod proxy_warnings;
+mod reporting;
 mod router;
 mod send;
 mod server;
@@ -42,7 +46,6 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use axum::Router;
 use chat_common::dial;
 use chat_common::spawn::SpawnBoxed;
 use chat_gateway::entrance::Entrance;
@@ -56,6 +59,7 @@ use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
+use self::addresses::Addresses;
 use self::app::App;
 pub use self::base_path::{BadBasePath, BasePath};
 pub use self::config::BridgeFeatures;
@@ -80,6 +84,13 @@ pub struct Bridge {
     stop_link: CancellationToken,
     /// The tasks that belong to no single browser, such as the one that keeps the link to a node.
     own_tasks: TaskTracker,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Purpose {
+    Chat,
+    /// A node's port for `/metrics` and `/health`.
+    Metrics,
 }
 
 /// Why a web bridge did not start, as one line for the user.
@@ -121,7 +132,7 @@ impl Bridge {
     /// See [`StartError`]. After an error, no task keeps running.
     pub async fn start_figures(config: Config) -> Result<Bridge, StartError> {
         let (options, features) = Default::default();
-        Bridge::launch(config, options, features, router::metrics_router).await
+        Bridge::launch(config, options, features, Purpose::Metrics).await
     }
 
     /// Starts a web bridge with other limits, for tests.
@@ -140,7 +151,7 @@ impl Bridge {
         config: Config,
         options: BridgeOptions,
         features: BridgeFeatures,
-        router: fn(Arc<App>) -> Router,
+        purpose: Purpose,
     ) -> Result<Bridge, StartError> {
         if config.nodes.is_empty() {
             return Err(StartError::NoNode);
@@ -148,14 +159,21 @@ impl Bridge {
         let listener = listen(config.listen).await?;
         let address = listener.local_addr().unwrap_or(config.listen);
         let https = config.tls.is_some();
-        let guard = OriginGuard::new(address, https, &config.origins);
+        let mut origins = config.origins;
+        origins.extend(features.own_origin.clone());
+        let guard = OriginGuard::new(address, https, &origins);
         let guard = guard.map_err(StartError::BadOrigin)?;
         let learns = options.other_nodes.is_some();
-        let mut app = App::new(options, guard, &config.nodes, config.tls);
+        let addresses = Addresses::new(&config.secret, features.former_urls);
+        let mut app = App::new(options, guard, addresses, &config.nodes, config.tls);
         app.ssh_host_key = features.ssh_host_key;
         app.file_keys = files::FileKeys::of(&config.secret);
         app.signon =
             (features.signon).map(|settings| signon::SignOn::new(settings, &config.secret));
+        if purpose == Purpose::Chat {
+            app.cluster
+                .introduce(address, features.own_origin, features.process);
+        }
         let app = Arc::new(app);
         let (stop_link, own_tasks) = (CancellationToken::new(), TaskTracker::new());
         let spawn = |task: BoxFuture<'static, ()>| {
@@ -166,6 +184,8 @@ impl Bridge {
             link::run(&linked.gateway, &config.secret).await;
         }));
         spawn(Box::pin(health::probe_all(Arc::clone(&app))));
+        spawn(Box::pin(reporting::run(Arc::clone(&app))));
+        spawn(Box::pin(signon::watch_provider(Arc::clone(&app))));
         if learns {
             let app = Arc::clone(&app);
             spawn(Box::pin(async move {
@@ -174,9 +194,12 @@ impl Bridge {
         }
         spawn(Box::pin(poll::sweep_expired(Arc::clone(&app))));
         if let Some(acme) = features.acme {
-            spawn(Box::pin(acme.run(address)));
+            spawn(Box::pin(acme.run(Arc::clone(&app), address)));
         }
-        let router = router(Arc::clone(&app));
+        let router = match purpose {
+            Purpose::Chat => router::router(Arc::clone(&app)),
+            Purpose::Metrics => router::metrics_router(Arc::clone(&app)),
+        };
         own_tasks.spawn_boxed(server::run(Arc::clone(&app), listener, router));
         tracing::info!(%address, https, "serving http");
         Ok(Bridge {
@@ -209,6 +232,7 @@ impl Bridge {
     /// Tells the browsers that the web bridge is shutting down, waits until they have received the notice, and ends all
     /// tasks.
     pub async fn stop(self) {
+        reporting::say_goodbye(&self.app).await;
         self.app.stop.cancel();
         self.app.gateway.switchboard.end_all();
         self.app.tasks.close();
@@ -253,7 +277,7 @@ impl BridgeExt for Bridge {
         options: BridgeOptions,
         features: BridgeFeatures,
     ) -> Result<Bridge, StartError> {
-        Bridge::launch(config, options, features, router::router).await
+        Bridge::launch(config, options, features, Purpose::Chat).await
     }
 
     fn add_entrance(&self, kind: EntranceKind, address: SocketAddr) -> Arc<Entrance> {

@@ -111,6 +111,11 @@ impl Origin {
     }
 }
 
+/// Returns whether the text is an origin, and so has no character that means something in HTML or in a header.
+pub fn is_origin(text: &str) -> bool {
+    Origin::parse(text).is_some()
+}
+
 /// Splits `host:port` or `[::1]:port`; the port is optional. An invalid port stays part of the host.
 fn split_port(text: &str) -> (&str, Option<u16>) {
     match text.rsplit_once(':') {

@@ -18,10 +18,10 @@ use super::app::App;
 use super::base_path::BasePath;
 use super::http_error::{HttpError, json_response};
 use super::trusted_proxies::Caller;
-use super::{files, health, hooks, metrics, poll, send, signon, ws};
+use super::{addresses, assets, files, health, hooks, metrics, poll, send, signon, ws};
 
 /// The page may load only its own files, and no other page may show it in a frame.
-const CONTENT_SECURITY_POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; \
+pub const CONTENT_SECURITY_POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; \
     img-src 'self' data: blob:; media-src 'self'; font-src 'self'; connect-src 'self'; manifest-src 'self'; \
     base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
@@ -62,6 +62,7 @@ pub fn router(app: Arc<App>) -> Router {
         // Clients of Mattermost build this path themselves.
         .route("/hooks/{token}", post(hooks::receive))
         .route("/files/{*path}", any(files::handle))
+        .route("/bridge", get(addresses::describe))
         .route("/health", get(health::health))
         .route("/metrics", get(metrics::metrics))
         .route("/ssh-key", get(ssh_host_key))
@@ -101,7 +102,11 @@ async fn serve_file(State(app): State<Arc<App>>, request: Request) -> Response<B
         return answer;
     }
     let path = request.uri().path();
-    if let Some(answer) = app.assets.get(path, request.headers()) {
+    let file = match assets::is_page(path) {
+        true => addresses::page(&app, request.headers()),
+        false => app.assets.get(path, request.headers()),
+    };
+    if let Some(answer) = file {
         return answer;
     }
     match &app.base_path {
@@ -145,14 +150,17 @@ async fn check_request(
     next: Next,
 ) -> Response<Body> {
     let origin = request.headers().get(header::ORIGIN).cloned();
-    let named = origin.filter(|o| o.to_str().is_ok_and(|o| app.guard.is_allowlisted(o)));
+    let named = origin.filter(|o| o.to_str().is_ok_and(|o| is_listed(&app, o)));
     let trusted = request.headers().contains_key(SEC_FETCH_DEST);
     let has_password = has_foreign_authorization(request.headers());
     let asked = RequestLog::from_request(&request);
     let mut answer = match check_access(&app, &request) {
         Err(refused) => refused.into_response(),
         Ok(()) if request.method() == Method::OPTIONS => preflight(named.is_some()),
-        Ok(()) => next.run(request).await,
+        Ok(()) => match redirect_from_former(&app, &request) {
+            Some(redirect) => redirect,
+            None => next.run(request).await,
+        },
     };
     if has_password && answer.status() == StatusCode::UNAUTHORIZED {
         // Answer 403 instead. On 401, the browser would discard its password for the proxy as wrong, and prompt for it
@@ -172,13 +180,30 @@ async fn check_request(
     }
     if let Some(origin) = named {
         headers.insert(header::ACCESS_CONTROL_ALLOW_ORIGIN, origin);
-        headers.append(header::VARY, HeaderValue::from_static("origin"));
+        // A page reads another bridge's files with its token, and the browser's next user must not get them.
+        headers.append(
+            header::VARY,
+            HeaderValue::from_static("origin, authorization"),
+        );
     }
     app.counts.count_response(answer.status());
     if let Some(asked) = asked.filter(|_| answer.status().is_client_error()) {
         asked.log(answer.status());
     }
     answer
+}
+
+/// Returns whether the operator has allowed an origin, or a bridge of the chat has it as its own name.
+fn is_listed(app: &App, origin: &str) -> bool {
+    app.guard.is_allowlisted(origin) || app.cluster.own_origins().iter().any(|own| own == origin)
+}
+
+/// The redirect is temporary, because browsers would keep a permanent one after the operator has gone back.
+fn redirect_from_former(app: &App, request: &Request) -> Option<Response<Body>> {
+    let rest = app.addresses.former.redirect(request)?;
+    let page = app.gateway.public_url.borrow().clone()?;
+    let to = [(header::LOCATION, format!("{page}{rest}"))];
+    Some((StatusCode::TEMPORARY_REDIRECT, to).into_response())
 }
 
 /// The part of a refused request that is logged. Query and headers are left out, because they may contain secrets.
@@ -216,9 +241,11 @@ fn loggable_path(path: &str) -> &str {
 /// from an origin that is not allowed.
 fn check_access(app: &App, request: &Request) -> Result<(), HttpError> {
     let host = request_host(request)?;
-    if !host.is_none_or(|host| app.guard.allows_host(host)) {
+    let is_former = || app.addresses.former.asked_at(request.headers()).is_some();
+    if !host.is_none_or(|host| app.guard.allows_host(host)) && !is_former() {
         let message = "this bridge does not answer for that host name; \
-                       give it with --origin http://NAME:PORT, or use the address in digits";
+                       give it with --origin http://NAME:PORT, or with --former-url if the chat has left it, \
+                       or use the address in digits";
         return Err(HttpError::new(ErrorCode::Forbidden, message));
     }
     let writes = matches!(
@@ -231,7 +258,7 @@ fn check_access(app: &App, request: &Request) -> Result<(), HttpError> {
     let foreign = |origin: &HeaderValue| {
         let origin = origin.to_str().unwrap_or_default();
         let host = host.unwrap_or_default();
-        !app.guard.allows_origin(origin, host, is_https)
+        !app.guard.allows_origin(origin, host, is_https) && !is_listed(app, origin)
     };
     if writes && origins.iter().any(foreign) {
         let message = "pages from elsewhere may not use this bridge; allow them with --origin";
@@ -275,10 +302,10 @@ fn preflight(allowed: bool) -> Response<Body> {
         return StatusCode::NO_CONTENT.into_response();
     }
     let headers = [
-        (header::ACCESS_CONTROL_ALLOW_METHODS, "GET, POST"),
+        (header::ACCESS_CONTROL_ALLOW_METHODS, "GET, POST, PUT"),
         (
             header::ACCESS_CONTROL_ALLOW_HEADERS,
-            "authorization, chat-session, content-type",
+            "authorization, chat-session, content-type, range",
         ),
         (header::ACCESS_CONTROL_MAX_AGE, PREFLIGHT_SECONDS),
     ];

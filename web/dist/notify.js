@@ -2,7 +2,7 @@
 // their rooms. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"a88e3d99e3f5a318","script":"assets/index-DR89r-uy.js","assets":["assets/Dialogs-CGklaRdz.js","assets/EmojiPicker-Dgw_ulSa.js","assets/SearchPanel-Yv-Kftdi.js","assets/ShortcutsHelp-SIcRvhye.js","assets/Switcher-y3cDDH03.js","assets/codeHighlight-DiM1bv1-.js","assets/emoji-CGbrl0-N.js","assets/index-A7DHxi-U.css","assets/index-DR89r-uy.js","assets/qrCode-uTFMRd6U.js"]};
+const BUILD = {"hash":"2264f952855a1d18","script":"assets/index-DEdhK_E_.js","assets":["assets/Dialogs-DbGAaEzH.js","assets/EmojiPicker-Bi26YXfB.js","assets/SearchPanel-D1CQriR0.js","assets/ShortcutsHelp-CxBjPuC9.js","assets/Switcher-CKlCGVxQ.js","assets/codeHighlight-DiM1bv1-.js","assets/emoji-BphH5ZbV.js","assets/index-A7DHxi-U.css","assets/index-DEdhK_E_.js","assets/qrCode-uTFMRd6U.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);
@@ -11,17 +11,24 @@ const CACHE = CACHE_PREFIX + BUILD.hash;
 const ASSETS = new Set(BUILD.assets.map((path) => new URL(path, PAGE).href));
 
 /** A start waits this long for the bridge, and then uses the copy. */
-const NETWORK_WAIT_MS = 3000;
+const NETWORK_WAIT_MS = 1000;
+
+/** A bridge without a node marks its page with this header: it may not know the other bridges. */
+const NO_NODE = "chat-no-node";
 
 addEventListener("install", (event) => event.waitUntil(saveCopy().then(() => skipWaiting())));
 
-addEventListener("activate", (event) => event.waitUntil(deleteOlderCopies()));
+// The page of a first visit gets its further parts from the copy too.
+addEventListener("activate", (event) => event.waitUntil(Promise.all([deleteOlderCopies(), clients.claim()])));
 
 addEventListener("fetch", (event) => {
   const { request } = event;
   if (request.method !== "GET") return;
-  if (request.mode === "navigate" && isPage(request.url)) event.respondWith(loadPage(request));
-  else if (ASSETS.has(request.url)) event.respondWith(loadAsset(request));
+  if (ASSETS.has(request.url)) return event.respondWith(loadAsset(request));
+  if (!isPage(request.url)) return;
+  const fetched = fetch(request);
+  event.waitUntil(fetched.then((answer) => renewCopy(answer.clone())).catch(() => undefined));
+  event.respondWith(request.mode === "navigate" ? loadPage(fetched) : fetched);
 });
 
 // Safari ends a subscription after three pushes that show nothing, so the worker shows every push.
@@ -36,8 +43,7 @@ addEventListener("notificationclick", (event) => {
 async function saveCopy() {
   const page = await fetch(PAGE, { cache: "no-cache", redirect: "error" });
   // During an upgrade, a bridge of another version may answer. A proxy may answer with its own page.
-  if (!page.ok || !(await page.clone().text()).includes(BUILD.script))
-    throw new Error("the server has answered with another page");
+  if (!(await isThisBuild(page))) throw new Error("the server has answered with another page");
   try {
     const cache = await caches.open(CACHE);
     await cache.addAll([...ASSETS]);
@@ -48,21 +54,32 @@ async function saveCopy() {
   }
 }
 
+/** The page and its security policy name the chat's other bridges, so the copy follows each answer that knows them. */
+async function renewCopy(page) {
+  if (!page.headers.has(NO_NODE) && (await isThisBuild(page)) && (await findCopy(PAGE)))
+    await (await caches.open(CACHE)).put(PAGE, page);
+}
+
+async function isThisBuild(page) {
+  return page.ok && (await page.clone().text()).includes(BUILD.script);
+}
+
 async function deleteOlderCopies() {
   for (const name of await caches.keys())
     if (name.startsWith(CACHE_PREFIX) && name !== CACHE) await caches.delete(name);
 }
 
 function isPage(address) {
-  return [PAGE.pathname, `${PAGE.pathname}index.html`].includes(new URL(address).pathname);
+  const { origin, pathname } = new URL(address);
+  return [PAGE.href, `${PAGE.href}index.html`].includes(origin + pathname);
 }
 
 /** Asks the network first, so that one reload shows the new page after an upgrade. */
-async function loadPage(request) {
-  const fetched = fetch(request);
+async function loadPage(fetched) {
   const tooLate = new Promise((resolve) => setTimeout(resolve, NETWORK_WAIT_MS));
   const answer = await Promise.race([fetched, tooLate]).catch(() => undefined);
-  if (answer && answer.status < 500) return answer;
+  const knowsLess = answer?.headers.has(NO_NODE) && (await isThisBuild(answer));
+  if (answer && answer.status < 500 && !knowsLess) return answer;
   return (await findCopy(PAGE)) ?? fetched;
 }
 

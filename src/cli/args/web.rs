@@ -5,7 +5,10 @@
 use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
 
+use crate::cli::process::exit_error::{ExitError, usage_error};
+use chat_protocol::PublicUrlExt;
 use chat_protocol::public_url::PublicUrl;
+use chat_web::acme::HostName;
 use chat_web::{BasePath, Bridge, BridgeOptions};
 use clap::{Args, Parser};
 use ipnet::IpNet;
@@ -56,6 +59,14 @@ pub(crate) struct AnyWeb {
 // The bridge's options that came after version 0.2.0. A doc comment would replace the help of its commands.
 #[derive(Debug, Default, Args)]
 pub(crate) struct BridgeArgs {
+    /// A host name that leads to this machine alone, such as b.chat.example.org; pages use it while their own bridge is
+    /// silent. With another scheme or port than the public address, give a URL
+    #[arg(long, value_name = "HOST", value_parser = own_name)]
+    pub own_name: Option<String>,
+    /// A public address that the chat had before; browsers are redirected from there, and webhooks there keep working;
+    /// repeatable
+    #[arg(long, value_name = "URL", value_delimiter = ',')]
+    pub former_url: Vec<PublicUrl>,
     #[command(flatten)]
     pub acme: AcmeArgs,
     #[command(flatten)]
@@ -107,6 +118,67 @@ impl Reached {
         if let Some(url) = &self.public_url {
             bridge.announce(url.clone());
         }
+    }
+}
+
+impl BridgeArgs {
+    /// Returns the origin of `--own-name`. `page` is the public address.
+    pub(crate) fn own_origin(&self, page: Option<&PublicUrl>) -> Result<Option<String>, ExitError> {
+        let Some(name) = &self.own_name else {
+            return Ok(None);
+        };
+        let page = page.ok_or_else(|| {
+            usage_error("--own-name needs the shared name too: give --https or --public-url")
+        })?;
+        let (shared, host) = (page.origin(), page.host().to_string());
+        let own = match name.contains("://") {
+            true => name.clone(),
+            false => shared.replacen(&format!("://{host}"), &format!("://{name}"), 1),
+        };
+        if own == shared {
+            return Err(usage_error(format!(
+                "--own-name {name} is the name that all machines share: give another"
+            )));
+        }
+        if shared.starts_with("https:") && !own.starts_with("https:") {
+            return Err(usage_error(format!(
+                "--own-name {name}: an https page cannot use http"
+            )));
+        }
+        Ok(Some(own))
+    }
+
+    /// Returns the addresses of `--former-url`. `page` is the public address, and `own` the origin of `--own-name`.
+    pub(crate) fn former_urls(
+        &self,
+        page: Option<&PublicUrl>,
+        own: Option<&str>,
+    ) -> Result<Vec<PublicUrl>, ExitError> {
+        let host_and_port = |origin: &str| origin.rsplit('/').next().map(str::to_owned);
+        for former in &self.former_url {
+            let message = "--former-url needs the new address too: give --https or --public-url";
+            let page = page.ok_or_else(|| usage_error(message))?.origin();
+            let mut used = own.into_iter().chain([page.as_str()]);
+            if used.any(|origin| host_and_port(origin) == host_and_port(&former.origin())) {
+                return Err(usage_error(format!(
+                    "--former-url {former}: the chat still has this host name and port; leave the option out"
+                )));
+            }
+        }
+        Ok(self.former_url.clone())
+    }
+}
+
+fn own_name(text: &str) -> Result<String, String> {
+    match text.contains("://") {
+        true => text
+            .parse()
+            .map(|url: PublicUrl| url.origin())
+            .map_err(|error| error.to_string()),
+        false => text
+            .parse()
+            .map(|name: HostName| name.to_string())
+            .map_err(|error| error.to_string()),
     }
 }
 

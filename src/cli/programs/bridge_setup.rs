@@ -4,15 +4,18 @@ use std::collections::BTreeMap;
 use std::iter;
 use std::net::SocketAddr;
 
+use crate::cli::process::process_id;
+use chat_protocol::PublicUrlExt;
 use chat_protocol::bridge::entrances::EntranceKind;
 use chat_protocol::cluster_secret::Secret;
-use chat_web::acme::Acme;
+use chat_protocol::public_url::PublicUrl;
+use chat_web::acme::{Acme, HostName};
 use chat_web::{Bridge, BridgeExt, BridgeFeatures, BridgeOptions, Config, Tls};
 
 use super::entrances::EntranceSetup;
 use super::{access_notice, tls};
 use crate::cli::args::{BridgeArgs, Https, Reached};
-use crate::cli::process::exit_error::{ExitError, failure};
+use crate::cli::process::exit_error::{ExitError, failure, usage_error};
 use crate::cli::process::port_check::{PortRequest, Service};
 
 /// The checked options of a bridge. Making it opens no port and contacts nobody.
@@ -35,12 +38,20 @@ impl BridgeSetup {
         secret: &Secret,
     ) -> Result<BridgeSetup, ExitError> {
         let mut reached = reached.clone();
-        let (acme, tls) = match newer.acme.settings()? {
+        let settings = newer.acme.settings()?;
+        if let Some(page) = settings.as_ref().map(|settings| settings.host.page()) {
+            reached.origin.push(page.origin());
+            reached.public_url.get_or_insert_with(|| page.clone());
+        }
+        let own_origin = newer.own_origin(reached.public_url.as_ref())?;
+        let former_urls = newer.former_urls(reached.public_url.as_ref(), own_origin.as_deref())?;
+        let (acme, tls) = match settings {
             None => (None, tls::load_certificate(https)?),
-            Some(settings) => {
-                let page = settings.host.page();
-                reached.origin.push(page.origin());
-                reached.public_url.get_or_insert_with(|| page.clone());
+            Some(mut settings) => {
+                settings.own_host = own_origin.as_deref().map(host_of).transpose()?;
+                settings
+                    .own_host
+                    .take_if(|own| own.page() == settings.host.page());
                 let (acme, tls) = Acme::open(settings);
                 (Some(acme), Some(tls))
             }
@@ -48,6 +59,9 @@ impl BridgeSetup {
         let entrances = EntranceSetup::check_all(newer, &reached, tls.as_ref(), secret)?;
         let features = BridgeFeatures {
             acme,
+            own_origin,
+            former_urls,
+            process: process_id(),
             signon: newer.signon.settings(&reached)?,
             ssh_host_key: entrances.iter().find_map(EntranceSetup::ssh_host_key),
         };
@@ -107,6 +121,16 @@ impl BridgeSetup {
         }
         Ok(bridge)
     }
+}
+
+fn host_of(origin: &str) -> Result<HostName, ExitError> {
+    let wrong =
+        |error: &dyn std::fmt::Display| usage_error(format!("--own-name {origin}: {error}"));
+    let url: PublicUrl = origin.parse().map_err(|error| wrong(&error))?;
+    url.host()
+        .to_string()
+        .parse()
+        .map_err(|error| wrong(&error))
 }
 
 /// Returns where a running bridge listens for SSH and IRC.

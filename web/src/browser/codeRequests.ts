@@ -7,7 +7,7 @@
  */
 import type { ClientFrame, Frame, ServerFrame } from "../protocol/frames";
 import { parseFrame } from "../protocol/parseFrame";
-import { serverUrl } from "../transport/address";
+import { bridgeUrl } from "../transport/bridges";
 
 /** The page aborts a request after this time. The server itself answers within ten seconds. */
 const TIMEOUT_MS = 15_000;
@@ -55,7 +55,7 @@ async function ask<T extends ServerFrame["type"]>(
   index = 0,
 ): Promise<Answer<T>> {
   try {
-    const response = await fetch(serverUrl("send"), {
+    const response = await fetch(await bridgeUrl("send"), {
       method: "POST",
       headers: { "Content-Type": "application/json" },
       cache: "no-store",

@@ -11,9 +11,11 @@ import { onCopied, setOverlay } from "../machine/panels/ui";
 import { update } from "../machine/update";
 import { CONNECT_TIMEOUT_MS, UNATTENDED_MS } from "../protocol/limits";
 import type { ConnectionEvents, ServerConnection } from "../transport/connection";
-import { PollingConnection } from "../transport/polling";
-import { openWebSocket, probeWebSocket } from "../transport/websocket";
+import { learnBridges } from "../transport/bridges";
+import { probeWebSocket } from "../transport/websocket";
 import { copyText } from "./clipboard";
+import { connect, connectedBridge, leaveBridgesWithoutNode } from "./connect";
+import { saveFilesFromOtherBridges } from "./files/fetchFile";
 import { newNonce } from "./nonce";
 import { loadCode, saveCode } from "./savedCode";
 import * as storage from "./storage";
@@ -82,7 +84,7 @@ export function startChat(): Chat {
         dispatch({ type: "connection_closed", serial });
       },
     };
-    connections.set(serial, transport === "ws" ? openWebSocket(events) : new PollingConnection(events));
+    connections.set(serial, connect(chat, transport, events));
   };
 
   const listTabs = () => void listOpenTabs().then((tabs) => dispatch({ type: "open_tabs_listed", tabs }));
@@ -103,7 +105,8 @@ export function startChat(): Chat {
       case "list_tabs":
         return listTabs();
       case "probe_socket":
-        return probeWebSocket(
+        return void probeWebSocket(
+          connectedBridge(),
           (greeting) => dispatch({ type: "socket_probe_succeeded", greeting }),
           CONNECT_TIMEOUT_MS,
         );
@@ -132,6 +135,9 @@ export function startChat(): Chat {
   const pollOnly = new URLSearchParams(location.search).get("transport") === "poll";
   const tab = newNonce();
   lockTab(tab);
+  learnBridges(document);
+  void leaveBridgesWithoutNode(chat);
+  saveFilesFromOtherBridges(chat);
   listenToBrowser(dispatch, run, state, tab);
   watchInput(dispatch, state);
   const code = loadCode();

@@ -2,7 +2,7 @@
 import { signOut } from "../machine/session/session";
 import type { State } from "../machine/model/state";
 import type { ClientFrame } from "../protocol/frames";
-import { serverUrl } from "../transport/address";
+import { bridgeUrl } from "../transport/bridges";
 import { clearPass } from "./files/pass";
 import { saveFormerUser } from "./formerUser";
 import type { Chat } from "./runtime";
@@ -29,13 +29,14 @@ export function signOutHere({ state, run }: Chat): void {
  */
 export function endToken(token: string): void {
   const frames: ClientFrame[] = [{ type: "user_join", token, brief: true }, { type: "sign_out" }];
-  const request = fetch(serverUrl("send"), {
+  const options = {
     method: "POST",
     headers: { "Content-Type": "application/json" },
     // `keepalive` lets the request finish even if the user closes the page now.
     keepalive: true,
     body: JSON.stringify(frames),
-  });
+  };
+  const request = bridgeUrl("send").then((url) => fetch(url, options));
   // If the request fails, the token stays valid. The user can still revoke the token from another device.
   request.catch(() => undefined);
 }

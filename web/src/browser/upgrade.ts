@@ -1,34 +1,51 @@
 /**
- * Reloads the page after an upgrade of the bridge, which no longer has the files that the old page loads on demand. The
- * page waits for a moment at which a reload loses nothing and interrupts nobody.
+ * Reloads the page after an upgrade of the bridge, which no longer has the files that the old page loads on demand, and
+ * when the chat has a new bridge or a new address. The page waits for a moment at which a reload loses nothing and interrupts nobody.
  */
 import { createEffect, createRoot, on } from "solid-js";
 import type { State } from "../machine/model/state";
-import { NAMESPACE } from "../transport/address";
+import { NAMESPACE, serverUrl } from "../transport/address";
+import { HOME, learnBridges, otherBridges, setCurrentBridge } from "../transport/bridges";
 import type { Chat } from "./runtime";
 import { loadSavedState } from "./storage";
 
 /** The page counts as unused after this time without a key, a touch or the wheel. */
 const IDLE_MS = 5000;
 const RETRY_MS = 1000;
+const TIMEOUT_MS = 15_000;
+/** How often an open page asks for the bridges' names, and whether its own address answers again. */
+const CHECK_EVERY_MS = 300_000;
 
 export function reloadAfterUpgrades({ state, run }: Chat): void {
   // The name of the first script contains a hash of all the page's code.
   const version = document.querySelector("script[type=module]")?.getAttribute("src") ?? "";
+  // The security policy of an open page cannot change.
+  const admitted = otherBridges();
   let usedAt = 0;
   let timer: ReturnType<typeof setTimeout> | undefined;
 
-  const reloadWhenSafe = (isBroken: boolean) => {
+  const whenSafe = (isReady: () => boolean, act: () => void, isBroken = false) => {
     clearTimeout(timer);
     const isReading = state.rooms.some((room) => room.name === state.current && !room.following);
     const isUnused = document.hidden || (Date.now() - usedAt > IDLE_MS && !isReading);
-    if (state.connection.phase !== "up" || !(isBroken || isUnused) || !isAllSaved(state))
-      timer = setTimeout(() => reloadWhenSafe(false), RETRY_MS);
-    else if (isFirstReload(version)) location.reload();
+    if (state.connection.phase === "up" && (isBroken || isUnused) && isAllSaved(state) && isReady()) act();
+    else timer = setTimeout(() => whenSafe(isReady, act), RETRY_MS);
+  };
+  const reload = () => {
+    if (isFirstReload([version, ...otherBridges()].join(" "))) location.reload();
     else run((context) => context.showToast("This page is out of date. Reload it.", "warn"));
   };
+  // The new address has another storage.
+  const hasNothingUnsent = () => state.outbox.length === 0 && loadSavedState().drafts.size === 0;
   const check = async (isBroken: boolean) => {
-    if (await isOutdated(version)) reloadWhenSafe(isBroken);
+    const served = await fetchServed().catch(() => null);
+    if (served === null) return;
+    if ("movedTo" in served)
+      return whenSafe(hasNothingUnsent, () => location.replace(served.movedTo + location.hash), isBroken);
+    if (served.hasNode) learnBridges(new DOMParser().parseFromString(served.page, "text/html"));
+    const hasNewName = otherBridges().some((bridge) => !admitted.includes(bridge));
+    if (hasNewName || !served.page.includes(version)) whenSafe(() => true, reload, isBroken);
+    return served.hasNode;
   };
 
   for (const type of ["keydown", "pointerdown", "wheel"])
@@ -39,17 +56,23 @@ export function reloadAfterUpgrades({ state, run }: Chat): void {
   let connections = navigator.serviceWorker?.controller ? 1 : 0;
   const isUp = () => state.connection.phase === "up";
   createRoot(() => createEffect(on(isUp, (up) => up && connections++ > 0 && void check(false))));
+  setInterval(async () => isUp() && (await check(false)) && setCurrentBridge(HOME), CHECK_EVERY_MS);
 }
 
-async function isOutdated(version: string): Promise<boolean> {
-  try {
-    const response = await fetch(location.pathname, { cache: "no-cache", redirect: "error" });
-    const page = await response.text();
-    // A proxy may answer with a page of its own.
-    return response.ok && page.includes('<div id="app">') && !page.includes(version);
-  } catch {
-    return false;
+/** Returns what the page's own address serves now, or null if that is something else. */
+async function fetchServed(): Promise<{ page: string; hasNode: boolean } | { movedTo: string } | null> {
+  const signal = AbortSignal.timeout(TIMEOUT_MS);
+  const response = await fetch(location.pathname, { cache: "no-cache", redirect: "manual", signal });
+  if (response.type === "opaqueredirect") {
+    // A script cannot see where a redirect leads, and a proxy may redirect to its own sign-in.
+    const bridge = await fetch(serverUrl("bridge"), { redirect: "error", signal });
+    const { moved_to: movedTo } = (await bridge.json()) as { moved_to?: string };
+    return movedTo?.startsWith("http") ? { movedTo } : null;
   }
+  const page = await response.text();
+  // A proxy may answer with a page of its own.
+  const isChat = response.ok && page.includes('<div id="app">');
+  return isChat ? { page, hasNode: !response.headers.has("chat-no-node") } : null;
 }
 
 /** Returns whether the browser's storage has all that the user has written, and no dialog is open. */

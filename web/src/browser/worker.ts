@@ -3,7 +3,9 @@ import { serverUrl } from "../transport/address";
 
 /** Resolves when the worker is active. Rejects if the browser allows none, or if the worker cannot be installed. */
 export async function registerWorker(): Promise<ServiceWorkerRegistration> {
-  const registration = await navigator.serviceWorker.register(serverUrl("notify.js"));
+  // `register` waits for the browser's check for a new worker, which hangs while the page's address is silent.
+  const known = await findWorker();
+  const registration = known?.active ? known : await navigator.serviceWorker.register(serverUrl("notify.js"));
   const worker = registration.active ? null : (registration.installing ?? registration.waiting);
   // `navigator.serviceWorker.ready` would wait forever after a failed installation.
   while (worker && worker.state !== "activated") {

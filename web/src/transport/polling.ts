@@ -6,7 +6,7 @@
  */
 import type { ClientFrame, ServerFrame } from "../protocol/frames";
 import { parseFrame } from "../protocol/parseFrame";
-import { serverUrl } from "./address";
+import { bridgeUrl, otherBridges, type Bridge } from "./bridges";
 import type { ConnectionEvents, ServerConnection } from "./connection";
 
 /**
@@ -27,8 +27,9 @@ const SEND_TIMEOUT_MS = 15_000;
  */
 const BATCH_FRAMES_MAX = 16;
 const BATCH_CHARS_MAX = 12_000;
-/** Failed polls in a row before the connection counts as lost. */
+/** Failed polls in a row before the connection counts as lost; fewer if another bridge can take over. */
 const POLL_FAILURES_MAX = 5;
+const POLL_FAILURES_WITH_OTHERS_MAX = 2;
 const POLL_PAUSE_MS = 200;
 
 export class PollingConnection implements ServerConnection {
@@ -38,7 +39,10 @@ export class PollingConnection implements ServerConnection {
   private session: string | null = null;
   private isClosed = false;
 
-  constructor(private readonly events: ConnectionEvents) {
+  constructor(
+    private readonly bridge: Bridge,
+    private readonly events: ConnectionEvents,
+  ) {
     // Polling needs no handshake, so the connection opens as soon as the caller holds it.
     queueMicrotask(() => this.isClosed || events.opened());
   }
@@ -99,6 +103,7 @@ export class PollingConnection implements ServerConnection {
   private async poll(session: string): Promise<void> {
     let after = 0;
     let failures = 0;
+    const failuresMax = otherBridges().length > 0 ? POLL_FAILURES_WITH_OTHERS_MAX : POLL_FAILURES_MAX;
     while (!this.isClosed && this.session === session) {
       const [wait, timeoutMs] = failures === 0 ? [POLL_WAIT_S, POLL_TIMEOUT_MS] : [0, RETRY_TIMEOUT_MS];
       const answer = await this.request(`poll?after=${after}&wait=${wait}`, timeoutMs);
@@ -107,7 +112,7 @@ export class PollingConnection implements ServerConnection {
         failures = 0;
         if (typeof answer["next"] === "number") after = answer["next"];
         this.receive(answer["frames"]);
-      } else if (++failures >= POLL_FAILURES_MAX) return this.fail();
+      } else if (++failures >= failuresMax) return this.fail();
       else await new Promise((done) => setTimeout(done, POLL_PAUSE_MS));
     }
   }
@@ -122,7 +127,7 @@ export class PollingConnection implements ServerConnection {
     if (this.session !== null) headers["Authorization"] = `Bearer ${this.session}`;
     if (body !== undefined) headers["Content-Type"] = "application/json";
     try {
-      const response = await fetch(serverUrl(path), {
+      const response = await fetch(await bridgeUrl(path, this.bridge), {
         method: body === undefined ? "GET" : "POST",
         headers,
         cache: "no-store",

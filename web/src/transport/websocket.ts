@@ -1,7 +1,7 @@
 /** A connection over a WebSocket. Each WebSocket message carries one frame of the chat protocol. */
 import type { ClientFrame, ServerFrame } from "../protocol/frames";
 import { parseFrame } from "../protocol/parseFrame";
-import { serverUrl } from "./address";
+import { bridgeUrl, urlAt, type Bridge } from "./bridges";
 import type { ConnectionEvents, ServerConnection } from "./connection";
 
 /**
@@ -11,16 +11,17 @@ import type { ConnectionEvents, ServerConnection } from "./connection";
 const KEEP_ALIVE: ClientFrame = { type: "keep_alive", re: 0 };
 
 /** Returns null if the constructor throws, because the browser or an extension forbids WebSockets. */
-function createSocket(): WebSocket | null {
+function createSocket(url: string): WebSocket | null {
   try {
-    return new WebSocket(serverUrl("ws").replace(/^http/, "ws"));
+    return new WebSocket(url.replace(/^http/, "ws"));
   } catch {
     return null;
   }
 }
 
-export function openWebSocket(events: ConnectionEvents): ServerConnection {
-  const socket = createSocket();
+/** `bridge` must have proved itself just now. */
+export function openWebSocket(bridge: Bridge, events: ConnectionEvents): ServerConnection {
+  const socket = createSocket(urlAt(bridge, "ws"));
   let isClosed = false;
   const end = (reportsClose: boolean) => {
     if (isClosed) return;
@@ -63,8 +64,12 @@ function parse(text: string) {
 }
 
 /** Tests whether a WebSocket can be opened. If so, passes the server's first frame to `onSuccess`. */
-export function probeWebSocket(onSuccess: (greeting: ServerFrame | null) => void, waitMs: number): void {
-  const socket = createSocket();
+export async function probeWebSocket(
+  bridge: Bridge,
+  onSuccess: (greeting: ServerFrame | null) => void,
+  waitMs: number,
+): Promise<void> {
+  const socket = await bridgeUrl("ws", bridge).then(createSocket, () => null);
   if (socket === null) return;
   const timer = setTimeout(() => socket.close(), waitMs);
   // Only a frame proves that the server answers: some proxies accept the handshake and transfer nothing.

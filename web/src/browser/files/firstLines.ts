@@ -1,12 +1,17 @@
 /** Reads the beginning of a text file. */
+import type { State } from "../../machine/model/state";
 import { sanitizeText } from "../../text/sanitize";
+import { fetchFile } from "./fetchFile";
 
 const BYTES_MAX = 4096;
 
 /** Returns null if the file is no text. Throws if it cannot be fetched. */
-export async function fetchFirstLines(url: string, signal: AbortSignal): Promise<string[] | null> {
-  const response = await fetch(url, { headers: { Range: `bytes=0-${BYTES_MAX - 1}` }, signal });
-  if (!response.ok) throw new Error(`status ${response.status}`);
+export async function fetchFirstLines(
+  state: State,
+  path: string,
+  signal: AbortSignal,
+): Promise<string[] | null> {
+  const response = await fetchFile(state, path, signal, { Range: `bytes=0-${BYTES_MAX - 1}` });
   const reader = response.body?.getReader();
   const isText = response.headers.get("Content-Type")?.startsWith("text/plain");
   const decoder = new TextDecoder();

@@ -3,13 +3,14 @@ import type { ErrorCode } from "../../protocol/frames";
 import { parseFrame } from "../../protocol/parseFrame";
 import { encodeName } from "../../text/fileLinks";
 import { asSentence } from "../../text/sentence";
-import { serverUrl } from "../../transport/address";
+import { bridgeUrl, currentBridge, FILE_SILENCE_MS, leaveSilentBridge } from "../../transport/bridges";
 
 /** Before it sends more bytes than this, the page asks whether the node takes them. */
 const UNASKED_BYTES_MAX = 1 << 20;
 
 /** An upload without any progress ends after this time. A proxy may need a while to pass a large file on. */
 const STALL_MS = 120_000;
+const STALL_CHECK_EVERY_MS = 500;
 
 /** The node asks for a pause of a second if the user's other tabs and devices use up the simultaneous uploads. */
 const SHORT_PAUSE_MS = 2000;
@@ -39,16 +40,31 @@ interface Answer {
   body: unknown;
 }
 
+const NO_ANSWER: Answer = { status: 0, body: null };
+
 export async function putFile(
   { name, blob }: NamedFile,
   { room, nonce, token }: Destination,
   signal: AbortSignal,
   onProgress?: (bytes: number) => void,
 ): Promise<UploadResult> {
-  const url = serverUrl(`files/${encodeName(name)}?${new URLSearchParams({ room, nonce })}`);
+  const path = `files/${encodeName(name)}?${new URLSearchParams({ room, nonce })}`;
   const put = async (address: string, body: Blob | null): Promise<Answer> => {
-    for (;;) {
-      const answer = await request(address, token, body, signal, onProgress);
+    // An upload moves by itself only once, because a proxy that takes long to pass it on is silent too.
+    for (let mayMove = true; ;) {
+      const bridge = currentBridge();
+      const givesUp = (silentMs: number) => {
+        if (mayMove && silentMs > FILE_SILENCE_MS) void leaveSilentBridge(bridge);
+        return silentMs > (bridge === currentBridge() ? STALL_MS : FILE_SILENCE_MS);
+      };
+      const answer = await bridgeUrl(address, bridge).then(
+        (url) => request(url, token, body, signal, givesUp, onProgress),
+        () => NO_ANSWER,
+      );
+      if (answer.status === 0 && !signal.aborted && bridge !== currentBridge()) {
+        mayMove = false;
+        continue;
+      }
       const frame = parseFrame(answer.body);
       const pauseMs =
         frame?.type === "error" && frame.code === "rate_limited" ? frame.retry_after_ms : undefined;
@@ -57,10 +73,10 @@ export async function putFile(
     }
   };
   if (blob.size > UNASKED_BYTES_MAX) {
-    const checked = await put(`${url}&check=${blob.size}`, null);
+    const checked = await put(`${path}&check=${blob.size}`, null);
     if (checked.status !== 204) return toFailure(checked);
   }
-  const answer = await put(url, blob);
+  const answer = await put(path, blob);
   const link = (answer.body as { link?: unknown } | null)?.link;
   if (answer.status === 201 && typeof link === "string") return { link };
   if (answer.status === 0 && !(await isReadable(blob)))
@@ -76,20 +92,21 @@ function request(
   token: string,
   body: Blob | null,
   signal: AbortSignal,
+  givesUp: (silentMs: number) => boolean,
   onProgress?: (bytes: number) => void,
 ): Promise<Answer> {
   return new Promise((resolve) => {
-    if (signal.aborted) return resolve({ status: 0, body: null });
+    if (signal.aborted) return resolve(NO_ANSWER);
     const xhr = new XMLHttpRequest();
     const abort = () => xhr.abort();
-    let timer = setTimeout(abort, STALL_MS);
+    let progressAt = Date.now();
+    const timer = setInterval(() => givesUp(Date.now() - progressAt) && abort(), STALL_CHECK_EVERY_MS);
     xhr.upload.onprogress = ({ loaded }) => {
-      clearTimeout(timer);
-      timer = setTimeout(abort, STALL_MS);
+      progressAt = Date.now();
       onProgress?.(loaded);
     };
     xhr.onloadend = () => {
-      clearTimeout(timer);
+      clearInterval(timer);
       signal.removeEventListener("abort", abort);
       resolve({ status: xhr.status, body: xhr.response });
     };

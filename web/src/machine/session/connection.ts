@@ -53,9 +53,17 @@ export function openConnection(context: UpdateContext): void {
   connection.isServerStopping = false;
   connection.receivedAt = context.now;
   connection.pingSentAt = null;
-  connection.deadline =
-    context.now + (isUnprovenSocket(connection) ? FIRST_SOCKET_TIMEOUT_MS : CONNECT_TIMEOUT_MS);
+  startDeadline(context);
   context.addEffect({ type: "open", serial: connection.serial, transport: connection.transport });
+}
+
+export function startDeadline({ state: { connection }, now }: UpdateContext): void {
+  connection.deadline = now + (isUnprovenSocket(connection) ? FIRST_SOCKET_TIMEOUT_MS : CONNECT_TIMEOUT_MS);
+}
+
+/** The search for a bridge has a deadline of its own, and must not make a WebSocket look blocked. */
+export function suspendDeadline({ state }: UpdateContext): void {
+  state.connection.deadline = null;
 }
 
 export function onConnectionOpened(context: UpdateContext): void {

@@ -1,5 +1,5 @@
 /** The files of a message. Each has its final size before anything is loaded, so the list does not jump. */
-import { createEffect, createMemo, createSignal, For, onCleanup, Show, type JSX } from "solid-js";
+import { createEffect, createMemo, createSignal, For, on, onCleanup, Show, type JSX } from "solid-js";
 import { fetchFirstLines } from "../../browser/files/firstLines";
 import { hasPass } from "../../browser/files/pass";
 import { uploadsOf } from "../../browser/files/uploads";
@@ -10,9 +10,18 @@ import { attachmentsOf, splitLinks, type Attachment } from "../../text/fileLinks
 import { formatSize, kindOfName } from "../../text/fileNames";
 import { sanitizeLine } from "../../text/sanitize";
 import { serverUrl } from "../../transport/address";
+import { currentBridge, HOME } from "../../transport/bridges";
 import { useChat } from "../context";
 import { FileIcon } from "./fileIcons";
-import { DownloadLink, isBrokenImage, isPlainClick, useFileSource, viewImage } from "./fileParts";
+import {
+  DownloadLink,
+  isBrokenImage,
+  isPlainClick,
+  useFileAttempts,
+  useFileSource,
+  viewImage,
+  watchImage,
+} from "./fileParts";
 
 /** The largest preview in CSS pixels, for one image and for each of several. The node's previews have 800 a side. */
 const ONE_IMAGE = { width: 420, height: 300 };
@@ -117,6 +126,7 @@ function Preview(props: FileProps & { isAlone: boolean; view: () => void }): JSX
         }
       >
         <img
+          ref={watchImage}
           src={url()}
           alt=""
           loading="lazy"
@@ -168,9 +178,12 @@ function FileCard(props: FileProps): JSX.Element {
 }
 
 function Player(props: FileProps & { isVideo: boolean }): JSX.Element {
+  // From another bridge the whole file comes at once, so the user has to ask for it.
+  const [isWanted, setWanted] = createSignal(false);
+  const isHeldBack = () => currentBridge() !== HOME && !isWanted();
   const source = useFileSource(
     () => props.file.path,
-    () => props.isSent,
+    () => props.isSent && !isHeldBack(),
   );
   const fill = "absolute inset-0 size-full -outline-offset-2";
   return (
@@ -206,6 +219,14 @@ function Player(props: FileProps & { isVideo: boolean }): JSX.Element {
           />
         </Show>
       </Show>
+      <Show when={props.isSent && isHeldBack()}>
+        <button
+          class="min-h-6 rounded px-1 text-[13px] font-semibold text-accent underline"
+          onClick={() => setWanted(true)}
+        >
+          Load to play
+        </button>
+      </Show>
       <Show when={source.hasFailed()}>
         <Failure text="This cannot be played here." retry={source.retry} />
       </Show>
@@ -214,19 +235,20 @@ function Player(props: FileProps & { isVideo: boolean }): JSX.Element {
 }
 
 function FirstLines(props: FileProps): JSX.Element {
-  const source = useFileSource(
-    () => props.file.path,
-    () => props.isSent,
-  );
+  const { state } = useChat();
+  const source = useFileAttempts(() => props.isSent);
   const [lines, setLines] = createSignal<string[] | null>([]);
-  const url = createMemo(source.url);
-  createEffect(() => {
-    const address = url();
-    if (address === undefined) return;
-    const stop = new AbortController();
-    onCleanup(() => stop.abort());
-    fetchFirstLines(address, stop.signal).then(setLines, () => stop.signal.aborted || source.onError());
-  });
+  createEffect(
+    on(source.bridge, (bridge) => {
+      if (bridge === undefined) return;
+      const stop = new AbortController();
+      onCleanup(() => stop.abort());
+      fetchFirstLines(state, props.file.path, stop.signal).then(
+        setLines,
+        () => stop.signal.aborted || source.onError(),
+      );
+    }),
+  );
   const count = () => Math.min(LINES_MAX, 1 + Math.ceil(props.file.size / BYTES_PER_LINE));
   const hasMore = () => (lines() ?? []).slice(count()).some((line) => line !== "");
   return (

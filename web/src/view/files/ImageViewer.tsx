@@ -11,7 +11,7 @@ import { LoadProblem } from "../parts/accountParts";
 import { Close } from "../parts/icons";
 import { Modal } from "../parts/Modal";
 import { Left, NewTab, Right } from "./fileIcons";
-import { DownloadLink, useFileSource } from "./fileParts";
+import { DownloadLink, useFileSource, watchImage } from "./fileParts";
 
 /** A finger that moves this far sideways changes the image. */
 const SWIPE_PX = 60;
@@ -156,6 +156,7 @@ function Picture(props: {
     <>
       <Show when={source.url()}>
         <img
+          ref={watchImage}
           src={source.url()}
           alt={sanitizeLine(props.file.name)}
           class={`m-auto max-w-none flex-none bg-[#b4b4b4] bg-cover ${props.isZoomed ? "cursor-zoom-out" : "cursor-zoom-in"}`}

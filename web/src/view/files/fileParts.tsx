@@ -1,5 +1,15 @@
 /** The parts that messages, the viewer and the list of files share. */
-import { createEffect, createSignal, on, Show, type Accessor, type JSX } from "solid-js";
+import {
+  createEffect,
+  createMemo,
+  createSignal,
+  on,
+  onCleanup,
+  Show,
+  type Accessor,
+  type JSX,
+} from "solid-js";
+import { copyFile } from "../../browser/files/fetchFile";
 import { hasPass, renewPass } from "../../browser/files/pass";
 import type { UpdateContext } from "../../machine/model/updateContext";
 import { setOverlay } from "../../machine/panels/ui";
@@ -7,37 +17,86 @@ import type { Attachment } from "../../text/fileLinks";
 import { kindOfName } from "../../text/fileNames";
 import { sanitizeLine } from "../../text/sanitize";
 import { serverUrl } from "../../transport/address";
+import { currentBridge, HOME, watchSilence, type Bridge } from "../../transport/bridges";
 import { useChat } from "../context";
 import { Download, FileIcon } from "./fileIcons";
 
-export interface FileSource {
-  /** The address to load; undefined while nothing can be loaded. */
-  url: Accessor<string | undefined>;
+export interface FileAttempts {
+  /** The bridge from which to load the file; undefined while nothing can be loaded. */
+  bridge: Accessor<Bridge | undefined>;
   hasFailed: Accessor<boolean>;
   onError: () => void;
   retry: () => void;
 }
 
+export interface FileSource extends FileAttempts {
+  /** The address to load; undefined while there is none. */
+  url: Accessor<string | undefined>;
+}
+
 /**
- * Gives an element the address of a file, once the browser has the cookie. After the first error it renews the cookie
- * and tries again; after the second it waits for the user or a new connection.
+ * Says when to load a file: once the browser has the cookie. After the first error it renews the cookie and tries again;
+ * after the second it waits for the user, a new connection or another bridge.
  */
-export function useFileSource(path: Accessor<string>, canLoad: Accessor<boolean> = () => true): FileSource {
+export function useFileAttempts(canLoad: Accessor<boolean>): FileAttempts {
   const { state } = useChat();
   const [phase, setPhase] = createSignal<"first" | "renewing" | "second" | "failed">("first");
   const retry = () => {
     setPhase("renewing");
     void renewPass(state).then(() => setPhase("second"));
   };
-  const retryIfFailed = () => phase() === "failed" && retry();
-  createEffect(on(() => state.sessionCount, retryIfFailed, { defer: true }));
+  createEffect(
+    on(
+      () => state.sessionCount,
+      () => phase() === "failed" && retry(),
+      { defer: true },
+    ),
+  );
+  createEffect(on(currentBridge, () => setPhase("first"), { defer: true }));
   const isLoading = () => phase() === "first" || phase() === "second";
+  const bridge = createMemo(() => (canLoad() && isLoading() && hasPass(state) ? currentBridge() : undefined));
   return {
-    url: () => (canLoad() && isLoading() && hasPass(state) ? serverUrl(path()) : undefined),
+    bridge,
     hasFailed: () => phase() === "failed",
     onError: () => (phase() === "first" ? retry() : void (phase() === "second" && setPhase("failed"))),
     retry,
   };
+}
+
+/** Gives an element the address of a file, or of its copy if the file comes from another bridge. */
+export function useFileSource(path: Accessor<string>, canLoad: Accessor<boolean> = () => true): FileSource {
+  const { state } = useChat();
+  const attempts = useFileAttempts(canLoad);
+  const [copy, setCopy] = createSignal<string>();
+  const wanted = createMemo(path);
+  createEffect(
+    on([attempts.bridge, wanted], ([bridge, path]) => {
+      if (bridge === undefined || bridge === HOME) return;
+      const stop = new AbortController();
+      onCleanup(() => {
+        stop.abort();
+        URL.revokeObjectURL(copy() ?? "");
+        setCopy(undefined);
+      });
+      copyFile(state, path, stop.signal).then(setCopy, () => stop.signal.aborted || attempts.onError());
+    }),
+  );
+  return { ...attempts, url: () => (attempts.bridge() === HOME ? serverUrl(path()) : copy()) };
+}
+
+/** A `ref` for an image. It notices when a visible image gets no answer, which causes no error. */
+export function watchImage(image: HTMLImageElement): void {
+  let stop: (() => void) | undefined;
+  const observer = new IntersectionObserver((entries) => {
+    stop?.();
+    if (entries.at(-1)?.isIntersecting && !image.complete && image.naturalWidth === 0) stop = watchSilence();
+  });
+  observer.observe(image);
+  for (const type of ["load", "error"]) image.addEventListener(type, () => stop?.());
+  onCleanup(() => {
+    observer.disconnect();
+    stop?.();
+  });
 }
 
 /** Returns whether a file is named like an image, but the node could not read it as one. */
@@ -65,7 +124,14 @@ export function Thumbnail(props: { file: Attachment }): JSX.Element {
   return (
     <Show when={props.file.pixels && source.url()} fallback={<FileIcon name={props.file.name} />}>
       {(url) => (
-        <img src={url()} alt="" loading="lazy" class="size-full object-cover" onError={source.onError} />
+        <img
+          ref={watchImage}
+          src={url()}
+          alt=""
+          loading="lazy"
+          class="size-full object-cover"
+          onError={source.onError}
+        />
       )}
     </Show>
   );

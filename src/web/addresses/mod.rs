@@ -1,0 +1,113 @@
+//! The chat's addresses beside the public one: the bridges' own names, which a page uses while its bridge is silent,
+//! and former public addresses.
+//!
+//! The page gets the own names in its HTML, so they always agree with its security policy, also in a browser's copy.
+//! `web/src/transport/bridges.ts` is the other side.
+
+mod former;
+mod proof;
+
+use std::sync::Arc;
+
+use axum::body::Body;
+use axum::extract::{Query, State};
+use axum::http::{HeaderMap, HeaderValue, Response, StatusCode, Uri, header};
+use chat_gateway::switchboard::LinkState;
+use chat_protocol::cluster_secret::Secret;
+use chat_protocol::public_url::PublicUrl;
+use chat_protocol::{ErrorCode, Refusal};
+use serde::Deserialize;
+use serde_json::json;
+
+pub use self::former::FormerAddresses;
+use self::proof::ProofKey;
+use super::app::App;
+use super::http_error::{HttpError, json_response};
+use super::origin_guard::is_origin;
+use super::router::CONTENT_SECURITY_POLICY;
+
+/// Marks the page of a bridge that may not know the other bridges. The browser then keeps the names that it has.
+const NO_NODE_HEADER: &str = "chat-no-node";
+
+/// A page's nonce is a UUID, which has 36 bytes.
+const NONCE_BYTES_MAX: usize = 64;
+
+#[derive(Debug)]
+pub struct Addresses {
+    key: ProofKey,
+    pub former: FormerAddresses,
+}
+
+#[derive(Deserialize)]
+struct BridgeQuery {
+    nonce: Option<String>,
+}
+
+impl Addresses {
+    pub fn new(secret: &Secret, former: Vec<PublicUrl>) -> Addresses {
+        Addresses {
+            key: ProofKey::of(secret),
+            former: FormerAddresses(former),
+        }
+    }
+}
+
+/// Handles `GET /bridge?nonce=…`, with which a page finds a bridge that has a node and belongs to its chat.
+pub async fn describe(
+    State(app): State<Arc<App>>,
+    uri: Uri,
+    headers: HeaderMap,
+) -> Result<Response<Body>, HttpError> {
+    let query = Query::<BridgeQuery>::try_from_uri(&uri).ok();
+    let fits = |nonce: &String| nonce.len() <= NONCE_BYTES_MAX;
+    let Some(query) = query.filter(|query| query.nonce.iter().all(fits)) else {
+        let problem = format!("is one text of {NONCE_BYTES_MAX} bytes at most");
+        return Err(Refusal::field("nonce", &problem).into());
+    };
+    if !matches!(*app.gateway.switchboard.link.borrow(), LinkState::Up { .. }) {
+        let message = "this bridge reaches no node";
+        return Err(HttpError::new(ErrorCode::Unavailable, message));
+    }
+    let mut answer = json!({});
+    // The origin is never taken from the request, or a stranger could get the proof for any name here.
+    if let (Some(origin), Some(nonce)) = (app.cluster.own_origin(), &query.nonce) {
+        answer["proof"] = app.addresses.key.prove(origin, nonce).into();
+    }
+    let page = app.gateway.public_url.borrow().clone();
+    if let (Some(_), Some(page)) = (app.addresses.former.asked_at(&headers), page) {
+        answer["moved_to"] = page.to_string().into();
+    }
+    Ok(json_response(StatusCode::OK, answer.to_string()))
+}
+
+/// Returns the page, with the key and the names of the bridges if they have any.
+pub fn page(app: &App, asked: &HeaderMap) -> Option<Response<Body>> {
+    let mut origins = app.cluster.own_origins();
+    // They go into a header and into HTML.
+    origins.retain(|origin| is_origin(origin));
+    let origins = origins.join(" ");
+    let mut page = if origins.is_empty() {
+        app.assets.get("/", asked)?
+    } else {
+        let bridges = format!("{} {origins}", app.addresses.key.public());
+        let mut page = app.assets.page_with_bridges(&bridges)?;
+        let policy = HeaderValue::try_from(policy_with(&origins)).ok()?;
+        let headers = page.headers_mut();
+        headers.insert(header::CONTENT_SECURITY_POLICY, policy);
+        page
+    };
+    if app.cluster.alarms().is_none() {
+        let headers = page.headers_mut();
+        headers.insert(NO_NODE_HEADER, HeaderValue::from_static("true"));
+    }
+    Some(page)
+}
+
+/// Lets the page connect to these origins and play the files that it has fetched there. It loads no code from them.
+fn policy_with(origins: &str) -> String {
+    let sockets = origins.replace("http://", "ws://");
+    let sockets = sockets.replace("https://", "wss://");
+    CONTENT_SECURITY_POLICY
+        .replace("connect-src", &format!("connect-src {origins} {sockets}"))
+        .replace("media-src", "media-src blob:")
+}

@@ -1,0 +1,61 @@
+// A chat of several machines, each with a node and a bridge that has its own name. The shared name leads to the first.
+
+import { execFileSync } from "node:child_process";
+
+import { lasting_address, program, start, until, workspace } from "./programs.mjs";
+import { tcp_client } from "./tcp-client.mjs";
+
+const port_of = (address) => address.split(":")[1];
+
+/** Starts a machine for each name, and waits until the page lists them all. */
+export async function machines(t, names, node_args = []) {
+  const space = workspace();
+  const running = [];
+  t.after(async () => {
+    await Promise.all(running.map((one) => one.kill()));
+    space.close();
+  });
+  const run = async (name, args) => {
+    running.push(await start(name, [...args, "--secret-file", space.secret], space));
+    return running.at(-1);
+  };
+  const front = await lasting_address();
+  const all = [];
+  const chat = {
+    url: `http://chat.localhost:${port_of(front)}/`,
+    all,
+    command: (...words) =>
+      execFileSync(program("chat"), [...words, "--data", `${space.folder}/${names[0]}`], { env: space.env() }).toString(),
+    client: async (machine, claim, room = "lobby") => {
+      const client = await tcp_client(machine.listen, claim, room);
+      t.after(client.close);
+      return client;
+    },
+    async add(name) {
+      const [listen, address] = [await lasting_address(), all.length === 0 ? front : await lasting_address()];
+      const joins = all.slice(0, 1).flatMap(({ node }) => ["--join", node.ready.nodes[0].peer]);
+      const args = ["--name", name, "--listen", listen, "--peer", "127.0.0.1:0", "--rate", "0", ...joins, ...node_args];
+      const machine = {
+        listen,
+        address,
+        origin: `http://${name}.localhost:${port_of(address)}`,
+        node: await run("chat-node", [...args, "--data", `${space.folder}/${name}`]),
+        async start_bridge(options = ["--public-url", chat.url, "--own-name", machine.origin]) {
+          machine.bridge = await run("chat-web", ["--listen", address, "--node", listen, ...options]);
+        },
+        /** Nothing is refused, and nothing is answered. */
+        go_silent: () => [machine.bridge, machine.node].forEach((one) => one.pause()),
+      };
+      await machine.start_bridge();
+      all.push(machine);
+      for (const { address } of all)
+        await until(`the page names ${name}`, async () => {
+          const page = await (await fetch(`http://${address}/`)).text();
+          return all.every(({ origin }) => page.includes(origin));
+        });
+      return machine;
+    },
+  };
+  for (const name of names) await chat.add(name);
+  return chat;
+}
