@@ -234,6 +234,10 @@ test("the dialogs of owners meet the accessibility rules", { timeout: 180_000 },
   await open("Audit log");
   await dialog.getByText("olga removed gus").waitFor();
   await assert_accessible(owner, "the decisions");
+  await owner.keyboard.press("Escape");
+  await open("Status of the chat");
+  await dialog.getByRole("list", { name: "Nodes" }).waitFor();
+  await assert_accessible(owner, "the status");
   await guest.context().close();
   await owner.context().close();
 });

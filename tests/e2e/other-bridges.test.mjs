@@ -95,16 +95,34 @@ test("a page leaves a bridge that has no node, and plays a video from the other"
   const page = await visit(t, chat.url, "ann");
   await send_files(page, "a clip", { "clip.webm": CLIP });
   await shows(page, ["a clip"]);
-  // Without the other node's address, the first bridge cannot change nodes by itself.
   await until("the second node has the clip", async () => {
     const link = new URL(await page.getByRole("link", { name: "Download clip.webm" }).getAttribute("href"));
     return (await fetch(`http://${b.address}${link.pathname}`)).ok;
   });
-  await a.node.kill();
+  // The second node returns at an address that the first bridge does not know.
+  await Promise.all([a.node.kill(), b.node.kill(), b.bridge.kill()]);
   await say(page, "without a node");
+  await page.getByText("No node answers").first().waitFor();
+  await b.start_node();
+  await b.start_bridge();
   await shows(page, ["a clip", "without a node"]);
   await page.getByRole("button", { name: "Load to play" }).click();
   await until("the clip can play", () => page.locator("video").evaluate((video) => video.readyState > 0));
+});
+
+test("a polling page whose next request lands on another bridge opens a new session and loses nothing", async (t) => {
+  const chat = await machines(t, ["a", "b"]);
+  const ann = await visit(t, `${chat.url}?transport=poll`, "ann", { serviceWorkers: "block" });
+  const ben = await visit(t, chat.url, "ben");
+  await say_and_wait(ann, "one");
+  await ann.route(/chat\.localhost.*\/(send|poll)/, async (route) => {
+    const url = route.request().url().replace(chat.url, `http://${chat.all[1].address}/`);
+    await route.fetch({ url }).then((response) => route.fulfill({ response })).catch(() => undefined);
+  });
+  await say_and_wait(ann, "two");
+  await shows(ben, ["one", "two"]);
+  await say(ben, "three");
+  await shows(ann, ["one", "two", "three"]);
 });
 
 test("files move to another bridge although the connection still works", async (t) => {

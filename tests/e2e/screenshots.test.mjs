@@ -7,10 +7,11 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 
 import { join_as, say } from "./support/browser.mjs";
+import { machines, owner_in } from "./support/machines.mjs";
 import { target } from "./support/programs.mjs";
 import { article, composer, stage } from "./support/stack.mjs";
 import { account, complaints, enter, new_private_room } from "./support/page-checks.mjs";
-import { DESKTOP, each_team_view, team_at_work, TOUCH_PHONE } from "./support/team.mjs";
+import { DESKTOP, each_team_view, room_link, team_at_work, TOUCH_PHONE } from "./support/team.mjs";
 import { each_welcome_view, new_team } from "./support/welcome.mjs";
 
 const TAKES_PICTURES = process.env.CHAT_E2E_PICTURES === "1";
@@ -221,4 +222,20 @@ test("the screens of a team's first day fit a desktop and a phone", { timeout: 2
     const look = (page, what) => check_fit(page, what.replaceAll(" ", "-"), sizes, sizes[0]);
     await each_welcome_view(await new_team(t), device, look);
   }
+});
+
+test("the status of a chat that has lost a machine fits every screen size, and so do its alarms", async (t) => {
+  const cluster = await machines(t, ["a", "b", "c"], ["--alarm-minute", "3000"]);
+  const olga = await owner_in(chat.browser, cluster);
+  await account(olga, "Status of the chat");
+  await olga.getByRole("list", { name: "Nodes" }).waitFor();
+  await check_fit(olga, "status", ["wide"]);
+  await Promise.all([cluster.all[2].node.kill(), cluster.all[2].bridge.kill()]);
+  await olga.getByRole("list", { name: "Bridges" }).getByText("down", { exact: true }).waitFor();
+  await check_fit(olga, "status-with-alarms", ["wide", "phone", "small"]);
+  await olga.keyboard.press("Escape");
+  await room_link(olga, "alarms").click();
+  await article(olga, "chat forget-node").first().waitFor();
+  await check_fit(olga, "alarms", ["wide", "phone"]);
+  await olga.context().close();
 });

@@ -168,3 +168,24 @@ test("the settings follow the and an app's messages are marked", async (t) => {
   await fetch(new URL(new URL(address).pathname, team.url), { method: "POST", body: JSON.stringify({ text: "Disk is full" }) });
   await in_room(other, "Disk is full").getByText("app", { exact: true }).waitFor();
 });
+
+test("an open list of mentions drops a private room's text after an expulsion, and after a ban", async (t) => {
+  const team = await empty_team(t);
+  const ivo = await team.member("ivo");
+  (await team.member("maya")).close();
+  for (const room of ["&leads", "&pay"]) {
+    await ivo.ask({ type: "create", room });
+    await ivo.ask({ type: "member", room, user: "maya", on: true });
+    await ivo.ask({ type: "join", room });
+    await ivo.send(`@maya a secret of ${room.slice(1)}`, { room });
+  }
+  const maya = await team.sign_in("maya");
+  await maya.getByRole("button", { name: /^Mentions and replies/ }).click();
+  const secret = (room) => maya.getByRole("complementary", { name: "Mentions and replies" }).getByText(`secret of ${room}`);
+  await secret("leads").waitFor();
+  await ivo.ask({ type: "member", room: "&leads", user: "maya", on: false });
+  await secret("leads").waitFor({ state: "detached" });
+  await secret("pay").waitFor();
+  team.people("ban", "maya");
+  await secret("pay").waitFor({ state: "detached" });
+});

@@ -2,7 +2,7 @@
 // their rooms. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"2264f952855a1d18","script":"assets/index-DEdhK_E_.js","assets":["assets/Dialogs-DbGAaEzH.js","assets/EmojiPicker-Bi26YXfB.js","assets/SearchPanel-D1CQriR0.js","assets/ShortcutsHelp-CxBjPuC9.js","assets/Switcher-CKlCGVxQ.js","assets/codeHighlight-DiM1bv1-.js","assets/emoji-BphH5ZbV.js","assets/index-A7DHxi-U.css","assets/index-DEdhK_E_.js","assets/qrCode-uTFMRd6U.js"]};
+const BUILD = {"hash":"142809ebb576874e","script":"assets/index-BoO9u-De.js","assets":["assets/Dialogs-6vMgiZDW.js","assets/EmojiPicker-TN6my3w0.js","assets/SearchPanel-BzN9FhNL.js","assets/ShortcutsHelp-ByrsutOu.js","assets/Switcher-D6MWRO76.js","assets/codeHighlight-DiM1bv1-.js","assets/emoji-CKrziOMe.js","assets/index-BoO9u-De.js","assets/index-D3PGbx7V.css","assets/qrCode-uTFMRd6U.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);

@@ -2,8 +2,9 @@
 
 import { execFileSync } from "node:child_process";
 
+import { join_as, room_is_open } from "./browser.mjs";
+import { account } from "./page-checks.mjs";
 import { lasting_address, program, start, until, workspace } from "./programs.mjs";
-import { tcp_client } from "./tcp-client.mjs";
 
 const port_of = (address) => address.split(":")[1];
 
@@ -26,26 +27,25 @@ export async function machines(t, names, node_args = []) {
     all,
     command: (...words) =>
       execFileSync(program("chat"), [...words, "--data", `${space.folder}/${names[0]}`], { env: space.env() }).toString(),
-    client: async (machine, claim, room = "lobby") => {
-      const client = await tcp_client(machine.listen, claim, room);
-      t.after(client.close);
-      return client;
-    },
     async add(name) {
-      const [listen, address] = [await lasting_address(), all.length === 0 ? front : await lasting_address()];
+      const address = all.length === 0 ? front : await lasting_address();
       const joins = all.slice(0, 1).flatMap(({ node }) => ["--join", node.ready.nodes[0].peer]);
-      const args = ["--name", name, "--listen", listen, "--peer", "127.0.0.1:0", "--rate", "0", ...joins, ...node_args];
+      const args = ["--name", name, "--peer", "127.0.0.1:0", "--rate", "0", "--data", `${space.folder}/${name}`];
       const machine = {
-        listen,
         address,
         origin: `http://${name}.localhost:${port_of(address)}`,
-        node: await run("chat-node", [...args, "--data", `${space.folder}/${name}`]),
+        /** Each start takes a new port. */
+        async start_node() {
+          machine.node = await run("chat-node", [...args, "--listen", "127.0.0.1:0", ...joins, ...node_args]);
+        },
         async start_bridge(options = ["--public-url", chat.url, "--own-name", machine.origin]) {
+          const { listen } = machine.node.ready.nodes[0];
           machine.bridge = await run("chat-web", ["--listen", address, "--node", listen, ...options]);
         },
         /** Nothing is refused, and nothing is answered. */
         go_silent: () => [machine.bridge, machine.node].forEach((one) => one.pause()),
       };
+      await machine.start_node();
       await machine.start_bridge();
       all.push(machine);
       for (const { address } of all)
@@ -58,4 +58,18 @@ export async function machines(t, names, node_args = []) {
   };
   for (const name of names) await chat.add(name);
   return chat;
+}
+
+/** Returns the page of olga, who owns the chat. */
+export async function owner_in(browser, chat) {
+  const page = await join_as(browser, chat.url, "olga");
+  await account(page, "Set a password");
+  await page.getByLabel("New password").fill("tea at four");
+  await page.keyboard.press("Enter");
+  await page.getByRole("dialog").getByText("is yours").waitFor();
+  await page.keyboard.press("Escape");
+  chat.command("owner", "olga");
+  await page.reload();
+  await room_is_open(page);
+  return page;
 }

@@ -212,9 +212,13 @@ function onGap(context: UpdateContext, frame: Frame<"gap">): void {
 
 function onDisconnect(context: UpdateContext, frame: Frame<"disconnect">): void {
   context.state.connection.isServerStopping = frame.reason === "shutting_down";
-  if (frame.reason === "banned" || frame.reason === "kicked")
-    for (const { name } of [...context.state.rooms])
-      if (isPrivate(name)) loseRoom(context, name, frame.message);
+  if (frame.reason === "banned" || frame.reason === "kicked") {
+    const { state } = context;
+    for (const { name } of [...state.rooms]) if (isPrivate(name)) loseRoom(context, name, frame.message);
+    // Search results and mentions also come from private rooms that are not open here.
+    state.search.results = state.search.results.filter(({ room }) => !isPrivate(room));
+    state.lossCount++;
+  }
   // After `banned` and `kicked`, the page must not reconnect by itself. `banned`: an administrator has removed the
   // user, who can still read the loaded messages of public rooms. `kicked`: the chat is now closed to guests, and the
   // sign-in page says how to get in.

@@ -136,6 +136,38 @@ now?: boolean, } | { "type": "audit", before?: Ts, limit?: number,
  */
 room?: string, };
 
+export type Alarm = { kind: string, 
+/**
+ * It travels with the alarm, because the reader may not know the kind.
+ */
+level: AlarmLevel, 
+/**
+ * The node or bridge that has the trouble; empty if it is the whole chat's.
+ */
+node: string, 
+/**
+ * What the alarm is about, such as another node or a webhook; otherwise the same as `node`.
+ */
+subject: string, since: Ts, 
+/**
+ * For people. No code decides by it.
+ */
+text: string, 
+/**
+ * What to type or change. It may have several lines.
+ */
+fix: string, };
+
+/**
+ * How many alarms there are of one kind. This much everybody may know.
+ */
+export type AlarmCount = { kind: string, level: AlarmLevel, count: number, };
+
+/**
+ * In the order of urgency.
+ */
+export type AlarmLevel = "alarm" | "warning" | "advice";
+
 /**
  * An entry in the list of decisions about people and the chat, such as a new rank.
  */
@@ -157,6 +189,19 @@ node: string, why?: string,
  */
 void?: boolean, };
 
+/**
+ * An entry of the audit log. The fields are those of [`AuditEntry`], with a [`Decision`] in place of its phrase.
+ */
+export type AuditRecord = { ts: Ts, 
+/**
+ * Absent for an operator at a shell.
+ */
+by?: string, user?: string, node: string, why: string, void: boolean, 
+/**
+ * Who decided what, and why. Clients show this, so they need not know the kind.
+ */
+text: string, };
+
 export type AwayChanged = { room: string, 
 /**
  * The user's name.
@@ -175,6 +220,16 @@ address: string,
  * The time at which the web bridge's HTTPS certificate expires; absent without HTTPS.
  */
 certificate_expires?: Ts, };
+
+export type BridgeStatus = { name: string, host: string, state: Presence, since: Ts, 
+/**
+ * The node with which it is linked, or was last.
+ */
+node: string, own_origin?: string, certificate_expires?: Ts, 
+/**
+ * Such as `SSH`.
+ */
+entrances: Array<string>, };
 
 /**
  * A client's request, one line of JSON. [`decode`](super::decode::decode) creates it and checks every value.
@@ -370,7 +425,19 @@ id: MessageId, messages: Array<Message>, more: boolean, } | { "type": "pins", ro
 /**
  * False while the search index lacks a part of the log, so that files may be missing.
  */
-indexed: boolean, } | { "type": "extra_figures", nodes: Array<ExtraFigures>, } | { "type": "located", room: string, id: MessageId, 
+indexed: boolean, } | { "type": "extra_figures", nodes: Array<ExtraFigures>, } | { "type": "health" } & Health | { "type": "load_history", node: string, 
+/**
+ * The time of the answering node.
+ */
+time: Ts, samples: Array<LoadSample>, } | { "type": "alarm_counts", node: string, 
+/**
+ * Of the whole chat.
+ */
+alarms: Array<AlarmCount>, 
+/**
+ * The kinds of this node's own alarms.
+ */
+own: Array<string>, } | { "type": "audit_log", entries: Array<AuditRecord>, more: boolean, } | { "type": "located", room: string, id: MessageId, 
 /**
  * The link to the message; absent if no bridge has told the nodes the page's address.
  */
@@ -379,7 +446,7 @@ url?: string, };
 /**
  * A request that came after version 0.2.0. An older node answers it with `unknown_type`.
  */
-export type ExtensionRequest = { "type": "list_rooms", after?: string, } | { "type": "browse_rooms", counts: RoomCounts, after?: string, } | { "type": "list_people", after?: string, guests?: boolean, } | { "type": "list_devices", after?: string, } | { "type": "keep_alive", } | { "type": "node_state", } | { "type": "erase", user: UserRef, confirm?: boolean, } | { "type": "unread", room?: RoomRef, after?: string, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "mark_unread", room: RoomRef, id: MessageId, } | { "type": "mark_read", room?: RoomRef, } | { "type": "mentions", before?: Ts, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "notify", words?: Array<string>, ignore?: Array<UserRef>, room?: RoomRef, level?: NotifyLevel, pause?: number, quiet?: string, zone?: string, } | { "type": "notify_target", kind?: TargetKind, url?: string, p256dh?: string, auth?: string, key?: string, page?: string, token?: string, to?: string, text?: TargetText, id?: string, code?: string, on?: boolean, test?: boolean, } | { "type": "seen", room: RoomRef, since: VersionVector, } | { "type": "team", } | { "type": "set_team", name?: string, rooms?: Array<RoomRef>, welcomed?: boolean, } | { "type": "team_invitation", action?: InvitationAction, } | { "type": "directory", after?: string, } | { "type": "profile", full_name?: string, status?: string, } | { "type": "room_members", room: RoomRef, after?: string, } | { "type": "add_member", room: RoomRef, user?: UserRef, } | { "type": "conversation", users: Array<UserRef>, } | { "type": "threads", room: RoomRef, ids: Array<MessageId>, } | { "type": "thread", room: RoomRef, id: MessageId, after?: Ts, } | { "type": "pins", room: RoomRef, before?: Ts, } | { "type": "unpin", room: RoomRef, id: MessageId, } | { "type": "locate", id: MessageId, } | { "type": "room_files", room: RoomRef, before?: Ts, } | { "type": "extra_figures", };
+export type ExtensionRequest = { "type": "list_rooms", after?: string, } | { "type": "browse_rooms", counts: RoomCounts, after?: string, } | { "type": "list_people", after?: string, guests?: boolean, } | { "type": "list_devices", after?: string, } | { "type": "keep_alive", } | { "type": "node_state", } | { "type": "erase", user: UserRef, confirm?: boolean, } | { "type": "unread", room?: RoomRef, after?: string, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "mark_unread", room: RoomRef, id: MessageId, } | { "type": "mark_read", room?: RoomRef, } | { "type": "mentions", before?: Ts, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "notify", words?: Array<string>, ignore?: Array<UserRef>, room?: RoomRef, level?: NotifyLevel, pause?: number, quiet?: string, zone?: string, } | { "type": "notify_target", kind?: TargetKind, url?: string, p256dh?: string, auth?: string, key?: string, page?: string, token?: string, to?: string, text?: TargetText, id?: string, code?: string, on?: boolean, test?: boolean, } | { "type": "seen", room: RoomRef, since: VersionVector, } | { "type": "team", } | { "type": "set_team", name?: string, rooms?: Array<RoomRef>, welcomed?: boolean, } | { "type": "team_invitation", action?: InvitationAction, } | { "type": "directory", after?: string, } | { "type": "profile", full_name?: string, status?: string, } | { "type": "room_members", room: RoomRef, after?: string, } | { "type": "add_member", room: RoomRef, user?: UserRef, } | { "type": "conversation", users: Array<UserRef>, } | { "type": "threads", room: RoomRef, ids: Array<MessageId>, } | { "type": "thread", room: RoomRef, id: MessageId, after?: Ts, } | { "type": "pins", room: RoomRef, before?: Ts, } | { "type": "unpin", room: RoomRef, id: MessageId, } | { "type": "locate", id: MessageId, } | { "type": "room_files", room: RoomRef, before?: Ts, } | { "type": "extra_figures", } | { "type": "health", } | { "type": "load_history", node: string, } | { "type": "audit_log", room?: RoomRef, before?: Ts, limit?: number, } | { "type": "alarm_counts", };
 
 export type ExtraFigures = { node: string, files: number, bytes: number, 
 /**
@@ -390,6 +457,25 @@ wanted: number, free_bytes: number, notifications: NotifyFigures, };
 export type FirstUnread = { id: MessageId, ts: Ts, };
 
 export type Gap = { room: string, since: VersionVector, };
+
+export type Health = { 
+/**
+ * The time of the node that has judged.
+ */
+time: Ts, 
+/**
+ * The most urgent first.
+ */
+alarms: Array<Alarm>, nodes: Array<NodeStatus>, bridges: Array<BridgeStatus>, 
+/**
+ * The oldest first.
+ */
+events: Array<HealthEvent>, };
+
+/**
+ * An alarm has begun or ended.
+ */
+export type HealthEvent = { at: Ts, node: string, level: AlarmLevel, text: string, is_over: boolean, };
 
 export type History = { re?: Re, room: string, 
 /**
@@ -446,6 +532,11 @@ room: number,
  * Maximum number of messages in one answer to a `history` request.
  */
 history: number, };
+
+/**
+ * A node's load at one moment. The fields are those of [`NodeFigures`].
+ */
+export type LoadSample = { at: Ts, messages_per_s: number, deliveries_per_s: number, sessions: number, cpu_ms: number, memory_bytes: number, store_bytes: number, commit_p99_us: number, delivery_p99_us: number, late: number, merged: number, refused: number, throttled: number, faults: number, };
 
 /**
  * A member of a private room.
@@ -629,6 +720,24 @@ rtt_us?: number,
  */
 down_s?: number, };
 
+export type NodeStatus = { name: string, 
+/**
+ * The host name of its machine; empty if its version does not tell.
+ */
+host: string, state: Presence, 
+/**
+ * When it started, or since when it is not up.
+ */
+since: Ts, 
+/**
+ * Where other nodes connect.
+ */
+peer_address: string, 
+/**
+ * Its program and version; absent if the judging node has no report from it.
+ */
+server?: string, free_bytes?: number, disk_bytes?: number, last_backup?: Ts, };
+
 /**
  * The id that a client gives to each of its writes (messages, edits, reactions and so on). If it sends a write
  * again with the same nonce, the node stores it only once. A nonce has 1 to 64 bytes without control characters.
@@ -777,6 +886,8 @@ export type Pong = { re?: Re, time: Ts,
  * use another node.
  */
 stores?: boolean, };
+
+export type Presence = "up" | "stopped" | "awaited" | "down";
 
 /**
  * The median (`p50`) and the 99th percentile (`p99`) of a duration, in microseconds.
@@ -1036,7 +1147,11 @@ welcome?: boolean,
 /**
  * For an administrator: the chat is open, and other machines can reach it.
  */
-exposed?: boolean, };
+exposed?: boolean, 
+/**
+ * The public address of the page, if a bridge has one.
+ */
+url?: string, };
 
 /**
  * The invitation for the whole team. All fields are absent if there is none.
@@ -1214,6 +1329,13 @@ const isPerson = check.objectOf({ name: check.text, uid: check.text, presence: c
 const isThreadSummary = check.objectOf({ id: check.text, replies: check.number, people: check.arrayOf(isNamedUser), last: check.number });
 const isNotifyFigures = check.objectOf({ sent: check.number, failed: check.number, dropped: check.number, waiting: check.number, failing_targets: check.number });
 const isExtraFigures = check.objectOf({ node: check.text, files: check.number, bytes: check.number, wanted: check.number, free_bytes: check.number, notifications: isNotifyFigures });
+const isAlarm = check.objectOf({ kind: check.text, level: check.text, node: check.text, subject: check.text, since: check.number, text: check.text, fix: check.text });
+const isNodeStatus = check.objectOf({ name: check.text, host: check.text, state: check.text, since: check.number, peer_address: check.text, server: check.optional(check.text), free_bytes: check.optional(check.number), disk_bytes: check.optional(check.number), last_backup: check.optional(check.number) });
+const isBridgeStatus = check.objectOf({ name: check.text, host: check.text, state: check.text, since: check.number, node: check.text, own_origin: check.optional(check.text), certificate_expires: check.optional(check.number), entrances: check.arrayOf(check.text) });
+const isHealthEvent = check.objectOf({ at: check.number, node: check.text, level: check.text, text: check.text, is_over: check.boolean });
+const isLoadSample = check.objectOf({ at: check.number, messages_per_s: check.number, deliveries_per_s: check.number, sessions: check.number, cpu_ms: check.number, memory_bytes: check.number, store_bytes: check.number, commit_p99_us: check.number, delivery_p99_us: check.number, late: check.number, merged: check.number, refused: check.number, throttled: check.number, faults: check.number });
+const isAlarmCount = check.objectOf({ kind: check.text, level: check.text, count: check.number });
+const isAuditRecord = check.objectOf({ ts: check.number, by: check.optional(check.text), user: check.optional(check.text), node: check.text, why: check.text, void: check.boolean, text: check.text });
 
 /** The check of each frame from a node, by its type. */
 export const FRAME_CHECKS = {
@@ -1272,7 +1394,7 @@ export const FRAME_CHECKS = {
   mentioned: check.objectOf({ message: isMessage, re: check.optional(isRe) }),
   mentions: check.objectOf({ messages: check.arrayOf(isMessage), unread: check.arrayOf(check.text), next: check.optional(check.number), re: check.optional(isRe) }),
   notify: check.objectOf({ words: check.arrayOf(check.text), ignore: check.arrayOf(isIgnoredUser), stored: check.boolean, levels: check.recordOf(check.text), paused_until: check.optional(check.number), quiet: check.optional(check.text), zone: check.optional(check.text), kinds: check.arrayOf(check.text), key: check.optional(check.text), targets: check.arrayOf(isTargetInfo), target: check.optional(check.text), tests: check.optional(check.arrayOf(isTestResult)), re: check.optional(isRe) }),
-  team: check.objectOf({ name: check.optional(check.text), rooms: check.arrayOf(check.text), welcome: check.optional(check.boolean), exposed: check.optional(check.boolean), re: check.optional(isRe) }),
+  team: check.objectOf({ name: check.optional(check.text), rooms: check.arrayOf(check.text), welcome: check.optional(check.boolean), exposed: check.optional(check.boolean), url: check.optional(check.text), re: check.optional(isRe) }),
   team_invitation: check.objectOf({ ticket: check.optional(check.text), url: check.optional(check.text), expires: check.optional(check.number), re: check.optional(isRe) }),
   directory: check.objectOf({ people: check.arrayOf(isPerson), apps: check.arrayOf(check.text), next: check.optional(check.text), re: check.optional(isRe) }),
   room_members: check.objectOf({ room: check.text, members: check.arrayOf(isMemberInfo), next: check.optional(check.text), re: check.optional(isRe) }),
@@ -1283,5 +1405,9 @@ export const FRAME_CHECKS = {
   pins: check.objectOf({ room: check.text, messages: check.arrayOf(isMessage), more: check.boolean, re: check.optional(isRe) }),
   room_files: check.objectOf({ room: check.text, messages: check.arrayOf(isMessage), more: check.boolean, indexed: check.boolean, re: check.optional(isRe) }),
   extra_figures: check.objectOf({ nodes: check.arrayOf(isExtraFigures), re: check.optional(isRe) }),
+  health: check.objectOf({ time: check.number, alarms: check.arrayOf(isAlarm), nodes: check.arrayOf(isNodeStatus), bridges: check.arrayOf(isBridgeStatus), events: check.arrayOf(isHealthEvent), re: check.optional(isRe) }),
+  load_history: check.objectOf({ node: check.text, time: check.number, samples: check.arrayOf(isLoadSample), re: check.optional(isRe) }),
+  alarm_counts: check.objectOf({ node: check.text, alarms: check.arrayOf(isAlarmCount), own: check.arrayOf(check.text), re: check.optional(isRe) }),
+  audit_log: check.objectOf({ entries: check.arrayOf(isAuditRecord), more: check.boolean, re: check.optional(isRe) }),
   located: check.objectOf({ room: check.text, id: check.text, url: check.optional(check.text), re: check.optional(isRe) }),
 };

@@ -13,6 +13,7 @@ import { useChat } from "./context";
 import { CreateRoomDialog } from "./rooms/CreateRoomDialog";
 import { DevicesDialog } from "./account/DevicesDialog";
 import { FormerUserDialog } from "./account/FormerUserDialog";
+import { HealthDialog } from "./admin/HealthDialog";
 import { HookDialog } from "./admin/HookDialog";
 import { MembersDialog } from "./rooms/MembersDialog";
 import { NameDialog } from "./account/NameDialog";
@@ -88,6 +89,8 @@ function dialogFor(overlay: Overlay): JSX.Element {
       return <PersonActionDialog overlay={overlay} />;
     case "access":
       return <ChatAccessDialog keep={overlay.keep ?? []} />;
+    case "health":
+      return <HealthDialog />;
     case "audit":
       return <AuditDialog room={overlay.room} />;
     case "create_room":

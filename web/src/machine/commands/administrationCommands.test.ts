@@ -83,6 +83,7 @@ test.each([
 test.each([
   ["/people guest", { kind: "people", filter: "guest" }],
   ["/audit", { kind: "audit" }],
+  ["/health", { kind: "health" }],
   ["/access", { kind: "access", keep: [] }],
   ["/access closed gus", { kind: "access", keep: ["gus"] }],
   ["/app cron ops &leads", { kind: "app", name: "cron", rooms: ["ops", "&leads"], revokes: false }],
@@ -97,6 +98,7 @@ test.each([
 test.each<[string, Rank]>([
   ["/people", "member"],
   ["/audit", "member"],
+  ["/health", "member"],
   ["/ban bob", "member"],
   ["/unban bob", "member"],
   ["/reset bob", "member"],

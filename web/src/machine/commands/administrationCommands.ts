@@ -32,6 +32,13 @@ export function showAudit(context: UpdateContext, room: Room): ComposerNote | nu
   return null;
 }
 
+export function showHealth(context: UpdateContext): ComposerNote | null {
+  if (!isAdministrator(context.state.rank))
+    return warningNote("Only administrators see the status of the chat.");
+  setOverlay(context, { kind: "health" });
+  return null;
+}
+
 export function ban(context: UpdateContext, _room: Room, argument: string): ComposerNote | null {
   if (!isAdministrator(context.state.rank)) return warningNote("Only administrators remove people.");
   const [, name = "", why = ""] = /^(\S*)\s*([^]*)$/.exec(argument) ?? [];

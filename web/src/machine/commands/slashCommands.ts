@@ -11,6 +11,7 @@ import {
   resetPassword,
   setUpTeam,
   showAudit,
+  showHealth,
   showPeople,
   unban,
 } from "./administrationCommands";
@@ -299,6 +300,12 @@ export const COMMAND_GROUPS: { title: string; commands: Command[] }[] = [
         arguments: "",
         help: "the audit log, as an administrator or moderator",
         run: showAudit,
+      },
+      {
+        names: ["health"],
+        arguments: "",
+        help: "the chat's alarms, nodes and bridges, as an administrator",
+        run: showHealth,
       },
     ],
   },

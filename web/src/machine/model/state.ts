@@ -108,6 +108,8 @@ export type Overlay =
    * that private room's managers instead.
    */
   | { kind: "audit"; room?: string }
+  /** Shows an administrator the alarms, nodes and bridges. */
+  | { kind: "health" }
   /**
    * Creates a private room. `name` and `people` prefill the form, with the user's input or the page's suggestions.
    * `draft` is the initial text in the new room's composer.
@@ -259,6 +261,8 @@ export interface State {
   sessionCount: number;
   /** The number of mentions that the user saw arrive. They change no count, but the list of mentions. */
   callCount: number;
+  /** How often the user has lost access to rooms. A view with texts of several rooms then drops what it has. */
+  lossCount: number;
   /** The message of a link that the page opens as soon as the user is signed in. */
   linkedMessage: string | null;
   panel: Panel;
@@ -398,6 +402,7 @@ export function initialState(): State {
     directoryRequestedAt: 0,
     sessionCount: 0,
     callCount: 0,
+    lossCount: 0,
     linkedMessage: null,
     panel: "none",
     thread: null,

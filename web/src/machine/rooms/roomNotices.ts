@@ -79,6 +79,7 @@ export function loseRoom(context: UpdateContext, name: string, why: string): voi
   for (const { nonce } of unsent) context.addEffect({ type: "delete_outbox_entry", nonce });
   state.search.results = state.search.results.filter((message) => message.room !== name);
   state.announcement = "";
+  state.lossCount++;
   for (const key of draftKeys) saveDraft(context, key, "");
   // No other room opens by itself, because the text that the user is typing would go to that room.
   if (state.current === name) state.current = "";

@@ -1,7 +1,7 @@
 /** Shows the audit log: who has removed, invited, muted or promoted whom, newest entry first. */
 import { createSignal, For, onMount, Show, type JSX } from "solid-js";
-import type { AuditEntry } from "../../protocol/generated";
-import { describeDecision } from "../../text/decisions";
+import type { AuditRecord } from "../../protocol/generated";
+import { toRecord } from "../../text/decisions";
 import { sanitizeLine, sanitizeText } from "../../text/sanitize";
 import { fullTime, isoTime } from "../../text/time";
 import { AccountDialog, LoadProblem, QUIET_BUTTON, useRequests } from "../parts/accountParts";
@@ -11,26 +11,30 @@ const PAGE_ENTRIES = 50;
 
 /** Shows the administrators' actions. If `room` is set, shows the actions of that private room's managers instead. */
 export function AuditDialog(props: { room: string | undefined }): JSX.Element {
-  const { request, problem, isBusy } = useRequests();
-  const [entries, setEntries] = createSignal<AuditEntry[]>([]);
+  const { request, refusal, problem, isBusy } = useRequests();
+  const [entries, setEntries] = createSignal<AuditRecord[]>([]);
   const [hasOlder, setHasOlder] = createSignal(false);
   const [isLoaded, setLoaded] = createSignal(false);
   let list!: HTMLDivElement;
   const load = async () => {
     const last = entries().at(-1);
     const which = {
+      limit: PAGE_ENTRIES,
       ...(last ? { before: last.ts } : {}),
       ...(props.room !== undefined ? { room: props.room } : {}),
     };
-    const page = await request("audit", { type: "audit", limit: PAGE_ENTRIES, ...which });
+    const fromOldNode = async () => {
+      const page = await request("audit", { type: "audit", ...which });
+      return page && { ...page, entries: page.entries.map(toRecord) };
+    };
+    const answer = await request("audit_log", { type: "audit_log", ...which });
+    const page = refusal()?.code === "unknown_type" ? await fromOldNode() : answer;
     if (!page) return;
     setEntries([...entries(), ...page.entries]);
     setHasOlder(page.more);
     setLoaded(true);
   };
   onMount(load);
-  const isApp = ({ user }: AuditEntry) =>
-    entries().some((other) => other.user === user && other.did.startsWith("token for an app"));
   const loadOlder = async () => {
     await load();
     // The button was disabled during the request and has lost the focus. So the list gets the focus.
@@ -51,7 +55,7 @@ export function AuditDialog(props: { room: string | undefined }): JSX.Element {
         class="-m-2 max-h-[min(32rem,65vh)] overflow-y-auto p-2"
       >
         <ol>
-          <For each={entries()}>{(entry) => <Decision entry={entry} isApp={isApp(entry)} />}</For>
+          <For each={entries()}>{(entry) => <Decision entry={entry} />}</For>
         </ol>
         <Show when={hasOlder()}>
           <button class={`mt-3 text-sm ${QUIET_BUTTON}`} disabled={isBusy()} onClick={loadOlder}>
@@ -64,11 +68,11 @@ export function AuditDialog(props: { room: string | undefined }): JSX.Element {
   );
 }
 
-function Decision(props: { entry: AuditEntry; isApp: boolean }): JSX.Element {
+function Decision(props: { entry: AuditRecord }): JSX.Element {
   return (
     <li class="border-b border-line py-2.5 last:border-none">
       <p class={`remote text-sm ${props.entry.void ? "text-muted line-through" : ""}`}>
-        {describeDecision(props.entry, props.isApp)}
+        {sanitizeLine(props.entry.text)}
       </p>
       <Show when={props.entry.why}>
         {(why) => <p class="remote text-sm text-muted">“{sanitizeText(why())}”</p>}

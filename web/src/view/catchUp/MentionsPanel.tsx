@@ -31,6 +31,7 @@ export function MentionsPanel(): JSX.Element {
       <MessageCards
         load={load}
         version={version()}
+        losses={state.lossCount}
         problem={problem()}
         empty="When somebody mentions you or replies to you in a room, you find it here."
       >

@@ -6,6 +6,7 @@ import type { Attachment } from "../../text/fileLinks";
 import { formatSize } from "../../text/fileNames";
 import { sanitizeLine } from "../../text/sanitize";
 import { serverUrl } from "../../transport/address";
+import { HOME } from "../../transport/bridges";
 import { useChat } from "../context";
 import { LoadProblem } from "../parts/accountParts";
 import { Close } from "../parts/icons";
@@ -134,7 +135,8 @@ function Picture(props: {
     return {
       width: props.isZoomed ? `${width}px` : `min(${width}px, 100cqw, ${width / height} * 100cqh)`,
       "aspect-ratio": `${width} / ${height}`,
-      "background-image": isLoaded() ? "none" : `url("${source.url()}?preview")`,
+      // A copy from another bridge is whole, and has no preview.
+      "background-image": isLoaded() || source.bridge() !== HOME ? "none" : `url("${source.url()}?preview")`,
     };
   };
   /** Changes the size, and keeps the clicked point under the pointer. */

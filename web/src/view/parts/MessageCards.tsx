@@ -21,6 +21,8 @@ export function MessageCards(props: {
   load: (before: number | undefined) => Promise<CardPage | null>;
   /** The list is loaded again when this changes. */
   version: string;
+  /** The list is emptied at once when this changes, because the user may no longer see all of it. */
+  losses?: number;
   problem: string | null;
   empty: string;
   children: (message: WireMessage) => JSX.Element;
@@ -55,6 +57,14 @@ export function MessageCards(props: {
     );
   };
   createEffect(on(() => props.version, reloadSoon));
+  const forget = () => {
+    // An answer that is on its way may be older than the loss.
+    serial++;
+    setList({ messages: [], next: undefined });
+    setLoading(true);
+    reloadSoon();
+  };
+  createEffect(on(() => props.losses, forget, { defer: true }));
   onCleanup(() => clearTimeout(timer));
   return (
     <div class="relative min-h-0 flex-1 overflow-y-auto p-2">

@@ -64,6 +64,7 @@ export function UserMenu(): JSX.Element {
     dialogItem("People", { kind: "people", filter: "" }),
     ...(state.rank === "owner" ? [dialogItem("Access", { kind: "access" })] : []),
     dialogItem("Audit log", { kind: "audit" }),
+    dialogItem("Status of the chat", { kind: "health" }),
   ];
   const formerUserItems = () => {
     const guest = loadFormerUser();
