@@ -1,0 +1,63 @@
+// Each of three machines dies in turn, and then two at once, with all kinds of clients and the real waits.
+
+import { after, before, test } from "node:test";
+
+import { alertmanager } from "./clients/alertmanager.mjs";
+import { first_visit_in_chromium, open_pages, unpromised_first_visit } from "./clients/browsers.mjs";
+import { chat_send, chat_tail, curl, ssh, terminal_client, weechat } from "./clients/terminal.mjs";
+import { machine_dies } from "./support/death.mjs";
+import { assert_stored, Outage } from "./support/outage.mjs";
+import { three_machines } from "./support/setup.mjs";
+import { Table } from "./support/table.mjs";
+
+const PEOPLE = [
+  ...open_pages("Chromium"),
+  ...open_pages("Firefox"),
+  terminal_client,
+  chat_send,
+  chat_tail,
+  ssh,
+  weechat,
+];
+
+/** Alertmanager starts first, since a room gets only one push in 30 s. */
+const EVERYBODY = [alertmanager, ...PEOPLE, curl, first_visit_in_chromium, unpromised_first_visit("Firefox")];
+
+/** With two machines gone, no time is promised. */
+const TWO_GONE_LIMIT_S = 60;
+
+const table = new Table();
+let chat;
+
+before(async () => (chat = await three_machines()));
+after(() => table.save());
+
+for (const [at, which] of ["first", "second", "third"].entries()) {
+  test(`the ${which} machine dies, everybody goes on, and the owner is told once`, (t) =>
+    machine_dies(t, chat, chat.machines[at], EVERYBODY, table));
+}
+
+test("with two machines gone people keep writing, and what only those had returns with their disks", async (t) => {
+  const { team, machines } = chat;
+  const [victims, last] = [machines.slice(0, 2), machines[2]];
+  const outage = new Outage(chat, "two", victims, table);
+  t.after(() => outage.close());
+  await outage.prepare([...PEOPLE, unpromised_first_visit("Chromium")]);
+
+  // The last machine is cut off from the others just before they die, so that it lacks what they acknowledge.
+  const others = `{ ${victims.map(({ address }) => address).join(", ")} }`;
+  await last.drop(`ip saddr ${others}`, `ip daddr ${others}`);
+  const only_theirs = await outage.strike();
+  await last.pass_all();
+  await outage.clients_go_on(t, TWO_GONE_LIMIT_S);
+
+  const pat = await team.connect("pat", last);
+  const only_its = { room: "alone", texts: ["Written while two were gone"] };
+  await pat.join(only_its.room);
+  await pat.send(only_its.room, only_its.texts[0]);
+  pat.close();
+
+  await Promise.all(victims.map((victim) => victim.boot()));
+  await last.type("chat status --wait");
+  for (const messages of [only_theirs, only_its]) await assert_stored(team, machines, messages);
+});
