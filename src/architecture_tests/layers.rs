@@ -7,17 +7,17 @@ use super::{code_without_comments, source_files};
 const LAYERS: &[(&str, &str)] = &[
     (
         "node",
-        "support config store files clock accounts notify online monitoring rooms shared stats replicator session dispatch jobs transport cluster start",
+        "support config store files clock accounts notify online monitoring health rooms shared stats replicator session dispatch jobs transport cluster start",
     ),
     (
         "node::accounts",
         "admin facts tokens daily_limits account_store failed_sign_ins sign_in_pauses first_passwords passwords",
     ),
-    ("node::online", "presence names people"),
+    ("node::online", "presence names people receipts"),
     ("node::monitoring", "busy_rooms linked_bridges metrics"),
     (
         "node::jobs",
-        "erasing files retention import forwarding notifying calls publish housekeeping unused_rooms room_changes",
+        "erasing files retention import forwarding notifying calls publish housekeeping unused_rooms room_changes health",
     ),
     (
         "node::transport",

@@ -105,6 +105,7 @@ mod tests {
                 "chat-hook.1",
                 "chat-import.1",
                 "chat-invite.1",
+                "chat-machine.1",
                 "chat-man.1",
                 "chat-node.1",
                 "chat-open.1",

@@ -19,6 +19,8 @@ use std::path::{Path, PathBuf};
 use std::pin::Pin;
 use std::process::ExitCode;
 
+use self::admin::machine;
+use self::settings::bundle::SettingsSource;
 use chat_client::bridge_stream;
 use clap::CommandFactory;
 
@@ -119,45 +121,20 @@ fn run_program(program: Program, arguments: Vec<OsString>) -> Result<(), ExitErr
     match program {
         Program::Chat => {
             let arguments = config_layers::with_default_command(arguments);
-            let chat: AnyChat = layers.read(&arguments)?;
-            match chat.command {
-                AnyChatCommand::Import(AnyImport::Files(args)) => {
-                    run_command(ChatCommand::Import(*args), &chat.files)
-                }
-                AnyChatCommand::Import(AnyImport::Undo(args)) => {
-                    run_async(&args.common, "warn", import::undo::run(&args))
-                }
-                AnyChatCommand::Released(command) => run_command(*command, &chat.files),
-                AnyChatCommand::Doctor(args) => {
-                    trust_authority(&args.ca);
-                    run_async(&args.shell.common, "warn", doctor::run(&args))
-                }
-                AnyChatCommand::Get(args) => {
-                    trust_authority(&args.person.ca);
-                    run_async(&args.common, "warn", get::run(&args))
-                }
-                AnyChatCommand::Owner(AnyOwner::Person(command)) => {
-                    run_command(ChatCommand::People(*command), &chat.files)
-                }
-                AnyChatCommand::Owner(AnyOwner::Link(shell)) => {
-                    run_async(&shell.common, "warn", team::print_owner_link(&shell))
-                }
-                AnyChatCommand::Team(args) => {
-                    run_async(&args.shell.common, "warn", team::run(&args))
-                }
-                AnyChatCommand::Files(args) => files::run(&args),
-                AnyChatCommand::Signon(args) => {
-                    run_async(&args.shell.common, "warn", operator::sign_on_links(&args))
-                }
-                AnyChatCommand::Erase(args) => {
-                    run_async(&args.shell.common, "warn", erase::run(&args))
-                }
-            }
+            let mut source = SettingsSource::default();
+            let mut chat: AnyChat = layers.read_noting(&arguments, &mut source)?;
+            chat.files.source = source;
+            run_any_command(chat)
         }
         Program::Node => {
-            let node: args::AnyNodeArgs = layers.read(&arguments)?;
+            let mut source = SettingsSource::default();
+            let node: args::AnyNodeArgs = layers.read_noting(&arguments, &mut source)?;
             let ready = node.released.ready.open_notifier()?;
-            run_async(&node.released.common, "info", node::run(&node, ready))
+            run_async(
+                &node.released.common,
+                "info",
+                node::run(&node, &source, ready),
+            )
         }
         Program::Web => {
             let web: args::AnyWeb = layers.read(&arguments)?;
@@ -180,6 +157,46 @@ fn run_program(program: Program, arguments: Vec<OsString>) -> Result<(), ExitErr
             let ticket = tui::ticket_of_link(&arguments)?;
             run_async(&tui.common, "off", tui::run(&tui, images, ticket, message))
         }
+    }
+}
+
+fn run_any_command(chat: AnyChat) -> Result<(), ExitError> {
+    match chat.command {
+        AnyChatCommand::Import(AnyImport::Files(args)) => {
+            run_command(ChatCommand::Import(*args), &chat.files)
+        }
+        AnyChatCommand::Import(AnyImport::Undo(args)) => {
+            run_async(&args.common, "warn", import::undo::run(&args))
+        }
+        AnyChatCommand::Released(command) => run_command(*command, &chat.files),
+        AnyChatCommand::Doctor(args) => {
+            trust_authority(&args.ca);
+            run_async(&args.shell.common, "warn", doctor::run(&args))
+        }
+        AnyChatCommand::Get(args) => {
+            trust_authority(&args.person.ca);
+            run_async(&args.common, "warn", get::run(&args))
+        }
+        AnyChatCommand::Owner(AnyOwner::Person(command)) => {
+            run_command(ChatCommand::People(*command), &chat.files)
+        }
+        AnyChatCommand::Owner(AnyOwner::Link(shell)) => {
+            run_async(&shell.common, "warn", team::print_owner_link(&shell))
+        }
+        AnyChatCommand::Team(args) => run_async(&args.shell.common, "warn", team::run(&args)),
+        AnyChatCommand::Machine(args) => run_async(
+            &Common {
+                config: None,
+                log: None,
+            },
+            "warn",
+            machine::run(&args),
+        ),
+        AnyChatCommand::Files(args) => files::run(&args),
+        AnyChatCommand::Signon(args) => {
+            run_async(&args.shell.common, "warn", operator::sign_on_links(&args))
+        }
+        AnyChatCommand::Erase(args) => run_async(&args.shell.common, "warn", erase::run(&args)),
     }
 }
 
@@ -224,7 +241,7 @@ fn run_command(command: ChatCommand, files: &FileOptions) -> Result<(), ExitErro
             backup::save(&args, &files.backup)
         }),
         ChatCommand::Restore(args) => {
-            run_async(&args.common, "warn", async { backup::restore(&args) })
+            run_async(&args.common, "warn", async { backup::restore::run(&args) })
         }
         ChatCommand::Tui(passed) => run_forwarded(Program::Tui, passed),
         ChatCommand::Node(passed) => run_forwarded(Program::Node, passed),

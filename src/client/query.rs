@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use chat_common::dial;
 use chat_protocol::limits::SERVER_LINE_BYTES_MAX;
-use chat_protocol::requests::{AnyFrame, ExtensionBody};
+use chat_protocol::requests::{AnyFrame, AnyRequest, ExtensionBody, ExtensionRequest};
 use chat_protocol::server::Connect;
 use chat_protocol::stats::Stats;
 use chat_protocol::{ClientFrame, Request, ServerFrame};
@@ -69,12 +69,16 @@ pub async fn stats(address: &str) -> Result<Stats, QueryError> {
         .unwrap_or(Err(QueryError::Timeout))
 }
 
-/// Returns a node's answer to `node_state`; `None` if it gives none in time, as nodes up to version 0.2.0 do.
-pub async fn node_state(address: &str, within: Duration) -> Option<ExtensionBody> {
+/// Returns a node's answer to a request that anybody may send; `None` if it gives none in time, or is too old.
+pub async fn ask(
+    address: &str,
+    request: ExtensionRequest,
+    within: Duration,
+) -> Option<ExtensionBody> {
     let question = async {
         let (mut reader, mut writer, _) = open(address).await.ok()?;
         writer
-            .write_all(b"{\"type\":\"node_state\"}\n")
+            .write_all(&AnyRequest::Extension(request).encode(None))
             .await
             .ok()?;
         match AnyFrame::decode(&read_line(&mut reader).await.ok()?) {

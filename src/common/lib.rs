@@ -2,6 +2,7 @@
 
 mod deprecated_aliases;
 pub mod dial;
+pub mod host;
 pub mod listen;
 pub mod lock;
 pub mod nearest_word;

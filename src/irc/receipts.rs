@@ -1,11 +1,13 @@
 //! Remembers which messages each IRC client has confirmed with `PONG`, so that it does not get them again when it
-//! reconnects. Receiving a message does not mark it as read. The receipts are in memory only: after a restart of the
-//! bridge, a client gets its unread messages once more.
+//! reconnects. Receiving a message does not mark it as read. The nodes get a copy of the newest receipts, for
+//! a client that comes back at another bridge.
 
 use std::collections::HashMap;
 use std::sync::Mutex;
 
 use chat_common::lock::lock;
+use chat_protocol::limits::RECEIPTS_BYTES_MAX;
+use chat_protocol::requests::{ExtensionRequest, RoomReceipts};
 use chat_protocol::{Uid, VersionVector};
 
 /// Maximum clients with receipts, as many as a bridge has sessions. The one that has been silent longest is evicted.
@@ -37,9 +39,27 @@ impl ClientKey {
         let hash = blake3::hash(format!("{uid} {client}").as_bytes());
         ClientKey(hash.as_bytes().first_chunk().copied().unwrap_or_default())
     }
+
+    /// Returns the request that saves this client's receipts at the nodes or, without any, asks for them.
+    pub fn request(self, rooms: Option<RoomReceipts>) -> ExtensionRequest {
+        let client = format!("{:032x}", u128::from_be_bytes(self.0));
+        ExtensionRequest::Receipts { client, rooms }
+    }
 }
 
 impl Receipts {
+    /// Returns as many of the newest receipts as a node takes.
+    pub fn newest(&self, client: ClientKey) -> RoomReceipts {
+        let mut left =
+            RECEIPTS_BYTES_MAX - serde_json::json!(client.request(None)).to_string().len();
+        let fits = |receipt: &Receipt| {
+            let rest = left.checked_sub(serde_json::json!(receipt).to_string().len());
+            rest.map(|rest| left = rest).is_some()
+        };
+        let newest = self.all(client).into_iter().rev().take_while(fits);
+        newest.map(|(room, got)| (room.into(), got)).collect()
+    }
+
     pub fn get(&self, client: ClientKey, room: &str) -> VersionVector {
         let table = lock(&self.0);
         let receipts = table.clients.get(&client).into_iter();

@@ -92,7 +92,7 @@ impl Style {
 }
 
 impl<'a> Post<'a> {
-    pub fn of(message: &'a Message, target: &'a str) -> Post<'a> {
+    pub fn of(message: &'a Message, target: &'a str, page: Option<&str>) -> Post<'a> {
         let text = message.text.as_deref().unwrap_or_default();
         let (kind, text) = match (Kind::of(&message.id), without_action_marks(text)) {
             (Kind::Action, Some(action)) => (Kind::Action, action),
@@ -103,7 +103,7 @@ impl<'a> Post<'a> {
             source: mask(&message.from, &message.uid),
             target,
             kind,
-            text: readable(&message.id, text),
+            text: readable(&message.id, text, page),
             id: Some(&message.id),
             ts: message.ts,
             reply_to: message.reply_to.as_ref(),
@@ -183,11 +183,15 @@ pub fn replying(line: Line, id: &MessageId) -> Line {
     line.tag("+reply", &id).tag("+draft/reply", &id)
 }
 
-/// Returns a message's text without control characters, and its files as their names and links.
-pub fn readable(id: &MessageId, text: &str) -> String {
+/// Returns a message's text without control characters, and its files as their names and links. `page` is the
+/// present public address; a link may begin with a former one.
+pub fn readable(id: &MessageId, text: &str, page: Option<&str>) -> String {
     let text = clean_to_edit(text);
     let message = FileMessage::parse(id.as_str()).filter(|_| text.contains("]("));
     let Some(message) = message else { return text };
+    let text = page
+        .map(|page| message.with_address(&text, page))
+        .unwrap_or(text);
     let plain = |line| match file_line(&message, line) {
         Some(file) => Cow::Owned(file),
         None => Cow::Borrowed(line),

@@ -258,7 +258,7 @@ async fn a_node_with_a_damaged_fact_serves_nobody_until_a_peer_has_sent_it_again
     let refusal = decided.await.unwrap_err().to_string();
     assert!(refusal.contains("chat restore"), "{refusal}");
     two.shared.first_verdict().await;
-    assert_eq!(two.shared.catch_up.alarm().as_deref(), Some(DAMAGED_FACTS));
+    assert_eq!(two.shared.catch_up.alarm().unwrap().text, DAMAGED_FACTS);
 
     let one = start(folder, "n1", Some(&two)).await;
     wait_until_removed(&two, "mallory").await;

@@ -25,6 +25,7 @@ pub mod dispatch;
 #[cfg(test)]
 mod facts_between_nodes_tests;
 pub mod files;
+pub mod health;
 pub(crate) mod jobs;
 pub(crate) mod monitoring;
 pub mod notify;
@@ -44,6 +45,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use chat_protocol::health::Alarm;
 use tokio::time::timeout;
 use tokio_util::task::TaskTracker;
 
@@ -184,9 +186,38 @@ pub trait NodeExt {
         nats: Option<&[NatsServer]>,
         features: Features,
     ) -> impl Future<Output = Result<Node, StartError>> + Send;
+
+    /// Adds the alarms of a job that runs beside the node. The function must not block.
+    fn add_alarms(&self, alarms: impl Fn() -> Vec<Alarm> + Send + Sync + 'static);
+
+    fn space(&self) -> Space;
+}
+
+/// What a node takes of its disk.
+#[derive(Clone, Copy, Debug)]
+pub struct Space {
+    /// The log and the files, which a backup copies.
+    pub used_bytes: u64,
+    /// With less than this free, the node raises an alarm.
+    pub reserved_bytes: u64,
 }
 
 impl NodeExt for Node {
+    fn add_alarms(&self, alarms: impl Fn() -> Vec<Alarm> + Send + Sync + 'static) {
+        self.shared.health.add_job(alarms);
+    }
+
+    fn space(&self) -> Space {
+        let (store, files) = (self.shared.store.figures(), &self.shared.files);
+        Space {
+            used_bytes: store.file_bytes + store.wal_bytes + files.figures().bytes,
+            reserved_bytes: files
+                .settings()
+                .keep_free
+                .saturating_add(files.settings().max),
+        }
+    }
+
     async fn start_built_in(
         config: Config,
         tuning: Tuning,

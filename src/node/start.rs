@@ -22,9 +22,10 @@ use super::accounts::admin::{self, AdminToken};
 use super::clock::NodeClock;
 use super::config::Config;
 use super::files::FileSettings;
+use super::health::HealthOptions;
 use super::jobs::{
-    calls, erasing, files, forwarding, housekeeping, notifying, publish, retention, room_changes,
-    unused_rooms,
+    calls, erasing, files, forwarding, health, housekeeping, notifying, publish, retention,
+    room_changes, unused_rooms,
 };
 use super::notify::NotifyOptions;
 use super::online::names::Names;
@@ -77,6 +78,7 @@ pub enum StartError {
 pub struct Features {
     pub files: FileSettings,
     pub notify: NotifyOptions,
+    pub health: HealthOptions,
     /// The value of `--team`.
     pub team: Option<String>,
     pub password_min: Option<u8>,
@@ -119,10 +121,13 @@ pub(super) async fn start(
     shared.passwords.prepare(features.password_min);
     shared.files.prepare(features.files).await;
     shared.notifier.prepare(features.notify, opened.preferences);
-    add_other_figures(&shared);
+    shared
+        .health
+        .prepare(features.health, &shared.config.data, shared.now());
+    let tasks = TaskTracker::new();
+    tasks.spawn_boxed(health::answer_peers(Arc::clone(&shared)));
     start_engine(&shared, engine, opened.incarnation).await?;
     let peer = shared.replicator().address();
-    let tasks = TaskTracker::new();
     shared.hub.delivery.use_current_runtime();
     start_publishing(&shared, opened.commits, &tasks);
     start_upkeep(&shared, &tasks);
@@ -165,20 +170,10 @@ pub(super) async fn start(
     })
 }
 
-/// The figures that released nodes do not know travel between nodes with those of the files.
-fn add_other_figures(shared: &Shared) {
-    let health = Arc::clone(&shared.notifier.health);
-    let bridges = shared.metrics.bridges.clone();
-    shared.files.other_figures.get_or_init(|| {
-        Box::new(move |figures| {
-            figures.notifications = health.figures();
-            figures.entrances = bridges.entrances();
-        })
-    });
-}
-
-/// Starts the jobs that look after rooms, old messages and files.
+/// Starts the jobs that look after health, rooms, old messages and files.
 fn start_upkeep(shared: &Arc<Shared>, tasks: &TaskTracker) {
+    // The engine has to outlast it, so it is among the short tasks, which end first.
+    shared.tasks.spawn_boxed(health::run(Arc::clone(shared)));
     tasks.spawn_boxed(housekeeping::run(Arc::clone(shared)));
     tasks.spawn_boxed(unused_rooms::run(Arc::clone(shared)));
     tasks.spawn_boxed(room_changes::run(Arc::clone(shared)));
@@ -207,6 +202,7 @@ async fn start_engine(
     match engine.start(NodeHandle::new(shared, incarnation)).await {
         Ok(replicator) => shared.set_replicator(replicator),
         Err(error) => {
+            shared.begin_stop();
             shared.store.close().await;
             return Err(error.into());
         }

@@ -4,7 +4,6 @@ use std::sync::{Mutex, OnceLock};
 
 use chat_common::lock::lock;
 use chat_protocol::checkup::Checkup;
-use chat_protocol::limits::SINCE_ORIGINS_MAX;
 use chat_protocol::stats::{NodeFigures, NodeInfo, Quantiles, RoomFigures, Stats};
 use chat_protocol::{AccessExt, RoomName};
 use sysinfo::{Pid, ProcessRefreshKind, ProcessesToUpdate, System};
@@ -12,16 +11,8 @@ use sysinfo::{Pid, ProcessRefreshKind, ProcessesToUpdate, System};
 use super::shared::{SERVER, Shared};
 use crate::SharedTeam;
 
-/// The node raises an alarm if a client has to name more than this many origins. The value is half the maximum number
-/// of entries in a client's version vector. Each node has one origin, and gets a new one when its data is copied or
-/// restored from a backup.
-const ORIGINS_ALARM: usize = SINCE_ORIGINS_MAX / 2;
-
 /// Maximum rooms in the list of the busiest ones.
 const TOP_ROOMS: usize = 20;
-
-/// The node raises an alarm if more requests than this wait for the store.
-const STORE_QUEUE_ALARM: usize = 4_000;
 
 /// Returns the statistics that every user may see: the names and addresses of this node and of the other known nodes.
 pub fn for_anyone(shared: &Shared) -> Stats {
@@ -33,6 +24,11 @@ pub fn for_anyone(shared: &Shared) -> Stats {
         down_s: None,
     }];
     nodes.extend(shared.replicator().nodes());
+    for missed in shared.nodes_down() {
+        if nodes.iter().all(|node| node.name != missed.name) {
+            nodes.push(missed);
+        }
+    }
     nodes.sort_by(|one, other| one.name.cmp(&other.name));
     // A version has either both TLS and facts or neither, so the nodes without facts are the nodes without TLS.
     let old = shared.replicator().nodes_without_facts();
@@ -57,12 +53,16 @@ pub async fn in_full(shared: &Shared, node: Option<&str>) -> Stats {
 
 /// Returns the figures of all nodes, and the settings of this one that `chat doctor` checks.
 pub(crate) async fn checkup(shared: &Shared) -> Checkup {
-    let (stats, extra_figures) =
-        tokio::join!(in_full(shared, Some("*")), shared.files.figures_of_all());
+    let (stats, health, extra_figures) = tokio::join!(
+        in_full(shared, Some("*")),
+        shared.fresh_health(),
+        shared.extra_figures_of_all()
+    );
     let files = shared.files.settings();
     let is_open = shared.accounts.look(|accounts| accounts.access().is_open());
     Checkup {
         stats,
+        health: Some(health),
         extra_figures,
         peer: shared.replicator().address().map(|peer| peer.to_string()),
         join: shared.config.join.clone(),
@@ -112,7 +112,7 @@ pub fn own_figures(shared: &Shared) -> NodeFigures {
     let (messages_per_s, deliveries_per_s) = metrics.rates();
     let (memory_bytes, cpu_ms) = process_usage();
     let count = |value: i64| u32::try_from(value).unwrap_or(0);
-    let alarms = alarms(shared, &store);
+    let alarms = Vec::from_iter(shared.own_alarms().into_iter().map(|alarm| alarm.text));
     NodeFigures {
         node: shared.config.name.clone(),
         uptime_s: shared.started.elapsed().as_secs(),
@@ -150,39 +150,6 @@ pub fn own_figures(shared: &Shared) -> NodeFigures {
         top_rooms,
         bridges: metrics.bridges.figures(),
     }
-}
-
-fn alarms(shared: &Shared, store: &super::store::Figures) -> Vec<String> {
-    let mut alarms = shared.replicator().alarms();
-    if store.queue > STORE_QUEUE_ALARM {
-        alarms.push(format!("{} requests wait for the store", store.queue));
-    }
-    let origins = shared.since_entries();
-    if origins > ORIGINS_ALARM {
-        alarms.push(format!(
-            "the log has {origins} origins that are not retired, and clients can name {SINCE_ORIGINS_MAX}: \
-             nodes begin new ones too often; is /dev/shm kept between their starts?"
-        ));
-    }
-    alarms.extend(shared.clock.alarm());
-    alarms.extend(shared.catch_up.alarm());
-    alarms.extend(shared.files.alarm());
-    shared.sweep_target_problems();
-    alarms.extend(shared.notifier.health.alarms(shared.now()));
-    alarms.extend(
-        shared
-            .metrics
-            .webhook_alarms
-            .get()
-            .into_iter()
-            .flat_map(|list| list()),
-    );
-    if let Some(damage) = shared.store.damage_alarm() {
-        alarms.push(damage);
-    } else if store.failing {
-        alarms.push("the store cannot write: is the disk full?".to_owned());
-    }
-    alarms
 }
 
 /// Returns this process's memory use in bytes and its CPU time in milliseconds. Nodes that share a process report the

@@ -91,7 +91,7 @@ pub fn lines_in_team(
             nodes,
             ..
         } => access_lines(*access, keep, nodes, time),
-        AccountAnswer::Audit { entries, more, .. } => audit_lines(entries, *more, &time),
+        AccountAnswer::Audit { entries, more, .. } => audit_lines(released_audit(entries), *more, &time),
     }
 }
 
@@ -151,17 +151,20 @@ fn expelled_text(room: &str, now: Option<&str>) -> String {
     }
 }
 
-fn audit_lines(entries: &[AuditEntry], more: bool, time: &impl Fn(Ts) -> String) -> Vec<String> {
-    let line = |(at, entry): (usize, &AuditEntry)| {
+fn released_audit(entries: &[AuditEntry]) -> impl Iterator<Item = (Ts, String)> {
+    entries.iter().enumerate().map(|(at, entry)| {
         let neighbours = &entries[at.saturating_sub(1)..entries.len().min(at + 2)];
-        format!(
-            "{}  {}",
-            time(entry.ts),
-            audit_text::sentence_among(entry, neighbours)
-        )
-    };
-    let mut lines: Vec<String> = entries.iter().enumerate().map(line).collect();
-    if entries.is_empty() {
+        (entry.ts, audit_text::sentence_among(entry, neighbours))
+    })
+}
+
+pub(crate) fn audit_lines(
+    sentences: impl Iterator<Item = (Ts, String)>,
+    more: bool,
+    time: &impl Fn(Ts) -> String,
+) -> Vec<String> {
+    let mut lines = Vec::from_iter(sentences.map(|(ts, text)| format!("{}  {text}", time(ts))));
+    if lines.is_empty() {
         lines.push("the audit log is empty".to_owned());
     }
     if more {

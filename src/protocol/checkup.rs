@@ -3,12 +3,15 @@
 use serde::{Deserialize, Serialize};
 
 use super::extra_figures::ExtraFigures;
+use super::health::Health;
 use super::stats::Stats;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Checkup {
     /// With the figures of all nodes that answer.
     pub stats: Stats,
+    /// `None` from a node of version 0.3.0.
+    pub health: Option<Health>,
     pub extra_figures: Vec<ExtraFigures>,
     /// Where the node listens for other nodes.
     pub peer: Option<String>,

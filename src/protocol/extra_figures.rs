@@ -1,4 +1,4 @@
-//! A node's figures that the public `NodeFigures` lacks. They travel between nodes as files do.
+//! A node's figures that the public `NodeFigures` lacks. They travel between nodes in its report.
 
 use serde::{Deserialize, Serialize};
 

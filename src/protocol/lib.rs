@@ -5,6 +5,7 @@
 pub mod account_text;
 pub mod accounts;
 mod apply_update;
+pub mod audit;
 mod audit_text;
 pub mod bridge;
 pub mod checkup;
@@ -24,6 +25,7 @@ pub mod fact;
 pub mod files;
 #[cfg(test)]
 mod golden_tests;
+pub mod health;
 pub mod ids;
 pub mod limits;
 pub mod line;

@@ -9,6 +9,9 @@ pub const PROTOCOL_VERSION: u32 = 1;
 /// escapes each of its characters.
 pub const LINE_BYTES_MAX: usize = 64 * 1024;
 
+/// Greatest size of the `client` and `rooms` of a request `receipts`, in bytes of JSON.
+pub const RECEIPTS_BYTES_MAX: usize = 16 * 1024;
+
 /// Greatest length of a line that a server sends, in bytes.
 pub const SERVER_LINE_BYTES_MAX: usize = 1024 * 1024;
 

@@ -1,13 +1,14 @@
 //! One SSH session, from the client's request to the exit code.
 
 use std::fs::Permissions;
-use std::io;
+use std::io::{self, ErrorKind};
 use std::os::unix::fs::PermissionsExt;
 use std::sync::Arc;
 use std::time::Duration;
 
-use chat_common::private_file::create_private_dir;
-use chat_protocol::bridge::ssh_session::{Start, Task};
+use chat_common::private_file::{self, OnDisk, create_private_dir};
+use chat_gateway::switchboard::LinkState;
+use chat_protocol::bridge::ssh_session::{KeyFingerprint, Start, TOKEN_FILE, Task};
 use futures_util::future::{join, join3};
 use russh::server::Msg;
 use russh::{Channel, ChannelReadHalf};
@@ -27,8 +28,11 @@ use super::socket::{Relay, Sockets};
 
 pub(super) const STOPPING: &str = "the bridge is being stopped";
 
-/// How long a child may run without being signed in.
+/// How long a child may run without being signed in, while a node is there to sign it in.
 const SIGN_IN_DEADLINE: Duration = Duration::from_secs(120);
+
+/// A folder in memory, for the files of sessions while the disk is full.
+const MEMORY_FOLDER: &str = "/dev/shm";
 
 const FAILURE: u32 = 1;
 const WRONG_USE: u32 = 2;
@@ -144,7 +148,7 @@ async fn run(
             () = server.entrance.stop.cancelled() => STOPPING,
             status = child.process.wait() => return (status, None),
             () = output.closed.cancelled() => "the connection has ended",
-            () = relay.signed_in.wait_for_none_during(SIGN_IN_DEADLINE) => "nobody has signed in for two minutes",
+            () = nobody_signs_in(&relay) => "nobody has signed in for two minutes",
         };
         (child::hang_up(&mut child.process).await, Some(reason))
     };
@@ -179,14 +183,29 @@ fn start(
     request: &Request,
     task: Task,
 ) -> io::Result<Started> {
-    let temporary = temporary_folder(folders)?;
-    let open = |key| folders.open(key, token.as_deref());
-    let key_folder = visitor.key.as_ref().map(open).transpose()?;
+    let (key, token) = (visitor.key.as_ref(), token.as_deref());
+    let (temporary, key_folder) = match folders_on_disk(folders, key, token) {
+        Err(error)
+            if matches!(
+                error.kind(),
+                ErrorKind::StorageFull | ErrorKind::QuotaExceeded
+            ) =>
+        {
+            tracing::warn!(
+                "the disk is full; an SSH session starts without its saved drafts and rooms"
+            );
+            (temporary_folder().tempdir_in(MEMORY_FOLDER)?, None)
+        }
+        other => other?,
+    };
     let folder = match &key_folder {
         Some(folder) => folder.path.clone(),
         None => temporary.path().join("files"),
     };
     create_private_dir(&folder)?;
+    if let (None, Some(token)) = (&key_folder, token) {
+        private_file::replace_with_sync(&folder.join(TOKEN_FILE), token, OnDisk::Later)?;
+    }
     let start = Start {
         socket: temporary.path().join("socket"),
         folder,
@@ -206,13 +225,39 @@ fn start(
 }
 
 /// Prefers the system's temporary folder, because the path of a socket must be short. A container may have none.
-fn temporary_folder(folders: &KeyFolders) -> io::Result<TempDir> {
+fn folders_on_disk(
+    folders: &Arc<KeyFolders>,
+    key: Option<&KeyFingerprint>,
+    token: Option<&str>,
+) -> io::Result<(TempDir, Option<OpenFolder>)> {
+    let temporary = temporary_folder().tempdir().or_else(|_| {
+        create_private_dir(folders.root())?;
+        temporary_folder().tempdir_in(folders.root())
+    })?;
+    let key_folder = key.map(|key| folders.open(key, token)).transpose()?;
+    if key_folder.is_none() {
+        create_private_dir(&temporary.path().join("files"))?;
+    }
+    Ok((temporary, key_folder))
+}
+
+fn temporary_folder() -> tempfile::Builder<'static, 'static> {
     let mut builder = tempfile::Builder::new();
     builder
         .prefix("chat-ssh.")
         .permissions(Permissions::from_mode(0o700));
-    builder.tempdir().or_else(|_| {
-        create_private_dir(folders.root())?;
-        builder.tempdir_in(folders.root())
-    })
+    builder
+}
+
+/// An outage does not count, so that a visitor waits through it as in `chat-tui`.
+async fn nobody_signs_in(relay: &Relay<'_>) {
+    let mut link = relay.server.entrance.gateway.switchboard.link.subscribe();
+    let is_up = |link: &LinkState| matches!(link, LinkState::Up { .. });
+    loop {
+        drop(link.wait_for(is_up).await);
+        tokio::select! {
+            () = relay.signed_in.wait_for_none_during(SIGN_IN_DEADLINE) => return,
+            Ok(()) = async { link.wait_for(|link| !is_up(link)).await.map(drop) } => {}
+        }
+    }
 }

@@ -101,6 +101,7 @@ pub const COMMANDS: &[SlashCommand] = &[
     command(&["rank"], "NAME RANK", "for owners: make somebody administrator, or member again", administration::rank),
     command(&["access"], "[open|invite-only]", "for owners: let everybody in, or make the chat invite-only", administration::access),
     command(&["audit"], "[older]", "for administrators: the audit log", administration::audit),
+    command(&["health"], "", "for administrators: alarms, nodes and bridges", administration::health),
     command(&["help", "h", "?"], "", "keys and commands", settings::help),
     command(&["quit", "exit"], "", "quit; unsent messages are kept", settings::quit),
 ];

@@ -7,11 +7,11 @@
 use std::time::Duration;
 
 use chat_client::Command;
-use chat_protocol::requests::ExtensionRequest;
+use chat_protocol::requests::{ExtensionBody, ExtensionRequest};
 use chat_protocol::server::ErrorFrame;
 use chat_protocol::stats::Stats;
 use chat_protocol::{ClientFrame, Ts};
-use crossterm::event::KeyEvent;
+use crossterm::event::{KeyCode, KeyEvent};
 
 use super::input::keys::{Action, MonitorAction};
 use super::model::event::Effect;
@@ -28,6 +28,11 @@ pub use crate::deprecated_aliases::tui_monitor::root::*;
 /// Milliseconds between two updates of the nodes' statistics.
 pub const UPDATE_INTERVAL_MS: u64 = 1_000;
 
+/// Maximum nodes that are asked for their earlier samples in one second, which stays within the limit on requests.
+const HISTORIES_AT_ONCE: usize = 4;
+
+const FILTER_CHARS_MAX: usize = 64;
+
 /// The number of rows that Page Up and Page Down move by.
 const PAGE_ROWS: usize = 10;
 
@@ -39,6 +44,7 @@ pub fn toggle(state: &mut State) -> Vec<Effect> {
         return Vec::new();
     }
     state.monitor.open = !state.monitor.open;
+    state.monitor.is_whole_program = false;
     Vec::new()
 }
 
@@ -106,18 +112,77 @@ pub fn stats_refused(state: &mut State, error: &ErrorFrame) {
 pub fn update_stats(state: &mut State, stats: Stats) -> Vec<Effect> {
     if state.monitor.open && state.monitor.subscription.is_some() {
         state.monitor.live.update(state.now, stats);
-        ask_extra_figures(state);
+        ask_for_more(state);
     }
     Vec::new()
 }
 
-fn ask_extra_figures(state: &mut State) {
+/// Asks for what the statistics lack, unless the last such request is still open.
+fn ask_for_more(state: &mut State) {
     let mut pending = state.extensions.pending.values();
-    let is_asking = pending.any(|purpose| matches!(purpose, Purpose::ExtraFigures));
-    if matches!(state.monitor.detail, Some(Detail::Node(_))) && !is_asking {
-        // After a failure, the next statistics ask again.
-        let _ = state.ask_extension(Purpose::ExtraFigures, ExtensionRequest::ExtraFigures {});
+    if pending.any(|purpose| matches!(purpose, Purpose::Monitor(_))) {
+        return;
     }
+    let mut requests = vec![ExtensionRequest::Health {}];
+    if matches!(state.monitor.detail, Some(Detail::Node(_))) {
+        requests.insert(0, ExtensionRequest::ExtraFigures {});
+    }
+    let cluster = &mut state.monitor.live;
+    let names = Vec::from_iter(cluster.nodes_up().map(|node| node.name.clone()));
+    let new = names
+        .into_iter()
+        .filter(|name| cluster.asked_for_samples.insert(name.clone()));
+    requests.extend(
+        new.take(HISTORIES_AT_ONCE)
+            .map(|node| ExtensionRequest::LoadHistory { node }),
+    );
+    for request in requests {
+        // After a failure, the next statistics ask again.
+        let _ = state.ask_extension(Purpose::Monitor(request.clone()), request);
+    }
+}
+
+/// Takes the answer to a request of `ask_for_more`.
+pub(crate) fn take_answer(state: &mut State, body: ExtensionBody) {
+    let (now, monitor) = (state.now, &mut state.monitor);
+    match body {
+        ExtensionBody::ExtraFigures { nodes } => monitor.live.extra = nodes,
+        ExtensionBody::Health(health) => {
+            if !std::mem::replace(&mut monitor.has_earlier_events, true) {
+                monitor.live.begin_events(now, &health);
+            }
+            monitor.live.set_health(now, Some(*health));
+        }
+        ExtensionBody::LoadHistory {
+            node,
+            time,
+            samples,
+        } => monitor.live.begin_samples(now, &node, time, &samples),
+        _ => {}
+    }
+}
+
+/// The node is too old for the request, and the pane goes without its answer.
+pub(crate) fn take_refusal(state: &mut State, request: &ExtensionRequest) {
+    match request {
+        ExtensionRequest::ExtraFigures {} => state.monitor.live.extra.clear(),
+        ExtensionRequest::Health {} => state.monitor.live.set_health(state.now, None),
+        _ => {}
+    }
+}
+
+/// Handles a key while the user types the filter. Returns false if the key is not for the filter.
+pub(crate) fn edit_filter(state: &mut State, key: &KeyEvent, typed: Option<char>) -> bool {
+    let monitor = &mut state.monitor;
+    match (typed, state.keys.pane_action(key)) {
+        (Some(c), _) if monitor.filter.chars().count() < FILTER_CHARS_MAX => monitor.filter.push(c),
+        (Some(_), _) => {}
+        _ if key.code == KeyCode::Backspace => drop(monitor.filter.pop()),
+        (_, Some(Action::Pane(MonitorAction::Open))) => monitor.is_typing_filter = false,
+        _ => return false,
+    }
+    monitor.events_row = 0;
+    true
 }
 
 /// Handles a key while the monitoring pane is shown. If the key is bound to a global action rather than to one of the
@@ -145,7 +210,8 @@ pub(crate) fn perform(state: &mut State, pane: MonitorAction) {
                 monitor.open_selected();
             }
         }
-        MonitorAction::Back => monitor.detail = None,
+        MonitorAction::Back if monitor.detail.is_some() => monitor.detail = None,
+        MonitorAction::Back => (monitor.filter, monitor.is_typing_filter) = (String::new(), false),
         MonitorAction::NextList => {
             monitor.detail = None;
             monitor.list = monitor.list.step(1);
@@ -154,7 +220,8 @@ pub(crate) fn perform(state: &mut State, pane: MonitorAction) {
             monitor.detail = None;
             monitor.list = monitor.list.step(List::ALL.len() - 1);
         }
-        MonitorAction::Sort | MonitorAction::Reverse => {}
+        MonitorAction::Sort => monitor.sort(false),
+        MonitorAction::Reverse => monitor.sort(true),
         MonitorAction::Pause => monitor.pause(),
     }
 }

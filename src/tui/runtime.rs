@@ -232,6 +232,7 @@ impl Runtime {
 
     fn start(&mut self) {
         self.state.monitor.open = self.config.monitor;
+        self.state.monitor.is_whole_program = self.config.monitor;
         let joins = membership::open_initial(
             &mut self.state,
             &self.config.rooms,

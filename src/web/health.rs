@@ -1,4 +1,4 @@
-//! `GET /health`: the state of each node. The web bridge probes each node every second on a separate connection.
+//! `GET /health`: the state of each node, and the kinds of the alarms. The web bridge probes each node every second on a separate connection.
 
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -10,6 +10,7 @@ use chat_common::dial;
 use chat_common::lock::lock;
 use chat_gateway::switchboard::LinkState;
 use chat_protocol::ServerFrame;
+use chat_protocol::health::{AlarmCount, AlarmLevel};
 use chat_protocol::stats::NodeInfo;
 use futures_util::future::join_all;
 use serde::Serialize;
@@ -72,6 +73,9 @@ struct Report {
     #[serde(skip_serializing_if = "Option::is_none")]
     message: Option<&'static str>,
     nodes: Vec<NodeHealth>,
+    /// Only kinds and counts, because everybody may ask. Absent if no node tells them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    alarms: Option<Vec<AlarmCount>>,
 }
 
 /// A reusable connection for probes of one node.
@@ -139,10 +143,15 @@ pub async fn health(State(app): State<Arc<App>>) -> Response<Body> {
     let up = nodes.iter().filter(|seen| seen.node.up).count();
     let well = nodes.iter().filter(|seen| seen.is_healthy()).count();
     let refused = *app.gateway.switchboard.link.borrow() == LinkState::Refused;
+    let alarms = app.cluster.alarms();
+    let has_alarm = alarms
+        .iter()
+        .flatten()
+        .any(|it| it.level == AlarmLevel::Alarm);
     let (http, status) = match up {
         _ if refused => (StatusCode::SERVICE_UNAVAILABLE, "down"),
         0 => (StatusCode::SERVICE_UNAVAILABLE, "down"),
-        _ if well < nodes.len() => (StatusCode::OK, "degraded"),
+        _ if has_alarm || well < nodes.len() => (StatusCode::OK, "degraded"),
         _ => (StatusCode::OK, "ok"),
     };
     let message = refused.then_some("the nodes have another secret than this bridge");
@@ -150,6 +159,7 @@ pub async fn health(State(app): State<Arc<App>>) -> Response<Body> {
         status,
         message,
         nodes,
+        alarms,
     };
     let body = serde_json::to_string(&report).expect("plain data always becomes JSON");
     json_response(http, body)

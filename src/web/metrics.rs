@@ -79,6 +79,7 @@ pub async fn metrics(State(app): State<Arc<App>>, headers: HeaderMap) -> Respons
         node_metrics::register(&mut all, &stats);
         files::metrics::register(&mut all, &app).await;
     }
+    alarms(&mut all, &app);
     encode_response(&all, &headers)
 }
 
@@ -90,7 +91,20 @@ pub async fn cluster_metrics(State(app): State<Arc<App>>, headers: HeaderMap) ->
     let mut all = Registry::default();
     node_metrics::register(&mut all, &stats);
     files::metrics::register(&mut all, &app).await;
+    alarms(&mut all, &app);
     encode_response(&all, &headers)
+}
+
+fn alarms(all: &mut Registry, app: &App) {
+    let family = Family::<[(&str, String); 2], Gauge>::default();
+    for alarm in app.cluster.alarms().unwrap_or_default() {
+        let labels = [
+            ("kind", alarm.kind.name()),
+            ("level", alarm.level.name().to_owned()),
+        ];
+        family.get_or_create(&labels).set(alarm.count.into());
+    }
+    all.register("chat_alarms", "Alarms of the whole chat", family);
 }
 
 fn encode_response(all: &Registry, headers: &HeaderMap) -> Response<Body> {

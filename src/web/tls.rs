@@ -28,7 +28,7 @@ use tokio_rustls::TlsAcceptor;
 
 use self::chain::{CertificateWarning, Chain, ChainError};
 pub use self::error::{FileContent, TlsError};
-pub(crate) use self::ordered::Ordered;
+pub(crate) use self::ordered::{ChallengeSource, Ordered};
 use self::pem::PemFile;
 use self::stream::TlsConnection;
 

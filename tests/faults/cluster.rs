@@ -24,6 +24,8 @@ pub struct Cluster {
     pub recorder: Arc<Recorder>,
     pub rng: Rng,
     pub faults: Vec<InjectedFault>,
+    /// See [`Options::alarms`].
+    pub checks_alarms: bool,
 }
 
 /// A fault that has been injected and healed.
@@ -76,6 +78,7 @@ impl Cluster {
             recorder: record,
             rng: chance,
             faults: Vec::new(),
+            checks_alarms: options.alarms,
         })
     }
 

@@ -51,11 +51,7 @@ impl User {
 }
 
 impl Connection {
-    /// Connects and opens the user's session.
-    pub async fn open(
-        address: SocketAddr,
-        person: &mut User,
-    ) -> Result<Connection, ConnectionLost> {
+    pub async fn without_session(address: SocketAddr) -> Result<Connection, ConnectionLost> {
         let stream = timeout(CONNECT_DEADLINE, TcpStream::connect(address)).await;
         let Ok(Ok(stream)) = stream else {
             return Err(ConnectionLost);
@@ -71,6 +67,15 @@ impl Connection {
         if hello.is_none_or(|hello| hello["type"] != "connect") {
             return Err(ConnectionLost);
         }
+        Ok(wire)
+    }
+
+    /// Connects and opens the user's session.
+    pub async fn open(
+        address: SocketAddr,
+        person: &mut User,
+    ) -> Result<Connection, ConnectionLost> {
+        let mut wire = Connection::without_session(address).await?;
         let frame = match &person.token {
             Some(token) => json!({"type": "user_join", "token": token}),
             None => json!({"type": "user_join", "name": person.name}),

@@ -12,6 +12,7 @@
 //! A plain `cargo test` leaves this program out, because the program needs root and the tools listed in
 //! [`prerequisites`].
 
+mod alarms;
 mod cluster;
 mod connection;
 mod convergence;

@@ -46,6 +46,10 @@ pub struct Options {
     #[arg(long, conflicts_with = "self_test")]
     pub nats: bool,
 
+    /// Let each fault last until its alarm has come, and then wait until all alarms have gone
+    #[arg(long, conflicts_with = "self_test")]
+    pub alarms: bool,
+
     /// Test the checks: cut the power of nodes that run without fsync; passes if lost messages are found
     #[arg(long)]
     pub self_test: bool,

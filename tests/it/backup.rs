@@ -296,7 +296,7 @@ fn a_fresh_volume_counts_as_empty_and_the_printed_command_can_be_pasted() {
     let said = space.run("chat", &restore).assert_success();
     let (volume, peer) = (volume.display(), one.peer_address());
     let command = format!(
-        "chat-node --name n2 --data '{volume}' --secret-file '{volume}/secret' --join {peer}\n"
+        "chat-node --name n2 --data '{volume}' --secret-file '{volume}/secret' --join {peer} --config '{volume}/config.toml'\n"
     );
     assert!(said.ends_with(&command), "{said}");
 }

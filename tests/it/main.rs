@@ -42,6 +42,7 @@ mod files;
 mod former_users;
 mod forwarding;
 mod frame_fields;
+mod health;
 mod irc;
 /// The checks that the fault tests use (`tests/faults`). Tests in this crate run them on made-up histories.
 #[allow(dead_code)]
@@ -113,6 +114,7 @@ mod web_failover;
 mod web_hooks;
 mod web_http_conformance;
 mod web_node_discovery;
+mod web_other_names;
 mod web_real_proxies;
 mod web_request_bodies;
 mod web_status_codes;

@@ -133,7 +133,7 @@ fn the_monitoring_pane_shows_a_killed_node_and_one_key_returns_to_chat() {
     terminal.press("\r");
     terminal.wait_for_text("processor");
     terminal.press("\x1b");
-    terminal.wait_for_text("EVENTS");
+    terminal.wait_for_text("╭ events");
     // Kills the node that sends the statistics to the pane. The other node must take over.
     one.kill();
     terminal.wait_for_text("1 DOWN");
@@ -214,12 +214,13 @@ fn answer(mut stream: TcpStream, answers: &[&str], asked: &AtomicUsize) -> Optio
                 "guest": true, "role": "admin", "token": "t", "node": "n1"}),
             "stats" if request["every"] == 1_000 => {
                 let at = asked.fetch_add(1, Ordering::SeqCst);
-                let answer = answers[at.min(answers.len() - 1)];
-                if answer == STATS {
-                    // Sends an extra `stats` frame, like the periodic ones that a node sends to a subscribed client.
-                    writeln!(stream, "{STATS}").ok()?;
-                }
-                serde_json::from_str(answer).ok()?
+                serde_json::from_str(answers[at.min(answers.len() - 1)]).ok()?
+            }
+            // As version 0.3.0 does. The next periodic `stats` frame follows.
+            "health" => {
+                let error = json!({"type": "error", "code": "unknown_type", "message": "no", "re": request["re"]});
+                writeln!(stream, "{error}\n{STATS}").ok()?;
+                continue;
             }
             "quit" => return None,
             _ => continue,

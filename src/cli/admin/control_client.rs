@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use chat_common::socket_path::SocketPath;
 use chat_node::CONTROL_SOCKET;
 use chat_protocol::accounts::AccountRequest;
+use chat_protocol::checkup::Checkup;
 use chat_protocol::control::{ControlAnswer, ControlRequest};
 use chat_protocol::requests::{AnyFrame, AnyRequest};
 use chat_protocol::{ClientFrame, ServerFrame};
@@ -65,6 +66,13 @@ impl ControlClient {
             Err(_) => Err(failure(
                 "the node has an older version: restart it with this one",
             )),
+        }
+    }
+
+    pub(crate) async fn checkup(&mut self) -> Result<Checkup, ExitError> {
+        match self.ask(&ControlRequest::Checkup).await? {
+            ControlAnswer::Checkup(checkup) => Ok(*checkup),
+            _ => Err(failure("the node has answered with something else")),
         }
     }
 

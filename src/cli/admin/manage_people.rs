@@ -4,14 +4,16 @@
 use std::io::{ErrorKind, Write};
 
 use chat_protocol::accounts::{Access, AccountAnswer, AccountRequest, AuditEntry, NewTicket};
+use chat_protocol::audit::AuditRecord;
 use chat_protocol::fact::Rank;
+use chat_protocol::requests::{AnyFrame, ExtensionBody, ExtensionFrame, ExtensionRequest};
 use chat_protocol::text::clean;
 use chat_protocol::{ServerFrame, Ts, TsExt, account_text};
 use jiff::tz::TimeZone;
 
 use super::control_client::ControlClient;
 use crate::cli::args::PeopleCommand;
-use crate::cli::process::exit_error::{ExitError, failure, print_notice};
+use crate::cli::process::exit_error::{ExitError, failure, print_notice, print_output};
 use crate::cli::scripts::message_format::frame_line;
 
 const HOOK_NEEDS_HTTPS: &str = "the address is a secret, so other machines can use it only by https; on the machine of a \
@@ -26,6 +28,20 @@ const AUDIT_PAGE: usize = 200;
 pub(crate) async fn run(command: &PeopleCommand) -> Result<(), ExitError> {
     let shell = command.shell();
     let mut node = ControlClient::connect(shell.data.as_ref()).await?;
+    if let PeopleCommand::Audit { lines, .. } = command
+        && !shell.json
+        && let Some(log) = audit_sentences(&mut node, *lines).await?
+    {
+        let lines = log.lines(local_time).into_iter();
+        return print_output(&String::from_iter(
+            lines.map(|line| clean(&line, false) + "\n"),
+        ))
+        .map(drop);
+    }
+    let before = match command {
+        PeopleCommand::Forget { .. } => node.checkup().await.ok(),
+        _ => None,
+    };
     let answer = match request(command) {
         AccountRequest::Audit {
             limit: Some(count), ..
@@ -55,7 +71,13 @@ pub(crate) async fn run(command: &PeopleCommand) -> Result<(), ExitError> {
             let lines = account_text::lines_in_team(answer, team.as_deref(), local_time);
             lines.iter().map(|line| clean(line, false) + "\n").collect()
         }
-        _ => "done\n".to_owned(),
+        _ => match &before {
+            Some(before) => format!(
+                "done\n{}",
+                super::forget::dns_advice(before, &node.checkup().await?).await
+            ),
+            None => "done\n".to_owned(),
+        },
     };
     match std::io::stdout().write_all(text.as_bytes()) {
         Err(error) if error.kind() != ErrorKind::BrokenPipe => {
@@ -97,7 +119,37 @@ fn hook_advice(name: &str, has_url: bool) -> Vec<String> {
     lines
 }
 
-/// Returns the newest `count` entries of the audit log, from as many pages as that takes.
+/// Returns the newest `count` entries of the audit log, from as many pages as that takes; `None` if the node refuses.
+async fn audit_sentences(
+    node: &mut ControlClient,
+    count: usize,
+) -> Result<Option<ExtensionBody>, ExitError> {
+    let mut all: Vec<AuditRecord> = Vec::new();
+    loop {
+        let (before, limit) = (
+            all.last().map(|it| it.ts),
+            Some((count - all.len()).min(AUDIT_PAGE) as u32),
+        );
+        let request = ExtensionRequest::AuditLog {
+            room: None,
+            before,
+            limit,
+        };
+        let AnyFrame::Extension(ExtensionFrame {
+            body: ExtensionBody::AuditLog { entries, more },
+            ..
+        }) = node.ask_any(request.into()).await?
+        else {
+            return Ok(None);
+        };
+        all.extend(entries);
+        if !more || all.len() >= count {
+            return Ok(Some(ExtensionBody::AuditLog { entries: all, more }));
+        }
+    }
+}
+
+/// Like [`audit_sentences`], in the released form, which `--json` prints and every node knows.
 async fn audit_log(node: &mut ControlClient, count: usize) -> Result<ServerFrame, ExitError> {
     let mut all: Vec<AuditEntry> = Vec::new();
     loop {

@@ -24,6 +24,9 @@ pub(crate) struct AcmeArgs {
     /// Where the certificate authority can reach you
     #[arg(long, value_name = "ADDRESS", requires = "https")]
     acme_email: Option<lettre::Address>,
+    /// Leave port 80 alone; otherwise --https redirects from it, if it is free
+    #[arg(long)]
+    no_http_redirect: bool,
 }
 
 impl AcmeArgs {
@@ -41,6 +44,8 @@ impl AcmeArgs {
         let directory = self.acme_directory.clone();
         Ok(Some(Settings {
             host,
+            own_host: None,
+            redirects: !self.no_http_redirect,
             directory: directory.unwrap_or_else(Directory::lets_encrypt),
             email: self.acme_email.as_ref().map(ToString::to_string),
             folder: AcmeArgs::folder()?,

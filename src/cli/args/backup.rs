@@ -6,7 +6,7 @@ use clap::Args;
 
 use super::Common;
 
-/// Save all data of a running node in one file
+/// Save all data and the settings of a running node in one file
 #[derive(Debug, Args)]
 pub struct Backup {
     /// The new file; an existing one is not replaced
@@ -18,7 +18,7 @@ pub struct Backup {
     /// File with the cluster's secret [default: $CHAT_SECRET_KEY, or the generated secret]
     #[arg(long, value_name = "FILE")]
     pub secret_file: Option<PathBuf>,
-    /// Leave the cluster's secret out of the backup, if you keep it elsewhere
+    /// Leave the cluster's secret and the settings' passwords out of the backup, if you keep them elsewhere
     #[arg(long, conflicts_with = "secret_file")]
     pub without_secret: bool,
     #[command(flatten)]

@@ -2,11 +2,12 @@
 
 use std::path::PathBuf;
 
+use crate::cli::settings::bundle::SettingsSource;
 use chat_node::files::FileSettings;
 use chat_protocol::files::{ByteSize, FileLink};
 use clap::{ArgMatches, Args, Command, FromArgMatches};
 
-use super::{BridgeArgs, Common, NotifyArgs, Person, TeamArgs};
+use super::{BridgeArgs, Common, HealthArgs, NotifyArgs, Person, TeamArgs};
 
 /// Fetch the file of a message
 ///
@@ -107,8 +108,11 @@ impl FileLimits {
 pub(crate) struct FileOptions {
     pub up: FileLimits,
     pub up_notify: NotifyArgs,
+    pub up_health: HealthArgs,
     pub up_team: TeamArgs,
     pub up_bridge: BridgeArgs,
+    /// For `chat up`.
+    pub source: SettingsSource,
     pub send: SendFiles,
     pub backup: BackupFiles,
     pub export: ExportFiles,
@@ -131,8 +135,10 @@ impl FromArgMatches for FileOptions {
         Ok(FileOptions {
             up: options_of(chat, "up")?,
             up_notify: options_of(chat, "up")?,
+            up_health: options_of(chat, "up")?,
             up_team: options_of(chat, "up")?,
             up_bridge: options_of(chat, "up")?,
+            source: SettingsSource::default(),
             send: options_of(chat, "send")?,
             backup: options_of(chat, "backup")?,
             export: options_of(chat, "export")?,

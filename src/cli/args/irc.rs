@@ -37,7 +37,10 @@ impl IrcArgs {
         let name = || server_name(reached.public_url.as_ref()?.host()).ok();
         let name = self.irc_name.clone().or_else(name);
         let name = name.unwrap_or_else(|| DEFAULT_NAME.to_owned());
-        self.server.get_or_init(|| Settings::new(name)).clone()
+        let page = reached.public_url.as_ref().map(ToString::to_string);
+        self.server
+            .get_or_init(|| Settings::new(name, page))
+            .clone()
     }
 }
 

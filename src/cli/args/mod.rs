@@ -9,8 +9,10 @@ mod backup;
 mod doctor;
 mod erase;
 mod files;
+mod health;
 mod import;
 mod irc;
+mod machine;
 mod node;
 mod notify;
 mod operator;
@@ -37,9 +39,11 @@ pub(crate) use self::erase::EraseArgs;
 pub(crate) use self::files::{
     BackupFiles, ExportFiles, FileLimits, FileOptions, FilesArgs, GetArgs, ImportFiles, SendFiles,
 };
+pub(crate) use self::health::HealthArgs;
 pub(crate) use self::import::{AnyImport, UndoImport};
 pub use self::import::{Import, ImportFormat};
 pub(crate) use self::irc::IrcArgs;
+pub(crate) use self::machine::{MachineArgs, MachineCommand};
 pub(crate) use self::node::AnyNodeArgs;
 pub use self::node::NodeArgs;
 pub(crate) use self::notify::NotifyArgs;
@@ -79,6 +83,7 @@ const AFTER_HELP: &str =
 #[command(mut_subcommand("up", BridgeArgs::augment_args))]
 #[command(mut_subcommand("up", FileLimits::augment_args))]
 #[command(mut_subcommand("up", NotifyArgs::augment_args))]
+#[command(mut_subcommand("up", HealthArgs::augment_args))]
 #[command(mut_subcommand("owner", team::with_optional_name))]
 #[command(mut_subcommand("send", SendFiles::augment_args))]
 #[command(mut_subcommand("export", ExportFiles::augment_args))]
@@ -106,6 +111,7 @@ pub(crate) enum AnyChatCommand {
     Erase(EraseArgs),
     Signon(SignOnLinksArgs),
     Doctor(DoctorArgs),
+    Machine(MachineArgs),
     Get(GetArgs),
     Files(FilesArgs),
     Team(TeamCommandArgs),

@@ -7,7 +7,7 @@ use chat_node::cluster::nats::NatsServer;
 use chat_protocol::files::ByteSize;
 use clap::Parser;
 
-use super::{Common, FileLimits, NotifyArgs, Ready, TeamArgs};
+use super::{Common, FileLimits, HealthArgs, NotifyArgs, Ready, TeamArgs};
 use crate::cli::settings::value_parsers::{listen_address, node_name, peer_address, port};
 
 /// A chat node: it keeps every message, and shares them with the other nodes.
@@ -84,4 +84,6 @@ pub(crate) struct AnyNodeArgs {
     pub file_cache: Option<ByteSize>,
     #[command(flatten)]
     pub notify: NotifyArgs,
+    #[command(flatten)]
+    pub health: HealthArgs,
 }

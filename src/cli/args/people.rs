@@ -133,10 +133,10 @@ pub enum PeopleCommand {
         #[command(flatten)]
         shell: Shell,
     },
-    /// Forget a node that is gone for good, so that upgrades and removals of users no longer wait for it
+    /// Forget a node or a bridge that is gone for good, so that it raises no alarm and nothing waits for it
     #[command(visible_alias = "forget-node")]
     Forget {
-        /// The node's name, or `all` for every node that is not linked
+        /// Its name, or `all` for all that are not linked
         node: String,
         #[command(flatten)]
         shell: Shell,

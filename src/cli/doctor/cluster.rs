@@ -1,70 +1,48 @@
-//! Judges the figures of all nodes: alarms, clocks, disks, versions, bridges, and who gets in. It does no I/O.
+//! Shows the alarms, and the figures of all nodes: clocks, disks, versions, bridges, and who gets in. It does no I/O.
 
 use std::collections::BTreeMap;
 
 use chat_node::shared::SERVER;
 use chat_protocol::checkup::Checkup;
 use chat_protocol::files::ByteSize;
+use chat_protocol::health::{Alarm, AlarmKind, AlarmLevel};
 use chat_protocol::public_url::PublicUrl;
 use chat_protocol::{PublicUrlExt, Ts};
 
 use super::page;
 use super::report::{Finding, Topic, counted};
 
-/// The alarms that have a topic of their own: words in the alarm, its topic, and the fix.
-const KNOWN_ALARMS: [(&str, Topic, &str); 3] = [
-    (
-        "clock",
-        Topic::Clocks,
-        "timedatectl set-ntp true     # on each machine",
-    ),
-    (
-        "another secret",
-        Topic::Secret,
-        "give all nodes and bridges the same secret file (packages: /etc/chat/secret), and restart them",
-    ),
-    ("the disk full", Topic::Disk, MAKE_ROOM),
-];
-
-/// The alarms whose causes other checks find.
-const CHECKED_ALARMS: [&str; 2] = ["there is no link to", "the disk is nearly full"];
-
-const MAKE_ROOM: &str = "chat files     # on that machine, shows what takes the space\n\
-                         enlarge the disk, or delete old messages: see chat retention --help";
-
 pub(super) fn check(checkup: &Checkup, url: Option<&PublicUrl>, now: Ts) -> Vec<Finding> {
-    let mut findings = alarms(checkup);
+    let mut findings = Vec::from_iter(super::alarms(checkup).iter().filter_map(finding));
     let is_reported = |topic| findings.iter().any(|finding| finding.topic == topic);
     let (has_clocks, has_disk) = (is_reported(Topic::Clocks), is_reported(Topic::Disk));
     findings.extend((!has_clocks).then(|| clocks(checkup)));
-    findings.extend(disks(checkup).into_iter().filter(|_| !has_disk));
+    findings.extend(fullest_disk(checkup).filter(|_| !has_disk));
     findings.extend([versions(checkup), access(checkup, url)]);
     findings.extend(bridges(checkup, url, now));
     findings
 }
 
-fn alarms(checkup: &Checkup) -> Vec<Finding> {
-    let mut findings = Vec::new();
-    for node in &checkup.stats.figures {
-        let is_checked = |alarm: &String| CHECKED_ALARMS.iter().any(|words| alarm.contains(words));
-        for alarm in node.alarms.iter().filter(|alarm| !is_checked(alarm)) {
-            let other = (
-                "",
-                Topic::Alarms,
-                "chat tui --monitor     # shows the node's figures",
-            );
-            let mut known = KNOWN_ALARMS.into_iter();
-            let (_, topic, fix) = known
-                .find(|(words, ..)| alarm.contains(words))
-                .unwrap_or(other);
-            findings.push(Finding::problem(
-                topic,
-                format!("{}: {alarm}", node.node),
-                fix,
-            ));
+/// Returns `None` for the alarms whose causes `ports` finds.
+fn finding(alarm: &Alarm) -> Option<Finding> {
+    let topic = match alarm.kind {
+        AlarmKind::NodeDown | AlarmKind::NoLink => return None,
+        AlarmKind::Clock => Topic::Clocks,
+        AlarmKind::OtherSecret => Topic::Secret,
+        AlarmKind::CannotStore | AlarmKind::DiskLow => Topic::Disk,
+        AlarmKind::BackupFailed => Topic::Backup,
+        AlarmKind::BridgeDown | AlarmKind::SingleBridge => Topic::Address,
+        AlarmKind::CertificateExpired
+        | AlarmKind::CertificateExpires
+        | AlarmKind::CertificateNotRenewed => Topic::Certificate,
+        _ => Topic::Alarms,
+    };
+    Some(match alarm.level {
+        AlarmLevel::Alarm => Finding::problem(topic, alarm.line(), &alarm.fix),
+        AlarmLevel::Warning | AlarmLevel::Advice => {
+            Finding::warning(topic, alarm.line(), &alarm.fix)
         }
-    }
-    findings
+    })
 }
 
 fn clocks(checkup: &Checkup) -> Finding {
@@ -79,26 +57,20 @@ fn clocks(checkup: &Checkup) -> Finding {
     Finding::ok(Topic::Clocks, text)
 }
 
-fn disks(checkup: &Checkup) -> Vec<Finding> {
-    let needed = checkup.keep_free.saturating_add(checkup.file_max);
-    let mut nodes = Vec::from_iter(&checkup.extra_figures);
-    nodes.sort_by_key(|node| node.free_bytes);
-    let findings = nodes.iter().enumerate().filter_map(|(rank, node)| {
-        let text = format!("{} has {} free", node.node, ByteSize(node.free_bytes));
-        if node.free_bytes <= needed {
-            let kept = ByteSize(checkup.keep_free);
-            let text =
-                format!("{text}, and refuses files that leave less than {kept} (--keep-free)");
-            return Some(Finding::problem(Topic::Disk, text, MAKE_ROOM));
-        }
-        let others = if nodes.len() > 1 {
-            ", and no node has less"
-        } else {
-            ""
-        };
-        (rank == 0).then(|| Finding::ok(Topic::Disk, text + others))
-    });
-    findings.collect()
+fn fullest_disk(checkup: &Checkup) -> Option<Finding> {
+    let nodes = &checkup.extra_figures;
+    let node = nodes.iter().min_by_key(|node| node.free_bytes)?;
+    let others = if nodes.len() > 1 {
+        ", and no node has less"
+    } else {
+        ""
+    };
+    let text = format!(
+        "{} has {} free{others}",
+        node.node,
+        ByteSize(node.free_bytes)
+    );
+    Some(Finding::ok(Topic::Disk, text))
 }
 
 fn versions(checkup: &Checkup) -> Finding {
@@ -156,8 +128,11 @@ fn bridges(checkup: &Checkup, url: Option<&PublicUrl>, now: Ts) -> Vec<Finding> 
     let ends = bridges
         .iter()
         .filter_map(|bridge| bridge.certificate_expires);
+    let is_reported =
+        |alarm: &Alarm| finding(alarm).is_some_and(|it| it.topic == Topic::Certificate);
     let certificate = ends
         .min()
+        .filter(|_| !super::alarms(checkup).iter().any(is_reported))
         .map(|end| page::judge_certificate(None, end, now));
     let address = Finding::warning(Topic::Address, text, fix);
     [address].into_iter().chain(certificate).collect()
@@ -194,12 +169,9 @@ mod tests {
     }
 
     #[test]
-    fn an_alarm_without_a_topic_is_still_a_problem() {
-        let mut checkup = cluster_of(&[SERVER]);
-        checkup.stats.figures[0].alarms = vec!["5000 requests wait for the store".to_owned()];
-        let [finding] = &alarms(&checkup)[..] else {
-            panic!("one finding");
-        };
+    fn a_stuck_webhook_named_timeclock_is_no_problem_of_the_clocks() {
+        let text = "the outgoing webhook timeclock is stuck: no answer";
+        let finding = finding(&Alarm::new(AlarmKind::WebhookStopped, text)).unwrap();
         assert_eq!(
             (finding.level, finding.topic),
             (Level::Problem, Topic::Alarms)

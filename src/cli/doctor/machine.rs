@@ -3,11 +3,11 @@
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
+use chat_node::store::backup;
 use chat_protocol::Ts;
 
 use super::DAY_US;
 use super::report::{Finding, Topic, counted};
-use crate::cli::admin::backup;
 use crate::cli::discovery::local_nodes;
 use crate::cli::process::how_to_run::shell_word;
 use crate::cli::settings::{dirs, secret};
@@ -15,7 +15,8 @@ use crate::cli::settings::{dirs, secret};
 /// A backup that is older than this is a warning. A weekly backup stays below it.
 const BACKUP_DAYS_MAX: i64 = 8;
 
-const BACK_UP: &str = "chat backup FILE     # each day, and copy the file to another machine";
+const BACK_UP: &str = "set backup-dir = \"/var/backups/chat\" under [node], for a backup each night\n\
+                       chat backup FILE     # makes one now";
 
 pub(super) fn check(data: &Path, now: Ts) -> Vec<Finding> {
     let cluster = local_nodes::saved_cluster(data);

@@ -1,6 +1,6 @@
 //! `chat doctor`: checks a chat for what operators get wrong, and says what to type. It changes nothing.
 //!
-//! `cluster` judges the figures of the nodes, `ports` dials them, `machine` reads this machine's files, `page` uses
+//! `cluster` shows the alarms and figures of the nodes, `ports` dials them, `machine` reads this machine's files, `page` uses
 //! the public address as a browser would, and `entrances` tries SSH and IRC. Each returns the findings that `report` prints.
 
 mod cluster;
@@ -14,20 +14,20 @@ use std::path::PathBuf;
 
 use chat_protocol::Ts;
 use chat_protocol::checkup::Checkup;
-use chat_protocol::control::{ControlAnswer, ControlRequest};
+use chat_protocol::health::{Alarm, RecentLoad, released};
 
 use self::report::{Finding, Level, Topic};
 use super::admin::control_client::ControlClient;
 use super::args::DoctorArgs;
 use super::discovery::local_nodes;
-use super::process::exit_error::{ExitError, failure, print_output};
+use super::process::exit_error::{ExitError, print_output};
 use super::process::how_to_run;
 
 const DAY_US: i64 = 24 * 60 * 60 * 1_000_000;
 
 pub(super) async fn run(args: &DoctorArgs) -> Result<(), ExitError> {
     let now = Ts(jiff::Timestamp::now().as_microsecond());
-    let node = ask_node(args.shell.data.as_ref()).await;
+    let node = ask_node(args.shell.data.as_ref(), now).await;
     let checkup = node.as_ref().ok().map(|(_, checkup)| checkup);
     let announced = checkup.and_then(|checkup| checkup.public_url.as_ref()?.parse().ok());
     let url = args.public_url.clone().or(announced);
@@ -61,11 +61,15 @@ pub(super) async fn run(args: &DoctorArgs) -> Result<(), ExitError> {
 }
 
 /// Returns the data folder of this machine's node, and what the node says.
-async fn ask_node(data: Option<&PathBuf>) -> Result<(PathBuf, Checkup), ExitError> {
+async fn ask_node(data: Option<&PathBuf>, now: Ts) -> Result<(PathBuf, Checkup), ExitError> {
     let data = local_nodes::node_data(data)?;
-    let mut node = ControlClient::connect(Some(&data)).await?;
-    match node.ask(&ControlRequest::Checkup).await? {
-        ControlAnswer::Checkup(checkup) => Ok((data, *checkup)),
-        _ => Err(failure("the node has answered with something else")),
-    }
+    let mut checkup = ControlClient::connect(Some(&data)).await?.checkup().await?;
+    let stats = &checkup.stats;
+    (checkup.health).get_or_insert_with(|| released::health(stats, |_| RecentLoad::default(), now));
+    Ok((data, checkup))
+}
+
+/// Returns the alarms as the node has judged them.
+fn alarms(checkup: &Checkup) -> &[Alarm] {
+    checkup.health.as_ref().map_or(&[], |health| &health.alarms)
 }

@@ -6,7 +6,9 @@ use std::net::SocketAddr;
 use chat_client::query::{self, QUERY_TIMEOUT};
 use chat_common::dial::{self, dialable_address, is_loopback};
 use chat_protocol::checkup::Checkup;
+use chat_protocol::health::AlarmKind;
 use chat_protocol::stats::{NodeInfo, PeerFigures};
+use chat_protocol::text::clean;
 use futures_util::future::join_all;
 use tokio::time::timeout;
 
@@ -16,45 +18,53 @@ pub(super) async fn check(checkup: &Checkup) -> Vec<Finding> {
     let stats = &checkup.stats;
     let own = stats.figures.iter().filter(|node| node.node == stats.node);
     let peers: Vec<&PeerFigures> = own.flat_map(|node| &node.peers).collect();
-    let mut unlinked: Vec<(String, &str)> = (peers.iter().filter(|peer| !peer.up))
-        .map(|peer| (format!("{} ({})", peer.name, peer.address), &*peer.address))
-        .collect();
-    // A node may have its own address in `--join`, if all machines share their settings.
-    if peers.is_empty() {
-        let others = (checkup.join.iter()).filter(|join| Some(*join) != checkup.peer.as_ref());
-        unlinked.extend(others.map(|join| (format!("--join {join}"), join.as_str())));
+    let nodes = checkup.health.iter().flat_map(|health| &health.nodes);
+    let address_of = |name: &str| {
+        let node = nodes.clone().find(|node| node.name == name);
+        node.map_or("", |node| &node.peer_address)
+    };
+    let (mut unlinked, mut unexplained) = (Vec::new(), Vec::new());
+    for alarm in super::alarms(checkup) {
+        let (name, address) = (&alarm.subject, address_of(&alarm.subject));
+        match alarm.kind {
+            AlarmKind::NodeDown if !address.is_empty() => {
+                unlinked.push((format!("{name} ({address})"), address, Some(alarm)))
+            }
+            AlarmKind::NoLink if alarm.node == stats.node && !address.is_empty() => {
+                unlinked.push((format!("{name} ({address})"), address, None));
+            }
+            AlarmKind::NodeDown | AlarmKind::NoLink => {
+                unexplained.push(Finding::problem(Topic::Ports, alarm.line(), &alarm.fix));
+            }
+            _ => {}
+        }
     }
-    let links = unlinked.iter().map(|(who, at)| explain_no_link(who, at));
+    // A node may have its own address in `--join`, if all machines share their settings.
+    if nodes.count() <= 1 {
+        let others = (checkup.join.iter()).filter(|join| Some(*join) != checkup.peer.as_ref());
+        unlinked.extend(others.map(|join| (format!("--join {join}"), join.as_str(), None)));
+    }
+    let links = unlinked.iter().map(async |(who, at, down)| {
+        let mut finding = explain_no_link(who, at).await;
+        if let (Some(alarm), Some(fix)) = (down, &mut finding.fix) {
+            finding.text += &clean(&format!("; {}", alarm.text), false);
+            *fix += &clean(
+                &format!(
+                    "\nchat forget-node {}     # if it is gone for good",
+                    alarm.subject
+                ),
+                true,
+            );
+        }
+        finding
+    });
     let clients = stats.nodes.iter().filter(|node| node.up);
     let clients = clients.map(|node| check_client_port(node, &peers));
     let (mut findings, clients) = tokio::join!(join_all(links), join_all(clients));
     findings.extend(clients.into_iter().flatten());
-    findings.extend(links_of_other_nodes(checkup));
+    findings.extend(unexplained);
     if findings.is_empty() {
         findings.push(Finding::ok(Topic::Ports, summary(checkup)));
-    }
-    findings
-}
-
-/// Finds the missing links between two other nodes, both of which this one reaches.
-fn links_of_other_nodes(checkup: &Checkup) -> Vec<Finding> {
-    let stats = &checkup.stats;
-    let answers =
-        |name: &str| name != stats.node && stats.figures.iter().any(|node| node.node == name);
-    let mut findings = Vec::new();
-    for node in stats.figures.iter().filter(|node| answers(&node.node)) {
-        for peer in node
-            .peers
-            .iter()
-            .filter(|peer| !peer.up && answers(&peer.name))
-        {
-            let text = format!(
-                "{} has no link with {} ({})",
-                node.node, peer.name, peer.address
-            );
-            let fix = format!("chat doctor     # on the machine of {}", node.node);
-            findings.push(Finding::problem(Topic::Ports, text, fix));
-        }
     }
     findings
 }
@@ -86,10 +96,7 @@ async fn explain_no_link(who: &str, address: &str) -> Finding {
         }
         Ok(Err(error)) if error.kind() == ErrorKind::ConnectionRefused => (
             "nothing listens there".to_owned(),
-            format!(
-                "start the node there, with --peer 0.0.0.0:{port} if it is another machine\n\
-                 chat forget-node NAME     # if it is gone for good"
-            ),
+            format!("start the node there, with --peer 0.0.0.0:{port} if it is another machine"),
         ),
         Ok(Err(error)) => (
             error.to_string(),
@@ -129,32 +136,4 @@ async fn check_client_port(node: &NodeInfo, peers: &[&PeerFigures]) -> Option<Fi
 
 fn port_of(address: &str) -> &str {
     address.rsplit(':').next().unwrap_or_default()
-}
-
-#[cfg(test)]
-mod tests {
-    use chat_protocol::stats::NodeFigures;
-
-    use super::*;
-
-    #[test]
-    fn a_missing_link_between_two_other_nodes_is_named_but_not_a_node_that_is_down() {
-        let mut checkup = Checkup::default();
-        checkup.stats.node = "n1".to_owned();
-        for (node, unlinked) in [("n1", "n4"), ("n2", "n3"), ("n3", "n4")] {
-            let peer = PeerFigures {
-                name: unlinked.to_owned(),
-                ..PeerFigures::default()
-            };
-            checkup.stats.figures.push(NodeFigures {
-                node: node.to_owned(),
-                peers: vec![peer],
-                ..NodeFigures::default()
-            });
-        }
-        let [finding] = &links_of_other_nodes(&checkup)[..] else {
-            panic!("one finding");
-        };
-        assert!(finding.text.starts_with("n2 has no link with n3"));
-    }
 }

@@ -10,3 +10,10 @@ pub(crate) mod qr_code;
 pub(super) mod ready_notice;
 pub(super) mod service_notice;
 pub(super) mod stop_signal;
+
+/// Returns a number that tells this run of the program from all others, also on other machines.
+pub(crate) fn process_id() -> Option<u64> {
+    static ID: std::sync::LazyLock<Option<u64>> =
+        std::sync::LazyLock::new(|| getrandom::u64().ok());
+    *ID
+}

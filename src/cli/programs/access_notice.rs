@@ -9,6 +9,7 @@ use chat_node::accounts::facts::Accounts;
 use chat_node::{AccountsExt, Shared, SharedTeam, dispatch};
 use chat_protocol::accounts::TicketCode;
 use chat_protocol::public_url::PublicUrl;
+use chat_protocol::requests::ExtensionRequest;
 use chat_protocol::requests::{ExtensionBody, OPEN_WARNING};
 use chat_protocol::text::clean;
 use chat_protocol::{AccessExt, PublicUrlExt};
@@ -103,7 +104,7 @@ pub(super) async fn at_bridge(is_public: bool, nodes: Vec<String>) {
         return;
     }
     for node in nodes.iter().cycle() {
-        let state = query::node_state(node, QUERY_TIMEOUT).await;
+        let state = query::ask(node, ExtensionRequest::NodeState {}, QUERY_TIMEOUT).await;
         let waits = matches!(state, Some(ExtensionBody::NodeState { serves: false, .. }));
         if !waits && let Ok(connect) = query::greeting(node).await {
             if connect.access.is_open() {

@@ -110,7 +110,10 @@ async fn print_updates(
                     }
                     _ => continue,
                 };
-                cluster.update(now(), *stats);
+                let arrived = now();
+                let health = script.health().await?;
+                cluster.set_health(arrived, health);
+                cluster.update(arrived, *stats);
                 updates += 1;
                 if args.once && updates < ONCE_UPDATES {
                     continue;

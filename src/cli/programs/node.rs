@@ -6,6 +6,8 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use crate::cli::admin::backup::nightly;
+use crate::cli::settings::bundle::SettingsSource;
 use chat_client::query;
 use chat_common::dial::{dialable_address, is_loopback};
 use chat_node::cluster::nats::NatsServer;
@@ -17,7 +19,7 @@ use chat_protocol::text::clean;
 use chat_web::Bridge;
 
 use super::{access_notice, tls};
-use crate::cli::args::{AnyNodeArgs, NodeArgs};
+use crate::cli::args::{AnyNodeArgs, HealthArgs, NodeArgs};
 use crate::cli::discovery::local_nodes;
 use crate::cli::process::exit_error::{ExitError, failure, usage_error};
 use crate::cli::process::port_check::{self, PortRequest, Service};
@@ -41,7 +43,11 @@ const JOIN_TIMEOUT: Duration = Duration::from_secs(2);
 
 const LOCALHOST: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
 
-pub(crate) async fn run(all: &AnyNodeArgs, ready: ReadyNotifier) -> Result<(), ExitError> {
+pub(crate) async fn run(
+    all: &AnyNodeArgs,
+    source: &SettingsSource,
+    ready: ReadyNotifier,
+) -> Result<(), ExitError> {
     let (args, nats) = (&all.released, nats_servers(all)?);
     let configs = node_configs(args)?;
     let option = if args.ports.is_empty() {
@@ -70,10 +76,11 @@ pub(crate) async fn run(all: &AnyNodeArgs, ready: ReadyNotifier) -> Result<(), E
     let features = Features {
         files: all.files.settings(all.file_cache),
         notify: all.notify.options(),
+        health: all.health.options(),
         team: all.team.team.clone(),
         password_min: all.team.password_min,
     };
-    let nodes = start_nodes(configs, &nats, features).await?;
+    let nodes = start_nodes(configs, &nats, features, source).await?;
     let figures = match args.metrics {
         Some(listen) => match serve_metrics(listen, &nodes, secret).await {
             Ok(figures) => Some(figures),
@@ -90,7 +97,8 @@ pub(crate) async fn run(all: &AnyNodeArgs, ready: ReadyNotifier) -> Result<(), E
         metrics: figures.as_ref().map(|figures| figures.address),
         ..ServingInfo::default()
     })?;
-    let notices = futures_util::future::join(
+    let notices = futures_util::future::join3(
+        back_up_nightly(&all.health, &nodes),
         warn_join_port(&args.join, &nodes),
         access_notice::at_node(nodes[0].shared(), all.team.team.as_deref()),
     );
@@ -101,6 +109,13 @@ pub(crate) async fn run(all: &AnyNodeArgs, ready: ReadyNotifier) -> Result<(), E
     }
     stop_all(nodes).await;
     Ok(())
+}
+
+/// Makes the backups of `--backup-dir`. The nodes of one process have the same data, so the first stands for all.
+pub(super) async fn back_up_nightly(args: &HealthArgs, nodes: &[Node]) {
+    if let (Some(schedule), Some(node)) = (args.backups(), nodes.first()) {
+        nightly::run(schedule, node).await;
+    }
 }
 
 /// Returns the NATS servers, with the login from `--nats-credentials`.
@@ -319,6 +334,7 @@ pub(crate) async fn start_nodes(
     configs: Vec<Config>,
     nats: &[NatsServer],
     features: Features,
+    source: &SettingsSource,
 ) -> Result<Vec<Node>, ExitError> {
     let mut nodes: Vec<Node> = Vec::new();
     for mut config in configs {
@@ -329,6 +345,7 @@ pub(crate) async fn start_nodes(
         let nats = (!nats.is_empty()).then_some(nats);
         match Node::start_built_in(config, Tuning::default(), nats, features.clone()).await {
             Ok(node) => {
+                source.save(&data);
                 local_nodes::register(node.listen, &node.name, &data, &secret);
                 nodes.push(node);
             }

@@ -46,10 +46,11 @@ pub(crate) async fn run(
     let features = Features {
         files: newer.up.settings(None),
         notify: newer.up_notify.options(),
+        health: newer.up_health.options(),
         team: newer.up_team.team.clone(),
         password_min: newer.up_team.password_min,
     };
-    let nodes = node::start_nodes(configs, &[], features).await?;
+    let nodes = node::start_nodes(configs, &[], features, &newer.source).await?;
     let addresses = nodes.iter().map(|node| node.listen.to_string()).collect();
     let is_public = has_bridge && setup.is_public();
     if is_public {
@@ -85,6 +86,8 @@ pub(crate) async fn run(
         metrics: None,
         entrances: bridge.iter().flat_map(entrance_addresses).collect(),
     })?;
+    stop.run_until_cancelled(node::back_up_nightly(&newer.up_health, &nodes))
+        .await;
     stop.cancelled().await;
     if let Some(bridge) = bridge {
         bridge.stop().await;

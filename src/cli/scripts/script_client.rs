@@ -9,13 +9,17 @@ use chat_client::extensions::AnyEvent;
 use chat_client::ssh_bridge::{self, SshBridge};
 use chat_client::{Client, ClientEvent, ClientExt, Handle, HandleExt, Options, Seek};
 use chat_common::nearest_word::nearest;
+use chat_protocol::ServerFrameExt;
 use chat_protocol::accounts::APP_TOKEN_PREFIX;
+use chat_protocol::health::Health;
 use chat_protocol::requests::{AnyFrame, AnyRequest};
+use chat_protocol::requests::{ExtensionBody, ExtensionRequest};
 use chat_protocol::server::{Role, RoomList, Session};
 use chat_protocol::{
     ClientFrame, ErrorCode, FIRST_ROOM, HistoryRange, Re, RoomRef, ServerFrame, UserName,
 };
 use chat_tui::monitor::{NOT_ADMIN_TEXT, UPDATE_INTERVAL_MS};
+use std::collections::VecDeque;
 use tokio::sync::mpsc;
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
@@ -71,6 +75,8 @@ pub(crate) struct ScriptClient {
     program: &'static str,
     /// The latest session, with the address of its server.
     session: Option<(String, Session)>,
+    /// Events that have arrived during a request.
+    kept: VecDeque<ClientEvent>,
 }
 
 impl ScriptClient {
@@ -148,6 +154,7 @@ impl ScriptClient {
             identity,
             program,
             session: None,
+            kept: VecDeque::new(),
         })
     }
 
@@ -157,6 +164,9 @@ impl ScriptClient {
     /// When no node answers at the start, the name, a room or an administrator's rights are refused, or a signal
     /// arrives.
     pub(crate) async fn next_event(&mut self) -> Result<ClientEvent, ExitError> {
+        if let Some(event) = self.kept.pop_front() {
+            return Ok(event);
+        }
         loop {
             if let AnyEvent::Released(event) = self.next_any_event().await? {
                 return Ok(event);
@@ -318,6 +328,39 @@ impl ScriptClient {
             node: Some("*".to_owned()),
         };
         self.client.ask(question).map_err(failure)
+    }
+
+    /// Asks for the chat's health. Returns `None` if the node is too old, or the connection breaks. The events
+    /// that arrive meanwhile are kept for `next_event`, except for statistics, which would pile up.
+    pub(crate) async fn health(&mut self) -> Result<Option<Health>, ExitError> {
+        let asked = self
+            .client
+            .ask_any(ExtensionRequest::Health {}.into())
+            .map_err(failure)?;
+        loop {
+            match self.next_any_event().await? {
+                AnyEvent::Frame(frame) => {
+                    if let ExtensionBody::Health(health) = frame.body {
+                        return Ok(Some(*health));
+                    }
+                }
+                AnyEvent::Released(ClientEvent::Unanswered { re }) if re == asked => {
+                    return Ok(None);
+                }
+                AnyEvent::Released(ClientEvent::Frame(frame))
+                    if is_answer(frame.re(), Some(asked)) =>
+                {
+                    return Ok(None);
+                }
+                AnyEvent::Released(ClientEvent::Frame(frame))
+                    if matches!(*frame, ServerFrame::Stats(_)) => {}
+                AnyEvent::Released(event @ ClientEvent::Offline { .. }) => {
+                    self.kept.push_back(event);
+                    return Ok(None);
+                }
+                AnyEvent::Released(event) => self.kept.push_back(event),
+            }
+        }
     }
 
     /// Returns whether the room exists. Does not join the room, because joining a missing room would create it.

@@ -6,7 +6,8 @@ use std::net::SocketAddr;
 use std::time::Duration;
 
 use chat_client::query;
-use chat_protocol::requests::{ExtensionBody, NATS_REFUSES};
+use chat_protocol::health::{AlarmCount, AlarmKind, AlarmLevel, released};
+use chat_protocol::requests::{ExtensionBody, ExtensionRequest};
 use chat_protocol::stats::{NodeInfo, Stats};
 use chat_protocol::text::clean;
 use futures_util::future::join_all;
@@ -25,6 +26,10 @@ struct Progress {
     waiting: BTreeSet<String>,
     behind: BTreeSet<String>,
     notes: BTreeMap<String, String>,
+    /// The kinds of each node's own alarms.
+    troubles: BTreeMap<String, Vec<AlarmKind>>,
+    /// Those of the whole chat, as the asked node sees them; `None` if it is too old.
+    alarms: Option<Vec<AlarmCount>>,
 }
 
 pub(crate) async fn run(args: &Status) -> Result<(), ExitError> {
@@ -61,10 +66,14 @@ pub(crate) async fn run(args: &Status) -> Result<(), ExitError> {
     print_output(&text)?;
     let notes = progress.notes.iter();
     let notes = notes.map(|(node, note)| clean(&format!("{node}: {note}"), false));
-    for line in duplicate_names(&stats).into_iter().chain(notes) {
+    for line in duplicate_names(&stats)
+        .into_iter()
+        .chain(notes)
+        .chain(progress.summary())
+    {
         let _ = writeln!(std::io::stderr(), "chat: {line}");
     }
-    if stats.nodes.iter().all(|node| progress.state(node) == "up") {
+    if stats.nodes.iter().all(|node| progress.state(node) == "up") && !progress.has_failure() {
         Ok(())
     } else {
         Err(ExitError::Quietly)
@@ -80,13 +89,17 @@ impl Progress {
             } else {
                 &node.address
             };
-            (
-                node.name.clone(),
-                query::node_state(address, STATE_TIMEOUT).await,
-            )
+            let ask = |request| query::ask(address, request, STATE_TIMEOUT);
+            let answers = tokio::join!(
+                ask(ExtensionRequest::NodeState {}),
+                ask(ExtensionRequest::AlarmCounts {})
+            );
+            (node.name.clone(), answers)
         };
         let mut progress = Progress::default();
-        for (name, answer) in join_all(stats.nodes.iter().filter(|node| node.up).map(ask)).await {
+        for (name, (answer, counts)) in
+            join_all(stats.nodes.iter().filter(|node| node.up).map(ask)).await
+        {
             // From another machine, a loopback address leads to another node.
             if let Some(ExtensionBody::NodeState {
                 node,
@@ -97,26 +110,60 @@ impl Progress {
                 && node == name
             {
                 progress.behind.extend(behind);
-                progress.notes.extend(note.map(|note| (name, note)));
+                let kinds = note.iter().map(|note| released::alarm(note).kind);
+                progress
+                    .troubles
+                    .insert(name.clone(), kinds.filter(|_| counts.is_none()).collect());
+                progress.notes.extend(note.map(|note| (name.clone(), note)));
                 progress.waiting.extend((!serves).then_some(node));
+            }
+            if let Some(ExtensionBody::AlarmCounts { node, alarms, own }) = counts
+                && node == name
+            {
+                progress.alarms = progress.alarms.or((node == stats.node).then_some(alarms));
+                progress.troubles.insert(node, own);
             }
         }
         progress
     }
 
     fn state(&self, node: &NodeInfo) -> &'static str {
-        let note = self.notes.get(&node.name);
+        let has = |kind| {
+            self.troubles
+                .get(&node.name)
+                .is_some_and(|own| own.contains(&kind))
+        };
         if !node.up {
             "down"
-        } else if note.is_some_and(|note| note.starts_with(NATS_REFUSES)) {
+        } else if has(AlarmKind::NatsRefuses) {
             "refused by NATS"
         } else if self.waiting.contains(&node.name) {
             "waiting for decisions"
+        } else if has(AlarmKind::CannotStore) {
+            "cannot store"
         } else if self.behind.contains(&node.name) {
             "behind"
         } else {
             "up"
         }
+    }
+
+    /// Returns whether something is wrong that the table may not show. Other alarms leave the exit code alone, because
+    /// scripts restart nodes by it.
+    fn has_failure(&self) -> bool {
+        let mut kinds = self.alarms.iter().flatten().map(|alarm| alarm.kind);
+        kinds.any(|kind| matches!(kind, AlarmKind::BridgeDown | AlarmKind::CannotStore))
+    }
+
+    fn summary(&self) -> Option<String> {
+        let alarms = self
+            .alarms
+            .iter()
+            .flatten()
+            .filter(|it| it.level == AlarmLevel::Alarm);
+        let kinds = Vec::from_iter(alarms.map(|it| format!("{} ({})", it.kind.title(), it.count)));
+        let advice = "on a node's machine, `chat doctor` says what to do";
+        (!kinds.is_empty()).then(|| format!("alarms: {}; {advice}", kinds.join(", ")))
     }
 }
 
@@ -134,11 +181,14 @@ fn show_dialed_address(stats: &mut Stats, asked: &str) {
     }
 }
 
-/// Returns the node's answer, with the `state` of each node added.
+/// Returns the node's answer, with the `state` of each node and the counts of the alarms added.
 fn format_json(stats: &Stats, progress: &Progress) -> serde_json::Result<String> {
     let mut json = serde_json::to_value(stats)?;
     for (index, node) in stats.nodes.iter().enumerate() {
         json["nodes"][index]["state"] = progress.state(node).into();
+    }
+    if let Some(alarms) = &progress.alarms {
+        json["alarms"] = serde_json::to_value(alarms)?;
     }
     Ok(format!("{json}\n"))
 }

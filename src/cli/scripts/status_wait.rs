@@ -5,10 +5,11 @@ use std::collections::{BTreeMap, VecDeque};
 use std::time::{Duration, Instant};
 
 use chat_client::{ClientEvent, query};
-use chat_protocol::ServerFrame;
-use chat_protocol::requests::{ExtensionBody, NATS_REFUSES, is_waiting_alarm};
+use chat_protocol::health::{AlarmKind, Health, Presence, RecentLoad, released};
+use chat_protocol::requests::{ExtensionBody, ExtensionRequest};
 use chat_protocol::stats::{NodeFigures, Stats};
 use chat_protocol::text::clean;
+use chat_protocol::{ServerFrame, Ts};
 use tokio::time::sleep;
 
 use super::script_client::{ScriptClient, SignIn};
@@ -62,7 +63,8 @@ pub(crate) async fn wait(args: &Status) -> Result<(), ExitError> {
             ClientEvent::Frame(frame) => match *frame {
                 ServerFrame::Stats(stats) if !stats.figures.is_empty() => {
                     recent.record(&stats);
-                    what_is_missing(&stats, &recent)
+                    let health = script.health().await?;
+                    what_is_missing(&stats, health, &recent)
                 }
                 _ => continue,
             },
@@ -96,7 +98,7 @@ async fn wait_for_node(args: &Status) -> String {
                 serves: false,
                 note,
                 ..
-            }) = query::node_state(node, STATE_TIMEOUT).await
+            }) = query::ask(node, ExtensionRequest::NodeState {}, STATE_TIMEOUT).await
             else {
                 return greeting.node;
             };
@@ -151,28 +153,45 @@ impl EventCounts {
 }
 
 /// Returns the first reason to keep waiting: a node that is down, not connected, or without all decisions and messages.
-fn what_is_missing(stats: &Stats, recent: &EventCounts) -> Option<String> {
+fn what_is_missing(stats: &Stats, health: Option<Health>, recent: &EventCounts) -> Option<String> {
     if let Some(node) = stats.nodes.iter().find(|node| !node.up) {
-        return Some(format!("{} is down", node.name));
+        return Some(clean(
+            &format!(
+                "{0} is down; if it is gone for good: chat forget-node {0}",
+                node.name
+            ),
+            false,
+        ));
     }
     let is_silent = |name: &String| !stats.figures.iter().any(|figures| figures.node == *name);
     let mut names = stats.nodes.iter().map(|node| &node.name);
     if let Some(name) = names.find(|name| is_silent(name)) {
         return Some(format!("{name} gives no figures yet"));
     }
-    let waits = |figures: &&NodeFigures| figures.alarms.iter().any(|alarm| is_waiting_alarm(alarm));
-    if let Some(figures) = stats.figures.iter().find(waits) {
+    let health =
+        health.unwrap_or_else(|| released::health(stats, |_| RecentLoad::default(), Ts(0)));
+    if let Some(node) = health
+        .nodes
+        .iter()
+        .find(|node| node.state == Presence::Awaited)
+    {
+        return Some(clean(&format!("{} is not linked yet", node.name), false));
+    }
+    if let Some(alarm) = health.alarms.iter().find(|alarm| alarm.kind.is_waiting()) {
         return Some(format!(
             "{} waits for the other nodes' decisions",
-            figures.node
+            alarm.node
         ));
+    }
+    if let Some(alarm) = health
+        .alarms
+        .iter()
+        .find(|it| it.kind == AlarmKind::NatsRefuses)
+    {
+        return Some(clean(&alarm.line(), false));
     }
     stats.figures.iter().find_map(|figures| {
         let node = &figures.node;
-        let mut alarms = figures.alarms.iter();
-        if let Some(refusal) = alarms.find(|alarm| alarm.starts_with(NATS_REFUSES)) {
-            return Some(clean(&format!("{node}: {refusal}"), false));
-        }
         let mut peers = figures.peers.iter();
         let peer =
             peers.find(|peer| !peer.up || peer.lag_events > recent.stored_lately(figures))?;
@@ -216,9 +235,10 @@ mod tests {
             figures: vec![figures("n1", "n2", true, 7)],
             ..Stats::default()
         };
-        let missing =
-            |stats: &Stats| what_is_missing(stats, &EventCounts::default()).unwrap_or_default();
-        assert_eq!(missing(&stats), "n2 is down");
+        let missing = |stats: &Stats| {
+            what_is_missing(stats, None, &EventCounts::default()).unwrap_or_default()
+        };
+        assert!(missing(&stats).starts_with("n2 is down"));
         stats.nodes[1].up = true;
         assert_eq!(missing(&stats), "n2 gives no figures yet");
         stats.figures.push(figures("n2", "n1", false, 0));
@@ -251,7 +271,7 @@ mod tests {
                 ..Stats::default()
             };
             recent.record(&stats);
-            what_is_missing(&stats, &recent).is_none()
+            what_is_missing(&stats, None, &recent).is_none()
         };
         assert!(!is_complete(1000, 15));
         assert!(!is_complete(1010, 15));

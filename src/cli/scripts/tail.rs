@@ -6,7 +6,9 @@ use std::time::{Duration, Instant};
 
 use chat_client::ClientEvent;
 use chat_protocol::accounts::AccountAnswer;
+use chat_protocol::files::FileMessage;
 use chat_protocol::limits::HISTORY_MAX;
+use chat_protocol::requests::{AnyFrame, ExtensionBody, ExtensionFrame, ExtensionRequest};
 use chat_protocol::server::Message;
 use chat_protocol::{ClientFrame, ErrorCode, HistoryRange, RoomRef, ServerFrame};
 use chat_tui::runtime::LocalZone;
@@ -65,6 +67,13 @@ pub(crate) async fn print_room(
         }
         script.report_new_room(&args.room).await;
     }
+    let page = match script.ask_any(ExtensionRequest::Team {}.into()).await? {
+        AnyFrame::Extension(ExtensionFrame {
+            body: ExtensionBody::Team(team),
+            ..
+        }) => team.url,
+        _ => None,
+    };
     let limit = args.lines.clamp(1, HISTORY_MAX);
     script
         .client
@@ -73,7 +82,7 @@ pub(crate) async fn print_room(
     let mut roll = TailDedup::default();
     let mut name = args.room.clone();
     let (backlog, live) = load_backlog(&mut script, args.lines, &mut name, &mut roll).await?;
-    let mut output = TailPrinter::new(args.json);
+    let mut output = TailPrinter::new(args.json, page);
     let mut reader_gone = !output.print(&roll.unprinted(backlog))?;
     if args.follow {
         ready.notify(&ServingInfo {
@@ -257,17 +266,20 @@ async fn next_messages(
 struct TailPrinter {
     /// Formats the messages as lines for people. `None` if the output is JSON.
     transcript: Option<Transcript>,
+    /// The page's present address. A link to a file may begin with a former one.
+    page: Option<String>,
     local_zone: LocalZone,
     zone: TimeZone,
 }
 
 impl TailPrinter {
-    fn new(json: bool) -> TailPrinter {
+    fn new(json: bool, page: Option<String>) -> TailPrinter {
         let out = std::io::stdout().as_fd().try_clone_to_owned();
         let out = out.and_then(|out| File::from(out).metadata());
         let transcript = Transcript::new(out.is_ok_and(|out| out.is_file()));
         TailPrinter {
             transcript: (!json).then_some(transcript),
+            page,
             local_zone: LocalZone::new(),
             zone: TimeZone::UTC,
         }
@@ -286,13 +298,27 @@ impl TailPrinter {
                 let now = Timestamp::now().to_zoned(self.zone.clone());
                 let lines = messages.iter();
                 lines
-                    .map(|message| transcript.format_message(message, &now))
+                    .map(|message| {
+                        transcript.format_message(&at_page(message, self.page.as_deref()), &now)
+                    })
                     .collect()
             }
             None => messages.iter().map(message_format::json_line).collect(),
         };
         print_output(&text)
     }
+}
+
+fn at_page(message: &Message, page: Option<&str>) -> Message {
+    let mut message = message.clone();
+    if let (Some(text), Some(page), Some(id)) = (
+        &mut message.text,
+        page,
+        FileMessage::parse(message.id.as_str()),
+    ) {
+        *text = id.with_address(text, page);
+    }
+    message
 }
 
 fn history_request(room: &RoomRef, range: HistoryRange, limit: usize) -> ClientFrame {

@@ -47,7 +47,8 @@ const GROUPS: &[(&str, &[(&str, &str)])] = &[
         ("files", "Show the space that files take on a node"),
         ("backup", "Save a node's data in one file"),
         ("restore", "Create a node's data folder from a backup"),
-        ("forget", "Forget a node that is gone for good"),
+        ("machine", "Add a machine to the chat"),
+        ("forget", "Forget a node or a bridge that is gone for good"),
     ]),
     ("Shell", &[
         ("completions", "Print shell completions"),

@@ -21,7 +21,8 @@ use crate::cli::Program;
 use crate::cli::process::exit_error::{ExitError, usage_error};
 
 /// Options that cannot be set in the configuration file.
-const EXCLUDED_OPTIONS: [&str; 5] = ["config", "ready-fd", "check-config", "help", "version"];
+pub(super) const EXCLUDED_OPTIONS: [&str; 5] =
+    ["config", "ready-fd", "check-config", "help", "version"];
 
 /// The option `--keys`. In the configuration file, it may also be a table that maps actions of the terminal client to
 /// key bindings.
@@ -231,6 +232,7 @@ fn find_option<'a>(key: &str, commands: &[&'a Command]) -> Option<(&'a Command, 
 fn known_keys(commands: &[&Command]) -> Vec<String> {
     let options = commands.iter().flat_map(|command| command.get_arguments());
     let mut keys: Vec<String> = options
+        .filter(|option| !option.is_hide_set())
         .filter_map(Arg::get_long)
         .filter(|key| !EXCLUDED_OPTIONS.contains(key) && !ONLY_TYPED.contains(key))
         .map(str::to_owned)

@@ -10,6 +10,7 @@ use std::os::unix::ffi::OsStrExt;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
+use super::bundle::{Override, SettingsSource};
 use clap::builder::ValueParser;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::parser::ValueSource;
@@ -61,6 +62,15 @@ impl ConfigLayers {
     /// # Errors
     /// When any of them cannot be read, and for `--help` and `--version`.
     pub(crate) fn read<P: Parser>(&self, arguments: &[OsString]) -> Result<P, ExitError> {
+        self.read_noting(arguments, &mut SettingsSource::default())
+    }
+
+    /// Like [`ConfigLayers::read`], and notes in `source` where the values have come from.
+    pub(crate) fn read_noting<P: Parser>(
+        &self,
+        arguments: &[OsString],
+        source: &mut SettingsSource,
+    ) -> Result<P, ExitError> {
         let bare = P::command();
         let part = arguments.get(1).and_then(|part| part.to_str());
         let part = part.filter(|part| bare.find_subcommand(part).is_some());
@@ -83,7 +93,10 @@ impl ConfigLayers {
         self.add_layer(&mut given, command, from_arguments(command, matches))?;
         self.add_layer(&mut given, command, self.read_variables(command)?)?;
         let named = values_of(&given, "config").first().map(PathBuf::from);
+        self.program.table().clone_into(&mut source.table);
+        source.overrides = given.iter().filter_map(LayerValue::as_override).collect();
         if let Some(path) = config_file::locate(named, dirs::config_file()) {
+            source.file = std::path::absolute(&path).ok();
             let settings = config_file::read_settings(&path, self.program)?;
             self.warn_of_readable_password(&path, &settings);
             let settings = settings.into_iter().filter_map(|setting| {
@@ -353,6 +366,28 @@ impl ConfigLayers {
 }
 
 impl LayerValue<'_> {
+    /// Returns the setting that would have the same effect in the configuration file.
+    fn as_override(&self) -> Option<(String, Override)> {
+        let key = self
+            .arg
+            .get_long()
+            .filter(|key| !config_file::EXCLUDED_OPTIONS.contains(key))?;
+        let text = |value: &OsString| {
+            let absolute = std::path::absolute(value)
+                .ok()
+                .filter(|_| option_values::is_path(self.arg));
+            absolute
+                .map_or(value.clone(), PathBuf::into_os_string)
+                .to_string_lossy()
+                .into_owned()
+        };
+        let value = match option_values::is_flag(self.arg) {
+            true => Override::Flag(self.is_active()),
+            false => Override::Values(self.values.iter().map(text).collect()),
+        };
+        Some((key.to_owned(), value))
+    }
+
     /// Returns false only for a flag that is set to false. Such a flag conflicts with no other option.
     fn is_active(&self) -> bool {
         !option_values::is_flag(self.arg) || self.values[0] == "true"

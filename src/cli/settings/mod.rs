@@ -1,6 +1,7 @@
 //! Settings from options, variables and files, and the folders and the secret that they name.
 
 pub(super) mod address;
+pub(crate) mod bundle;
 mod command_groups;
 pub(super) mod config_file;
 pub(super) mod config_layers;

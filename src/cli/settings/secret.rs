@@ -8,6 +8,8 @@ use std::path::Path;
 use chat_common::private_file;
 use chat_common::text_file;
 use chat_protocol::cluster_secret::{SECRET_BYTES_MIN, Secret};
+use std::io::Write;
+use std::os::unix::fs::OpenOptionsExt;
 
 use super::dirs;
 use crate::cli::process::exit_error::{ExitError, failure, usage_error};
@@ -69,9 +71,24 @@ pub(crate) fn warn_if_restored_with_another(data: &Path, used: &Secret) {
         let file = file.display();
         tracing::warn!(
             "this node starts with another secret than its backup had, so everybody is signed out and the webhooks' addresses \
-             end. To keep them, start it with --secret-file {file}; if the change is wanted, remove that file"
+             end. To keep them, start it with --secret-file {file}, or for `chat up` copy that file over \
+             ~/.local/share/chat/secret; if the change is wanted, remove that file"
         );
     }
+}
+
+/// Writes a secret into a new file, which only its owner may read.
+pub(crate) fn write_new(path: &Path, secret: &[u8]) -> Result<(), ExitError> {
+    let written = std::fs::OpenOptions::new()
+        .write(true)
+        .create_new(true)
+        .mode(0o600)
+        .open(path)
+        .and_then(|mut file| {
+            file.write_all(secret)?;
+            file.sync_all()
+        });
+    written.map_err(|error| failure(format!("{}: {error}", path.display())))
 }
 
 fn read(path: &Path) -> Result<Secret, ExitError> {

@@ -3,6 +3,7 @@
 use std::time::{Duration, Instant};
 
 use chat_protocol::ClientFrame;
+use chat_protocol::requests::{AnyFrame, ExtensionBody};
 
 use super::Translator;
 use crate::line::{Command, Line};
@@ -63,11 +64,36 @@ impl Translator {
         let client = self.me.as_ref().and_then(|me| me.client);
         if let (Some(client), true) = (client, command.params.contains(&self.ping_token())) {
             let receipts = std::mem::take(&mut self.keep_alive.unconfirmed);
-            if let Some(by_token) = self.me.as_ref().and_then(|me| me.client_by_token) {
-                self.shared.receipts.confirm(by_token, receipts.clone());
+            let by_token = self.me.as_ref().and_then(|me| me.client_by_token);
+            for client in by_token.into_iter().chain([client]) {
+                self.confirm(client, receipts.clone());
             }
-            self.shared.receipts.confirm(client, receipts);
         }
+    }
+
+    fn confirm(&mut self, client: ClientKey, receipts: Vec<Receipt>) {
+        if !receipts.is_empty() {
+            self.shared.receipts.confirm(client, receipts);
+            self.send_unanswered(client.request(Some(self.shared.receipts.newest(client))));
+        }
+    }
+
+    /// Adds what the client has confirmed at other bridges, and then goes on. An older node has nothing.
+    pub(super) fn fetch_receipts(&mut self, then: impl FnOnce(&mut Translator) + Send + 'static) {
+        let Some(client) = self.me.as_ref().and_then(|me| me.client) else {
+            return then(self);
+        };
+        self.ask_any(client.request(None).into(), move |this, answer| {
+            if let Ok(AnyFrame::Extension(frame)) = answer
+                && let ExtensionBody::Receipts { rooms } = &frame.body
+            {
+                let receipts = rooms
+                    .iter()
+                    .map(|(room, got)| (room.as_str().into(), got.clone()));
+                this.shared.receipts.confirm(client, receipts.collect());
+            }
+            then(this);
+        });
     }
 
     /// Lets the receipts of this client hold when it comes back with its token in place of the password.
@@ -78,9 +104,7 @@ impl Translator {
             let by_token = *me
                 .client_by_token
                 .insert(ClientKey::new(&me.uid, &me.token));
-            self.shared
-                .receipts
-                .confirm(by_token, self.shared.receipts.all(client));
+            self.confirm(by_token, self.shared.receipts.all(client));
             self.request_receipts();
         }
     }

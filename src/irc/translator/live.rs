@@ -127,7 +127,9 @@ impl Translator {
         }
         // The usual case: all clients of one style get the same lines.
         match answered.is_none() && !self.rooms[at].id.is_direct() {
-            true => self.out.send(parsed.lines(message, style)),
+            true => self
+                .out
+                .send(parsed.lines(message, style, self.shared.page.as_deref())),
             false => self
                 .out
                 .send(&self.message_lines(at, message, Age::New, &[])),
@@ -165,7 +167,7 @@ impl Translator {
         page: &[Message],
     ) -> String {
         let (style, target) = (self.style(), self.recipient(at, &message.uid));
-        let mut post = Post::of(message, &target);
+        let mut post = Post::of(message, &target, self.shared.page.as_deref());
         if let (false, Some(id)) = (self.shows_replies(), &message.reply_to)
             && let Some(name) = self.author_name(at, id, page)
         {

@@ -54,14 +54,16 @@ impl Translator {
             return join_granted(self);
         }
         self.request_notices();
-        self.ask_rooms(RoomCounts::Own, |this, answer| {
-            match answer {
-                Ok(rooms) => rooms.iter().for_each(|it| this.resume(it)),
-                // The client reconnects by itself, and would otherwise stay without its rooms.
-                Err(refusal) => return this.close(&refusal.message),
-            }
-            join_granted(this);
-            this.queue_step(Translator::request_receipts);
+        self.fetch_receipts(|this| {
+            this.ask_rooms(RoomCounts::Own, |this, answer| {
+                match answer {
+                    Ok(rooms) => rooms.iter().for_each(|it| this.resume(it)),
+                    // The client reconnects by itself, and would otherwise stay without its rooms.
+                    Err(refusal) => return this.close(&refusal.message),
+                }
+                join_granted(this);
+                this.queue_step(Translator::request_receipts);
+            })
         });
     }
 
@@ -122,7 +124,7 @@ impl Translator {
             return;
         };
         let channel = target_of(&message.room);
-        let said = excerpt(&Post::of(message, &channel).text);
+        let said = excerpt(&Post::of(message, &channel, self.shared.page.as_deref()).text);
         let text = format!("{} has mentioned you in {channel}: {said}", message.from);
         let is_lobby = message.room == FIRST_ROOM;
         self.queue_job(move |this| {

@@ -175,7 +175,7 @@ impl Translator {
         });
     }
 
-    fn ask_any(
+    pub(super) fn ask_any(
         &mut self,
         request: AnyRequest,
         then: impl FnOnce(&mut Translator, Result<&AnyFrame, Refusal>) + Send + 'static,

@@ -127,7 +127,8 @@ impl Translator {
         let target = target_of(&sent.room);
         let is_to_self = target == self.nick();
         if is_to_self || self.has(Capability::EchoMessage) {
-            let lines = Post::of(&message, &target).lines(self.style());
+            let lines =
+                Post::of(&message, &target, self.shared.page.as_deref()).lines(self.style());
             if is_to_self {
                 self.out.send(&lines);
             }

@@ -181,7 +181,11 @@ impl Translator {
             lines.push("No message matches".to_owned());
         }
         for message in results.messages.iter().rev() {
-            let text = readable(&message.id, message.text.as_deref().unwrap_or_default());
+            let text = readable(
+                &message.id,
+                message.text.as_deref().unwrap_or_default(),
+                self.shared.page.as_deref(),
+            );
             let (time, room) = (
                 clock_time(message.ts, self.now.ts),
                 target_of(&message.room),

@@ -212,7 +212,10 @@ impl Translator {
                 Kind::Notice => Kind::Notice,
                 Kind::Plain | Kind::Action => Kind::Plain,
             },
-            text: format!("[edited] {}", readable(id, text)),
+            text: format!(
+                "[edited] {}",
+                readable(id, text, self.shared.page.as_deref())
+            ),
             id: None,
             ts,
             reply_to: Some(id),

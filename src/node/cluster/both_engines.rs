@@ -13,10 +13,12 @@ use chat_protocol::soft::SoftRow;
 use chat_protocol::stats::{NodeFigures, NodeInfo, PeerFigures};
 use futures_util::future::{Either, join, select};
 
+use super::common::alarms::sentences;
 use super::mesh::MeshEngine;
 use super::nats::NatsEngine;
 use crate::replicator::{Engine, EngineError, Later, NodeHandle, Replicator, Typist};
 use crate::store::{Committed, WriteReceipt};
+use chat_protocol::health::{Alarm, AlarmKind};
 
 pub struct BothEngines {
     pub mesh: MeshEngine,
@@ -38,12 +40,17 @@ impl Engine for BothEngines {
     async fn start(self, node: NodeHandle) -> Result<Arc<dyn Replicator>, EngineError> {
         let copies_wanted = node.copies_wanted();
         let mesh = self.mesh.start(node.clone()).await?;
-        match self.nats.start(node).await {
-            Ok(nats) => Ok(Arc::new(BothReplicators {
-                mesh,
-                nats,
-                copies_wanted,
-            })),
+        match self.nats.start(node.clone()).await {
+            Ok(nats) => {
+                let both = Arc::new(BothReplicators {
+                    mesh,
+                    nats,
+                    copies_wanted,
+                });
+                let alarming = Arc::clone(&both);
+                node.report_alarms(move || alarming.reached_by_one());
+                Ok(both)
+            }
             Err(error) => {
                 mesh.stop().await;
                 Err(error)
@@ -55,6 +62,19 @@ impl Engine for BothEngines {
 impl BothReplicators {
     fn both(&self) -> [&dyn Replicator; 2] {
         [&*self.mesh, &*self.nats]
+    }
+
+    /// Names the nodes that only one engine reaches. The operator must not switch this engine off.
+    fn reached_by_one(&self) -> Vec<Alarm> {
+        let (mesh, nats) = (names_up(&*self.mesh), names_up(&*self.nats));
+        let alarm = |name: &String| {
+            let text = match mesh.contains(name) {
+                true => format!("only the mesh reaches {name}, NATS does not"),
+                false => format!("only NATS reaches {name}, the mesh does not"),
+            };
+            Alarm::new(AlarmKind::OneEngineOnly, text).about(name)
+        };
+        mesh.symmetric_difference(&nats).map(alarm).collect()
     }
 }
 
@@ -115,20 +135,11 @@ impl Replicator for BothReplicators {
         })
     }
 
-    /// Also names the nodes that only one engine reaches. The operator must not switch this engine off.
     fn alarms(&self) -> Vec<String> {
         let mut alarms = merge(self.mesh.alarms(), self.nats.alarms(), |alarm| {
             (alarm, true)
         });
-        let (mesh, nats) = (names_up(&*self.mesh), names_up(&*self.nats));
-        alarms.extend(
-            mesh.difference(&nats)
-                .map(|name| format!("only the mesh reaches {name}, NATS does not")),
-        );
-        alarms.extend(
-            nats.difference(&mesh)
-                .map(|name| format!("only NATS reaches {name}, the mesh does not")),
-        );
+        alarms.extend(sentences(self.reached_by_one()));
         alarms
     }
 

@@ -6,11 +6,11 @@ use chat_protocol::notify::{NotifyChange, TargetChange};
 use chat_protocol::requests::{ExtensionBody, ExtensionFrame, ExtensionRequest};
 use chat_protocol::{ErrorCode, Re, Refusal};
 
-use super::team::{conversations, directory, room_members, settings, targets};
+use super::team::{conversations, directory, receipts, room_members, settings, targets};
 use super::unread::{self, MessageFilter};
 use super::{
-    Actor, RequestContext, RequestError, accounts, message_links, node_status, pins, room_list,
-    search, threads,
+    Actor, RequestContext, RequestError, accounts, health, message_links, node_status, pins,
+    room_list, search, threads,
 };
 use crate::session::{Handling, NodeSession, PendingReply, Reply, Rights};
 use crate::shared::Shared;
@@ -52,6 +52,9 @@ async fn answer(
             change_notifications(context, request, is_secure).await
         }
         ExtensionRequest::Seen { room, since } => settings::seen(context, room, since).await,
+        ExtensionRequest::Receipts { client, rooms } => {
+            Ok(receipts::save_or_show(context, client, rooms)?)
+        }
         ExtensionRequest::Directory { after } => Ok(directory::page(context, after)),
         ExtensionRequest::Profile { full_name, status } => {
             Ok(settings::profile(context, full_name, status).await?)
@@ -69,13 +72,17 @@ async fn answer(
         ExtensionRequest::Unpin { room, id } => pins::unpin(context, &room, id).await,
         ExtensionRequest::Locate { id } => message_links::locate(context, id).await,
         ExtensionRequest::RoomFiles { room, before } => search::files(context, &room, before).await,
-        ExtensionRequest::ExtraFigures {} => Ok(node_status::extra_figures(context).await?),
+        ExtensionRequest::ExtraFigures {} => Ok(health::extra_figures(context).await?),
+        ExtensionRequest::Health {} => Ok(health::health(context).await?),
+        ExtensionRequest::LoadHistory { node } => Ok(health::load_history(context, node).await?),
         ExtensionRequest::TeamInvitation { .. } if !is_secure => Err(accounts::not_secure().into()),
         request @ (ExtensionRequest::ListPeople { .. }
         | ExtensionRequest::Team {}
         | ExtensionRequest::SetTeam { .. }
         | ExtensionRequest::TeamInvitation { .. }
         | ExtensionRequest::NodeState {}
+        | ExtensionRequest::AlarmCounts {}
+        | ExtensionRequest::AuditLog { .. }
         | ExtensionRequest::KeepAlive {}
         | ExtensionRequest::Erase { .. }) => {
             Ok(administrate_extension(&context.shared, &Actor::of(context), request).await?)
@@ -160,6 +167,16 @@ pub(crate) async fn administrate_extension(
             accounts::people_page(shared, actor, after, guests == Some(true))
         }
         ExtensionRequest::NodeState {} => Ok(shared.node_state()),
+        ExtensionRequest::AuditLog {
+            room,
+            before,
+            limit,
+        } => {
+            let limit = limit.map(|limit| limit as usize);
+            let (entries, more) =
+                accounts::audit::page(shared, actor, before, limit, room.as_ref())?;
+            Ok(ExtensionBody::AuditLog { entries, more })
+        }
         ExtensionRequest::Team {} => Ok(accounts::team::show(shared, actor)),
         ExtensionRequest::SetTeam {
             name,
@@ -194,6 +211,7 @@ pub(super) fn handle(
         .is_some_and(|user| user.rights == Rights::Everything);
     let for_anybody = match request {
         ExtensionRequest::NodeState {} => Some(session.shared().node_state()),
+        ExtensionRequest::AlarmCounts {} => Some(health::alarm_counts(session.shared())),
         ExtensionRequest::Team {} if !is_person => {
             Some(ExtensionBody::Team(session.shared().team_info(None)))
         }

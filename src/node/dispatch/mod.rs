@@ -7,6 +7,7 @@
 mod accounts;
 mod extensions;
 pub(crate) mod files;
+mod health;
 mod incoming;
 mod login;
 mod managers;

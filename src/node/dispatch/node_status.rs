@@ -1,16 +1,14 @@
-//! `ping`, `stats` and `extra_figures`: requests about the node itself.
+//! `ping` and `stats`: requests about the node itself.
 
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 use std::time::Duration;
 
 use chat_common::dial::{advertised_address, dialable_address};
-use chat_protocol::requests::ExtensionBody;
 use chat_protocol::server::Pong;
 use chat_protocol::stats::{NodeInfo, Stats};
-use chat_protocol::{ErrorCode, Re, Refusal, ServerFrame};
+use chat_protocol::{Re, ServerFrame};
 
-use super::RequestContext;
 use crate::session::{Answer, Effect, Handling, NodeSession, StatsEvery};
 use crate::shared::Shared;
 use crate::stats::{for_anyone, in_full};
@@ -67,15 +65,6 @@ pub(crate) fn stats(
 ) -> Handling {
     let (shared, client) = (Arc::clone(session.shared()), session.address());
     Handling::Stored(Box::pin(build_stats(shared, client, admin, re, node)))
-}
-
-pub(super) async fn extra_figures(context: &RequestContext) -> Result<ExtensionBody, Refusal> {
-    if !context.user.admin {
-        let message = "only an administrator sees the figures of the nodes";
-        return Err(Refusal::new(ErrorCode::Forbidden, message));
-    }
-    let nodes = context.shared.files.figures_of_all().await;
-    Ok(ExtensionBody::ExtraFigures { nodes })
 }
 
 async fn build_stats(

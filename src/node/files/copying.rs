@@ -186,11 +186,7 @@ impl Files {
                     false => FileFrame::Missing { id, file },
                 }
             }
-            FileFrame::FiguresAsk {} => FileFrame::Figures(self.figures()),
-            FileFrame::Part { .. }
-            | FileFrame::Kept { .. }
-            | FileFrame::Missing { .. }
-            | FileFrame::Figures(_) => return,
+            FileFrame::Part { .. } | FileFrame::Kept { .. } | FileFrame::Missing { .. } => return,
         };
         self.peers.send(from, &answer);
     }

@@ -27,17 +27,16 @@ mod wanted;
 
 use std::collections::HashMap;
 use std::io;
-use std::sync::atomic::{AtomicBool, AtomicU64};
+use std::sync::atomic::AtomicU64;
 use std::sync::{Arc, Mutex, OnceLock, Weak};
 
-use chat_protocol::extra_figures::ExtraFigures;
 use chat_protocol::files::FileKey;
 use tokio::sync::{Semaphore, oneshot};
 
 pub(crate) use self::import::FileImport;
 pub use self::import::prepare_import;
 pub(crate) use self::kind::FileKind;
-pub(crate) use self::peers::{FileChannel, FilePeers, PeerRegistration};
+pub(crate) use self::peers::{FilePeers, PeerRegistration};
 pub(crate) use self::quota::{Payer, Uploader};
 pub(crate) use self::reading::OpenFile;
 pub(crate) use self::tidying::{SweepRules, WithoutMessage};
@@ -69,12 +68,8 @@ impl Default for FileSettings {
     }
 }
 
-/// Fills in the figures of the layers above: those of notifications and of bridges.
-type OtherFigures = Box<dyn Fn(&mut ExtraFigures) + Send + Sync>;
-
 pub(crate) struct Files {
     pub peers: Arc<FilePeers>,
-    pub other_figures: OnceLock<OtherFigures>,
     settings: OnceLock<FileSettings>,
     node: String,
     copies_wanted: u32,
@@ -87,7 +82,6 @@ pub(crate) struct Files {
     stored_bytes: AtomicU64,
     /// The bytes of the files that are being received.
     reserved_bytes: AtomicU64,
-    has_lacked_space: AtomicBool,
     wanted: wanted::WantedFiles,
     checked: Mutex<reading::CheckedFiles>,
     quotas: Mutex<quota::Quotas>,
@@ -102,7 +96,6 @@ impl Files {
     pub(crate) fn new(config: &Config, store: Store) -> Arc<Files> {
         Arc::new(Files {
             peers: FilePeers::new(),
-            other_figures: OnceLock::new(),
             settings: OnceLock::new(),
             node: config.name.clone(),
             copies_wanted: config.copies,
@@ -112,7 +105,6 @@ impl Files {
             stored_files: AtomicU64::new(0),
             stored_bytes: AtomicU64::new(0),
             reserved_bytes: AtomicU64::new(0),
-            has_lacked_space: AtomicBool::new(false),
             wanted: wanted::WantedFiles::default(),
             checked: Mutex::default(),
             quotas: Mutex::default(),

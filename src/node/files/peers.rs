@@ -1,4 +1,4 @@
-//! The other nodes, as far as files need them. An engine registers a [`FileChannel`] for each link, and passes in the
+//! The other nodes, as far as files need them. An engine registers a [`PeerChannel`] for each link, and passes in the
 //! frames that arrive. Any frame may be lost, so each request has a deadline.
 //!
 //! A node is known by its incarnation, so one that two engines reach counts once.
@@ -8,9 +8,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use bytes::Bytes;
 use chat_common::lock::lock;
-use chat_protocol::extra_figures::ExtraFigures;
 use chat_protocol::files::FileKey;
 use chat_protocol::files::peer::FileFrame;
 use chat_protocol::peer::Incarnation;
@@ -18,17 +16,13 @@ use futures_util::stream::{self, BoxStream, StreamExt};
 use tokio::sync::{Semaphore, mpsc};
 use tokio::time::{Instant, timeout_at};
 
+use crate::support::peer_channel::PeerChannel;
+
 /// Maximum parts on their way from one peer, so that events do not wait behind them.
 pub(super) const PARTS_IN_FLIGHT: usize = 2;
 
 /// Maximum requests of one kind that wait. Further ones are dropped.
 const REQUESTS_MAX: usize = 1024;
-
-/// The sending side of a link.
-pub(crate) trait FileChannel: Send + Sync {
-    /// Queues an encoded frame, or drops it. Must not block.
-    fn send_file_frame(&self, frame: Bytes);
-}
 
 /// A frame with its sender.
 pub(super) type Received = (Incarnation, FileFrame);
@@ -50,10 +44,8 @@ struct State {
 
 struct Link {
     peer: Incarnation,
-    channel: Arc<dyn FileChannel>,
+    channel: Arc<dyn PeerChannel>,
     window: Arc<Semaphore>,
-    /// The peer's latest figures, with the time of their arrival.
-    figures: Option<(Instant, ExtraFigures)>,
 }
 
 struct OpenRequest {
@@ -95,12 +87,11 @@ impl FilePeers {
     pub(crate) fn register(
         self: &Arc<Self>,
         peer: Incarnation,
-        channel: impl FileChannel + 'static,
+        channel: Arc<dyn PeerChannel>,
     ) -> PeerRegistration {
         let link = Link {
             peer,
-            channel: Arc::new(channel),
-            figures: None,
+            channel,
             window: Arc::new(Semaphore::new(PARTS_IN_FLIGHT)),
         };
         let mut state = lock(&self.state);
@@ -121,13 +112,6 @@ impl FilePeers {
                     request.active_at = Instant::now();
                 }
                 &self.asks.sender
-            }
-            FileFrame::FiguresAsk {} => &self.asks.sender,
-            FileFrame::Figures(figures) => {
-                for link in state.links.values_mut().filter(|link| link.peer == from) {
-                    link.figures = Some((Instant::now(), figures.clone()));
-                }
-                return;
             }
             FileFrame::Keep { .. } => &self.keeps.sender,
             FileFrame::Part { id, file, .. }
@@ -160,15 +144,6 @@ impl FilePeers {
         state.links.values().map(|link| link.peer).collect()
     }
 
-    /// Returns the figures that have arrived since a time.
-    pub(super) fn figures_since(&self, since: Instant) -> BTreeMap<Incarnation, ExtraFigures> {
-        let fresh = |link: &Link| {
-            let (at, figures) = link.figures.clone()?;
-            (at >= since).then_some((link.peer, figures))
-        };
-        lock(&self.state).links.values().filter_map(fresh).collect()
-    }
-
     /// Returns the permits for parts from this peer.
     pub(super) fn window(&self, peer: Incarnation) -> Option<Arc<Semaphore>> {
         let state = lock(&self.state);
@@ -180,7 +155,7 @@ impl FilePeers {
         let channel = state.link_to(to).map(|link| Arc::clone(&link.channel));
         drop(state);
         if let Some(channel) = channel {
-            channel.send_file_frame(frame.encode());
+            channel.send_frame(frame.encode());
         }
     }
 

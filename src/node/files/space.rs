@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 
 use chat_protocol::files::ByteSize;
+use chat_protocol::health::{Alarm, AlarmKind};
 use chat_protocol::{ErrorCode, Refusal};
 
 use super::Files;
@@ -23,7 +24,6 @@ impl Files {
             .fetch_update(Relaxed, Relaxed, add)
             .is_err()
         {
-            self.has_lacked_space.store(true, Relaxed);
             let message = "the node's disk is too full for this file; messages still work";
             return Err(Refusal::new(ErrorCode::Unavailable, message));
         }
@@ -31,17 +31,15 @@ impl Files {
         Ok(Reservation { files, bytes })
     }
 
-    /// Returns an alarm if the largest upload no longer fits. A chat that uses no files gets none.
-    pub(crate) fn alarm(&self) -> Option<String> {
-        if self.stored_files.load(Relaxed) == 0 && !self.has_lacked_space.load(Relaxed) {
-            return None;
-        }
+    /// Returns an alarm if the largest upload no longer fits. That also warns before messages do not.
+    pub(crate) fn alarm(&self) -> Option<Alarm> {
         let (free, settings) = (self.free_bytes(), self.settings());
         (free <= settings.keep_free.saturating_add(settings.max)).then(|| {
-            format!(
-                "the disk is nearly full: the node refuses files that would leave less than {} (--keep-free)",
-                ByteSize(settings.keep_free)
-            )
+            let (free, kept) = (ByteSize(free), ByteSize(settings.keep_free));
+            let text = format!(
+                "the disk is nearly full: {free} are free, and the node refuses files that would leave less than {kept} (--keep-free)"
+            );
+            Alarm::new(AlarmKind::DiskLow, text)
         })
     }
 

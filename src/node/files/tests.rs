@@ -11,13 +11,14 @@ use futures_util::FutureExt;
 
 use super::reading::DOWNLOADS_MAX;
 use super::*;
+use crate::support::peer_channel::PeerChannel;
 use crate::{Node, Tuning};
 
 /// The link to a node up to version 0.2.0, which ignores all frames about files.
 struct ReleasedPeer;
 
-impl FileChannel for ReleasedPeer {
-    fn send_file_frame(&self, _: Bytes) {}
+impl PeerChannel for ReleasedPeer {
+    fn send_frame(&self, _: Bytes) {}
 }
 
 async fn start() -> (Node, Arc<Files>, tempfile::TempDir) {
@@ -69,7 +70,7 @@ async fn the_next_image_waits_for_a_decoder_whose_reader_has_left_and_survives_i
 #[tokio::test]
 async fn beside_a_released_node_an_upload_has_one_copy() {
     let (_node, files, _folder) = start().await;
-    let _link = files.peers.register(Incarnation(1), ReleasedPeer);
+    let _link = files.peers.register(Incarnation(1), Arc::new(ReleasedPeer));
     let key = FileKey::parse(&format!("k7q2m4zt5a3c.a/{:032}-1", 0)).unwrap();
     let spread = tokio::time::timeout(Duration::from_secs(30), files.spread(&key));
     assert_eq!(spread.await.unwrap(), 1);

@@ -5,6 +5,7 @@ pub(super) mod calls;
 pub(super) mod erasing;
 pub(super) mod files;
 pub(super) mod forwarding;
+pub mod health;
 pub(super) mod housekeeping;
 pub(super) mod import;
 pub(super) mod notifying;

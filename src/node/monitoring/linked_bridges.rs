@@ -6,6 +6,7 @@ use std::sync::{Arc, Mutex};
 use chat_common::lock::lock;
 use chat_protocol::Ts;
 use chat_protocol::bridge::entrances::EntranceFigures;
+use chat_protocol::health::BridgeReport;
 use chat_protocol::public_url::PublicUrl;
 use chat_protocol::stats::BridgeFigures;
 
@@ -24,6 +25,7 @@ struct ListedBridge {
     figures: BridgeFigures,
     public_url: Option<PublicUrl>,
     entrances: Vec<EntranceFigures>,
+    report: Option<BridgeReport>,
 }
 
 /// One web bridge's entry in the list; dropping it removes the entry.
@@ -47,6 +49,7 @@ impl LinkedBridges {
             figures,
             public_url: None,
             entrances: Vec::new(),
+            report: None,
         };
         list.bridges.insert(number, bridge);
         LinkedBridge {
@@ -71,6 +74,23 @@ impl LinkedBridges {
             .collect()
     }
 
+    /// Leaves out the bridges that are too old to report.
+    pub(crate) fn reports(&self) -> Vec<BridgeReport> {
+        let list = lock(&self.0);
+        let bridges = list.bridges.values();
+        bridges.filter_map(|bridge| bridge.report.clone()).collect()
+    }
+
+    /// Returns the statistics of the bridges that are too old to report.
+    pub(crate) fn unreported(&self) -> Vec<BridgeFigures> {
+        let list = lock(&self.0);
+        let old = list
+            .bridges
+            .values()
+            .filter(|bridge| bridge.report.is_none());
+        old.map(|bridge| bridge.figures.clone()).collect()
+    }
+
     /// Returns the URL at which people open the chat's web page, or `None` if no linked bridge has announced one.
     pub fn public_url(&self) -> Option<PublicUrl> {
         let list = lock(&self.0);
@@ -90,6 +110,13 @@ impl LinkedBridge {
         if let Some(bridge) = lock(&self.list.0).bridges.get_mut(&self.number) {
             bridge.entrances = entrances;
         }
+    }
+
+    /// Returns whether the report differs from the last one.
+    pub(crate) fn set_report(&self, report: BridgeReport) -> bool {
+        let mut list = lock(&self.list.0);
+        let bridge = list.bridges.get_mut(&self.number);
+        bridge.is_some_and(|bridge| bridge.report.replace(report.clone()) != Some(report))
     }
 
     /// Records the URL at which people open the web bridge's page.

@@ -4,8 +4,8 @@
 //! Each node has its own registry of counters, because several nodes may run in one process.
 
 use std::cell::Cell;
+use std::sync::Mutex;
 use std::sync::atomic::AtomicU64;
-use std::sync::{Mutex, OnceLock};
 use std::time::{Duration, Instant};
 
 use chat_common::lock::lock;
@@ -72,8 +72,6 @@ pub struct Metrics {
     pub(crate) open_rooms: Gauge,
     pub bridges: LinkedBridges,
     rates: Mutex<Rates>,
-    /// Returns the alarms about outgoing webhooks, whose tasks are in a layer above the statistics.
-    pub(crate) webhook_alarms: OnceLock<Box<dyn Fn() -> Vec<String> + Send + Sync>>,
 }
 
 /// Counts what the peer port, which serves other nodes, has rejected. Clones share the counters.
@@ -150,7 +148,6 @@ impl Metrics {
             open_rooms: Gauge::default(),
             bridges: LinkedBridges::default(),
             rates: Mutex::default(),
-            webhook_alarms: OnceLock::new(),
             registry: all,
         }
     }

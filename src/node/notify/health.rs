@@ -8,6 +8,7 @@ use std::sync::atomic::Ordering::Relaxed;
 use chat_common::lock::lock;
 use chat_protocol::extra_figures::NotifyFigures;
 use chat_protocol::fact::targets::TargetId;
+use chat_protocol::health::{Alarm, AlarmKind};
 use chat_protocol::{Ts, Uid};
 
 use super::delivery::{Failure, FailureKind};
@@ -20,6 +21,9 @@ const ALARM_LASTS_US: i64 = 3600 * 1_000_000;
 
 /// Maximum alarms, because members choose the hosts.
 const ALARMS_MAX: usize = 5;
+
+const FIX: &str = "journalctl -u chat-node     # on that machine, has the service's answer\n\
+                   for mail, check --smtp and its password";
 
 #[derive(Default)]
 pub struct Health {
@@ -102,7 +106,7 @@ impl Health {
     }
 
     /// Returns one alarm for each host. They name no user.
-    pub fn alarms(&self, now: Ts) -> Vec<String> {
+    pub fn alarms(&self, now: Ts) -> Vec<Alarm> {
         let problems = lock(&self.problems);
         let mut by_host: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
         for problem in problems.values().filter(|problem| problem.is_alarming(now)) {
@@ -118,17 +122,19 @@ impl Health {
             } else {
                 "targets"
             };
-            format!(
+            let text = format!(
                 "notifications through {host} fail for {} {targets}: {answer}",
                 answers.len()
-            )
+            );
+            Alarm::new(AlarmKind::NotificationsFail, text)
+                .about(*host)
+                .with_fix(FIX)
         };
-        let mut alarms: Vec<String> = by_host.iter().take(ALARMS_MAX).map(alarm).collect();
+        let mut alarms: Vec<Alarm> = by_host.iter().take(ALARMS_MAX).map(alarm).collect();
         if by_host.len() > ALARMS_MAX {
             let more = by_host.len() - ALARMS_MAX;
-            alarms.push(format!(
-                "notifications fail at more hosts ({more}); the log names them"
-            ));
+            let text = format!("notifications fail at more hosts ({more}); the log names them");
+            alarms.push(Alarm::new(AlarmKind::NotificationsFail, text));
         }
         alarms
     }
@@ -157,8 +163,8 @@ mod tests {
         assert!(health.alarms(Ts(FAILING_ALARM_US)).is_empty());
         fail(FAILING_ALARM_US);
         assert_eq!(
-            health.alarms(Ts(FAILING_ALARM_US)),
-            ["notifications through push.example fail for 1 target: cannot be reached"]
+            health.alarms(Ts(FAILING_ALARM_US))[0].text,
+            "notifications through push.example fail for 1 target: cannot be reached"
         );
         assert!(
             health

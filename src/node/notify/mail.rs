@@ -86,8 +86,33 @@ impl MailServer {
         &self.host
     }
 
-    /// Blocks until the server has taken the mail. `limit` is the time for each step.
-    fn send(&self, mail: &Message, own_domain: String, limit: Duration) -> Result<(), smtp::Error> {
+    /// Blocks until the server has taken the mail. `limit` is the time for each step. An error comes with
+    /// whether the server refuses the chat itself, and not only this mail.
+    fn send(
+        &self,
+        mail: &Message,
+        own_domain: String,
+        limit: Duration,
+    ) -> Result<(), (smtp::Error, bool)> {
+        let transport = self
+            .transport(own_domain, limit)
+            .map_err(|error| (error, false))?;
+        transport.send(mail).map(drop).map_err(|error| {
+            let is_login_code = error
+                .status()
+                .is_some_and(|code| LOGIN_CODES.contains(&code.into()));
+            // The library does not say which step was refused, so this repeats those before the mail.
+            let refuses_login = || {
+                transport
+                    .test_connection()
+                    .is_err_and(|it| it.is_permanent())
+            };
+            let refuses_chat = error.is_permanent() && (is_login_code || refuses_login());
+            (error, refuses_chat)
+        })
+    }
+
+    fn transport(&self, own_domain: String, limit: Duration) -> Result<SmtpTransport, smtp::Error> {
         let parameters = || TlsParameters::new(self.host.clone());
         let tls = match self.encryption {
             Encryption::FromTheStart => Tls::Wrapper(parameters()?),
@@ -102,7 +127,7 @@ impl MailServer {
         if let Some(login) = &self.login {
             transport = transport.credentials(login.clone());
         }
-        transport.build().send(mail).map(drop)
+        Ok(transport.build())
     }
 }
 
@@ -130,7 +155,7 @@ pub async fn send(
         options.from.email.domain().to_owned(),
     );
     let sent = tokio::task::spawn_blocking(move || server.send(&mail, domain, limit)).await;
-    let Err(error) = sent.map_err(Failure::unsendable)? else {
+    let Err((error, refuses_chat)) = sent.map_err(Failure::unsendable)? else {
         return Ok("the mail server has taken it".to_owned());
     };
     let detail = clean(&error.to_string(), false).replace(to, "…");
@@ -139,7 +164,7 @@ pub async fn send(
     };
     Err(Failure {
         kind: match error.is_permanent() {
-            true if LOGIN_CODES.contains(&code) => FailureKind::Unauthorized,
+            true if refuses_chat => FailureKind::Unauthorized,
             true => FailureKind::Rejected,
             false => FailureKind::Passing(None),
         },

@@ -3,3 +3,4 @@
 pub mod names;
 pub mod people;
 pub mod presence;
+pub(crate) mod receipts;

@@ -1,5 +1,6 @@
 //! The interface between a node and the engine that links it with other nodes; [`Engine`] describes the contract.
 
+pub(crate) mod direct_frames;
 pub(super) mod engine;
 pub(super) mod node_handle;
 

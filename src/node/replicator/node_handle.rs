@@ -20,9 +20,9 @@ use chat_protocol::soft::{SoftPage, SoftRow};
 use chat_protocol::stats::NodeFigures;
 use chat_protocol::{Event, Origin, RoomKey, Seq, Ts, Uid, VersionVector};
 
+use super::direct_frames::DirectFrames;
 use crate::clock::NodeClock;
 use crate::config::Config;
-use crate::files::FilePeers;
 use crate::monitoring::metrics::PeerPortRefusals;
 use crate::online::presence::Heard;
 use crate::rooms::ChannelKey;
@@ -31,6 +31,7 @@ use crate::shared::replicator_trait::Typist;
 use crate::shared::{SERVER, Shared, Tuning};
 use crate::stats::own_figures;
 use crate::store::{BeforeCommit, Ingested, Reader, StoreError};
+use chat_protocol::health::Alarm;
 
 /// The replication engine's handle to the node. Clones are cheap and refer to the same node; each of them keeps the
 /// node's memory alive.
@@ -126,9 +127,17 @@ impl NodeHandle {
         self.shared.catch_up.alarm().is_none()
     }
 
-    /// Returns the place where an engine registers its links for files, and passes in their frames.
-    pub(crate) fn file_peers(&self) -> &Arc<FilePeers> {
-        &self.shared.files.peers
+    /// Registers a function that returns the engine's alarms with their kinds, in place of `Replicator::alarms`. The
+    /// function must not block, nor hold a `NodeHandle`.
+    pub(crate) fn report_alarms(&self, alarms: impl Fn() -> Vec<Alarm> + Send + Sync + 'static) {
+        self.shared.health.add_engine(alarms);
+    }
+
+    pub(crate) fn direct_frames(&self) -> DirectFrames {
+        DirectFrames {
+            files: Arc::clone(&self.shared.files.peers),
+            reports: Arc::clone(&self.shared.health.peers),
+        }
     }
 
     /// Counts events that this node had missed and that the engine fetched for it.

@@ -7,7 +7,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use chat_common::lock::lock;
-use chat_protocol::requests::{ExtensionBody, NATS_REFUSES};
+use chat_protocol::health::{Alarm, AlarmKind};
+use chat_protocol::requests::ExtensionBody;
 use chat_protocol::{ErrorCode, OriginExt, Refusal, VersionVector};
 use tokio::sync::{Notify, watch};
 use tokio::time::{sleep, timeout};
@@ -62,7 +63,7 @@ pub(crate) struct CatchUp {
 #[derive(Clone, Default, PartialEq)]
 struct Status {
     /// Why the node lets nobody in, or deletes nothing. `None` once it is ready.
-    alarm: Option<String>,
+    alarm: Option<Alarm>,
     /// True if the wait will probably not end without the operator.
     is_stuck: bool,
     is_logged: bool,
@@ -90,7 +91,7 @@ impl CatchUp {
     }
 
     /// Returns why the node lets nobody in, or deletes no expired messages.
-    pub(crate) fn alarm(&self) -> Option<String> {
+    pub(crate) fn alarm(&self) -> Option<Alarm> {
         self.status.borrow().alarm.clone()
     }
 
@@ -153,9 +154,10 @@ impl Shared {
     pub(crate) fn node_state(&self) -> ExtensionBody {
         let peers = self.replicator().peers().into_iter();
         let behind = peers.filter(|peer| peer.up && peer.lag_events > BEHIND_EVENTS);
-        let mut notes = self.replicator().alarms();
-        notes.retain(|alarm| alarm.starts_with(NATS_REFUSES));
-        notes.extend(self.catch_up.alarm());
+        let mut alarms = self.engine_alarms();
+        alarms.retain(|alarm| alarm.kind == AlarmKind::NatsRefuses);
+        alarms.extend(self.catch_up.alarm());
+        let notes: Vec<String> = alarms.into_iter().map(|alarm| alarm.text).collect();
         ExtensionBody::NodeState {
             node: self.config.name.clone(),
             serves: self.accounts.is_current(),
@@ -164,8 +166,8 @@ impl Shared {
         }
     }
 
-    /// Stops waiting for a node that is gone for good or, with the name `all`, for all that are not linked. Returns false
-    /// if the node is linked or unknown.
+    /// Forgets a node or a bridge that is gone for good or, with the name `all`, all that are not linked. Returns false
+    /// if it is linked or unknown.
     pub(crate) async fn forget_node(&self, name: &str) -> bool {
         let absent = self.surroundings(&[]).absent;
         let is_known = |name: &str| absent.iter().any(|other| other == name);
@@ -174,7 +176,10 @@ impl Shared {
             true => absent.clone(),
             false => vec![name.to_owned()],
         };
-        let mut has_forgotten = is_all;
+        self.judge_health();
+        let named = (!is_all).then_some(name);
+        let mut has_forgotten =
+            lock(&self.health.record).roster.forget(named, self.now()) || is_all;
         for name in names {
             has_forgotten |= self.replicator().forget_node(&name) || is_known(&name);
             if is_known(&name) && self.catch_up.alarm().is_some() {
@@ -183,6 +188,8 @@ impl Shared {
         }
         self.catch_up.is_alone.fetch_or(is_all, Ordering::SeqCst);
         self.catch_up.forgotten.notify_one();
+        *lock(&self.health.latest) = self.judge_health().into();
+        self.health.changed.notify_one();
         if is_all {
             // The command should return with its effect, which is delayed only while facts are on their way.
             let _ = timeout(ALONE_WAIT, self.confirmed()).await;
@@ -197,9 +204,10 @@ impl Shared {
             return;
         }
         self.catch_up.is_settled.send_replace(true);
-        self.show_status(DAMAGED_FACTS.to_owned(), false, false);
+        let alarm = Alarm::new(AlarmKind::DecisionDamaged, DAMAGED_FACTS);
+        self.show_status(alarm.clone(), false, false);
         if timeout(ALONE_WAIT, self.accounts.repaired()).await.is_err() {
-            self.show_status(DAMAGED_FACTS.to_owned(), true, false);
+            self.show_status(alarm, true, false);
             self.accounts.repaired().await;
         }
     }
@@ -272,18 +280,18 @@ impl Shared {
             tracing::info!("the node no longer waits for other nodes");
         }
         self.catch_up.status.send_replace(Status::default());
+        self.health.changed.notify_one();
         self.accounts.set_current();
     }
 
-    fn show_status(&self, alarm: String, is_stuck: bool, is_logged: bool) {
-        let alarm = Some(alarm);
+    fn show_status(&self, alarm: Alarm, is_stuck: bool, is_logged: bool) {
         let new = Status {
-            alarm,
+            alarm: Some(alarm.clone()),
             is_stuck,
             is_logged,
         };
         if self.catch_up.status.send_replace(new.clone()) != new && is_logged {
-            tracing::warn!("{}", new.alarm.unwrap_or_default());
+            tracing::warn!("{}", alarm.text);
         }
     }
 
@@ -295,8 +303,7 @@ impl Shared {
         {
             return Vec::new();
         }
-        let answers = timeout(ALONE_WAIT, replicator.figures(None)).await;
-        let answers = answers.unwrap_or_default().into_iter();
+        let answers = self.fresh_reports().await.into_iter();
         answers
             .map(|node| PeerState::from_alarms(&node.alarms))
             .collect()
@@ -377,7 +384,7 @@ impl SharedCatchUp for Shared {
             return Ok(());
         }
         let reason = self.catch_up.alarm();
-        let reason = reason.unwrap_or_else(|| "the node is starting".to_owned());
+        let reason = reason.map_or_else(|| "the node is starting".to_owned(), |alarm| alarm.text);
         Err(Refusal::new(ErrorCode::Unavailable, reason))
     }
 }

@@ -5,6 +5,7 @@ pub(super) mod account_changes;
 pub(super) mod catching_up;
 mod directory;
 mod erasing;
+mod health;
 mod marked;
 mod notifications;
 pub(super) mod own_rooms;
@@ -24,6 +25,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, Weak};
 use std::time::{Duration, Instant};
 
+use crate::online::receipts::Receipts;
 use chat_common::lock::lock;
 use chat_common::spawn::SpawnBoxed;
 use chat_common::starttls::ClusterKey;
@@ -51,6 +53,7 @@ use super::accounts::tokens::Tokens;
 use super::clock::NodeClock;
 use super::config::Config;
 use super::files::Files;
+use super::health::HealthWatch;
 use super::monitoring::metrics::Metrics;
 use super::notify::Notifier;
 use super::online::people::People;
@@ -112,6 +115,8 @@ pub struct Shared {
     people: Mutex<People>,
     pub accounts: AccountStore,
     pub(crate) catch_up: catching_up::CatchUp,
+    pub(crate) health: HealthWatch,
+    pub(crate) receipts: Mutex<Receipts>,
     pub(super) team: team::TeamSetup,
     pub(super) watchers: watchers::Watchers,
     pub(super) notifier: Notifier,
@@ -189,6 +194,8 @@ impl Shared {
             people: Mutex::new(people),
             accounts,
             catch_up: catching_up::CatchUp::default(),
+            health: HealthWatch::default(),
+            receipts: Mutex::default(),
             team: team::TeamSetup::default(),
             watchers: watchers::Watchers::default(),
             notifier: Notifier::default(),
@@ -488,7 +495,7 @@ impl Shared {
     }
 
     /// Returns whether the room exists, whoever may see it.
-    pub(super) async fn room_exists(&self, room: &RoomName) -> Result<bool, StoreError> {
+    pub(crate) async fn room_exists(&self, room: &RoomName) -> Result<bool, StoreError> {
         let room = RoomKey::Room(room.clone());
         self.store
             .read(move |reader| reader.room_exists(&room))

@@ -3,7 +3,8 @@
 
 use std::time::Duration;
 
-use chat_protocol::requests::LETS_NOBODY_IN;
+use chat_protocol::health::released::{LETS_NOBODY_IN, NEW, RESTARTED, RESTORED};
+use chat_protocol::health::{Alarm, AlarmKind};
 
 use crate::store::provenance::Provenance;
 
@@ -13,12 +14,6 @@ pub(crate) const ALONE_WAIT: Duration = Duration::from_secs(5);
 /// A node that has merely restarted waits at most this long for nodes that accept its connection and say nothing. It
 /// lacks only the decisions of its downtime, and one hanging node must not keep the whole chat down.
 const RESTART_WAIT_MAX: Duration = Duration::from_secs(30);
-
-// A node's alarm about its readiness begins with one of these texts. Other nodes read its `PeerState` from them, so they
-// are part of the protocol.
-const NEW: &str = "this node is new";
-const RESTORED: &str = "this node has restored data";
-const RESTARTED: &str = "this node has restarted";
 
 /// The results of a built-in engine's search for other nodes.
 #[derive(Clone, Debug, Default)]
@@ -104,15 +99,14 @@ impl PeerSearch {
 
 impl PeerState {
     /// Reads a node's state from its alarms. Nodes up to version 0.2.0 have no such alarms, and count as ready.
-    pub(crate) fn from_alarms(alarms: &[String]) -> PeerState {
-        let says = |start| alarms.iter().any(|alarm| alarm.starts_with(start));
-        let kinds = [
-            (NEW, PeerState::New),
-            (RESTORED, PeerState::Restored),
-            (RESTARTED, PeerState::Restarted),
-        ];
-        let kind = kinds.into_iter().find(|(start, _)| says(*start));
-        kind.map_or(PeerState::Ready, |(_, state)| state)
+    pub(crate) fn from_alarms(alarms: &[Alarm]) -> PeerState {
+        let state = alarms.iter().find_map(|alarm| match alarm.kind {
+            AlarmKind::WaitsAsNew => Some(PeerState::New),
+            AlarmKind::WaitsAsRestored | AlarmKind::ServesBackup => Some(PeerState::Restored),
+            AlarmKind::WaitsAfterRestart => Some(PeerState::Restarted),
+            _ => None,
+        });
+        state.unwrap_or(PeerState::Ready)
     }
 }
 
@@ -232,7 +226,7 @@ impl Readiness {
     }
 
     /// Returns the alarm of a node that lets nobody in.
-    pub(crate) fn waiting_alarm(&self, reason: &Reason) -> String {
+    pub(crate) fn waiting_alarm(&self, reason: &Reason) -> Alarm {
         let why = match reason {
             Reason::Looking => "it is looking for the other nodes".to_owned(),
             Reason::Fetching => "it is fetching the other nodes' decisions. If that does not end, see whether one of them reports damage".to_owned(),
@@ -251,23 +245,26 @@ impl Readiness {
         self.alarm_for(&why)
     }
 
-    pub(crate) fn alarm_for(&self, why: &str) -> String {
-        let node = match self.provenance {
-            Provenance::New => NEW,
-            Provenance::Restored | Provenance::FromRestored => RESTORED,
-            Provenance::Own => RESTARTED,
+    pub(crate) fn alarm_for(&self, why: &str) -> Alarm {
+        let (kind, node) = match self.provenance {
+            Provenance::New => (AlarmKind::WaitsAsNew, NEW),
+            Provenance::Restored | Provenance::FromRestored => {
+                (AlarmKind::WaitsAsRestored, RESTORED)
+            }
+            Provenance::Own => (AlarmKind::WaitsAfterRestart, RESTARTED),
         };
-        format!("{node} and {LETS_NOBODY_IN}: {why}")
+        Alarm::new(kind, format!("{node} and {LETS_NOBODY_IN}: {why}"))
     }
 }
 
 /// Returns the alarm of a node that serves what a backup knew.
-pub(crate) fn unconfirmed_alarm(absent: &[String]) -> String {
-    format!(
+pub(crate) fn unconfirmed_alarm(absent: &[String]) -> Alarm {
+    let text = format!(
         "{RESTORED} and has not heard from {}: it serves what the backup knew, so people who were removed since can sign \
          in, and it deletes no expired messages. If the other nodes are gone for good, type `chat forget all` on its machine",
         or_the_others(absent)
-    )
+    );
+    Alarm::new(AlarmKind::ServesBackup, text)
 }
 
 fn or_the_others(names: &[String]) -> String {
@@ -452,7 +449,14 @@ mod tests {
 
     #[test]
     fn other_nodes_read_the_standing_from_the_alarm() {
-        let state = |alarm| PeerState::from_alarms(&["the disk is full".to_owned(), alarm]);
+        let state = |alarm: Alarm| {
+            // Released nodes have only the sentence.
+            assert_eq!(
+                chat_protocol::health::released::alarm(&alarm.text).kind,
+                alarm.kind
+            );
+            PeerState::from_alarms(&[Alarm::new(AlarmKind::DiskLow, ""), alarm])
+        };
         let waiting = |provenance| Readiness::new(provenance).waiting_alarm(&Reason::Looking);
         assert_eq!(state(waiting(Provenance::New)), PeerState::New);
         assert_eq!(state(waiting(Provenance::Own)), PeerState::Restarted);
@@ -461,6 +465,6 @@ mod tests {
             PeerState::Restored
         );
         assert_eq!(state(unconfirmed_alarm(&[])), PeerState::Restored);
-        assert_eq!(state(String::new()), PeerState::Ready);
+        assert_eq!(state(Alarm::new(AlarmKind::Other, "")), PeerState::Ready);
     }
 }

@@ -8,6 +8,7 @@ use std::pin::Pin;
 use std::time::Duration;
 
 use chat_protocol::accounts::UnconfirmedNode;
+use chat_protocol::health::released::NO_LINK;
 use chat_protocol::peer::PeerFrame;
 use chat_protocol::presence::PresenceChanges;
 use chat_protocol::public_url::PublicUrl;
@@ -127,7 +128,7 @@ pub trait Replicator: Any + Send + Sync {
     /// names the node.
     fn alarms(&self) -> Vec<String> {
         let lost = self.nodes().into_iter().filter(|node| !node.up);
-        lost.map(|node| format!("there is no link to {} ({})", node.name, node.address))
+        lost.map(|node| format!("{NO_LINK}{} ({})", node.name, node.address))
             .collect()
     }
 

@@ -113,6 +113,7 @@ impl Shared {
             rooms: rooms.iter().map(ToString::to_string).collect(),
             welcome: rank == Some(Rank::Owner) && self.accounts.look(is_due),
             exposed: rank >= Some(Rank::Administrator) && self.is_exposed(),
+            url: self.public_url().map(|url| url.to_string()),
         }
     }
 

@@ -15,14 +15,16 @@ use serde_json::json;
 
 use super::lines::{after_space, frame, parse_head};
 use super::ssh_session::KeyFingerprint;
+use crate::health::{BridgeReport, ClusterView};
 use crate::server::ErrorFrame;
 use crate::{ErrorCode, Refusal, ServerFrame};
 
 const SIGN_ON: &str = "sign_on";
 pub const SSH_KEY: &str = "ssh_key";
+const REPORT: &str = "report";
 
 /// The questions that this version answers.
-pub(crate) const ASKS: [&str; 2] = [SIGN_ON, SSH_KEY];
+pub(crate) const ASKS: [&str; 3] = [SIGN_ON, SSH_KEY, REPORT];
 
 /// Maximum questions of one link that wait for their answers.
 pub const OPEN_ASKS_MAX: usize = 256;
@@ -39,6 +41,13 @@ pub struct AskLine<'a> {
 pub enum Ask {
     SignOn(SignOn),
     SshKey(SshKey),
+    /// The bridge reports about itself, and gets a [`ClusterView`].
+    Report {
+        /// `None` from a node's own port for metrics, which is no bridge.
+        bridge: Option<Box<BridgeReport>>,
+        /// Whether the node first asks all other nodes for their reports.
+        fresh: bool,
+    },
 }
 
 /// Somebody has signed with this SSH key. With a token, the key is tied to the token's device. Without one, the answer has
@@ -128,6 +137,7 @@ impl Ask {
         match self {
             Ask::SignOn(_) => SIGN_ON,
             Ask::SshKey(_) => SSH_KEY,
+            Ask::Report { .. } => REPORT,
         }
     }
 
@@ -149,6 +159,14 @@ impl SshKeyAnswer {
         let answer = serde_json::from_str(json).ok();
         let answer = answer.filter(|_| ServerFrame::decode(json).is_err());
         answer.ok_or_else(|| decode_refusal(json))
+    }
+}
+
+impl ClusterView {
+    /// # Errors
+    /// The node's refusal, if it has answered with one.
+    pub fn decode(json: &str) -> Result<ClusterView, Refusal> {
+        serde_json::from_str(json).map_err(|_| decode_refusal(json))
     }
 }
 

@@ -80,14 +80,24 @@ impl FileMessage {
 
     /// Returns the text with only the labels of this message's files.
     pub fn without_addresses(&self, text: &str) -> String {
+        self.replace_addresses(text, |_| String::new())
+    }
+
+    /// Returns the text with this message's files at the page's present address, which ends with a slash.
+    pub fn with_address(&self, text: &str, page: &str) -> String {
+        self.replace_addresses(text, |link| format!("{page}{}", link.path()))
+    }
+
+    fn replace_addresses(&self, text: &str, address: impl Fn(&FileLink) -> String) -> String {
         let mut pieces = text.split("](");
         let mut kept = pieces.next().unwrap_or_default().to_owned();
         for piece in pieces {
             kept.push_str("](");
-            kept.push_str(match piece.find([')', ' ', '\n']) {
-                Some(end) if !self.attachments(&piece[..end]).is_empty() => &piece[end..],
-                Some(_) | None => piece,
-            });
+            let end = piece.find([')', ' ', '\n']).unwrap_or(0);
+            match self.attachments(&piece[..end]).first() {
+                Some(link) => kept += &(address(link) + &piece[end..]),
+                None => kept += piece,
+            }
         }
         kept
     }

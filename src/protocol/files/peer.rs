@@ -8,7 +8,6 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
 use super::FileKey;
-use crate::extra_figures::ExtraFigures;
 
 /// Maximum bytes of a file in one frame.
 pub const PART_BYTES_MAX: u64 = 256 * 1024;
@@ -42,10 +41,6 @@ pub enum FileFrame {
     /// Says that the node lacks the file, or does not keep it.
     #[serde(rename = "file_missing")]
     Missing { id: u64, file: FileKey },
-    #[serde(rename = "file_figures_ask")]
-    FiguresAsk {},
-    #[serde(rename = "file_figures")]
-    Figures(ExtraFigures),
 }
 
 impl FileFrame {

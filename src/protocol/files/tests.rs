@@ -109,11 +109,7 @@ fn old_nodes_skip_the_frames_that_come_unasked() {
         offset,
         length,
     };
-    for frame in [
-        ask,
-        FileFrame::Keep { id, file: key() },
-        FileFrame::FiguresAsk {},
-    ] {
+    for frame in [ask, FileFrame::Keep { id, file: key() }] {
         let encoded = frame.encode().slice(4..);
         assert_eq!(PeerFrame::decode(&encoded).unwrap(), None);
         assert_eq!(FileFrame::decode(&encoded), Some(frame));

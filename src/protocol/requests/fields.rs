@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde_json::value::RawValue;
 
-use super::{InvitationAction, RoomCounts};
+use super::{InvitationAction, RoomCounts, RoomReceipts};
 use crate::accounts::UserRef;
 use crate::decode::{not_json, required, time};
 use crate::notify::{NotifyLevel, TargetKind, TargetText};
@@ -71,6 +71,7 @@ fields! {
     InvitationAction: |name, value| required(name, value);
     NotifyLevel: |name, value| required(name, value);
     RoomCounts: |name, value| required(name, value);
+    RoomReceipts: |name, value| required(name, value);
     TargetKind: |name, value| required(name, value);
     TargetText: |name, value| required(name, value);
     VersionVector: |name, value| required::<VersionVector>(name, value)?.check();

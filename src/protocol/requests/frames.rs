@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use crate::audit::AuditRecord;
 use serde::{Deserialize, Serialize};
 
 use super::{
@@ -10,6 +11,7 @@ use super::{
 };
 use crate::accounts::{Access, DeviceInfo, PersonInfo, UnconfirmedNode};
 use crate::extra_figures::ExtraFigures;
+use crate::health::{AlarmCount, AlarmKind, Health, LoadSample};
 use crate::limits::SERVER_LINE_BYTES_MAX;
 use crate::notify::NotifySettings;
 use crate::server::{MemberInfo, Message, RoomInfo};
@@ -166,6 +168,31 @@ pub enum ExtensionBody {
     },
     /// Answers `extra_figures`. It leaves out the nodes that are down or too old.
     ExtraFigures { nodes: Vec<ExtraFigures> },
+    /// Answers `receipts` without `rooms`.
+    Receipts { rooms: super::RoomReceipts },
+    /// Answers `health`.
+    Health(Box<Health>),
+    /// Answers `load_history`: a sample for each second, the oldest first. It has none if the node is down or too old.
+    LoadHistory {
+        node: String,
+        /// The time of the answering node.
+        time: Ts,
+        samples: Vec<LoadSample>,
+    },
+    /// Answers `alarm_counts`.
+    AlarmCounts {
+        node: String,
+        /// Of the whole chat.
+        alarms: Vec<AlarmCount>,
+        /// The kinds of this node's own alarms.
+        #[cfg_attr(test, ts(as = "Vec<String>"))]
+        own: Vec<AlarmKind>,
+    },
+    /// Answers `audit_log`, the newest entry first.
+    AuditLog {
+        entries: Vec<AuditRecord>,
+        more: bool,
+    },
     /// Answers `locate`.
     Located {
         room: String,
@@ -240,6 +267,12 @@ impl ExtensionBody {
                 undo_until,
                 ..
             } => account_text::lines(&devices_answer(devices.clone(), *undo_until), time),
+            ExtensionBody::AuditLog { entries, more } => account_text::audit_lines(
+                entries.iter().map(|it| (it.ts, it.text.clone())),
+                *more,
+                &time,
+            ),
+            ExtensionBody::Health(health) => health.lines(time),
             ExtensionBody::Team(team) => team.lines(),
             ExtensionBody::TeamInvitation(invitation) => invitation.lines(None, time),
             ExtensionBody::Erased(erased) => erased.lines(),
@@ -277,6 +310,9 @@ impl ExtensionBody {
             | ExtensionBody::Pins { .. }
             | ExtensionBody::RoomFiles { .. }
             | ExtensionBody::ExtraFigures { .. }
+            | ExtensionBody::LoadHistory { .. }
+            | ExtensionBody::Receipts { .. }
+            | ExtensionBody::AlarmCounts { .. }
             | ExtensionBody::Located { .. } => Vec::new(),
         }
     }
@@ -301,13 +337,3 @@ impl ExtensionFrame {
         }
     }
 }
-
-/// These words are in the alarm of a node that waits for the other nodes' decisions.
-pub const LETS_NOBODY_IN: &str = "lets nobody in yet";
-
-pub fn is_waiting_alarm(alarm: &str) -> bool {
-    alarm.contains(LETS_NOBODY_IN)
-}
-
-/// These words begin the alarm of a node whose subjects NATS does not permit. The `note` of `node_state` has it too.
-pub const NATS_REFUSES: &str = "NATS refuses to let this node";

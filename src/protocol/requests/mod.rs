@@ -53,6 +53,9 @@ pub enum Right {
     Person,
 }
 
+/// For each room, the events of it that a client has received.
+pub type RoomReceipts = std::collections::BTreeMap<String, crate::VersionVector>;
+
 /// The rate limit that a request counts towards.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Rate {

@@ -7,7 +7,7 @@
 use super::Relay::Forward;
 use super::RoomUse::{Joined, Names, NoRoom};
 use super::fields::{Field, Fields};
-use super::{InvitationAction, Rate, Relay, Right, RoomCounts, Rule};
+use super::{InvitationAction, Rate, Relay, Right, RoomCounts, RoomReceipts, Rule};
 use crate::ClientFrame::*;
 use crate::accounts::{AccountRequest as A, UserRef};
 use crate::notify::{NotifyLevel, TargetKind, TargetText};
@@ -126,7 +126,17 @@ requests! {
         /// Lists the messages of a room that have files, the newest first.
         "room_files" RoomFiles { room: RoomRef, before: Option<Ts> } => Person, Other, Joined(room), Forward;
         /// Asks for each node's figures about files and notifications. Only an administrator may.
-        "extra_figures" ExtraFigures {} => Person, Other, NoRoom, Forward;
+        "extra_figures" ExtraFigures {} => Anybody, Other, NoRoom, Forward;
+        /// Saves what one of the member's clients has received. Without `rooms`, asks for that.
+        "receipts" Receipts { client: String, rooms: Option<RoomReceipts> } => Person, Other, NoRoom, Forward;
+        /// Asks for the alarms, and the state of all nodes and bridges. Only an administrator may.
+        "health" Health {} => Anybody, Other, NoRoom, Forward;
+        /// Asks for a node's load in the last five minutes. Only an administrator may.
+        "load_history" LoadHistory { node: String } => Anybody, Other, NoRoom, Forward;
+        /// Lists the audit log as `audit` does, with each decision as data and as a sentence.
+        "audit_log" AuditLog { room: Option<RoomRef>, before: Option<Ts>, limit: Option<u32> } => Person, Other, NoRoom, Forward;
+        /// Asks how many alarms there are of each kind.
+        "alarm_counts" AlarmCounts {} => Anybody, Other, NoRoom, Forward;
     }
 }
 

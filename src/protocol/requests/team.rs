@@ -26,6 +26,9 @@ pub struct TeamInfo {
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     #[cfg_attr(test, ts(optional, as = "Option<bool>"))]
     pub exposed: bool,
+    /// The public address of the page, if a bridge has one.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub url: Option<String>,
 }
 
 /// The invitation for the whole team. All fields are absent if there is none.

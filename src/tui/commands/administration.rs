@@ -199,12 +199,19 @@ pub(super) fn audit(state: &mut State, arguments: &str) -> Outcome {
     if before.is_none() {
         state.extensions.audit_room = shown_private_room(state);
     }
-    let request = AccountRequest::Audit {
+    let (room, limit) = (state.extensions.audit_room.clone(), None);
+    let released = AccountRequest::Audit {
+        before,
+        limit,
+        room: room.clone(),
+    };
+    let request = ExtensionRequest::AuditLog {
+        room,
         before,
         limit: None,
-        room: state.extensions.audit_room.clone(),
     };
-    ask(state, request)
+    let asked = state.ask_extension(Purpose::Audit(released.clone()), request);
+    asked.or_else(|_| ask(state, released))
 }
 
 pub(super) fn ban(state: &mut State, arguments: &str) -> Outcome {
@@ -292,4 +299,8 @@ pub(super) fn ask(state: &mut State, request: AccountRequest) -> Outcome {
         PendingRequest::Account,
         ClientFrame::Account(request),
     )
+}
+
+pub(super) fn health(state: &mut State, _: &str) -> Outcome {
+    state.ask_extension(Purpose::Show, ExtensionRequest::Health {})
 }

@@ -48,6 +48,15 @@ fn perform_feature(state: &mut State, action: FeatureAction) -> Vec<Effect> {
         FeatureAction::Detach => attaching::detach(state),
         FeatureAction::Save => reading::save(state).map(|_| selection::leave(state)),
         FeatureAction::View => reading::view(state),
+        FeatureAction::PaneFilter => {
+            (state.monitor.is_typing_filter, state.monitor.detail) = (true, None);
+            Ok(Vec::new())
+        }
+        FeatureAction::PaneHelp => Ok(perform(state, KeyAction::Released(Action::Help))),
+        FeatureAction::PaneLeave if state.monitor.is_whole_program => {
+            Ok(perform(state, KeyAction::Released(Action::Quit)))
+        }
+        FeatureAction::PaneLeave => Ok(monitor::toggle(state)),
     };
     state.flash_if_failed(outcome)
 }

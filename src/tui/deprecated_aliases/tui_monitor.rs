@@ -72,54 +72,6 @@ pub mod cluster {
     }
 }
 
-/// Sorting by any column. The monitor itself shows each table in a fixed order.
-#[allow(deprecated)]
-pub mod columns {
-    use std::borrow::Borrow;
-
-    use crate::monitor::cluster::{Cluster, MonitoredNode};
-    use crate::monitor::columns::{self, Column, LINKS, LinkRow, NODES, ROOMS, RoomRow, Sort};
-
-    impl Sort {
-        pub fn step(&mut self, columns: usize) {
-            self.column = (self.column + 1) % columns.max(1);
-            self.reversed = false;
-        }
-    }
-
-    #[deprecated = "the monitor's tables have a fixed order"]
-    pub fn node_rows(cluster: &Cluster, by: Sort) -> Vec<&MonitoredNode> {
-        sorted(columns::nodes(cluster), NODES, by)
-    }
-
-    #[deprecated = "the monitor's tables have a fixed order"]
-    pub fn room_rows(cluster: &Cluster, by: Sort) -> Vec<RoomRow> {
-        sorted(columns::rooms(cluster), ROOMS, by)
-    }
-
-    #[deprecated = "the monitor's tables have a fixed order"]
-    pub fn link_rows(cluster: &Cluster, by: Sort) -> Vec<LinkRow> {
-        sorted(columns::links(cluster), LINKS, by)
-    }
-
-    /// Sorts texts in ascending and numbers in descending order, or the other way round with `reversed`. The first
-    /// column breaks ties.
-    fn sorted<T, R: Borrow<T>>(mut rows: Vec<R>, columns: &[Column<T>], by: Sort) -> Vec<R> {
-        if let Some(column) = columns.get(by.column) {
-            rows.sort_by(|a, b| {
-                let (a, b): (&T, &T) = (a.borrow(), b.borrow());
-                let order = match column.value {
-                    Some(value) => value(b).total_cmp(&value(a)),
-                    None => (column.text)(a).cmp(&(column.text)(b)),
-                };
-                let order = if by.reversed { order.reverse() } else { order };
-                order.then_with(|| (columns[0].text)(a).cmp(&(columns[0].text)(b)))
-            });
-        }
-        rows
-    }
-}
-
 pub mod events {
     use crate::monitor::events::*;
 

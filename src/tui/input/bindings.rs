@@ -33,6 +33,9 @@ pub(crate) enum FeatureAction {
     Detach,
     Save,
     View,
+    PaneFilter,
+    PaneHelp,
+    PaneLeave,
 }
 
 /// The section of help, the name in the settings, the default keys, the action and the help text. The name must differ
@@ -52,6 +55,9 @@ const FEATURE_BINDINGS: &[(HelpSection, &str, &[Key], FeatureAction, &str)] = &[
     (HelpSection::Writing, "file-detach", &[ctrl('x')], FeatureAction::Detach, "remove an attached file, or cancel a transfer"),
     (HelpSection::Selecting, "message-save", &[plain(KeyCode::Char('s'))], FeatureAction::Save, "save its files in the download folder"),
     (HelpSection::Selecting, "message-view", &[plain(KeyCode::Char('v'))], FeatureAction::View, "show its images in full size"),
+    (HelpSection::Monitoring, "pane-filter", &[plain(KeyCode::Char('/'))], FeatureAction::PaneFilter, "filter the lists"),
+    (HelpSection::Monitoring, "pane-help", &[plain(KeyCode::Char('?'))], FeatureAction::PaneHelp, "this help"),
+    (HelpSection::Monitoring, "pane-leave", &[plain(KeyCode::Char('q'))], FeatureAction::PaneLeave, "quit, or go back to the chat"),
 ];
 
 /// A row of either table, with the fields of [`Binding`](super::keys::Binding).

@@ -275,7 +275,7 @@ pub const BINDINGS: &[Binding] = {
         bind(Selecting, "message-resend", &[plain(K::Char('R'))], Deed(self::MessageAction::Resend), "send it again, if it failed"),
         bind(Selecting, "message-discard", &[plain(K::Char('x'))], Deed(self::MessageAction::Discard), "drop it, if it failed"),
         bind(Selecting, "message-leave", &[plain(K::Esc), plain(K::Enter), plain(K::Char('q'))], Deed(self::MessageAction::Leave), "back to writing"),
-        bind(Monitoring, "pane-next-list", &[plain(K::Tab)], Pane(self::MonitorAction::NextList), "next list: nodes, rooms, links, events"),
+        bind(Monitoring, "pane-next-list", &[plain(K::Tab)], Pane(self::MonitorAction::NextList), "next list: machines, rooms, links, events"),
         bind(Monitoring, "pane-previous-list", &[plain(K::BackTab)], Pane(self::MonitorAction::PreviousList), "list before"),
         bind(Monitoring, "pane-up", &[plain(K::Up), plain(K::Char('k'))], Pane(self::MonitorAction::Up), "row above"),
         bind(Monitoring, "pane-down", &[plain(K::Down), plain(K::Char('j'))], Pane(self::MonitorAction::Down), "row below"),
@@ -284,9 +284,9 @@ pub const BINDINGS: &[Binding] = {
         bind(Monitoring, "pane-first", &[plain(K::Home)], Pane(self::MonitorAction::First), "first row"),
         bind(Monitoring, "pane-last", &[plain(K::End)], Pane(self::MonitorAction::Last), "last row"),
         bind(Monitoring, "pane-open", &[plain(K::Enter)], Pane(self::MonitorAction::Open), "details of the node or room"),
-        bind(Monitoring, "pane-back", &[plain(K::Esc)], Pane(self::MonitorAction::Back), "back to the lists"),
-        bind(Monitoring, "pane-sort", &[], Pane(self::MonitorAction::Sort), ""),
-        bind(Monitoring, "pane-reverse", &[], Pane(self::MonitorAction::Reverse), ""),
+        bind(Monitoring, "pane-back", &[plain(K::Esc)], Pane(self::MonitorAction::Back), "back to the lists; clear the filter"),
+        bind(Monitoring, "pane-sort", &[plain(K::Char('s'))], Pane(self::MonitorAction::Sort), "sort by the next column"),
+        bind(Monitoring, "pane-reverse", &[plain(K::Char('r'))], Pane(self::MonitorAction::Reverse), "reverse the order"),
         bind(Monitoring, "pane-pause", &[plain(K::Char(' '))], Pane(self::MonitorAction::Pause), "pause, or go on"),
     ]
 };

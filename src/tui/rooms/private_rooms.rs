@@ -1,5 +1,6 @@
 //! Handles what nodes report about private rooms: the user was added to one, or has lost access to a room.
 
+use crate::model::panel::Panel;
 use chat_client::Command;
 use chat_protocol::account_text::manager_text;
 use chat_protocol::accounts::{AccountRequest, UserRef};
@@ -87,6 +88,9 @@ pub fn open_behind(state: &mut State, room: &RoomRef) -> Vec<Effect> {
 
 /// Closes all private rooms and drops their messages, because an administrator has removed the user from the chat.
 pub fn forget_all(state: &mut State) -> Vec<Effect> {
+    state
+        .panel
+        .take_if(|panel| !matches!(panel, Panel::KeyQuestion(..)));
     let names = state.rooms.iter().map(|room| room.name.clone());
     let private: Vec<String> = names.filter(|name| name.starts_with('&')).collect();
     let effects = private.iter().flat_map(|name| expelled(state, name, None));
@@ -97,6 +101,14 @@ pub fn forget_all(state: &mut State) -> Vec<Effect> {
 /// and the user is one of its members, the parameter `now` holds the room's new name. The client then opens the room
 /// under that name and keeps the user's draft.
 pub fn expelled(state: &mut State, room: &str, now: Option<&str>) -> Vec<Effect> {
+    if let Some(Panel::Messages(shown)) = &mut state.panel {
+        let kept = shown
+            .list
+            .found
+            .iter()
+            .filter(|message| message.room != room);
+        shown.list.set_items(kept.cloned().collect());
+    }
     let Some(at) = state.index_of(room) else {
         return Vec::new();
     };

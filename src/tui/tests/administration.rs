@@ -61,7 +61,6 @@ fn commands_make_apps_and_invitations_close_the_chat_and_show_its_lists() {
             json!({"type": "access", "access": "closed", "keep": ["=uidbob"]}),
         ),
         ("/people", json!({"type": "people"})),
-        ("/audit", json!({"type": "audit"})),
     ] {
         assert_asks(&mut alice, line, request);
     }

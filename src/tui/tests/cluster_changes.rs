@@ -77,9 +77,11 @@ fn a_returned_node_counts_as_caught_up_when_it_lacks_few_events() {
     receive_stats(&mut alice, stats(both, without_figures));
     receive_stats(&mut alice, of(103, false, 0));
     receive_stats(&mut alice, of(104, true, 5_000));
-    assert_eq!(event_texts(&alice)[1..], ["n2 back after 2 s"]);
+    let caught_up = "n2 has caught up".to_owned();
+    assert_eq!(event_texts(&alice)[1], "n2 back after 2 s");
+    assert!(!event_texts(&alice).contains(&caught_up));
     receive_stats(&mut alice, of(105, true, 3));
-    assert_eq!(event_texts(&alice)[2..], ["n2 has caught up"]);
+    assert_eq!(event_texts(&alice).last(), Some(&caught_up));
 }
 
 #[test]
@@ -101,8 +103,8 @@ fn a_lost_link_alarm_is_hidden_only_for_the_node_shown_as_down() {
     assert_eq!(
         shown,
         [
+            "n2: down for 5 s",
             "n1: there is no link to n20 (127.0.0.2:9998)",
-            "n2: down for 5 s"
         ]
     );
 }

@@ -132,7 +132,7 @@ fn an_older_node_is_asked_for_all_devices_at_once() {
 }
 
 #[test]
-fn audit_older_continues_behind_the_last_entry() {
+fn audit_older_continues_behind_the_last_entry_also_on_an_older_node() {
     let mut alice = TestClient::in_lobby(100, 24, Vec::new());
     let entries = [json!({"ts": 77, "by": "olga", "did": "remove", "user": "eve", "node": "n1"})];
     receive(
@@ -146,6 +146,14 @@ fn audit_older_continues_behind_the_last_entry() {
     );
     alice.take_effects();
     alice.submit("/audit older");
+    let request = alice.extension_request();
+    assert_eq!(
+        (&request["type"], &request["before"]),
+        (&json!("audit_log"), &json!(77))
+    );
+    let unknown =
+        json!({"type": "error", "re": request["re"], "code": "unknown_type", "message": "no"});
+    receive(&mut alice, unknown);
     let is_older = |frame: &ClientFrame| matches!(frame, ClientFrame::Account(AccountRequest::Audit { before: Some(ts), .. }) if ts.0 == 77);
     assert!(alice.request_id(is_older).is_some());
 }

@@ -194,6 +194,37 @@ fn a_usual_pane_shows_the_nodes_and_what_has_happened() {
 }
 
 #[test]
+fn a_strip_shows_the_verdict_and_the_machines() {
+    assert_snapshot!(node_failure(80, 8).screen());
+}
+
+#[test]
+fn the_lists_can_be_sorted_and_filtered_and_q_leaves() {
+    let mut alice = node_failure(80, 24);
+    let rooms = |alice: &mut TestClient| {
+        let screen = alice.screen();
+        let mut found = Vec::from_iter(
+            ["lobby", "ops"]
+                .into_iter()
+                .filter(|it| screen.contains(it)),
+        );
+        found.sort_by_key(|room| screen.find(room));
+        found
+    };
+    alice.press(KeyCode::Tab);
+    assert_eq!(rooms(&mut alice), ["lobby", "ops"]);
+    alice.press(KeyCode::Char('r'));
+    assert_eq!(rooms(&mut alice), ["ops", "lobby"]);
+    for key in ['/', 'l', 'o'].map(KeyCode::Char) {
+        alice.press(key);
+    }
+    alice.press(KeyCode::Enter);
+    assert_eq!(rooms(&mut alice), ["lobby"]);
+    alice.press(KeyCode::Char('q'));
+    assert!(!alice.screen().contains("ALARMS"), "{}", alice.screen());
+}
+
+#[test]
 fn a_wide_pane_shows_all_lists() {
     assert_snapshot!(node_failure(200, 50).screen());
 }
@@ -308,8 +339,7 @@ fn a_lost_node_is_shown_with_its_last_figures_until_it_returns() {
     receive_stats(&mut alice, two_nodes(100));
     receive_stats(&mut alice, one_node_down(101, 3));
     let screen = alice.screen();
-    let words =
-        "n2       down since 08:59:59 (3 s) · last seen: 20 sessions, 20 msg/s, 45.8M, store 76.7M";
+    let words = " down since 08:59:59 (3 s) · last seen: 20 sessions, 20 msg/s, 45.8M, store 76.7M";
     assert!(screen.contains(words), "{screen}");
     assert!(screen.contains("ALARM n2: down for 3 s"), "{screen}");
     assert_eq!(event_texts(&alice), ["n2 lost"]);
@@ -351,11 +381,11 @@ fn the_pane_reports_events_found_by_comparing_successive_statistics() {
         event_texts(&alice),
         [
             "n3 joined",
-            "n1 alarm: 4001 requests wait for the store",
             "n3 was shut down normally",
-            "n1 over: 4523 requests wait for the store",
+            "n1 alarm: 4001 requests wait for the store",
             "n2 was started again",
             "n2 runs chat/0.2.0 now, before chat/0.1.0",
+            "n1 over: 4523 requests wait for the store",
         ]
     );
 }
@@ -561,15 +591,6 @@ fn no_node_is_up_while_none_can_be_reached() {
         screen.contains("2 up") && !screen.contains("ALARM"),
         "{screen}"
     );
-}
-
-#[test]
-fn the_columns_have_words_where_the_window_has_room() {
-    for (columns, title) in [(80, " CMT99 "), (100, " COMMIT P99 ")] {
-        let mut alice = admin_story(columns, 24);
-        receive_stats(&mut alice, two_nodes(100));
-        assert!(alice.screen().contains(title), "{}", alice.screen());
-    }
 }
 
 #[test]

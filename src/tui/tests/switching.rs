@@ -337,11 +337,16 @@ fn rebound_keys_work_in_the_composer_and_the_switcher() {
 fn hints_name_the_keys_as_they_are_bound() {
     let mut alice = admin_story(120, 24);
     receive_stats(&mut alice, stats(Vec::new(), Vec::new()));
-    let changes = [("monitor", "f9"), ("help", "f8"), ("pane-up", "w")];
+    let changes = [
+        ("monitor", "f9"),
+        ("help", "f8"),
+        ("pane-sort", "w"),
+        ("pane-leave", "x"),
+    ];
     let changes = changes.map(|(name, key)| Rebinding::new(name, &[key]).unwrap());
     alice.state.keys = Keymap::rebound(&changes).unwrap();
     let screen = alice.screen();
-    for hint in ["w, Down choose", "F8 all keys", "F9 chat"] {
+    for hint in ["w sort", "x chat"] {
         assert!(screen.contains(hint), "{screen}");
     }
     alice.press(KeyCode::F(9));

@@ -1,5 +1,6 @@
 //! Handles the answers to the requests of [`State::ask_extension`], and the frames that came after version 0.2.0.
 
+use crate::monitor;
 use chat_protocol::accounts::AccountRequest;
 use chat_protocol::requests::{
     AnyFrame, AnyRequest, Erased, ExtensionBody, ExtensionFrame, ExtensionRequest, devices_answer,
@@ -93,8 +94,15 @@ pub(super) fn answer(state: &mut State, purpose: Purpose, frame: AnyFrame) -> Ve
             responses::account_answer(state, &devices_answer(so_far, undo_until));
             Vec::new()
         }
-        (Purpose::ExtraFigures, ExtensionBody::ExtraFigures { nodes }) => {
-            state.monitor.live.extra = nodes;
+        (Purpose::Audit(_), body) => {
+            if let ExtensionBody::AuditLog { entries, more } = &body {
+                state.extensions.audit_continues = entries.last().filter(|_| *more).map(|it| it.ts);
+            }
+            show(state, &body);
+            Vec::new()
+        }
+        (Purpose::Monitor(_), body) => {
+            monitor::take_answer(state, body);
             Vec::new()
         }
         (Purpose::Team(asked), body) => team::answer(state, asked, body),
@@ -138,6 +146,9 @@ fn show(state: &mut State, body: &ExtensionBody) {
     {
         lines.push(format!("to do it, type /erase ={uid} confirm"));
     }
+    if let ExtensionBody::AuditLog { more: true, .. } = body {
+        lines.push("/audit older shows them".to_owned());
+    }
     if let Some(room) = state.room().map(|room| room.name.clone()) {
         state.add_note(&room, sanitize_text(&lines.join("\n"), true));
     }
@@ -145,8 +156,12 @@ fn show(state: &mut State, body: &ExtensionBody) {
 
 fn released_answer(state: &mut State, purpose: Purpose, frame: ServerFrame) -> Vec<Effect> {
     match (purpose, frame) {
-        // The node is too old, and the pane goes without these rows.
-        (Purpose::ExtraFigures, _) => state.monitor.live.extra.clear(),
+        (Purpose::Monitor(request), _) => monitor::take_refusal(state, &request),
+        (Purpose::Audit(request), ServerFrame::Error(error))
+            if error.code == ErrorCode::UnknownType =>
+        {
+            return ask_next(state, Purpose::Show, ClientFrame::Account(request));
+        }
         (Purpose::Rooms { asked, cut, .. }, _) => {
             state.flash_news("the list of rooms may be incomplete: the node has not sent the rest");
             return responses::room_list(state, asked, &cut);

@@ -235,6 +235,9 @@ fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
 }
 
 fn press_in_monitor(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
+    if state.monitor.is_typing_filter && monitor::edit_filter(state, key, typed(key)) {
+        return Vec::new();
+    }
     match state.keys.in_monitor(key) {
         Some(Released(Action::Pane(action))) => {
             monitor::perform(state, action);

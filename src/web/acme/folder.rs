@@ -15,6 +15,8 @@ pub(super) struct Folder {
     /// The key and the chain in one file, so that they are replaced together.
     pub certificate: PathBuf,
     pub pause: PathBuf,
+    /// An order whose certificate is issued, but not downloaded yet.
+    pub issued: PathBuf,
 }
 
 #[derive(Debug, thiserror::Error)]
@@ -34,6 +36,7 @@ impl Folder {
             account: folder.join("account.json"),
             certificate: folder.join(format!("{host}.pem")),
             pause: folder.join(format!("{host}.pause")),
+            issued: folder.join(format!("{host}.issued")),
         }
     }
 }

@@ -2,17 +2,22 @@
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, Ordering};
-use std::time::SystemTime;
+use std::time::{Duration, SystemTime};
 
 use bytes::Bytes;
 use chat_common::outbound::{self, BoxError};
 use futures_util::future::BoxFuture;
 use http::header::CONTENT_TYPE;
-use http::{Method, Request, StatusCode};
+use http::{Method, Request, Response, StatusCode};
 use http_body_util::BodyExt;
 use instant_acme::{BodyWrapper, BytesResponse, Error, HttpClient};
 
 use super::settings::is_private;
+
+/// An authority sheds load by 503. The request is repeated this often, if the authority asks for a short pause or none.
+const BUSY_RETRIES: u32 = 3;
+const BUSY_PAUSE: Duration = Duration::from_secs(2);
+const BUSY_PAUSE_MAX: Duration = Duration::from_secs(30);
 
 /// The client for one order. Clones share what the authority has asked for.
 #[derive(Clone, Default)]
@@ -35,7 +40,7 @@ impl Http {
             );
         }
         let request = Request::from_parts(head, body.collect().await?.to_bytes());
-        let response = outbound::fetch(request).await;
+        let response = fetch_patiently(request).await;
         let response = response.map_err(|error| format!("{url} cannot be reached: {error}"))?;
         let (parts, body) = response.into_parts();
         let status = parts.status;
@@ -59,6 +64,20 @@ impl Http {
         }
         Err(format!("{url} answers {status}").into())
     }
+}
+
+/// If the authority has used up the request's nonce, it says so, and the library signs the request again.
+async fn fetch_patiently(request: Request<Bytes>) -> Result<Response<Bytes>, BoxError> {
+    for _ in 0..BUSY_RETRIES {
+        let response = outbound::fetch(request.clone()).await?;
+        let pause =
+            outbound::retry_after(response.headers(), SystemTime::now()).unwrap_or(BUSY_PAUSE);
+        if response.status() != StatusCode::SERVICE_UNAVAILABLE || pause > BUSY_PAUSE_MAX {
+            return Ok(response);
+        }
+        tokio::time::sleep(pause).await;
+    }
+    outbound::fetch(request).await
 }
 
 impl HttpClient for Http {

@@ -1,26 +1,33 @@
 //! https from a host name: orders the certificate of `--https` by ACME, keeps it, and renews it.
 //!
 //! This file decides when to order. `order` talks to the authority through `http`, `pause` is the wait after a failure,
-//! and `folder` has the files. `super::tls` serves the certificate, and answers the authority's check.
+//! `folder` has the files, and `turns` shares the name with other bridges. `super::tls` serves the certificate, and answers the authority's check.
 
 mod folder;
 mod http;
 mod order;
 mod pause;
+mod redirect;
+mod renewal_info;
 mod settings;
+mod turns;
 
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use instant_acme::Account;
 use jiff::Timestamp;
 use tokio::time::timeout;
 
 pub use self::folder::certified_hosts;
 use self::folder::{Folder, Unwritten};
 use self::http::Http;
-use self::order::OrderError;
+use self::order::{Issued, OrderError, Wish};
 use self::pause::Pause;
+use self::renewal_info::{ASK_EVERY_S, Advice};
+use self::turns::Turn;
+use super::app::App;
 use super::tls::{Ordered, Tls, now};
 
 pub use self::settings::{Directory, HostName, Settings};
@@ -42,6 +49,16 @@ pub struct Acme {
     tls: Arc<Ordered>,
     /// Set while the last order has failed.
     pause: Option<Pause>,
+    /// What the authority has last said about renewing, and when to ask it again.
+    advice: Option<Advice>,
+    advice_due: i64,
+}
+
+/// What a failed order has cost.
+enum Loss {
+    Nothing,
+    /// The authority may have issued one that the bridge will never get.
+    Certificate,
 }
 
 impl Acme {
@@ -51,51 +68,96 @@ impl Acme {
         let (tls, ordered) = Tls::ordered(settings.host.as_str());
         folder::read(&folder.certificate, |pem| ordered.serve(pem));
         let pause = folder::read(&folder.pause, |text| serde_json::from_str::<Pause>(text));
-        // The bridge may have been stopped between storing a certificate and removing the order's pause.
-        let pause = pause.filter(|_| ordered.renews_at().is_none_or(|at| at <= now()));
-        ordered.set_failing(pause.is_some());
-        let acme = Acme {
+        let mut acme = Acme {
             settings,
             folder,
             tls: ordered,
-            pause,
+            pause: None,
+            advice: None,
+            advice_due: 0,
         };
+        // The bridge may have been stopped between storing a certificate and removing the order's pause.
+        acme.pause = pause.filter(|_| acme.wait_s() <= 0);
+        acme.tls.set_failure(acme.failure());
         (acme, tls)
     }
 
     /// Orders a certificate whenever one is due. `listen` is the bridge's address. Never returns.
-    pub(super) async fn run(mut self, listen: SocketAddr) {
+    pub(super) async fn run(self, app: Arc<App>, listen: SocketAddr) {
+        let source = turns::challenge_source(Arc::downgrade(&app));
+        self.tls.answer_checks(self.hosts(), source);
+        let (origin, redirects) = (self.settings.host.page().origin(), self.settings.redirects);
+        let redirecting = async {
+            if redirects && listen.port() == 443 {
+                redirect::run(&app, SocketAddr::new(listen.ip(), 80), &origin).await;
+            }
+        };
+        tokio::join!(self.keep_supplied(&app, listen), redirecting);
+    }
+
+    async fn keep_supplied(mut self, app: &App, listen: SocketAddr) {
         if self.wait_s() > 0 {
             self.log_state();
         }
         loop {
             self.wait_until_due().await;
             self.tls.set_ordering(true);
-            self.pause = self.order(listen).await.err();
+            self.pause = self.order(app, listen).await.err();
             match &self.pause {
                 Some(pause) => self
                     .store(pause)
                     .unwrap_or_else(|error| tracing::warn!("{error}")),
-                None => folder::remove(&self.folder.pause),
+                None => {
+                    (self.advice, self.advice_due) = (None, now() + ASK_EVERY_S);
+                    folder::remove(&self.folder.pause);
+                }
             }
-            self.tls.set_failing(self.pause.is_some());
+            self.tls.set_failure(self.failure());
             self.tls.set_ordering(false);
             self.log_state();
         }
+    }
+
+    fn hosts(&self) -> Vec<String> {
+        let hosts = [Some(&self.settings.host), self.settings.own_host.as_ref()];
+        hosts
+            .into_iter()
+            .flatten()
+            .map(ToString::to_string)
+            .collect()
     }
 
     /// Returns the seconds until the next order.
     fn wait_s(&self) -> i64 {
         let now = now();
         let paused_s = self.pause.as_ref().map_or(0, |pause| pause.left_s(now));
-        paused_s.max(self.tls.renews_at().map_or(0, |at| at - now))
+        let has_all_names = self.hosts().iter().all(|host| self.tls.is_for(host));
+        let usual = self
+            .tls
+            .renews_at()
+            .filter(|_| has_all_names)
+            .unwrap_or(now);
+        let advised = self.advice.as_ref().map_or(usual, |it| it.renews_at);
+        paused_s.max(usual.min(advised) - now)
+    }
+
+    async fn ask_for_advice(&mut self) {
+        let Some(certificate) = self.tls.certificate().filter(|_| now() >= self.advice_due) else {
+            return;
+        };
+        self.advice_due = now() + ASK_EVERY_S;
+        if let Some((advice, again_s)) = renewal_info::ask(&self.folder, &certificate).await {
+            (self.advice, self.advice_due) = (Some(advice), now() + again_s);
+        }
     }
 
     async fn wait_until_due(&mut self) {
-        while let wait_s @ 1.. = self.wait_s() {
+        while self.wait_s() > 0 {
             self.tls.set_ordering(false);
-            let step = Duration::from_secs(wait_s.min(LOOK_EVERY_S).unsigned_abs());
+            self.ask_for_advice().await;
+            let step = Duration::from_secs(self.wait_s().clamp(0, LOOK_EVERY_S).unsigned_abs());
             if timeout(step, self.tls.retry.notified()).await.is_ok() {
+                self.advice_due = 0;
                 if let Some(pause) = &mut self.pause {
                     pause.shorten();
                 }
@@ -110,7 +172,7 @@ impl Acme {
     ///
     /// Each step first stores the pause that its failure would cause, so a bridge that keeps crashing does not use up the
     /// authority's limits. That also shows that the folder could keep a certificate.
-    async fn order(&self, listen: SocketAddr) -> Result<(), Pause> {
+    async fn order(&self, app: &App, listen: SocketAddr) -> Result<(), Pause> {
         let (host, authority) = (&self.settings.host, self.settings.directory.host());
         match self.tls.renews_at() {
             Some(_) => tracing::info!("renewing the certificate for {host} at {authority}"),
@@ -118,22 +180,98 @@ impl Acme {
                 "ordering a certificate for {host} from {authority}; the page opens once it is here"
             ),
         }
-        let http = Http::default();
+        let (turn, http) = (Turn::take(app).await, Http::default());
         let pause = |reason| Pause::after(self.pause.as_ref(), reason, http.asked_pause_s(), now());
-        // Authorities issue only a few certificates a week for one name.
-        let longest_pause = |reason| pause(reason).longest();
-        let preparing = async {
+        let explained = async |error: OrderError| pause(error.explain(listen).await);
+        let account = async {
             self.store(&pause(INTERRUPTED.to_owned()))?;
-            let order = order::prepare(&self.settings, &self.folder, &self.tls, &http).await?;
-            self.store(&longest_pause(INTERRUPTED.to_owned()))?;
-            Ok(order)
+            order::account(&self.settings, &self.folder, &http).await
         };
-        let explain = |error: OrderError| error.explain(listen);
-        let order = preparing.await.map_err(explain).map_err(pause)?;
-        let issued = order::finalize(order).await.map_err(explain);
-        issued
-            .and_then(|pem| self.serve_and_keep(&pem))
-            .map_err(longest_pause)
+        let account = match account.await {
+            Ok(account) => account,
+            Err(error) => return Err(explained(error).await),
+        };
+        // After a failure, the predecessor may count as replaced already.
+        let advice = self.advice.as_ref().filter(|_| self.pause.is_none());
+        let replaces = advice.map(|advice| advice.certificate.clone());
+        let mut wish = Wish {
+            hosts: self.hosts(),
+            replaces,
+            turn: &turn,
+        };
+        let interrupted = pause(INTERRUPTED.to_owned()).longest();
+        let (mut outcome, mut shortfall) = (self.obtain(&account, &wish, &interrupted).await, None);
+        // A machine whose own name leads nowhere must still serve the shared one.
+        let needs_shared = self.tls.renews_at().is_none_or(|at| at <= now());
+        if let Err((error @ OrderError::Check { host, .. }, _)) = &outcome
+            && needs_shared
+            && *host != wish.hosts[0]
+        {
+            shortfall = Some(pause(format!("{host}: {}", error.explain(listen).await)));
+            wish.hosts.truncate(1);
+            outcome = self.obtain(&account, &wish, &interrupted).await;
+        }
+        // Authorities issue only a few certificates a week for one name.
+        match outcome {
+            Ok(pem) => self
+                .serve_and_keep(&pem)
+                .map_err(|why| pause(why).longest())?,
+            Err((error, Loss::Certificate)) => return Err(explained(error).await.longest()),
+            Err((error, Loss::Nothing)) => return Err(explained(error).await),
+        }
+        shortfall.map_or(Ok(()), Err)
+    }
+
+    /// Returns the new key and its chain, in PEM. An order that an earlier attempt has left is finished first.
+    async fn obtain(
+        &self,
+        account: &Account,
+        wish: &Wish<'_>,
+        interrupted: &Pause,
+    ) -> Result<String, (OrderError, Loss)> {
+        let harmless = |error| (error, Loss::Nothing);
+        let left = folder::read(&self.folder.issued, |text| {
+            serde_json::from_str::<Issued>(text)
+        });
+        let issued = match left {
+            Some(issued) => issued,
+            None => {
+                let mut order = order::prepare(account, wish).await.map_err(harmless)?;
+                self.store(interrupted)
+                    .map_err(|error| harmless(error.into()))?;
+                let issued = order::finalize(&mut order).await.map_err(|error| {
+                    match error.is_refusal() {
+                        true => harmless(error),
+                        false => (error, Loss::Certificate),
+                    }
+                })?;
+                let text = serde_json::to_string(&issued).expect("plain data always becomes JSON");
+                folder::write(&self.folder.issued, &text)
+                    .unwrap_or_else(|error| tracing::warn!("{error}"));
+                issued
+            }
+        };
+        match order::download(account, &issued).await {
+            Err(error) if !error.is_final() => Err(harmless(error)),
+            outcome => {
+                folder::remove(&self.folder.issued);
+                outcome.map_err(|error| (error, Loss::Certificate))
+            }
+        }
+    }
+
+    /// Returns what is wrong, for the log and the alarm.
+    fn failure(&self) -> Option<String> {
+        let (host, reason) = (&self.settings.host, &self.pause.as_ref()?.reason);
+        let end = date(self.tls.expires());
+        Some(match self.tls.renews_at() {
+            Some(_) => {
+                format!("the certificate for {host}, which ends {end}, was not renewed: {reason}")
+            }
+            None => {
+                format!("there is no certificate for {host}, so the page does not open: {reason}")
+            }
+        })
     }
 
     fn serve_and_keep(&self, pem: &str) -> Result<(), String> {
@@ -159,24 +297,19 @@ impl Acme {
     fn log_state(&self) {
         let (host, now) = (&self.settings.host, now());
         let (end, next) = (date(self.tls.expires()), self.wait_s());
-        let Some(pause) = &self.pause else {
+        let (Some(pause), Some(failure)) = (&self.pause, self.failure()) else {
             let renewal = date(now + next);
             tracing::info!(
                 "the certificate for {host} is ready: it ends {end}, and is renewed {renewal}"
             );
             return;
         };
-        let state = match self.tls.renews_at() {
-            Some(_) => format!("the certificate for {host}, which ends {end}, was not renewed"),
-            None => format!("there is no certificate for {host}, so the page does not open"),
-        };
         let sooner = match pause.can_be_ended(now) {
             true => format!("; {} tries at once", hangup_command(std::process::id())),
             false => ", as the certificate authority asks".to_owned(),
         };
         let minutes = ((next + 30) / 60).max(1);
-        let reason = &pause.reason;
-        tracing::error!("{state}: {reason}. The next try is in {minutes} min{sooner}");
+        tracing::error!("{failure}. The next try is in {minutes} min{sooner}");
     }
 }
 

@@ -1,18 +1,20 @@
 //! One order of a certificate, by RFC 8555: the account, the authority's check of the name, and the certificate.
 
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
+use chat_protocol::health::Challenge;
 use instant_acme::{
-    Account, AccountCredentials, AuthorizationStatus, ChallengeType, Error, Identifier, Key,
-    NewAccount, NewOrder, Order, OrderStatus, Problem, RetryPolicy,
+    Account, AccountCredentials, AuthorizationStatus, CertificateIdentifier, ChallengeType, Error,
+    Identifier, Key, NewAccount, NewOrder, Order, OrderStatus, Problem, RetryPolicy,
 };
 use rustls::pki_types::PrivatePkcs8KeyDer;
+use serde::{Deserialize, Serialize};
 
 use super::folder::{self, Folder, Unwritten};
 use super::http::Http;
 use super::settings::Settings;
-use crate::tls::Ordered;
+use super::turns::Turn;
 
 /// How often, and for how long, the bridge asks whether the authority has finished a step.
 const POLLING: RetryPolicy = RetryPolicy::new()
@@ -30,51 +32,86 @@ pub(super) enum OrderError {
     Unwritten(#[from] Unwritten),
     #[error("the certificate authority does not offer the check tls-alpn-01 for this name")]
     NoChallenge,
-    #[error("the answer to the certificate authority's check cannot be made: {0}")]
-    NoAnswer(String),
+    /// The authority's check of a name has failed.
+    #[error("{host}: {problem}")]
+    Check { host: String, problem: Problem },
     #[error("the certificate authority has not accepted the name, and gives no reason")]
     Invalid,
 }
 
-/// Returns an order for which the authority has accepted the name. It has issued nothing yet.
-pub(super) async fn prepare(
-    settings: &Settings,
-    folder: &Folder,
-    tls: &Ordered,
-    http: &Http,
-) -> Result<Order, OrderError> {
-    match prepare_once(settings, folder, tls, http).await {
+/// What a bridge asks the authority for.
+pub(super) struct Wish<'a> {
+    pub hosts: Vec<String>,
+    /// A renewal that names its predecessor is exempt from rate limits.
+    pub replaces: Option<CertificateIdentifier<'static>>,
+    pub turn: &'a Turn<'a>,
+}
+
+/// An order that the authority has taken. It counts against its limits, so it is kept until the certificate is here.
+#[derive(Deserialize, Serialize)]
+pub(super) struct Issued {
+    url: String,
+    /// In PEM.
+    key: String,
+}
+
+/// Returns an order for which the authority has accepted the names. It has issued nothing yet.
+pub(super) async fn prepare(account: &Account, wish: &Wish<'_>) -> Result<Order, OrderError> {
+    match prepare_once(account, wish).await {
         // An authority may refuse any nonce, and the library gives up after three in a row.
         Err(OrderError::Acme(Error::Api(problem))) if kind(&problem) == "badNonce" => {
-            prepare_once(settings, folder, tls, http).await
+            prepare_once(account, wish).await
         }
         outcome => outcome,
     }
 }
 
-/// Has the certificate issued, and returns the new key and its chain, in PEM. After an error it may be issued too.
-pub(super) async fn finalize(mut order: Order) -> Result<String, OrderError> {
+/// Has the certificate issued. After an error it may be issued too, unless the authority itself has refused.
+pub(super) async fn finalize(order: &mut Order) -> Result<Issued, OrderError> {
     let key = order.finalize().await?;
-    let chain = order.poll_certificate(&POLLING).await?;
-    Ok(format!("{key}{chain}"))
+    Ok(Issued {
+        url: order.url().to_owned(),
+        key,
+    })
 }
 
-async fn prepare_once(
+/// Returns the key and its chain, in PEM.
+pub(super) async fn download(account: &Account, issued: &Issued) -> Result<String, OrderError> {
+    let mut order = account.order(issued.url.clone()).await?;
+    let chain = order.poll_certificate(&POLLING).await?;
+    Ok(format!("{}{chain}", issued.key))
+}
+
+async fn prepare_once(account: &Account, wish: &Wish<'_>) -> Result<Order, OrderError> {
+    let names = Vec::from_iter(wish.hosts.iter().cloned().map(Identifier::Dns));
+    let mut new = NewOrder::new(&names);
+    if let Some(former) = &wish.replaces {
+        new = new.replaces(former.clone());
+    }
+    let mut order = account.new_order(&new).await?;
+    prove_names(&mut order, wish.turn).await?;
+    Ok(order)
+}
+
+pub(super) async fn account(
     settings: &Settings,
     folder: &Folder,
-    tls: &Ordered,
     http: &Http,
-) -> Result<Order, OrderError> {
-    let account = account(settings, folder, http).await?;
-    let names = [Identifier::Dns(settings.host.to_string())];
-    let mut order = account.new_order(&NewOrder::new(&names)).await?;
-    let proven = prove_name(&mut order, tls).await;
-    tls.end_challenge();
-    proven.map(|()| order)
+) -> Result<Account, OrderError> {
+    match find_account(settings, folder, http).await {
+        Err(OrderError::Acme(Error::Api(problem))) if kind(&problem) == "badNonce" => {
+            find_account(settings, folder, http).await
+        }
+        outcome => outcome,
+    }
 }
 
 /// Returns the stored account if the authority still knows it, and otherwise makes one.
-async fn account(settings: &Settings, folder: &Folder, http: &Http) -> Result<Account, OrderError> {
+async fn find_account(
+    settings: &Settings,
+    folder: &Folder,
+    http: &Http,
+) -> Result<Account, OrderError> {
     let builder = || Account::builder_with_http(Box::new(http.clone()));
     let directory = || settings.directory.as_str().to_owned();
     let mailto = settings.email.as_ref().map(|to| format!("mailto:{to}"));
@@ -119,41 +156,55 @@ fn account_key(text: &str) -> Result<(Key, PrivatePkcs8KeyDer<'static>), &'stati
     Ok((key, der))
 }
 
-/// Lets the authority check that the name leads to this bridge, unless it remembers an earlier check.
-async fn prove_name(order: &mut Order, tls: &Ordered) -> Result<(), OrderError> {
+/// Lets the authority check that the names lead to the chat, unless it remembers an earlier check.
+async fn prove_names(order: &mut Order, turn: &Turn<'_>) -> Result<(), OrderError> {
     let mut authorizations = order.authorizations();
     while let Some(authorization) = authorizations.next().await {
         let mut authorization = authorization?;
         if authorization.status != AuthorizationStatus::Pending {
             continue;
         }
+        let host = authorization.identifier().to_string();
         let challenge = authorization.challenge(ChallengeType::TlsAlpn01);
         let mut challenge = challenge.ok_or(OrderError::NoChallenge)?;
-        tls.begin_challenge(challenge.key_authorization().digest().as_ref())
-            .map_err(|error| OrderError::NoAnswer(error.to_string()))?;
+        let digest = challenge.key_authorization().digest().as_ref().try_into();
+        let digest = digest.expect("SHA-256 has 32 bytes");
+        turn.publish(Challenge { host, digest }).await;
         challenge.set_ready().await?;
     }
-    if order.poll_ready(&POLLING).await? == OrderStatus::Ready {
-        return Ok(());
-    }
-    // Some authorities give the reason only with the challenge.
+    let outcome = match order.poll_ready(&POLLING).await {
+        Ok(OrderStatus::Ready) => return Ok(()),
+        Ok(_) => OrderError::Invalid,
+        Err(error @ Error::Api(_)) => error.into(),
+        Err(error) => return Err(error.into()),
+    };
+    // Only the challenge tells which name has failed.
     let mut authorizations = order.authorizations();
     while let Some(authorization) = authorizations.next().await {
         let mut authorization = authorization?;
+        let host = authorization.identifier().to_string();
         let challenges = &authorization.refresh().await?.challenges;
         if let Some(problem) = challenges.iter().find_map(|one| one.error.clone()) {
-            return Err(Error::Api(problem).into());
+            return Err(OrderError::Check { host, problem });
         }
     }
-    Err(OrderError::Invalid)
+    Err(outcome)
 }
 
 impl OrderError {
     /// Says what went wrong, and what to do. `listen` is the bridge's address.
-    pub fn explain(&self, listen: SocketAddr) -> String {
+    pub async fn explain(&self, listen: SocketAddr) -> String {
         match self {
-            OrderError::Acme(Error::Api(problem)) => {
+            OrderError::Check { problem, .. } | OrderError::Acme(Error::Api(problem)) => {
                 let detail = problem.detail.as_deref().unwrap_or(kind(problem));
+                if let OrderError::Check { host, .. } = self
+                    && let Some(address) = one_of_several(host, detail).await
+                {
+                    return format!(
+                        "the certificate authority's check has failed at {address}. If no bridge will run there \
+                         again, delete the DNS record of {host} that points to {address}"
+                    );
+                }
                 let detail: String = detail.chars().take(DETAIL_CHARS_MAX).collect();
                 let advice = match kind(problem) {
                     // This is how Pebble reports a name without an address.
@@ -171,6 +222,34 @@ impl OrderError {
             other => other.to_string(),
         }
     }
+
+    /// Returns whether the authority has said no, for another reason than its load.
+    pub fn is_final(&self) -> bool {
+        let is_passing =
+            |problem: &Problem| problem.status.is_some_and(|it| it == 429 || it >= 500);
+        matches!(self, OrderError::Acme(Error::Api(problem)) if !is_passing(problem))
+    }
+
+    pub fn is_refusal(&self) -> bool {
+        matches!(self, OrderError::Acme(Error::Api(_)))
+    }
+}
+
+/// If the host has several addresses, returns the one that the authority's explanation names. Let's Encrypt tries a
+/// single IPv4 address, so one dead machine fails some of the checks.
+async fn one_of_several(host: &str, detail: &str) -> Option<IpAddr> {
+    let found = tokio::net::lookup_host((host, 443)).await.ok()?;
+    let addresses = Vec::from_iter(found.map(|address| address.ip()));
+    let words = detail.split(|c: char| !c.is_ascii_hexdigit() && !".:".contains(c));
+    let mut named = words
+        .map(|word| word.trim_end_matches([':', '.']))
+        .filter_map(|word| {
+            let with_port = || Some(word.parse::<SocketAddr>().ok()?.ip());
+            word.parse().ok().or_else(with_port)
+        });
+    let address = named.find(|named| addresses.contains(named))?;
+    let is_other = |other: &IpAddr| *other != address && other.is_ipv4() == address.is_ipv4();
+    addresses.iter().any(is_other).then_some(address)
 }
 
 /// Returns the name of the error, as in section 6.7 of RFC 8555.
@@ -191,7 +270,9 @@ fn advice(kind: &str, listen: SocketAddr) -> String {
         }
         "dns" => "Give the name an A or AAAA record in the DNS, with this machine's public address",
         "caa" => "Allow this authority in the name's CAA record",
-        "rateLimited" => "That is one of its rate limits",
+        "rateLimited" => {
+            "That is one of its rate limits. With more than five machines, give each an --own-name"
+        }
         "rejectedIdentifier" => "Give --https a name of your own domain",
         "invalidContact" | "unsupportedContact" => "Check --acme-email",
         "externalAccountRequired" => {

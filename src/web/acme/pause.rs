@@ -49,7 +49,7 @@ impl Pause {
     }
 
     pub fn can_be_ended(&self, now: i64) -> bool {
-        self.asked_until <= now
+        self.asked_until <= now || self.asked_until < self.until
     }
 
     /// Returns the seconds until the next order. A clock that was set back by more than a small correction ends the

@@ -19,6 +19,10 @@ const PRIVATE_DOMAINS: &str = "arpa corp example home internal invalid lan local
 #[derive(Debug)]
 pub struct Settings {
     pub host: HostName,
+    /// This machine's own name, which the certificate has too.
+    pub own_host: Option<HostName>,
+    /// Whether to redirect from port 80, if the bridge has port 443.
+    pub redirects: bool,
     pub directory: Directory,
     pub email: Option<String>,
     /// Where accounts and certificates are kept.

@@ -15,6 +15,7 @@ mod limits;
 mod provider;
 mod proxy;
 pub(super) mod routes;
+mod trouble;
 
 use std::fmt;
 use std::sync::Mutex;
@@ -28,6 +29,7 @@ pub use self::discovery::{Issuer, is_secure};
 use self::limits::{RequestCounts, UsedCookies};
 pub use self::provider::{Client, Provider};
 pub use self::proxy::ProxyHeaders;
+pub(crate) use self::trouble::watch_provider;
 
 /// The operator's checked options.
 #[derive(Debug)]

@@ -3,6 +3,7 @@
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
+use super::trouble::Trouble;
 use base64::Engine;
 use base64::engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD};
 use bytes::Bytes;
@@ -56,6 +57,7 @@ pub struct Provider {
     endpoints: Cached<Endpoints>,
     keys: Cached<KeySet>,
     keys_reloaded: Cached<()>,
+    pub(super) trouble: Trouble,
 }
 
 /// The query with which the provider sends the browser back.
@@ -90,6 +92,7 @@ impl Provider {
             endpoints: Cached::empty(),
             keys: Cached::empty(),
             keys_reloaded: Cached::empty(),
+            trouble: Trouble::default(),
         }
     }
 
@@ -140,7 +143,9 @@ impl Provider {
         let no_code = || Failure::untrusted("the provider's answer has no code");
         let code = back.code.ok_or_else(no_code)?;
         let tokens = self.redeem(&endpoints, &code, attempt).await?;
-        let signed = self.verify(&endpoints, &tokens.id_token, attempt).await?;
+        let signed = self.verify(&endpoints, &tokens.id_token, attempt).await;
+        self.trouble.token_checked(signed.as_ref().err());
+        let signed = signed?;
         let Some(url) = &endpoints.userinfo else {
             return Ok(Claims(vec![signed]));
         };
@@ -169,6 +174,18 @@ impl Provider {
         if let Some(endpoints) = self.endpoints.get(age_max) {
             return Ok(endpoints);
         }
+        let loaded = self.load_endpoints().await;
+        self.trouble.reached(loaded.as_ref().err());
+        loaded
+    }
+
+    /// Asks again whether the provider answers.
+    pub(super) async fn probe(&self) {
+        self.trouble
+            .reached(self.load_endpoints().await.as_ref().err());
+    }
+
+    async fn load_endpoints(&self) -> Result<Arc<Endpoints>, Failure> {
         let (issuer, url) = (&self.client.issuer, self.client.issuer.document_url());
         let document = read_json(&url, &fetch(&url, None, None).await?)?;
         let endpoints = issuer.endpoints(&document).map_err(Failure::unavailable)?;
@@ -185,7 +202,9 @@ impl Provider {
         let mut said = String::new();
         for login in &endpoints.logins {
             let (authorization, form) = self.client.token_request(*login, code, attempt);
-            let answer = fetch(&endpoints.token, authorization, Some(form)).await?;
+            let answer = fetch(&endpoints.token, authorization, Some(form)).await;
+            self.trouble.reached(answer.as_ref().err());
+            let answer = answer?;
             let error = OAuthError::of(&answer);
             let is_client_refused = answer.status() == StatusCode::UNAUTHORIZED
                 || error.as_ref().is_some_and(OAuthError::blames_client);
@@ -196,9 +215,11 @@ impl Provider {
                 said = error.map_or_else(|| answer.status().to_string(), |error| error.text());
             }
         }
-        Err(Failure::unavailable(format!(
+        let failure = Failure::unavailable(format!(
             "the provider refuses --oidc-client-id or the secret in --oidc-secret-file: {said}"
-        )))
+        ));
+        self.trouble.client_refused(&failure);
+        Err(failure)
     }
 
     async fn verify(

@@ -1,21 +1,22 @@
 //! Serves a certificate that the bridge orders by itself, and answers the authority's check of the name (TLS-ALPN-01,
 //! RFC 8737). Until the first certificate is there, browsers get none: a self-signed one would teach people to accept it.
 
-use std::io;
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, OnceLock};
+use std::{fmt, io};
 
 use chat_common::lock::lock;
 use chat_common::outbound::BoxError;
+use futures_util::future::BoxFuture;
 use rcgen::{CertificateParams, CustomExtension, KeyPair};
 use rustls::ServerConfig;
 use rustls::crypto::ring::sign::any_supported_type;
-use rustls::pki_types::PrivateKeyDer;
+use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::server::{Acceptor, ClientHello};
 use rustls::sign::{CertifiedKey, SingleCertAndKey};
 use tokio::net::TcpStream;
 use tokio::sync::{Notify, watch};
 use tokio_rustls::LazyConfigAcceptor;
+use x509_parser::certificate::X509Certificate;
 use x509_parser::extensions::GeneralName;
 use x509_parser::parse_x509_certificate;
 
@@ -30,6 +31,11 @@ const CHALLENGE_PROTOCOL: &[u8] = b"acme-tls/1";
 /// How long a renewal may be overdue before the nodes raise their alarm even without a failure, in seconds.
 const RENEWAL_GRACE_S: i64 = 3600;
 
+/// Finds the digest with which the authority's check of a host name is answered, while an order waits for that check.
+pub struct ChallengeSource(
+    pub Box<dyn Fn(String) -> BoxFuture<'static, Option<[u8; 32]>> + Send + Sync>,
+);
+
 /// What the connections and the task that orders certificates share. Times are in seconds since the epoch.
 #[derive(Debug)]
 pub struct Ordered {
@@ -37,10 +43,11 @@ pub struct Ordered {
     resolver: Arc<CertificateResolver>,
     started_at: i64,
     renews_at: Mutex<Option<i64>>,
-    /// The answer to the authority's check, while one is under way.
-    challenge: Mutex<Option<Arc<ServerConfig>>>,
+    /// With the host names whose checks this bridge answers.
+    challenges: OnceLock<(Vec<String>, ChallengeSource)>,
     is_ordering: watch::Sender<bool>,
-    is_failing: AtomicBool,
+    /// Why the last order has failed.
+    failure: Mutex<Option<String>>,
     /// The operator wants the next try at once.
     pub retry: Notify,
 }
@@ -52,9 +59,9 @@ impl Ordered {
             resolver,
             started_at: now(),
             renews_at: Mutex::default(),
-            challenge: Mutex::default(),
+            challenges: OnceLock::new(),
             is_ordering: watch::Sender::new(true),
-            is_failing: AtomicBool::new(false),
+            failure: Mutex::default(),
             retry: Notify::new(),
         }
     }
@@ -75,9 +82,7 @@ impl Ordered {
         let chain = Chain::build(&certificates, key.public_key().as_deref(), now());
         let chain = chain.map_err(|_| damaged)?;
         let (_, own) = parse_x509_certificate(&chain.certificates[0]).map_err(|_| damaged)?;
-        let names = own.subject_alternative_name().ok().flatten();
-        let host = GeneralName::DNSName(&self.host);
-        if !names.is_some_and(|names| names.value.general_names.contains(&host)) {
+        if !has_name(&own, &self.host) {
             return Err("it is for another name");
         }
         let validity = own.validity();
@@ -117,31 +122,35 @@ impl Ordered {
     }
 
     pub fn is_failing(&self) -> bool {
-        self.is_failing.load(Ordering::Relaxed)
+        self.failure().is_some()
     }
 
-    pub fn set_failing(&self, is_failing: bool) {
-        self.is_failing.store(is_failing, Ordering::Relaxed);
+    pub fn failure(&self) -> Option<String> {
+        lock(&self.failure).clone()
+    }
+
+    pub fn set_failure(&self, failure: Option<String>) {
+        *lock(&self.failure) = failure;
+    }
+
+    /// Returns the certificate that browsers get, without its issuers.
+    pub fn certificate(&self) -> Option<CertificateDer<'static>> {
+        self.resolver.current()?.key.cert.first().cloned()
+    }
+
+    pub fn is_for(&self, host: &str) -> bool {
+        let is_for = |der: CertificateDer<'_>| {
+            parse_x509_certificate(&der).is_ok_and(|(_, it)| has_name(&it, host))
+        };
+        self.certificate().is_some_and(is_for)
     }
 
     pub fn set_ordering(&self, is_ordering: bool) {
         self.is_ordering.send_replace(is_ordering);
     }
 
-    /// Answers the authority's check with this SHA-256 digest of the key authorization.
-    pub fn begin_challenge(&self, digest: &[u8]) -> Result<(), BoxError> {
-        let key = KeyPair::generate()?;
-        let mut params = CertificateParams::new([self.host.clone()])?;
-        params.custom_extensions = vec![CustomExtension::new_acme_identifier(digest)];
-        let certificate = params.self_signed(&key)?.der().clone();
-        let key = any_supported_type(&PrivateKeyDer::Pkcs8(key.serialize_der().into()))?;
-        let answer = SingleCertAndKey::from(CertifiedKey::new(vec![certificate], key));
-        *lock(&self.challenge) = Some(server_config(Arc::new(answer), CHALLENGE_PROTOCOL));
-        Ok(())
-    }
-
-    pub fn end_challenge(&self) {
-        *lock(&self.challenge) = None;
+    pub fn answer_checks(&self, hosts: Vec<String>, source: ChallengeSource) {
+        self.challenges.get_or_init(|| (hosts, source));
     }
 
     /// Returns the connection after its handshake, or `None` if it was the authority's check, which ends there.
@@ -151,8 +160,8 @@ impl Ordered {
         usual: Arc<ServerConfig>,
     ) -> io::Result<Option<TlsConnection>> {
         let start = LazyConfigAcceptor::new(Acceptor::default(), stream).await?;
-        let challenge = self.challenge_for(&start.client_hello());
-        if let Some(challenge) = challenge {
+        let checked = checked_host(&start.client_hello());
+        if let Some(challenge) = self.challenge_for(checked).await {
             drop(TlsConnection(start.into_stream(challenge).await?));
             return Ok(None);
         }
@@ -164,11 +173,47 @@ impl Ordered {
         Ok(Some(TlsConnection(start.into_stream(usual).await?)))
     }
 
-    fn challenge_for(&self, hello: &ClientHello<'_>) -> Option<Arc<ServerConfig>> {
-        let is_check = hello.alpn()?.eq([CHALLENGE_PROTOCOL])
-            && hello.server_name()?.eq_ignore_ascii_case(&self.host);
-        lock(&self.challenge).clone().filter(|_| is_check)
+    async fn challenge_for(&self, host: Option<String>) -> Option<Arc<ServerConfig>> {
+        let (hosts, source) = self.challenges.get()?;
+        let host = host.filter(|host| hosts.contains(host))?;
+        let digest = source.0(host.clone()).await?;
+        let answer = challenge_answer(host, &digest);
+        answer
+            .inspect_err(|error| tracing::warn!(%error, "a check cannot be answered"))
+            .ok()
     }
+}
+
+impl fmt::Debug for ChallengeSource {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("ChallengeSource")
+    }
+}
+
+fn has_name(certificate: &X509Certificate<'_>, host: &str) -> bool {
+    let names = certificate.subject_alternative_name().ok().flatten();
+    names.is_some_and(|names| {
+        names
+            .value
+            .general_names
+            .contains(&GeneralName::DNSName(host))
+    })
+}
+
+/// Returns the host name, if the connection is an authority's check.
+fn checked_host(hello: &ClientHello<'_>) -> Option<String> {
+    let is_check = hello.alpn()?.eq([CHALLENGE_PROTOCOL]);
+    Some(hello.server_name()?.to_ascii_lowercase()).filter(|_| is_check)
+}
+
+fn challenge_answer(host: String, digest: &[u8; 32]) -> Result<Arc<ServerConfig>, BoxError> {
+    let key = KeyPair::generate()?;
+    let mut params = CertificateParams::new([host])?;
+    params.custom_extensions = vec![CustomExtension::new_acme_identifier(digest)];
+    let certificate = params.self_signed(&key)?.der().clone();
+    let key = any_supported_type(&PrivateKeyDer::Pkcs8(key.serialize_der().into()))?;
+    let answer = SingleCertAndKey::from(CertifiedKey::new(vec![certificate], key));
+    Ok(server_config(Arc::new(answer), CHALLENGE_PROTOCOL))
 }
 
 #[cfg(test)]

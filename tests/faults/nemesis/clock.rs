@@ -3,6 +3,7 @@
 use anyhow::Result;
 use tokio::time::Instant;
 
+use crate::alarms;
 use crate::cluster::Cluster;
 use crate::network::{self, NetworkFault};
 
@@ -15,6 +16,7 @@ pub async fn shift_running(world: &mut Cluster, offset: &str) -> Result<Option<I
         world.nodes[at].name
     ));
     world.wait_random(1_000, 3_000).await;
+    alarms::expect(world, at, &["clock"]).await;
     world.nodes[at].set_clock("+0")?;
     world.log(format!("clock     {} is right again", world.nodes[at].name));
     Ok(None)
@@ -37,6 +39,7 @@ pub async fn start_skewed(world: &mut Cluster) -> Result<Option<Instant>> {
     network::cut(at, &cuts)?;
     restart_with_offset(world, at, &format!("{sign}{seconds}s")).await?;
     world.wait_random(1_500, 2_500).await;
+    alarms::expect_down(world, at).await;
     network::heal(at)?;
     world.log(format!(
         "clock     {} hears the others",
@@ -53,6 +56,7 @@ pub async fn start_far_off(world: &mut Cluster) -> Result<Option<Instant>> {
     let at = world.random_node();
     restart_with_offset(world, at, offset).await?;
     world.wait_random(2_000, 4_000).await;
+    alarms::expect(world, at, &["clock"]).await;
     restart_with_offset(world, at, "+0").await?;
     Ok(None)
 }

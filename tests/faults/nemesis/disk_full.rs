@@ -7,6 +7,7 @@ use anyhow::{Result, anyhow};
 use serde_json::{Value, json};
 use tokio::time::{Instant, sleep};
 
+use crate::alarms;
 use crate::cluster::Cluster;
 use crate::connection::{Connection, ConnectionLost, User};
 use crate::judge::Violation;
@@ -60,6 +61,7 @@ pub async fn fill_disk(world: &mut Cluster) -> Result<Option<Instant>> {
             .recorder
             .add_violation(Violation::new("unanswered", what));
     }
+    alarms::expect(world, at, &["cannot_store"]).await;
     world.nodes[at].disk.free_space()?;
     let room = Instant::now();
     world.log(format!(

@@ -4,6 +4,7 @@ use anyhow::{Result, anyhow};
 use serde_json::json;
 use tokio::time::{Duration, Instant};
 
+use crate::alarms;
 use crate::cluster::Cluster;
 use crate::connection::{Connection, ConnectionLost, User};
 use crate::judge::history::{Ack, Action, Op, parse_position};
@@ -32,6 +33,7 @@ pub async fn fall_behind(world: &mut Cluster) -> Result<Option<Instant>> {
             world.nodes[writer].name
         )
     })?;
+    alarms::expect_down(world, at).await;
     network::heal(at)?;
     world.log(format!("lag       healed, {LAG_EVENTS} events later"));
     Ok(None)

@@ -10,6 +10,7 @@ use serde_json::json;
 use tokio::time::{Instant, sleep};
 
 use super::restore::stop_when_replicated;
+use crate::alarms;
 use crate::cluster::Cluster;
 use crate::connection::{Connection, User};
 use crate::judge::Violation;
@@ -55,6 +56,7 @@ pub async fn restore_before_late_peers(world: &mut Cluster) -> Result<Option<Ins
     world.nodes[at].start().await?;
     let late = Duration::from_millis(world.rng.between(LATE_MS.0, LATE_MS.1));
     let mut got_in = gets_in(at, &mut user, late).await;
+    alarms::expect(world, at, &["waits_as_new", "waits_as_restored"]).await;
     for other in &others {
         world.nodes[*other].process.resume()?;
     }

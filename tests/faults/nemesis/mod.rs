@@ -17,6 +17,7 @@ use std::time::Duration;
 use anyhow::{Context, Result};
 use tokio::time::{Instant, sleep};
 
+use crate::alarms;
 use crate::cluster::{Cluster, InjectedFault};
 use crate::convergence::{CONVERGE_MAX, GIVE_UP_AFTER};
 use crate::judge::Violation;
@@ -43,7 +44,9 @@ pub async fn run(world: &mut Cluster, options: &Options) -> Result<()> {
     loop {
         world.wait_random(PAUSE_MS.0, PAUSE_MS.1).await;
         let time_is_over = Instant::now() >= over;
-        if time_is_over && blackouts == 0 {
+        // With `--alarms`, every kind of fault has its turn.
+        let is_unfinished = options.alarms && world.faults.len() < options.faults().len();
+        if time_is_over && blackouts == 0 && !is_unfinished {
             return Ok(());
         }
         let due = blackouts > 0 && (time_is_over || Instant::now() >= next_blackout);
@@ -55,6 +58,7 @@ pub async fn run(world: &mut Cluster, options: &Options) -> Result<()> {
             next_fault(world, &mut deck, options)
         };
         inject(world, fault).await?;
+        alarms::expect_none(world, fault).await?;
     }
 }
 

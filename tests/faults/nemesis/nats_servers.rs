@@ -4,6 +4,7 @@
 use anyhow::{Result, ensure};
 use tokio::time::Instant;
 
+use crate::alarms;
 use crate::cluster::Cluster;
 use crate::network::{self, NetworkFault, SERVER_HOSTS};
 
@@ -27,6 +28,10 @@ pub async fn kill(
         world.log(format!("server    {} is killed", world.servers[index].name));
     }
     world.wait_random(away_ms.0, away_ms.1).await;
+    // While one server is left, the nodes move there.
+    if count == SERVER_HOSTS.len() {
+        alarms::expect(world, 0, &["nats_unreachable"]).await;
+    }
     away.into_iter()
         .try_for_each(|index| world.servers[index].start())?;
     world.log("server    all are back");

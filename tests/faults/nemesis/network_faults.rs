@@ -3,6 +3,7 @@
 use anyhow::Result;
 use tokio::time::Instant;
 
+use crate::alarms;
 use crate::cluster::Cluster;
 use crate::network::{self, NetworkFault};
 
@@ -61,6 +62,12 @@ async fn cut(
     network::cut(at, cuts)?;
     world.log(what);
     world.wait_random(1_000, 6_000).await;
+    match cuts[0] {
+        NetworkFault::Everything => alarms::expect_down(world, at).await,
+        NetworkFault::FromNode(_) => alarms::expect(world, at, &["no_link"]).await,
+        // TCP mends the loss of some packets.
+        _ => {}
+    }
     network::heal(at)?;
     world.log(format!("{}healed", &what[..10]));
     Ok(None)

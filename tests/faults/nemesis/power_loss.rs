@@ -5,6 +5,7 @@
 use anyhow::{Context, Result};
 use tokio::time::Instant;
 
+use crate::alarms;
 use crate::cluster::Cluster;
 use crate::judge::Violation;
 
@@ -12,6 +13,7 @@ pub async fn cut_one(world: &mut Cluster) -> Result<Option<Instant>> {
     let at = world.random_node();
     cut(world, &[at]).await?;
     world.wait_random(100, 1_000).await;
+    alarms::expect_down(world, at).await;
     world.nodes[at].start().await?;
     world.log(format!("power-cut {} is back", world.nodes[at].name));
     Ok(None)
@@ -29,6 +31,9 @@ pub async fn cut_all(world: &mut Cluster) -> Result<Option<Instant>> {
             return Err(error);
         }
         first.get_or_insert_with(Instant::now);
+        if at + 2 == world.nodes.len() {
+            alarms::expect_down(world, at + 1).await;
+        }
     }
     world.log("blackout  all nodes are back");
     Ok(first)

@@ -1,5 +1,6 @@
 //! What a client has missed: playback, `CHATHISTORY` and read markers.
 
+use crate::programs::{Workspace, path_str};
 use serde_json::{Value, json};
 
 use super::Chat;
@@ -67,6 +68,32 @@ async fn unread_messages_are_played_once_and_stay_unread_until_one_writes() {
     guest.register("guest", "").await;
     assert_eq!(guest.ask("").await, [""; 0]);
     assert_eq!(texts(&guest.ask("JOIN #ops").await), [""; 0]);
+}
+
+#[tokio::test]
+async fn what_a_client_has_got_does_not_come_again_at_another_machine() {
+    let first = Chat::start();
+    let (space, peer) = (&first.space, first.node.peer_address());
+    let n2 = space.node("n2", &["--join", &peer]);
+    let secret = space.path(".local/share/chat/secret");
+    let second = Chat::with_node(Workspace::new(), n2, &["--secret-file", path_str(&secret)]);
+    let (_phone, mut carol) = (first.member("alice").await, first.member("carol").await);
+    write_numbers(&mut carol, 3).await;
+    let mut irc = first.irc_member("alice", PASSWORD, "").await;
+    assert_eq!(texts(&irc.ask("").await).len(), 3);
+    irc.ask("").await;
+
+    // It travels behind the receipts.
+    let mut dora = second.member("dora").await;
+    carol.say("ops", "one more").await;
+    dora.next_where("the message", |it| it["text"] == "one more")
+        .await;
+    drop((irc, first.bridge, first.node));
+    let lines = second.irc_member("alice", PASSWORD, "").await.ask("").await;
+    assert!(
+        texts(&lines).len() == 1 && has(&lines, "] one more"),
+        "{lines:?}"
+    );
 }
 
 #[tokio::test]

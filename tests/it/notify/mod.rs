@@ -7,7 +7,7 @@ pub mod cluster;
 mod failures;
 mod real_ntfy;
 mod rules;
-mod service;
+pub mod service;
 mod settings;
 mod targets;
 

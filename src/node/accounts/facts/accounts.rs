@@ -488,6 +488,19 @@ impl Accounts {
         self.users.values().filter(is_of)
     }
 
+    /// Returns the apps that have a token, but may send to none of their rooms.
+    pub(crate) fn stopped_apps(&self) -> Vec<UserName> {
+        let is_stopped = |(uid, account): &(&Uid, &Account)| {
+            let app = account.app.as_ref().filter(|app| app.token.is_some());
+            !account.removed
+                && app.is_some_and(|app| !app.rooms.iter().any(|it| self.may_see(it, uid)))
+        };
+        let stopped = self.users.iter().filter(is_stopped);
+        stopped
+            .filter_map(|(_, account)| account.name.clone())
+            .collect()
+    }
+
     /// Returns the app with this token.
     pub fn app(&self, token: &TokenId) -> Option<&Uid> {
         let has_token = |account: &Account| {

@@ -1,7 +1,10 @@
-//! Finds problems of the cluster that need a person's attention, and describes them as text.
+//! Finds problems of the cluster that need a person's attention.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
+
+use chat_protocol::health::released::NO_LINK;
+use chat_protocol::health::{Alarm, AlarmKind};
 
 use super::known_nodes::KnownNodes;
 use crate::cluster::replication::Moment;
@@ -42,42 +45,44 @@ impl RefusalRate {
 }
 
 impl KnownNodes {
-    pub fn alarms(&self) -> Vec<String> {
+    pub fn alarms(&self) -> Vec<Alarm> {
         let mut alarms = Vec::new();
         if self.log_rolled_back {
-            alarms.push(
-                "another node held more of this node's log than it did itself: its data folder was \
-                 set back to an earlier state; it has gone on under a new origin"
-                    .to_owned(),
-            );
+            let text = "another node held more of this node's log than it did itself: its data folder was \
+                        set back to an earlier state; it has gone on under a new origin";
+            alarms.push(Alarm::new(AlarmKind::LogRolledBack, text));
         }
         for (node, origin) in &self.diverged {
-            alarms.push(format!(
+            let text = format!(
                 "the log of {origin} is not the same here and on {node}: one of the two disks has changed it; \
                  stop the node whose copy is the wrong one, move its data folder away, and start it again"
-            ));
+            );
+            alarms.push(Alarm::new(AlarmKind::LogsDiffer, text).about(origin.as_str()));
         }
         let refused = self.refusal_rate.per_minute();
         if refused >= REFUSED_ALARM {
-            alarms.push(format!(
+            let text = format!(
                 "{refused} connections to the peer port were refused in a minute: \
                  a node with another secret, or somebody who is no node"
-            ));
+            );
+            alarms.push(Alarm::new(AlarmKind::OtherSecret, text));
         }
-        let shared_names = self.duplicate_names();
-        alarms.extend(shared_names.map(|(name, places)| duplicate_name_alarm(name, &places)));
+        for (name, places) in self.duplicate_names() {
+            let text = duplicate_name_alarm(name, &places);
+            alarms.push(Alarm::new(AlarmKind::DuplicateName, text).about(name));
+        }
         for known in self.listed() {
             let (name, address) = (&known.hello.node, &known.hello.peer_address);
             if !known.is_linked() {
-                alarms.push(format!("there is no link to {name} ({address})"));
+                let text = format!("{NO_LINK}{name} ({address})");
+                alarms.push(Alarm::new(AlarmKind::NoLink, text).about(name));
             }
             let offset_us = known.figures().clock_offset_us;
             if offset_us.abs() > CLOCK_OFFSET_ALARM_US {
                 let side = if offset_us > 0 { "ahead of" } else { "behind" };
                 let seconds = offset_us.unsigned_abs() as f64 / 1e6;
-                alarms.push(format!(
-                    "the clock of {name} is {seconds:.1} s {side} this node's"
-                ));
+                let text = format!("the clock of {name} is {seconds:.1} s {side} this node's");
+                alarms.push(Alarm::new(AlarmKind::Clock, text).about(name));
             }
         }
         alarms
@@ -108,6 +113,11 @@ impl KnownNodes {
         }
         places.into_iter().filter(|(_, places)| places.len() > 1)
     }
+}
+
+/// Returns the alarms as `Replicator::alarms` has them.
+pub fn sentences(alarms: Vec<Alarm>) -> Vec<String> {
+    alarms.into_iter().map(|alarm| alarm.text).collect()
 }
 
 fn duplicate_name_alarm(name: &str, places: &BTreeSet<&str>) -> String {

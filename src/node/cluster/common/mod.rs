@@ -1,7 +1,7 @@
 //! The parts that the mesh and the engine for NATS share: the list of the other nodes with its alarms, and the rules by
 //! which nodes exchange facts, soft rows and statistics.
 
-mod alarms;
+pub mod alarms;
 pub mod fact_gate;
 pub mod fact_sync;
 pub mod figures;

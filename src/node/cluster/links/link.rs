@@ -4,8 +4,8 @@ use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
+use crate::replicator::direct_frames::DirectFrame;
 use bytes::Bytes;
-use chat_protocol::files::peer::FileFrame;
 use chat_protocol::peer::{Incarnation, PeerBuffer, PeerFrame, PeerFrameError};
 use tokio::io::{AsyncReadExt, AsyncWriteExt, ReadHalf, WriteHalf};
 use tokio::time::{MissedTickBehavior, interval, sleep, timeout};
@@ -140,9 +140,10 @@ impl LinkReader<'_> {
 
     /// Handles one frame. Returns false if the link has to stop.
     async fn receive_frame(&mut self, json: &Bytes) -> bool {
-        if let (Some(frame), Some(peers)) = (FileFrame::decode(json), self.shared.file_peers.get())
+        if let (Some(frame), Some(to)) =
+            (DirectFrame::decode(json), self.shared.direct_frames.get())
         {
-            peers.receive(self.incarnation, frame);
+            to.receive(self.incarnation, frame);
             return true;
         }
         match PeerFrame::decode(json) {

@@ -7,8 +7,10 @@ use std::sync::Arc;
 
 use chat_common::listen;
 use chat_common::spawn::SpawnBoxed;
+use std::time::Duration;
 use tokio::net::TcpListener;
 use tokio::sync::Semaphore;
+use tokio::time::timeout;
 use tracing::Instrument;
 
 use super::LinksState;
@@ -43,6 +45,9 @@ pub async fn bind_listener(port: PeerPort) -> io::Result<TcpListener> {
     }
 }
 
+/// How long a connection may be watched for ending without a word, before its handshake begins.
+const FIRST_BYTE_WAIT: Duration = Duration::from_millis(200);
+
 /// Accepts connections until the node stops.
 pub(super) async fn accept_all(shared: Arc<LinksState>, listener: TcpListener) {
     let handshakes = Arc::new(Semaphore::new(HANDSHAKES_MAX));
@@ -66,6 +71,10 @@ async fn accept_link(
     from: SocketAddr,
     permit: tokio::sync::OwnedSemaphorePermit,
 ) {
+    // `chat machine add` and monitoring systems only look whether the port is open.
+    if let Ok(Ok(0)) = timeout(FIRST_BYTE_WAIT, socket.peek(&mut [0])).await {
+        return;
+    }
     match handshake::open(&shared, socket, LinkDirection::Accepted).await {
         Ok(opened) => {
             drop(permit);

@@ -46,9 +46,9 @@ use crate::clock::NodeClock;
 pub use crate::deprecated_aliases::node::cluster_links::*;
 pub use crate::deprecated_aliases::shared_type_names::links::*;
 pub use crate::deprecated_aliases::signatures::links::*;
-use crate::files::FilePeers;
 use crate::monitoring::metrics::PeerPortRefusals;
 use crate::replicator::PeerSearch;
+use crate::replicator::direct_frames::DirectFrames;
 use crate::support::warning_limiter::Warnings;
 
 /// Maximum number of [`LinkEvent`]s in the driver's queue. If the queue is full, the links stop reading from their
@@ -144,7 +144,7 @@ pub(super) struct LinksState {
     tls: PeerTls,
     events: mpsc::Sender<LinkEvent>,
     /// Gets the frames about files, which pass by the driver.
-    file_peers: OnceLock<Arc<FilePeers>>,
+    direct_frames: OnceLock<DirectFrames>,
     table: Mutex<LinkTable>,
     address_book: Mutex<AddressBook>,
     cut_nodes: Mutex<BTreeSet<String>>,
@@ -183,7 +183,7 @@ impl Links {
             timing: search.timing,
             tls,
             events,
-            file_peers: OnceLock::new(),
+            direct_frames: OnceLock::new(),
             table: Mutex::default(),
             address_book: Mutex::default(),
             cut_nodes: Mutex::default(),
@@ -225,8 +225,8 @@ impl Links {
         let _ = waiting.wait_for(BTreeSet::is_empty).await;
     }
 
-    pub(crate) fn pass_file_frames_to(&self, peers: &Arc<FilePeers>) {
-        self.shared.file_peers.get_or_init(|| Arc::clone(peers));
+    pub(crate) fn pass_direct_frames_to(&self, frames: DirectFrames) {
+        self.shared.direct_frames.get_or_init(|| frames);
     }
 
     /// Returns what the attempts to dial have found so far. Leaves out the nodes for which `is_heard` returns true.

@@ -7,7 +7,7 @@ use bytes::{Bytes, BytesMut};
 use chat_protocol::peer::PeerFrame;
 use tokio::sync::mpsc;
 
-use crate::files::FileChannel;
+use crate::support::peer_channel::PeerChannel;
 
 /// Maximum number of frames in a link's queue.
 const FRAMES_MAX: usize = 1024;
@@ -76,8 +76,8 @@ impl LinkOut {
     }
 }
 
-impl FileChannel for LinkOut {
-    fn send_file_frame(&self, frame: Bytes) {
+impl PeerChannel for LinkOut {
+    fn send_frame(&self, frame: Bytes) {
         self.send_encoded(frame);
     }
 }

@@ -30,8 +30,8 @@ use crate::cluster::common::soft_sync::{BeatTimer, SoftProgress, beat};
 use crate::cluster::links::{LinkEvent, LinkOut, Links};
 use crate::cluster::replication::limits::COPIES_WAIT;
 use crate::cluster::replication::{Effect, LinkId, Moment, Replication};
-use crate::files::PeerRegistration;
 use crate::replicator::NodeHandle;
+use crate::replicator::direct_frames::DirectLink;
 use crate::store::Clock;
 
 mod fact_frames;
@@ -80,7 +80,7 @@ pub(super) struct LinkedPeer {
     /// True if this node has told the peer which account facts it has. Until then, this node sends the peer no events,
     /// because facts decide who may see an event.
     knows_our_facts: bool,
-    _files: PeerRegistration,
+    _direct: DirectLink,
 }
 
 impl LinkedPeer {
@@ -267,9 +267,9 @@ impl Driver {
 
     fn link_up(&mut self, now: Moment, link: LinkId, hello: Hello, out: LinkOut) {
         let peer = LinkedPeer {
-            _files: self
+            _direct: self
                 .node
-                .file_peers()
+                .direct_frames()
                 .register(hello.incarnation, out.clone()),
             node: hello.node,
             origin: hello.origin.clone(),

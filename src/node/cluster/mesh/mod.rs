@@ -35,6 +35,7 @@ use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
+use super::common::alarms::sentences;
 use super::common::figures::collect_figures;
 use super::common::known_nodes::KnownNodes;
 use super::common::seen_nodes::SeenNodes;
@@ -184,7 +185,9 @@ impl Mesh {
             stop_links.clone(),
         )
         .map_err(|reason| MeshError::CannotListen { address, reason })?;
-        links.pass_file_frames_to(node.file_peers());
+        links.pass_direct_frames_to(node.direct_frames());
+        let alarming = Arc::clone(&nodes);
+        node.report_alarms(move || lock(&alarming).alarms());
         let (dialed, heard) = (links.clone(), Arc::clone(&nodes));
         node.report_search(move || dialed.search(|other| lock(&heard).has_announced(other)));
         let (inputs, waiting) = input::input_channel();
@@ -342,7 +345,7 @@ impl Replicator for Mesh {
     }
 
     fn alarms(&self) -> Vec<String> {
-        lock(&self.nodes).alarms()
+        sentences(lock(&self.nodes).alarms())
     }
 
     fn nodes_without_facts(&self) -> Vec<String> {

@@ -8,6 +8,7 @@ use async_nats::connection::State;
 use async_nats::{Client, Request, RequestErrorKind, Subscriber};
 use chat_common::lock::lock;
 use chat_protocol::cluster_secret::Secret;
+use chat_protocol::health::{Alarm, AlarmKind};
 use tokio::time::{sleep, timeout};
 
 use super::cipher::Cipher;
@@ -180,16 +181,18 @@ impl Broker {
         lock(&self.foreign_at).is_some_and(|at| at.elapsed() < FOREIGN_ALARM_FOR)
     }
 
-    pub fn alarms(&self) -> Vec<String> {
-        let mut alarms = Vec::from_iter(connector::check_server(&self.client).err());
-        alarms.extend(self.refused_subjects());
+    pub fn alarms(&self) -> Vec<Alarm> {
+        let unfit = connector::check_server(&self.client).err();
+        let mut alarms = Vec::from_iter(unfit.map(|it| Alarm::new(AlarmKind::NatsUnreachable, it)));
+        let refused = self.refused_subjects();
+        alarms.extend(refused.map(|text| Alarm::new(AlarmKind::NatsRefuses, text)));
         if !self.is_connected() {
-            alarms.push(format!("there is no connection to NATS ({})", self.servers));
+            let text = format!("there is no connection to NATS ({})", self.servers);
+            alarms.push(Alarm::new(AlarmKind::NatsUnreachable, text));
         }
         if self.has_foreign_messages() {
-            alarms.push(
-                "messages on NATS cannot be decrypted: a node with another secret, or somebody who is no node".to_owned(),
-            );
+            let text = "messages on NATS cannot be decrypted: a node with another secret, or somebody who is no node";
+            alarms.push(Alarm::new(AlarmKind::OtherSecret, text));
         }
         alarms
     }

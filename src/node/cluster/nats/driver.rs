@@ -34,11 +34,11 @@ use crate::cluster::links::PingStats;
 use crate::cluster::replication::limits::PIECE_EVERY;
 use crate::cluster::replication::scrub::Scrub;
 use crate::cluster::replication::{LinkId, Moment};
-use crate::files::PeerRegistration;
 use crate::replicator::Typist;
+use crate::replicator::direct_frames::DirectLink;
 use crate::store::Clock;
 
-mod files;
+mod direct;
 mod frames;
 mod presence;
 mod ring;
@@ -102,7 +102,7 @@ struct NatsPeer {
     pong_at: Moment,
     fact_gate: FactGate,
     presence: PeerPresence,
-    _files: PeerRegistration,
+    _direct: DirectLink,
 }
 
 pub struct NatsDriver {
@@ -357,7 +357,7 @@ impl NatsDriver {
             return self.ask_for_greeting(id);
         }
         let bytes = whole.bytes.into();
-        if self.take_file_packet(id, &bytes) {
+        if self.take_direct_frame(id, &bytes) {
             return;
         }
         match packet::decode_frames(&bytes) {
@@ -462,7 +462,7 @@ impl NatsDriver {
             pong_at: self.now(),
             fact_gate: FactGate::default(),
             presence: PeerPresence::default(),
-            _files: self.register_for_files(id),
+            _direct: self.register_direct_link(id),
         };
         lock(&self.parts.nodes).link_up(id, hello, Arc::clone(&peer.pings));
         self.parts.holdings.add_peer(id, hello.origin.clone());

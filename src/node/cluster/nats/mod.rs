@@ -134,7 +134,9 @@ impl Engine for NatsEngine {
         });
         let (commits, committed) = mpsc::channel(COMMITS_MAX);
         let (inputs, received) = mpsc::channel(INPUTS_MAX);
-        let replicator = NatsReplicator::new(&parts, commits, inputs);
+        let replicator = Arc::new(NatsReplicator::new(&parts, commits, inputs));
+        let alarming = Arc::clone(&replicator);
+        parts.node.report_alarms(move || alarming.typed_alarms());
         let intake = Intake::new(Arc::clone(&parts));
         let soft_changed = Arc::clone(&replicator.soft_changed);
         let driver = NatsDriver::new(
@@ -159,7 +161,7 @@ impl Engine for NatsEngine {
         if parts.node.config().peer.is_none() {
             parts.spawn(save_seen_nodes(Arc::clone(&parts)));
         }
-        Ok(Arc::new(replicator))
+        Ok(replicator)
     }
 }
 

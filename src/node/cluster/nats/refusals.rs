@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-use chat_protocol::requests::NATS_REFUSES;
+use chat_protocol::health::released::NATS_REFUSES;
 
 use super::subjects::SubjectKind;
 

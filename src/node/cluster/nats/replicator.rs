@@ -22,10 +22,12 @@ use super::holdings::Holdings;
 use super::parts::EngineParts;
 use super::publisher::OwnCommit;
 use crate::clock::NodeClock;
+use crate::cluster::common::alarms::sentences;
 use crate::cluster::common::figures::collect_figures;
 use crate::cluster::common::known_nodes::KnownNodes;
 use crate::replicator::{Later, Replicator, Typist};
 use crate::store::{Clock, Committed, WriteReceipt};
+use chat_protocol::health::{Alarm, AlarmKind};
 
 /// Time that the other nodes have to answer a starting node's first heartbeat. Nobody knows how many there are.
 const GREETINGS_WAIT: Duration = Duration::from_millis(150);
@@ -59,6 +61,16 @@ impl NatsReplicator {
             stop: CancellationToken::new(),
             tasks: parts.tasks.clone(),
         }
+    }
+
+    pub fn typed_alarms(&self) -> Vec<Alarm> {
+        let mut alarms = self.broker.alarms();
+        if self.holdings.are_all_slow() {
+            let text = "no other node confirms this node's messages in time: they are acknowledged with one copy";
+            alarms.push(Alarm::new(AlarmKind::NoSecondCopy, text));
+        }
+        alarms.extend(lock(&self.nodes).alarms());
+        alarms
     }
 }
 
@@ -106,12 +118,7 @@ impl Replicator for NatsReplicator {
     }
 
     fn alarms(&self) -> Vec<String> {
-        let mut alarms = self.broker.alarms();
-        if self.holdings.are_all_slow() {
-            alarms.push("no other node confirms this node's messages in time: they are acknowledged with one copy".to_owned());
-        }
-        alarms.extend(lock(&self.nodes).alarms());
-        alarms
+        sentences(self.typed_alarms())
     }
 
     fn nodes_without_facts(&self) -> Vec<String> {

@@ -3,10 +3,10 @@
 use std::collections::HashSet;
 use std::sync::Arc;
 
-use chat_protocol::account_text::{kept_for, rank_text};
-use chat_protocol::accounts::{Access, AccountAnswer, AuditEntry};
+use chat_protocol::accounts::AccountAnswer;
+use chat_protocol::audit::{self, AuditRecord, Decision};
 use chat_protocol::fact::extensions::ExtensionChange;
-use chat_protocol::fact::{Author, Change, Fact, Rank, RoomRole, TicketId, TicketPurpose};
+use chat_protocol::fact::{Author, Change, Fact, Rank, TicketId, TicketPurpose};
 use chat_protocol::limits::AUDIT_PAGE_MAX;
 use chat_protocol::names::PRIVATE_PREFIX;
 use chat_protocol::{
@@ -15,6 +15,7 @@ use chat_protocol::{
 };
 
 use super::{AccountOutcome, Actor, forbidden};
+use crate::health::ALARMS_APP;
 use crate::shared::Shared;
 
 /// Entries on one page, unless the client requests another number.
@@ -23,7 +24,7 @@ const ENTRIES: usize = 50;
 /// The author of the decisions that a sign-on causes. No user can have this name.
 const SIGN_ON: &str = "single sign-on";
 
-/// Returns a page of the audit log, the newest entry first.
+/// Answers `audit`.
 pub(super) fn entries(
     shared: &Shared,
     actor: &Actor,
@@ -31,6 +32,26 @@ pub(super) fn entries(
     limit: Option<usize>,
     room: Option<&RoomRef>,
 ) -> Result<AccountOutcome, Refusal> {
+    let (records, more) = page(shared, actor, before, limit, room)?;
+    let entries = records
+        .into_iter()
+        .map(AuditRecord::into_released)
+        .collect();
+    Ok(AccountOutcome::Answer(AccountAnswer::Audit {
+        re: None,
+        entries,
+        more,
+    }))
+}
+
+/// Returns a page of the audit log, the newest entry first, and whether older ones follow.
+pub(in crate::dispatch) fn page(
+    shared: &Shared,
+    actor: &Actor,
+    before: Option<Ts>,
+    limit: Option<usize>,
+    room: Option<&RoomRef>,
+) -> Result<(Vec<AuditRecord>, bool), Refusal> {
     let room = match room {
         Some(room) => Some(managed_room(shared, actor, room)?),
         None => {
@@ -51,7 +72,7 @@ pub(super) fn entries(
         };
         let changes = fact.changes.iter().filter(is_listed);
         let found = changes.filter_map(|change| entry(shared, fact, change, is_void));
-        let found: Vec<AuditEntry> = found.collect();
+        let found: Vec<AuditRecord> = found.collect();
         // Never splits one decision's entries across pages: they all have the same timestamp, and a client requests the
         // next page by the timestamp of the last entry.
         if entries.len() >= limit && !found.is_empty() {
@@ -60,11 +81,7 @@ pub(super) fn entries(
         }
         entries.extend(found);
     }
-    Ok(AccountOutcome::Answer(AccountAnswer::Audit {
-        re: None,
-        entries,
-        more,
-    }))
+    Ok((entries, more))
 }
 
 /// Returns the private room whose audit log the actor requests. Only the room's managers may see this log.
@@ -124,6 +141,15 @@ fn is_about_chat(
     let uses_ticket = |change: &Change| matches!(change, Change::TicketUsed { .. });
     let is_private = || room_of(change).is_some_and(|room| shared.is_private(&room));
     match change {
+        // Nobody has decided that the chat needs a name under which to tell of alarms.
+        Change::App {
+            uid, token: None, ..
+        }
+        | Change::Name { uid, .. }
+            if *uid == *ALARMS_APP =>
+        {
+            false
+        }
         Change::RoomClosed { .. } | Change::App { .. } => true,
         // The first owner has chosen the name, although the link makes the decision a shell's.
         Change::Name { .. } if fact.changes.iter().any(uses_ticket) => false,
@@ -132,14 +158,15 @@ fn is_about_chat(
     }
 }
 
-fn entry(shared: &Shared, fact: &Fact, change: &Change, void: bool) -> Option<AuditEntry> {
+fn entry(shared: &Shared, fact: &Fact, change: &Change, void: bool) -> Option<AuditRecord> {
     let name_of = |uid: &Uid| {
         let people = shared.people();
         people
             .name(uid)
             .map_or_else(|| format!("={uid}"), ToString::to_string)
     };
-    let (did, user) = match change {
+    let is_new_app = |change: &Change| matches!(change, Change::App { .. });
+    let (decision, user) = match change {
         // This is `chat claim --by`. A guest's own move to another account is not listed: see `is_about_chat`.
         Change::Successor {
             uid,
@@ -147,100 +174,101 @@ fn entry(shared: &Shared, fact: &Fact, change: &Change, void: bool) -> Option<Au
             ..
         } => {
             let (person, owner) = (name_of(uid), name_of(owner));
-            (
-                format!("set {owner} as the owner of the imported {person}"),
-                None,
-            )
+            (Decision::Claimed { person, owner }, None)
         }
         // The entry about the link names the new member.
         Change::Name { .. } if fact.is_of_sign_on() => return None,
-        Change::Unknown(_) => describe_extension(change.extension()?, name_of)?,
+        Change::Name { uid, name } if !void && fact.changes.iter().any(is_new_app) => (
+            Decision::AppCreated {
+                name: name.to_string(),
+            },
+            Some(uid.clone()),
+        ),
+        Change::Unknown(_) => describe_extension(change.extension()?)?,
         _ => describe(change)?,
     };
-    Some(AuditEntry {
+    let by = match &fact.by {
+        Author::Machine => fact.is_of_sign_on().then(|| SIGN_ON.to_owned()),
+        Author::Rank { uid, .. } | Author::Self_ { uid } => Some(name_of(uid)),
+    };
+    let user = user.map(|uid| name_of(&uid));
+    let words = decision.words(by.as_deref(), user.as_deref());
+    Some(AuditRecord {
+        text: audit::sentence(by.as_deref(), &words, &fact.why, void),
         ts: fact.ts,
-        by: match &fact.by {
-            Author::Machine => fact.is_of_sign_on().then(|| SIGN_ON.to_owned()),
-            Author::Rank { uid, .. } | Author::Self_ { uid } => Some(name_of(uid)),
-        },
-        did,
-        user: user.map(|uid| name_of(&uid)),
+        by,
+        decision,
+        user,
         node: fact.origin.as_str().to_owned(),
         why: fact.why.clone(),
         void,
     })
 }
 
-/// Describes a decision for the audit log: what was done, and to whom. Returns `None` for decisions that the audit log
-/// does not show.
-fn describe(change: &Change) -> Option<(String, Option<Uid>)> {
-    let (did, user) = match change {
-        Change::Rank { uid, rank } => {
-            let rank = rank_text(*rank);
-            (format!("rank {rank}"), Some(uid.clone()))
-        }
-        Change::Removed { uid, removed } => {
-            let did = if *removed { "remove" } else { "let in again" };
-            (did.to_owned(), Some(uid.clone()))
-        }
-        Change::Access { access, .. } => {
-            let did = match access {
-                Access::Open => "access open",
-                Access::Closed => "access closed",
-            };
-            (did.to_owned(), None)
-        }
-        Change::Ticket { id, .. } if id.is_of_owner_link() => {
-            ("set up a link for the first owner".to_owned(), None)
-        }
+/// Returns what was decided, and about whom; `None` for decisions that the audit log does not show.
+fn describe(change: &Change) -> Option<(Decision, Option<Uid>)> {
+    let about = |uid: &Uid, decision| (decision, Some(uid.clone()));
+    Some(match change {
+        Change::Rank { uid, rank } => about(uid, Decision::Ranked { rank: *rank }),
+        Change::Removed { uid, removed: true } => about(uid, Decision::Banned),
+        Change::Removed { uid, .. } => about(uid, Decision::Unbanned),
+        Change::Access { access, .. } => (Decision::AccessSet { access: *access }, None),
+        Change::Ticket { id, .. } if id.is_of_owner_link() => (Decision::OwnerLinkMade, None),
         Change::Ticket { purpose, .. } => match purpose {
-            TicketPurpose::Invite { .. } => ("invite".to_owned(), None),
-            TicketPurpose::Password { uid } => {
-                ("ticket for a new password".to_owned(), Some(uid.clone()))
-            }
+            TicketPurpose::Invite { .. } => (Decision::Invited, None),
+            TicketPurpose::Password { uid } => about(uid, Decision::PasswordCodeMade),
             TicketPurpose::Device { .. } => return None,
         },
-        Change::Name { uid, name } => (format!("name {name}"), Some(uid.clone())),
+        Change::Name { uid, name } => about(
+            uid,
+            Decision::Named {
+                name: name.to_string(),
+            },
+        ),
         Change::App {
-            uid, token, read, ..
-        } => {
-            let did = match (token, read) {
-                (Some(_), true) => "token for an app that reads",
-                (Some(_), false) => "token for an app",
-                (None, _) => "revoke the token of the app",
-            };
-            (did.to_owned(), Some(uid.clone()))
-        }
-        Change::RoomRole { uid, role, .. } => {
-            let did = match role {
-                RoomRole::None => "take out of the room",
-                RoomRole::Member => "add to the room",
-                RoomRole::Manager => "make manager of the room",
-            };
-            (did.to_owned(), Some(uid.clone()))
-        }
-        Change::RoomClosed { room } => (format!("close {room}"), None),
-        Change::MessageDeleted { id, .. } => ("delete a message".to_owned(), Some(id.uid())),
+            uid, token: None, ..
+        } => about(uid, Decision::AppTokenRevoked),
+        Change::App { uid, read, .. } => about(uid, Decision::AppTokenMade { reads: *read }),
+        Change::RoomRole { uid, role, .. } => about(uid, Decision::RoleSet { role: *role }),
+        Change::RoomClosed { room } => (
+            Decision::RoomClosed {
+                room: room.to_string(),
+            },
+            None,
+        ),
+        Change::MessageDeleted { id, .. } => about(&id.uid(), Decision::MessageDeleted),
         Change::Muted { uid, until, room } => {
-            let did = if until.0 == 0 { "end muting" } else { "mute" };
-            let place = room
-                .as_ref()
-                .filter(|room| !room.as_str().starts_with(PRIVATE_PREFIX));
-            let place = place.map_or(String::new(), |room| format!(" in {room}"));
-            (format!("{did}{place}"), Some(uid.clone()))
+            let room = room.as_ref().map(ToString::to_string);
+            let room = room.filter(|room| !room.starts_with(PRIVATE_PREFIX));
+            match until.0 {
+                0 => about(uid, Decision::Unmuted { room }),
+                _ => about(uid, Decision::Muted { room }),
+            }
         }
-        Change::TicketRevoked { .. } => ("revoke a code".to_owned(), None),
+        Change::TicketRevoked { .. } => (Decision::CodeRevoked, None),
         Change::Retention {
             room,
             days,
             at_once,
-        } => (retention_text(room.as_ref(), *days, *at_once), None),
-        Change::Forward { name, to } => {
-            let source = to.as_ref().map_or("no room", |to| to.room.as_str());
+        } => {
+            let place = match room {
+                None => "the chat",
+                Some(room) if room.is_of_private_room() => "the room",
+                Some(room) => room.as_str(),
+            };
+            let (place, days, at_once) = (place.to_owned(), *days, *at_once);
             (
-                format!("set the outgoing webhook {name} to post {source}"),
+                Decision::RetentionSet {
+                    place,
+                    days,
+                    at_once,
+                },
                 None,
             )
+        }
+        Change::Forward { name, to } => {
+            let (name, room) = (name.to_string(), to.as_ref().map(|to| to.room.to_string()));
+            (Decision::OutgoingWebhookSet { name, room }, None)
         }
         Change::Password { .. }
         | Change::Imported { .. }
@@ -250,61 +278,39 @@ fn describe(change: &Change) -> Option<(String, Option<Uid>)> {
         | Change::OtherDevicesSignedOut { .. }
         | Change::Successor { .. }
         | Change::Unknown(_) => return None,
-    };
-    Some((did, user))
+    })
 }
 
-fn describe_extension(
-    change: ExtensionChange,
-    name_of: impl Fn(&Uid) -> String,
-) -> Option<(String, Option<Uid>)> {
+fn describe_extension(change: ExtensionChange) -> Option<(Decision, Option<Uid>)> {
     match change {
-        ExtensionChange::Erased { uid } => Some(("erase".to_owned(), Some(uid))),
-        ExtensionChange::Unpinned { uid, .. } => Some(("unpin".to_owned(), Some(uid))),
+        ExtensionChange::Erased { uid } => Some((Decision::Erased, Some(uid))),
+        ExtensionChange::Unpinned { uid, .. } => Some((Decision::Unpinned, Some(uid))),
         ExtensionChange::ImportUndone(undone) => {
             let is_first = undone.people.is_empty() && undone.rooms.is_empty();
-            let run = undone.log.import_id().filter(|_| is_first)?;
-            Some((format!("set the import {run} to be undone"), None))
+            let run = undone.log.import_id().filter(|_| is_first)?.to_string();
+            Some((Decision::ImportUndone { run }, None))
         }
         ExtensionChange::SignOn(it) if it.links => {
-            let did = format!("set {} to sign on at {}", name_of(&it.uid), it.issuer);
-            Some((did, Some(it.uid)))
+            Some((Decision::SignOnLinked { issuer: it.issuer }, Some(it.uid)))
         }
-        ExtensionChange::SignOnUnlinked { uid } => {
-            let did = format!("set {} to no longer use single sign-on", name_of(&uid));
-            Some((did, Some(uid)))
+        ExtensionChange::SignOnUnlinked { uid } => Some((Decision::SignOnUnlinked, Some(uid))),
+        ExtensionChange::TeamStarted { name } => Some((Decision::TeamStarted { name }, None)),
+        ExtensionChange::Team { name, rooms, .. } if name.is_some() || rooms.is_some() => {
+            let with_first = |rooms: Vec<RoomName>| {
+                let names = std::iter::once(FIRST_ROOM).chain(rooms.iter().map(RoomName::as_str));
+                names.map(str::to_owned).collect()
+            };
+            let rooms = rooms.map(with_first);
+            Some((Decision::TeamSet { name, rooms }, None))
         }
-        ExtensionChange::SignOn(_) | ExtensionChange::Lapsed { .. } => None,
-        ExtensionChange::TeamStarted { name } => Some((format!("set up the team {name}"), None)),
-        ExtensionChange::Team { name, rooms, .. } => Some((team_text(name, rooms)?, None)),
-        ExtensionChange::TeamInvitation { .. }
+        ExtensionChange::SignOn(_)
+        | ExtensionChange::Lapsed { .. }
+        | ExtensionChange::Team { .. }
+        | ExtensionChange::TeamInvitation { .. }
         | ExtensionChange::Profile { .. }
         | ExtensionChange::NotifySettings { .. }
         | ExtensionChange::NotifyTarget { .. }
         | ExtensionChange::SshKey { .. }
         | ExtensionChange::PushKey(_) => None,
     }
-}
-
-fn team_text(name: Option<String>, rooms: Option<Vec<RoomName>>) -> Option<String> {
-    let name = name.map(|name| format!("the team's name to \"{name}\""));
-    let rooms = rooms.map(|rooms| {
-        let names = std::iter::once(FIRST_ROOM).chain(rooms.iter().map(RoomName::as_str));
-        format!(
-            "the rooms of new members to {}",
-            Vec::from_iter(names).join(", ")
-        )
-    });
-    let parts = Vec::from_iter(name.into_iter().chain(rooms));
-    (!parts.is_empty()).then(|| format!("set {}", parts.join(", and ")))
-}
-
-fn retention_text(room: Option<&RoomName>, days: u32, at_once: bool) -> String {
-    let place = match room {
-        None => "the chat",
-        Some(room) if room.is_of_private_room() => "the room",
-        Some(room) => room.as_str(),
-    };
-    let when = if at_once { ", at once" } else { "" };
-    format!("set messages in {place} to be {}{when}", kept_for(days))
 }

@@ -1,7 +1,7 @@
 //! Handles the requests about accounts: passwords, tickets, ranks, removing a user, and closing the chat to strangers.
 
 mod apps;
-mod audit;
+pub(super) mod audit;
 mod devices;
 mod erasing;
 mod former_user;
@@ -273,7 +273,9 @@ async fn forget_node(
         true => Ok(AccountOutcome::Done),
         false => Err(Refusal::new(
             ErrorCode::BadFrame,
-            format!("{node} is up, or no node that this one knows; chat status lists them"),
+            format!(
+                "{node} is up, or no node or bridge that this one knows; chat doctor names those that are down"
+            ),
         )),
     }
 }

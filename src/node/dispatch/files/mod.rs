@@ -66,7 +66,7 @@ pub(crate) async fn respond(
 
 async fn route(request: &FileRequest, body: Incoming) -> Result<FileResponse, Refusal> {
     if matches!(request.client, FileClient::Bridge) && request.head.uri.path() == FIGURES_PATH {
-        let figures = serde_json::json!(request.shared.files.figures_of_all().await);
+        let figures = serde_json::json!(request.shared.extra_figures_of_all().await);
         return Ok(json_response(StatusCode::OK, figures.to_string()));
     }
     request.shared.wait_until_current().await?;

@@ -3,6 +3,7 @@
 
 pub(super) mod conversations;
 pub(super) mod directory;
+pub(super) mod receipts;
 pub(super) mod room_members;
 pub(super) mod settings;
 pub(super) mod targets;

@@ -24,10 +24,7 @@ use crate::shared::Shared;
 /// Keeps one task running for each webhook, until the node stops.
 pub async fn run(shared: Arc<Shared>, problems: Problems) {
     let alarming = problems.clone();
-    shared
-        .metrics
-        .webhook_alarms
-        .get_or_init(|| Box::new(move || alarming.alarms()));
+    shared.health.add_job(move || alarming.alarms());
     let following = follow_facts(&shared, &problems);
     shared.stop.run_until_cancelled(following).await;
 }

@@ -5,6 +5,7 @@ use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use chat_common::lock::lock;
+use chat_protocol::health::{Alarm, AlarmKind};
 use chat_protocol::{Uid, UserName};
 
 /// The node raises an alarm if a message has to wait this long for its receiver. A receiver's restart takes less.
@@ -46,10 +47,10 @@ impl Problems {
         problem.as_ref().map(|problem| problem.reason.clone())
     }
 
-    pub(super) fn alarms(&self) -> Vec<String> {
+    pub(super) fn alarms(&self) -> Vec<Alarm> {
         let all: Vec<Arc<WebhookStatus>> = lock(&self.0).values().cloned().collect();
-        let mut alarms: Vec<String> = all.iter().filter_map(|status| status.alarm()).collect();
-        alarms.sort();
+        let mut alarms: Vec<Alarm> = all.iter().filter_map(|status| status.alarm()).collect();
+        alarms.sort_by(|one, other| one.subject.cmp(&other.subject));
         alarms
     }
 }
@@ -73,11 +74,20 @@ impl WebhookStatus {
         lock(&self.problem).take().is_some()
     }
 
-    fn alarm(&self) -> Option<String> {
+    fn alarm(&self) -> Option<Alarm> {
         let problem = lock(&self.problem);
         let stuck = problem.as_ref().filter(|it| it.wait >= STUCK_AFTER)?;
         let (name, reason) = (&self.name, &stuck.reason);
-        Some(format!("the outgoing webhook {name} is stuck: {reason}"))
+        let text = format!("the outgoing webhook {name} is stuck: {reason}");
+        let fix = format!(
+            "chat forward     # lists the webhooks with their receivers\n\
+             chat forward {name} --off     # if it is no longer needed"
+        );
+        Some(
+            Alarm::new(AlarmKind::WebhookStopped, text)
+                .about(name.as_str())
+                .with_fix(fix),
+        )
     }
 }
 
@@ -96,8 +106,8 @@ mod tests {
         assert!(problems.alarms().is_empty());
         status.fail("connection refused", start + seconds(59), seconds(1));
         assert_eq!(
-            problems.alarms(),
-            ["the outgoing webhook bot is stuck: connection refused"]
+            problems.alarms()[0].text,
+            "the outgoing webhook bot is stuck: connection refused"
         );
         status.clear();
         assert!(problems.alarms().is_empty());

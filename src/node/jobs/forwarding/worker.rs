@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use chat_common::lock::lock;
 use chat_common::outbound::Destination;
 use chat_protocol::fact::{Change, Forward};
 use chat_protocol::register::Register;
@@ -75,17 +76,17 @@ impl Worker {
     pub async fn run(mut self) {
         let destination = match Destination::parse(&self.webhook.url, &self.webhook.allow) {
             Ok(destination) => destination,
-            Err(error) => return self.report(&error.to_string(), Duration::ZERO),
+            Err(error) => return self.report(&error.to_string(), RETRY_AFTER_MAX),
         };
         if !self.shared.replicator().nodes().is_empty() {
             sleep(PROGRESS_WAIT.saturating_sub(self.shared.started.elapsed())).await;
         }
         loop {
             if self.shared.is_private(&self.webhook.room) {
-                return self.report("the room is private now", Duration::ZERO);
+                return self.report("the room is private now", RETRY_AFTER_MAX);
             }
             if !self.is_my_turn(&destination) {
-                self.status.clear();
+                self.check_orphaned(&destination);
                 sleep(TURN_INTERVAL).await;
             } else if let Err(error) = self.step(&destination).await {
                 self.pause_after_failure(&error.to_string(), None).await;
@@ -108,6 +109,18 @@ impl Worker {
         self.node_seen.elapsed() > TAKE_OVER_AFTER
             && peers.iter().all(|peer| peer.name >= *own)
             && (!destination.is_loopback() || self.shared.tuning.shares_loopback)
+    }
+
+    /// No node takes over a receiver on another machine's loopback. While that node is down, its own alarm says so.
+    fn check_orphaned(&self, destination: &Destination) {
+        let node = &self.webhook.node;
+        let is_known = lock(&self.shared.health.record).roster.has_node(node);
+        if destination.is_loopback() && !is_known && self.node_seen.elapsed() > TAKE_OVER_AFTER {
+            let problem = format!("only {node} reaches its receiver, and that node is gone");
+            self.report(&problem, RETRY_AFTER_MAX);
+        } else {
+            self.status.clear();
+        }
     }
 
     /// Handles the room's next event, or waits for one. After a failed attempt, the next step reads the message from the

@@ -1,7 +1,7 @@
 //! Backs up a running node's event log to a single file, and restores a log from a backup.
 //!
 //! A backup is a compact copy of the log's database, followed by a checksum. One additional table contains the node's
-//! name, the other nodes, and usually the cluster's secret; another has the files of the messages. The copy is a consistent snapshot, even if the node writes
+//! name, the other nodes, the settings, and usually the cluster's secret; another has the files of the messages. The copy is a consistent snapshot, even if the node writes
 //! meanwhile.
 
 use std::collections::BTreeSet;
@@ -13,7 +13,8 @@ use std::path::{Path, PathBuf};
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::time::Duration;
 
-use chat_protocol::Origin;
+use chat_common::private_file;
+use chat_protocol::{Origin, Ts};
 use rusqlite::{Connection, OpenFlags};
 use serde::{Deserialize, Serialize};
 
@@ -34,6 +35,9 @@ const PROGRESS_INTERVAL: Duration = Duration::from_millis(200);
 
 /// A new file system has this folder, and still counts as empty.
 const LOST_AND_FOUND: &str = "lost+found";
+
+/// The file in a node's data folder that has the time of its last backup.
+const LAST_BACKUP: &str = "last-backup";
 
 /// Advice for an operator with a damaged backup.
 const OTHER_BACKUP: &str =
@@ -61,6 +65,16 @@ pub struct Label {
     pub info: BackupInfo,
     /// `None` in a backup of version 0.2.0, which has no checksum either.
     pub others: Option<OtherNodes>,
+    /// As the command line has encoded them; `None` in a backup up to version 0.3.0.
+    pub settings: Option<String>,
+}
+
+/// What a new backup gets beside the log.
+pub struct Contents<'a> {
+    pub secret: Option<&'a [u8]>,
+    pub others: OtherNodes,
+    pub settings: Option<String>,
+    pub with_files: bool,
 }
 
 /// Why a backup was not made, or cannot be restored.
@@ -120,21 +134,24 @@ pub fn save(
     secret: Option<&[u8]>,
     progress: Progress<'_>,
 ) -> Result<String, BackupError> {
-    let others = OtherNodes::default();
-    let (node, files) = save_with_others(folder, file, secret, &others, true, progress)?;
+    let contents = Contents {
+        secret,
+        others: OtherNodes::default(),
+        settings: None,
+        with_files: true,
+    };
+    let (node, files) = save_contents(folder, file, &contents, progress)?;
     for file in files.lacking {
         tracing::warn!(%file, "the backup lacks a file, because the node does");
     }
     Ok(node)
 }
 
-/// Like [`save`], and notes the other nodes in the backup. Also returns which files it has.
-pub fn save_with_others(
+/// Like [`save`], with more contents. Also returns which files the backup has.
+pub fn save_contents(
     folder: &Path,
     file: &Path,
-    secret: Option<&[u8]>,
-    others: &OtherNodes,
-    with_files: bool,
+    contents: &Contents<'_>,
     progress: Progress<'_>,
 ) -> Result<(String, SavedFiles), BackupError> {
     let log = folder.join(LOG_FILE);
@@ -166,7 +183,7 @@ pub fn save_with_others(
     let node = node_name(&source).map_err(not_read)?;
     let draft = PrivateDraft::create(file)?;
     copy_log(source, &draft.path, progress).map_err(not_written)?;
-    add_label(&draft.path, &node, secret, others).map_err(not_written)?;
+    add_label(&draft.path, &node, contents).map_err(not_written)?;
     // This check also compares the tables with their indexes. With the checksum, a restore need not repeat it.
     if let Some(what) = find_fault(&draft.path, "integrity_check").map_err(not_written)? {
         return Err(damaged(what));
@@ -174,7 +191,7 @@ pub fn save_with_others(
     // A node would not serve with a damaged fact, so such a backup could not replace it.
     let facts = schema::open_reader(&draft.path).and_then(|copy| Reader::new(copy).facts());
     facts.map_err(not_read)?;
-    let files = match with_files {
+    let files = match contents.with_files {
         true => backup_files::add(&draft.path, &FileFolder::in_data(folder), progress),
         false => Ok(SavedFiles::default()),
     };
@@ -187,6 +204,22 @@ pub fn save_with_others(
     read_label(&draft.path).map_err(BackupError::not_writable(file))?;
     draft.finish(file)?;
     Ok((node, files))
+}
+
+/// Records that the node with this data folder has just been saved.
+///
+/// # Errors
+/// The system's error.
+pub fn record_time(folder: &Path) -> io::Result<()> {
+    let now = format!("{}\n", jiff::Timestamp::now());
+    private_file::replace(&folder.join(LAST_BACKUP), &now)
+}
+
+/// Returns when the node with this data folder was last saved.
+pub fn last_time(folder: &Path) -> Option<Ts> {
+    let text = fs::read_to_string(folder.join(LAST_BACKUP)).ok()?;
+    let time: jiff::Timestamp = text.trim().parse().ok()?;
+    Some(Ts(time.as_microsecond()))
 }
 
 /// Returns the name of the node that writes this log. The log's origin consists of this name, a hyphen and random
@@ -228,19 +261,16 @@ fn copy_log(source: Connection, draft: &Path, progress: Progress<'_>) -> rusqlit
 }
 
 /// Adds the table that makes a copied log a backup.
-fn add_label(
-    copy: &Path,
-    node: &str,
-    secret: Option<&[u8]>,
-    others: &OtherNodes,
-) -> rusqlite::Result<()> {
+fn add_label(copy: &Path, node: &str, contents: &Contents<'_>) -> rusqlite::Result<()> {
     let copy = Connection::open_with_flags(copy, OpenFlags::SQLITE_OPEN_READ_WRITE)?;
     // Turns off the write-ahead log, so that the backup is a single file.
     copy.pragma_update(None, "journal_mode", "DELETE")?;
-    copy.execute_batch("CREATE TABLE backup (node TEXT NOT NULL, secret BLOB, others TEXT)")?;
-    let others = serde_json::json!(others).to_string();
-    let insert = "INSERT INTO backup (node, secret, others) VALUES (?1, ?2, ?3)";
-    copy.execute(insert, (node, secret, others))?;
+    copy.execute_batch(
+        "CREATE TABLE backup (node TEXT NOT NULL, secret BLOB, others TEXT, settings TEXT)",
+    )?;
+    let others = serde_json::json!(contents.others).to_string();
+    let insert = "INSERT INTO backup (node, secret, others, settings) VALUES (?1, ?2, ?3, ?4)";
+    copy.execute(insert, (node, contents.secret, others, &contents.settings))?;
     copy.close().map_err(|(_, error)| error)
 }
 
@@ -328,6 +358,7 @@ fn select_label(file: &Path) -> rusqlite::Result<Label> {
         Ok(Label {
             info: BackupInfo { node, secret },
             others: others.map(|json| serde_json::from_str(&json).unwrap_or_default()),
+            settings: row.get("settings").ok(),
         })
     })
 }

@@ -2,7 +2,7 @@
 //! replaced by a copy.
 
 use std::fs::{self, DirBuilder, File, OpenOptions, TryLockError};
-use std::io::Read;
+use std::io::{Read, Write};
 use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
@@ -15,6 +15,10 @@ use crate::store::tables::schema;
 pub const LOG_FILE: &str = "log.sqlite3";
 /// The file whose lock shows that a process uses the folder.
 const LOCK_FILE: &str = "lock";
+/// Holds disk space while the store is closed. SQLite deletes its write-ahead log on closing, and cannot even read
+/// without room for a new one.
+const RESERVE_FILE: &str = "reserve";
+const RESERVE_BYTES: usize = 1024 * 1024;
 /// Only the OS user that runs the node may read the folder, because the log holds private conversations.
 const FOLDER_MODE: u32 = 0o700;
 const FILE_MODE: u32 = 0o600;
@@ -29,6 +33,22 @@ pub(super) const HEADER_BYTES: usize = 32;
 #[derive(Debug)]
 pub(crate) struct FolderLock {
     file: File,
+    dir: PathBuf,
+}
+
+impl FolderLock {
+    /// Releases the lock, and keeps enough space for the next start, in case the disk fills up until then.
+    pub(crate) fn release_with_reserve(self) {
+        // A file system that compresses would give zeros no space.
+        let mut filler = vec![0; RESERVE_BYTES];
+        let _ = getrandom::fill(&mut filler);
+        let mut options = OpenOptions::new();
+        options.write(true).create(true).mode(FILE_MODE);
+        let file = options.open(self.dir.join(RESERVE_FILE));
+        if let Err(error) = file.and_then(|mut file| file.write_all(&filler)) {
+            tracing::debug!(%error, "cannot keep disk space for the next start");
+        }
+    }
 }
 
 impl Drop for FolderLock {
@@ -65,7 +85,11 @@ pub(crate) fn open_and_lock(dir: &Path) -> Result<(FolderLock, PathBuf), StoreEr
         Err(TryLockError::WouldBlock) => return Err(StoreError::InUse(dir.to_owned())),
         Err(TryLockError::Error(error)) => return Err(not_writable(error)),
     }
-    let lock = FolderLock { file: lock };
+    let lock = FolderLock {
+        file: lock,
+        dir: dir.to_owned(),
+    };
+    let _ = fs::remove_file(dir.join(RESERVE_FILE));
     if !dir.join(LOG_FILE).exists() {
         create_log(dir)?;
     }

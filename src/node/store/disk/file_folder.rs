@@ -68,9 +68,18 @@ impl FileFolder {
 
     /// Returns the free bytes on the folder's disk.
     pub fn free_bytes(&self) -> io::Result<u64> {
-        let data = self.root.parent().unwrap_or(&self.root);
-        let disk = rustix::fs::statvfs(&self.root).or_else(|_| rustix::fs::statvfs(data))?;
+        let disk = self.disk()?;
         Ok(disk.f_bavail.saturating_mul(disk.f_frsize))
+    }
+
+    pub(crate) fn disk_bytes(&self) -> io::Result<u64> {
+        let disk = self.disk()?;
+        Ok(disk.f_blocks.saturating_mul(disk.f_frsize))
+    }
+
+    fn disk(&self) -> io::Result<rustix::fs::StatVfs> {
+        let data = self.root.parent().unwrap_or(&self.root);
+        Ok(rustix::fs::statvfs(&self.root).or_else(|_| rustix::fs::statvfs(data))?)
     }
 
     /// Removes the drafts that a crash has left.

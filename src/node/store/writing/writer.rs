@@ -161,7 +161,7 @@ impl Writer {
             ..
         } = self;
         drop((requests, checkpoints, log, commits));
-        drop(lock);
+        lock.release_with_reserve();
         if let Some(closed) = closed {
             let _ = closed.send(());
         }

@@ -5,8 +5,10 @@ use std::pin::Pin;
 use std::sync::Arc;
 use std::task::Poll;
 
+use chat_common::lock::lock;
 use chat_common::spawn::SpawnBoxed;
 use chat_protocol::bridge::asks::{Ask, AskLine, OPEN_ASKS_MAX, encode_refusal, too_many_asks};
+use chat_protocol::health::{AlarmCount, BridgeReport, ClusterView};
 use chat_protocol::{ErrorCode, Refusal};
 use tokio::task::JoinHandle;
 
@@ -29,12 +31,27 @@ impl BridgeLink {
             )),
         };
         match ask {
-            Ok(ask) => {
+            Ok(mut ask) => {
+                if let Ask::Report { bridge, .. } = &mut ask {
+                    self.take_report(bridge.take());
+                }
                 let answering = answer(Arc::clone(&self.shared), ask, self.is_secure);
                 let task = self.shared.tasks.spawn_boxed(answering);
                 self.asks.push((line.number, task));
             }
             Err(refusal) => self.send_ask_answer(line.number, Err(refusal)),
+        }
+    }
+
+    fn take_report(&self, report: Option<Box<BridgeReport>>) {
+        let Some(report) = report else { return };
+        let is_stopping = report.is_stopping;
+        if self.bridge.set_report(*report) {
+            if is_stopping {
+                // The link, and with it the report, may be gone at the next tick.
+                self.shared.judge_health();
+            }
+            self.shared.health.changed.notify_one();
         }
     }
 
@@ -55,6 +72,30 @@ async fn answer(shared: Arc<Shared>, ask: Ask, is_link_secure: bool) -> Result<S
             "others could read a token on the way between the bridge and this node",
         )),
         Ask::SshKey(request) => Ok(dispatch::ssh_key(&shared, &request).await?.encode()),
+        Ask::Report { fresh, .. } => {
+            Ok(serde_json::json!(cluster_view(&shared, fresh).await).to_string())
+        }
+    }
+}
+
+async fn cluster_view(shared: &Shared, fresh: bool) -> ClusterView {
+    let mut bridges = shared.metrics.bridges.reports();
+    if fresh {
+        shared.health.peers.fresh().await;
+        bridges.extend(
+            shared
+                .health
+                .peers
+                .last()
+                .into_iter()
+                .flat_map(|it| it.bridges),
+        );
+    }
+    let health = lock(&shared.health.latest).clone();
+    ClusterView {
+        alarms: AlarmCount::of(&health.alarms),
+        own_origins: Vec::from_iter(health.bridges.iter().filter_map(|it| it.own_origin.clone())),
+        orders: bridges.into_iter().filter_map(|it| it.order).collect(),
     }
 }
 

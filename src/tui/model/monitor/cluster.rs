@@ -5,13 +5,13 @@ use std::time::Duration;
 
 use chat_protocol::Ts;
 use chat_protocol::extra_figures::ExtraFigures;
+use chat_protocol::health::{Alarm, Health, LoadSample};
 use chat_protocol::stats::{NodeFigures, NodeInfo, Stats};
 
-use super::events::{
-    ClusterEvent, ClusterEventKind, alarm_changes, record, record_caught_up, relevant_alarms,
-};
+use super::events::{ClusterEvent, ClusterEventKind, record, record_caught_up};
 pub use crate::deprecated_aliases::tui_monitor::cluster::*;
 
+mod health;
 mod monitored_node;
 
 pub use self::monitored_node::{MonitoredNode, NodeState, Sample};
@@ -33,8 +33,8 @@ const HISTORY_GAP_US: i64 = 90_000_000;
 /// the monitor does not treat a node that is missing from the statistics as gone.
 const NEWLY_STARTED_S: u64 = 10;
 
-/// A node that has been down for this many microseconds disappears from the monitor. The other nodes forget it after
-/// the same time.
+/// Nodes up to version 0.3.0 forget a node that has been down for this many microseconds. With those, so does the
+/// monitor.
 const FORGOTTEN_AFTER_US: i64 = 3_600_000_000;
 
 /// The state of all nodes, as far as the client knows it from the statistics that one of them sends every second.
@@ -53,6 +53,12 @@ pub struct Cluster {
     pub rooms: BTreeMap<String, MonitoredRoom>,
     /// The figures about files and notifications. The client asks for them only while it shows the details of a node.
     pub(crate) extra: Vec<ExtraFigures>,
+    /// The last answer to `health`; `None` if the node is too old, or none can be reached.
+    pub(crate) judged: Option<Health>,
+    /// The alarms that have an event for their beginning, and none for their end.
+    recorded_alarms: Vec<Alarm>,
+    /// The nodes that were asked for their earlier samples.
+    pub(crate) asked_for_samples: BTreeSet<String>,
     /// Nodes that were down and have returned, but have not yet exchanged all missed messages and changes with the
     /// other nodes.
     pub(super) catching_up: BTreeSet<String>,
@@ -101,17 +107,9 @@ impl Cluster {
             .collect();
         self.update_rooms(&figures);
         let listed = unique_by_name(stats.nodes);
-        let down = |infos: &BTreeMap<String, NodeInfo>| -> BTreeSet<String> {
-            let down = infos.values().filter(|info| !info.up);
-            down.map(|info| info.name.clone()).collect()
-        };
-        let down = (
-            self.nodes_down().map(|node| node.name.clone()).collect(),
-            down(&listed),
-        );
         for info in listed.values() {
             let figures = figures.remove(&info.name);
-            self.update_node(now, first, info, figures, &down);
+            self.update_node(now, first, info, figures);
         }
         self.update_unlisted(now, newly_started, &listed);
         self.record_totals();
@@ -120,6 +118,7 @@ impl Cluster {
         self.at = Some(now);
         self.unreachable.clear();
         self.outage_at = None;
+        self.record_alarms(now);
     }
 
     /// Returns when the client last learned something about the nodes.
@@ -135,6 +134,7 @@ impl Cluster {
             return;
         }
         self.totals.clear();
+        self.asked_for_samples.clear();
         for room in self.rooms.values_mut() {
             room.samples.clear();
         }
@@ -143,16 +143,7 @@ impl Cluster {
         }
     }
 
-    /// Updates one node. `down` is a pair of sets: the nodes that were down at the previous update, and the nodes that
-    /// are down now. Alarms about missing links to these nodes are not recorded as events.
-    fn update_node(
-        &mut self,
-        now: Ts,
-        first: bool,
-        info: &NodeInfo,
-        figures: Option<NodeFigures>,
-        down: &(BTreeSet<String>, BTreeSet<String>),
-    ) {
+    fn update_node(&mut self, now: Ts, first: bool, info: &NodeInfo, figures: Option<NodeFigures>) {
         let state = match (info.up, &figures) {
             (true, Some(_)) => NodeState::Up,
             (true, None) => NodeState::Silent,
@@ -169,18 +160,8 @@ impl Cluster {
             .saturating_sub(down_us.saturating_mul(1_000_000))
             .max(0));
         let before = self.nodes.get(&info.name);
-        let alarms = before.and_then(|before| before.figures.as_ref());
-        let alarms = alarms.map_or(Vec::new(), |figures| {
-            relevant_alarms(&figures.alarms, &down.0)
-        });
-        let mut happenings =
+        let happenings =
             super::events::detect_changes(now, first, before, info, state, figures.as_ref());
-        if let Some(figures) = &figures {
-            happenings.extend(alarm_changes(
-                &alarms,
-                &relevant_alarms(&figures.alarms, &down.1),
-            ));
-        }
         for what in happenings {
             match what {
                 ClusterEventKind::Back { .. } => self.catching_up.insert(info.name.clone()),
@@ -207,13 +188,13 @@ impl Cluster {
             (node.state, node.since) = (state, since);
         }
         if let Some(figures) = figures {
-            node.add_sample(now, &figures);
+            node.add_sample(LoadSample::of(&figures, now));
             node.figures = Some(figures);
         }
     }
 
     /// Handles nodes that are missing from the latest update. A node can be missing for three reasons: it was shut down
-    /// normally; it was down for so long that the other nodes forgot it; or the reporting node has just started and has
+    /// normally; it is forgotten; or the reporting node has just started and has
     /// not discovered it yet.
     fn update_unlisted(
         &mut self,
@@ -221,13 +202,14 @@ impl Cluster {
         newly_started: bool,
         listed: &BTreeMap<String, NodeInfo>,
     ) {
-        let mut left = Vec::new();
+        let (mut left, is_judged) = (Vec::new(), self.judged.is_some());
         for (name, node) in &mut self.nodes {
             if listed.contains_key(name) {
                 continue;
             }
             match node.state {
-                NodeState::Down if now.0.saturating_sub(node.since.0) < FORGOTTEN_AFTER_US => {}
+                NodeState::Down
+                    if !is_judged && now.0.saturating_sub(node.since.0) < FORGOTTEN_AFTER_US => {}
                 NodeState::Down => left.push((name.clone(), ClusterEventKind::Forgotten)),
                 NodeState::Up if newly_started => {
                     (node.state, node.since) = (NodeState::Silent, now);
@@ -295,9 +277,16 @@ pub trait ClusterExt {
     /// Records that the client could not connect to `address`. The client pauses for `retry_in` once it has tried all
     /// nodes. No node is left then to report the others, so none counts as up. Returns whether that is the case.
     fn attempt_failed(&mut self, now: Ts, address: String, retry_in: Duration) -> bool;
+
+    /// Takes the answer to `health`; `None` if the node is too old.
+    fn set_health(&mut self, now: Ts, health: Option<Health>);
 }
 
 impl ClusterExt for Cluster {
+    fn set_health(&mut self, now: Ts, health: Option<Health>) {
+        self.take_health(now, health);
+    }
+
     fn attempt_failed(&mut self, now: Ts, address: String, retry_in: Duration) -> bool {
         self.unreachable.push(address);
         if retry_in.is_zero() {
@@ -318,6 +307,7 @@ impl ClusterExt for Cluster {
             }
         }
         self.rooms.clear();
+        self.judged = None;
         self.outage_at = self.at.map(|_| now);
         self.outage_at.is_some()
     }

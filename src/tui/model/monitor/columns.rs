@@ -1,6 +1,7 @@
 //! The columns and rows of the monitor's tables of nodes, rooms and links. The tables on the screen and those that
 //! `chat-tui --monitor --once` prints both use them.
 
+use std::borrow::Borrow;
 use std::cmp::Reverse;
 
 use chat_protocol::stats::PeerFigures;
@@ -10,7 +11,6 @@ use super::alarms::{
 };
 use super::cluster::{Cluster, MonitoredNode, MonitoredRoom, NODES_MAX, NodeState};
 use super::format;
-pub use crate::deprecated_aliases::tui_monitor::columns::*;
 
 /// A column of a table whose rows have the type `T`.
 pub struct Column<T: 'static> {
@@ -55,7 +55,7 @@ const fn never<T>(_: &T) -> bool {
     false
 }
 
-/// All columns of the table of nodes, the most important first, because a narrow screen shows only the first ones.
+/// The columns of the table of nodes that `--once` prints.
 #[rustfmt::skip]
 pub const NODES: &[Column<MonitoredNode>] = &[
     Column { title: "NODE", cells: 8, text: |r| r.name.clone(), value: None, warns: never },
@@ -102,20 +102,9 @@ pub const LINKS: &[Column<LinkRow>] = &[
     Column { title: "QUEUE", cells: 5, text: |r| format::count(r.peer.queued.into()), value: Some(|r| f64::from(r.peer.queued)), warns: never },
 ];
 
-/// Returns a column's title without abbreviations, for a window that has room for it.
+/// Returns a column's title as the pane shows it, without abbreviations.
 pub(crate) fn title_in_words(title: &'static str) -> &'static str {
     match title {
-        "MSG/S" => "MESSAGES/S",
-        "DLV/S" => "DELIVERIES/S",
-        "SESS" => "SESSIONS",
-        "MEM" => "MEMORY",
-        "CMT50" => "COMMIT P50",
-        "CMT99" => "COMMIT P99",
-        "DLV50" => "DELIVERY P50",
-        "DLV99" => "DELIVERY P99",
-        "SLOW" => "SLOW READERS",
-        "THROTTL" => "THROTTLED",
-        "CONN" => "CONNECTIONS",
         "MSG/MIN" => "MESSAGES/MIN",
         "RTT" => "ROUND TRIP",
         word => word,
@@ -183,10 +172,45 @@ pub fn link_state(peer: &PeerFigures) -> &'static str {
     if peer.up { "up" } else { "down" }
 }
 
-/// The type of the former field `Table.sort`.
-#[deprecated = "the monitor's tables have a fixed order"]
+/// The order of a table.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Sort {
     pub column: usize,
     pub reversed: bool,
+}
+
+impl Sort {
+    pub fn step(&mut self, columns: usize) {
+        self.column = (self.column + 1) % columns.max(1);
+        self.reversed = false;
+    }
+}
+
+pub fn node_rows(cluster: &Cluster, by: Sort) -> Vec<&MonitoredNode> {
+    sorted(nodes(cluster), NODES, by)
+}
+
+pub fn room_rows(cluster: &Cluster, by: Sort) -> Vec<RoomRow> {
+    sorted(rooms(cluster), ROOMS, by)
+}
+
+pub fn link_rows(cluster: &Cluster, by: Sort) -> Vec<LinkRow> {
+    sorted(links(cluster), LINKS, by)
+}
+
+/// Sorts texts in ascending and numbers in descending order, or the other way round with `reversed`. The first
+/// column breaks ties.
+pub(crate) fn sorted<T, R: Borrow<T>>(mut rows: Vec<R>, columns: &[Column<T>], by: Sort) -> Vec<R> {
+    if let Some(column) = columns.get(by.column) {
+        rows.sort_by(|a, b| {
+            let (a, b): (&T, &T) = (a.borrow(), b.borrow());
+            let order = match column.value {
+                Some(value) => value(b).total_cmp(&value(a)),
+                None => (column.text)(a).cmp(&(column.text)(b)),
+            };
+            let order = if by.reversed { order.reverse() } else { order };
+            order.then_with(|| (columns[0].text)(a).cmp(&(columns[0].text)(b)))
+        });
+    }
+    rows
 }

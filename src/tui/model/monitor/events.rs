@@ -1,9 +1,10 @@
 //! Events of the nodes, such as a restart or a new alarm. The client finds them by comparing the nodes' statistics with
 //! the previous ones.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::VecDeque;
 
 use chat_protocol::Ts;
+use chat_protocol::health::{AlarmKind, released};
 use chat_protocol::stats::{NodeFigures, NodeInfo, PeerFigures};
 
 use super::cluster::{Cluster, MonitoredNode, NodeState};
@@ -12,11 +13,6 @@ pub use crate::deprecated_aliases::tui_monitor::events::*;
 
 /// Maximum number of events that are kept.
 pub const EVENTS_MAX: usize = 500;
-
-/// To detect new alarms, the monitor compares only the first `ALARM_CHARS_MAX` characters of each alarm, and only
-/// `ALARMS_MAX` alarms per node.
-const ALARM_CHARS_MAX: usize = 300;
-const ALARMS_MAX: usize = 32;
 
 /// A node that was down has caught up once no node lags behind another by more than this many messages and changes. The
 /// limit is not zero, because a busy cluster always has some messages in transit.
@@ -184,43 +180,8 @@ pub(super) fn detect_changes(
     all
 }
 
-/// Returns the alarms that began and those that ended between two updates.
-pub(super) fn alarm_changes(before: &[String], now: &[String]) -> Vec<ClusterEventKind> {
-    let (old, new) = (alarms_by_key(before), alarms_by_key(now));
-    let others = |of: &BTreeMap<String, String>, known: &BTreeMap<String, String>| {
-        let others = of.iter().filter(|(key, _)| !known.contains_key(*key));
-        others.map(|(_, words)| words.clone()).collect::<Vec<_>>()
-    };
-    let come = others(&new, &old).into_iter().map(ClusterEventKind::Alarm);
-    let over = others(&old, &new).into_iter().map(ClusterEventKind::Over);
-    come.chain(over).collect()
-}
-
-/// Returns the alarms without those about missing links to the nodes in `down`, because these nodes are already known
-/// to be down.
-pub(super) fn relevant_alarms(alarms: &[String], down: &BTreeSet<String>) -> Vec<String> {
-    let told = |alarm: &&String| !down.iter().any(|name| is_missing_link_alarm(alarm, name));
-    let short = |alarm: &String| alarm.chars().take(ALARM_CHARS_MAX).collect();
-    let told = alarms.iter().filter(told).take(ALARMS_MAX);
-    told.map(short).collect()
-}
-
-/// Indexes the alarms by their text with the numbers removed, so that an alarm does not look new when only its numbers
-/// change. Names and addresses keep their digits.
-fn alarms_by_key(alarms: &[String]) -> BTreeMap<String, String> {
-    let is_number =
-        |word: &&str| word.starts_with(|c: char| c.is_ascii_digit()) && !word.contains(':');
-    let key = |alarm: &String| {
-        let words = alarm.split(' ').filter(|word| !is_number(word));
-        (words.collect::<Vec<_>>().join(" "), alarm.clone())
-    };
-    alarms.iter().map(key).collect()
-}
-
 pub fn is_missing_link_alarm(alarm: &str, name: &str) -> bool {
-    let rest = alarm.strip_prefix("there is no link to ");
-    let rest = rest.and_then(|rest| rest.strip_prefix(name));
-    rest.is_some_and(|rest| rest.starts_with(" ("))
+    released::alarm(alarm).key() == (AlarmKind::NoLink, name.to_owned())
 }
 
 /// Records a `CaughtUp` event for each node that has returned, once no node lags behind another by more than

@@ -1,15 +1,11 @@
 //! Formats numbers compactly.
 
 use chat_protocol::Ts;
+pub use chat_protocol::health::units::{bytes, count, duration, micros, percent};
 use jiff::tz::TimeZone;
 
 /// The bars of a sparkline, from the lowest to the highest.
 const BARS: [char; 8] = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
-
-/// Formats a count: `999`, `12.3k`, `4.5M`.
-pub fn count(n: u64) -> String {
-    scaled(n as f64, 1000.0, &["", "k", "M", "G", "T", "P"])
-}
 
 /// Formats a count with its noun: `1 session`, `2 sessions`, `12.3k sessions`.
 pub fn count_of(n: u64, what: &str) -> String {
@@ -28,43 +24,9 @@ pub fn rate(per_s: f64) -> String {
     count(per_s.round() as u64)
 }
 
-/// Formats bytes, in units of 1,024: `512B`, `12.3M`, `1.5G`.
-pub fn bytes(n: u64) -> String {
-    scaled(n as f64, 1024.0, &["B", "K", "M", "G", "T", "P"])
-}
-
-/// Formats microseconds: `330µs`, `1.2ms`, `45ms`, `2.5s`.
-pub fn micros(us: u64) -> String {
-    match us {
-        0..1_000 => format!("{us}µs"),
-        1_000..10_000 => format!("{:.1}ms", us as f64 / 1e3),
-        10_000..1_000_000 => format!("{}ms", us / 1_000),
-        1_000_000..10_000_000 => format!("{:.1}s", us as f64 / 1e6),
-        _ => format!("{}s", us / 1_000_000),
-    }
-}
-
 pub fn signed_micros(us: i64) -> String {
     let sign = if us < 0 { "-" } else { "+" };
     format!("{sign}{}", micros(us.unsigned_abs()))
-}
-
-pub fn percent(of_a_core: f64) -> String {
-    if of_a_core < 9.95 {
-        format!("{of_a_core:.1}%")
-    } else {
-        format!("{of_a_core:.0}%")
-    }
-}
-
-/// Formats seconds as a duration: `12 s`, `4 min`, `3 h`, `2 d`.
-pub fn duration(s: u64) -> String {
-    match s {
-        0..120 => format!("{s} s"),
-        120..7_200 => format!("{} min", s / 60),
-        7_200..172_800 => format!("{} h", s / 3_600),
-        _ => format!("{} d", s / 86_400),
-    }
 }
 
 /// Formats the time of day, to the second.
@@ -103,20 +65,6 @@ pub fn sparkline(
     let drawn: String = peaks.into_iter().map(bar).collect();
     let missing = cells.saturating_sub(drawn.chars().count());
     format!("{}{drawn}", " ".repeat(missing))
-}
-
-fn scaled(n: f64, step: f64, units: &[&str]) -> String {
-    let mut n = n;
-    let mut at = 0;
-    while n >= step && at + 1 < units.len() {
-        n /= step;
-        at += 1;
-    }
-    if at == 0 || n >= 99.95 {
-        format!("{n:.0}{}", units[at])
-    } else {
-        format!("{n:.1}{}", units[at])
-    }
 }
 
 #[cfg(test)]

@@ -6,11 +6,15 @@ pub mod columns;
 pub mod events;
 pub mod format;
 pub mod json;
+pub(crate) mod machines;
 pub mod report;
 
 use chat_protocol::Ts;
 
 use self::cluster::Cluster;
+use self::columns::{LINKS, LinkRow, ROOMS, RoomRow, Sort};
+use self::events::ClusterEvent;
+use self::machines::{MACHINES, MachineRow, machines};
 
 /// The text for users who may not see the nodes' statistics.
 pub const NOT_ADMIN_TEXT: &str = "the monitoring pane is for administrators: on a node's own machine, as the user \
@@ -38,6 +42,13 @@ pub struct Monitor {
     pub detail: Option<Detail>,
     /// The scroll offset of the details view, in rows.
     pub detail_row: usize,
+    /// The lists show only the rows that have this text.
+    pub(crate) filter: String,
+    pub(crate) is_typing_filter: bool,
+    /// True if the program was started with `--monitor`, and has not shown the chat yet.
+    pub(crate) is_whole_program: bool,
+    /// Whether the events that the node remembers have been added.
+    pub(crate) has_earlier_events: bool,
 }
 
 /// The lists of the monitoring pane, in the order in which Tab goes through them.
@@ -71,9 +82,7 @@ impl List {
 
 /// A table's selected row. The row is stored by name, so that it stays selected when rows are reordered.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[allow(deprecated)]
 pub struct Table {
-    #[deprecated = "has no effect: the tables have a fixed order"]
     pub sort: columns::Sort,
     /// The name of the selected row.
     pub chosen: Option<String>,
@@ -113,18 +122,71 @@ impl Monitor {
 
     /// Returns the names of a table's rows, in the order in which the table shows them.
     pub fn names(&self, list: List) -> Vec<String> {
-        let cluster = self.cluster();
         match list {
-            List::Nodes => cluster.nodes.keys().cloned().collect(),
-            List::Rooms => {
-                let rows = columns::rooms(cluster);
-                rows.into_iter().map(|room| room.name).collect()
-            }
-            List::Links => {
-                let rows = columns::links(cluster);
-                rows.iter().map(columns::LinkRow::name).collect()
-            }
+            List::Nodes => self
+                .machine_rows()
+                .into_iter()
+                .map(|row| row.name)
+                .collect(),
+            List::Rooms => self.room_rows().into_iter().map(|row| row.name).collect(),
+            List::Links => self.link_rows().iter().map(LinkRow::name).collect(),
             List::Events => Vec::new(),
+        }
+    }
+
+    pub(crate) fn machine_rows(&self) -> Vec<MachineRow> {
+        let mut rows = machines(self.cluster());
+        rows.retain(|row| {
+            MACHINES
+                .iter()
+                .any(|column| column.value.is_none() && self.passes(&(column.text)(row)))
+        });
+        // Bridges without a node come last, until the user sorts.
+        match self.nodes.sort == Sort::default() {
+            true => rows,
+            false => columns::sorted(rows, MACHINES, self.nodes.sort),
+        }
+    }
+
+    /// The busiest come first, until the user sorts.
+    pub(crate) fn room_rows(&self) -> Vec<RoomRow> {
+        let mut rows = match self.rooms.sort == Sort::default() {
+            true => columns::rooms(self.cluster()),
+            false => columns::room_rows(self.cluster(), self.rooms.sort),
+        };
+        rows.retain(|row| self.passes(&row.name));
+        rows
+    }
+
+    pub(crate) fn link_rows(&self) -> Vec<LinkRow> {
+        let mut rows = columns::link_rows(self.cluster(), self.links.sort);
+        rows.retain(|row| self.passes(&row.name()));
+        rows
+    }
+
+    /// The newest come first.
+    pub(crate) fn event_rows(&self) -> Vec<&ClusterEvent> {
+        let events = self.cluster().events.iter().rev();
+        let passes = |it: &&ClusterEvent| self.passes(&format!("{} {}", it.node, it.what.text()));
+        events.filter(passes).collect()
+    }
+
+    fn passes(&self, text: &str) -> bool {
+        self.filter.is_empty() || text.to_lowercase().contains(&self.filter.to_lowercase())
+    }
+
+    /// Sorts the list that has the focus by its next column, or the other way round.
+    pub(crate) fn sort(&mut self, reverses: bool) {
+        let columns = match self.list {
+            List::Nodes => MACHINES.len(),
+            List::Rooms => ROOMS.len(),
+            List::Links => LINKS.len(),
+            List::Events => return,
+        };
+        let sort = &mut self.table_mut(self.list).sort;
+        match reverses {
+            true => sort.reversed = !sort.reversed,
+            false => sort.step(columns),
         }
     }
 
@@ -146,7 +208,7 @@ impl Monitor {
 
     pub(crate) fn move_selection(&mut self, by: isize) {
         if self.list == List::Events {
-            let most = self.cluster().events.len().saturating_sub(1);
+            let most = self.event_rows().len().saturating_sub(1);
             self.events_row = self.events_row.saturating_add_signed(by).min(most);
             return;
         }
@@ -162,7 +224,15 @@ impl Monitor {
             .get(self.table(self.list).selected_index(&names))
             .cloned();
         self.detail = match self.list {
-            List::Nodes => chosen.map(Detail::Node),
+            List::Nodes => {
+                let row = self
+                    .machine_rows()
+                    .into_iter()
+                    .find(|row| Some(&row.name) == chosen.as_ref());
+                let name =
+                    |row: MachineRow| row.node.map(|it| it.name).or(row.bridge.map(|it| it.node));
+                row.and_then(name).map(Detail::Node)
+            }
             List::Rooms => chosen.map(Detail::Room),
             List::Links => {
                 let rows = columns::links(self.cluster());
@@ -170,7 +240,7 @@ impl Monitor {
                 link.map(|link| Detail::Node(link.from))
             }
             List::Events => {
-                let event = self.cluster().events.iter().rev().nth(self.events_row);
+                let event = self.event_rows().get(self.events_row).copied();
                 let node = event.map(|event| event.node.clone());
                 let known = node.filter(|node| self.cluster().nodes.contains_key(node));
                 known.map(Detail::Node)

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use chat_client::Command;
 use chat_client::extensions::AnyCommand;
+use chat_protocol::accounts::AccountRequest;
 use chat_protocol::accounts::{DeviceInfo, PersonInfo};
 use chat_protocol::requests::{
     AnyRequest, ExtensionBody, ExtensionRequest, NamedUser, PeopleList, Person, RoomCounts,
@@ -37,8 +38,10 @@ pub(crate) enum Purpose {
     },
     /// Reads the user's devices to the end, and shows them.
     Devices { so_far: Vec<DeviceInfo> },
-    /// Brings the figures about files and notifications into the monitoring pane.
-    ExtraFigures,
+    /// Shows a page of the audit log. A node that is too old gets this request instead.
+    Audit(AccountRequest),
+    /// Brings the answer to this request into the monitoring pane.
+    Monitor(ExtensionRequest),
     /// `update/team.rs` has a case for each of these.
     Team(Asked),
 }

@@ -8,12 +8,11 @@ use ratatui::layout::Rect;
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
-use crate::model::monitor::alarms::alarms;
 use crate::model::monitor::cluster::{Cluster, MonitoredNode, NodeState, SAMPLES_MAX, Sample};
 use crate::model::monitor::columns::link_state;
 use crate::model::monitor::report::down_state;
 use crate::model::monitor::{Detail, format};
-use crate::model::state::{State, flash};
+use crate::model::state::State;
 use crate::text::sanitize::{pad, truncate, width};
 use crate::text::theme::Theme;
 use crate::view::drawing::draw_lines;
@@ -46,9 +45,8 @@ pub fn draw(state: &State, about: &Detail, area: Rect, buffer: &mut Buffer) {
 /// Returns how many rows the details can be scrolled down.
 pub fn last_row(state: &State, about: &Detail) -> usize {
     let (columns, rows) = state.size;
-    let alarms = alarms(state.monitor.cluster()).len();
     let screen = Rect::new(0, 0, columns, rows);
-    let body = super::pane_layout(screen, alarms, flash::height(state)).body;
+    let body = super::pane_layout(state, screen).body;
     let lines = lines(state, about, usize::from(columns)).len();
     lines.saturating_sub(usize::from(body.height))
 }
@@ -349,7 +347,7 @@ impl DetailLines {
         let drawn = format::sparkline(
             values,
             SAMPLES_MAX,
-            room.min(super::sparklines::SPARK_CELLS_MAX),
+            room.min(super::graphs::SPARK_CELLS_MAX),
         );
         self.lines.push(Line::from(vec![
             Span::styled(pad(&format!(" {title}"), TITLE_CELLS), self.theme.quiet()),

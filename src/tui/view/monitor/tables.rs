@@ -1,234 +1,229 @@
-//! Draws the lists of the monitoring pane: nodes, rooms, links and events.
-
-use std::borrow::Borrow;
+//! Draws the lists of the monitoring pane: machines, rooms, links and events.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
-use ratatui::style::Style;
 use ratatui::text::{Line, Span};
+use ratatui::widgets::Widget;
 
-use super::has_focus;
-use crate::model::monitor::cluster::MonitoredNode;
-use crate::model::monitor::columns::{self, Column, LINKS, NODES, ROOMS};
+use super::frame;
+use crate::model::monitor::columns::{self, Column, LINKS, ROOMS};
 use crate::model::monitor::events::{ClusterEvent, Severity};
+use crate::model::monitor::machines::{MACHINES, MachineRow};
 use crate::model::monitor::report::down_state;
-use crate::model::monitor::{List, Table, format};
+use crate::model::monitor::{List, format};
 use crate::model::state::State;
 use crate::text::sanitize::{pad, sanitize_text, truncate, width};
-use crate::text::theme::Theme;
 use crate::view::drawing::draw_lines;
 
-/// Maximum number of cells that the first column takes.
-const NAME_CELLS_MAX: usize = 40;
+/// Maximum number of cells that a column takes.
+const CELLS_MAX: usize = 40;
 
-/// A table has words as titles if at least this many of its columns fit then, or all of a shorter table. The details of a
-/// node show the figures of the other columns.
-const COLUMNS_WITH_WORDS_MIN: usize = 10;
+/// The cells between two columns, at least and at most.
+const GAP_MIN: usize = 2;
+const GAP_MAX: usize = 5;
+
+/// An older event shows its day in place of its seconds.
+const DAY_US: i64 = 86_400_000_000;
 
 /// A table, and where to draw it.
 struct TableView<'a, T: 'static> {
-    theme: Theme,
+    state: &'a State,
+    list: List,
     columns: &'static [Column<T>],
-    table: &'a Table,
-    has_focus: bool,
-    /// Whether the titles are words, and not abbreviations.
-    has_words: bool,
     area: Rect,
 }
 
-/// Draws the table of the nodes. If `blank` is true, the last row of the area stays empty as a gap above the next list.
-pub fn nodes(state: &State, blank: bool, area: Rect, buffer: &mut Buffer) {
+pub fn draw(state: &State, list: List, is_framed: bool, mut area: Rect, buffer: &mut Buffer) {
+    let (monitor, theme) = (&state.monitor, state.theme);
+    if is_framed {
+        let style = if monitor.list == list {
+            theme.accent()
+        } else {
+            theme.plain()
+        };
+        let name = if list == List::Nodes {
+            "machines"
+        } else {
+            list.title()
+        };
+        let block = frame(theme, Line::styled(format!(" {name} "), style));
+        let inner = block.inner(area);
+        block.render(std::mem::replace(&mut area, inner), buffer);
+    }
+    match list {
+        List::Nodes => {
+            let view = TableView {
+                state,
+                list,
+                columns: MACHINES,
+                area,
+            };
+            view.draw(
+                &monitor.machine_rows(),
+                |row| machine_down(state, row),
+                buffer,
+            );
+        }
+        List::Rooms => TableView {
+            state,
+            list,
+            columns: ROOMS,
+            area,
+        }
+        .draw(&monitor.room_rows(), |_| None, buffer),
+        List::Links => TableView {
+            state,
+            list,
+            columns: LINKS,
+            area,
+        }
+        .draw(&monitor.link_rows(), |_| None, buffer),
+        List::Events => events(state, area, buffer),
+    }
+}
+
+/// A node that is down has no numbers, so its row has words.
+fn machine_down(state: &State, row: &MachineRow) -> Option<String> {
     let cluster = state.monitor.cluster();
-    let rows = columns::nodes(cluster);
-    let height = area.height.saturating_sub(u16::from(blank));
-    let gone = |node: &MonitoredNode| down_state(node, cluster, &state.zone);
-    TableView::new(state, List::Nodes, NODES, Rect { height, ..area }).draw(&rows, gone, buffer);
-}
-
-pub fn rooms(state: &State, area: Rect, buffer: &mut Buffer) {
-    let rows = columns::rooms(state.monitor.cluster());
-    TableView::new(state, List::Rooms, ROOMS, area).draw(&rows, |_| None, buffer);
-}
-
-pub fn links(state: &State, area: Rect, buffer: &mut Buffer) {
-    let rows = columns::links(state.monitor.cluster());
-    TableView::new(state, List::Links, LINKS, area).draw(&rows, |_| None, buffer);
+    let words = down_state(cluster.nodes.get(&row.name)?, cluster, &state.zone)?;
+    Some(match &row.bridge {
+        Some(bridge) => words.replacen(" · ", &format!(" · bridge {} · ", bridge.state.name()), 1),
+        None => words,
+    })
 }
 
 /// Draws the events, the newest first.
-pub fn events(state: &State, area: Rect, buffer: &mut Buffer) {
-    let monitor = &state.monitor;
-    let (theme, cells) = (state.theme, usize::from(area.width));
-    let heading = heading_style(theme, has_focus(monitor, List::Events));
-    let mut lines = vec![Line::from(Span::styled(
-        truncate(" EVENTS", cells),
-        heading,
-    ))];
-    let events = &monitor.cluster().events;
+fn events(state: &State, area: Rect, buffer: &mut Buffer) {
+    let (events, cells) = (state.monitor.event_rows(), usize::from(area.width));
+    let shown = events
+        .iter()
+        .skip(state.monitor.events_row)
+        .take(area.height.into());
+    let mut lines = Vec::from_iter(shown.map(|event| event_line(state, event, cells)));
     if events.is_empty() {
-        let none = truncate(" nothing has happened since the pane was opened", cells);
-        lines.push(Line::from(Span::styled(none, theme.quiet())));
+        lines.push(Line::styled(truncate(" none", cells), state.theme.quiet()));
     }
-    let newest = events.iter().rev().skip(monitor.events_row);
-    lines.extend(
-        newest
-            .take(usize::from(area.height))
-            .map(|event| event_line(state, event, cells)),
-    );
     draw_lines(lines, area, buffer);
 }
 
 fn event_line(state: &State, event: &ClusterEvent, cells: usize) -> Line<'static> {
     let theme = state.theme;
-    let clock = format!(" {} ", format::clock(event.at, &state.zone));
+    let age_us = state.now.0.saturating_sub(event.at.0);
+    let time = match age_us < DAY_US {
+        true => format::clock(event.at, &state.zone),
+        false => pad(&format!("{} d ago", age_us / DAY_US), 8),
+    };
     let style = match event.what.severity() {
         Severity::Good => theme.good(),
         Severity::Neutral => theme.plain(),
         Severity::Wrong => theme.wrong(),
     };
     let words = format!("{} {}", event.node, event.what.text());
-    let words = truncate(&words, cells.saturating_sub(width(&clock)));
+    let words = truncate(&words, cells.saturating_sub(width(&time) + 2));
     Line::from(vec![
-        Span::styled(clock, theme.quiet()),
+        Span::styled(format!(" {time} "), theme.quiet()),
         Span::styled(words, style),
     ])
 }
 
-/// Returns the style of a list's heading, which shows whether the list has the focus.
-fn heading_style(theme: Theme, has_keys: bool) -> Style {
-    if has_keys {
-        theme.strong()
-    } else {
-        theme.quiet()
-    }
-}
-
-impl<'a, T> TableView<'a, T> {
-    /// Describes the table of `list`. The first of the `columns` has the rows' names.
-    fn new(state: &'a State, list: List, columns: &'static [Column<T>], area: Rect) -> Self {
-        let mut view = TableView {
-            theme: state.theme,
-            columns,
-            table: state.monitor.table(list),
-            has_focus: has_focus(&state.monitor, list),
-            has_words: true,
-            area,
-        };
-        let (fitting, _) = view.visible_columns(usize::from(area.width), 0);
-        view.has_words = fitting >= columns.len().min(COLUMNS_WITH_WORDS_MIN);
-        view
-    }
-
-    fn title(&self, column: &Column<T>) -> &'static str {
-        match self.has_words {
-            true => columns::title_in_words(column.title),
-            false => column.title,
-        }
-    }
-
-    fn cells(&self, column: &Column<T>) -> usize {
-        column.cells.max(self.title(column).len())
-    }
-
-    /// Draws the table. If the callback `instead` returns a text for a row, the row shows this text in place of its
-    /// columns. For example, a node that is down has no current numbers.
-    fn draw<R: Borrow<T>>(
-        &self,
-        rows: &[R],
-        instead: impl Fn(&T) -> Option<String>,
-        buffer: &mut Buffer,
-    ) {
-        let cells = usize::from(self.area.width);
-        let name = self.columns[0].text;
-        let names: Vec<String> = rows.iter().map(|row| name(row.borrow())).collect();
-        let longest = names.iter().map(|name| width(&sanitize_text(name, false)));
-        let longest = longest.max().unwrap_or(0).min(NAME_CELLS_MAX);
-        let (shown, first) = self.visible_columns(cells, longest);
-        let chosen = self.table.selected_index(&names);
+impl<T> TableView<'_, T> {
+    /// Draws the table. If `instead` returns a text for a row, the row shows this text in place of its columns.
+    fn draw(&self, rows: &[T], instead: impl Fn(&T) -> Option<String>, buffer: &mut Buffer) {
+        let (monitor, theme) = (&self.state.monitor, self.state.theme);
+        let names: Vec<String> = rows.iter().map(self.columns[0].text).collect();
+        let chosen = monitor.table(self.list).selected_index(&names);
         let room = usize::from(self.area.height).saturating_sub(1).max(1);
-        let from = (chosen + 1).saturating_sub(room);
-        let mut lines = vec![self.heading(shown, first)];
-        for (at, row) in rows.iter().enumerate().skip(from).take(room) {
-            let row: &T = row.borrow();
-            let mut line = match instead(row) {
-                Some(words) => self.words(&name(row), &words, first, cells),
-                None => self.row(row, shown, first),
+        let shown = rows
+            .iter()
+            .enumerate()
+            .skip((chosen + 1).saturating_sub(room))
+            .take(room);
+        let (columns, gap) = self.fitting_columns(rows);
+        let cell = |&(at, cells): &(usize, usize), text: &str| {
+            let text = truncate(text, cells);
+            let (free, gap) = (
+                " ".repeat(cells - width(&text)),
+                " ".repeat(if at == 0 { 1 } else { gap }),
+            );
+            match self.columns[at].value {
+                Some(_) => format!("{gap}{free}{text}"),
+                None => format!("{gap}{text}{free}"),
+            }
+        };
+        let heading = String::from_iter(columns.iter().map(|it| cell(it, &self.title(it.0))));
+        let has_focus = monitor.list == self.list;
+        let mut lines = vec![Line::styled(
+            heading,
+            if has_focus {
+                theme.strong()
+            } else {
+                theme.quiet()
+            },
+        )];
+        for (index, row) in shown {
+            let span = |it: &(usize, usize)| {
+                let column = &self.columns[it.0];
+                let style = if (column.warns)(row) {
+                    theme.warning()
+                } else {
+                    theme.plain()
+                };
+                Span::styled(cell(it, &(column.text)(row)), style)
             };
-            if self.has_focus && at == chosen {
-                line = line.style(self.theme.chosen());
+            let mut line = match instead(row) {
+                Some(words) => {
+                    let text = format!(
+                        "{}{}{words}",
+                        cell(&columns[0], &names[index]),
+                        " ".repeat(gap)
+                    );
+                    Line::from(Span::styled(
+                        truncate(&text, self.area.width.into()),
+                        theme.wrong(),
+                    ))
+                }
+                None => Line::from_iter(columns.iter().map(span)),
+            };
+            if has_focus && index == chosen {
+                line.spans[0].style = line.spans[0].style.patch(theme.chosen());
             }
             lines.push(line);
         }
         draw_lines(lines, self.area, buffer);
     }
 
-    /// Returns how many columns fit, and the width of the first column.
-    fn visible_columns(&self, cells: usize, longest: usize) -> (usize, usize) {
-        let least = self.columns.first().map_or(0, |first| first.cells);
-        let mut first = least.max(longest.min(cells / 4));
-        // Count a space before the first column, and one after each column.
-        let mut used = 2 + first;
-        let mut shown = 1;
-        for column in &self.columns[1..] {
-            if used + self.cells(column) + 1 > cells {
-                break;
-            }
-            used += self.cells(column) + 1;
-            shown += 1;
-        }
-        let free = cells.saturating_sub(used);
-        first += free.min(longest.saturating_sub(first));
-        (shown, first)
+    /// Returns the title, with an arrow if the user has sorted the table by it.
+    fn title(&self, at: usize) -> String {
+        let (column, sort) = (&self.columns[at], self.state.monitor.table(self.list).sort);
+        let is_descending = column.value.is_some() != sort.reversed;
+        let arrow = match sort.column == at && (at > 0 || sort.reversed) {
+            true if is_descending => "↓",
+            true => "↑",
+            false => "",
+        };
+        format!("{}{arrow}", columns::title_in_words(column.title))
     }
 
-    fn heading(&self, shown: usize, first: usize) -> Line<'static> {
-        let style = heading_style(self.theme, self.has_focus);
-        let mut text = String::from(" ");
-        for (at, column) in self.columns[..shown].iter().enumerate() {
-            text += &self.cell(at, self.title(column), first);
-            text.push(' ');
+    /// Returns the columns that fit, each with its width, and the gap between two. The first column and the one by which
+    /// the table is sorted always stay.
+    fn fitting_columns(&self, rows: &[T]) -> (Vec<(usize, usize)>, usize) {
+        let cells = usize::from(self.area.width).saturating_sub(2);
+        let with_width = |(at, column): (usize, &Column<T>)| {
+            let texts = rows
+                .iter()
+                .map(|row| width(&sanitize_text(&(column.text)(row), false)));
+            let widest = texts.max().unwrap_or(0).min(CELLS_MAX).min(cells / 3);
+            (at, widest.max(column.cells).max(width(&self.title(at))))
+        };
+        let mut columns = Vec::from_iter(self.columns.iter().enumerate().map(with_width));
+        let used = |columns: &[(usize, usize)]| columns.iter().map(|it| it.1).sum::<usize>();
+        let sorted = self.state.monitor.table(self.list).sort.column;
+        while used(&columns) + GAP_MIN * (columns.len() - 1) > cells
+            && let Some(last) = columns.iter().rposition(|it| it.0 != 0 && it.0 != sorted)
+        {
+            columns.remove(last);
         }
-        Line::from(Span::styled(text, style))
-    }
-
-    fn row(&self, row: &T, shown: usize, first: usize) -> Line<'static> {
-        let mut spans = vec![Span::raw(" ")];
-        for (at, column) in self.columns[..shown].iter().enumerate() {
-            let style = if (column.warns)(row) {
-                self.theme.warning()
-            } else {
-                self.theme.plain()
-            };
-            spans.push(Span::styled(
-                self.cell(at, &(column.text)(row), first),
-                style,
-            ));
-            spans.push(Span::raw(" "));
-        }
-        Line::from(spans)
-    }
-
-    fn words(&self, name: &str, words: &str, first: usize, cells: usize) -> Line<'static> {
-        let name = pad(name, first);
-        let words = truncate(words, cells.saturating_sub(first + 2));
-        Line::from(vec![
-            Span::raw(" "),
-            Span::styled(name, self.theme.wrong()),
-            Span::styled(format!(" {words}"), self.theme.wrong()),
-        ])
-    }
-
-    /// Aligns texts at the left and numbers at the right.
-    fn cell(&self, at: usize, text: &str, first: usize) -> String {
-        let column = &self.columns[at];
-        if at == 0 {
-            return pad(text, first);
-        }
-        let text = truncate(text, self.cells(column));
-        let free = " ".repeat(self.cells(column).saturating_sub(width(&text)));
-        match column.value {
-            Some(_) => format!("{free}{text}"),
-            None => format!("{text}{free}"),
-        }
+        let gap = cells.saturating_sub(used(&columns)) / (columns.len() - 1).max(1);
+        (columns, gap.clamp(GAP_MIN, GAP_MAX))
     }
 }

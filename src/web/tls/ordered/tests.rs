@@ -105,7 +105,9 @@ impl ServerCertVerifier for AnyCertificate {
 async fn only_the_authoritys_check_of_this_name_gets_the_challenge() {
     let (tls, ordered) = Tls::ordered(HOST);
     ordered.serve(&pem(HOST, 90)).unwrap();
-    ordered.begin_challenge(&DIGEST).unwrap();
+    let (digest, pending) = watch::channel(Some(DIGEST));
+    let source = move |_| Box::pin(std::future::ready(*pending.borrow())) as BoxFuture<'static, _>;
+    ordered.answer_checks(vec![HOST.to_owned()], ChallengeSource(Box::new(source)));
     for (name, protocols, outcome) in [
         (HOST, &["acme-tls/1"][..], Outcome::Challenge),
         ("other.example.test", &["acme-tls/1"], Outcome::Refused),
@@ -115,7 +117,7 @@ async fn only_the_authoritys_check_of_this_name_gets_the_challenge() {
         let found = handshake(&tls, name, protocols).await;
         assert_eq!(found, outcome, "{name} {protocols:?}");
     }
-    ordered.end_challenge();
+    digest.send_replace(None);
     let late = handshake(&tls, HOST, &["acme-tls/1"]).await;
     assert_eq!(late, Outcome::Refused);
 }
@@ -166,7 +168,7 @@ fn the_nodes_hear_the_true_end_unless_it_would_raise_an_alarm_before_the_renewal
         let renews_at = ordered.serve(&pem(HOST, days)).unwrap();
         assert_eq!(ordered.end_for_alarms() == tls.expires(), is_true);
         assert!(ordered.end_for_alarms() - renews_at > 14 * DAY_S);
-        ordered.set_failing(true);
+        ordered.set_failure(Some("refused".to_owned()));
         assert_eq!(ordered.end_for_alarms(), tls.expires());
     }
 }

@@ -7,7 +7,8 @@ use serde_json::json;
 use super::pebble::Pebble;
 use super::visitor::Visitor;
 use super::{Chat, HOST, stored_files};
-use crate::programs::{Workspace, path_str};
+use crate::cluster::wait_until;
+use crate::programs::{RunningProgram, Workspace, path_str};
 use crate::support::reusable_address;
 use crate::tui_support::{HomeDir, Terminal};
 
@@ -56,6 +57,26 @@ async fn a_host_name_gets_its_certificate_and_a_restart_orders_none() {
     let modes = stored_files(&space).into_iter();
     let modes = modes.map(|file| file.metadata().unwrap().permissions().mode() & 0o777);
     assert_eq!(modes.collect::<Vec<_>>(), [0o600; 2]);
+}
+
+#[tokio::test]
+#[ignore = "needs pebble: ./test e2e runs it"]
+async fn a_bridge_gets_its_own_certificate_although_the_check_arrives_at_another() {
+    let (space, pebble) = (Workspace::new(), Pebble::start(LONG_S).await);
+    let (chat, visitor) = start(&space, &pebble);
+    chat.logged(READY).await;
+    let (elsewhere, address) = (Workspace::new(), reusable_address());
+    let (node, secret) = (chat.program.address(), chat.data.join("secret"));
+    let mut bridge = elsewhere.command("chat-web", &["--https", HOST, "--ready-fd", "1"]);
+    bridge.args(["--listen", &address.to_string(), "--node", &node]);
+    pebble.serve(bridge.args(["--secret-file", path_str(&secret)]));
+    let _bridge = RunningProgram::new(&mut bridge);
+    let second = Visitor::new(address, &pebble.root());
+    wait_until("the second bridge has a certificate", async || {
+        second.connect().await.is_ok()
+    })
+    .await;
+    assert_ne!(second.certificate().await, visitor.certificate().await);
 }
 
 #[tokio::test]

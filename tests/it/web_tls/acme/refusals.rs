@@ -8,6 +8,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpListener;
 
 use super::{Chat, HOST, stored_files};
+use crate::cluster::wait_until;
 use crate::programs::{Workspace, path_str};
 use crate::support::reusable_address;
 
@@ -45,6 +46,17 @@ impl Stub {
             chat.args(["--acme-directory", &self.directory()]);
         })
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_busy_authority_is_asked_again_within_seconds() {
+    let stub = Stub::start("503 Service Unavailable\r\nRetry-After: 1").await;
+    let space = Workspace::new();
+    let _chat = stub.chat(&space, reusable_address());
+    wait_until("the third request", async || {
+        stub.requests.load(Ordering::SeqCst) >= 3
+    })
+    .await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

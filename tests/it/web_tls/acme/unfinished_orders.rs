@@ -81,15 +81,16 @@ fn hours_in(line: &str) -> u32 {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_refused_nonce_starts_over_only_before_finalize_and_takes_the_longest_pause_after_it() {
-    for (faulty, starts, hours) in [("/order", 2, 0), ("/finalize", 1, 6)] {
+    // The library tries each request three times.
+    for (faulty, tries, hours) in [("/order", 6, 0), ("/finalize", 3, 6)] {
         let authority = Authority::start(faulty, Fault::BadNonce).await;
         let space = Workspace::new();
         let chat = authority.chat(&space);
         let failure = chat.logged("there is no certificate").await;
         assert!(failure.contains("badNonce"), "{failure}");
         assert_eq!(
-            (authority.count("/dir"), hours_in(&failure)),
-            (starts, hours)
+            (authority.count(faulty), hours_in(&failure)),
+            (tries, hours)
         );
     }
 }

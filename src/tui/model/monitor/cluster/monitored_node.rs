@@ -3,6 +3,7 @@
 use std::collections::VecDeque;
 
 use chat_protocol::Ts;
+use chat_protocol::health::LoadSample;
 use chat_protocol::stats::NodeFigures;
 
 use super::push_sample;
@@ -67,31 +68,45 @@ pub struct Sample {
 }
 
 impl MonitoredNode {
-    pub(super) fn add_sample(&mut self, now: Ts, figures: &NodeFigures) {
+    pub(super) fn add_sample(&mut self, load: LoadSample) {
         let last = self.samples.back();
         let cpu_percent = last.and_then(|last| {
-            let passed_us = now.0 - last.at.0;
-            let used_ms = figures.cpu_ms.checked_sub(last.cpu_ms)?;
+            let passed_us = load.at.0.saturating_sub(last.at.0);
+            let used_ms = load.cpu_ms.checked_sub(last.cpu_ms)?;
             (passed_us >= CPU_FROM_US).then(|| used_ms as f64 * 1e5 / passed_us as f64)
         });
         let sample = Sample {
-            at: now,
-            messages_per_s: figures.messages_per_s,
-            deliveries_per_s: figures.deliveries_per_s,
+            at: load.at,
+            messages_per_s: load.messages_per_s,
+            deliveries_per_s: load.deliveries_per_s,
             cpu_percent,
-            memory_bytes: figures.memory_bytes,
-            store_bytes: figures.store_bytes,
-            commit_p99_us: figures.commit_us.p99,
-            delivery_p99_us: figures.delivery_us.p99,
-            sessions: figures.sessions,
-            late: figures.late,
-            merged: figures.merged,
-            refused: figures.refused,
-            throttled: figures.throttled,
-            faults: figures.faults,
-            cpu_ms: figures.cpu_ms,
+            memory_bytes: load.memory_bytes,
+            store_bytes: load.store_bytes,
+            commit_p99_us: load.commit_p99_us,
+            delivery_p99_us: load.delivery_p99_us,
+            sessions: load.sessions,
+            late: load.late,
+            merged: load.merged,
+            refused: load.refused,
+            throttled: load.throttled,
+            faults: load.faults,
+            cpu_ms: load.cpu_ms,
         };
         push_sample(&mut self.samples, sample);
+    }
+
+    /// Adds the samples that are older than the first one here. The client's clock is `ahead_us` ahead of theirs.
+    pub(super) fn prepend(&mut self, earlier: &[LoadSample], ahead_us: i64) {
+        let later = std::mem::take(&mut self.samples);
+        for load in earlier {
+            let at = Ts(load.at.0.saturating_add(ahead_us).max(0));
+            if later.front().is_some_and(|first| at < first.at) {
+                self.add_sample(LoadSample { at, ..*load });
+            }
+        }
+        for sample in later {
+            push_sample(&mut self.samples, sample);
+        }
     }
 
     /// Returns the CPU use over the last ten updates. A single update interval would be too short to tell low CPU use

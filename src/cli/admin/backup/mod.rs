@@ -1,0 +1,157 @@
+//! Backups: `chat backup` saves all data and the settings of a node in one file, `nightly` does that by itself, and
+//! `restore` creates a node's data folder from such a file.
+
+pub(crate) mod nightly;
+pub(crate) mod restore;
+
+use std::io::{IsTerminal, Write};
+use std::path::Path;
+
+use chat_node::cluster::common::seen_nodes::SeenNodes;
+use chat_node::cluster::mesh::saved_peers::SavedPeers;
+use chat_node::store::backup::{self, Contents, OtherNodes, Progress, SavedFiles};
+use chat_protocol::cluster_secret::Secret;
+use chat_protocol::{SecretKeys, Ts};
+
+use super::files;
+use crate::cli::args::{Backup, BackupFiles};
+use crate::cli::discovery::local_nodes;
+use crate::cli::process::exit_error::{ExitError, failure, print_notice, usage_error};
+use crate::cli::settings::bundle::SettingsSource;
+use crate::cli::settings::{dirs, secret};
+
+struct Saved {
+    node: String,
+    files: SavedFiles,
+    /// What the backup lacks.
+    notices: Vec<String>,
+}
+
+pub(crate) fn save(args: &Backup, options: &BackupFiles) -> Result<(), ExitError> {
+    let data = local_nodes::node_data(args.data.as_ref())?;
+    let secret = match args.without_secret {
+        true => None,
+        false => Some(find_secret(&data, args.secret_file.as_deref())?),
+    };
+    let shows_progress = std::io::stderr().is_terminal();
+    let mut progress = |part: f64| {
+        if shows_progress {
+            let _ = write!(std::io::stderr(), "\r{:3.0} %", part * 100.0);
+        }
+    };
+    let saved = make(
+        &data,
+        &args.file,
+        secret.as_ref(),
+        !options.without_files,
+        &mut progress,
+    );
+    if shows_progress {
+        let _ = write!(std::io::stderr(), "\r     \r");
+    }
+    let (
+        Saved {
+            node,
+            files,
+            notices,
+        },
+        file,
+    ) = (saved.map_err(failure)?, args.file.display());
+    match secret {
+        Some(_) => {
+            println!("{node} is saved in {file}, with the cluster's secret: keep it private")
+        }
+        None => println!("{node} is saved in {file}, without the cluster's secret"),
+    }
+    if files.count > 0 {
+        println!("it has {}", files::count(files.count, files.bytes));
+    }
+    for notice in notices {
+        print_notice("chat backup", &notice);
+    }
+    Ok(())
+}
+
+/// Writes and verifies a backup. Without the secret, the settings have no passwords either.
+fn make(
+    data: &Path,
+    file: &Path,
+    secret: Option<&Secret>,
+    with_files: bool,
+    progress: Progress<'_>,
+) -> Result<Saved, backup::BackupError> {
+    let mut notices = Vec::new();
+    // The messages matter more than the settings, so unreadable ones do not stop the backup.
+    let settings = match SettingsSource::load(data).map(|source| source.bundle(secret.is_some())) {
+        Some(Ok((bundle, unread))) => {
+            notices.extend(unread.iter().map(|why| format!("the backup lacks {why}")));
+            Some(serde_json::json!(bundle).to_string())
+        }
+        Some(Err(why)) => {
+            notices.push(format!("the backup lacks the settings: {why}"));
+            None
+        }
+        None => None,
+    };
+    let contents = Contents {
+        secret: secret.map(Secret::as_bytes),
+        others: other_nodes(data),
+        settings,
+        with_files,
+    };
+    let (node, files) = backup::save_contents(data, file, &contents, progress)?;
+    let lacking = files.lacking.iter();
+    notices.extend(
+        lacking.map(|it| format!("the backup lacks the file {it}: this node has no intact copy")),
+    );
+    if let Err(error) = backup::record_time(data) {
+        notices.push(format!(
+            "`chat doctor` will not know of this backup: {error}"
+        ));
+    }
+    Ok(Saved {
+        node,
+        files,
+        notices,
+    })
+}
+
+/// Returns the nodes to which the node with this data folder had a link in the last 30 days.
+fn other_nodes(data: &Path) -> OtherNodes {
+    let now = Ts(jiff::Timestamp::now().as_microsecond());
+    let saved = SavedPeers::load(data);
+    let seen = SeenNodes::load(data, now, saved.names());
+    let mut others = OtherNodes {
+        names: seen.recent(now).map(|(name, _)| name.to_owned()).collect(),
+        addresses: Vec::new(),
+    };
+    // The newest address of a node comes first.
+    let mut without_address = others.names.clone();
+    for (name, address) in saved.names().zip(saved.addresses()) {
+        if without_address.remove(&name) {
+            others.addresses.push(address.to_string());
+        }
+    }
+    others
+}
+
+/// Finds the secret that the node with this data folder shares with the other nodes of its cluster.
+///
+/// # Errors
+/// When no secret is found, or the secret that is found belongs to another cluster.
+fn find_secret(data: &Path, file: Option<&Path>) -> Result<Secret, ExitError> {
+    let cluster = local_nodes::saved_cluster(data);
+    let is_right = |secret: &Secret| {
+        let cluster = cluster.as_ref();
+        cluster.is_none_or(|cluster| *cluster == secret.fingerprint())
+    };
+    let mut secret = secret::find_existing(file)?.filter(is_right);
+    if secret.is_none() && file.is_none() && data.starts_with(dirs::SERVICE_DIR) {
+        secret = secret::find_existing(Some(Path::new(dirs::SERVICE_SECRET)))?.filter(is_right);
+    }
+    secret.ok_or_else(|| {
+        usage_error(
+            "the node's secret is not here: name its file with --secret-file, or leave it out with --without-secret",
+        )
+    })
+}

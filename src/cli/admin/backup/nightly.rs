@@ -1,0 +1,257 @@
+//! `--backup-dir`: a running node makes a verified backup each night, and removes its own oldest ones.
+
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+use std::{fs, io};
+
+use chat_common::lock::lock;
+use chat_common::private_file;
+use chat_node::{Node, NodeExt};
+use chat_protocol::cluster_secret::Secret;
+use chat_protocol::files::ByteSize;
+use chat_protocol::health::{Alarm, AlarmKind};
+use jiff::civil::Time;
+use jiff::{Timestamp, ToSpan, Zoned};
+use serde::{Deserialize, Serialize};
+use tokio::time::sleep;
+
+/// The file in the data folder that lists the nightly backups. No other file is ever removed.
+const LIST_FILE: &str = "nightly-backups.json";
+
+/// After this many minutes the node tries again: if it has only looked at the folder, and if a copy has failed.
+const RECHECK_MINUTES: u32 = 5;
+const RETRY_MINUTES: u32 = 60;
+
+#[derive(Clone, Debug)]
+pub(crate) struct Schedule {
+    pub folder: PathBuf,
+    pub at: Time,
+    pub keep: usize,
+    /// See `HealthOptions::minute`.
+    pub minute: Duration,
+}
+
+#[derive(Clone, Serialize, Deserialize)]
+struct Made {
+    file: PathBuf,
+    /// In seconds since the epoch.
+    at: i64,
+}
+
+#[derive(Clone)]
+struct Job {
+    schedule: Schedule,
+    node: String,
+    data: PathBuf,
+    secret: Secret,
+}
+
+struct Failure {
+    reason: String,
+    fix: String,
+    wait_minutes: u32,
+}
+
+/// Never returns. A night that the node has missed is made up for when it runs again.
+pub(crate) async fn run(schedule: Schedule, node: &Node) {
+    let alarm: Arc<Mutex<Option<Alarm>>> = Arc::default();
+    let raised = Arc::clone(&alarm);
+    node.add_alarms(move || Vec::from_iter(lock(&raised).clone()));
+    let (config, minute) = (&node.shared().config, schedule.minute);
+    let job = Job {
+        schedule,
+        node: node.name.clone(),
+        data: config.data.clone(),
+        secret: config.secret.clone(),
+    };
+    // A new or restored node first fetches what it lacks.
+    node.shared().catch_up_on_accounts().await;
+    if !job.data.join(LIST_FILE).exists() {
+        sleep(minute).await;
+    }
+    loop {
+        let (job, space) = (job.clone(), node.space());
+        let outcome = tokio::task::spawn_blocking(move || job.back_up_if_due(space)).await;
+        let failure = outcome
+            .unwrap_or_else(|panic| Err(Failure::of(panic)))
+            .err();
+        *lock(&alarm) = failure.as_ref().map(|failure| {
+            let text = format!("the nightly backup was not made: {}", failure.reason);
+            tracing::error!("{text}");
+            Alarm::new(AlarmKind::BackupFailed, text).with_fix(&failure.fix)
+        });
+        sleep(minute * failure.map_or(1, |failure| failure.wait_minutes)).await;
+    }
+}
+
+impl Job {
+    fn back_up_if_due(&self, space: chat_node::Space) -> Result<(), Failure> {
+        let (now, mut made) = (Zoned::now(), self.read_list());
+        let (now_s, night_s) = (
+            now.timestamp().as_second(),
+            last_night(&now, self.schedule.at).as_second(),
+        );
+        let in_folder = |it: &&Made| it.file.parent() == Some(&self.schedule.folder);
+        let is_recent = |it: &Made| (night_s..=now_s).contains(&it.at);
+        // The operator may have moved a finished backup elsewhere, and that needs no new one.
+        if made
+            .iter()
+            .filter(in_folder)
+            .any(|it| is_recent(it) && !draft_of(&it.file).exists())
+        {
+            return Ok(());
+        }
+        for unfinished in made.iter().map(|it| draft_of(&it.file)) {
+            let _ = fs::remove_file(unfinished);
+        }
+        made.retain(|it| it.file.exists());
+        self.write_list(&made)?;
+        self.check_folder(space)?;
+        let name = format!(
+            "chat-{}-{}.backup",
+            self.node,
+            now.strftime("%Y-%m-%d-%H%M%S")
+        );
+        let new = Made {
+            file: self.schedule.folder.join(name),
+            at: now_s,
+        };
+        // A draft marks the entry as unfinished, should the node be stopped now.
+        fs::write(draft_of(&new.file), "").map_err(|error| self.unwritable(&error))?;
+        self.write_list(&[&made[..], std::slice::from_ref(&new)].concat())?;
+        let saved = super::make(&self.data, &new.file, Some(&self.secret), true, &mut |_| {});
+        let saved = saved.map_err(|error| {
+            let _ = (fs::remove_file(draft_of(&new.file)), self.write_list(&made));
+            Failure::of(error)
+        })?;
+        for notice in saved.notices {
+            tracing::warn!("{notice}");
+        }
+        tracing::info!(file = %new.file.display(), "the nightly backup is made and verified");
+        made.push(new);
+        self.prune(made)
+    }
+
+    /// Refuses a backup that would fill its disk, or take the room that the node keeps for messages.
+    fn check_folder(&self, space: chat_node::Space) -> Result<(), Failure> {
+        let folder = &self.schedule.folder;
+        let disk = fs::create_dir_all(folder).and_then(|()| Ok(rustix::fs::statvfs(folder)?));
+        let disk = disk.map_err(|error| self.unwritable(&error))?;
+        let free = disk.f_bavail.saturating_mul(disk.f_frsize);
+        let device = |path: &Path| {
+            fs::metadata(path)
+                .map(|it| std::os::unix::fs::MetadataExt::dev(&it))
+                .ok()
+        };
+        let reserved = if device(folder) == device(&self.data) {
+            space.reserved_bytes
+        } else {
+            0
+        };
+        let needed = (space.used_bytes + space.used_bytes / 10).saturating_add(reserved);
+        if free >= needed {
+            return Ok(());
+        }
+        let (free, needed) = (ByteSize(free), ByteSize(needed));
+        Err(Failure {
+            reason: format!("{} has {free} free, and needs {needed}", folder.display()),
+            fix: "on that machine, remove old backups and lower backup-keep, or enlarge the disk"
+                .to_owned(),
+            wait_minutes: RECHECK_MINUTES,
+        })
+    }
+
+    fn prune(&self, mut made: Vec<Made>) -> Result<(), Failure> {
+        while made.len() > self.schedule.keep {
+            let file = &made[0].file;
+            if let Err(error) = fs::remove_file(file) {
+                tracing::warn!(file = %file.display(), %error, "an old backup cannot be removed");
+                break;
+            }
+            made.remove(0);
+        }
+        self.write_list(&made)
+    }
+
+    fn read_list(&self) -> Vec<Made> {
+        let text = fs::read(self.data.join(LIST_FILE)).unwrap_or_default();
+        serde_json::from_slice(&text).unwrap_or_default()
+    }
+
+    fn write_list(&self, made: &[Made]) -> Result<(), Failure> {
+        let (file, text) = (
+            self.data.join(LIST_FILE),
+            serde_json::to_string(made).map_err(Failure::of)?,
+        );
+        private_file::replace(&file, &text).map_err(|error| Failure {
+            wait_minutes: RECHECK_MINUTES,
+            ..Failure::of(format!("{}: {error}", file.display()))
+        })
+    }
+
+    fn unwritable(&self, error: &io::Error) -> Failure {
+        let folder = self.schedule.folder.display();
+        Failure {
+            reason: format!("{folder} cannot be written: {error}"),
+            fix: format!(
+                "install -d -o chat -m 700 {folder}     # on that machine\n\
+                 systemctl edit chat-node     # outside /var/backups/chat, add ReadWritePaths={folder}"
+            ),
+            wait_minutes: RECHECK_MINUTES,
+        }
+    }
+}
+
+impl Failure {
+    fn of(reason: impl ToString) -> Failure {
+        Failure {
+            reason: reason.to_string(),
+            fix: "chat backup FILE     # on that machine, shows whether it still fails".to_owned(),
+            wait_minutes: RETRY_MINUTES,
+        }
+    }
+}
+
+/// Returns the name under which a backup is written until it is verified.
+fn draft_of(file: &Path) -> PathBuf {
+    file.with_added_extension("part")
+}
+
+/// Returns when the clock last showed `at`. On the day of a change to summer time, that may be an hour later.
+fn last_night(now: &Zoned, at: Time) -> Timestamp {
+    let on = |days_ago: i32| {
+        let day = now.date().checked_sub(days_ago.days()).ok()?;
+        Some(
+            day.to_datetime(at)
+                .to_zoned(now.time_zone().clone())
+                .ok()?
+                .timestamp(),
+        )
+    };
+    let mut nights = [0, 1].into_iter().filter_map(on);
+    nights
+        .find(|night| *night <= now.timestamp())
+        .unwrap_or(now.timestamp())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_last_night_is_todays_or_yesterdays_also_when_the_clocks_change() {
+        let zone = jiff::tz::TimeZone::posix("CET-1CEST,M3.5.0,M10.5.0/3").unwrap();
+        for (now, night) in [
+            ("2026-01-10T01:29:00Z", "2026-01-09T01:30:00Z"),
+            ("2026-01-10T01:30:00Z", "2026-01-10T01:30:00Z"),
+            ("2026-03-29T12:00:00Z", "2026-03-29T01:30:00Z"),
+        ] {
+            let now = now.parse::<Timestamp>().unwrap().to_zoned(zone.clone());
+            assert_eq!(
+                last_night(&now, Time::constant(2, 30, 0, 0)).to_string(),
+                night
+            );
+        }
+    }
+}

@@ -1,0 +1,94 @@
+//! `chat machine export`: prints what a new machine needs.
+
+use std::io::IsTerminal;
+use std::net::{IpAddr, SocketAddr};
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use chat_protocol::SecretKeys;
+use chat_protocol::health::Presence;
+
+use super::Export;
+use crate::cli::admin::control_client::ControlClient;
+use crate::cli::admin::service::Service;
+use crate::cli::discovery::local_nodes;
+use crate::cli::process::exit_error::{ExitError, failure, print_output, usage_error};
+use crate::cli::settings::bundle::SettingsSource;
+use crate::cli::settings::{dirs, secret};
+
+pub(super) async fn run() -> Result<(), ExitError> {
+    if std::io::stdout().is_terminal() {
+        return Err(usage_error(
+            "this prints the chat's secret. On the new machine, type: ssh THIS-MACHINE chat machine export | chat machine add -",
+        ));
+    }
+    let service = Service::read()?;
+    let checkup = ControlClient::connect(Some(&service.data))
+        .await?
+        .checkup()
+        .await?;
+    let secret = secret::find(Some(&service.secret_file), None)?;
+    if local_nodes::saved_cluster(&service.data).is_some_and(|it| it != secret.fingerprint()) {
+        return Err(failure(
+            "the node runs with another secret than its file has now: systemctl restart chat-node chat-web",
+        ));
+    }
+    let source = SettingsSource {
+        file: Some(dirs::SERVICE_CONFIG.into()),
+        ..SettingsSource::default()
+    };
+    let (settings, unread) = source.bundle(true).map_err(failure)?;
+    if let Some(unread) = unread.first() {
+        return Err(failure(unread));
+    }
+    let mut nodes = checkup
+        .health
+        .map(|health| health.nodes)
+        .unwrap_or_default();
+    nodes.retain(|node| node.state == Presence::Up);
+    let mut peers = Vec::new();
+    if let Some(own) = checkup.peer.and_then(|address| address.parse().ok()) {
+        peers.push(own_addresses(own)?);
+        let others = nodes.iter().filter(|node| node.name != checkup.stats.node);
+        peers.extend(others.map(|node| vec![node.peer_address.clone()]));
+    }
+    let export = Export {
+        secret: STANDARD.encode(secret.as_bytes()),
+        settings,
+        nodes: nodes.into_iter().map(|node| node.name).collect(),
+        peers,
+    };
+    print_output(&(serde_json::to_string(&export).map_err(failure)? + "\n")).map(drop)
+}
+
+/// Begins with the address at which ssh has reached this machine.
+fn own_addresses(listen: SocketAddr) -> Result<Vec<String>, ExitError> {
+    if listen.ip().is_loopback() {
+        let config = dirs::SERVICE_CONFIG;
+        return Err(failure(format!(
+            "only this machine reaches its node: set peer = \"0.0.0.0:9999\" in {config}, and restart chat-node"
+        )));
+    }
+    if !listen.ip().is_unspecified() {
+        return Ok(vec![listen.to_string()]);
+    }
+    let ssh = std::env::var("SSH_CONNECTION").unwrap_or_default();
+    let by_ssh = ssh
+        .split(' ')
+        .nth(2)
+        .and_then(|address| address.parse().ok());
+    let interfaces = nix::ifaddrs::getifaddrs()
+        .map_err(failure)?
+        .filter_map(|interface| {
+            let address = interface.address?;
+            let four = address.as_sockaddr_in().map(|it| IpAddr::V4(it.ip()));
+            let six = address.as_sockaddr_in6().map(|it| it.ip());
+            four.or(six.filter(|it| !it.is_unicast_link_local()).map(IpAddr::V6))
+        });
+    let usable = by_ssh.into_iter().chain(interfaces);
+    let usable =
+        usable.filter(|ip: &IpAddr| !ip.is_loopback() && (ip.is_ipv4() || listen.is_ipv6()));
+    Ok(usable
+        .map(|ip| SocketAddr::new(ip, listen.port()).to_string())
+        .collect())
+}

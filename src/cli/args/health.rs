@@ -1,0 +1,58 @@
+//! The options about alarms and nightly backups, which `chat-node` and `chat up` share.
+
+use std::path::PathBuf;
+use std::time::Duration;
+
+use chat_node::health::{AlarmRoom, HealthOptions};
+use clap::Args;
+use jiff::civil::Time;
+
+use crate::cli::admin::backup::nightly::Schedule;
+use crate::cli::process::process_id;
+
+// It has no doc comment, which would replace the help of its commands.
+#[derive(Debug, Default, Args)]
+pub(crate) struct HealthArgs {
+    /// Tell the owners of alarms in this room, or with `off` not at all [default: by direct message]
+    #[arg(long, value_name = "ROOM")]
+    alarm_room: Option<AlarmRoom>,
+    /// Make a verified backup in this folder each night; it has the secret, so keep it private [default: none]
+    #[arg(long, value_name = "DIR")]
+    backup_dir: Option<PathBuf>,
+    /// When, by this machine's clock [default: 03:00]
+    #[arg(long, value_name = "HH:MM", value_parser = time_of_day)]
+    backup_at: Option<Time>,
+    /// How many of these backups to keep [default: 7]
+    #[arg(long, value_name = "COUNT", value_parser = clap::value_parser!(u16).range(1..))]
+    backup_keep: Option<u16>,
+    /// For tests: the milliseconds that alarms take for a minute
+    #[arg(long, value_name = "MS", hide = true, value_parser = clap::value_parser!(u64).range(100..=60_000))]
+    alarm_minute: Option<u64>,
+}
+
+impl HealthArgs {
+    pub(crate) fn options(&self) -> HealthOptions {
+        let usual = HealthOptions::default();
+        HealthOptions {
+            room: self.alarm_room.clone().unwrap_or_default(),
+            process: process_id(),
+            minute: self
+                .alarm_minute
+                .map_or(usual.minute, Duration::from_millis),
+        }
+    }
+
+    pub(crate) fn backups(&self) -> Option<Schedule> {
+        let folder = self.backup_dir.as_ref()?;
+        Some(Schedule {
+            folder: std::path::absolute(folder).unwrap_or_else(|_| folder.clone()),
+            at: self.backup_at.unwrap_or(Time::constant(3, 0, 0, 0)),
+            keep: self.backup_keep.map_or(7, usize::from),
+            minute: self.options().minute,
+        })
+    }
+}
+
+fn time_of_day(text: &str) -> Result<Time, &'static str> {
+    Time::strptime("%H:%M", text).map_err(|_| "expected a time such as 03:00")
+}

@@ -1,0 +1,30 @@
+//! The options of `chat machine`.
+
+use std::path::PathBuf;
+
+use chat_web::acme::HostName;
+use clap::{Args, Subcommand};
+
+/// Add a machine to a chat that a package runs
+///
+/// On the new machine, as root: ssh FIRST chat machine export | chat machine add -
+#[derive(Debug, Args)]
+pub(crate) struct MachineArgs {
+    #[command(subcommand)]
+    pub command: MachineCommand,
+}
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum MachineCommand {
+    /// Print what a new machine needs: the secret, the nodes' addresses and the settings
+    Export,
+    /// Make this machine part of the chat: take the export, start the services, and wait until the node has caught up
+    Add {
+        /// What `chat machine export` has printed, or - for standard input
+        #[arg(value_name = "FILE")]
+        file: PathBuf,
+        /// A host name that leads to this machine alone, such as b.chat.example.org
+        #[arg(long, value_name = "HOST")]
+        own_name: Option<HostName>,
+    },
+}

@@ -1,0 +1,64 @@
+//! `health`, `load_history`, `extra_figures` and `alarm_counts`: how the chat is.
+
+use chat_common::lock::lock;
+use chat_protocol::fact::Rank;
+use chat_protocol::health::AlarmCount;
+use chat_protocol::requests::ExtensionBody;
+use chat_protocol::{ErrorCode, Refusal};
+
+use super::RequestContext;
+use crate::session::Rights;
+use crate::shared::Shared;
+
+pub(super) async fn health(context: &RequestContext) -> Result<ExtensionBody, Refusal> {
+    let rank = context
+        .shared
+        .accounts
+        .look(|accounts| accounts.rank(&context.user.uid));
+    if context.user.rights != Rights::Everything || rank < Rank::Administrator {
+        require_operator(context)?;
+    }
+    Ok(ExtensionBody::Health(Box::new(
+        context.shared.fresh_health().await,
+    )))
+}
+
+pub(super) async fn load_history(
+    context: &RequestContext,
+    node: String,
+) -> Result<ExtensionBody, Refusal> {
+    require_operator(context)?;
+    let shared = &context.shared;
+    let samples = match node == shared.config.name {
+        true => lock(&shared.health.load).samples(),
+        false => shared.health.peers.load_of(&node).await,
+    };
+    let time = shared.now();
+    Ok(ExtensionBody::LoadHistory {
+        node,
+        time,
+        samples,
+    })
+}
+
+pub(super) async fn extra_figures(context: &RequestContext) -> Result<ExtensionBody, Refusal> {
+    require_operator(context)?;
+    let nodes = context.shared.extra_figures_of_all().await;
+    Ok(ExtensionBody::ExtraFigures { nodes })
+}
+
+/// Anybody may ask, so the counts are those of the last second, which cost nothing.
+pub(super) fn alarm_counts(shared: &Shared) -> ExtensionBody {
+    let alarms = AlarmCount::of(&lock(&shared.health.latest).alarms);
+    ExtensionBody::AlarmCounts {
+        node: shared.config.name.clone(),
+        alarms,
+        own: shared.own_alarms().iter().map(|alarm| alarm.kind).collect(),
+    }
+}
+
+fn require_operator(context: &RequestContext) -> Result<(), Refusal> {
+    let message = "only an administrator sees the figures of the nodes";
+    let refusal = || Refusal::new(ErrorCode::Forbidden, message);
+    context.user.admin.then_some(()).ok_or_else(refusal)
+}

@@ -1,0 +1,36 @@
+//! `receipts`: saves or returns what one of a member's clients has received.
+
+use chat_common::lock::lock;
+use chat_protocol::health::NodeFrame;
+use chat_protocol::limits::RECEIPTS_BYTES_MAX;
+use chat_protocol::requests::{ExtensionBody, RoomReceipts};
+use chat_protocol::{ErrorCode, Refusal};
+
+use crate::dispatch::RequestContext;
+
+pub(in crate::dispatch) fn save_or_show(
+    context: &RequestContext,
+    client: String,
+    rooms: Option<RoomReceipts>,
+) -> Result<ExtensionBody, Refusal> {
+    let (shared, uid) = (&context.shared, context.user.uid.clone());
+    if shared.accounts.look(|accounts| accounts.is_guest(&uid)) {
+        return Err(Refusal::new(
+            ErrorCode::Forbidden,
+            "only members have receipts",
+        ));
+    }
+    let Some(rooms) = rooms else {
+        let rooms = lock(&shared.receipts).get(&uid, &client);
+        return Ok(ExtensionBody::Receipts { rooms });
+    };
+    if client.len() + serde_json::json!(rooms).to_string().len() > RECEIPTS_BYTES_MAX {
+        return Err(Refusal::field("rooms", "is too long"));
+    }
+    lock(&shared.receipts).replace(uid.clone(), client.clone(), rooms.clone());
+    shared
+        .health
+        .peers
+        .send_to_all(&NodeFrame::Receipts { uid, client, rooms });
+    Ok(ExtensionBody::Done {})
+}

@@ -1,0 +1,152 @@
+//! What a node remembers to judge the chat's health. `shared::health` gathers the reports and judges, and `jobs::health`
+//! does that each second, saves, and tells the owners.
+//!
+//! Reading order: `roster` (which nodes and bridges count), `peers` (the other nodes' reports), `journal` (since when
+//! alarms last), `notices` (what the owners were told), `load`. All but `peers` are pure.
+
+mod journal;
+mod load;
+mod notices;
+mod options;
+mod peers;
+mod roster;
+
+use std::path::Path;
+use std::sync::{Arc, LazyLock, Mutex, OnceLock};
+
+use chat_common::lock::lock;
+use chat_common::private_file;
+use chat_protocol::health::{Alarm, Health, NodeReport};
+use chat_protocol::{Ts, Uid};
+use serde::{Deserialize, Serialize};
+use tokio::sync::Notify;
+
+use self::journal::Journal;
+pub(crate) use self::journal::Onsets;
+use self::load::LoadHistory;
+use self::notices::Notices;
+pub(crate) use self::notices::{Notice, Turn};
+pub use self::options::{AlarmRoom, HealthOptions};
+pub(crate) use self::peers::{PeerReports, ReportLink};
+use self::roster::Roster;
+pub(crate) use self::roster::Sighting;
+
+/// The file in the data folder that has the [`Record`].
+const FILE_NAME: &str = "health.json";
+
+/// The app that tells the owners of alarms. No other user has this id, because theirs have 12 characters.
+pub(crate) static ALARMS_APP: LazyLock<Uid> =
+    LazyLock::new(|| Uid::parse("alarms").expect("a constant of the right form"));
+
+type AlarmSource = Box<dyn Fn() -> Vec<Alarm> + Send + Sync>;
+
+#[derive(Default)]
+pub(crate) struct HealthWatch {
+    options: OnceLock<HealthOptions>,
+    started: OnceLock<Ts>,
+    pub peers: Arc<PeerReports>,
+    /// The reports that were made from the figures of linked nodes that send none.
+    pub released: Mutex<ReleasedPeers>,
+    pub record: Mutex<Record>,
+    pub own_onsets: Mutex<Onsets>,
+    pub load: Mutex<LoadHistory>,
+    /// The last verdict of the job.
+    pub latest: Mutex<Arc<Health>>,
+    /// Makes the job judge, and tell the other nodes, before its next tick.
+    pub changed: Notify,
+    engines: Mutex<Vec<AlarmSource>>,
+    jobs: Mutex<Vec<AlarmSource>>,
+}
+
+#[derive(Clone, Default)]
+pub(crate) struct ReleasedPeers {
+    pub reports: Vec<NodeReport>,
+    /// Whether one of them has a bridge, of which this node then learns no name.
+    pub has_bridge: bool,
+}
+
+/// What outlasts a restart.
+#[derive(Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Record {
+    /// Tells the data folder from all others. It is in no backup.
+    pub folder: u64,
+    pub roster: Roster,
+    pub notices: Notices,
+    pub journal: Journal,
+    /// True if there was no file, as after an upgrade.
+    #[serde(skip)]
+    pub is_new: bool,
+}
+
+impl HealthWatch {
+    /// Takes the settings, and reads the record. Call it before the engine starts.
+    pub(crate) fn prepare(&self, options: HealthOptions, data: &Path, now: Ts) {
+        let text = std::fs::read_to_string(data.join(FILE_NAME));
+        let read = text.ok().map(|text| serde_json::from_str(&text));
+        if let Some(Err(error)) = &read {
+            tracing::warn!(%error, "{FILE_NAME} is damaged, so nodes that are down now are not missed");
+        }
+        let mut record = read.and_then(Result::ok).unwrap_or_else(|| Record {
+            folder: getrandom::u64().unwrap_or(now.0.unsigned_abs()),
+            is_new: true,
+            ..Record::default()
+        });
+        record.roster.begin(now, options.minute_us());
+        record.notices.begin(now, options.minute_us());
+        *lock(&self.record) = record;
+        self.options.get_or_init(|| options);
+        self.started.get_or_init(|| now);
+    }
+
+    pub(crate) fn started(&self) -> Ts {
+        self.started.get().copied().unwrap_or_default()
+    }
+
+    pub(crate) fn options(&self) -> &HealthOptions {
+        self.options.get_or_init(HealthOptions::default)
+    }
+
+    /// Registers the alarms of a built-in engine. The function must not block.
+    pub(crate) fn add_engine(&self, alarms: impl Fn() -> Vec<Alarm> + Send + Sync + 'static) {
+        lock(&self.engines).push(Box::new(alarms));
+    }
+
+    /// Registers the alarms of a job, which is in a layer above. The function must not block.
+    pub(crate) fn add_job(&self, alarms: impl Fn() -> Vec<Alarm> + Send + Sync + 'static) {
+        lock(&self.jobs).push(Box::new(alarms));
+    }
+
+    /// Returns `None` with an engine that is not built in.
+    pub(crate) fn engine_alarms(&self) -> Option<Vec<Alarm>> {
+        let engines = lock(&self.engines);
+        let mut alarms: Vec<Alarm> = Vec::new();
+        for alarm in engines.iter().flat_map(|alarms| alarms()) {
+            if !alarms.contains(&alarm) {
+                alarms.push(alarm);
+            }
+        }
+        (!engines.is_empty()).then_some(alarms)
+    }
+
+    pub(crate) fn job_alarms(&self) -> Vec<Alarm> {
+        let jobs = lock(&self.jobs);
+        jobs.iter().flat_map(|alarms| alarms()).collect()
+    }
+
+    /// Returns the record as text, if it has changed since the last call.
+    pub(crate) fn take_unsaved(&self) -> Option<String> {
+        let mut record = lock(&self.record);
+        let changes = [
+            record.roster.take_changed(),
+            record.notices.take_changed(),
+            record.journal.take_changed(),
+        ];
+        let text = || serde_json::to_string(&*record).expect("plain data always becomes JSON");
+        changes.contains(&true).then(text)
+    }
+
+    pub(crate) fn save(data: &Path, text: &str) -> std::io::Result<()> {
+        private_file::replace(&data.join(FILE_NAME), text)
+    }
+}

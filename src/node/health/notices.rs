@@ -1,0 +1,205 @@
+//! Decides when the owners are told that an alarm lasts, and that it is over.
+//!
+//! Every node decides alike, but they take turns, and pass on what they have told. So the first one tells, and the
+//! others only if it fails to.
+
+use std::collections::BTreeMap;
+
+use chat_protocol::Ts;
+use chat_protocol::health::{Alarm, AlarmKey, AlarmKind, AlarmLevel, Health, Presence, ToldAlarm};
+use serde::{Deserialize, Serialize};
+
+/// For how many minutes an alarm must be gone before its end is told: the first time, and after each return. So a
+/// flapping alarm causes five messages at most until it has been gone for hours.
+const CALM_MINUTES: [i64; 3] = [1, 15, 240];
+
+/// An alarm that begins within this many minutes after its end has returned.
+const RETURN_MINUTES: i64 = 24 * 60;
+
+/// An alarm with pauses shorter than this many minutes lasts through them.
+const PAUSE_MINUTES: i64 = 2;
+
+/// Maximum troubles that are remembered.
+const TOLD_MAX: usize = 200;
+
+/// This node's place among those that can tell, from 0.
+#[derive(Clone, Copy)]
+pub(crate) struct Turn(pub usize);
+
+/// One message to the owners.
+#[derive(Debug, Default)]
+pub(crate) struct Notice {
+    pub begun: Vec<(Alarm, ToldAlarm)>,
+    /// Each with the time at which it was last seen.
+    pub ended: Vec<(Ts, ToldAlarm)>,
+}
+
+#[derive(Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Notices {
+    told: Vec<ToldAlarm>,
+    #[serde(skip)]
+    episodes: BTreeMap<AlarmKey, Episode>,
+    #[serde(skip)]
+    looked_at: Ts,
+    #[serde(skip)]
+    minute_us: i64,
+    #[serde(skip)]
+    is_changed: bool,
+}
+
+#[derive(Clone, Copy)]
+struct Episode {
+    /// How long the alarm was there, without its pauses.
+    lasted_us: i64,
+    seen_at: Ts,
+}
+
+impl Notices {
+    pub(super) fn begin(&mut self, now: Ts, minute_us: i64) {
+        (self.looked_at, self.minute_us) = (now, minute_us);
+    }
+
+    /// Call this every second. Returns the message that is due, which [`Notices::merge`] then records.
+    pub(crate) fn due(&mut self, health: &Health, turn: Turn) -> Option<Notice> {
+        let now = health.time;
+        let mut alarms: BTreeMap<AlarmKey, &Alarm> = BTreeMap::new();
+        for alarm in health.alarms.iter().filter(|alarm| is_for_owners(alarm)) {
+            alarms.entry(alarm.key()).or_insert(alarm);
+        }
+        self.follow(&alarms, health);
+        let wait_us = self.minute_us / 4 * turn.0 as i64;
+        // The share of its wait that each has behind it. One message takes along all that are half way there, such as
+        // the node and the bridge of one machine.
+        let (mut notice, mut is_due) = (Notice::default(), false);
+        let mut takes = |passed_us: i64, needed_us: i64| {
+            is_due |= passed_us >= needed_us + wait_us;
+            passed_us >= needed_us / 2
+        };
+        for (key, alarm) in &alarms {
+            if !self.is_open(key) && takes(self.episodes[key].lasted_us, self.minute_us) {
+                notice
+                    .begun
+                    .push(((*alarm).clone(), self.beginning(alarm, now)));
+            }
+        }
+        for told in self.told.iter().filter(|told| !told.is_over) {
+            let seen_at = self.episodes[&told.key].seen_at;
+            let minutes = CALM_MINUTES[(told.returns as usize).min(CALM_MINUTES.len() - 1)];
+            if takes(now.0 - seen_at.0, minutes * self.minute_us) {
+                let (told_at, is_over) = (next_time(told, now), true);
+                notice.ended.push((
+                    seen_at,
+                    ToldAlarm {
+                        told_at,
+                        is_over,
+                        ..told.clone()
+                    },
+                ));
+            }
+        }
+        is_due.then_some(notice)
+    }
+
+    /// Records what this node or another has told.
+    pub(crate) fn merge<'a>(&mut self, all: impl IntoIterator<Item = &'a ToldAlarm>) {
+        for new in all {
+            let is_spent = new.is_over && self.is_long_ago(new.told_at);
+            match self.told.iter().position(|known| known.key == new.key) {
+                Some(at) if self.told[at].told_at < new.told_at => self.told[at] = new.clone(),
+                None if !is_spent && self.told.len() < TOLD_MAX => self.told.push(new.clone()),
+                Some(_) | None => continue,
+            }
+            self.is_changed = true;
+        }
+    }
+
+    pub(crate) fn told(&self) -> Vec<ToldAlarm> {
+        self.told.clone()
+    }
+
+    pub(super) fn take_changed(&mut self) -> bool {
+        std::mem::take(&mut self.is_changed)
+    }
+
+    fn follow(&mut self, alarms: &BTreeMap<AlarmKey, &Alarm>, health: &Health) {
+        let now = health.time;
+        // A jump of the clock, or a suspend, is no time in which an alarm has lasted.
+        let passed_us = (now.0 - self.looked_at.0).clamp(0, 5_000_000);
+        self.looked_at = now;
+        let fresh = Episode {
+            lasted_us: 0,
+            seen_at: now,
+        };
+        for key in alarms.keys() {
+            let episode = self.episodes.entry(key.clone());
+            let more =
+                |it: &mut Episode| (it.lasted_us, it.seen_at) = (it.lasted_us + passed_us, now);
+            episode.and_modify(more).or_insert(fresh);
+        }
+        for told in self.told.iter().filter(|told| !told.is_over) {
+            let episode = self.episodes.entry(told.key.clone()).or_insert(fresh);
+            // The alarm of a node that says nothing is not over.
+            if is_unheard(&told.node, health) || episode.seen_at > now {
+                episode.seen_at = now;
+            }
+        }
+        let mut episodes = std::mem::take(&mut self.episodes);
+        let pause_us = PAUSE_MINUTES * self.minute_us;
+        episodes.retain(|key, it| self.is_open(key) || now.0 - it.seen_at.0 < pause_us);
+        for (key, episode) in &mut episodes {
+            // A return has to last as long as the first time.
+            episode.lasted_us *= i64::from(!self.is_open(key));
+        }
+        self.episodes = episodes;
+        let mut told = std::mem::take(&mut self.told);
+        told.retain(|told| !told.is_over || !self.is_long_ago(told.told_at));
+        self.told = told;
+    }
+
+    fn beginning(&self, alarm: &Alarm, now: Ts) -> ToldAlarm {
+        let before = self.told.iter().find(|told| told.key == alarm.key());
+        ToldAlarm {
+            key: alarm.key(),
+            node: alarm.node.clone(),
+            since: alarm.since,
+            told_at: before.map_or(now, |before| next_time(before, now)),
+            is_over: false,
+            returns: before.map_or(0, |before| before.returns.saturating_add(1)),
+        }
+    }
+
+    fn is_open(&self, key: &AlarmKey) -> bool {
+        self.told.iter().any(|it| !it.is_over && it.key == *key)
+    }
+
+    fn is_long_ago(&self, at: Ts) -> bool {
+        self.looked_at.0 - at.0 > RETURN_MINUTES * self.minute_us
+    }
+}
+
+impl Notice {
+    pub(crate) fn told(&self) -> impl Iterator<Item = &ToldAlarm> {
+        let ended = self.ended.iter().map(|(_, told)| told);
+        self.begun.iter().map(|(_, told)| told).chain(ended)
+    }
+}
+
+/// Of the warnings, only this one gets worse by waiting.
+fn is_for_owners(alarm: &Alarm) -> bool {
+    alarm.level == AlarmLevel::Alarm || alarm.kind == AlarmKind::CertificateExpires
+}
+
+fn is_unheard(name: &str, health: &Health) -> bool {
+    let (mut nodes, mut bridges) = (health.nodes.iter(), health.bridges.iter());
+    nodes.any(|node| node.name == name && node.server.is_none())
+        || bridges.any(|bridge| bridge.name == name && bridge.state != Presence::Up)
+}
+
+/// Returns a time that wins against `before`, even if the clock was set back.
+fn next_time(before: &ToldAlarm, now: Ts) -> Ts {
+    now.max(Ts(before.told_at.0 + 1))
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,112 @@
+use chat_protocol::health::NodeStatus;
+
+use super::*;
+
+const SECOND: i64 = 1_000_000;
+
+/// Nodes that see the same alarms, and pass on what they have told.
+struct Cluster {
+    nodes: Vec<Notices>,
+    health: Health,
+    /// The nodes before this one cannot store a message.
+    first_able: usize,
+    /// The second of each message, and the numbers of alarms that begin and end in it.
+    messages: Vec<(i64, usize, usize)>,
+}
+
+fn down(name: &str) -> Alarm {
+    Alarm::new(AlarmKind::NodeDown, "down").at(name)
+}
+
+impl Cluster {
+    fn new() -> Cluster {
+        let mut nodes: Vec<Notices> = (0..3).map(|_| Notices::default()).collect();
+        for node in &mut nodes {
+            node.begin(Ts(0), 60 * SECOND);
+        }
+        Cluster {
+            nodes,
+            health: Health::default(),
+            first_able: 0,
+            messages: Vec::new(),
+        }
+    }
+
+    fn run(&mut self, seconds: i64, alarms: &[Alarm]) {
+        self.health.alarms = alarms.to_vec();
+        for _ in 0..seconds {
+            self.health.time.0 += SECOND;
+            let mut told: Vec<ToldAlarm> = Vec::new();
+            for (turn, node) in self.nodes.iter_mut().enumerate() {
+                let notice = node.due(&self.health, Turn(turn));
+                if let Some(notice) = notice.filter(|_| turn >= self.first_able) {
+                    let second = self.health.time.0 / SECOND;
+                    self.messages
+                        .push((second, notice.begun.len(), notice.ended.len()));
+                    told.extend(notice.told().cloned());
+                }
+            }
+            for node in &mut self.nodes {
+                node.merge(&told);
+            }
+        }
+    }
+}
+
+#[test]
+fn a_dead_machine_is_one_message_after_a_minute_and_its_return_another() {
+    let mut cluster = Cluster::new();
+    let bridge = Alarm::new(AlarmKind::BridgeDown, "down").at("b:443");
+    cluster.run(15, &[down("b")]);
+    cluster.run(3585, &[down("b"), bridge.clone()]);
+    cluster.run(5, &[bridge]);
+    cluster.run(3600, &[]);
+    assert_eq!(cluster.messages, [(61, 2, 0), (3660, 0, 2)]);
+}
+
+#[test]
+fn a_short_alarm_and_a_lasting_warning_tell_nothing() {
+    let mut cluster = Cluster::new();
+    cluster.run(50, &[down("b")]);
+    cluster.run(
+        3600,
+        &[Alarm::new(AlarmKind::BusyProcessor, "busy").at("a")],
+    );
+    cluster.run(50, &[down("b")]);
+    assert_eq!(cluster.messages, []);
+}
+
+#[test]
+fn the_next_node_tells_if_the_first_cannot() {
+    let mut cluster = Cluster::new();
+    cluster.first_able = 1;
+    cluster.run(600, &[down("b")]);
+    assert_eq!(cluster.messages, [(76, 1, 0)]);
+}
+
+#[test]
+fn an_alarm_that_flaps_for_two_days_is_told_but_not_again_and_again() {
+    for (on, off, messages) in [(20, 20, 1), (120, 300, 3), (120, 3600, 5)] {
+        let mut cluster = Cluster::new();
+        for _ in 0..2 * 86_400 / (on + off) {
+            cluster.run(on, &[down("b")]);
+            cluster.run(off, &[]);
+        }
+        assert_eq!(cluster.messages.len(), messages, "{on} s on, {off} s off");
+        cluster.run(4 * 3600, &[]);
+        assert_eq!(cluster.messages[messages].2, 1, "its end is told");
+    }
+}
+
+#[test]
+fn a_full_disk_is_not_over_because_its_node_has_died() {
+    let mut cluster = Cluster::new();
+    cluster.run(100, &[Alarm::new(AlarmKind::CannotStore, "full").at("b")]);
+    cluster.health.nodes = vec![NodeStatus {
+        name: "b".to_owned(),
+        state: Presence::Down,
+        ..NodeStatus::default()
+    }];
+    cluster.run(3600, &[down("b")]);
+    assert!(cluster.messages.iter().all(|(_, _, ended)| *ended == 0));
+}

@@ -1,0 +1,175 @@
+//! Judges the chat's health each second, sends this node's report to the others, and saves what must outlast a restart.
+//! `owners` posts the messages about alarms, and `webhooks` finds incoming webhooks that have stopped.
+
+mod owners;
+mod webhooks;
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use chat_common::lock::lock;
+use chat_protocol::Ts;
+use chat_protocol::health::{NodeFrame, NodeReport};
+use tokio::time::{MissedTickBehavior, interval, sleep};
+
+use crate::health::HealthWatch;
+use crate::shared::Shared;
+use crate::stats;
+
+const TICK: Duration = Duration::from_secs(1);
+
+/// An unchanged report is sent again after this time, because frames may be lost.
+const REPEAT_AFTER: Duration = Duration::from_secs(30);
+
+/// Pause after a failed attempt to save, as on a full disk.
+const SAVE_RETRY: Duration = Duration::from_secs(10);
+
+/// After an upgrade, the nodes count that the earlier version had a link to within this many seconds.
+const INHERITED_WITHIN_S: u64 = 86_400;
+
+/// Answers the other nodes until this one stops. Start it before the engine: they ask as soon as they have a link.
+pub async fn answer_peers(shared: Arc<Shared>) {
+    let peers = &shared.health.peers;
+    let Some(mut requests) = peers.take_requests() else {
+        return;
+    };
+    while let Some(Some((from, request))) = shared.stop.run_until_cancelled(requests.recv()).await {
+        let answer = match request {
+            NodeFrame::AskReport { id } => NodeFrame::Report {
+                answers: id,
+                report: Box::new(shared.own_report()),
+            },
+            NodeFrame::AskLoad { id } => NodeFrame::Load {
+                id,
+                samples: lock(&shared.health.load).samples(),
+            },
+            NodeFrame::AskFigures {} => NodeFrame::Figures(shared.extra_figures()),
+            NodeFrame::Receipts { uid, client, rooms } => {
+                lock(&shared.receipts).replace(uid, client, rooms);
+                continue;
+            }
+            NodeFrame::Report { .. } | NodeFrame::Load { .. } | NodeFrame::Figures(_) => continue,
+        };
+        peers.send(from, &answer);
+    }
+}
+
+/// Watches until the node stops.
+pub async fn run(shared: Arc<Shared>) {
+    inherit_nodes(&shared);
+    let mut unsaved = None;
+    let watching = async {
+        tokio::join!(
+            watch(&shared),
+            keep_saved(&shared, &mut unsaved),
+            follow_released_nodes(&shared),
+            webhooks::watch(&shared),
+            owners::tell(&shared),
+        )
+    };
+    shared.stop.run_until_cancelled(watching).await;
+    // A bridge may just have said goodbye.
+    send_report(&shared, shared.own_report());
+    save(&shared, &mut unsaved).await;
+}
+
+fn inherit_nodes(shared: &Shared) {
+    let replicator = shared.replicator();
+    // Version 0.1.0 has not recorded when it last saw a node.
+    let undated = replicator.nodes_without_facts();
+    let mut nodes = replicator.nodes_missing_facts(&shared.accounts.held());
+    nodes.retain(|node| node.down_s < INHERITED_WITHIN_S && !undated.contains(&node.name));
+    let (now, mut record) = (shared.now(), lock(&shared.health.record));
+    if record.is_new {
+        for node in nodes {
+            record
+                .roster
+                .inherit(&node.name, Ts(now.0 - node.down_s as i64 * 1_000_000));
+        }
+    }
+}
+
+async fn watch(shared: &Shared) {
+    let (watch, mut ticks) = (&shared.health, interval(TICK));
+    ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let (mut sent, mut sent_at) = (NodeReport::default(), Instant::now());
+    loop {
+        tokio::select! {
+            () = watch.changed.notified() => {}
+            _ = ticks.tick() => {
+                let figures = stats::own_figures(shared);
+                lock(&watch.load).add(&figures, shared.now());
+            }
+        }
+        let health = shared.judge_health();
+        // The alarms of a start are over within moments.
+        if shared.started.elapsed() >= watch.options().minute / 4 {
+            lock(&watch.record)
+                .journal
+                .record(&health.alarms, health.time);
+        }
+        *lock(&watch.latest) = Arc::new(health);
+        let report = shared.own_report();
+        let essence = without_numbers(report.clone());
+        if essence != sent || sent_at.elapsed() >= REPEAT_AFTER {
+            (sent, sent_at) = (essence, Instant::now());
+            send_report(shared, report);
+        }
+    }
+}
+
+fn send_report(shared: &Shared, report: NodeReport) {
+    let (answers, report) = (0, Box::new(report));
+    shared
+        .health
+        .peers
+        .send_to_all(&NodeFrame::Report { answers, report });
+}
+
+/// Removes what changes all the time, and is no reason to send the report.
+fn without_numbers(mut report: NodeReport) -> NodeReport {
+    let of_bridges = report.bridges.iter_mut().flat_map(|it| &mut it.alarms);
+    for alarm in report.alarms.iter_mut().chain(of_bridges) {
+        alarm.text.clear();
+    }
+    report.figures = None;
+    report
+}
+
+async fn keep_saved(shared: &Shared, unsaved: &mut Option<String>) {
+    loop {
+        save(shared, unsaved).await;
+        sleep(if unsaved.is_some() {
+            SAVE_RETRY
+        } else {
+            TICK / 4
+        })
+        .await;
+    }
+}
+
+async fn save(shared: &Shared, unsaved: &mut Option<String>) {
+    *unsaved = shared.health.take_unsaved().or(unsaved.take());
+    let (Some(text), data) = (unsaved.clone(), shared.config.data.clone()) else {
+        return;
+    };
+    match shared
+        .tasks
+        .spawn_blocking(move || HealthWatch::save(&data, &text))
+        .await
+    {
+        Ok(Ok(())) => *unsaved = None,
+        Ok(Err(error)) => {
+            tracing::debug!(%error, "the list of nodes and bridges cannot be saved yet")
+        }
+        Err(_) => {}
+    }
+}
+
+/// Nodes that send no reports have to be asked.
+async fn follow_released_nodes(shared: &Shared) {
+    loop {
+        sleep(shared.health.options().minute / 12).await;
+        shared.ask_released().await;
+    }
+}

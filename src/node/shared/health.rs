@@ -1,0 +1,278 @@
+//! Gathers this node's alarms and the other nodes' reports, and has them judged.
+
+use std::sync::LazyLock;
+use std::time::Duration;
+
+use chat_common::host::host_name;
+use chat_common::lock::lock;
+use chat_protocol::Ts;
+use chat_protocol::extra_figures::ExtraFigures;
+use chat_protocol::health::{
+    Absence, Alarm, AlarmKind, Health, Member, NodeReport, Presence, RecentLoad, judge, released,
+};
+use chat_protocol::limits::SINCE_ORIGINS_MAX;
+use chat_protocol::stats::NodeInfo;
+use tokio::time::timeout;
+
+use super::{SERVER, Shared};
+use crate::health::{ReleasedPeers, Sighting};
+use crate::store::backup;
+
+/// The node raises an alarm if a client has to name more than this many origins. The value is half the maximum number
+/// of entries in a client's version vector. Each node has one origin, and gets a new one when its data is copied or
+/// restored from a backup.
+const ORIGINS_ALARM: usize = SINCE_ORIGINS_MAX / 2;
+
+/// The node raises an alarm if more requests than this wait for the store.
+const STORE_QUEUE_ALARM: usize = 4_000;
+
+/// How long an engine that is not built in may take to fetch figures.
+const FIGURES_WAIT_MAX: Duration = Duration::from_secs(5);
+
+static HOST: LazyLock<String> = LazyLock::new(host_name);
+
+impl Shared {
+    /// Returns the troubles that this node itself has found, without the warnings about its load.
+    pub(crate) fn own_alarms(&self) -> Vec<Alarm> {
+        let mut alarms = self.engine_alarms();
+        let store = self.store.figures();
+        if store.queue > STORE_QUEUE_ALARM {
+            let text = format!("{} requests wait for the store", store.queue);
+            alarms.push(Alarm::new(AlarmKind::StoreBehind, text));
+        }
+        let origins = self.since_entries();
+        if origins > ORIGINS_ALARM {
+            let text = format!(
+                "the log has {origins} origins that are not retired, and clients can name {SINCE_ORIGINS_MAX}: \
+                 nodes begin new ones too often; is /dev/shm kept between their starts?"
+            );
+            alarms.push(Alarm::new(AlarmKind::TooManyOrigins, text));
+        }
+        let clock = self.clock.alarm();
+        alarms.extend(clock.map(|text| Alarm::new(AlarmKind::Clock, text)));
+        alarms.extend(self.catch_up.alarm());
+        alarms.extend(self.files.alarm());
+        self.sweep_target_problems();
+        alarms.extend(self.notifier.health.alarms(self.now()));
+        alarms.extend(self.health.job_alarms());
+        if let Some(damage) = self.store.damage_alarm() {
+            alarms.push(Alarm::new(AlarmKind::LogDamaged, damage));
+        } else if store.failing {
+            let text = "the store cannot write: is the disk full?";
+            alarms.push(Alarm::new(AlarmKind::CannotStore, text));
+        }
+        alarms
+    }
+
+    pub(super) fn engine_alarms(&self) -> Vec<Alarm> {
+        self.health.engine_alarms().unwrap_or_else(|| {
+            let sentences = self.replicator().alarms();
+            sentences.iter().map(|it| released::alarm(it)).collect()
+        })
+    }
+
+    pub(crate) fn own_report(&self) -> NodeReport {
+        let now = self.now();
+        let mut alarms = self.own_alarms();
+        alarms.extend(lock(&self.health.load).warnings.iter().cloned());
+        alarms.extend(released::certificate_alarms(
+            &self.metrics.bridges.unreported(),
+            now,
+        ));
+        let mut alarms = Vec::from_iter(alarms.into_iter().map(|it| it.at(&self.config.name)));
+        lock(&self.health.own_onsets).stamp(&mut alarms, now);
+        let linked = self.replicator().nodes().into_iter().filter(|node| node.up);
+        let mut report = NodeReport {
+            node: Member {
+                name: self.config.name.clone(),
+                host: HOST.clone(),
+                started: self.health.started(),
+                process: self.health.options().process,
+                address: self.listen.to_string(),
+                peer_address: self
+                    .replicator()
+                    .address()
+                    .map(|it| it.to_string())
+                    .unwrap_or_default(),
+                ..Member::default()
+            },
+            server: SERVER.to_owned(),
+            alarms,
+            linked: linked.map(|node| node.name).collect(),
+            bridges: self.metrics.bridges.reports(),
+            figures: Some(self.extra_figures()),
+            disk_bytes: self.files.disk_bytes(),
+            last_backup: backup::last_time(&self.config.data),
+            ..NodeReport::default()
+        };
+        let record = lock(&self.health.record);
+        report.node.folder = Some(record.folder);
+        report.absent = record.roster.missed();
+        report.forgotten = record.roster.forgotten();
+        report.told = record.notices.told();
+        report
+    }
+
+    pub(crate) fn extra_figures(&self) -> ExtraFigures {
+        ExtraFigures {
+            notifications: self.notifier.health.figures(),
+            entrances: self.metrics.bridges.entrances(),
+            ..self.files.figures()
+        }
+    }
+
+    /// Leaves out the nodes that are down or too old.
+    pub(crate) async fn extra_figures_of_all(&self) -> Vec<ExtraFigures> {
+        let peers = &self.health.peers;
+        let (reports, mut all) = tokio::join!(peers.fresh(), peers.released_figures());
+        all.extend(reports.into_iter().filter_map(|report| report.figures));
+        all.push(self.extra_figures());
+        all.sort_by(|one, other| one.node.cmp(&other.node));
+        all.dedup_by(|one, other| one.node == other.node);
+        all
+    }
+
+    /// Asks the linked nodes for their reports, and returns those that arrive in time.
+    pub(crate) async fn fresh_reports(&self) -> Vec<NodeReport> {
+        let (mut reports, released) = tokio::join!(self.health.peers.fresh(), self.ask_released());
+        for report in released {
+            if reports.iter().all(|it| it.node.name != report.node.name) {
+                reports.push(report);
+            }
+        }
+        reports
+    }
+
+    /// Makes reports from the figures of the linked nodes that send none.
+    pub(crate) async fn ask_released(&self) -> Vec<NodeReport> {
+        let reporting = self.health.peers.last();
+        let is_released = |name: &str| reporting.iter().all(|report| report.node.name != name);
+        let mut nodes = self.replicator().nodes().into_iter();
+        let mut figures = match nodes.any(|node| node.up && is_released(&node.name)) {
+            true => timeout(FIGURES_WAIT_MAX, self.replicator().figures(None))
+                .await
+                .unwrap_or_default(),
+            false => Vec::new(),
+        };
+        figures.retain(|figures| is_released(&figures.node));
+        let report = |figures| released::report(figures, RecentLoad::default(), self.now());
+        let reports: Vec<NodeReport> = figures.iter().map(report).collect();
+        *lock(&self.health.released) = ReleasedPeers {
+            reports: reports.clone(),
+            has_bridge: figures.iter().any(|figures| !figures.bridges.is_empty()),
+        };
+        reports
+    }
+
+    /// Judges by the reports that the nodes send after each change.
+    pub(crate) fn judge_health(&self) -> Health {
+        let (now, nodes) = (self.now(), self.replicator().nodes());
+        let released = lock(&self.health.released).clone();
+        let mut reports = vec![self.own_report()];
+        reports.extend(self.health.peers.last());
+        for report in released.reports {
+            if reports.iter().all(|it| it.node.name != report.node.name) {
+                reports.push(report);
+            }
+        }
+        let is_linked = |name: &str| nodes.iter().any(|node| node.up && node.name == name);
+        reports.retain(|it| it.node.name == self.config.name || is_linked(&it.node.name));
+        let sighting = Sighting {
+            hides_bridges: released.has_bridge,
+            ..self.sighting(&nodes, &reports, now)
+        };
+        let mut record = lock(&self.health.record);
+        let gone = record.roster.observe(&sighting, now);
+        record.notices.merge(reports.iter().flat_map(|it| &it.told));
+        let mut members = record.roster.members(now);
+        members.push((sighting.own, Presence::Up));
+        members.sort_by(|(one, _), (other, _)| one.name.cmp(&other.name));
+        let mut health = judge(&members, &reports, now);
+        record.journal.onsets.stamp(&mut health.alarms, now);
+        health.events = record.journal.events();
+        drop(record);
+        for name in gone {
+            self.replicator().forget_node(&name);
+        }
+        health
+    }
+
+    /// Like [`Shared::judge_health`], with the present numbers in the texts.
+    pub(crate) async fn fresh_health(&self) -> Health {
+        self.fresh_reports().await;
+        self.judge_health()
+    }
+
+    /// Returns the nodes that are down, also those that the engine no longer lists.
+    pub(crate) fn nodes_down(&self) -> Vec<NodeInfo> {
+        let now = self.now();
+        let down = lock(&self.health.record).roster.nodes_down(now);
+        let info = |node: Member| NodeInfo {
+            down_s: node
+                .absence
+                .map(|it| (now.0 - it.since.0).max(0) as u64 / 1_000_000),
+            name: node.name,
+            address: node.address,
+            up: false,
+            rtt_us: None,
+        };
+        down.into_iter().map(info).collect()
+    }
+
+    /// `reports` begins with this node's own.
+    fn sighting(&self, nodes: &[NodeInfo], reports: &[NodeReport], now: Ts) -> Sighting {
+        let mut sighting = Sighting {
+            own: reports[0].node.clone(),
+            ..Sighting::default()
+        };
+        let peers = self.replicator().peers();
+        for node in nodes.iter().filter(|node| node.up) {
+            let report = reports.iter().find(|it| it.node.name == node.name);
+            let peer = peers.iter().find(|peer| peer.up && peer.name == node.name);
+            // The addresses in a report may be those on which the node listens, such as 0.0.0.0.
+            sighting.up.push(Member {
+                name: node.name.clone(),
+                address: node.address.clone(),
+                peer_address: peer.map(|peer| peer.address.clone()).unwrap_or_default(),
+                ..report.map(|report| report.node.clone()).unwrap_or_default()
+            });
+        }
+        let lost = nodes.iter().filter(|node| !node.up);
+        sighting.crashed = lost.map(|node| node.name.clone()).collect();
+        for report in reports {
+            for name in &report.linked {
+                if sighting.up.iter().all(|up| up.name != *name) {
+                    let name = name.clone();
+                    sighting.up.push(Member {
+                        name,
+                        ..Member::default()
+                    });
+                }
+            }
+        }
+        let stop = Absence {
+            since: now,
+            is_planned: true,
+        };
+        for report in reports {
+            for bridge in &report.bridges {
+                let member = Member {
+                    node: report.node.name.clone(),
+                    ..bridge.bridge.clone()
+                };
+                match bridge.is_stopping {
+                    true => sighting.absent.push(Member {
+                        absence: Some(stop),
+                        ..member
+                    }),
+                    false => sighting.up.push(member),
+                }
+            }
+        }
+        for report in &reports[1..] {
+            sighting.absent.extend(report.absent.iter().cloned());
+            sighting.forgotten.extend(report.forgotten.iter().cloned());
+        }
+        sighting
+    }
+}

@@ -1,0 +1,312 @@
+//! An alarm: its kind, its subject, since when it lasts, and what to type.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+
+use crate::Ts;
+
+/// Maximum characters of an alarm's text, which may quote another service.
+const TEXT_CHARS_MAX: usize = 500;
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+pub struct Alarm {
+    #[cfg_attr(test, ts(type = "string"))]
+    pub kind: AlarmKind,
+    /// It travels with the alarm, because the reader may not know the kind.
+    pub level: AlarmLevel,
+    /// The node or bridge that has the trouble; empty if it is the whole chat's.
+    pub node: String,
+    /// What the alarm is about, such as another node or a webhook; otherwise the same as `node`.
+    pub subject: String,
+    pub since: Ts,
+    /// For people. No code decides by it.
+    pub text: String,
+    /// What to type or change. It may have several lines.
+    pub fix: String,
+}
+
+/// Two alarms with the same key are one trouble, whichever nodes report it.
+pub type AlarmKey = (AlarmKind, String);
+
+/// In the order of urgency.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[cfg_attr(test, derive(ts_rs::TS))]
+pub enum AlarmLevel {
+    /// Something does not work.
+    Alarm,
+    /// Something works, but may soon fail.
+    Warning,
+    /// Nothing is wrong, but the setup could be better.
+    Advice,
+}
+
+/// In the order in which alarms are listed: causes before their effects.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum AlarmKind {
+    NodeDown,
+    BridgeDown,
+    CannotStore,
+    LogDamaged,
+    DecisionDamaged,
+    /// The node lets nobody in. This kind and the next two say which data it has started with.
+    WaitsAsNew,
+    WaitsAsRestored,
+    WaitsAfterRestart,
+    ServesBackup,
+    NoLink,
+    NatsRefuses,
+    NatsUnreachable,
+    NoSecondCopy,
+    OneEngineOnly,
+    OtherSecret,
+    DuplicateName,
+    LogsDiffer,
+    LogRolledBack,
+    TooManyOrigins,
+    Clock,
+    StoreBehind,
+    DiskLow,
+    BackupFailed,
+    CertificateExpired,
+    CertificateNotRenewed,
+    SignOnFails,
+    NotificationsFail,
+    WebhookStopped,
+    CertificateExpires,
+    SlowCommits,
+    SlowDeliveries,
+    LongQueue,
+    PeerBehind,
+    BusyProcessor,
+    Throttling,
+    InternalErrors,
+    SingleBridge,
+    /// A kind of a later version, or a sentence of an engine that is not built in.
+    #[serde(other)]
+    Other,
+}
+
+/// How many alarms there are of one kind. This much everybody may know.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+pub struct AlarmCount {
+    #[cfg_attr(test, ts(type = "string"))]
+    pub kind: AlarmKind,
+    pub level: AlarmLevel,
+    pub count: u32,
+}
+
+impl Alarm {
+    /// Creates an alarm that has no node and no time yet.
+    pub fn new(kind: AlarmKind, text: impl AsRef<str>) -> Alarm {
+        Alarm {
+            kind,
+            level: kind.level(),
+            node: String::new(),
+            subject: String::new(),
+            since: Ts(0),
+            text: text.as_ref().chars().take(TEXT_CHARS_MAX).collect(),
+            fix: kind.fix().to_owned(),
+        }
+    }
+
+    #[must_use]
+    pub fn about(mut self, subject: impl Into<String>) -> Alarm {
+        self.subject = subject.into();
+        self
+    }
+
+    #[must_use]
+    pub fn with_fix(mut self, fix: impl Into<String>) -> Alarm {
+        self.fix = fix.into();
+        self
+    }
+
+    /// Names the node or bridge that has the trouble. It is also the subject, unless there is one.
+    #[must_use]
+    pub fn at(mut self, node: &str) -> Alarm {
+        node.clone_into(&mut self.node);
+        if self.subject.is_empty() {
+            node.clone_into(&mut self.subject);
+        }
+        self
+    }
+
+    pub fn key(&self) -> AlarmKey {
+        (self.kind, self.subject.clone())
+    }
+
+    /// Returns the text behind the name of its node. It is not sanitized.
+    pub fn line(&self) -> String {
+        match self.node.as_str() {
+            "" => self.text.clone(),
+            node => format!("{node}: {}", self.text),
+        }
+    }
+}
+
+impl AlarmCount {
+    pub fn of(alarms: &[Alarm]) -> Vec<AlarmCount> {
+        let mut counts = BTreeMap::new();
+        for alarm in alarms {
+            *counts.entry((alarm.level, alarm.kind)).or_default() += 1;
+        }
+        let count = |((level, kind), count)| AlarmCount { kind, level, count };
+        counts.into_iter().map(count).collect()
+    }
+}
+
+impl AlarmLevel {
+    pub fn name(self) -> &'static str {
+        match self {
+            AlarmLevel::Alarm => "alarm",
+            AlarmLevel::Warning => "warning",
+            AlarmLevel::Advice => "advice",
+        }
+    }
+}
+
+impl AlarmKind {
+    /// Returns the name on the wire, such as `node_down`.
+    pub fn name(self) -> String {
+        let name = serde_json::json!(self);
+        name.as_str().unwrap_or_default().to_owned()
+    }
+
+    /// Returns whether a node with this alarm lets nobody in, because it waits for the others.
+    pub fn is_waiting(self) -> bool {
+        use AlarmKind::{WaitsAfterRestart, WaitsAsNew, WaitsAsRestored};
+        matches!(self, WaitsAsNew | WaitsAsRestored | WaitsAfterRestart)
+    }
+
+    /// Returns a few words for a heading.
+    pub fn title(self) -> &'static str {
+        use AlarmKind as K;
+        match self {
+            K::NodeDown => "node down",
+            K::BridgeDown => "bridge down",
+            K::CannotStore => "node cannot store",
+            K::LogDamaged | K::DecisionDamaged => "database damaged",
+            K::WaitsAsNew | K::WaitsAsRestored | K::WaitsAfterRestart => "node lets nobody in",
+            K::ServesBackup => "node serves a backup",
+            K::NoLink => "no link between nodes",
+            K::NatsRefuses => "refused by NATS",
+            K::NatsUnreachable => "no connection to NATS",
+            K::NoSecondCopy => "no second copy",
+            K::OneEngineOnly => "node on one engine only",
+            K::OtherSecret => "wrong secret",
+            K::DuplicateName => "duplicate node name",
+            K::LogsDiffer => "copies differ",
+            K::LogRolledBack => "data folder set back",
+            K::TooManyOrigins => "too many origins",
+            K::Clock => "wrong clock",
+            K::StoreBehind | K::LongQueue | K::SlowCommits => "slow disk",
+            K::DiskLow => "disk nearly full",
+            K::BackupFailed => "backup failed",
+            K::CertificateExpired => "certificate expired",
+            K::CertificateNotRenewed => "certificate not renewed",
+            K::CertificateExpires => "certificate expires soon",
+            K::SignOnFails => "single sign-on fails",
+            K::NotificationsFail => "notifications fail",
+            K::WebhookStopped => "webhook stopped",
+            K::SlowDeliveries => "slow deliveries",
+            K::PeerBehind => "node behind",
+            K::BusyProcessor => "processor busy",
+            K::Throttling => "rate limit reached",
+            K::InternalErrors => "internal errors",
+            K::SingleBridge => "only one bridge",
+            K::Other => "other alarm",
+        }
+    }
+
+    fn level(self) -> AlarmLevel {
+        use AlarmKind as K;
+        match self {
+            K::SingleBridge => AlarmLevel::Advice,
+            K::CertificateExpires
+            | K::SlowCommits
+            | K::SlowDeliveries
+            | K::LongQueue
+            | K::PeerBehind
+            | K::BusyProcessor
+            | K::Throttling
+            | K::InternalErrors => AlarmLevel::Warning,
+            _ => AlarmLevel::Alarm,
+        }
+    }
+
+    /// Returns the usual advice. An alarm that knows better has its own.
+    fn fix(self) -> &'static str {
+        use AlarmKind as K;
+        match self {
+            K::CannotStore | K::DiskLow => {
+                "chat files     # on that machine, shows what takes the space\n\
+                 enlarge the disk, or delete old messages: see chat retention --help"
+            }
+            K::LogDamaged | K::DecisionDamaged | K::LogsDiffer => {
+                "follow \"Repair a damaged node\" in OPERATING.md"
+            }
+            K::WaitsAsNew | K::WaitsAsRestored | K::WaitsAfterRestart | K::ServesBackup => {
+                "start the other nodes\n\
+                 chat forget-node all     # on its machine, if they are gone for good"
+            }
+            K::NodeDown | K::NoLink => "chat doctor     # on that machine, finds the cause",
+            K::NatsRefuses | K::NatsUnreachable | K::NoSecondCopy | K::OneEngineOnly => {
+                "follow \"Watch and repair NATS\" in SCALE.md"
+            }
+            K::OtherSecret => {
+                "give all nodes and bridges the same secret file (packages: /etc/chat/secret), and restart them"
+            }
+            K::DuplicateName => "give each node its own --name, and restart it",
+            K::LogRolledBack => "systemctl restart chat-node     # on that machine, ends the alarm",
+            K::TooManyOrigins => "keep /dev/shm between the starts of the nodes",
+            K::Clock => "timedatectl set-ntp true     # on each machine",
+            K::CertificateExpired | K::CertificateNotRenewed | K::CertificateExpires => {
+                "with --https, see why renewing fails: journalctl -u chat-web\n\
+                 with --tls-cert, replace the files, then: systemctl reload chat-web"
+            }
+            K::SignOnFails => {
+                "check the provider, --oidc-issuer and --oidc-secret-file, then: systemctl restart chat-web"
+            }
+            K::BridgeDown => "systemctl restart chat-web     # on that machine",
+            K::SingleBridge => {
+                "run a bridge on each machine: see \"Grow to three machines\" in SETUP.md"
+            }
+            K::StoreBehind
+            | K::SlowCommits
+            | K::SlowDeliveries
+            | K::LongQueue
+            | K::PeerBehind
+            | K::BusyProcessor => "top     # on that machine, shows what keeps it busy",
+            K::BackupFailed
+            | K::NotificationsFail
+            | K::WebhookStopped
+            | K::Throttling
+            | K::InternalErrors
+            | K::Other => "journalctl -u chat-node     # on that machine",
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_alarm_of_a_later_version_keeps_its_level_and_its_words() {
+        let line = r#"{"kind":"moon_wrong","level":"warning","node":"n2","subject":"moon","since":5,"text":"it is blue","fix":"wait"}"#;
+        let alarm: Alarm = serde_json::from_str(line).unwrap();
+        assert_eq!(
+            (alarm.kind, alarm.level, alarm.line()),
+            (
+                AlarmKind::Other,
+                AlarmLevel::Warning,
+                "n2: it is blue".to_owned()
+            )
+        );
+    }
+}

@@ -1,0 +1,79 @@
+//! The private frame between two nodes. What nodes newly tell each other is a variant here, and poses neither as a read
+//! marker nor as file traffic. A node ignores the variants that it does not know, and any frame may be lost.
+
+use crate::Uid;
+use crate::requests::RoomReceipts;
+use bytes::Bytes;
+use serde::{Deserialize, Serialize};
+
+use super::report::{LoadSample, NodeReport};
+use crate::extra_figures::ExtraFigures;
+
+/// The name of each variant on the wire begins with one of these.
+const STARTS: [&[u8]; 2] = [br#"{"node_"#, br#"{"file_figures"#];
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub enum NodeFrame {
+    /// Sent on a new link, after each change, and when asked for.
+    #[serde(rename = "node_report")]
+    Report {
+        /// The greatest `id` of the requests that this answers; 0 for none.
+        answers: u64,
+        report: Box<NodeReport>,
+    },
+    #[serde(rename = "node_report_ask")]
+    AskReport { id: u64 },
+    #[serde(rename = "node_load")]
+    Load { id: u64, samples: Vec<LoadSample> },
+    #[serde(rename = "node_load_ask")]
+    AskLoad { id: u64 },
+    /// What one of a member's clients has received; see the request `receipts`.
+    #[serde(rename = "node_receipts")]
+    Receipts {
+        uid: Uid,
+        client: String,
+        rooms: RoomReceipts,
+    },
+    /// Version 0.3.0 sends no reports, but exchanges these two.
+    #[serde(rename = "file_figures")]
+    Figures(ExtraFigures),
+    #[serde(rename = "file_figures_ask")]
+    AskFigures {},
+}
+
+impl NodeFrame {
+    /// Returns the length field and the frame.
+    pub fn encode(&self) -> Bytes {
+        let json = serde_json::to_vec(self).expect("plain data always becomes JSON");
+        let length = (json.len() as u32).to_be_bytes();
+        [&length[..], &json].concat().into()
+    }
+
+    /// Parses a frame without its length field. Returns `None` for all other frames.
+    pub fn decode(frame: &[u8]) -> Option<NodeFrame> {
+        let is_one = STARTS.iter().any(|start| frame.starts_with(start));
+        is_one.then(|| serde_json::from_slice(frame).ok())?
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::peer::PeerFrame;
+
+    #[test]
+    fn released_nodes_skip_these_frames_and_keep_their_way_to_ask_for_figures() {
+        let (answers, report) = (1, Box::default());
+        for frame in [
+            NodeFrame::Report { answers, report },
+            NodeFrame::AskReport { id: 1 },
+            NodeFrame::AskLoad { id: 1 },
+        ] {
+            let encoded = frame.encode().slice(4..);
+            assert!(PeerFrame::decode(&encoded).unwrap().is_none());
+            assert_eq!(NodeFrame::decode(&encoded), Some(frame));
+        }
+        let asked = NodeFrame::decode(br#"{"file_figures_ask":{}}"#);
+        assert_eq!(asked, Some(NodeFrame::AskFigures {}));
+    }
+}

@@ -1,0 +1,27 @@
+//! Whether the chat is well: alarms as data, what nodes and bridges report, and the one function that judges it.
+//!
+//! Each node writes a [`NodeReport`] and sends it to the others in a [`NodeFrame`]. [`judge`] makes the list of alarms
+//! from all reports. The monitor, `chat status`, `chat doctor`, `/health`, `/metrics`, the page and the messages to the
+//! owners show that list. [`released`] reads the sentences of nodes that send no reports.
+
+mod alarm;
+mod frame;
+mod judge;
+mod limits;
+pub mod released;
+mod report;
+pub mod units;
+mod verdict;
+
+pub use self::alarm::{Alarm, AlarmCount, AlarmKey, AlarmKind, AlarmLevel};
+pub use self::frame::NodeFrame;
+pub use self::judge::judge;
+pub use self::limits::{
+    CERTIFICATE_WARNING_S, COMMIT_P99_WARNING_US, CPU_WARNING, DELIVERY_P99_WARNING_US,
+    LAG_WARNING, RecentLoad, STORE_QUEUE_WARNING, certificate_alarm, exceeded_limits,
+};
+pub use self::report::{
+    Absence, BridgeReport, CertificateOrder, Challenge, ClusterView, Forgotten, LoadSample, Member,
+    NodeReport, Role, ToldAlarm,
+};
+pub use self::verdict::{BridgeStatus, Health, HealthEvent, NodeStatus, Presence};

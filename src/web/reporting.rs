@@ -1,0 +1,155 @@
+//! Reports the bridge and its alarms to the linked node, which answers with what it knows of the whole chat.
+
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex, OnceLock};
+use std::time::Duration;
+
+use chat_common::host::host_name;
+use chat_common::lock::lock;
+use chat_gateway::Certificate;
+use chat_gateway::switchboard;
+use chat_protocol::Ts;
+use chat_protocol::bridge::asks::Ask;
+use chat_protocol::health::{
+    Alarm, AlarmCount, AlarmKind, BridgeReport, CertificateOrder, ClusterView, Member, Role,
+    certificate_alarm,
+};
+use tokio::time::timeout;
+
+use super::app::App;
+use super::tls::{Tls, TlsExt};
+
+const REPORT_EVERY: Duration = Duration::from_secs(2);
+
+/// How long a stopping bridge waits for the node to take its goodbye.
+const GOODBYE_WAIT_MAX: Duration = Duration::from_millis(500);
+
+/// What the bridge knows of itself and of the others.
+#[derive(Debug, Default)]
+pub struct ClusterWatch {
+    /// Not set for a node's port for metrics, which is no bridge.
+    own: OnceLock<Member>,
+    pub order: Mutex<Option<CertificateOrder>>,
+    is_stopping: AtomicBool,
+    /// The last answer of a node.
+    view: Mutex<ClusterView>,
+    /// False if no node has answered the last report.
+    is_current: AtomicBool,
+}
+
+impl ClusterWatch {
+    pub(super) fn introduce(
+        &self,
+        listen: std::net::SocketAddr,
+        own_origin: Option<String>,
+        process: Option<u64>,
+    ) {
+        let host = host_name();
+        let is_usual = listen.ip().is_unspecified() || listen.ip() == std::net::Ipv4Addr::LOCALHOST;
+        let name = match own_origin
+            .as_ref()
+            .and_then(|origin| origin.split_once("://"))
+        {
+            Some((_, name)) => name.to_owned(),
+            None if is_usual => format!("{host}:{}", listen.port()),
+            None => format!("{host}/{listen}"),
+        };
+        self.own.get_or_init(|| Member {
+            role: Role::Bridge,
+            name,
+            host,
+            started: switchboard::now(),
+            process,
+            own_origin,
+            ..Member::default()
+        });
+    }
+
+    /// Returns the origin of `--own-name`.
+    pub fn own_origin(&self) -> Option<&str> {
+        self.own.get()?.own_origin.as_deref()
+    }
+
+    /// Returns the own origins of all bridges that are not forgotten. They all have proved that they know the secret.
+    pub fn own_origins(&self) -> Vec<String> {
+        let mut all = lock(&self.view).own_origins.clone();
+        all.extend(self.own_origin().map(str::to_owned));
+        all.sort();
+        all.dedup();
+        all
+    }
+
+    /// Returns `None` without a link, and if the linked node is too old.
+    pub fn alarms(&self) -> Option<Vec<AlarmCount>> {
+        let is_current = self.is_current.load(Ordering::Relaxed);
+        is_current.then(|| lock(&self.view).alarms.clone())
+    }
+}
+
+/// Reports on each new link, and then regularly. Never returns.
+pub async fn run(app: Arc<App>) {
+    let mut link = app.gateway.switchboard.link.subscribe();
+    loop {
+        exchange(&app, false).await;
+        let _ = timeout(REPORT_EVERY, link.changed()).await;
+    }
+}
+
+/// Tells the nodes that this stop is planned.
+pub async fn say_goodbye(app: &App) {
+    app.cluster.is_stopping.store(true, Ordering::Relaxed);
+    let _ = timeout(GOODBYE_WAIT_MAX, exchange(app, false)).await;
+}
+
+/// Sends the report. With `fresh`, the answer has the other bridges' orders as they are now.
+pub async fn exchange(app: &App, fresh: bool) -> Option<ClusterView> {
+    let bridge = report(app).map(Box::new);
+    let answer = app
+        .gateway
+        .switchboard
+        .ask_node(Ask::Report { bridge, fresh })
+        .await;
+    let view = answer.and_then(|json| ClusterView::decode(&json)).ok();
+    app.cluster
+        .is_current
+        .store(view.is_some(), Ordering::Relaxed);
+    lock(&app.cluster.view).clone_from(view.as_ref()?);
+    view
+}
+
+fn report(app: &App) -> Option<BridgeReport> {
+    let bridge = app.cluster.own.get()?.clone();
+    let mut alarms = app.tls.as_ref().map(certificate_alarms).unwrap_or_default();
+    alarms.extend(app.signon.as_ref().and_then(|signon| signon.alarm()));
+    let tls = app.tls.as_ref().filter(|tls| has_certificate(tls));
+    let order = lock(&app.cluster.order).clone();
+    Some(BridgeReport {
+        alarms: Vec::from_iter(alarms.into_iter().map(|alarm| alarm.at(&bridge.name))),
+        bridge,
+        server: concat!("chat/", env!("CARGO_PKG_VERSION")).to_owned(),
+        certificate_expires: tls.map(|tls| time(tls.expires())),
+        entrances: Vec::from_iter(app.gateway.ports.figures().iter().map(|port| port.kind)),
+        order,
+        is_stopping: app.cluster.is_stopping.load(Ordering::Relaxed),
+    })
+}
+
+fn certificate_alarms(tls: &Tls) -> Vec<Alarm> {
+    let expires = has_certificate(tls).then(|| time(Certificate::expires(tls)));
+    let alarm = |expires| certificate_alarm("the https certificate", expires, switchboard::now());
+    let failure = tls.as_ordered().and_then(|ordered| ordered.failure());
+    let failure = failure.map(|why| {
+        let fix = "journalctl -u chat-web     # on that machine, has the whole reason\n\
+                   systemctl reload chat-web     # tries again at once";
+        Alarm::new(AlarmKind::CertificateNotRenewed, why).with_fix(fix)
+    });
+    expires.and_then(alarm).into_iter().chain(failure).collect()
+}
+
+fn has_certificate(tls: &Tls) -> bool {
+    tls.as_ordered().is_none_or(|it| it.renews_at().is_some())
+}
+
+fn time(seconds: i64) -> Ts {
+    Ts(seconds.saturating_mul(1_000_000))
+}

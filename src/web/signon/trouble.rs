@@ -1,0 +1,69 @@
+//! The alarm of a bridge whose provider signs nobody on. Only faults count that a stranger cannot cause.
+
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use chat_common::lock::lock;
+use chat_protocol::health::{Alarm, AlarmKind};
+
+use super::failure::Failure;
+use super::{SignOn, Source};
+use crate::app::App;
+
+/// While the provider cannot be reached, the bridge asks this often whether it is back.
+const PROBE_EVERY: Duration = Duration::from_secs(20);
+
+/// This many bad ID tokens in a row are an alarm. One may be a browser's fault.
+const BAD_TOKENS_ALARM: u32 = 3;
+
+#[derive(Default)]
+pub(super) struct Trouble(Mutex<State>);
+
+#[derive(Default)]
+struct State {
+    unreachable: Option<String>,
+    /// It ends with the next good sign-on, because nothing else shows that the provider takes the secret.
+    refused: Option<String>,
+    bad_tokens: u32,
+}
+
+impl Trouble {
+    pub fn reached(&self, failure: Option<&Failure>) {
+        lock(&self.0).unreachable = failure.map(|it| it.message.clone());
+    }
+
+    pub fn client_refused(&self, failure: &Failure) {
+        lock(&self.0).refused = Some(failure.message.clone());
+    }
+
+    pub fn token_checked(&self, failure: Option<&Failure>) {
+        let mut state = lock(&self.0);
+        state.bad_tokens = failure.map_or(0, |_| state.bad_tokens.saturating_add(1));
+        let is_alarming = state.bad_tokens >= BAD_TOKENS_ALARM;
+        state.refused = failure.filter(|_| is_alarming).map(|it| it.message.clone());
+    }
+}
+
+impl SignOn {
+    pub(crate) fn alarm(&self) -> Option<Alarm> {
+        let Source::Provider(provider) = &self.settings.source else {
+            return None;
+        };
+        let state = lock(&provider.trouble.0);
+        let text = state.unreachable.as_ref().or(state.refused.as_ref())?;
+        Some(Alarm::new(AlarmKind::SignOnFails, text))
+    }
+}
+
+/// Ends the alarm when the provider is back, even if nobody signs on at this bridge.
+pub(crate) async fn watch_provider(app: Arc<App>) {
+    let Some(Source::Provider(provider)) = app.signon.as_ref().map(|it| &it.settings.source) else {
+        return;
+    };
+    loop {
+        tokio::time::sleep(PROBE_EVERY).await;
+        if lock(&provider.trouble.0).unreachable.is_some() {
+            provider.probe().await;
+        }
+    }
+}

@@ -1,0 +1,57 @@
+//! Alarms about what the chat depends on, and about what depends on it.
+
+use serde_json::json;
+
+use super::{bridge, node, person, wait_for_alarms};
+use crate::people_support::{LEADS, accepted, room_with};
+use crate::programs::{Workspace, path_str};
+use crate::support::reusable_address;
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_sign_on_provider_that_is_dead_is_an_alarm() {
+    let space = Workspace::new();
+    let n1 = node(&space, "n1", &[]);
+    let mut olga = person(&space, &n1, "olga", "owner").await;
+    let (issuer, secret) = (format!("http://{}", reusable_address()), space.path("oidc"));
+    std::fs::write(&secret, "the client's secret").unwrap();
+    let provider = [
+        "--oidc-issuer",
+        &issuer,
+        "--oidc-client-id",
+        "chat",
+        "--oidc-secret-file",
+        path_str(&secret),
+    ];
+    let more = ["--public-url", "http://localhost"];
+    let _web = bridge(&space, &n1, &[&provider[..], &more].concat());
+    let alarm = &wait_for_alarms(&mut olga, &["sign_on_fails"]).await[0];
+    assert!(
+        alarm["fix"].as_str().unwrap().contains("--oidc-issuer"),
+        "{alarm}"
+    );
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_webhook_whose_maker_has_left_its_room_is_an_alarm_until_it_is_revoked() {
+    let space = Workspace::new();
+    let n1 = node(&space, "n1", &[]);
+    let mut olga = person(&space, &n1, "olga", "owner").await;
+    let mut bob = person(&space, &n1, "bob", "member").await;
+    room_with(&mut olga, &["bob"]).await;
+    accepted(
+        &mut bob,
+        json!({"type": "app", "name": "builds", "rooms": [LEADS]}),
+    )
+    .await;
+    accepted(
+        &mut olga,
+        json!({"type": "member", "room": LEADS, "user": "bob", "on": false}),
+    )
+    .await;
+    let alarm = &wait_for_alarms(&mut olga, &["webhook_stopped"]).await[0];
+    assert_eq!(alarm["subject"], "builds");
+    let data = space.path("n1");
+    let revoke = ["app", "builds", "--revoke", "--data", path_str(&data)];
+    space.run("chat", &revoke).assert_success();
+    wait_for_alarms(&mut olga, &[]).await;
+}
