@@ -17,7 +17,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "chat node {{ $labels.node }} is not listed any more"
-          description: "It was shut down normally, or was down for an hour; this ends a day after it was last seen."
+          description: "It was forgotten, or the scraped node is of version 0.3.0 or older; this ends a day after it was last seen."
       - alert: ChatBridgeGone
         # Selects targets that were a bridge within the last day.
         expr: up == 0 and on(job, instance) last_over_time(chat_web_link_up[1d])
@@ -61,6 +61,14 @@ groups:
         annotations:
           summary: "the https certificate of the bridge {{ or $labels.bridge $labels.instance }} has expired"
           description: "Browsers refuse the page. Renew the certificate, and send the bridge SIGHUP. With --https, the bridge's log says why it cannot."
+      - alert: ChatAlarm
+        # The kinds that no other rule covers.
+        expr: max by (kind) (chat_alarms{kind=~"bridge_down|backup_failed|disk_low|sign_on_fails|webhook_stopped|certificate_not_renewed"}) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "the chat has the alarm {{ $labels.kind }}"
+          description: "On a node's machine, chat doctor says what to type."
       - alert: ChatNodeAlarm
         expr: chat_node_alarms > 0
         for: 1m
