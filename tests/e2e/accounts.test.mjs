@@ -521,7 +521,7 @@ test("an owner removes somebody, lets them in again, and appoints an administrat
   await account(member, "Audit log");
   const decisions = member.getByRole("dialog").getByRole("listitem");
   await decisions.first().getByText("paula made quentin an administrator").waitFor();
-  await decisions.getByText("“<b>advertising</b>”").waitFor();
+  await decisions.getByText(": <b>advertising</b>").waitFor();
   await member.keyboard.press("Escape");
   // Paula is an owner. Neither the administrator quentin nor the guest may mute or remove her, so their menus for paula
   // offer only "Ignore".

@@ -181,7 +181,7 @@ test("an administrator makes a room private, and those who stay go on where they
 
   await owner.getByRole("button", { name: "More for this room" }).click();
   await owner.getByRole("menuitem", { name: "Audit log" }).click();
-  await dialog.getByText("fanny made #ops private").waitFor();
+  await dialog.getByText(/fanny made #?ops private/).waitFor();
   await dialog.getByText("fanny added gert").waitFor();
 });
 

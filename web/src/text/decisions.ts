@@ -13,5 +13,11 @@ export function toRecord({
 }: AuditEntry): AuditRecord {
   // `by` is null if the decision was made on the command line of a node's machine, where no chat user is signed in.
   const author = by ?? `An operator on ${node.replace(/-[^-]*$/, "")}`;
-  return { ts, node, why, void: isVoid, text: `${author}: ${did}${user === undefined ? "" : ` (${user})`}` };
+  const text = [
+    `${author}: ${did}`,
+    user && ` (${user})`,
+    why && `: ${why}`,
+    isVoid ? " (does not count)" : "",
+  ];
+  return { ts, node, why, void: isVoid, text: text.join("") };
 }

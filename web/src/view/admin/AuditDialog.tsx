@@ -2,7 +2,7 @@
 import { createSignal, For, onMount, Show, type JSX } from "solid-js";
 import type { AuditRecord } from "../../protocol/generated";
 import { toRecord } from "../../text/decisions";
-import { sanitizeLine, sanitizeText } from "../../text/sanitize";
+import { sanitizeLine } from "../../text/sanitize";
 import { fullTime, isoTime } from "../../text/time";
 import { AccountDialog, LoadProblem, QUIET_BUTTON, useRequests } from "../parts/accountParts";
 import { formatClock, formatDay } from "../parts/displayTime";
@@ -71,15 +71,7 @@ export function AuditDialog(props: { room: string | undefined }): JSX.Element {
 function Decision(props: { entry: AuditRecord }): JSX.Element {
   return (
     <li class="border-b border-line py-2.5 last:border-none">
-      <p class={`remote text-sm ${props.entry.void ? "text-muted line-through" : ""}`}>
-        {sanitizeLine(props.entry.text)}
-      </p>
-      <Show when={props.entry.why}>
-        {(why) => <p class="remote text-sm text-muted">“{sanitizeText(why())}”</p>}
-      </Show>
-      <Show when={props.entry.void}>
-        <p class="text-[13px] text-warn">Does not count, because its author had lost the rank for it.</p>
-      </Show>
+      <p class={`remote text-sm ${props.entry.void ? "text-muted" : ""}`}>{sanitizeLine(props.entry.text)}</p>
       <time
         class="text-[13px] text-muted"
         dateTime={isoTime(props.entry.ts)}

@@ -103,11 +103,23 @@ function AlarmRow(props: { alarm: Alarm }): JSX.Element {
       </p>
       <p class="remote mt-1">{troubleText(props.alarm)}</p>
       <Show when={props.alarm.fix}>
-        <pre class="mt-1.5 rounded-lg bg-shade px-3 py-2 font-mono text-xs wrap-anywhere whitespace-pre-wrap">
-          {sanitizeText(props.alarm.fix)}
-        </pre>
+        <div class="mt-1.5 space-y-1 rounded-lg bg-shade px-3 py-2 font-mono text-xs wrap-anywhere">
+          <Index each={sanitizeText(props.alarm.fix).split("\n")}>
+            {(line) => <FixLine line={line()} />}
+          </Index>
+        </div>
       </Show>
     </li>
+  );
+}
+
+/** On a narrow screen, a command's comment goes below it. */
+function FixLine(props: { line: string }): JSX.Element {
+  const parts = () => props.line.split(/ +(?=# )/);
+  return (
+    <p class="flex flex-wrap gap-x-4">
+      <span>{parts()[0]}</span> <span class="text-muted">{parts().slice(1).join(" ")}</span>
+    </p>
   );
 }
 
