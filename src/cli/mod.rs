@@ -19,11 +19,10 @@ use std::path::{Path, PathBuf};
 use std::pin::Pin;
 use std::process::ExitCode;
 
-use self::admin::machine;
-use self::settings::bundle::SettingsSource;
 use chat_client::bridge_stream;
 use clap::CommandFactory;
 
+use self::admin::machine;
 use self::admin::{backup, erase, files, import, import_files, manage_people, operator, team};
 use self::args::{
     AnyChat, AnyChatCommand, AnyImport, AnyOwner, ChatCommand, Common, FileOptions, Passed,
@@ -34,6 +33,7 @@ use self::process::{logging, open_files};
 use self::programs::{node, tui, up, web};
 use self::scripts::files::get;
 use self::scripts::{export, send, status, tail};
+use self::settings::bundle::SettingsSource;
 use self::settings::config_layers::{self, ConfigLayers};
 pub use crate::deprecated_aliases::cli::*;
 

@@ -8,12 +8,13 @@ use chat_common::host::host_name;
 use chat_common::lock::lock;
 use chat_gateway::Certificate;
 use chat_gateway::switchboard;
-use chat_protocol::Ts;
 use chat_protocol::bridge::asks::Ask;
 use chat_protocol::health::{
     Alarm, AlarmCount, AlarmKind, BridgeReport, CertificateOrder, ClusterView, Member, Role,
     certificate_alarm,
 };
+use chat_protocol::public_url::PublicUrl;
+use chat_protocol::{PublicUrlExt, Ts};
 use tokio::time::timeout;
 
 use super::app::App;
@@ -68,6 +69,11 @@ impl ClusterWatch {
     /// Returns the origin of `--own-name`.
     pub fn own_origin(&self) -> Option<&str> {
         self.own.get()?.own_origin.as_deref()
+    }
+
+    pub fn own_host(&self) -> Option<String> {
+        let url: PublicUrl = self.own_origin()?.parse().ok()?;
+        Some(url.host().to_string())
     }
 
     /// Returns the own origins of all bridges that are not forgotten. They all have proved that they know the secret.

@@ -44,7 +44,7 @@ impl AcmeArgs {
         let directory = self.acme_directory.clone();
         Ok(Some(Settings {
             host,
-            own_host: None,
+            other_hosts: Vec::new(),
             redirects: !self.no_http_redirect,
             directory: directory.unwrap_or_else(Directory::lets_encrypt),
             email: self.acme_email.as_ref().map(ToString::to_string),

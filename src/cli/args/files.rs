@@ -2,12 +2,12 @@
 
 use std::path::PathBuf;
 
-use crate::cli::settings::bundle::SettingsSource;
 use chat_node::files::FileSettings;
 use chat_protocol::files::{ByteSize, FileLink};
 use clap::{ArgMatches, Args, Command, FromArgMatches};
 
 use super::{BridgeArgs, Common, HealthArgs, NotifyArgs, Person, TeamArgs};
+use crate::cli::settings::bundle::SettingsSource;
 
 /// Fetch the file of a message
 ///

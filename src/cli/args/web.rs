@@ -5,7 +5,6 @@
 use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
 
-use crate::cli::process::exit_error::{ExitError, usage_error};
 use chat_protocol::PublicUrlExt;
 use chat_protocol::public_url::PublicUrl;
 use chat_web::acme::HostName;
@@ -14,6 +13,7 @@ use clap::{Args, Parser};
 use ipnet::IpNet;
 
 use super::{AcmeArgs, Common, IrcArgs, Ready, SignOnArgs, SshArgs};
+use crate::cli::process::exit_error::{ExitError, usage_error};
 use crate::cli::settings::value_parsers::{address, listen_address, origin};
 
 /// The bridge from browsers and HTTP to the nodes.

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::iter;
 use std::net::SocketAddr;
 
-use crate::cli::process::process_id;
 use chat_protocol::PublicUrlExt;
 use chat_protocol::bridge::entrances::EntranceKind;
 use chat_protocol::cluster_secret::Secret;
@@ -17,6 +16,7 @@ use super::{access_notice, tls};
 use crate::cli::args::{BridgeArgs, Https, Reached};
 use crate::cli::process::exit_error::{ExitError, failure, usage_error};
 use crate::cli::process::port_check::{PortRequest, Service};
+use crate::cli::process::process_id;
 
 /// The checked options of a bridge. Making it opens no port and contacts nobody.
 pub(super) struct BridgeSetup {
@@ -48,10 +48,13 @@ impl BridgeSetup {
         let (acme, tls) = match settings {
             None => (None, tls::load_certificate(https)?),
             Some(mut settings) => {
-                settings.own_host = own_origin.as_deref().map(host_of).transpose()?;
-                settings
-                    .own_host
-                    .take_if(|own| own.page() == settings.host.page());
+                let own = own_origin
+                    .iter()
+                    .map(|origin| host_of("--own-name", origin));
+                let former = former_urls.iter().map(PublicUrl::origin);
+                let former = former.filter(|origin| origin.starts_with("https:"));
+                let former = former.map(|origin| host_of("--former-url", &origin));
+                settings.other_hosts = own.chain(former).collect::<Result<_, _>>()?;
                 let (acme, tls) = Acme::open(settings);
                 (Some(acme), Some(tls))
             }
@@ -123,9 +126,8 @@ impl BridgeSetup {
     }
 }
 
-fn host_of(origin: &str) -> Result<HostName, ExitError> {
-    let wrong =
-        |error: &dyn std::fmt::Display| usage_error(format!("--own-name {origin}: {error}"));
+fn host_of(option: &str, origin: &str) -> Result<HostName, ExitError> {
+    let wrong = |error: &dyn std::fmt::Display| usage_error(format!("{option} {origin}: {error}"));
     let url: PublicUrl = origin.parse().map_err(|error| wrong(&error))?;
     url.host()
         .to_string()

@@ -6,8 +6,6 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use crate::cli::admin::backup::nightly;
-use crate::cli::settings::bundle::SettingsSource;
 use chat_client::query;
 use chat_common::dial::{dialable_address, is_loopback};
 use chat_node::cluster::nats::NatsServer;
@@ -19,6 +17,7 @@ use chat_protocol::text::clean;
 use chat_web::Bridge;
 
 use super::{access_notice, tls};
+use crate::cli::admin::backup::nightly;
 use crate::cli::args::{AnyNodeArgs, HealthArgs, NodeArgs};
 use crate::cli::discovery::local_nodes;
 use crate::cli::process::exit_error::{ExitError, failure, usage_error};
@@ -26,6 +25,7 @@ use crate::cli::process::port_check::{self, PortRequest, Service};
 use crate::cli::process::ready_notice::{ReadyNotifier, ServingInfo, ServingNode};
 use crate::cli::process::stop_signal;
 use crate::cli::settings::address::PEER_PORT;
+use crate::cli::settings::bundle::SettingsSource;
 use crate::cli::settings::{dirs, secret};
 
 /// The client port of the node named n1. n2 has the next port, and so on.

@@ -2,6 +2,7 @@
 //! client accepts the free name that the node suggests. It reports every error in one line.
 
 use std::collections::BTreeMap;
+use std::collections::VecDeque;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -19,7 +20,6 @@ use chat_protocol::{
     ClientFrame, ErrorCode, FIRST_ROOM, HistoryRange, Re, RoomRef, ServerFrame, UserName,
 };
 use chat_tui::monitor::{NOT_ADMIN_TEXT, UPDATE_INTERVAL_MS};
-use std::collections::VecDeque;
 use tokio::sync::mpsc;
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;

@@ -73,7 +73,9 @@ pub(crate) async fn run(args: &Status) -> Result<(), ExitError> {
     {
         let _ = writeln!(std::io::stderr(), "chat: {line}");
     }
-    if stats.nodes.iter().all(|node| progress.state(node) == "up") && !progress.has_failure() {
+    if stats.nodes.iter().all(|node| progress.state(node) == "up")
+        && !progress.has_failure(args.wait)
+    {
         Ok(())
     } else {
         Err(ExitError::Quietly)
@@ -149,10 +151,12 @@ impl Progress {
     }
 
     /// Returns whether something is wrong that the table may not show. Other alarms leave the exit code alone, because
-    /// scripts restart nodes by it.
-    fn has_failure(&self) -> bool {
+    /// scripts restart nodes by it. `--wait` is about the nodes alone.
+    fn has_failure(&self, is_waiting: bool) -> bool {
         let mut kinds = self.alarms.iter().flatten().map(|alarm| alarm.kind);
-        kinds.any(|kind| matches!(kind, AlarmKind::BridgeDown | AlarmKind::CannotStore))
+        kinds.any(|kind| {
+            kind == AlarmKind::CannotStore || (kind == AlarmKind::BridgeDown && !is_waiting)
+        })
     }
 
     fn summary(&self) -> Option<String> {

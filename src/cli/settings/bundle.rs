@@ -1,9 +1,13 @@
 //! A chat's settings with the files that they name, as a backup and `chat machine export` carry them to another machine.
 
 use std::collections::BTreeMap;
+use std::io::Read;
+use std::os::unix::fs::{MetadataExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 
 use chat_common::{private_file, text_file};
+use nix::fcntl::OFlag;
+use nix::unistd::{Group, Uid, User};
 use serde::{Deserialize, Serialize};
 use toml_edit::{Array, DocumentMut, Item, Value};
 
@@ -25,6 +29,9 @@ const TABLES: [&str; 3] = ["node", "web", "chat"];
 /// The file in a node's data folder that has its [`SettingsSource`].
 const SOURCE_FILE: &str = "settings-source.json";
 
+/// Settings, keys and certificates are far smaller than this many bytes.
+const FILE_BYTES_MAX: u64 = 1024 * 1024;
+
 /// The settings file as the package installs it.
 const TEMPLATE: &str = include_str!("../../../packaging/config.toml");
 
@@ -36,6 +43,9 @@ pub(crate) struct SettingsSource {
     pub table: String,
     /// What the command line and the environment have set.
     pub overrides: BTreeMap<String, Override>,
+    /// The user who has written this, if the present process is another's.
+    #[serde(skip)]
+    pub author: Option<User>,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -43,6 +53,7 @@ pub(crate) struct SettingsSource {
 pub(crate) enum Override {
     Flag(bool),
     Values(Vec<String>),
+    Numbers(Vec<i64>),
 }
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -73,7 +84,16 @@ impl SettingsSource {
 
     /// Returns `None` for a node of an earlier version.
     pub(crate) fn load(data: &Path) -> Option<SettingsSource> {
-        serde_json::from_slice(&std::fs::read(data.join(SOURCE_FILE)).ok()?).ok()
+        let owner = Uid::from_raw(std::fs::metadata(data).ok()?.uid());
+        let author = match owner == Uid::effective() {
+            true => None,
+            false => Some(User::from_uid(owner).ok()??),
+        };
+        let text = read_for(author.as_ref(), &data.join(SOURCE_FILE)).ok()?;
+        Some(SettingsSource {
+            author,
+            ..serde_json::from_str(&text).ok()?
+        })
     }
 
     /// Reads the settings as they are now. Also returns what could not be read.
@@ -82,20 +102,22 @@ impl SettingsSource {
         with_secrets: bool,
     ) -> Result<(SettingsBundle, Vec<String>), String> {
         let mut settings = match &self.file {
-            Some(file) => Settings::read(file)?,
+            Some(file) => read_for(self.author.as_ref(), file)
+                .and_then(|text| Settings::parse(&text))
+                .map_err(|why| format!("{}: {why}", file.display()))?,
             None => Settings(DocumentMut::new()),
         };
         for (key, value) in &self.overrides {
             match value {
                 Override::Flag(is_on) => settings.set(&self.table, key, *is_on),
+                Override::Numbers(numbers) => settings.set_all(&self.table, key, numbers),
                 Override::Values(values) => settings.set_all(&self.table, key, values),
             }
         }
         let (mut bundle, mut unread) = (SettingsBundle::default(), Vec::new());
         for (_, _, written) in settings.named_files() {
             let path = super::path_expansion::expand(written.as_ref());
-            let text =
-                path.and_then(|it| text_file::read(&it.path).map_err(|error| error.to_string()));
+            let text = path.and_then(|it| read_for(self.author.as_ref(), &it.path));
             match text {
                 _ if !with_secrets => bundle.lacks_secrets = true,
                 Ok(text) => drop(bundle.files.insert(written, text)),
@@ -113,6 +135,31 @@ impl SettingsSource {
         };
         Ok((bundle, unread))
     }
+}
+
+/// Reads a small, plain file. A service may name any path, so root reads for it only what it may read itself.
+fn read_for(user: Option<&User>, path: &Path) -> Result<String, String> {
+    let mut options = std::fs::OpenOptions::new();
+    options.read(true).custom_flags(OFlag::O_NONBLOCK.bits());
+    let read = options
+        .open(path)
+        .and_then(|file| Ok((file.metadata()?, file)));
+    let (about, mut file) = read.map_err(|error| error.to_string())?;
+    let is_in_group = |user: &User| {
+        let group = Group::from_gid(about.gid().into()).ok().flatten();
+        user.gid.as_raw() == about.gid() || group.is_some_and(|it| it.mem.contains(&user.name))
+    };
+    let may_read = |user: &User| {
+        let allows = |bit: u32| about.mode() & bit != 0;
+        user.uid.as_raw() == about.uid() || allows(0o004) || (allows(0o040) && is_in_group(user))
+    };
+    if !about.is_file() || about.len() > FILE_BYTES_MAX || !user.is_none_or(may_read) {
+        return Err("it is no small file that the node's user may read".to_owned());
+    }
+    let mut bytes = Vec::new();
+    file.read_to_end(&mut bytes)
+        .map_err(|error| error.to_string())?;
+    text_file::decode(&bytes).map_err(|error| error.to_string())
 }
 
 /// A path, and the content that belongs there.
@@ -189,11 +236,11 @@ impl Settings {
         }
     }
 
-    pub(crate) fn set_all(&mut self, table: &str, key: &str, values: &[String]) {
+    pub(crate) fn set_all<T: Clone + Into<Value>>(&mut self, table: &str, key: &str, values: &[T]) {
         match values {
             [] => self.remove(table, key),
-            [one] => self.set(table, key, one),
-            several => self.set(table, key, Array::from_iter(several)),
+            [one] => self.set(table, key, one.clone()),
+            several => self.set(table, key, Array::from_iter(several.iter().cloned())),
         }
     }
 

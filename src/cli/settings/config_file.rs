@@ -258,14 +258,9 @@ fn option_values(arg: &Arg, value: &Spanned<DeValue<'_>>) -> Result<Vec<String>,
 
 fn option_value(arg: &Arg, value: &DeValue<'_>) -> Result<String, String> {
     let parsed_as = arg.get_value_parser().type_id();
-    let numbers = [
-        TypeId::of::<u16>(),
-        TypeId::of::<u32>(),
-        TypeId::of::<usize>(),
-    ];
     let wanted = match arg.get_action() {
         ArgAction::SetTrue => "true or false",
-        _ if numbers.iter().any(|number| parsed_as == *number) => "a number",
+        _ if option_values::is_number(arg) => "a number",
         ArgAction::Append => "a string in quotes, or several in brackets",
         _ => "a string in quotes",
     };

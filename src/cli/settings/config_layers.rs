@@ -10,13 +10,13 @@ use std::os::unix::ffi::OsStrExt;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
-use super::bundle::{Override, SettingsSource};
 use clap::builder::ValueParser;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::parser::ValueSource;
 use clap::{Arg, ArgMatches, Command, Parser};
 
 use super::address::QUOTES;
+use super::bundle::{Override, SettingsSource};
 use super::command_groups::with_grouped_commands;
 use super::option_groups::with_grouped_options;
 use super::option_values::escape_invisible;
@@ -381,9 +381,13 @@ impl LayerValue<'_> {
                 .to_string_lossy()
                 .into_owned()
         };
-        let value = match option_values::is_flag(self.arg) {
-            true => Override::Flag(self.is_active()),
-            false => Override::Values(self.values.iter().map(text).collect()),
+        let texts = Vec::from_iter(self.values.iter().map(text));
+        let value = if option_values::is_flag(self.arg) {
+            Override::Flag(self.is_active())
+        } else if option_values::is_number(self.arg) {
+            Override::Numbers(texts.iter().filter_map(|text| text.parse().ok()).collect())
+        } else {
+            Override::Values(texts)
         };
         Some((key.to_owned(), value))
     }

@@ -17,6 +17,17 @@ pub(super) fn is_path(arg: &Arg) -> bool {
     arg.get_value_parser().type_id() == TypeId::of::<PathBuf>()
 }
 
+pub(super) fn is_number(arg: &Arg) -> bool {
+    let numbers = [
+        TypeId::of::<u16>(),
+        TypeId::of::<u32>(),
+        TypeId::of::<usize>(),
+    ];
+    numbers
+        .iter()
+        .any(|number| arg.get_value_parser().type_id() == *number)
+}
+
 /// Returns whether the option may be repeated.
 pub(super) fn is_list(arg: &Arg) -> bool {
     matches!(arg.get_action(), ArgAction::Append)

@@ -2,14 +2,14 @@
 //! share.
 
 use std::io;
+use std::io::Write;
+use std::os::unix::fs::OpenOptionsExt;
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 
 use chat_common::private_file;
 use chat_common::text_file;
 use chat_protocol::cluster_secret::{SECRET_BYTES_MIN, Secret};
-use std::io::Write;
-use std::os::unix::fs::OpenOptionsExt;
 
 use super::dirs;
 use crate::cli::process::exit_error::{ExitError, failure, usage_error};

@@ -119,7 +119,7 @@ impl Destination {
     fn allows(&self, address: IpAddr, own: &[IpAddr]) -> bool {
         let address = address.to_canonical();
         let is_in = |networks: &[IpNet]| networks.iter().any(|network| network.contains(&address));
-        let is_public = !(is_in(&NOT_PUBLIC) || own.contains(&address));
+        let is_public = is_public(address) && !own.contains(&address);
         is_in(&self.allowed) || (is_public && self.may_be_public)
     }
 }
@@ -129,6 +129,12 @@ pub fn parse_network(text: &str) -> Result<IpNet, DestinationError> {
     let network = text.parse();
     let network = network.or_else(|_| text.parse::<IpAddr>().map(IpNet::from));
     network.map_err(|_| DestinationError::NoNetwork(text.to_owned()))
+}
+
+pub fn is_public(address: IpAddr) -> bool {
+    !NOT_PUBLIC
+        .iter()
+        .any(|network| network.contains(&address.to_canonical()))
 }
 
 /// Returns whether the address leads to whichever machine uses it.

@@ -7,7 +7,7 @@ mod proxy;
 mod request;
 mod stream;
 
-pub use destination::{Destination, DestinationError, parse_network};
+pub use destination::{Destination, DestinationError, is_public, parse_network};
 pub use proxy::Proxy;
 pub use request::{Answer, fetch, post, retry_after, send};
 pub use stream::BoxError;

@@ -9,3 +9,11 @@ pub(super) mod first_passwords;
 pub(super) mod passwords;
 pub(super) mod sign_in_pauses;
 pub mod tokens;
+
+use std::sync::LazyLock;
+
+use chat_protocol::Uid;
+
+/// The app that tells the owners of alarms. No other user has this id, because theirs have 12 characters.
+pub(crate) static ALARMS_APP: LazyLock<Uid> =
+    LazyLock::new(|| Uid::parse("alarms").expect("a constant of the right form"));

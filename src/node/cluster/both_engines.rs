@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use chat_protocol::VersionVector;
 use chat_protocol::accounts::UnconfirmedNode;
+use chat_protocol::health::{Alarm, AlarmKind};
 use chat_protocol::presence::PresenceChanges;
 use chat_protocol::public_url::PublicUrl;
 use chat_protocol::soft::SoftRow;
@@ -18,7 +19,6 @@ use super::mesh::MeshEngine;
 use super::nats::NatsEngine;
 use crate::replicator::{Engine, EngineError, Later, NodeHandle, Replicator, Typist};
 use crate::store::{Committed, WriteReceipt};
-use chat_protocol::health::{Alarm, AlarmKind};
 
 pub struct BothEngines {
     pub mesh: MeshEngine,

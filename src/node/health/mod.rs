@@ -12,12 +12,12 @@ mod peers;
 mod roster;
 
 use std::path::Path;
-use std::sync::{Arc, LazyLock, Mutex, OnceLock};
+use std::sync::{Arc, Mutex, OnceLock};
 
 use chat_common::lock::lock;
 use chat_common::private_file;
+use chat_protocol::Ts;
 use chat_protocol::health::{Alarm, Health, NodeReport};
-use chat_protocol::{Ts, Uid};
 use serde::{Deserialize, Serialize};
 use tokio::sync::Notify;
 
@@ -33,10 +33,6 @@ pub(crate) use self::roster::Sighting;
 
 /// The file in the data folder that has the [`Record`].
 const FILE_NAME: &str = "health.json";
-
-/// The app that tells the owners of alarms. No other user has this id, because theirs have 12 characters.
-pub(crate) static ALARMS_APP: LazyLock<Uid> =
-    LazyLock::new(|| Uid::parse("alarms").expect("a constant of the right form"));
 
 type AlarmSource = Box<dyn Fn() -> Vec<Alarm> + Send + Sync>;
 

@@ -6,6 +6,8 @@ use chat_protocol::text::clean;
 use chat_protocol::{RoomKey, Uid};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 
+use crate::accounts::ALARMS_APP;
+
 /// Maximum characters of a message's text. A lock screen shows no more.
 const TEXT_CHARS_MAX: usize = 200;
 
@@ -63,7 +65,9 @@ impl Content {
 
 impl Excerpt {
     pub fn alert(&self, allowed: TargetText) -> Alert {
-        if allowed == TargetText::None || (allowed == TargetText::Open && !self.is_in_open_room) {
+        // An alarm is no private conversation, and the phone should say what it is about.
+        let is_open = self.is_in_open_room || self.author_uid == *ALARMS_APP;
+        if allowed == TargetText::None || (allowed == TargetText::Open && !is_open) {
             return Alert::hidden();
         }
         let title = match self.room {

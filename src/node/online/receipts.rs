@@ -1,7 +1,7 @@
 //! Which messages a member's IRC clients have received, so that a client that comes back at another bridge does not get
 //! them again. Every linked node has a copy, in memory only: without one, unread messages are shown once more.
 
-use std::collections::{HashMap, VecDeque};
+use std::collections::VecDeque;
 
 use chat_protocol::Uid;
 use chat_protocol::requests::RoomReceipts;
@@ -9,20 +9,35 @@ use chat_protocol::requests::RoomReceipts;
 /// Maximum clients of one member. The one that has been silent longest is forgotten.
 const CLIENTS_MAX: usize = 8;
 
+/// Maximum clients of all members.
+const ALL_CLIENTS_MAX: usize = 4096;
+
+/// The newest first.
 #[derive(Default)]
-pub(crate) struct Receipts(HashMap<Uid, VecDeque<(String, RoomReceipts)>>);
+pub(crate) struct Receipts(VecDeque<ClientReceipts>);
+
+struct ClientReceipts {
+    uid: Uid,
+    client: String,
+    rooms: RoomReceipts,
+}
 
 impl Receipts {
     pub(crate) fn get(&self, uid: &Uid, client: &str) -> RoomReceipts {
-        let mut clients = self.0.get(uid).into_iter().flatten();
-        let found = clients.find(|(known, _)| known == client);
-        found.map(|(_, rooms)| rooms.clone()).unwrap_or_default()
+        let found = self
+            .0
+            .iter()
+            .find(|it| it.uid == *uid && it.client == client);
+        found.map(|it| it.rooms.clone()).unwrap_or_default()
     }
 
     pub(crate) fn replace(&mut self, uid: Uid, client: String, rooms: RoomReceipts) {
-        let clients = self.0.entry(uid).or_default();
-        clients.retain(|(known, _)| *known != client);
-        clients.push_front((client, rooms));
-        clients.truncate(CLIENTS_MAX);
+        let mut others = 0;
+        self.0.retain(|it| {
+            others += usize::from(it.uid == uid && it.client != client);
+            it.uid != uid || (it.client != client && others < CLIENTS_MAX)
+        });
+        self.0.push_front(ClientReceipts { uid, client, rooms });
+        self.0.truncate(ALL_CLIENTS_MAX);
     }
 }

@@ -12,6 +12,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 
 use chat_protocol::fact::Fact;
+use chat_protocol::health::Alarm;
 use chat_protocol::peer::Incarnation;
 use chat_protocol::presence::{PresenceChanges, PresencePlace, PresenceSnapshot};
 use chat_protocol::public_url::PublicUrl;
@@ -31,7 +32,6 @@ use crate::shared::replicator_trait::Typist;
 use crate::shared::{SERVER, Shared, Tuning};
 use crate::stats::own_figures;
 use crate::store::{BeforeCommit, Ingested, Reader, StoreError};
-use chat_protocol::health::Alarm;
 
 /// The replication engine's handle to the node. Clones are cheap and refer to the same node; each of them keeps the
 /// node's memory alive.

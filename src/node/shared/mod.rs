@@ -25,7 +25,6 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, Weak};
 use std::time::{Duration, Instant};
 
-use crate::online::receipts::Receipts;
 use chat_common::lock::lock;
 use chat_common::spawn::SpawnBoxed;
 use chat_common::starttls::ClusterKey;
@@ -38,6 +37,8 @@ use chat_protocol::soft::DeviceRecord;
 use chat_protocol::{RoomKey, RoomName, ServerFrame, Ts, Uid, VersionVector};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
+
+use crate::online::receipts::Receipts;
 
 pub use self::catching_up::SharedCatchUp;
 use self::replicator_trait::{Alone, Replicator, Typist};

@@ -1,13 +1,13 @@
 //! The private frame between two nodes. What nodes newly tell each other is a variant here, and poses neither as a read
 //! marker nor as file traffic. A node ignores the variants that it does not know, and any frame may be lost.
 
-use crate::Uid;
-use crate::requests::RoomReceipts;
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
 use super::report::{LoadSample, NodeReport};
+use crate::Uid;
 use crate::extra_figures::ExtraFigures;
+use crate::requests::RoomReceipts;
 
 /// The name of each variant on the wire begins with one of these.
 const STARTS: [&[u8]; 2] = [br#"{"node_"#, br#"{"file_figures"#];

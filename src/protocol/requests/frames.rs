@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use crate::audit::AuditRecord;
 use serde::{Deserialize, Serialize};
 
 use super::{
@@ -10,6 +9,7 @@ use super::{
     devices_answer,
 };
 use crate::accounts::{Access, DeviceInfo, PersonInfo, UnconfirmedNode};
+use crate::audit::AuditRecord;
 use crate::extra_figures::ExtraFigures;
 use crate::health::{AlarmCount, AlarmKind, Health, LoadSample};
 use crate::limits::SERVER_LINE_BYTES_MAX;

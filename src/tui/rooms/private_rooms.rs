@@ -1,6 +1,5 @@
 //! Handles what nodes report about private rooms: the user was added to one, or has lost access to a room.
 
-use crate::model::panel::Panel;
 use chat_client::Command;
 use chat_protocol::account_text::manager_text;
 use chat_protocol::accounts::{AccountRequest, UserRef};
@@ -9,6 +8,7 @@ use chat_protocol::{ClientFrame, RoomRef};
 use super::membership;
 use crate::conversation;
 use crate::model::event::Effect;
+use crate::model::panel::Panel;
 use crate::model::room::{JoinPlan, room_title};
 use crate::model::state::{Overlay, RoomRequest, State};
 use crate::reading::navigation;

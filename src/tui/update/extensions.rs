@@ -1,6 +1,5 @@
 //! Handles the answers to the requests of [`State::ask_extension`], and the frames that came after version 0.2.0.
 
-use crate::monitor;
 use chat_protocol::accounts::AccountRequest;
 use chat_protocol::requests::{
     AnyFrame, AnyRequest, Erased, ExtensionBody, ExtensionFrame, ExtensionRequest, devices_answer,
@@ -15,6 +14,7 @@ use crate::model::room::Membership;
 use crate::model::state::extensions::{Asked, Purpose};
 use crate::model::state::{PendingRequest, State};
 use crate::model::timeline::HistoryEdge;
+use crate::monitor;
 use crate::text::sanitize::sanitize_text;
 
 /// The node repeats `sign_on_due` whenever one of the user's devices connects. The client shows it again only after this

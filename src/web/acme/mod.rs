@@ -1,7 +1,8 @@
 //! https from a host name: orders the certificate of `--https` by ACME, keeps it, and renews it.
 //!
 //! This file decides when to order. `order` talks to the authority through `http`, `pause` is the wait after a failure,
-//! `folder` has the files, and `turns` shares the name with other bridges. `super::tls` serves the certificate, and answers the authority's check.
+//! `folder` has the files, and `turns` shares the name with other bridges. `super::tls` serves the certificate, and
+//! answers the authority's check.
 
 mod folder;
 mod http;
@@ -84,7 +85,11 @@ impl Acme {
 
     /// Orders a certificate whenever one is due. `listen` is the bridge's address. Never returns.
     pub(super) async fn run(self, app: Arc<App>, listen: SocketAddr) {
-        let source = turns::challenge_source(Arc::downgrade(&app));
+        let own_host = app
+            .cluster
+            .own_host()
+            .filter(|own| own != self.settings.host.as_str());
+        let source = turns::challenge_source(Arc::downgrade(&app), own_host);
         self.tls.answer_checks(self.hosts(), source);
         let (origin, redirects) = (self.settings.host.page().origin(), self.settings.redirects);
         let redirecting = async {
@@ -102,15 +107,16 @@ impl Acme {
         loop {
             self.wait_until_due().await;
             self.tls.set_ordering(true);
+            let before = self.tls.certificate();
             self.pause = self.order(app, listen).await.err();
+            if self.tls.certificate() != before {
+                (self.advice, self.advice_due) = (None, now() + ASK_EVERY_S);
+            }
             match &self.pause {
                 Some(pause) => self
                     .store(pause)
                     .unwrap_or_else(|error| tracing::warn!("{error}")),
-                None => {
-                    (self.advice, self.advice_due) = (None, now() + ASK_EVERY_S);
-                    folder::remove(&self.folder.pause);
-                }
+                None => folder::remove(&self.folder.pause),
             }
             self.tls.set_failure(self.failure());
             self.tls.set_ordering(false);
@@ -119,12 +125,13 @@ impl Acme {
     }
 
     fn hosts(&self) -> Vec<String> {
-        let hosts = [Some(&self.settings.host), self.settings.own_host.as_ref()];
+        let mut hosts = vec![self.settings.host.to_string()];
+        for other in self.settings.other_hosts.iter().map(ToString::to_string) {
+            if !hosts.contains(&other) {
+                hosts.push(other);
+            }
+        }
         hosts
-            .into_iter()
-            .flatten()
-            .map(ToString::to_string)
-            .collect()
     }
 
     /// Returns the seconds until the next order.
@@ -201,14 +208,18 @@ impl Acme {
         };
         let interrupted = pause(INTERRUPTED.to_owned()).longest();
         let (mut outcome, mut shortfall) = (self.obtain(&account, &wish, &interrupted).await, None);
-        // A machine whose own name leads nowhere must still serve the shared one.
-        let needs_shared = self.tls.renews_at().is_none_or(|at| at <= now());
-        if let Err((error @ OrderError::Check { host, .. }, _)) = &outcome
+        // A name that leads nowhere must not keep the bridge from serving the shared one.
+        let is_advised = self.advice.as_ref().is_some_and(|it| it.renews_at <= now());
+        let needs_shared = is_advised || self.tls.renews_at().is_none_or(|at| at <= now());
+        while let Err((error @ OrderError::Check { host, .. }, _)) = &outcome
             && needs_shared
-            && *host != wish.hosts[0]
+            && wish.hosts[1..].contains(host)
         {
-            shortfall = Some(pause(format!("{host}: {}", error.explain(listen).await)));
-            wish.hosts.truncate(1);
+            let why = error.explain(listen).await;
+            shortfall = Some(pause(format!(
+                "{host}, of --own-name or --former-url: {why}"
+            )));
+            wish.hosts.retain(|other| other != host);
             outcome = self.obtain(&account, &wish, &interrupted).await;
         }
         // Authorities issue only a few certificates a week for one name.

@@ -19,8 +19,8 @@ const PRIVATE_DOMAINS: &str = "arpa corp example home internal invalid lan local
 #[derive(Debug)]
 pub struct Settings {
     pub host: HostName,
-    /// This machine's own name, which the certificate has too.
-    pub own_host: Option<HostName>,
+    /// The certificate has these too: this machine's own name, and the chat's former names.
+    pub other_hosts: Vec<HostName>,
     /// Whether to redirect from port 80, if the bridge has port 443.
     pub redirects: bool,
     pub directory: Directory,

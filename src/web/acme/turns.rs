@@ -71,16 +71,18 @@ impl Drop for Turn<'_> {
     }
 }
 
-/// Finds the challenge of this bridge's order, or else of another's.
-pub(super) fn challenge_source(app: Weak<App>) -> ChallengeSource {
+/// Finds the challenge of this bridge's order, or else of another's. No other bridge gets a certificate for `own_host`.
+pub(super) fn challenge_source(app: Weak<App>, own_host: Option<String>) -> ChallengeSource {
     let last = Arc::new(Mutex::new((Instant::now(), Vec::new())));
     ChallengeSource(Box::new(move |host| {
         let (app, last) = (app.clone(), Arc::clone(&last));
+        let is_shared = own_host.as_ref() != Some(&host);
         Box::pin(async move {
             let (app, arrived) = (app.upgrade()?, Instant::now());
             let own = lock(&app.cluster.order).clone();
-            if let Some(digest) = find(own.as_slice(), &host) {
-                return Some(digest);
+            let digest = find(own.as_slice(), &host);
+            if digest.is_some() || !is_shared {
+                return digest;
             }
             // Checks that wait together share one answer.
             let mut last = last.lock().await;

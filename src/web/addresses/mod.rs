@@ -19,6 +19,8 @@ use chat_protocol::{ErrorCode, Refusal};
 use serde::Deserialize;
 use serde_json::json;
 
+use super::tls::TlsExt;
+
 pub use self::former::FormerAddresses;
 use self::proof::ProofKey;
 use super::app::App;
@@ -70,7 +72,11 @@ pub async fn describe(
     }
     let mut answer = json!({});
     // The origin is never taken from the request, or a stranger could get the proof for any name here.
-    if let (Some(origin), Some(nonce)) = (app.cluster.own_origin(), &query.nonce) {
+    let origin = app
+        .cluster
+        .own_origin()
+        .filter(|_| is_own_name_checked(&app));
+    if let (Some(origin), Some(nonce)) = (origin, &query.nonce) {
         answer["proof"] = app.addresses.key.prove(origin, nonce).into();
     }
     let page = app.gateway.public_url.borrow().clone();
@@ -78,6 +84,16 @@ pub async fn describe(
         answer["moved_to"] = page.to_string().into();
     }
     Ok(json_response(StatusCode::OK, answer.to_string()))
+}
+
+/// A stranger who holds the name could pass the proof on. With `--https`, the authority checks that the name leads here.
+fn is_own_name_checked(app: &App) -> bool {
+    let ordered = app.tls.as_ref().and_then(|tls| tls.as_ordered());
+    ordered.is_none_or(|ordered| {
+        app.cluster
+            .own_host()
+            .is_some_and(|host| ordered.is_for(&host))
+    })
 }
 
 /// Returns the page, with the key and the names of the bridges if they have any.

@@ -3,7 +3,6 @@
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
-use super::trouble::Trouble;
 use base64::Engine;
 use base64::engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD};
 use bytes::Bytes;
@@ -23,6 +22,7 @@ use super::discovery::{ClientLogin, Endpoints, Issuer};
 use super::failure::Failure;
 use super::id_token::{self, BadToken, Expected};
 use super::keys::KeySet;
+use super::trouble::Trouble;
 
 /// A start asks the provider again after this time. So the page can say that the provider is down, where the browser
 /// would show only its own error.

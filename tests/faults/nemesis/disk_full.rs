@@ -1,5 +1,6 @@
 //! Fills the disk of a node. The node must then answer each write within a second, with an error if it cannot store the
-//! message, and must still serve readers. Once there is space again, it must store messages without a restart.
+//! message, and must still serve readers. Once there is space again, it must store messages without a restart. It must
+//! also start on a disk that has filled up while it was stopped.
 
 use std::time::Duration;
 
@@ -7,6 +8,7 @@ use anyhow::{Result, anyhow};
 use serde_json::{Value, json};
 use tokio::time::{Instant, sleep};
 
+use super::late_peers::wait_for_sign_in;
 use crate::alarms;
 use crate::cluster::Cluster;
 use crate::connection::{Connection, ConnectionLost, User};
@@ -81,18 +83,36 @@ pub async fn fill_disk(world: &mut Cluster) -> Result<Option<Instant>> {
         "full-disk {name} stores again after {:?}",
         room.elapsed()
     ));
+    start_without_room(world, probe).await?;
     Ok(None)
+}
+
+async fn start_without_room(world: &mut Cluster, mut probe: Probe) -> Result<()> {
+    let node = &mut world.nodes[probe.node];
+    node.process.stop().await?;
+    node.disk.fill()?;
+    node.start().await?;
+    wait_for_sign_in(probe.node, &mut probe.user, true).await?;
+    probe.connection = join(probe.node, &mut probe.user).await?;
+    probe.read(world).await;
+    world.log("full-disk it has started without room, and serves");
+    world.nodes[probe.node].disk.free_space()
+}
+
+async fn join(node: usize, user: &mut User) -> Result<Connection> {
+    let lost = |_: ConnectionLost| anyhow!("n{} does not let a probe in", node + 1);
+    let mut wire = Connection::open(network::client_address(node), user)
+        .await
+        .map_err(lost)?;
+    let join = json!({"type": "join", "room": ROOMS[0], "limit": 1});
+    wire.request(join, |_| {}).await.map_err(lost)?;
+    Ok(wire)
 }
 
 impl Probe {
     async fn open(world: &mut Cluster, node: usize) -> Result<Probe> {
-        let person = User::new(format!("probe-{}", world.rng.next() % 1_000_000));
-        let mut person = person;
-        let address = network::client_address(node);
-        let lost = |_: ConnectionLost| anyhow!("n{} does not let a probe in", node + 1);
-        let mut wire = Connection::open(address, &mut person).await.map_err(lost)?;
-        let join = json!({"type": "join", "room": ROOMS[0], "limit": 1});
-        wire.request(join, |_| {}).await.map_err(lost)?;
+        let mut person = User::new(format!("probe-{}", world.rng.next() % 1_000_000));
+        let wire = join(node, &mut person).await?;
         Ok(Probe {
             node,
             user: person,

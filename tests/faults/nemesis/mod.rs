@@ -15,6 +15,7 @@ mod restore;
 use std::time::Duration;
 
 use anyhow::{Context, Result};
+use nats_servers::{A_MINUTE_MS, BRIEFLY_MS};
 use tokio::time::{Instant, sleep};
 
 use crate::alarms;
@@ -24,7 +25,6 @@ use crate::judge::Violation;
 use crate::judge::history::covers;
 use crate::options::{Fault, Options};
 use crate::store;
-use nats_servers::{A_MINUTE_MS, BRIEFLY_MS};
 
 pub use erasing::{check_erased, wait_for_overwriting};
 pub use lag::{BULK_ROOM, LAG_EVENTS};

@@ -11,7 +11,8 @@ use std::time::Duration;
 use serde_json::{Value, json};
 use tokio::time::{Instant, sleep};
 
-use crate::moderation::promote;
+use crate::moderation::at_shell;
+use crate::people_support::{PASSWORD, accepted};
 use crate::programs::{RunningProgram, Workspace};
 use crate::support::{Client, DEADLINE};
 
@@ -40,7 +41,11 @@ async fn guest(node: &RunningProgram, name: &str) -> Client {
 /// Signs somebody in at the node `n1`, with this rank.
 async fn person(space: &Workspace, n1: &RunningProgram, name: &str, rank: &str) -> Client {
     let mut client = guest(n1, name).await;
-    promote(&space.path("n1"), &mut client, name, rank).await;
+    client.session = accepted(&mut client, json!({"type": "password", "new": PASSWORD})).await;
+    if rank != "member" {
+        let request = json!({"type": "rank", "user": name, "rank": rank});
+        assert_eq!(at_shell(&space.path("n1"), request).await["type"], "ok");
+    }
     client
 }
 

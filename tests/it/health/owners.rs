@@ -21,7 +21,7 @@ async fn three_nodes(space: &Workspace, options: &[&str]) -> ([RunningProgram; 3
 }
 
 async fn next_notice(owner: &mut Client) -> Value {
-    let is_notice = |frame: &Value| frame["type"] == "message" && frame["from"] == "alarms";
+    let is_notice = |frame: &Value| frame["type"] == "new_message" && frame["from"] == "alarms";
     owner
         .next_where("a message of the app alarms", is_notice)
         .await
@@ -32,7 +32,7 @@ async fn assert_nothing_more_is_told(owner: &mut Client) {
     sleep(3 * MINUTE).await;
     let frames = owner.drain_frames().await;
     assert!(
-        !frames.iter().any(|it| it["type"] == "message"),
+        !frames.iter().any(|it| it["from"] == "alarms"),
         "{frames:?}"
     );
 }

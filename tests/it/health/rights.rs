@@ -44,7 +44,14 @@ async fn the_operator_of_an_invite_only_chat_needs_no_account() {
         "1MiB",
     ];
     let chat = space.start("chat", &up);
-    let monitor = ["monitor", "--once", "--json", "--node", &chat.address()];
+    let monitor = [
+        "tui",
+        "--monitor",
+        "--once",
+        "--json",
+        "--node",
+        &chat.address(),
+    ];
     let report = space.run("chat", &monitor).assert_success();
     assert!(report.contains("\"alarms\""), "{report}");
 }

@@ -22,7 +22,7 @@ async fn a_sign_on_provider_that_is_dead_is_an_alarm() {
         "--oidc-secret-file",
         path_str(&secret),
     ];
-    let more = ["--public-url", "http://localhost"];
+    let more = ["--public-url", "http://localhost", "--signon-allow", "any"];
     let _web = bridge(&space, &n1, &[&provider[..], &more].concat());
     let alarm = &wait_for_alarms(&mut olga, &["sign_on_fails"]).await[0];
     assert!(

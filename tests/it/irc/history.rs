@@ -1,11 +1,11 @@
 //! What a client has missed: playback, `CHATHISTORY` and read markers.
 
-use crate::programs::{Workspace, path_str};
 use serde_json::{Value, json};
 
 use super::Chat;
 use super::client::{ALL, has, tag, text, texts};
 use crate::people_support::{PASSWORD, accepted};
+use crate::programs::{Workspace, path_str};
 use crate::support::Client;
 
 /// Sends numbered messages without waiting, so that many share a millisecond.

@@ -9,6 +9,7 @@ use std::time::Duration;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use chat_common::host::host_name;
+use chat_common::outbound::is_public;
 use chat_node::store::backup::LOG_FILE;
 use chat_protocol::cluster_secret::Secret;
 use chat_web::acme::HostName;
@@ -64,9 +65,9 @@ pub(super) async fn run(file: &Path, own_name: Option<&HostName>) -> Result<(), 
     let peers = reachable_peers(&export.peers).await?;
     let mut settings = service.unpack(&export.settings)?;
     settings.copy_from(&service.settings, "node", "name");
-    let join = Vec::from_iter(peers.iter().map(|(peer, _)| peer.to_string()));
+    let join = Vec::from_iter(peers.iter().map(ToString::to_string));
     settings.set_all("node", "join", &join);
-    use_own_addresses(&mut settings, peers.first().map(|(_, own)| *own));
+    use_own_addresses(&mut settings)?;
     match own_name {
         Some(name) => settings.set("web", "own-name", name.to_string()),
         None => settings.copy_from(&service.settings, "web", "own-name"),
@@ -125,17 +126,17 @@ fn check_data(service: &Service, secret: &Secret) -> Result<bool, ExitError> {
     )))
 }
 
-/// Returns an address of each node that accepts a connection, with this machine's address on the way there.
-async fn reachable_peers(nodes: &[Vec<String>]) -> Result<Vec<(SocketAddr, IpAddr)>, ExitError> {
+/// Returns an address of each node that accepts a connection.
+async fn reachable_peers(nodes: &[Vec<String>]) -> Result<Vec<SocketAddr>, ExitError> {
     let probe = async |address: &String| {
         let address: SocketAddr = address.parse().ok()?;
         // Two machines may have the same private address, such as that of Docker's network.
         let is_own = UdpSocket::bind((address.ip(), 0)).is_ok();
-        let stream = timeout(CONNECT_MAX, TcpStream::connect(address))
-            .await
-            .ok()?
-            .ok()?;
-        Some((address, stream.local_addr().ok()?.ip())).filter(|_| !is_own)
+        let is_open = matches!(
+            timeout(CONNECT_MAX, TcpStream::connect(address)).await,
+            Ok(Ok(_))
+        );
+        (is_open && !is_own).then_some(address)
     };
     let first_of = async |addresses: &Vec<String>| {
         join_all(addresses.iter().map(&probe))
@@ -159,22 +160,41 @@ async fn reachable_peers(nodes: &[Vec<String>]) -> Result<Vec<(SocketAddr, IpAdd
     Ok(peers)
 }
 
-/// Replaces single addresses of the other machine by this one's. It never widens one to all networks.
-fn use_own_addresses(settings: &mut Settings, own: Option<IpAddr>) {
+/// Replaces single addresses of the other machine by this one's in the same network. It never widens one.
+fn use_own_addresses(settings: &mut Settings) -> Result<(), ExitError> {
     for (table, key) in ADDRESS_KEYS {
         let address = settings
             .get(table, key)
             .and_then(|it| it.parse::<SocketAddr>().ok());
         let is_single = |it: &SocketAddr| !it.ip().is_unspecified() && !it.ip().is_loopback();
-        if let (Some(former), Some(own)) = (address.filter(is_single), own) {
-            let new = SocketAddr::new(own, former.port()).to_string();
-            print_notice(
-                PROGRAM,
-                &format!("{key} in [{table}] is {new} here, in place of {former}"),
-            );
-            settings.set(table, key, new);
-        }
+        let Some(former) = address.filter(is_single) else {
+            continue;
+        };
+        let own =
+            own_address_towards(former).filter(|own| is_public(former.ip()) || !is_public(*own));
+        let own = own.ok_or_else(|| failure(format!(
+            "{key} in [{table}] is {former}, and this machine has no address in that network; nothing was changed"
+        )))?;
+        let new = SocketAddr::new(own, former.port()).to_string();
+        print_notice(
+            PROGRAM,
+            &format!("{key} in [{table}] is {new} here, in place of {former}"),
+        );
+        settings.set(table, key, new);
     }
+    Ok(())
+}
+
+/// Asks the routing table, and sends nothing.
+fn own_address_towards(other: SocketAddr) -> Option<IpAddr> {
+    let socket = UdpSocket::bind(if other.is_ipv4() {
+        "0.0.0.0:0"
+    } else {
+        "[::]:0"
+    })
+    .ok()?;
+    socket.connect(other).ok()?;
+    Some(socket.local_addr().ok()?.ip())
 }
 
 /// Writes the settings, and keeps those that the operator had made. Returns whether anything has changed.

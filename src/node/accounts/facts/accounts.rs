@@ -159,10 +159,13 @@ impl Accounts {
         self.get(uid).is_some_and(|account| account.app.is_some())
     }
 
-    /// Returns the apps whose messages the user can come across. The others could tell of private rooms.
+    /// Returns the apps whose messages the user can come across. The others could tell of private rooms. The app
+    /// that tells of alarms has no rooms.
     pub(crate) fn apps_seen_by(&self, uid: &Uid) -> Vec<Uid> {
         let apps = self.rooms_of_apps.iter();
-        let seen = apps.filter(|(_, rooms)| rooms.iter().any(|room| self.may_see(room, uid)));
+        let seen = apps.filter(|(_, rooms)| {
+            rooms.is_empty() || rooms.iter().any(|room| self.may_see(room, uid))
+        });
         seen.map(|(app, _)| app.clone()).collect()
     }
 

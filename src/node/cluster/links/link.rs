@@ -4,7 +4,6 @@ use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::replicator::direct_frames::DirectFrame;
 use bytes::Bytes;
 use chat_protocol::peer::{Incarnation, PeerBuffer, PeerFrame, PeerFrameError};
 use tokio::io::{AsyncReadExt, AsyncWriteExt, ReadHalf, WriteHalf};
@@ -16,6 +15,7 @@ use super::outbox::{LinkOut, LinkOutbox, outbox};
 use super::ping_stats::PingStats;
 use super::{LinkEvent, LinksState};
 use crate::cluster::replication::LinkId;
+use crate::replicator::direct_frames::DirectFrame;
 
 /// Longest time to write the remaining frames and to end the TLS session after a link was told to stop.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(1);

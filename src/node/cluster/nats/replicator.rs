@@ -8,6 +8,7 @@ use std::time::Duration;
 use chat_common::lock::lock;
 use chat_protocol::VersionVector;
 use chat_protocol::accounts::UnconfirmedNode;
+use chat_protocol::health::{Alarm, AlarmKind};
 use chat_protocol::presence::PresenceChanges;
 use chat_protocol::public_url::PublicUrl;
 use chat_protocol::soft::SoftRow;
@@ -27,7 +28,6 @@ use crate::cluster::common::figures::collect_figures;
 use crate::cluster::common::known_nodes::KnownNodes;
 use crate::replicator::{Later, Replicator, Typist};
 use crate::store::{Clock, Committed, WriteReceipt};
-use chat_protocol::health::{Alarm, AlarmKind};
 
 /// Time that the other nodes have to answer a starting node's first heartbeat. Nobody knows how many there are.
 const GREETINGS_WAIT: Duration = Duration::from_millis(150);

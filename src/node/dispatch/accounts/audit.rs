@@ -15,7 +15,7 @@ use chat_protocol::{
 };
 
 use super::{AccountOutcome, Actor, forbidden};
-use crate::health::ALARMS_APP;
+use crate::accounts::ALARMS_APP;
 use crate::shared::Shared;
 
 /// Entries on one page, unless the client requests another number.

@@ -12,7 +12,8 @@ use chat_protocol::text::clean;
 use chat_protocol::{Body, ErrorCode, Nonce, Refusal, RoomKey, RoomRef, Text, Uid, UserName};
 use tokio::time::sleep;
 
-use crate::health::{ALARMS_APP, AlarmRoom, Notice, Turn};
+use crate::accounts::ALARMS_APP;
+use crate::health::{AlarmRoom, Notice, Turn};
 use crate::shared::Shared;
 use crate::store::{NewEvent, StoreError};
 

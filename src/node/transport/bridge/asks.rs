@@ -9,12 +9,16 @@ use chat_common::lock::lock;
 use chat_common::spawn::SpawnBoxed;
 use chat_protocol::bridge::asks::{Ask, AskLine, OPEN_ASKS_MAX, encode_refusal, too_many_asks};
 use chat_protocol::health::{AlarmCount, BridgeReport, ClusterView};
+use chat_protocol::health::{BridgeStatus, Presence};
 use chat_protocol::{ErrorCode, Refusal};
 use tokio::task::JoinHandle;
 
 use super::link::BridgeLink;
 use crate::dispatch;
 use crate::shared::Shared;
+
+/// The own name of a bridge that is gone may pass to a stranger, so pages lose it after this many microseconds: a week.
+const NAME_KEPT_US: i64 = 7 * 86_400_000_000;
 
 /// The number of a question, and the task that answers it. A task of its own goes on while the link's output is full,
 /// and so never holds a lock for long.
@@ -92,9 +96,12 @@ async fn cluster_view(shared: &Shared, fresh: bool) -> ClusterView {
         );
     }
     let health = lock(&shared.health.latest).clone();
+    let is_recent =
+        |it: &&BridgeStatus| it.state == Presence::Up || health.time.0 - it.since.0 < NAME_KEPT_US;
+    let named = health.bridges.iter().filter(is_recent);
     ClusterView {
         alarms: AlarmCount::of(&health.alarms),
-        own_origins: Vec::from_iter(health.bridges.iter().filter_map(|it| it.own_origin.clone())),
+        own_origins: Vec::from_iter(named.filter_map(|it| it.own_origin.clone())),
         orders: bridges.into_iter().filter_map(|it| it.order).collect(),
     }
 }

@@ -80,9 +80,9 @@ fn hours_in(line: &str) -> u32 {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_refused_nonce_starts_over_only_before_finalize_and_takes_the_longest_pause_after_it() {
+async fn a_refused_nonce_starts_over_only_before_finalize_and_costs_no_certificate() {
     // The library tries each request three times.
-    for (faulty, tries, hours) in [("/order", 6, 0), ("/finalize", 3, 6)] {
+    for (faulty, tries, hours) in [("/order", 6, 0), ("/finalize", 3, 0)] {
         let authority = Authority::start(faulty, Fault::BadNonce).await;
         let space = Workspace::new();
         let chat = authority.chat(&space);
