@@ -12,6 +12,7 @@ use chat_protocol::server::{CloseReason, Connect, Disconnect, ErrorFrame};
 use chat_protocol::{Claim, ClientFrame, ErrorCode, Refusal};
 
 use super::{ClientPhase, Machine, RequestPurpose};
+use crate::bridge_stream::is_bridge;
 use crate::event::{ClientEvent, Effect, Moment};
 
 /// Time limit in milliseconds for opening the socket, and the same limit again for the server's first line.
@@ -259,10 +260,12 @@ impl Machine {
         ) {
             return;
         }
+        let spreads =
+            self.has_extensions && self.uid.is_some() && !self.brief && !self.is_bridge_silent();
         self.hang_up();
         let chance = self.rng.next_f64();
         let mut retry_in = self.nodes.next_node(chance);
-        if self.has_extensions && self.uid.is_some() && !self.brief && !retry_in.is_zero() {
+        if spreads && !retry_in.is_zero() {
             retry_in = retry_in.max(Duration::from_millis(RETURN_SPREAD_MS).mul_f64(1.0 - chance));
         }
         let retry_in = retry_in.max(Duration::from_millis(pause_ms));
@@ -273,6 +276,14 @@ impl Machine {
         if delay_ms == 0 {
             self.dial();
         }
+    }
+
+    /// A bridge's name may lead to several machines, so the silence of one does not mean that all nodes are down.
+    fn is_bridge_silent(&self) -> bool {
+        let ClientPhase::Online { probe_until_ms, .. } = self.phase else {
+            return false;
+        };
+        probe_until_ms.is_some_and(|at| at <= self.now.ms) && is_bridge(self.nodes.current())
     }
 
     pub(super) fn handle_disconnect(&mut self, said: Disconnect) {

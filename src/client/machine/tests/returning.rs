@@ -99,6 +99,20 @@ fn clients_spread_their_return_after_all_nodes_were_down() {
 }
 
 #[test]
+fn a_client_dials_the_name_of_a_silent_bridge_again_at_once() {
+    for seed in 0..50 {
+        let mut harness = ClientHarness::new(&["https://chat.example.org"]);
+        (harness.machine.has_extensions, harness.machine.rng) = (true, Rng(seed));
+        harness.open_session();
+        harness.clear();
+        for ms in [connection::SILENCE_MS, connection::PROBE_TIMEOUT_MS, 200] {
+            harness.advance_time(ms);
+        }
+        assert_eq!(harness.dialed, ["https://chat.example.org"]);
+    }
+}
+
+#[test]
 fn the_other_nodes_are_learnt_from_the_first() {
     let mut harness = ClientHarness::new(&["127.0.0.1:1"]);
     harness.open_session();
